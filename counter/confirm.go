@@ -7,17 +7,10 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
-
-	"github.com/spf13/pflag"
 )
 
 // changeFlags are the flags of a command that shows a plan before it changes totals.
 type changeFlags struct{ yes, dryRun bool }
-
-func (f *changeFlags) define(set *pflag.FlagSet) {
-	set.BoolVar(&f.yes, "yes", false, "do not ask for a confirmation")
-	set.BoolVar(&f.dryRun, "dry-run", false, "show the plan, but change nothing")
-}
 
 // checkInput refuses to read both a file and a confirmation from standard input.
 func (f changeFlags) checkInput(path string) error {

@@ -21,8 +21,8 @@ import (
 type importFlags struct {
 	totals.Options
 	changeFlags
-	set, abandon bool
-	pairs        pairFlags
+	set   bool
+	pairs pairFlags
 }
 
 func importCommand(c *console) *cobra.Command {
@@ -48,7 +48,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n" +
 			"  counter import --set totals.csv\n  counter import --pairs likes.csv",
 		Args: func(cmd *cobra.Command, args []string) error {
-			if flags.abandon {
+			if flags.pairs.abandon {
 				return cobra.ExactArgs(0)(cmd, args)
 			}
 			return cobra.ExactArgs(1)(cmd, args)
@@ -58,7 +58,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 				if err := flags.pairs.check(cmd.Flags()); err != nil {
 					return err
 				}
-				if flags.abandon {
+				if flags.pairs.abandon {
 					return c.abandonImports(cmd.Context(), f, flags)
 				}
 				if err := flags.checkInput(args[0]); err != nil {
@@ -73,9 +73,9 @@ The command asks for a confirmation first, unless --yes is given.`,
 	}
 	flags.Flags(cmd.Flags())
 	flags.pairs.define(cmd.Flags())
-	flags.define(cmd.Flags())
+	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
+	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	cmd.Flags().BoolVar(&flags.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
-	cmd.Flags().BoolVar(&flags.abandon, "abandon", false, "without a file: end interrupted imports whose files are lost")
 	return cmd
 }
 

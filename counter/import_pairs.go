@@ -16,9 +16,9 @@ import (
 	"distributed-counter/counter/internal/viewers"
 )
 
-// pairFlags are the flags of "counter import" that only concern pairs.
+// pairFlags are the flags of "counter import" that concern pairs.
 type pairFlags struct {
-	on, keepTotals                     bool
+	on, keepTotals, abandon            bool
 	viewerColumn, timeColumn, timeZone string
 }
 
@@ -28,6 +28,7 @@ func (p *pairFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&p.timeColumn, "time-column", "", "with --pairs: the column of times: its name, its number from 1, or none")
 	f.StringVar(&p.timeZone, "time-zone", "UTC", "with --pairs: the zone of times that name none, such as Europe/Berlin")
 	f.BoolVar(&p.keepTotals, "keep-totals", false, "with --pairs: add no likes, because the totals include them already")
+	f.BoolVar(&p.abandon, "abandon", false, "without a file: end interrupted imports, of totals or of pairs")
 }
 
 // check refuses flags that would be ignored.

@@ -42,7 +42,8 @@ confirmation first, unless --yes is given.`,
 			})
 		},
 	}
-	flags.define(cmd.Flags())
+	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
+	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "show the plan, but change nothing")
 	cmd.Flags().BoolVar(&onlyViewers, "only-viewers", false, "also remove all likes that belong to no pair")
 	return cmd
 }

@@ -51,7 +51,8 @@ confirmation first, unless --yes is given.`,
 			})
 		},
 	}
-	flags.define(cmd.Flags())
+	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
+	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	cmd.Flags().BoolVar(&onlyPairs, "only-pairs", false, "add only the pairs, and keep the totals as they are")
 	return cmd
 }

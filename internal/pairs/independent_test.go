@@ -77,7 +77,7 @@ func TestViewerPositionAndMark(t *testing.T) {
 		!p.Imports[0].Done || !record.IsViewerPosition([]byte(pairs.PositionKey)) {
 		t.Errorf("got %+v, %v", p, err)
 	}
-	if _, err := record.ParseViewerPosition([]byte(`{"version":2,"owners":1}`)); err == nil {
+	if _, err := record.ParseViewerPosition([]byte(`{"version":3,"owners":1}`)); err == nil {
 		t.Error("a position of a later version is accepted")
 	}
 }

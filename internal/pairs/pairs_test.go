@@ -76,8 +76,14 @@ func TestRecordedPosition(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, want) || string(want.Encode()) != text {
 		t.Errorf("got %+v, %v, want %+v, which is written as %s", got, err, want, want.Encode())
 	}
-	if _, err := pairs.ParsePosition([]byte(`{"version":2,"owners":"x"}`)); !errors.Is(err, pairs.ErrNewer) {
-		t.Errorf("version 2: got %v, want ErrNewer", err)
+	const second = `{"version":2,"group":"g","owners":1,"ingestion":0,"topic":"ab","partition":0,"next":7,"epoch":0,` +
+		`"pairs":9,"added":4,"shares":"since","likes":"ef"}`
+	shared := pairs.Position{Group: "g", Owners: 1, Mark: pairs.Mark{Topic: "ab", Next: 7}, Pairs: 9, Added: 4, Shares: pairs.Since, Likes: "ef"}
+	if got, err := pairs.ParsePosition([]byte(second)); err != nil || !reflect.DeepEqual(got, shared) || string(shared.Encode()) != second {
+		t.Errorf("got %+v, %v, want %+v, which is written as %s", got, err, shared, shared.Encode())
+	}
+	if _, err := pairs.ParsePosition([]byte(`{"version":3,"owners":"x"}`)); !errors.Is(err, pairs.ErrNewer) {
+		t.Errorf("version 3: got %v, want ErrNewer", err)
 	}
 	if mark, ok := pairs.ParseMark([]byte("ab 5 70 -1")); !ok || mark != want.Mark || mark.String() != "ab 5 70 -1" {
 		t.Errorf("got the mark %q, %v", mark, ok)

@@ -4,9 +4,10 @@ import "encoding/binary"
 
 // Delta is a number of likes and unlikes of a video in a pane, by event time.
 type Delta struct {
-	Pane   int64
-	Video  string
-	Effect // Count.Late is always 0
+	Pane            int64
+	Video           string
+	Count           Count // what counts in windows; Count.Late is always 0
+	Imported, Share int64 // see [Effect]
 }
 
 // TopicID is the identity that Kafka gives a topic when it is created.
@@ -66,7 +67,8 @@ func ParseBatch(value []byte) (b Batch, err error) {
 			for id := f.text(); id != ""; id = f.text() {
 				n := f.sum(version)
 				f.must(n.Late == 0)
-				b.Deltas = append(b.Deltas, Delta{pane, id, effect(kinds[kind], n)})
+				e := effect(kinds[kind], n)
+				b.Deltas = append(b.Deltas, Delta{pane, id, e.Count, e.Imported, e.Share})
 			}
 		}
 	})

@@ -26,7 +26,7 @@ func TestParseBatch(t *testing.T) {
 	want := record.Batch{
 		PaneMS: 2000, IngestionPartition: 2, IngestionPartitions: 3, From: 5, To: 300, Last: true, Watermark: 2000,
 		IngestionTopic: record.TopicID([]byte("0123456789abcdef")), Base: 4,
-		Deltas: []record.Delta{{1, "cat", record.Effect{Count: record.Count{Likes: 7}}}, {1, "dog", record.Effect{Count: record.Count{Likes: 1, Unlikes: 9}}}, {-1, "cat", record.Effect{Count: record.Count{Likes: 2}}}},
+		Deltas: []record.Delta{{Pane: 1, Video: "cat", Count: record.Count{Likes: 7}}, {Pane: 1, Video: "dog", Count: record.Count{Likes: 1, Unlikes: 9}}, {Pane: -1, Video: "cat", Count: record.Count{Likes: 2}}},
 	}
 	got, err := record.ParseBatch(value)
 	if err != nil {
@@ -46,7 +46,7 @@ func TestParseBatch(t *testing.T) {
 
 func TestParsePublished(t *testing.T) {
 	got, err := record.ParsePublished([]byte("\x02\x32\x02\x08\x05\x00\x1c\x0f\x01\x02"))
-	want := record.Published{Ever: record.Count{Likes: 12, Unlikes: 2}, Newest: 4}
+	want := record.Published{Ever: record.Count{Likes: 12, Unlikes: 2}, Newest: 4, Last: 4}
 	want.Counts[0], want.Counts[2] = record.Count{Likes: 7}, record.Count{Likes: 3, Late: 1, Unlikes: 2}
 	if err != nil || got != want {
 		t.Errorf("got %v, %v, want %v", got, err, want)
@@ -113,9 +113,9 @@ func TestParseVersion1(t *testing.T) {
 	want := []any{
 		record.Batch{
 			PaneMS: 60_000, IngestionPartition: 1, IngestionPartitions: 3, From: 1000, To: 1004, Last: true, Watermark: 55_001,
-			Deltas: []record.Delta{{-1, "é", record.Effect{Count: record.Count{Likes: 1}}}, {0, "dog", record.Effect{Count: record.Count{Likes: 1}}}, {1, "cat", record.Effect{Count: record.Count{Likes: 2}}}},
+			Deltas: []record.Delta{{Pane: -1, Video: "é", Count: record.Count{Likes: 1}}, {Pane: 0, Video: "dog", Count: record.Count{Likes: 1}}, {Pane: 1, Video: "cat", Count: record.Count{Likes: 2}}},
 		},
-		record.Published{Ever: record.Count{Likes: 1303}, Newest: 4, Counts: [10]record.Count{{Likes: 2}, {}, {Likes: 301, Late: 6}}},
+		record.Published{Ever: record.Count{Likes: 1303}, Newest: 4, Last: 4, Counts: [10]record.Count{{Likes: 2}, {}, {Likes: 301, Late: 6}}},
 		record.Position{
 			PaneMS: 60_000, Published: 29_879_884, Cursor: "cat", Replay: 1 << 40, Frontier: 29_879_883,
 			Ingestion: []record.IngestionProgress{{Known: true, Watermark: 1_792_793_040_000, Next: 77}, {}, {Known: true, Watermark: -5000}},

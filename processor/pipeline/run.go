@@ -100,7 +100,7 @@ func (p *processor) stages(e *task.Env) []task.Stage {
 	if p.Viewers.On {
 		stages = append(stages, viewer.New(e, viewer.Options{
 			Viewers: p.Viewers, Stores: p.PairStores, Service: p.viewers, CommitInterval: p.CommitInterval,
-			Transaction: p.Memory.ViewerTransaction, Fetches: p.Memory.ViewerFetches,
+			Transaction: p.Memory.ViewerTransaction, Fetches: p.Memory.ViewerFetches, DataDir: p.DataDir,
 		}))
 	}
 	return stages

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"syscall"
 
-	"distributed-counter/processor/internal/aside"
+	"distributed-counter/internal/aside"
 )
 
 // Dir is the data directory of a process. It holds the stores of the process's

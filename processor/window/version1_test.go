@@ -32,7 +32,7 @@ func TestBytesOfVersion1(t *testing.T) {
 	for name, want := range map[string]any{
 		"batch": []string{
 			fmt.Sprint(window.TopicID{}, time.Minute, 1, 3, 1000, 1004, true, 55_001, origin),
-			"-1é1", "0dog1", "1cat2", // pane, video and likes
+			"-1é1 other", "0dog1 other", "1cat2 other", // pane, video, likes and kind
 		},
 		"video": video,
 		"position": window.Position{

@@ -198,7 +198,10 @@ func (b *Books) readTotalsOf(ctx context.Context, partition int) error {
 	b.cut.owners[partition].pos = pos // for another attempt
 	var open accounts                 // apart, since a failed attempt must leave nothing
 	defer open.close()
-	if err := b.cutAt(ctx, &b.cut, partition, pos, func(d *record.Delta) { open.of(d.Video).add(d.Effect) }); err != nil {
+	add := func(d *record.Delta) {
+		open.of(d.Video).add(record.Effect{Count: d.Count, Imported: d.Imported, Share: d.Share})
+	}
+	if err := b.cutAt(ctx, &b.cut, partition, pos, add); err != nil {
 		return err
 	}
 	return open.each(func(a Account) error {

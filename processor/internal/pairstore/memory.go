@@ -51,8 +51,6 @@ func (m *memoryStores) Open(partition int32) (Store, error) {
 	return t.user, nil
 }
 
-func (m *memoryStores) SetAside(partition int32) (string, error) { return "", m.Destroy(partition) }
-
 func (m *memoryStores) Destroy(partition int32) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -3,7 +3,9 @@ package pairstore
 import (
 	"cmp"
 	"path/filepath"
+	"strconv"
 
+	"distributed-counter/internal/aside"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )
@@ -29,5 +31,15 @@ func Open(dir *state.Dir, c Config) Stores {
 		return NewMemory()
 	}
 	c.Memory = cmp.Or(c.Memory, defaultMemory)
-	return inRocksDB(filepath.Join(dir.Path(), "viewers"), c)
+	return inRocksDB(filepath.Join(dir.Path(), folders), c)
+}
+
+// The store of a partition is in folders/name(partition) in the data directory.
+const folders, folderPrefix = "viewers", "pairs-"
+
+func name(partition int32) string { return folderPrefix + strconv.Itoa(int(partition)) }
+
+// SetAside moves a closed store in RocksDB to where only an operator deletes it, and returns that folder.
+func SetAside(dataDir string, partition int32) (string, error) {
+	return aside.Move(dataDir, filepath.Join(dataDir, folders, name(partition)))
 }

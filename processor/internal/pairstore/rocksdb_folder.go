@@ -5,18 +5,14 @@ package pairstore
 import (
 	"fmt"
 	"path/filepath"
-	"strconv"
 	"sync"
 
 	"github.com/linxGnu/grocksdb"
 
-	"distributed-counter/processor/internal/aside"
 	"distributed-counter/processor/state"
 )
 
 const (
-	folderPrefix = "pairs-"
-
 	// The bounds of a write buffer. A crash loses at most two buffers of a store.
 	leastBuffer, mostBuffer = 256 << 10, 8 << 20
 	// A write buffer begins with its filter, and grows by one block at a time. Both are small, for many stores.
@@ -44,9 +40,7 @@ type folder struct {
 	shared *shared    // nil while there is no user
 }
 
-func (f *folder) path(partition int32) string {
-	return filepath.Join(f.dir, folderPrefix+strconv.Itoa(int(partition)))
-}
+func (f *folder) path(partition int32) string { return filepath.Join(f.dir, name(partition)) }
 
 func (f *folder) Open(partition int32) (Store, error) {
 	s := &rocksStore{folder: f, shared: f.acquire(), gate: f.Guard.Gate()}
@@ -58,10 +52,6 @@ func (f *folder) Open(partition int32) (Store, error) {
 }
 
 func (f *folder) Destroy(partition int32) error { return state.DestroyDB(f.path(partition)) }
-
-func (f *folder) SetAside(partition int32) (string, error) {
-	return aside.Move(filepath.Dir(f.dir), f.path(partition))
-}
 
 func (f *folder) Partitions() ([]int32, error) {
 	numbers, err := state.Numbered(f.dir, folderPrefix)

@@ -39,9 +39,6 @@ type Stores interface {
 	Open(partition int32) (Store, error)
 	// Destroy deletes the store of a partition, which must be closed.
 	Destroy(partition int32) error
-	// SetAside moves the closed store of a partition to where only an operator deletes it, and returns that place. A
-	// store in memory is destroyed.
-	SetAside(partition int32) (folder string, err error)
 	// Partitions returns the partitions that have a store.
 	Partitions() ([]int32, error)
 }

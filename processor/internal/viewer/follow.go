@@ -2,6 +2,7 @@ package viewer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -116,10 +117,13 @@ func (t *viewerTask) checkStore(last *kgo.Record) error {
 	if pos, _ := pairs.ParsePosition(last.Value); pos.Likes != fmt.Sprintf("%x", t.TopicID(t.likes)) {
 		return foreign
 	}
+	if t.stage.DataDir == "" {
+		return cmp.Or(t.destroyStore(), t.openStore())
+	}
 	if err := t.closeStore(); err != nil {
 		return err
 	}
-	folder, err := t.stage.Stores.SetAside(t.Partition)
+	folder, err := pairstore.SetAside(t.stage.DataDir, t.Partition)
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ import (
 type Options struct {
 	Viewers        pairs.Config
 	Stores         pairstore.Stores
+	DataDir        string // empty if the stores are in memory
 	Service        *Service
 	CommitInterval time.Duration
 	Transaction    int   // bytes of one task's transaction
