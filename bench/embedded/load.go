@@ -1,10 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -12,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -42,37 +42,23 @@ func (o *options) send(ctx context.Context, api string) error {
 				random.Uint64(), random.Uint64(), random.UintN(1<<16), i)
 		}
 		body = append(body[:len(body)-1], "]}"...)
-		for stored := false; !stored; {
-			var err error
-			if stored, err = post(ctx, api+"/likes", body); err != nil {
-				return fmt.Errorf("send likes: %w", err)
-			}
+		if err := post(ctx, api+"/likes", body); err != nil {
+			return fmt.Errorf("send likes: %w", err)
 		}
 	}
 	return nil
 }
 
-// post reports whether a batch is stored. If the API is unavailable, it waits a second, and reports false.
-func post(ctx context.Context, url string, body []byte) (bool, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
-	if err != nil {
-		return false, err
+// post sends a batch, and again each second while the API is unavailable.
+func post(ctx context.Context, url string, body []byte) error {
+	for {
+		err := probe.Send(ctx, http.DefaultClient, http.MethodPost, url, "", body)
+		if got, is := errors.AsType[*probe.StatusError](err); !is || got.Status != http.StatusServiceUnavailable {
+			return err
+		}
+		fmt.Fprintln(os.Stderr, "a batch got 503, and is sent again")
+		wait.Sleep(ctx, time.Second)
 	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return false, err
-	}
-	defer resp.Body.Close()
-	answer, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode == http.StatusOK {
-		return err == nil, err
-	}
-	if resp.StatusCode != http.StatusServiceUnavailable {
-		return false, fmt.Errorf("%s: %s", resp.Status, answer)
-	}
-	fmt.Fprintln(os.Stderr, "a batch got 503, and is sent again")
-	wait.Sleep(ctx, time.Second)
-	return false, nil
 }
 
 // await waits until all final counts are published, the gateway has every video, and the programs have come to rest.

@@ -15,30 +15,26 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker for the parts, which must be empty")
-	flag.IntVar(&o.brokerPID, "broker-pid", 0, "the broker's process id, to measure its CPU time")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.programs, "programs", "dist", "folder with the programs")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for data and logs during a run")
 	flag.StringVar(&o.who, "who", "parts,standalone", "what to measure, in this order")
 	flag.IntVar(&o.videos, "videos", 1_000_000, "number of videos")
 	flag.DurationVar(&o.pane, "pane", 10*time.Second, "COUNTER_PANE; a run takes up to twelve panes")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of standalone's first eight panes")
-	program.Main("bench standalone", o.run)
+	o.Main("bench standalone", o.run)
 }
 
 // options holds the command's flags.
 type options struct {
-	broker, programs, dir, who, profile string
-	brokerPID, videos                   int
-	pane                                time.Duration
+	*rig.Rig
+	programs, who, profile string
+	videos                 int
+	pane                   time.Duration
 }
 
 func (o *options) run(ctx context.Context) error {
@@ -47,17 +43,11 @@ func (o *options) run(ctx context.Context) error {
 	if flag.NArg() > 0 || o.videos < 1 || slices.ContainsFunc(contestants, unknown) {
 		return errors.New("usage: embedded [flags], with -videos at least 1, and -who of parts and standalone; see -h")
 	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.MetadataMinAge(10*time.Millisecond))
-	if err != nil {
-		return fmt.Errorf("create client: %w", err)
-	}
-	defer cl.Close()
-	admin := kadm.NewClient(cl)
-	if err := program.CheckEmpty(ctx, admin); err != nil {
+	if err := o.Claim(ctx); err != nil {
 		return err
 	}
 	for _, who := range contestants {
-		if err := errors.Join(o.measure(ctx, who), program.DeleteTopics(ctx, admin)); err != nil {
+		if err := o.measure(ctx, who); err != nil {
 			return fmt.Errorf("%s: %w", who, err)
 		}
 	}
@@ -65,40 +55,26 @@ func (o *options) run(ctx context.Context) error {
 }
 
 func (o *options) measure(ctx context.Context, who string) (err error) {
-	dir, err := os.MkdirTemp(o.dir, "bench-standalone-")
+	run, err := o.Begin()
 	if err != nil {
-		return fmt.Errorf("make a folder: %w", err)
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
+	defer run.End(&err)
 	api, err := program.FreeAddr()
 	if err != nil {
 		return err
 	}
-	env := []string{
-		"COUNTER_DATA_DIR=" + filepath.Join(dir, "data"), "COUNTER_PANE=" + o.pane.String(), "COUNTER_API_ADDR=" + api,
-		"COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0",
+	names := []string{"processor", "functions", "gateway"}
+	if who == "standalone" {
+		names, run.Env = []string{"standalone"}, []string{"COUNTER_DATA_DIR=" + run.Data()} // it has its own broker
+	} else {
+		run.Env = append(run.Env, "KAFKA_GROUP_ID_FOR_WORKER="+filepath.Base(run.Folder))
 	}
-	names := []string{"standalone"}
-	if who == "parts" {
-		names = []string{"processor", "functions", "gateway"}
-		env = append(env, "KAFKA_BROKERS="+o.broker, fmt.Sprint("KAFKA_GROUP_ID_FOR_WORKER=", filepath.Base(dir)))
-	}
-	var running []*program.Program
-	defer func() {
-		for _, p := range slices.Backward(running) {
-			_, stopped := p.Stop()
-			err = errors.Join(err, stopped)
-		}
-	}()
-	brokerBefore := program.CPU(o.brokerPID)
-	for _, name := range names {
-		cfg := program.Config{Path: filepath.Join(o.programs, name), Log: filepath.Join(dir, name+".log"), Env: env}
-		p, err := program.Start(ctx, cfg)
-		if err != nil {
-			return err
-		}
-		running = append(running, p)
-		if _, err := p.Ready(ctx); err != nil {
+	run.Env = append(run.Env, "COUNTER_PANE="+o.pane.String(), "COUNTER_API_ADDR="+api,
+		"COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0")
+	running, brokerBefore := make([]*program.Program, len(names)), o.BrokerCPU()
+	for i, name := range names {
+		if running[i], err = run.Ready(ctx, filepath.Join(o.programs, name)); err != nil {
 			return err
 		}
 	}
@@ -114,7 +90,7 @@ func (o *options) measure(ctx context.Context, who string) (err error) {
 	}
 	if who == "parts" {
 		fmt.Printf("%-10s %6.1f CPU s %6d MB, without the broker's %.1f CPU s\n",
-			"together", cpu.Seconds(), peak>>20, (program.CPU(o.brokerPID) - brokerBefore).Seconds())
+			"together", cpu.Seconds(), peak>>20, (o.BrokerCPU() - brokerBefore).Seconds())
 	}
 	program.PrintLine(os.Stdout, "Standalone/who="+who,
 		program.Value{N: cpu.Seconds(), Unit: "cpu-s"}, program.Value{N: float64(peak >> 20), Unit: "peak-MB"})

@@ -22,7 +22,7 @@ import (
 // owner would set for the Lambda function.
 func environment(cfg config, more ...string) []string {
 	return append([]string{
-		"PATH=" + os.Getenv("PATH"), "KAFKA_BROKERS=" + cfg.broker, "VIDEO_EVENTS_INGESTION_TOPIC_NAME=" + topic,
+		"PATH=" + os.Getenv("PATH"), "KAFKA_BROKERS=" + cfg.Broker, "VIDEO_EVENTS_INGESTION_TOPIC_NAME=" + topic,
 	}, more...)
 }
 
@@ -97,7 +97,7 @@ func beginHosted(_ context.Context, cfg config) (contestant, error) {
 	})
 	h.server = &http.Server{Handler: mux, ReadHeaderTimeout: likeWait}
 	go func() { _ = h.server.Serve(listener) }() // it returns when the server is closed
-	h.process, err = startProcess(cfg.dir, environment(cfg, "AWS_LAMBDA_RUNTIME_API="+listener.Addr().String()),
+	h.process, err = startProcess(cfg.Dir, environment(cfg, "AWS_LAMBDA_RUNTIME_API="+listener.Addr().String()),
 		cfg.bootstrap)
 	if err != nil {
 		_ = h.server.Close()

@@ -17,25 +17,24 @@ import (
 	"os"
 	"time"
 
-	"distributed-counter/bench/program"
-
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/bench/internal/rig"
+	"distributed-counter/bench/program"
 )
 
 const topic = "bench-function-likes"
 
 type config struct {
-	broker, dir, bootstrap, emulator, url string
-	starts, likes                         int
-	rest                                  time.Duration
+	*rig.Rig
+	bootstrap, emulator, url string
+	starts, likes            int
+	rest                     time.Duration
 }
 
 func main() {
-	var cfg config
-	flag.StringVar(&cfg.broker, "broker", "localhost:9094", "the broker, host:port")
-	flag.StringVar(&cfg.dir, "dir", ".", "working folder of the measured programs")
+	cfg := config{Rig: &rig.Rig{Dir: "."}}
 	flag.StringVar(&cfg.bootstrap, "bootstrap", "dist/videos/bootstrap",
 		"the Lambda's executable, built for this machine")
 	flag.StringVar(&cfg.emulator, "emulator", "",
@@ -46,14 +45,14 @@ func main() {
 	flag.IntVar(&cfg.likes, "likes", 2000,
 		"how many likes each contestant gets after its first like, one after the other; at least 1")
 	flag.DurationVar(&cfg.rest, "rest", 10*time.Second, "idle time before a contestant's memory is read")
-	program.Main("bench function", func(ctx context.Context) error { return run(ctx, cfg) })
+	cfg.Main("bench function", func(ctx context.Context) error { return run(ctx, cfg) })
 }
 
 func run(ctx context.Context, cfg config) error {
 	if cfg.starts < 1 || cfg.likes < 1 {
 		return errors.New("-starts and -likes: expected at least 1")
 	}
-	if err := createTopic(ctx, cfg.broker); err != nil {
+	if err := createTopic(ctx, cfg); err != nil {
 		return err
 	}
 	contestants := []struct {
@@ -81,16 +80,15 @@ func run(ctx context.Context, cfg config) error {
 	return nil
 }
 
-func createTopic(ctx context.Context, broker string) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(broker))
+func createTopic(ctx context.Context, cfg config) error {
+	if err := cfg.Create(ctx, 3, nil, topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+		return err
+	}
+	client, err := cfg.NewClient()
 	if err != nil {
-		return fmt.Errorf("make Kafka client: %w", err)
+		return err
 	}
 	defer client.Close()
-	_, err = kadm.NewClient(client).CreateTopic(ctx, 3, 1, nil, topic)
-	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-		return fmt.Errorf("create topic %s: %w", topic, err)
-	}
 	// The first contestant must not wait for the new topic's leaders, nor for a
 	// broker whose JVM is still compiling code. So warm up the broker with some records.
 	for i := range 5000 {

@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,7 +81,7 @@ func (r *result) warmed(ctx context.Context, cfg config, c contestant) error {
 	if !wait.Sleep(ctx, cfg.rest) {
 		return ctx.Err()
 	}
-	r.memory = memory(c.pid())
+	r.memory = float64(program.Resident(c.pid())) / 1e6
 	return nil
 }
 
@@ -90,20 +89,6 @@ func timed(ctx context.Context, c contestant) error {
 	ctx, cancel := context.WithTimeout(ctx, likeWait)
 	defer cancel()
 	return c.like(ctx)
-}
-
-// memory returns a process's resident memory in MB, or 0 if it cannot be read.
-func memory(pid int) float64 {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0
-	}
-	_, rest, _ := strings.Cut(string(status), "VmRSS:")
-	kB, err := strconv.Atoi(strings.Fields(rest + " 0")[0])
-	if err != nil {
-		return 0
-	}
-	return float64(kB) * 1024 / 1e6
 }
 
 // String returns the row without the contestant's name: medians, high quantiles, and memory.

@@ -22,13 +22,10 @@ import (
 type producer struct{ client *kgo.Client }
 
 func beginProducer(_ context.Context, cfg config) (contestant, error) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(cfg.broker), kgo.DefaultProduceTopic(topic),
+	client, err := cfg.NewClient(kgo.DefaultProduceTopic(topic),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerLinger(0),
 		kgo.RecordPartitioner(kgo.LeastBackupPartitioner()), kgo.MetadataMinAge(100*time.Millisecond))
-	if err != nil {
-		return nil, fmt.Errorf("make Kafka client: %w", err)
-	}
-	return producer{client}, nil
+	return producer{client}, err
 }
 
 func (p producer) like(ctx context.Context) error {
@@ -55,7 +52,7 @@ func beginEmulated(_ context.Context, cfg config) (contestant, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := startProcess(cfg.dir, environment(cfg), cfg.emulator, "--log-level", "error",
+	p, err := startProcess(cfg.Dir, environment(cfg), cfg.emulator, "--log-level", "error",
 		"--runtime-interface-emulator-address", ports[0], "--runtime-api-address", ports[1], bootstrap)
 	if err != nil {
 		return nil, err

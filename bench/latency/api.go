@@ -1,13 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	cryptorand "crypto/rand"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -30,7 +28,7 @@ const (
 type viewer struct {
 	url    string
 	client *http.Client
-	bearer string // the header Authorization; may be empty
+	bearer string // a token; may be empty
 }
 
 // tokens is how the API under test verifies tokens.
@@ -50,25 +48,7 @@ func (v *viewer) like(ctx context.Context, video string) error {
 }
 
 func (v *viewer) post(ctx context.Context, path string, body []byte) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, v.url+path, bytes.NewReader(body))
-	if err != nil {
-		return fmt.Errorf("post a like: %w", err)
-	}
-	if v.bearer != "" {
-		req.Header.Set("Authorization", v.bearer)
-	}
-	resp, err := v.client.Do(req)
-	if err != nil {
-		return fmt.Errorf("post a like: %w", err)
-	}
-	defer resp.Body.Close()
-	if _, err := io.Copy(io.Discard, resp.Body); err != nil {
-		return fmt.Errorf("post a like: %w", err)
-	}
-	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("post a like: got status %s, want 200", resp.Status)
-	}
-	return nil
+	return probe.Send(ctx, v.client, http.MethodPost, v.url+path, v.bearer, body)
 }
 
 // These constants name the sets of video ids that [ids] generates. No id is in two sets.
@@ -109,9 +89,8 @@ const ingestion = "video_clicks_ingestion"
 // newProducer returns the producer that a Go program would use to write likes directly
 // to Kafka. The producer is idempotent (the default), waits for all in-sync replicas,
 // and does not linger.
-func newProducer(broker string) (*kgo.Client, error) {
-	cl, err := kgo.NewClient(
-		kgo.SeedBrokers(broker),
+func newProducer(o options) (*kgo.Client, error) {
+	return o.NewClient(
 		kgo.DefaultProduceTopic(ingestion),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
@@ -120,10 +99,6 @@ func newProducer(broker string) (*kgo.Client, error) {
 		// seconds. The watermarks of those partitions would then delay every final count by COUNTER_IDLE_AFTER.
 		kgo.RecordPartitioner(kgo.LeastBackupPartitioner()),
 	)
-	if err != nil {
-		return nil, fmt.Errorf("create producer: %w", err)
-	}
-	return cl, nil
 }
 
 // contestant is a way to send likes.
@@ -142,12 +117,12 @@ const batchLikes = 500
 // API with a plain producer, and with an HTTP server that only returns a constant response.
 // Each client sends a request, waits for its answer, and sends the next.
 func acknowledgements(ctx context.Context, o options, url string, pid int) error {
-	producer, err := newProducer(o.broker)
+	producer, err := newProducer(o)
 	if err != nil {
 		return err
 	}
 	defer producer.Close()
-	floor, err := startConstant(ctx)
+	floor, err := startConstant(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -158,7 +133,7 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 		return err
 	}
 	holder := newViewer(url)
-	holder.bearer = "Bearer " + token
+	holder.bearer = token
 	liking := func(v *viewer) func(context.Context, int) error {
 		return func(ctx context.Context, n int) error { return v.like(ctx, videos[n%len(videos)]) }
 	}

@@ -21,7 +21,7 @@ type constant struct {
 }
 
 // startConstant starts a second process of this program, and passes it a listener for serveConstant.
-func startConstant(ctx context.Context) (*constant, error) {
+func startConstant(ctx context.Context, o options) (*constant, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func startConstant(ctx context.Context) (*constant, error) {
 		return nil, err
 	}
 	defer file.Close()
-	cmd := exec.CommandContext(ctx, self, "-constant")
+	cmd := exec.CommandContext(ctx, self, "-broker", o.Broker, "-constant")
 	cmd.Stderr, cmd.ExtraFiles = os.Stderr, []*os.File{file}
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the HTTP server that returns a constant response: %w", err)

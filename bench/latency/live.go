@@ -34,7 +34,7 @@ func runningCounts(ctx context.Context, o options, url string) error {
 	l := &load{options: o, viewer: newViewer(url), board: probe.NewBoard(ids(ofProbes, probeVideos)), fail: fail}
 	var reading sync.WaitGroup
 	reading.Go(func() {
-		if err := probe.Follow(ctx, o.broker, []string{live}, l.board.See); err != nil {
+		if err := o.Follow(ctx, []string{live}, l.board.See); err != nil {
 			fail(err)
 		}
 	})

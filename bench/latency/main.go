@@ -22,18 +22,16 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"time"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker, which must be empty")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program that counts")
 	flag.StringVar(&o.functions, "functions", "dist/functions", "the program that takes likes")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.IntVar(&o.rate, "rate", 5000, "likes per second, over HTTP, probes included")
 	flag.IntVar(&o.probes, "probes", 200, "how many of the likes per second are timed")
 	flag.IntVar(&o.videos, "videos", 10_000, "how many videos share the untimed likes, by Zipf's law with s = 1.1")
@@ -45,15 +43,14 @@ func main() {
 		"publish a pane with this many videos, and measure how long that takes and how much it delays running counts")
 	flag.BoolVar(&o.constant, "constant", false, "serve a constant response (used by the benchmark itself)")
 	flag.IntVar(&o.memory, "memory", 4096, "with -pane, the processor's COUNTER_MEMORY_MIB")
-	program.Main("bench latency", func(ctx context.Context) error { return run(ctx, o) })
+	o.Main("bench latency", func(ctx context.Context) error { return run(ctx, o) })
 }
 
 // options holds the command's flags.
 type options struct {
-	broker    string
+	*rig.Rig
 	processor string
 	functions string
-	dir       string
 	rate      int
 	probes    int
 	videos    int
@@ -81,72 +78,36 @@ func run(ctx context.Context, o options) error {
 }
 
 func measure(ctx context.Context, o options) (err error) {
-	dir, err := os.MkdirTemp(o.dir, "bench-latency-")
-	if err != nil {
-		return fmt.Errorf("make a folder: %w", err)
-	}
-	defer func() { _ = os.RemoveAll(dir) }() // a leftover folder must not fail the benchmark
-	processor, err := program.Start(ctx, program.Config{
-		Path: o.processor, Log: filepath.Join(dir, "processor.log"),
-		Env: o.settings(filepath.Join(dir, "data")),
-	})
+	run, err := o.Begin()
 	if err != nil {
 		return err
 	}
-	stopProcessor := func() (err error) {
-		if processor != nil {
-			_, err = processor.Stop()
-			processor = nil
-		}
-		return err
+	defer run.End(&err)
+	if o.many > 0 { // panes are shorter than by default, so that the pane with many videos is soon due
+		run.Env = append(run.Env, "COUNTER_PANE="+o.pane.String(), "COUNTER_GRACE="+grace.String(),
+			fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory))
 	}
-	defer func() { err = errors.Join(err, stopProcessor()) }()
-	if _, err := processor.Ready(ctx); err != nil {
+	processor, err := run.Ready(ctx, o.processor)
+	if err != nil {
 		return err
 	}
 	if o.many > 0 {
 		return publication(ctx, o)
 	}
-	addr, err := program.FreeAddr()
+	api, url, err := run.Serve(ctx, o.functions, "COUNTER_API_ADDR", "COUNTER_TOKEN_ISSUER="+tokens.Issuer,
+		"COUNTER_TOKEN_AUDIENCE="+tokens.Audience, "COUNTER_TOKEN_SECRET="+tokens.Secret)
 	if err != nil {
-		return err
-	}
-	api, err := program.Start(ctx, program.Config{
-		Path: o.functions, Log: filepath.Join(dir, "api.log"),
-		Env: []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_API_ADDR=" + addr,
-			"COUNTER_TOKEN_ISSUER=" + tokens.Issuer, "COUNTER_TOKEN_AUDIENCE=" + tokens.Audience,
-			"COUNTER_TOKEN_SECRET=" + tokens.Secret},
-	})
-	if err != nil {
-		return err
-	}
-	defer func() {
-		_, stopped := api.Stop()
-		err = errors.Join(err, stopped)
-	}()
-	if _, err := api.Ready(ctx); err != nil {
 		return err
 	}
 	began, before := time.Now(), program.CPU(processor.PID())
-	if err := runningCounts(ctx, o, "http://"+addr); err != nil {
+	if err := runningCounts(ctx, o, url); err != nil {
 		return err
 	}
 	cores := (program.CPU(processor.PID()) - before).Seconds() / time.Since(began).Seconds()
 	fmt.Printf("the processor used %.3f cores\n", cores)
 	program.PrintLine(os.Stdout, "Processor", program.Value{N: cores, Unit: "cores"})
-	if err := stopProcessor(); err != nil { // the next measurement needs only the API
+	if _, err := run.Stop(processor); err != nil { // the next measurement needs only the API
 		return err
 	}
-	return acknowledgements(ctx, o, "http://"+addr, api.PID())
-}
-
-// settings returns the processor's settings. With -pane, panes are shorter than by
-// default, so that the pane with many videos is soon due.
-func (o options) settings(dir string) []string {
-	env := []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_DATA_DIR=" + dir}
-	if o.many > 0 {
-		env = append(env, "COUNTER_PANE="+o.pane.String(), "COUNTER_GRACE="+grace.String(),
-			fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory))
-	}
-	return env
+	return acknowledgements(ctx, o, url, api.PID())
 }

@@ -49,7 +49,7 @@ const publishedWithin = 15 * time.Minute
 // a ten-pane window. So the five-pane and ten-pane windows that contain it close just one pane later, which
 // keeps the run short. Probes are sent until all final and running counts of the many videos are published.
 func publication(ctx context.Context, o options) error {
-	producer, err := newProducer(o.broker)
+	producer, err := newProducer(o)
 	if err != nil {
 		return err
 	}
@@ -68,9 +68,9 @@ func publication(ctx context.Context, o options) error {
 			}
 		})
 	}
-	run(func() error { return probe.Follow(ctx, o.broker, finals, c.see) })
+	run(func() error { return o.Follow(ctx, finals, c.see) })
 	run(func() error {
-		return probe.Follow(ctx, o.broker, []string{live}, func(r *kgo.Record, at time.Time) error {
+		return o.Follow(ctx, []string{live}, func(r *kgo.Record, at time.Time) error {
 			if err := single.See(r, at); err != nil {
 				return err
 			}

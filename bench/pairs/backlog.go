@@ -11,7 +11,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 )
 
@@ -28,11 +27,8 @@ type result struct {
 // backlog loads a workload, and has the processor work it off. The processor keeps running.
 func (f *fleet) backlog(ctx context.Context, work string) (r result, err error) {
 	// A first start creates the topics.
-	if f.processor, err = f.start(ctx, "processor"); err != nil {
-		return r, err
-	}
-	_, err = f.processor.Ready(ctx)
-	if err := errors.Join(err, f.stop()); err != nil {
+	_, err = f.Ready(ctx, f.path("processor"))
+	if err := errors.Join(err, f.StopAll()); err != nil {
 		return r, err
 	}
 	fmt.Fprintf(os.Stderr, "loading %d intents: %s\n", f.intents, work)
@@ -40,17 +36,17 @@ func (f *fleet) backlog(ctx context.Context, work string) (r result, err error) 
 	if err != nil {
 		return r, err
 	}
-	r = result{work: work, intents: float64(f.intents), brokerCPU: -program.CPU(f.brokerPID)}
+	r = result{work: work, intents: float64(f.intents), brokerCPU: -f.BrokerCPU()}
 	for _, n := range want {
 		r.likes += float64(n)
 	}
-	if f.processor, err = f.start(ctx, "processor"); err != nil {
+	if f.processor, err = f.Start(ctx, f.path("processor")); err != nil {
 		return r, err
 	}
 	exact, err := f.awaitTotals(ctx, want, r.likes)
 	pid := f.processor.PID()
 	r.took, r.cpu, r.peak = exact.Sub(f.processor.Began), program.CPU(pid), program.Peak(pid)
-	r.brokerCPU += program.CPU(f.brokerPID)
+	r.brokerCPU += f.BrokerCPU()
 	return r, err
 }
 
@@ -61,7 +57,7 @@ func (f *fleet) awaitTotals(ctx context.Context, want map[string]int64, likes fl
 	defer helpers.Wait()
 	defer fail(nil)
 	t := totals{want: want, right: map[string]bool{}, exact: make(chan time.Time, 1)}
-	helpers.Go(func() { fail(probe.Follow(ctx, f.broker, []string{live}, t.see)) })
+	helpers.Go(func() { fail(f.Follow(ctx, []string{live}, t.see)) })
 	if f.profile != "" {
 		if _, err := f.awaitIntents(ctx, 1); err != nil {
 			return time.Time{}, err

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -38,36 +37,16 @@ func (f *fleet) overHTTP(ctx context.Context) (err error) {
 	s := &site{key: f.key, next: workloads["zipf"](rand.New(rand.NewPCG(3, 4))), client: &http.Client{
 		Timeout: time.Minute, Transport: &http.Transport{MaxConnsPerHost: clients, MaxIdleConnsPerHost: clients},
 	}}
-	if s.api, err = f.serve(ctx, "functions", "COUNTER_API_ADDR"); err != nil {
+	if _, s.api, err = f.Serve(ctx, f.path("functions"), "COUNTER_API_ADDR"); err != nil {
 		return err
 	}
 	if err := f.mostLikes(ctx, s); err != nil {
 		return err
 	}
-	if s.gateway, err = f.serve(ctx, "gateway", "COUNTER_GATEWAY_ADDR"); err != nil {
+	if _, s.gateway, err = f.Serve(ctx, f.path("gateway"), "COUNTER_GATEWAY_ADDR"); err != nil {
 		return err
 	}
 	return f.latency(ctx, s)
-}
-
-func (s *site) send(ctx context.Context, method, url string, withKey bool) error {
-	req, err := http.NewRequestWithContext(ctx, method, url, nil)
-	if err != nil {
-		return err
-	}
-	if withKey {
-		req.Header.Set("Authorization", "Bearer "+s.key)
-	}
-	resp, err := s.client.Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode >= http.StatusMultipleChoices {
-		return fmt.Errorf("%s %s: %s: %s", method, req.URL.Path, resp.Status, body)
-	}
-	return err
 }
 
 func (s *site) video() string {
@@ -78,12 +57,13 @@ func (s *site) video() string {
 }
 
 func (s *site) post(ctx context.Context, video string) error {
-	return s.send(ctx, http.MethodPost, s.api+"/videos/"+video+"/likes", false)
+	return probe.Send(ctx, s.client, http.MethodPost, s.api+"/videos/"+video+"/likes", "", nil)
 }
 
 // put sends the like of a new viewer, so it always counts.
 func (s *site) put(ctx context.Context, video string) error {
-	return s.send(ctx, http.MethodPut, s.api+"/viewers/"+viewerID(viewers+s.newcomers.Add(1))+"/likes/"+video, true)
+	viewer := viewerID(viewers + s.newcomers.Add(1))
+	return probe.Send(ctx, s.client, http.MethodPut, s.api+"/viewers/"+viewer+"/likes/"+video, s.key, nil)
 }
 
 func (s *site) ids() string {
@@ -95,11 +75,12 @@ func (s *site) ids() string {
 }
 
 func (s *site) counts(ctx context.Context, ids string) error {
-	return s.send(ctx, http.MethodGet, s.gateway+"/videos"+ids, false)
+	return probe.Send(ctx, s.client, http.MethodGet, s.gateway+"/videos"+ids, "", nil)
 }
 
 func (s *site) check(ctx context.Context, ids string) error {
-	return s.send(ctx, http.MethodGet, s.gateway+"/viewers/"+viewerID(rand.Uint64N(viewers))+ids, true)
+	viewer := viewerID(rand.Uint64N(viewers))
+	return probe.Send(ctx, s.client, http.MethodGet, s.gateway+"/viewers/"+viewer+ids, s.key, nil)
 }
 
 // mostLikes measures how many likes a second pass through the API, until the processor has handled the last one.

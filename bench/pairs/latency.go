@@ -39,7 +39,7 @@ func (f *fleet) latency(ctx context.Context, s *site) error {
 	defer fail(nil)
 	plain, viewer := newSide(s.post, s.counts, videos), newSide(s.put, s.check, videos+probeVideos)
 	reading.Go(func() {
-		fail(probe.Follow(ctx, f.broker, []string{live}, func(r *kgo.Record, at time.Time) error {
+		fail(f.Follow(ctx, []string{live}, func(r *kgo.Record, at time.Time) error {
 			return cmp.Or(plain.board.See(r, at), viewer.board.See(r, at))
 		}))
 	})

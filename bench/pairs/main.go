@@ -7,25 +7,19 @@ package main
 
 import (
 	"context"
-	"errors"
+	"crypto/rand"
+	"crypto/sha256"
 	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/bench/program"
+	"distributed-counter/bench/internal/rig"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker, which must be empty")
-	flag.IntVar(&o.brokerPID, "broker-pid", 0, "the broker's process, whose CPU time is shown")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.programs, "programs", "dist", "the folder with the programs processor, functions and gateway")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.StringVar(&o.work, "work", "viral,zipf", "the workloads")
 	flag.IntVar(&o.intents, "intents", 10_000_000, "the size of a backlog")
 	flag.IntVar(&o.partitions, "partitions", 12, "partitions of the intents")
@@ -34,14 +28,15 @@ func main() {
 		"how long each measurement over HTTP and of a peer lasts; 0 measures only the backlogs")
 	flag.StringVar(&o.peers, "peers", "", "the script that measures PostgreSQL and Redis")
 	flag.StringVar(&o.profile, "profile", "", "a file for a CPU profile of the processor's first ten seconds")
-	program.Main("bench pairs", o.run)
+	o.Main("bench pairs", o.run)
 }
 
 // options holds the command's flags.
 type options struct {
-	broker, programs, dir, work, peers, profile string
-	brokerPID, intents, partitions, rate        int
-	span                                        time.Duration
+	*rig.Rig
+	programs, work, peers, profile string
+	intents, partitions, rate      int
+	span                           time.Duration
 }
 
 func (o *options) run(ctx context.Context) error {
@@ -51,13 +46,7 @@ func (o *options) run(ctx context.Context) error {
 			return fmt.Errorf("usage: pairs [flags], with -work of zipf and viral, and -rate above %d; see -h", 2*probeRate)
 		}
 	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.MetadataMinAge(10*time.Millisecond))
-	if err != nil {
-		return fmt.Errorf("create client: %w", err)
-	}
-	defer cl.Close()
-	admin := kadm.NewClient(cl)
-	if err := program.CheckEmpty(ctx, admin); err != nil {
+	if err := o.Claim(ctx); err != nil {
 		return err
 	}
 	peers, err := o.measurePeers(ctx) // first, so that a missing program is noticed at once
@@ -65,8 +54,7 @@ func (o *options) run(ctx context.Context) error {
 		return err
 	}
 	for i, name := range names {
-		err := o.measure(ctx, name, peers, i == len(names)-1 && o.span > 0)
-		if err := errors.Join(err, program.DeleteTopics(ctx, admin)); err != nil {
+		if err := o.measure(ctx, name, peers, i == len(names)-1 && o.span > 0); err != nil {
 			return err
 		}
 	}
@@ -75,11 +63,16 @@ func (o *options) run(ctx context.Context) error {
 
 // measure runs one workload on new topics.
 func (o *options) measure(ctx context.Context, work string, peers []peer, overHTTP bool) (err error) {
-	f, err := newFleet(o, work)
+	key := rand.Text() + rand.Text()
+	run, err := o.Begin("MODE=prod", "KAFKA_GROUP_ID_FOR_WORKER="+work,
+		"COUNTER_VIEWERS=on", "COUNTER_VIEWERS_SECRET="+rand.Text()+rand.Text(),
+		fmt.Sprint("VIEWER_INTENTS_TOPIC_PARTITIONS=", o.partitions),
+		fmt.Sprintf("COUNTER_API_KEYS=bench:%x", sha256.Sum256([]byte(key))))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, f.close()) }()
+	defer run.End(&err)
+	f := &fleet{options: o, Run: run, key: key}
 	r, err := f.backlog(ctx, work)
 	if err != nil {
 		return err

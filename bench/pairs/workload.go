@@ -1,15 +1,14 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/internal/pairs"
 )
 
@@ -42,29 +41,23 @@ func uuid(i, kind uint64) string {
 
 // load writes a backlog of likes, the same in every run, and returns the distinct pairs of each video.
 func (o *options) load(ctx context.Context, work string) (map[string]int64, error) {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.DefaultProduceTopic(pairs.DefaultIntents),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()),
-		kgo.ProducerBatchMaxBytes(16<<10), kgo.ProducerLinger(20*time.Millisecond), kgo.MaxBufferedRecords(200_000))
-	if err != nil {
-		return nil, fmt.Errorf("create producer: %w", err)
-	}
-	defer cl.Close()
 	ids := make([]string, videos)
 	for i := range ids {
 		ids[i] = videoID(uint64(i))
 	}
 	r, all := rand.New(rand.NewPCG(1, 2)), make([]uint64, o.intents)
-	next, first := workloads[work](r), kgo.AbortingFirstErrPromise(cl)
-	for i := 0; i < len(all) && ctx.Err() == nil; i++ {
-		video, viewer := next(), r.Uint64N(viewers)
-		all[i] = video*viewers + viewer
-		in := pairs.Intent{Op: pairs.Like, Viewer: viewerID(viewer), Video: ids[video]}
-		cl.Produce(ctx, &kgo.Record{
-			Partition: pairs.Owner(in.Viewer, o.partitions), Key: []byte(in.Viewer), Value: in.AppendValue(nil),
-		}, first.Promise())
-	}
-	if err := cmp.Or(first.Err(), ctx.Err()); err != nil {
-		return nil, fmt.Errorf("load the backlog: %w", err)
+	next := workloads[work](r)
+	err := o.Load(ctx, func(send func(*kgo.Record) bool) {
+		for i, ok := 0, true; i < len(all) && ok; i++ {
+			video, viewer := next(), r.Uint64N(viewers)
+			all[i] = video*viewers + viewer
+			in := pairs.Intent{Op: pairs.Like, Viewer: viewerID(viewer), Video: ids[video]}
+			ok = send(&kgo.Record{Topic: pairs.DefaultIntents, Partition: pairs.Owner(in.Viewer, o.partitions),
+				Key: []byte(in.Viewer), Value: in.AppendValue(nil)})
+		}
+	}, rig.Backlog...)
+	if err != nil {
+		return nil, err
 	}
 	slices.Sort(all)
 	totals := map[string]int64{}

@@ -1,4 +1,4 @@
-// Package program holds the code that the benchmarks share. It runs their main functions.
+// Package program runs the main functions of the benchmarks, which set up their runs with bench/internal/rig.
 // It runs each measured program as a separate process, notes when that process
 // becomes ready, and reads the process's log, metrics, CPU time and memory use.
 // The package also prints results for tools such as benchstat.

@@ -4,17 +4,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/bench/program"
+	"distributed-counter/bench/internal/rig"
 )
 
 // ingestion is the processor's default name of the ingestion topic.
@@ -39,52 +36,23 @@ const countedWithin = 10 * time.Minute
 // close the likes' panes too early, so some likes would be late. Those likes would be
 // counted in a current window, whose counts would become final only minutes later.
 func (c *counter) fill(ctx context.Context) error {
-	if err := c.createIngestion(ctx); err != nil {
+	// A processor that created the topic, and found it empty, might advance the watermark to the present.
+	if err := c.Create(ctx, c.parts, rig.CreateTime, ingestion); err != nil {
 		return err
 	}
 	if err := c.likeEach(ctx); err != nil {
 		return err
 	}
-	filling := *c
-	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // enough to count all videos in one pass, not in parts
-	return filling.whileRunning(ctx, func(p *program.Program) error {
-		return await(ctx, p, "likes_final_counts_total", windowsPerLike*c.videos)
-	})
+	// The memory is enough to count all videos in one pass, not in parts.
+	return c.runUntil(ctx, "likes_final_counts_total", windowsPerLike*c.videos, "COUNTER_MEMORY_MIB=4096")
 }
 
-// createIngestion creates the ingestion topic, instead of leaving that to a processor. A processor that finds the
-// topic empty might advance the watermark to the present. The likes are an hour old, so all would then be late.
-func (c *counter) createIngestion(ctx context.Context) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(c.broker))
+// runUntil starts a processor, and stops it once it is ready and a metric has reached a value.
+func (c *counter) runUntil(ctx context.Context, metric string, want int, env ...string) error {
+	p, err := c.Ready(ctx, c.processor, env...)
 	if err != nil {
 		return err
 	}
-	defer cl.Close()
-	settings := map[string]*string{"message.timestamp.type": new("CreateTime")}
-	if _, err := kadm.NewClient(cl).CreateTopic(ctx, int32(c.parts), 1, settings, ingestion); err != nil {
-		return fmt.Errorf("create %s: %w", ingestion, err)
-	}
-	return nil
-}
-
-// whileRunning starts a processor, calls f once it is ready, and stops it.
-func (c *counter) whileRunning(ctx context.Context, f func(*program.Program) error) (err error) {
-	p, err := c.start(ctx)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		_, stopped := p.Stop()
-		err = errors.Join(err, stopped)
-	}()
-	if _, err := p.Ready(ctx); err != nil {
-		return err
-	}
-	return f(p)
-}
-
-// await waits until a metric of the processor has reached a value.
-func await(ctx context.Context, p *program.Program, metric string, want int) error {
 	ctx, cancel := context.WithTimeout(ctx, countedWithin)
 	defer cancel()
 	for {
@@ -93,7 +61,7 @@ func await(ctx context.Context, p *program.Program, metric string, want int) err
 			return err
 		}
 		if int(m[metric]) >= want { // the metric can be higher than expected if likes were read twice
-			return nil
+			return c.StopAll()
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -116,33 +84,11 @@ func spread(start time.Time, i, n int) time.Time {
 
 // send sends n records to the ingestion topic, and returns once all are stored.
 func (c *counter) send(ctx context.Context, n int, record func(i int) *kgo.Record) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(c.broker), kgo.DefaultProduceTopic(ingestion),
-		kgo.UnknownTopicRetries(-1), // the topic is new
-		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.MaxBufferedRecords(200_000))
-	if err != nil {
-		return fmt.Errorf("create producer: %w", err)
-	}
-	defer cl.Close()
-	var mu sync.Mutex // guards failed
-	var failed error
-	for i := range n {
-		cl.Produce(ctx, record(i), func(_ *kgo.Record, err error) {
-			if err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				failed = err
-			}
-		})
-	}
-	if err := cl.Flush(ctx); err != nil {
-		return fmt.Errorf("send likes: %w", err)
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	if failed != nil {
-		return fmt.Errorf("send likes: %w", failed)
-	}
-	return nil
+	return c.Load(ctx, func(send func(*kgo.Record) bool) {
+		for i := 0; i < n && send(record(i)); {
+			i++
+		}
+	}, kgo.DefaultProduceTopic(ingestion))
 }
 
 func uuid(r *rand.Rand) string {

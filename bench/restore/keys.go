@@ -16,7 +16,7 @@ import (
 // measureKeys measures how fast a partition reads idempotency keys. After a start,
 // the partition cannot count until it has read the keys of its newest likes again.
 func (c *counter) measureKeys(ctx context.Context) error {
-	if err := c.whileRunning(ctx, func(*program.Program) error { return nil }); err != nil {
+	if _, _, err := c.once(ctx); err != nil {
 		return fmt.Errorf("create the topics: %w", err)
 	}
 	random := rand.New(rand.NewPCG(1, 1))
@@ -34,8 +34,7 @@ func (c *counter) measureKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	counted := func(p *program.Program) error { return await(ctx, p, "likes_counted_total", c.keys) }
-	if err := c.whileRunning(ctx, counted); err != nil {
+	if err := c.runUntil(ctx, "likes_counted_total", c.keys); err != nil {
 		return err
 	}
 	fmt.Printf("%d likes with keys in %v, %d ingestion partitions, one process\n%s\n", c.keys, likesSpan, c.parts, keysHeader)

@@ -15,30 +15,27 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"time"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker, which must be empty")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.IntVar(&o.videos, "videos", 1_000_000, "number of videos whose totals are in the stores")
 	flag.IntVar(&o.keys, "keys", 0, "if not 0, measure only how fast the idempotency keys of this many likes are read again")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
 	flag.IntVar(&o.runs, "runs", 3,
 		"number of runs; in each, the processor restarts without its stores, then with them")
-	program.Main("bench restore", func(ctx context.Context) error { return run(ctx, o) })
+	o.Main("bench restore", func(ctx context.Context) error { return run(ctx, o) })
 }
 
 // options holds the command's flags.
 type options struct {
-	broker    string
+	*rig.Rig
 	processor string
-	dir       string
 	videos    int
 	keys      int
 	parts     int
@@ -55,13 +52,14 @@ func run(ctx context.Context, o options) error {
 	return measure(ctx, o)
 }
 
-func measure(ctx context.Context, o options) error {
-	dir, err := os.MkdirTemp(o.dir, "bench-restore-")
+func measure(ctx context.Context, o options) (err error) {
+	run, err := o.Begin(append(rig.Partitions(o.parts),
+		"COUNTER_EVENT_TIME=create", "COUNTER_LOG_FORMAT=json", "LOG_LEVEL=info")...)
 	if err != nil {
-		return fmt.Errorf("make a folder: %w", err)
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
-	c := &counter{options: o, data: filepath.Join(dir, "data"), log: filepath.Join(dir, "log")}
+	defer run.End(&err)
+	c := &counter{o, run}
 	if o.keys > 0 {
 		return c.measureKeys(ctx)
 	}
@@ -85,25 +83,14 @@ func measure(ctx context.Context, o options) error {
 // counter represents a processor and its topics. The benchmark starts and stops the processor repeatedly.
 type counter struct {
 	options
-	data string   // its data folder
-	log  string   // file of its output
-	env  []string // additional settings
-}
-
-func (c *counter) start(ctx context.Context) (*program.Program, error) {
-	parts := fmt.Sprint(c.parts)
-	return program.Start(ctx, program.Config{Path: c.processor, Log: c.log, Env: append([]string{
-		"KAFKA_BROKERS=" + c.broker, "COUNTER_DATA_DIR=" + c.data, "COUNTER_EVENT_TIME=create",
-		"COUNTER_LOG_FORMAT=json", "LOG_LEVEL=info",
-		"VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=" + parts, "VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=" + parts,
-	}, c.env...)})
+	*rig.Run
 }
 
 // restart starts the processor, and stops it once it is ready. If the argument kept
 // is false, restart first deletes the processor's stores.
 func (c *counter) restart(ctx context.Context, kept bool) (r result, err error) {
 	if !kept {
-		if err := os.RemoveAll(c.data); err != nil {
+		if err := os.RemoveAll(c.Data()); err != nil {
 			return r, fmt.Errorf("delete the stores: %w", err)
 		}
 	}
@@ -123,12 +110,12 @@ func (c *counter) restart(ctx context.Context, kept bool) (r result, err error) 
 
 // once starts the processor, stops it once it is ready, and returns its log.
 func (c *counter) once(ctx context.Context) (r result, log []byte, err error) {
-	p, err := c.start(ctx)
+	p, err := c.Start(ctx, c.processor)
 	if err != nil {
 		return r, nil, err
 	}
 	ready, err := p.Ready(ctx)
-	usage, stopped := p.Stop()
+	usage, stopped := c.Stop(p)
 	if err := errors.Join(err, stopped); err != nil {
 		return r, nil, err
 	}

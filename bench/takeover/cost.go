@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
@@ -19,16 +20,16 @@ import (
 // a fleet with standbys and a fleet without standbys. A spare processor is one without a partition.
 // To measure a spare processor, measureCost starts a third fleet, with more processors than partitions,
 // and takes the processor that uses the least CPU.
-func measureCost(ctx context.Context, o options, dir string) error {
-	without, err := coresOfFleet(ctx, o, dir, o.processors, 0)
+func measureCost(ctx context.Context, o options, run *rig.Run) error {
+	without, err := coresOfFleet(ctx, o, run, o.processors, 0)
 	if err != nil {
 		return err
 	}
-	with, err := coresOfFleet(ctx, o, dir, o.processors, 1)
+	with, err := coresOfFleet(ctx, o, run, o.processors, 1)
 	if err != nil {
 		return err
 	}
-	crowded, err := coresOfFleet(ctx, o, dir, 2*partitions+1, 0)
+	crowded, err := coresOfFleet(ctx, o, run, 2*partitions+1, 0)
 	if err != nil {
 		return err
 	}
@@ -44,9 +45,11 @@ func measureCost(ctx context.Context, o options, dir string) error {
 
 // coresOfFleet starts a fleet, sends likes to it, and returns the share of a core that each processor
 // has used.
-func coresOfFleet(ctx context.Context, o options, dir string, processors, standbys int) (cores []float64, err error) {
+func coresOfFleet(
+	ctx context.Context, o options, run *rig.Run, processors, standbys int,
+) (cores []float64, err error) {
 	f := &fleet{
-		options: o, dir: dir, running: make([]*program.Program, processors),
+		options: o, Run: run, running: make([]*program.Program, processors),
 		env: []string{fmt.Sprintf("COUNTER_STANDBYS=%d", standbys)},
 	}
 	defer func() { err = errors.Join(err, f.stop()) }()
@@ -55,7 +58,7 @@ func coresOfFleet(ctx context.Context, o options, dir string, processors, standb
 	}
 	sending, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	go func() { fail(sendLikes(sending, o.brokers(), newSilence().videos, o.rate)) }()
+	go func() { fail(sendLikes(sending, o, newSilence().videos)) }()
 	if !wait.Sleep(sending, o.settle) {
 		return nil, context.Cause(sending)
 	}

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
@@ -34,26 +35,20 @@ var allEvents = []string{none, kill, stop, restart, freeze, cut, broker}
 // fleet holds the processors under test.
 type fleet struct {
 	options
-	dir     string
+	*rig.Run
 	env     []string           // more settings
-	running []*program.Program // nil for a processor that has ended
+	running []*program.Program // nil for a processor that has not been started
 }
 
 // start starts processor i, and waits until it is ready. A processor that has run
 // before finds its stores again.
 func (f *fleet) start(ctx context.Context, i int) error {
-	name := filepath.Join(f.dir, fmt.Sprint(i))
-	cfg := program.Config{
-		Path: f.processor, Log: name + ".log",
-		Env: append([]string{
-			"KAFKA_BROKERS=" + f.broker, "COUNTER_DATA_DIR=" + name,
-			fmt.Sprintf("COUNTER_REPLICATION=%d", len(f.brokers())),
-		}, f.env...),
-	}
+	name := f.Path(fmt.Sprint(i))
+	cfg := program.Config{Path: f.processor, Log: name + ".log", Env: append(f.env, "COUNTER_DATA_DIR="+name)}
 	if f.hosts {
 		cfg.Namespace, cfg.Host = host(i), fmt.Sprintf("198.18.77.%d", i+1)
 	}
-	p, err := program.Start(ctx, cfg)
+	p, err := f.Launch(ctx, cfg)
 	if err != nil {
 		return err
 	}
@@ -67,9 +62,7 @@ func (f *fleet) start(ctx context.Context, i int) error {
 func host(i int) string { return fmt.Sprintf("likes-%d", i+1) }
 
 func (f *fleet) end(i int) error {
-	p := f.running[i]
-	f.running[i] = nil
-	_, err := p.Stop()
+	_, err := f.Stop(f.running[i])
 	return err
 }
 
@@ -82,9 +75,7 @@ func (f *fleet) strike(ctx context.Context, event string) (undo func() error, er
 	case none:
 		return func() error { return nil }, nil
 	case kill:
-		p := f.running[i]
-		f.running[i] = nil
-		return startAgain, p.Kill()
+		return startAgain, f.Kill(f.running[i])
 	case stop:
 		return startAgain, f.end(i)
 	case freeze:
@@ -185,21 +176,19 @@ func (f *fleet) startAll(ctx context.Context) error {
 	return nil
 }
 
-func (f *fleet) stop() (err error) {
+func (f *fleet) stop() error {
 	for _, p := range f.running {
 		if p != nil {
-			_ = p.Signal(syscall.SIGCONT) // the processor may be frozen
-			_, stopped := p.Stop()
-			err = errors.Join(err, stopped)
+			_ = p.Signal(syscall.SIGCONT) // the processor may be frozen, or may have ended
 		}
 	}
-	return err
+	return f.StopAll()
 }
 
 // killCoordinator kills the broker that coordinates the PARTITION stage's consumer group. The
 // returned function starts the broker again.
 func (f *fleet) killCoordinator(ctx context.Context) (undo func() error, err error) {
-	node, err := coordinator(ctx, f.brokers())
+	node, err := coordinator(ctx, f.options)
 	if err != nil {
 		return nil, err
 	}

@@ -23,15 +23,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the brokers, separated by commas; they must hold no data")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.IntVar(&o.processors, "processors", 3, "processors that share the work")
 	flag.IntVar(&o.rate, "rate", 2000, "likes per second")
 	flag.IntVar(&o.trials, "trials", 20, "number of trials of each event; the events take turns")
@@ -49,14 +50,13 @@ func main() {
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
 	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")
 	flag.IntVar(&o.peerTrials, "peer-trials", 1, "how many times probes.sh runs")
-	program.Main("bench takeover", func(ctx context.Context) error { return run(ctx, o) })
+	o.Main("bench takeover", func(ctx context.Context) error { return run(ctx, o) })
 }
 
 // options holds the command's flags.
 type options struct {
-	broker     string
+	*rig.Rig
 	processor  string
-	dir        string
 	processors int
 	rate       int
 	trials     int
@@ -82,32 +82,27 @@ func (o *options) check(events []string) error {
 		return errors.New("-cost starts more processors than there are hosts: leave out -hosts")
 	case o.hosts && o.processors > 3:
 		return errors.New("-hosts simulates only three machines: set -processors to 2 or 3")
-	case slices.Contains(events, broker) && len(o.brokers()) < 3:
+	case slices.Contains(events, broker) && len(o.Brokers()) < 3:
 		return errors.New("to measure the loss of a broker, run three of them: set BROKERS=3")
 	}
 	return nil
 }
-
-func (o *options) brokers() []string { return strings.Split(o.broker, ",") }
 
 func run(ctx context.Context, o options) (err error) {
 	events := strings.Split(o.events, ",")
 	if err := o.check(events); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp(o.dir, "bench-takeover-")
+	run, err := o.Begin(fmt.Sprint("COUNTER_REPLICATION=", len(o.Brokers())))
 	if err != nil {
-		return fmt.Errorf("make a folder: %w", err)
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
+	defer run.End(&err)
 	if o.cost > 0 {
-		return measureCost(ctx, o, dir)
+		return measureCost(ctx, o, run)
 	}
-	f := &fleet{options: o, dir: dir, running: make([]*program.Program, o.processors)}
-	if err := measure(ctx, f, events); err != nil {
-		return errors.Join(err, f.stop())
-	}
-	if err := f.stop(); err != nil || o.peers == "" {
+	f := &fleet{options: o, Run: run, running: make([]*program.Program, o.processors)}
+	if err := errors.Join(measure(ctx, f, events), f.stop()); err != nil || o.peers == "" {
 		return err
 	}
 	return measurePeers(ctx, o)
@@ -121,8 +116,10 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 	counting, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	s := newSilence()
-	go func() { fail(s.follow(counting, f.brokers())) }()
-	go func() { fail(sendLikes(counting, f.brokers(), s.videos, f.rate)) }()
+	go func() {
+		fail(f.Follow(counting, []string{"video_likes_live", finals}, s.see, kgo.FetchMaxWait(time.Second)))
+	}()
+	go func() { fail(sendLikes(counting, f.options, s.videos)) }()
 	for !s.complete() {
 		if !wait.Sleep(counting, 10*time.Millisecond) {
 			return context.Cause(counting)

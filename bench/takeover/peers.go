@@ -31,7 +31,7 @@ func measurePeers(ctx context.Context, o options) error {
 	var names []string
 	for range o.peerTrials {
 		cmd := exec.CommandContext(ctx, filepath.Join(o.peers, "probes.sh"), "failover", "failover-streams")
-		cmd.Env = append(os.Environ(), "BROKER="+o.brokers()[0])
+		cmd.Env = append(os.Environ(), "BROKER="+o.Brokers()[0])
 		cmd.Stderr = os.Stderr
 		out, err := cmd.Output()
 		if err != nil {

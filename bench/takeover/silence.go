@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/likes"
 )
 
@@ -73,78 +74,55 @@ func (s *silence) longest() (time.Duration, int) {
 	return s.most, len(s.late)
 }
 
-// follow reads running counts and final counts until ctx is done.
-func (s *silence) follow(ctx context.Context, brokers []string) error {
-	const finals = "video_aggregations_1"
-	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumeTopics("video_likes_live", finals),
-		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(time.Second))
-	if err != nil {
-		return fmt.Errorf("create reader: %w", err)
-	}
-	defer cl.Close()
-	for {
-		fetches := cl.PollFetches(ctx)
-		if ctx.Err() != nil {
-			return nil
+const finals = "video_aggregations_1"
+
+// see notes a running count or a final count.
+func (s *silence) see(r *kgo.Record, now time.Time) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r.Topic == finals {
+		if f, err := likes.ParseFinal(r.Value); err == nil && now.Sub(f.End) > lateAfter {
+			s.late[f.End] = true
 		}
-		if err := fetches.Err(); err != nil {
-			return fmt.Errorf("read counts: %w", err)
-		}
-		now := time.Now()
-		s.mu.Lock()
-		fetches.EachRecord(func(r *kgo.Record) {
-			if r.Topic == finals {
-				if f, err := likes.ParseFinal(r.Value); err == nil && now.Sub(f.End) > lateAfter {
-					s.late[f.End] = true
-				}
-				return
-			}
-			if at, known := s.last[string(r.Key)]; known {
-				s.most = max(s.most, now.Sub(at))
-			}
-			s.last[string(r.Key)] = now
-		})
-		s.mu.Unlock()
+		return nil
 	}
+	if at, known := s.last[string(r.Key)]; known {
+		s.most = max(s.most, now.Sub(at))
+	}
+	s.last[string(r.Key)] = now
+	return nil
 }
 
-// sendLikes sends a like to each video in turn, at the given rate per second, until ctx is done.
-func sendLikes(ctx context.Context, brokers []string, videos [][]string, rate int) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.DefaultProduceTopic("video_clicks_ingestion"),
+// sendLikes sends a like to each video in turn, at the rate of the options, until ctx is done.
+func sendLikes(ctx context.Context, o options, videos [][]string) error {
+	cl, err := o.NewClient(kgo.DefaultProduceTopic("video_clicks_ingestion"),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.UnknownTopicRetries(-1)) // the broker may not have learned of the new topic yet
 	if err != nil {
-		return fmt.Errorf("create producer: %w", err)
+		return err
 	}
 	defer cl.Close()
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	beat := time.NewTicker(time.Millisecond)
-	defer beat.Stop()
-	began := time.Now()
-	for sent := 0; ; {
-		for ; sent < int(time.Since(began).Seconds()*float64(rate)); sent++ {
-			from := sent % partitions
-			r := &kgo.Record{Partition: int32(from), Value: []byte(videos[from][sent/partitions%partitions])}
-			cl.Produce(ctx, r, func(_ *kgo.Record, err error) {
-				if err != nil && ctx.Err() == nil {
-					fail(fmt.Errorf("send a like: %w", err))
-				}
-			})
-		}
-		select {
-		case <-beat.C:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
+	sent := 0
+	probe.Pace(ctx, o.rate, func() {
+		from := sent % partitions
+		r := &kgo.Record{Partition: int32(from), Value: []byte(videos[from][sent/partitions%partitions])}
+		sent++
+		cl.Produce(ctx, r, func(_ *kgo.Record, err error) {
+			if err != nil && ctx.Err() == nil {
+				fail(fmt.Errorf("send a like: %w", err))
+			}
+		})
+	})
+	return context.Cause(ctx)
 }
 
 // coordinator returns the broker that coordinates the PARTITION stage's consumer group.
-func coordinator(ctx context.Context, brokers []string) (int32, error) {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...))
+func coordinator(ctx context.Context, o options) (int32, error) {
+	cl, err := o.NewClient() // a new one, which remembers no earlier coordinator
 	if err != nil {
-		return 0, fmt.Errorf("create client: %w", err)
+		return 0, err
 	}
 	defer cl.Close()
 	const group = "distirbuted-video-clicks-counter"

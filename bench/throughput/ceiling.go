@@ -15,7 +15,7 @@ import (
 // stores and publishes nothing. It runs in a process of its own, and prints two numbers: the nanoseconds that
 // the counting took, and the peak memory of the process in bytes.
 func countInMaps(ctx context.Context, o options, topic string) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.ConsumeTopics(topic),
+	cl, err := o.NewClient(kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	if err != nil {
 		return err

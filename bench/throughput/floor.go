@@ -9,9 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/likes"
 	"distributed-counter/processor/transaction"
 )
@@ -25,22 +23,17 @@ const (
 // measureFloor measures the contestant named "floor", which knows all rows beforehand and only writes them. It
 // reads no likes, and writes neither a changelog nor running counts. So it shows how much of the broker's
 // CPU time the final counts alone take. It runs in this process, with one producer for each topic of final counts.
-func measureFloor(ctx context.Context, o options, w *workload, n names) (result, error) {
+func measureFloor(ctx context.Context, o options, w *workload, run *rig.Run) (result, error) {
 	want := w.expected()
 	var rows [len(windows)][]row
 	w.eachRow(func(r row) { rows[r.window] = append(rows[r.window], r) })
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker))
-	if err != nil {
-		return result{}, err
-	}
-	defer cl.Close()
-	if err := createFinal(ctx, kadm.NewClient(cl), n); err != nil {
+	if err := o.Create(ctx, 1, nil, run.Topics.Aggregations[:]...); err != nil {
 		return result{}, err
 	}
 	var failures [len(windows)]error
 	var writers sync.WaitGroup
 	first := now(o, os.Getpid())
-	for i, topic := range n.final {
+	for i, topic := range run.Topics.Aggregations {
 		writers.Go(func() { failures[i] = writeRows(ctx, o, topic, rows[i]) })
 	}
 	writers.Wait()
@@ -48,7 +41,7 @@ func measureFloor(ctx context.Context, o options, w *workload, n names) (result,
 	if err := errors.Join(failures[:]...); err != nil {
 		return result{}, fmt.Errorf("write final counts: %w", err)
 	}
-	if _, err := (output{n, want, os.Getpid()}).await(ctx, o); err != nil {
+	if _, err := (output{run.Topics.Aggregations[:], want, os.Getpid()}).await(ctx, o); err != nil {
 		return result{}, err
 	}
 	return result{
@@ -59,7 +52,7 @@ func measureFloor(ctx context.Context, o options, w *workload, n names) (result,
 
 // writeRows writes rows to a topic, in the format of our processor. Each row's total is just its count.
 func writeRows(ctx context.Context, o options, topic string, rows []row) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker))
+	cl, err := o.NewClient()
 	if err != nil {
 		return err
 	}

@@ -10,10 +10,10 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
@@ -34,30 +34,25 @@ func buildJava(ctx context.Context, who string) error {
 
 // measureJava measures a contestant of bench/peers/windows, from the first like that it counts: the start of its JVM
 // is left out.
-func measureJava(ctx context.Context, o options, w *workload, n names, who string) (result, error) {
+func measureJava(ctx context.Context, o options, w *workload, run *rig.Run, who string) (result, error) {
 	if w.keyed {
 		return result{}, errors.New("it knows no idempotency keys: leave the workload keyed out")
 	}
 	want := w.expected()
-	dir, err := os.MkdirTemp(o.dir, "bench-")
-	if err != nil {
-		return result{}, err
-	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	cl, err := o.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err != nil {
 		return result{}, err
 	}
 	defer cl.Close()
-	if err := createFinal(ctx, kadm.NewClient(cl), n); err != nil {
+	if err := o.Create(ctx, 1, nil, run.Topics.Aggregations[:]...); err != nil {
 		return result{}, err
 	}
 
 	ctx, end := context.WithTimeout(ctx, giveUp)
 	defer end()
 	cmd := exec.CommandContext(ctx, javaScript, who)
-	cmd.Env = append(os.Environ(), "BROKER="+o.broker, "TOPIC="+n.ingestion, "FOLDER="+dir,
-		fmt.Sprint("PARTITIONS=", o.parts), fmt.Sprint("LIKES=", w.likes),
+	cmd.Env = append(os.Environ(), "BROKER="+o.Broker, "TOPIC="+run.Topics.Ingestion,
+		"FOLDER="+run.Folder, fmt.Sprint("PARTITIONS=", o.parts), fmt.Sprint("LIKES=", w.likes),
 		fmt.Sprint("SPAN_MS=", w.span.Milliseconds()))
 	cmd.Stderr = os.Stderr
 	stdout, err := cmd.StdoutPipe()
@@ -77,10 +72,10 @@ func measureJava(ctx context.Context, o options, w *workload, n names, who strin
 	var last instant
 	g, closing := errgroup.WithContext(ctx)
 	closing, closed := context.WithCancel(closing)
-	g.Go(func() error { return closeWindows(closing, cl, o, w, n) })
+	g.Go(func() error { return closeWindows(closing, cl, o, w, run) })
 	g.Go(func() (err error) {
 		defer closed()
-		last, err = output{n, want, pid}.await(closing, o)
+		last, err = output{run.Topics.Aggregations[:], want, pid}.await(closing, o)
 		return err
 	})
 	if err := g.Wait(); err != nil {
@@ -109,7 +104,7 @@ func readMarks(o options, pid int, stdout io.Reader) (first, half, all instant, 
 
 // closeWindows sends later likes until ctx ends. Only these close the last windows: unlike our processor, the other
 // contestants do not follow the clock when the likes end. The windows of the later likes stay open.
-func closeWindows(ctx context.Context, cl *kgo.Client, o options, w *workload, n names) error {
+func closeWindows(ctx context.Context, cl *kgo.Client, o options, w *workload, run *rig.Run) error {
 	const (
 		longest = 10 * time.Minute
 		videos  = 32 // for each partition, so that every partition after the repartitioning gets some
@@ -121,7 +116,8 @@ func closeWindows(ctx context.Context, cl *kgo.Client, o options, w *workload, n
 		records := make([]*kgo.Record, videos*o.parts)
 		for i := range records {
 			records[i] = &kgo.Record{
-				Topic: n.ingestion, Partition: int32(i % o.parts), Timestamp: at, Value: fmt.Append(nil, "later-", i),
+				Topic: run.Topics.Ingestion, Partition: int32(i % o.parts),
+				Timestamp: at, Value: fmt.Append(nil, "later-", i),
 			}
 		}
 		if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil && ctx.Err() == nil {

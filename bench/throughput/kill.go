@@ -7,35 +7,35 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
 
 // measureKilled measures our processor with a SIGKILL halfway. The result covers both processes, from the
 // first start to the last row.
-func measureKilled(ctx context.Context, o options, w *workload, n names, cfg program.Config) (result, error) {
+func measureKilled(ctx context.Context, o options, w *workload, run *rig.Run) (result, error) {
 	want := w.expected()
 	began := now(o, 0)
-	first, err := program.Start(ctx, cfg)
+	first, err := run.Start(ctx, o.processor)
 	if err != nil {
 		return result{}, err
 	}
-	summed, err := awaitSummed(ctx, o, n, int64(w.likes/2))
+	summed, err := awaitSummed(ctx, o, run, int64(w.likes/2))
 	cpu, peak := program.CPU(first.PID()), program.Peak(first.PID())
-	if err := errors.Join(err, first.Kill()); err != nil {
+	if err := errors.Join(err, run.Kill(first)); err != nil {
 		return result{}, err
 	}
 	fmt.Printf("killed after %d likes, at a peak of %d MB\n", summed, peak>>20)
-	second, err := program.Start(ctx, cfg)
+	second, err := run.Start(ctx, o.processor)
 	if err != nil {
 		return result{}, err
 	}
-	last, err := output{n, want, second.PID()}.await(ctx, o)
-	usage, stopped := second.Stop()
+	last, err := output{run.Topics.Aggregations[:], want, second.PID()}.await(ctx, o)
+	usage, stopped := run.Stop(second)
 	if err = errors.Join(err, stopped); err == nil && o.audit != "" {
-		err = audit(ctx, o, n)
+		err = audit(ctx, o, run)
 	}
 	return result{
 		who: "ours, killed", likes: w.likes, took: last.at.Sub(began.at), cpu: cpu + last.cpu,
@@ -44,17 +44,13 @@ func measureKilled(ctx context.Context, o options, w *workload, n names, cfg pro
 }
 
 // awaitSummed waits until the group's offsets add up to at least so many likes, and returns their sum.
-func awaitSummed(ctx context.Context, o options, n names, least int64) (int64, error) {
+func awaitSummed(ctx context.Context, o options, run *rig.Run, least int64) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, giveUp)
 	defer cancel()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker))
-	if err != nil {
-		return 0, err
-	}
-	defer cl.Close()
+	var err error
 	for wait.Sleep(ctx, 200*time.Millisecond) {
 		var offsets kadm.OffsetResponses
-		offsets, err = kadm.NewClient(cl).FetchOffsets(ctx, n.group) // fails until the group has a coordinator
+		offsets, err = o.Admin.FetchOffsets(ctx, run.Topics.Ingestion) // fails until the group is there
 		sum := int64(0)
 		offsets.Each(func(o kadm.OffsetResponse) { sum += max(o.At, 0) })
 		if sum >= least {

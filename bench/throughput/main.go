@@ -19,13 +19,12 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker")
-	flag.IntVar(&o.brokerPID, "broker-pid", 0, "the broker's process id, to measure its CPU time")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
 	flag.StringVar(&o.before, "before", "", "path of an older processor; it is measured if -who includes \"before\"")
 	flag.IntVar(&o.likes, "likes", 2_000_000, "likes per run")
@@ -41,7 +40,6 @@ func main() {
 		"contestants, separated by commas: ours (our processor), streams (Kafka Streams), jet (Hazelcast Jet), "+
 			"walk (only reads the likes), floor (only writes the final counts), ceiling (reads, and counts in maps)")
 	flag.StringVar(&o.chart, "chart", "", "file for a chart of the results, as SVG")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores during a run")
 	flag.StringVar(&o.peers, "peers", "",
 		"folder with bench.sh, which runs contestants that are not built in")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
@@ -51,13 +49,12 @@ func main() {
 	flag.BoolVar(&o.kill, "kill", false, "kill our processor once it has summed half of the likes, and start it again")
 	flag.BoolVar(&o.growth, "growth", false, "measure only our processor, with growing numbers of videos and partitions")
 	flag.StringVar(&o.ceiling, "ceiling", "", "count the likes of this topic in maps, and exit (used by bench itself)")
-	program.Main("bench", func(ctx context.Context) error { return run(ctx, o) })
+	o.Main("bench", func(ctx context.Context) error { return run(ctx, o) })
 }
 
 // options holds the command's flags.
 type options struct {
-	broker    string
-	brokerPID int
+	*rig.Rig
 	processor string
 	before    string
 	likes     int
@@ -71,7 +68,6 @@ type options struct {
 	work      string
 	who       string
 	chart     string
-	dir       string
 	peers     string
 	profile   string
 	profiled  time.Duration

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
@@ -82,30 +82,34 @@ func cmpBy(f func(result) int64) func(a, b result) int {
 
 // measure makes one run: it loads the topic, starts the contestant, waits for its
 // last row, and stops it.
-func measure(ctx context.Context, o options, w *workload, who, run string) (_ result, err error) {
+func measure(ctx context.Context, o options, w *workload, who, name string) (_ result, err error) {
 	if o.peers != "" && !isJava(who) && !slices.Contains([]string{"ceiling", "walk", "floor", "ours", "before"}, who) {
 		return measurePeer(ctx, o, w, who)
 	}
-	n := namesOf(run)
-	defer func() { err = errors.Join(err, drop(o, n)) }()
-	if who == "floor" {
-		return measureFloor(ctx, o, w, n)
+	run, err := o.Begin(rig.Partitions(o.parts)...)
+	if err != nil {
+		return result{}, err
 	}
-	if err := load(ctx, o, w, n.ingestion); err != nil {
+	defer run.End(&err)
+	run.OwnTopics(name)
+	if who == "floor" {
+		return measureFloor(ctx, o, w, run)
+	}
+	if err := load(ctx, o, w, run.Topics.Ingestion); err != nil {
 		return result{}, err
 	}
 	switch who {
 	case "ceiling":
-		return measureCeiling(ctx, o, w, n)
+		return measureCeiling(ctx, o, w, run)
 	case "walk":
-		return measureWalk(ctx, o, w, n)
+		return measureWalk(ctx, o, w, run)
 	case "streams", "jet":
-		return measureJava(ctx, o, w, n, who)
+		return measureJava(ctx, o, w, run, who)
 	case "ours":
-		return measureOurs(ctx, o, w, n)
+		return measureOurs(ctx, o, w, run)
 	case "before":
 		o.processor = o.before
-		r, err := measureOurs(ctx, o, w, n)
+		r, err := measureOurs(ctx, o, w, run)
 		r.who = who
 		return r, err
 	}
@@ -114,19 +118,20 @@ func measure(ctx context.Context, o options, w *workload, who, run string) (_ re
 
 // measureCeiling measures a plain franz-go consumer: it reads the likes and
 // counts them in maps, but stores nothing and publishes nothing.
-func measureCeiling(ctx context.Context, o options, w *workload, n names) (result, error) {
+func measureCeiling(ctx context.Context, o options, w *workload, run *rig.Run) (result, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return result{}, err
 	}
-	cmd := exec.CommandContext(ctx, self, "-broker", o.broker, "-likes", fmt.Sprint(w.likes), "-ceiling", n.ingestion)
+	cmd := exec.CommandContext(ctx, self,
+		"-broker", o.Broker, "-likes", fmt.Sprint(w.likes), "-ceiling", run.Topics.Ingestion)
 	cmd.Stderr = os.Stderr
-	before := program.CPU(o.brokerPID)
+	before := o.BrokerCPU()
 	out, err := cmd.Output()
 	if err != nil {
 		return result{}, fmt.Errorf("ceiling: %w", err)
 	}
-	r := result{who: "ceiling", likes: w.likes, brokerCPU: program.CPU(o.brokerPID) - before}
+	r := result{who: "ceiling", likes: w.likes, brokerCPU: o.BrokerCPU() - before}
 	if _, err := fmt.Sscan(string(out), &r.took, &r.rss); err != nil {
 		return result{}, fmt.Errorf("parse the ceiling's output %q: %w", out, err)
 	}
@@ -134,18 +139,13 @@ func measureCeiling(ctx context.Context, o options, w *workload, n names) (resul
 	return r, nil
 }
 
-func measureOurs(ctx context.Context, o options, w *workload, n names) (result, error) {
-	dir, err := os.MkdirTemp(o.dir, "bench-")
-	if err != nil {
-		return result{}, err
-	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
-	cfg := program.Config{Path: o.processor, Env: environment(o, n, dir), Log: filepath.Join(dir, "log")}
+func measureOurs(ctx context.Context, o options, w *workload, run *rig.Run) (result, error) {
+	run.Env = append(run.Env, environment(o)...)
 	if o.kill {
-		return measureKilled(ctx, o, w, n, cfg)
+		return measureKilled(ctx, o, w, run)
 	}
 	want := w.expected()
-	p, err := program.Start(ctx, cfg)
+	p, err := run.Start(ctx, o.processor)
 	if err != nil {
 		return result{}, err
 	}
@@ -159,18 +159,18 @@ func measureOurs(ctx context.Context, o options, w *workload, n names) (result, 
 		}
 		began <- ready
 	}()
-	last, err := output{n, want, p.PID()}.await(counting, o)
+	last, err := output{run.Topics.Aggregations[:], want, p.PID()}.await(counting, o)
 	ready := <-began
-	usage, stopped := p.Stop()
+	usage, stopped := run.Stop(p)
 	if err := errors.Join(err, ready.err, stopped); err != nil {
 		return result{}, err
 	}
 	if o.audit != "" {
-		if err := audit(ctx, o, n); err != nil {
+		if err := audit(ctx, o, run); err != nil {
 			return result{}, err
 		}
 	}
-	bytes, err := written(ctx, o, n, w.likes)
+	bytes, err := written(ctx, o, run, w.likes)
 	if err != nil {
 		return result{}, err
 	}
@@ -196,26 +196,14 @@ func whenReady(ctx context.Context, o options, p *program.Program) readiness {
 	return readiness{at, err}
 }
 
-// environment returns the processor's settings for a run: the broker, the run's own
-// topics, group and folder, the numbers of partitions, and the memory. Event time is the
-// timestamp that the benchmark gave each like. All other settings have their defaults.
-func environment(o options, n names, dir string) []string {
-	env := []string{
-		"MODE=prod", "KAFKA_BROKERS=" + o.broker, "KAFKA_GROUP_ID_FOR_WORKER=" + n.group,
-		"VIDEO_EVENTS_INGESTION_TOPIC_NAME=" + n.ingestion,
-		fmt.Sprint("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=", o.parts),
-		"VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME=" + n.log,
-		fmt.Sprint("VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=", o.parts),
-		"VIDEO_LIKES_LIVE_TOPIC_NAME=" + n.live, "VIDEO_CLICKS_DEAD_TOPIC_NAME=" + n.dead,
-		"COUNTER_EVENT_TIME=create", "COUNTER_DATA_DIR=" + dir,
-	}
+// environment returns the processor's settings that differ from the defaults, apart from those of the rig. Event
+// time is the timestamp that the benchmark gave each like.
+func environment(o options) []string {
+	env := []string{"MODE=prod", "COUNTER_EVENT_TIME=create"}
 	// Older processors have no setting for their memory, and use as much memory as they need.
 	if help, err := exec.Command(o.processor, "-h").Output(); err == nil &&
 		strings.Contains(string(help), "COUNTER_MEMORY_MIB") {
 		env = append(env, fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory))
-	}
-	for i, minutes := range windows {
-		env = append(env, fmt.Sprintf("LIKES_%d_MIN_AGGREGATION_TOPIC_NAME=%s", minutes, n.final[i]))
 	}
 	return env
 }

@@ -25,14 +25,14 @@ type instant struct {
 }
 
 func now(o options, pid int) instant {
-	return instant{time.Now(), program.CPU(pid), program.CPU(o.brokerPID)}
+	return instant{time.Now(), program.CPU(pid), o.BrokerCPU()}
 }
 
 // output holds the expected output of a run, and the id of the process that has to produce that output.
 type output struct {
-	names
-	want answer
-	pid  int
+	topics []string // of final counts
+	want   answer
+	pid    int
 }
 
 // await waits for the final counts, and returns the instant at which the last one became
@@ -42,8 +42,8 @@ type output struct {
 func (n output) await(ctx context.Context, o options) (instant, error) {
 	ctx, cancel := context.WithTimeout(ctx, giveUp)
 	defer cancel()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker),
-		kgo.ConsumeTopics(n.final[:]...),
+	cl, err := o.NewClient(
+		kgo.ConsumeTopics(n.topics...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.MetadataMinAge(100*time.Millisecond),
@@ -52,7 +52,7 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 		return instant{}, err
 	}
 	defer cl.Close()
-	cl.PauseFetchTopics(n.final[:]...)
+	cl.PauseFetchTopics(n.topics...)
 	got := rows{starts: make(map[string]time.Time)}
 	last, end := instant{}, int64(0)
 	tick := time.NewTicker(lookEvery)
@@ -65,7 +65,7 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 				n.want.rows, got.rows, end, ctx.Err())
 		case <-tick.C:
 		}
-		ends, err := kadm.NewClient(cl).ListCommittedOffsets(ctx, n.final[:]...)
+		ends, err := kadm.NewClient(cl).ListCommittedOffsets(ctx, n.topics...)
 		if kerr.IsRetriable(err) { // a new topic may not have a leader yet
 			continue
 		}
@@ -81,7 +81,7 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 		if uint64(sum) < n.want.rows || time.Since(last.at) < quiet {
 			continue
 		}
-		if err := got.read(ctx, cl, n.names); err != nil {
+		if err := got.read(ctx, cl, n.topics); err != nil {
 			return last, err
 		}
 		if got.rows >= n.want.rows {
@@ -95,9 +95,9 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 
 // read resumes fetching, reads the rows that are there, and pauses fetching
 // again.
-func (r *rows) read(ctx context.Context, cl *kgo.Client, n names) error {
-	cl.ResumeFetchTopics(n.final[:]...)
-	defer cl.PauseFetchTopics(n.final[:]...)
+func (r *rows) read(ctx context.Context, cl *kgo.Client, topics []string) error {
+	cl.ResumeFetchTopics(topics...)
+	defer cl.PauseFetchTopics(topics...)
 	for {
 		poll, cancel := context.WithTimeout(ctx, time.Second)
 		fetches := cl.PollFetches(poll)

@@ -33,7 +33,7 @@ type peerRun struct {
 // program, checks its output and prints the result.
 func measurePeer(ctx context.Context, o options, w *workload, who string) (result, error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(o.peers, "bench.sh"), w.name, strconv.Itoa(w.likes), "1", who)
-	cmd.Env = append(os.Environ(), "BROKER="+o.broker)
+	cmd.Env = append(os.Environ(), "BROKER="+o.Broker)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -14,30 +14,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/internal/recordbatch"
 )
 
 // measureWalk measures the contestant "walk", which only fetches the likes, verifies the checksums, and steps from
 // record to record. No counter can read for less. It runs in this process.
-func measureWalk(ctx context.Context, o options, w *workload, n names) (result, error) {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker))
-	if err != nil {
-		return result{}, err
-	}
-	defer cl.Close()
-	admin := kadm.NewClient(cl)
-	topics, err := admin.ListTopics(ctx, n.ingestion)
+func measureWalk(ctx context.Context, o options, w *workload, run *rig.Run) (result, error) {
+	topics, err := o.Admin.ListTopics(ctx, run.Topics.Ingestion)
 	if err := errors.Join(err, topics.Error()); err != nil {
-		return result{}, fmt.Errorf("describe %s: %w", n.ingestion, err)
+		return result{}, fmt.Errorf("describe %s: %w", run.Topics.Ingestion, err)
 	}
-	topic := topics[n.ingestion]
+	topic := topics[run.Topics.Ingestion]
 	runtime.GC() // the garbage from loading is not this contestant's
 	var walked atomic.Int64
 	var g errgroup.Group
 	first := now(o, os.Getpid())
 	for _, p := range topic.Partitions {
 		g.Go(func() error {
-			likes, err := walk(ctx, cl.Broker(int(p.Leader)), topic, p.Partition)
+			likes, err := walk(ctx, o.Kafka.Broker(int(p.Leader)), topic, p.Partition)
 			walked.Add(likes)
 			return err
 		})

@@ -92,9 +92,8 @@ func (w *workload) String() string {
 // every run chooses the same videos.
 func newRandom() *rand.Rand { return rand.New(rand.NewSource(2)) }
 
-// each calls f for each like, in order of event time. It stops at the first
-// error.
-func (w *workload) each(f func(i int, l like) error) error {
+// each calls f for each like, in order of event time. It stops when f reports false.
+func (w *workload) each(f func(i int, l like) bool) {
 	next := w.pick(newRandom())
 	kept := retryAfter
 	if w.late {
@@ -116,11 +115,10 @@ func (w *workload) each(f func(i int, l like) error) error {
 		if w.keyed {
 			l.key = fmt.Appendf(nil, "5f2b0f5e-0a8e-4d0c-8a36-%012d", key)
 		}
-		if err := f(i, l); err != nil {
-			return err
+		if !f(i, l) {
+			return
 		}
 	}
-	return nil
 }
 
 // windows holds the lengths of the counted windows, in minutes.
@@ -176,7 +174,7 @@ func (w *workload) eachRow(f func(row)) {
 			}
 			clear(counts)
 		}
-		_ = w.each(func(_ int, l like) error {
+		w.each(func(_ int, l like) bool {
 			if s := l.at.Truncate(length); !s.Equal(start) {
 				flush()
 				start = s
@@ -184,7 +182,7 @@ func (w *workload) eachRow(f func(row)) {
 			if !l.repeats {
 				counts[string(l.id)]++
 			}
-			return nil
+			return true
 		})
 		flush()
 	}

@@ -6,17 +6,13 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/bench/internal/rig"
 )
 
 // written describes how many bytes per like a run of our processor has left in the broker's logs.
-func written(ctx context.Context, o options, n names, likes int) (string, error) {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker))
-	if err != nil {
-		return "", err
-	}
-	defer cl.Close()
-	brokers, err := kadm.NewClient(cl).DescribeAllLogDirs(ctx, nil)
+func written(ctx context.Context, o options, run *rig.Run, likes int) (string, error) {
+	brokers, err := o.Admin.DescribeAllLogDirs(ctx, nil)
 	perLike := make(map[string]float64)
 	brokers.Each(func(d kadm.DescribedLogDir) {
 		err = errors.Join(err, d.Err)
@@ -26,9 +22,9 @@ func written(ctx context.Context, o options, n names, likes int) (string, error)
 		return "", fmt.Errorf("describe the broker's logs: %w", err)
 	}
 	final := 0.0
-	for _, topic := range n.final {
+	for _, topic := range run.Topics.Aggregations {
 		final += perLike[topic]
 	}
 	return fmt.Sprintf("bytes per like: final %.0f, changelog %.0f, sums %.0f, running %.0f",
-		final, perLike[n.log+"-changelog"], perLike[n.log], perLike[n.live]), nil
+		final, perLike[run.Topics.Changelog], perLike[run.Topics.Repartition], perLike[run.Topics.Live]), nil
 }

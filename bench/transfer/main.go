@@ -16,29 +16,27 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker, which must be empty")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the processor")
 	flag.StringVar(&o.counter, "counter", "dist/counter", "the program to measure")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for files, stores and logs during a run")
 	flag.StringVar(&o.rows, "rows", "1000000,10000000", "the numbers of totals, one for each run")
-	program.Main("bench transfer", o.run)
+	o.Main("bench transfer", o.run)
 }
 
 // options holds the command's flags.
-type options struct{ broker, processor, counter, dir, rows string }
+type options struct {
+	*rig.Rig
+	processor, counter, rows string
+}
 
 func (o *options) run(ctx context.Context) error {
 	var sizes []int
@@ -49,18 +47,12 @@ func (o *options) run(ctx context.Context) error {
 		}
 		sizes = append(sizes, n)
 	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.MetadataMinAge(10*time.Millisecond))
-	if err != nil {
-		return fmt.Errorf("create client: %w", err)
-	}
-	defer cl.Close()
-	admin := kadm.NewClient(cl)
-	if err := program.CheckEmpty(ctx, admin); err != nil {
+	if err := o.Claim(ctx); err != nil {
 		return err
 	}
 	fmt.Println("command        rows   seconds   CPU s   peak MB   processor's CPU s")
 	for _, rows := range sizes {
-		if err := errors.Join(o.measure(ctx, rows), program.DeleteTopics(ctx, admin)); err != nil {
+		if err := o.measure(ctx, rows); err != nil {
 			return err
 		}
 	}
@@ -68,32 +60,28 @@ func (o *options) run(ctx context.Context) error {
 }
 
 func (o *options) measure(ctx context.Context, rows int) (err error) {
-	dir, err := os.MkdirTemp(o.dir, "bench-transfer-")
-	if err != nil {
-		return fmt.Errorf("make a folder: %w", err)
-	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
-	in, out := filepath.Join(dir, "in.csv"), filepath.Join(dir, "out.csv")
-	if err := writeTotals(in, rows); err != nil {
-		return fmt.Errorf("write the totals: %w", err)
-	}
-	env := []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_DATA_DIR=" + filepath.Join(dir, "data"), "TMPDIR=" + dir}
-	p, err := program.Start(ctx, program.Config{Path: o.processor, Log: filepath.Join(dir, "log"), Env: env})
+	run, err := o.Begin()
 	if err != nil {
 		return err
 	}
-	defer func() {
-		_, stopped := p.Stop()
-		err = errors.Join(err, stopped)
-	}()
-	if _, err := p.Ready(ctx); err != nil {
+	defer run.End(&err)
+	in, out := run.Path("in.csv"), run.Path("out.csv")
+	if err := writeTotals(in, rows); err != nil {
+		return fmt.Errorf("write the totals: %w", err)
+	}
+	run.Env = append(run.Env, "TMPDIR="+run.Folder)
+	p, err := run.Ready(ctx, o.processor)
+	if err != nil {
 		return err
 	}
 	for _, args := range [][]string{{"import", "--yes", in}, {"export", "--wait", out}} {
 		began, before := time.Now(), program.CPU(p.PID())
-		usage, err := o.execute(ctx, env, args)
+		var output bytes.Buffer
+		cmd := exec.CommandContext(ctx, o.counter, args...)
+		cmd.Stdout, cmd.Stderr = &output, &output
+		usage, err := run.Execute(cmd)
 		if err != nil {
-			return err
+			return fmt.Errorf("counter %s: %w\n%s", args[0], err, output.Bytes())
 		}
 		took, cpu, processor := time.Since(began).Seconds(), usage.CPU.Seconds(), program.CPU(p.PID())-before
 		fmt.Printf("%-8s %10d %9.1f %7.1f %9d %19.1f\n", args[0], rows, took, cpu, usage.Peak>>20, processor.Seconds())
@@ -102,30 +90,6 @@ func (o *options) measure(ctx context.Context, rows int) (err error) {
 			program.Value{N: float64(usage.Peak >> 20), Unit: "peak-MB"})
 	}
 	return compare(in, out)
-}
-
-// execute runs counter to its end.
-func (o *options) execute(ctx context.Context, env, args []string) (usage program.Usage, err error) {
-	var output bytes.Buffer
-	cmd := exec.CommandContext(ctx, o.counter, args...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), env...), &output, &output
-	if err := cmd.Start(); err != nil {
-		return usage, fmt.Errorf("start counter: %w", err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
-	for {
-		select {
-		case <-time.After(10 * time.Millisecond):
-			usage.Peak = max(usage.Peak, program.Peak(cmd.Process.Pid))
-		case err := <-ended:
-			if err != nil {
-				return usage, fmt.Errorf("counter %s: %w\n%s", args[0], err, output.Bytes())
-			}
-			usage.CPU = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-			return usage, nil
-		}
-	}
 }
 
 // writeTotals writes a file with ids in the form of UUIDs, in no order.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"sync"
@@ -14,17 +13,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/bench/internal/probe"
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 	"distributed-counter/likes"
 )
 
 const (
-	hot        = 1_000   // the number of hot videos; they get half of the requests
-	requests   = 2_000   // per second
-	changes    = 1_000   // how many running counts are published per second while requests are sent
-	clients    = 16      // connections
-	partitions = 3       // of each topic
-	buffered   = 100_000 // the maximum number of records that wait to be sent
+	hot        = 1_000 // the number of hot videos; they get half of the requests
+	requests   = 2_000 // per second
+	changes    = 1_000 // how many running counts are published per second while requests are sent
+	clients    = 16    // connections
+	partitions = 3     // of each topic
 	flushTime  = 10 * time.Second
 )
 
@@ -36,13 +36,9 @@ type publisher struct {
 }
 
 func newPublisher(o options) (*publisher, error) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.MaxBufferedRecords(buffered),
-		kgo.ProducerLinger(10*time.Millisecond))
-	if err != nil {
-		return nil, fmt.Errorf("make Kafka client: %w", err)
-	}
-	return &publisher{client: client, topics: likes.DefaultTopics()}, nil
+	client, err := o.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerLinger(10*time.Millisecond))
+	return &publisher{client: client, topics: likes.DefaultTopics()}, err
 }
 
 // videoID returns the id of video i. The ids are scrambled, because real ids do not arrive in sorted order either.
@@ -67,33 +63,23 @@ func (p *publisher) record(i int, total int64) *kgo.Record {
 
 // fill creates the topics and publishes counts of all videos. It skips the videos whose counts an
 // earlier run has published. It estimates the number of these videos from the topic's end offsets.
-func (p *publisher) fill(ctx context.Context, videos int) error {
-	admin := kadm.NewClient(p.client)
+func (p *publisher) fill(ctx context.Context, o options) error {
 	for _, topic := range append(p.topics.Aggregations[:], p.topics.Live) {
-		if _, err := admin.CreateTopic(ctx, partitions, 1, nil, topic); err != nil &&
-			!errors.Is(err, kerr.TopicAlreadyExists) {
-			return fmt.Errorf("create topic %s: %w", topic, err)
+		if err := o.Create(ctx, partitions, nil, topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+			return err
 		}
 	}
-	ends, err := admin.ListEndOffsets(ctx, p.topics.Live)
+	ends, err := o.Admin.ListEndOffsets(ctx, p.topics.Live)
 	if err != nil {
 		return fmt.Errorf("list offsets: %w", err)
 	}
 	published := 0
 	ends.Each(func(o kadm.ListedOffset) { published += int(o.Offset) })
-	var failed error
-	var once sync.Once
-	for i := max(0, published-buffered); i < videos; i++ {
-		p.client.Produce(ctx, p.record(i, 1), func(_ *kgo.Record, err error) {
-			if err != nil {
-				once.Do(func() { failed = err })
-			}
-		})
-	}
-	if err := p.client.Flush(ctx); err != nil {
-		return fmt.Errorf("publish counts: %w", err)
-	}
-	return failed
+	return o.Load(ctx, func(send func(*kgo.Record) bool) {
+		for i := max(0, published-rig.Buffered); i < o.videos && send(p.record(i, 1)); {
+			i++
+		}
+	}, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 }
 
 // change publishes new counts until ctx is done. Half of the counts are of hot videos.
@@ -149,7 +135,7 @@ func request(ctx context.Context, url string, o options) (a answers, err error) 
 					path, times = "/config.json", &a.plain
 				}
 				began := time.Now()
-				failed := get(ctx, client, url+path)
+				failed := probe.Send(ctx, client, http.MethodGet, url+path, "", nil)
 				took := time.Since(began)
 				mu.Lock()
 				*times, err = append(*times, took), errors.Join(err, failed)
@@ -162,23 +148,4 @@ func request(ctx context.Context, url string, o options) (a answers, err error) 
 	}
 	wait.Wait()
 	return a, err
-}
-
-func get(ctx context.Context, client *http.Client, url string) error {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return fmt.Errorf("make request: %w", err)
-	}
-	answer, err := client.Do(r)
-	if err != nil {
-		return fmt.Errorf("request counts: %w", err)
-	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("request counts: %s", answer.Status)
-	}
-	if _, err := io.Copy(io.Discard, answer.Body); err != nil {
-		return fmt.Errorf("read counts: %w", err)
-	}
-	return nil
 }

@@ -14,19 +14,18 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 // options holds the command's flags.
 type options struct {
-	broker  string
+	*rig.Rig
 	gateway string
-	dir     string
 	videos  int
 	streams int
 	memory  bool
@@ -35,40 +34,41 @@ type options struct {
 }
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program to measure")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for the gateway's counts and log during a run")
 	flag.IntVar(&o.videos, "videos", 10_000_000, "number of videos that have counts")
 	flag.IntVar(&o.streams, "streams", 1000,
 		"streams of server-sent events to open in the last run; each follows ten videos")
 	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, without COUNTER_GATEWAY_DIR")
 	flag.DurationVar(&o.span, "span", 15*time.Second, "how long requests are sent after each start")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last run")
-	program.Main("bench videos", func(ctx context.Context) error { return run(ctx, o) })
+	o.Main("bench videos", func(ctx context.Context) error { return run(ctx, o) })
 }
 
 func run(ctx context.Context, o options) (err error) {
 	if flag.NArg() > 0 || o.videos < hot || o.streams < 0 {
 		return fmt.Errorf("usage: videos [flags], with -videos at least %d; see -h", hot)
 	}
-	dir, err := os.MkdirTemp(o.dir, "bench-videos-")
+	run, err := o.Begin("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=0")
 	if err != nil {
-		return fmt.Errorf("make a folder: %w", err)
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
+	defer run.End(&err)
+	if !o.memory {
+		run.Env = append(run.Env, "COUNTER_GATEWAY_DIR="+run.Path("counts"))
+	}
 	p, err := newPublisher(o)
 	if err != nil {
 		return err
 	}
 	defer p.client.Close()
-	if err := p.fill(ctx, o.videos); err != nil {
+	if err := p.fill(ctx, o); err != nil {
 		return err
 	}
 	fmt.Printf("%-8s %8s %7s %11s %8s %11s   %s\n", "start", "ready s", "CPU s", "resident MB", "peak MB", "µs/request",
 		program.Columns)
 	for _, kind := range []string{"empty", "warm", "killed", "streams"} {
-		if err := measure(ctx, o, p, dir, kind); err != nil {
+		if err := measure(ctx, o, p, run, kind); err != nil {
 			return fmt.Errorf("run %q: %w", kind, err)
 		}
 	}
@@ -77,44 +77,23 @@ func run(ctx context.Context, o options) (err error) {
 
 // measure starts a gateway, sends requests to it, and stops it. The argument kind names the run.
 // In the run "warm", measure kills the gateway at the end, so that the next run, "killed", starts after a crash.
-func measure(ctx context.Context, o options, p *publisher, dir, kind string) (err error) {
-	addr, err := program.FreeAddr()
+func measure(ctx context.Context, o options, p *publisher, run *rig.Run, kind string) error {
+	g, url, err := run.Serve(ctx, o.gateway, "COUNTER_GATEWAY_ADDR")
 	if err != nil {
 		return err
 	}
-	env := []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_GATEWAY_ADDR=" + addr,
-		"COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=0"}
-	if !o.memory {
-		env = append(env, "COUNTER_GATEWAY_DIR="+filepath.Join(dir, "counts"))
-	}
-	g, err := program.Start(ctx, program.Config{Path: o.gateway, Env: env, Log: filepath.Join(dir, "log")})
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if kind == "warm" {
-			err = errors.Join(err, g.Kill())
-			return
-		}
-		_, stopped := g.Stop()
-		err = errors.Join(err, stopped)
-	}()
-	ready, err := g.Ready(ctx)
-	if err != nil {
-		return err
-	}
+	took := time.Since(g.Began).Seconds()
 	starting := program.CPU(g.PID())
 	if kind != "streams" {
 		o.streams, o.profile = 0, ""
 	}
-	a, err := load(ctx, o, p, g, "http://"+addr)
+	a, err := load(ctx, o, p, g, url)
 	if err != nil {
 		return err
 	}
 	requests := len(a.cold) + len(a.warm) + len(a.plain)
 	each := float64((program.CPU(g.PID()) - starting).Microseconds()) / float64(requests)
 	resident, peak := float64(program.Resident(g.PID()))/1e6, float64(program.Peak(g.PID()))/1e6
-	took := ready.Sub(g.Began).Seconds()
 	fmt.Printf("%-8s %8.1f %7.1f %11.0f %8.0f %11.0f   %s  any video\n",
 		kind, took, starting.Seconds(), resident, peak, each, a.cold.Row())
 	fmt.Printf("%-58s   %s  one of the %d hot videos\n", "", a.warm.Row(), hot)
@@ -127,7 +106,10 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 		program.Value{N: resident, Unit: "resident-MB"}, program.Value{N: each, Unit: "CPU-µs/request"},
 		program.Value{N: float64(a.cold.At(.99).Microseconds()) / 1000, Unit: "cold-p99-ms"},
 		program.Value{N: float64(a.warm.At(.99).Microseconds()) / 1000, Unit: "warm-p99-ms"})
-	return nil
+	if kind == "warm" {
+		return run.Kill(g)
+	}
+	return run.StopAll()
 }
 
 // load sends requests to a gateway. Meanwhile it publishes new counts, and reads them from streams.

@@ -31,7 +31,8 @@ func startAttacker(ctx context.Context, o options, addr string) (*attacker, erro
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	a := &attacker{command: exec.CommandContext(ctx, self, "-attack", addr, "-videos", strconv.Itoa(o.videos))}
+	a := &attacker{command: exec.CommandContext(ctx, self,
+		"-broker", o.Broker, "-attack", addr, "-videos", strconv.Itoa(o.videos))}
 	a.command.Stdout, a.command.Stderr = &a.output, os.Stderr
 	if a.input, err = a.command.StdinPipe(); err != nil {
 		return nil, err

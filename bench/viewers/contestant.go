@@ -21,19 +21,12 @@ import (
 // contestant is a server that viewers connect to: either our gateway, or the reference server, which uses
 // the JavaScript implementation of Socket.IO.
 type contestant struct {
-	addr  string
-	url   string
-	pid   int
-	ours  *program.Program   // our gateway; nil if the contestant is the reference server
-	take  func(value []byte) // passes a running count to the contestant; nil if the contestant reads Kafka itself
-	close func() error
-}
-
-func (c *contestant) stop() error {
-	if c.close == nil {
-		return nil // it did not start
-	}
-	return c.close()
+	addr string
+	url  string
+	pid  int
+	ours *program.Program   // our gateway; nil if the contestant is the reference server
+	take func(value []byte) // passes a running count to the contestant; nil if the contestant reads Kafka itself
+	stop func()             // ends the reference server; our gateway ends with the run
 }
 
 // start starts a contestant and waits until it serves.
@@ -42,24 +35,20 @@ func start(ctx context.Context, o options, who string, k *counter) (*contestant,
 	if err != nil {
 		return nil, err
 	}
-	c := &contestant{addr: addr, url: "ws://" + addr + "/socket.io/"}
+	c := &contestant{addr: addr, url: "ws://" + addr + "/socket.io/", stop: func() {}}
 	switch who {
 	case "ours":
 		err = c.startOurs(ctx, o, k)
 	case "reference":
-		err = c.startReference(o)
+		if err = c.startReference(o); err == nil {
+			err = await(ctx, "http://"+addr+"/socket.io/?EIO=4&transport=polling")
+		}
 	default:
 		err = errors.New("-who names an unknown server: expected ours or reference")
 	}
-	switch {
-	case err != nil:
-	case c.ours != nil:
-		_, err = c.ours.Ready(ctx)
-	default:
-		err = await(ctx, "http://"+addr+"/socket.io/?EIO=4&transport=polling")
-	}
 	if err != nil {
-		return nil, errors.Join(err, c.stop())
+		c.stop()
+		return nil, err
 	}
 	return c, nil
 }
@@ -73,19 +62,12 @@ func (c *contestant) startOurs(ctx context.Context, o options, k *counter) error
 	if o.hostile {
 		perAddress, clients = max(share, o.viewers), 20*share
 	}
-	ours, err := program.Start(ctx, program.Config{Path: o.gateway, Log: filepath.Join(k.dir, "gateway"),
-		Env: append([]string{"COUNTER_GATEWAY_ADDR=" + c.addr,
-			fmt.Sprintf("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=%d", perAddress),
-			fmt.Sprintf("COUNTER_GATEWAY_CLIENTS=%d", clients)}, k.env...)})
-	if err != nil {
-		return err
+	ours, err := k.Ready(ctx, o.gateway, "COUNTER_GATEWAY_ADDR="+c.addr,
+		fmt.Sprint("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=", perAddress), fmt.Sprint("COUNTER_GATEWAY_CLIENTS=", clients))
+	if err == nil {
+		c.ours, c.pid = ours, ours.PID()
 	}
-	c.ours, c.pid = ours, ours.PID()
-	c.close = func() error {
-		_, err := ours.Stop()
-		return err
-	}
-	return nil
+	return err
 }
 
 // startReference starts the reference server, which reads records from a pipe.
@@ -113,13 +95,12 @@ func (c *contestant) startReference(o options) error {
 		return err
 	}
 	c.pid = command.Process.Pid
-	c.close = func() error {
+	c.stop = func() {
 		// Close the pipe first, since records may still be queued. Writing a record to an ended process would
 		// raise SIGPIPE, and end the benchmark.
 		_ = in.Close()
 		_ = command.Process.Signal(syscall.SIGTERM) // the server may have ended by itself
 		_ = command.Wait()                          // its exit status does not matter
-		return nil
 	}
 	return nil
 }

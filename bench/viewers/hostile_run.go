@@ -33,12 +33,11 @@ func measureHostile(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, k.stop(ctx)) }()
+	defer k.stop(&err)
 	s := hostileRun{o: o}
 	if s.gateway, err = start(ctx, o, "ours", k); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.gateway.stop()) }()
 	const phases = 3
 	s.ledger = newLedger(o, k, settle+phases*o.span)
 	if s.crowd, err = connectViewers(ctx, o, s.gateway.url, s.ledger); err != nil {

@@ -76,7 +76,7 @@ func (l *ledger) like(ctx context.Context, video int) error {
 	l.sent[video]++
 	acked := &l.acked[video][n]
 	l.k.client.Produce(ctx, &kgo.Record{
-		Topic: l.k.topics.Ingestion, Partition: int32(video % partitions), Value: []byte(videoID(video)),
+		Topic: l.k.Topics.Ingestion, Partition: int32(video % partitions), Value: []byte(videoID(video)),
 	}, func(_ *kgo.Record, err error) {
 		if err != nil {
 			l.fail.CompareAndSwap(nil, &err)

@@ -28,12 +28,12 @@ import (
 	"syscall"
 	"time"
 
+	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
 )
 
 func main() {
-	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker")
+	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program to measure")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program that counts the likes")
 	flag.StringVar(&o.reference, "reference", "dist/reference",
@@ -49,7 +49,7 @@ func main() {
 		"measure only our gateway, without and with hostile clients; defaults: "+hostileViewers+" viewers and "+hostileRate+" likes/s")
 	flag.StringVar(&o.attack, "attack", "",
 		"attack the gateway at this address until standard input ends (used by -hostile itself)")
-	program.Main("bench gateway", func(ctx context.Context) error {
+	o.Main("bench gateway", func(ctx context.Context) error {
 		o.applyHostileDefaults()
 		return run(ctx, o)
 	})
@@ -57,7 +57,7 @@ func main() {
 
 // options holds the command's flags.
 type options struct {
-	broker    string
+	*rig.Rig
 	gateway   string
 	processor string
 	reference string

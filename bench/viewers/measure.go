@@ -55,12 +55,12 @@ func measure(ctx context.Context, o options, who string) (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	defer func() { err = errors.Join(err, k.stop(ctx)) }()
+	defer k.stop(&err)
 	c, err := start(ctx, o, who, k)
 	if err != nil {
 		return r, err
 	}
-	defer func() { err = errors.Join(err, c.stop()) }()
+	defer c.stop()
 	following, unfollow := context.WithCancel(ctx)
 	followed := make(chan error, 1)
 	go func() { followed <- k.follow(following, o, c.take) }()

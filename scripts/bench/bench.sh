@@ -25,8 +25,6 @@ if [ "$program" = bench-takeover ]; then
 fi
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
-broker_pid=()
-case $program in bench | bench-pairs | bench-standalone) broker_pid=(-broker-pid "$pid") ;; esac
 peers=()
 if [ "${PEERS:-}" = 1 ] && [ "$program" = bench ] && [ -z "${PEERS_DIR:-}" ]; then
   peers=(-work "zipf,viral,flat" -who "${PEERS_WHO:-ours,jet,streams,walk,floor}")
@@ -46,4 +44,4 @@ case ${BENCH_WARM:-1}:$program in
   0:* | *:bench | *:bench-takeover | *:bench-function) ;; # these three warm it up themselves
   *) scripts/build/go.sh go run ./bench/throughput -only-warm -broker "$broker" -broker-pid "$pid" -dir "$root/data" ;;
 esac
-"dist/$program" -broker "$broker" "${broker_pid[@]}" -dir "$root/data" "${peers[@]}" "$@"
+"dist/$program" -broker "$broker" -broker-pid "$pid" -dir "$root/data" "${peers[@]}" "$@"

@@ -135,29 +135,3 @@ func (b *Board) Between(from, to time.Time) (t program.Times) {
 	}
 	return t
 }
-
-// Follow reads the committed records of the topics from the start, until ctx is
-// done. It calls the given function with each record and the time at which the record arrived.
-func Follow(ctx context.Context, broker string, topics []string, see func(*kgo.Record, time.Time) error) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.ConsumeTopics(topics...),
-		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	if err != nil {
-		return fmt.Errorf("create reader: %w", err)
-	}
-	defer cl.Close()
-	for {
-		fetches := cl.PollFetches(ctx)
-		if ctx.Err() != nil {
-			return nil
-		}
-		if err := fetches.Err(); err != nil {
-			return fmt.Errorf("read %v: %w", topics, err)
-		}
-		at := time.Now()
-		for iter := fetches.RecordIter(); !iter.Done(); {
-			if err := see(iter.Next(), at); err != nil {
-				return err
-			}
-		}
-	}
-}

@@ -1,4 +1,4 @@
-// Package probe generates load for benchmarks, and times likes until they appear in a running count.
+// Package probe generates load for benchmarks, also over HTTP, and times likes until they appear in a running count.
 package probe
 
 import (

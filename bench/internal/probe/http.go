@@ -1,0 +1,41 @@
+package probe
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+)
+
+// StatusError is an answer with another status than the expected one.
+type StatusError struct {
+	Status int
+	text   string
+}
+
+func (e *StatusError) Error() string { return e.text }
+
+// Send sends a request, with a token or a key unless bearer is empty, and discards the answer. It expects
+// the status 200, or 202 after a PUT, and otherwise returns a [StatusError].
+func Send(ctx context.Context, client *http.Client, method, url, bearer string, body []byte) error {
+	req, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	if bearer != "" {
+		req.Header.Set("Authorization", "Bearer "+bearer)
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	status := resp.StatusCode
+	if status != http.StatusOK && (status != http.StatusAccepted || method != http.MethodPut) {
+		answer, _ := io.ReadAll(resp.Body) // the status is the error
+		return &StatusError{status, fmt.Sprintf("%s %s: %s: %s", method, req.URL.Path, resp.Status, answer)}
+	}
+	_, err = io.Copy(io.Discard, resp.Body)
+	return err
+}
