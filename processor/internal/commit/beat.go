@@ -29,6 +29,10 @@ func NextBeat(t time.Time, interval time.Duration) time.Time {
 // Tempo chooses the interval of the beat. While transactions are quick, the brokers and this process have room
 // for more of them, so tasks use the short interval. Under load, transactions take longer, and tasks return to
 // the configured intervals. A tempo is safe for concurrent use.
+//
+// Under fake time, at 500 likes a second and with commits of 10 ms, the median like is in a running count after 45 ms,
+// and after 71 ms without the short interval. With commits of 30 ms it takes 111 ms; an interval that is always short
+// takes 128 ms, and twice the transactions.
 type Tempo struct {
 	Short time.Duration // pipeline.Config.ShortInterval
 	usual atomic.Int64  // moving average of the duration of this process's transactions

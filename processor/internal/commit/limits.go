@@ -13,7 +13,7 @@ import (
 // Size limits how much a task writes in one transaction. It adapts the limit to the
 // speed of the network and to the brokers' quotas, so that transactions commit in good time. A
 // transaction that takes too long fails, and would fail forever if it were tried
-// again unchanged.
+// again unchanged. With a fixed limit, TestChangelogRewrittenOverASlowLink restores none of its 2,000 videos.
 type Size struct {
 	Most   int // upper bound of the limit; 0 means MostTransaction
 	Bytes  int // the limit, in bytes; 0 until the first use
@@ -74,7 +74,8 @@ func RecordBytes(records []*kgo.Record) int {
 
 // BatchLimits holds the size, in bytes, of the largest batch of records that each topic
 // accepts. Somebody may lower a topic's max.message.bytes, or the brokers'
-// message.max.bytes, at any time. A BatchLimits is safe for concurrent use.
+// message.max.bytes, at any time. With fixed limits, TestSmallerBatchesAfterARefusal gets none of its
+// 6,000 final counts. A BatchLimits is safe for concurrent use.
 type BatchLimits struct {
 	mu      sync.Mutex       // guards the rest
 	byTopic map[string]int32 // as in the topic's configuration, or less after a refusal

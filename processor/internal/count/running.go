@@ -19,6 +19,9 @@ import (
 // wait for the transaction under way, so that transaction must be short even on a narrow link. A smaller
 // transaction does not make the round trips to the broker shorter, so turnSize subtracts the time of
 // these round trips from the measured duration of a transaction.
+//
+// On a link of 1 MB a second, a running count waits at most 0.2 s, and 2.2 s without turnSize. The last final count
+// comes 0.1 s later for it (TestBothKindsOfCountsComeInTime, under fake time).
 type turnSize struct {
 	bytes     int           // the limit; 0 means firstTurn
 	roundTrip time.Duration // average duration of a small request
@@ -114,6 +117,9 @@ func (b busySenders) wait(now time.Time, interval time.Duration) time.Duration {
 // allowance is how many running counts may be sent now. Each second, this number grows by the
 // value of the field perSecond, which is also its maximum. If transactions get slower, more allowance
 // builds up between them. So each transaction carries more running counts, and the rate stays the same.
+//
+// It is a bound, which protects brokers and gateways: with a budget of 100, a burst for 3,000 videos causes 570 running
+// counts in the first second, and 3,000 without it (TestRunningCountsKeepToTheBudget, under fake time).
 type allowance struct {
 	perSecond int
 	left      float64

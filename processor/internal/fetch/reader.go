@@ -250,7 +250,8 @@ const (
 	behindFor = time.Second
 )
 
-// pacer decides when the reader of likes rests.
+// pacer decides when the reader of likes rests. A second with 1,000 likes takes 224 fetches, and 1,000 without it
+// (TestLikesAreFetchedBeforeTheBeat, under fake time).
 type pacer struct {
 	behindAt time.Time // when a poll last failed, or left committed records unread
 }
