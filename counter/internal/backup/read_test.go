@@ -1,0 +1,93 @@
+package backup
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/processor/window"
+)
+
+func recorded(t testing.TB) string {
+	text, err := os.ReadFile("testdata/v1.backup")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// content returns all that a backup holds, as text.
+func content(ctx context.Context, text string) (string, error) {
+	f, err := Read(ctx, strings.NewReader(text), func(string, int64, int64, string) {})
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	all := fmt.Sprintf("%s %x %d %d %v", f.AsOf.Format(time.RFC3339), f.Fleet, f.Pairs, f.Videos, f.Other)
+	err = errors.Join(
+		f.eachPair(func(r pairs.Row) error { all += fmt.Sprintf("; %s/%s/%d", r.Viewer, r.Video, r.At); return nil }),
+		f.eachOther(func(o window.ImportedTotal) error { all += fmt.Sprintf("; %s=%d", o.ID, o.Total); return nil }))
+	return all, err
+}
+
+func packed(text string) string {
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	w.Write([]byte(text))
+	w.Close()
+	return b.String()
+}
+
+func TestRecordedBackup(t *testing.T) {
+	const want = `2026-12-27T12:00:00Z [0102030405ff] 3 2 18014398509481982; ann/Rome, "Italy" é/1706745540000; ann/dog/0; ` +
+		`bob/cat/1706745540000; cat=-2; huge=18014398509481984`
+	text := recorded(t)
+	for name, file := range map[string]string{
+		"plain": text, "gzip": packed(text), "Windows": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
+		"no last line end": strings.TrimSpace(text), "empty lines after it": text + "\n\n",
+	} {
+		if got, err := content(t.Context(), file); err != nil || got != want {
+			t.Errorf("%s: got %s, %v; want %s", name, got, err, want)
+		}
+	}
+}
+
+func TestDamagedBackupIsRefused(t *testing.T) {
+	text := recorded(t)
+	for want, file := range map[string]string{
+		"checksum":          strings.Replace(text, "cat\t-2", "cat\t2", 1),
+		"line 2 is neither": strings.Replace(text, "bob", "me", 1),
+		"follows its end":   text + text,
+		"newer release":     strings.Replace(text, "backup\t1", "backup\t2", 1),
+		"counter import":    "video,total\ncat,1\n",
+		"unexpected EOF":    packed(text)[:len(packed(text))-3],
+	} {
+		if _, err := content(t.Context(), file); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+	for n := range len(text) - 1 {
+		if _, err := content(t.Context(), text[:n]); err == nil {
+			t.Errorf("the first %d of %d bytes pass for a backup", n, len(text))
+		}
+	}
+}
+
+// Whatever is accepted with the recorded checksum has the recorded content.
+func FuzzRead(f *testing.F) {
+	text := recorded(f)
+	want, _ := content(f.Context(), text)
+	f.Add(text)
+	f.Fuzz(func(t *testing.T, file string) {
+		if got, err := content(t.Context(), file); err == nil && strings.Contains(file, text[len(text)-65:]) && got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	})
+}
