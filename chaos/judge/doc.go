@@ -20,7 +20,8 @@
 //	owner  in each partition that belongs to one task, no former owner writes
 //	    once the next owner has written
 //	pairs  if viewers are on: at each position of VIEWER, its sums of a video equal the video's
-//	    pairs; the pairs, and the sums of each pane, are those that the intents call for
+//	    pairs; the pairs, and the sums of each pane, are those that the intents call for;
+//	    at the end, the viewers' share of each total equals the video's pairs
 package judge
 
 import (

@@ -26,6 +26,7 @@ type partitionFold struct {
 	own     map[cell]record.Count // all likes, each filed under its own pane
 	ownLate map[cell]uint64       // only the late likes, each filed under its own pane
 	counted map[cell]record.Count // all likes, each filed under the pane in which it was counted
+	shares  map[string]int64      // by video: the likes less the unlikes that name viewers as their source
 
 	windows map[key]struct{} // the windows that have likes
 	last    int64            // the first pane after the end of the latest window that has likes
@@ -41,7 +42,7 @@ func newPartitionFold(partition int, cfg Config) *partitionFold {
 	f := &partitionFold{
 		partition: partition, cfg: cfg, frontier: record.Never,
 		own: make(map[cell]record.Count), ownLate: make(map[cell]uint64), counted: make(map[cell]record.Count),
-		windows: make(map[key]struct{}), last: record.Never,
+		windows: make(map[key]struct{}), last: record.Never, shares: make(map[string]int64),
 	}
 	for range cfg.IngestionPartitions {
 		f.next, f.covered = append(f.next, -1), append(f.covered, -1)
@@ -71,6 +72,7 @@ func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
 			err = errors.Join(err, fmt.Errorf("video %s is in the wrong repartition partition, want partition %d",
 				d.Video, f.cfg.owner(d.Video)))
 		}
+		f.shares[d.Video] += d.Share
 		own, in := cell{d.Video, d.Pane}, cell{d.Video, max(d.Pane, f.frontier)}
 		n := f.own[own]
 		n.Add(d.Count)

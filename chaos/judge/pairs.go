@@ -29,6 +29,7 @@ type pairFold struct {
 	open      map[string]int64 // the change that the rows after the last position make
 	positions []change
 	sums      []change
+	shared    bool // all sums have named their kind, which those of release bbed283f do not
 }
 
 func (f *pairFold) position() int64 {
@@ -119,6 +120,7 @@ func (f *pairFold) addPosition(r *kgo.Record) error {
 		err = fmt.Errorf("the position %s follows the position %d, and %d pairs", r.Value, f.position(), len(f.pairs))
 	}
 	f.positions, f.open = append(f.positions, change{p.Next, f.open}), map[string]int64{}
+	f.shared = p.Shares == "always"
 	return err
 }
 
@@ -174,6 +176,7 @@ func (l *Ledger) pairs(a Answers) string {
 		}
 		pairs, positions = pairs+len(f.pairs), positions+len(f.positions)
 	}
+	shares := l.shares()
 	cells := maps.Clone(v.wanted)
 	maps.Copy(cells, v.summed)
 	for c := range cells {
@@ -190,8 +193,27 @@ func (l *Ledger) pairs(a Answers) string {
 	if len(a.Intents) == 0 {
 		l.faults.add(pairsLine, "no intent was acknowledged at all")
 	}
-	return fmt.Sprintf("%d intents left %d pairs; the sums equal the pairs at each of %d positions",
-		len(v.receipts), pairs, positions)
+	return fmt.Sprintf("%d intents left %d pairs; the sums equal the pairs at each of %d positions; %s",
+		len(v.receipts), pairs, positions, shares)
+}
+
+// shares compares the viewers' share in each video's changelog record with the video's pairs.
+func (l *Ledger) shares() string {
+	pairs := make(map[string]int64)
+	for _, f := range l.viewers.folds {
+		if !f.shared {
+			return "the viewers' shares are not judged, because the first sums named no kind"
+		}
+		for p := range f.pairs {
+			pairs[p.video]++
+		}
+	}
+	for video, p := range l.published { // I1 and I5 notice a video without a record
+		if p.Share != pairs[video] {
+			l.faults.add(pairsLine, "%s has %d pairs, but a viewers' share of %d", video, pairs[video], p.Share)
+		}
+	}
+	return fmt.Sprintf("the viewers' shares of %d videos equal their pairs", len(l.published))
 }
 
 // compare returns an error for the first position at which the sums of a video differ from its pairs.

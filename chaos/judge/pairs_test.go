@@ -1,6 +1,7 @@
 package judge_test
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,6 +35,15 @@ func viewersStory() *story {
 	return s
 }
 
+// withShare makes the story that of a fleet whose sums name their kind. COUNT writes the given viewers' share.
+func (s *story) withShare(share byte) {
+	names := judge.DefaultTopics().WithViewers()
+	position, sums, cat := s.find(names.Pairs, 5), s.find(names.Repartition, 0), s.find(names.Changelog, 0)
+	position.Value = bytes.Replace(position.Value, []byte(`"version":1`), []byte(`"version":2,"shares":"always"`), 1)
+	sums.Value = append([]byte{3}, bytes.Replace(sums.Value[1:], []byte("\x03cat"), []byte("\x01\x03cat"), 1)...)
+	cat.Value = append([]byte{4, 2 * share, 0}, cat.Value...)
+}
+
 func TestJudgeOfPairs(t *testing.T) {
 	names := judge.DefaultTopics().WithViewers()
 	for _, c := range []struct {
@@ -43,6 +53,12 @@ func TestJudgeOfPairs(t *testing.T) {
 		sign string // a part of the verdict
 	}{
 		{"all is well", func(*story) {}, "", "4 intents left 2 pairs"},
+		{"the share is right", func(s *story) { s.withShare(2) }, "", "shares of 1 videos equal their pairs"},
+		{"COUNT writes a wrong share", func(s *story) { s.withShare(3) }, "I5 pairs", "a viewers' share of 3"},
+		{"a sum loses its kind", func(s *story) {
+			s.withShare(0)
+			s.find(names.Repartition, 0).Value = []byte(batch(0, 2, 100, 0, 2))
+		}, "pairs", "a viewers' share of 0"},
 		{"the topics arrive in another order", func(s *story) {
 			slices.SortStableFunc(s.records, func(a, b *kgo.Record) int { return strings.Compare(b.Topic, a.Topic) })
 		}, "", "pairs holds"},

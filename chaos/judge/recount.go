@@ -110,6 +110,7 @@ func (l *Ledger) recountChangelog() {
 			want[c.video] = p
 		}
 		for video, p := range want {
+			p.Last, p.Share = p.Newest, f.shares[video]
 			for i := range p.Counts {
 				p.Counts[i] = f.counted[cell{video, p.Newest - int64(i)}]
 			}
