@@ -40,7 +40,7 @@ done
 failed=()
 for step in "$@"; do
   begin=$SECONDS result=passed
-  say "" "== nightly step $step"
+  printf '\n== nightly step %s\n' "$step"
   run "$step" || { result=FAILED && failed+=("$step"); }
   say "== nightly step $step: $result after $((SECONDS - begin)) s"
 done
