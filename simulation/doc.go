@@ -108,6 +108,11 @@
 // the topic of pairs loses its end, or VIEWER alone is held up. The ingestion topic loses nothing in these worlds,
 // and a store of pairs is kept or lost whole. The flags -seeds and -seed apply to this test too.
 //
+// An operator has chores in these worlds (chores.go), and each of its commands may be killed at any request. It imports
+// a growing file while viewers take back its pairs, and repairs shares that have drifted, twice at once. It restores a
+// backup into an empty world, or fails over to copies in which the pairs lag. Imports and repairs also run while faults
+// strike.
+//
 // # What must hold
 //
 // The observer reads committed and uncommitted records, and reports every gap.
@@ -147,11 +152,14 @@
 //	    count per video. (A budget limits how many running counts are written per second.)
 //	    Final counts (I4) do not wait for running counts
 //	I12 at each committed position of VIEWER, the partition's sums of a video equal the video's
-//	    pairs, apart from imported and purged ones
+//	    pairs, apart from purged ones
 //	I13 at each such position, the pairs and the sums of each pane are those that the intents
 //	    call for (pairs_oracle.go); at the end, all intents are handled
 //	I14 a read with a receipt shows the liker's pairs as of that intent or a later one, whichever
 //	    processor answers. In calm times, an intent is committed and shown within a second
+//	I15 at the end, a video's viewers' share equals its pairs, and the rest of its total equals its
+//	    other likes (shares.go). The same holds after a restore. An import adds every pair that was
+//	    not taken back, and changes no window. A repair changes only shares that have drifted
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
 // lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves

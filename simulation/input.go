@@ -22,7 +22,7 @@ func (j *judge) ingestion(finals map[span]count) {
 	}
 	seen := make(map[keyed]bool) // never pruned, since a world ends before processors forget any key
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
-		if invalidReason(r) != "" {
+		if invalidReason(r) != "" || !kindOf(r).inWindows() {
 			continue
 		}
 		if key := header(r.Headers, "idempotency-key"); key != "" {
@@ -186,11 +186,12 @@ func (j *judge) running() {
 			j.addViolation("running counts were published for the video %q, which has no likes", live.Video)
 			continue
 		}
-		if live.Total < last[live.Video] && len(t.unlikes) == 0 {
+		exact := !j.w.drifts(live.Video)
+		if exact && live.Total < last[live.Video] && len(t.unlikes) == 0 {
 			j.addViolation("the running total of %q goes back from %d to %d", live.Video, last[live.Video], live.Total)
 		}
 		last[live.Video] = live.Total
-		if live.Total > int64(sum(t.counted)) || live.Total < -int64(sum(t.unlikes)) {
+		if exact && (live.Total > int64(sum(t.counted)+sum(t.imported)) || live.Total < -int64(sum(t.unlikes))) {
 			j.addViolation("the running total of %q is %d, which does not fit its likes and unlikes: %+v", live.Video, live.Total, t)
 		}
 		for name, win := range live.Windows {
@@ -201,7 +202,7 @@ func (j *judge) running() {
 		}
 	}
 	for v, t := range j.oracle.videos {
-		if last[v] != t.total() {
+		if last[v] != t.total() && !j.w.drifts(v) {
 			j.addViolation("the last running total of %q is %d, want %d", v, last[v], t.total())
 		}
 	}

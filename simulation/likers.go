@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	viral  = "viral"  // the video that gets a third of the intents
-	doomed = "doomed" // the video that is closed and opened again now and then
-	secret = "only gateways know this"
+	viral     = "viral"     // the video that gets a third of the intents
+	doomed    = "doomed"    // the video that is closed and opened again now and then
+	unclicked = "unclicked" // the video that only imports give pairs
+	secret    = "only gateways know this"
 )
 
 // likersPlan returns the plan of a seed's world in which viewers are on.
@@ -45,6 +46,12 @@ func likersPlan(seed uint64) plan {
 		p.pairLosses = []string{pick(r, pairLosses), pick(r, pairLosses)}
 	case 2:
 		p.interferences, p.holdUps = nil, []string{pick(r, viewerHoldUps).name}
+	}
+	chores := [][]string{{"import", "backup"}, {"repair"}, {"import", "failover", "repair"}, {"import", "repair"}}
+	p.chores = chores[(seed+(seed-1)/4)%4] // the first four seeds have all; later ones combine them with each case above
+	if p.has("failover") {
+		// Copies keep their times. The oracle does not take over the budgets in them.
+		p.skew, p.hostSkew, p.perHour, p.pairLosses, p.interferences = 0, 0, 0, nil, nil
 	}
 	return p
 }
@@ -104,9 +111,11 @@ func (c *crowd) intend(ctx context.Context, rng random) {
 				c.send(int32(rng.IntN(p.viewerPartitions)), in)
 			case x < 95 && !c.w.healed.Load(): // its warning would pass for that of a hold-up
 				c.send(to, pairs.Intent{Op: '?', Viewer: in.Viewer, Video: in.Video})
+			case c.w.plan.has("failover"): // the oracle would have to take over the state of the next two from the copy
+			case x < 98 && c.w.healed.Load(): // so that a repair lasts
 			case x < 98:
 				c.send(to, pairs.Intent{Op: pick(rng, []pairs.Op{pairs.Close, pairs.Open, pairs.Open}), Video: doomed})
-			default: // an import, which starts over now and then
+			default: // an import of release bbed283f, which starts over now and then
 				rows := []pairs.Row{{Viewer: in.Viewer, Video: in.Video, At: 1}, {Viewer: in.Viewer, Video: viral, At: 2}}
 				c.send(to, pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{Seq: parcels[to], Rows: rows}})
 				parcels[to] = (parcels[to] + 1) % int64(2+rng.IntN(8))
@@ -165,7 +174,7 @@ func (l *life) read(liker string, next int64) bool {
 	}
 	q := pairs.Query{Partition: w.owner(liker), Viewer: liker, Next: next, Limit: pairs.MaxCheck}
 	if next%2 == 0 {
-		q.Limit, q.Videos = 0, w.crowd.likedVideos()
+		q.Limit, q.Videos = 0, append(w.crowd.likedVideos(), unclicked)
 	}
 	body, _ := json.Marshal(q)
 	r, answer := httptest.NewRequest(http.MethodPost, pairs.ReadPath, bytes.NewReader(body)), httptest.NewRecorder()
@@ -191,8 +200,8 @@ func (w *world) readAllPairs() {
 		return
 	}
 	s := w.observer.snapshot()
-	for n := range w.plan.likers {
-		intents := s.read(topicPartition{pairs.DefaultIntents, w.owner(liker(n))})
+	for n := range w.plan.likers + dormant {
+		intents := slices.DeleteFunc(s.read(topicPartition{pairs.DefaultIntents, w.owner(liker(n))}), (*seen).isGone)
 		if len(intents) == 0 {
 			continue
 		}

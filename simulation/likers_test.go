@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"fmt"
 	"testing"
 	"time"
@@ -31,7 +32,8 @@ func TestLikers(t *testing.T) {
 	report(t, &sum)
 	if first == 1 && last >= 4 {
 		wantEvents(t, &sum, "kills", "losses of pairs", "hold-ups", "positions of VIEWER", "reads that showed their write",
-			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents")
+			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents",
+			"imported pairs that were known", "shares that equal their pairs", "corrections", "restored pairs", "failovers")
 	}
 }
 
@@ -65,6 +67,28 @@ func TestMutationNoFenceOfViewer(t *testing.T) {
 		sign: "I12",
 		mutate: func(*world) func(*life, *frame) {
 			return func(l *life, f *frame) { suffixTransactionalID(f, pairs.DefaultLikes, "@"+l.h.name) }
+		},
+	}.run(t)
+}
+
+// In this mutant, PARTITION passes on a viewer's like as an anonymous one. Only the viewers' share is wrong.
+func TestMutationWrongShare(t *testing.T) {
+	t.Parallel()
+	mutant{
+		story: story{plan: oneLiker(), script: func(w *world) { w.start(1); w.click(pairs.Like) }},
+		sign:  "I15",
+		mutate: func(w *world) func(*life, *frame) {
+			return func(_ *life, f *frame) {
+				if !f.from("partition") {
+					return
+				}
+				w.rewrite(f, func(batch []*written) bool {
+					for _, r := range batch {
+						r.value = bytes.Replace(r.value, []byte("\x01\x05"+viral), []byte("\x00\x05"+viral), 1)
+					}
+					return true
+				})
+			}
 		},
 	}.run(t)
 }

@@ -53,6 +53,9 @@ type seen struct {
 	uncertain bool // the record may have been lost
 }
 
+// isGone reports whether the record's topic was deleted.
+func (r *seen) isGone() bool { return r.topic != [16]byte{} }
+
 type outcome int
 
 const (

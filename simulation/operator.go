@@ -22,37 +22,16 @@ const maxTries = 10
 // start the processors and to try again.
 var errProcessorsFirst = errors.New("start the processors")
 
+// command is a command of counter. It must connect to Kafka with the option dial.
+type command func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error
+
 // operate runs a command as an operator would: again and again until it succeeds. Each
 // run may be killed or interrupted at any request. The only error that operate returns is
 // errProcessorsFirst.
-func (w *world) operate(rng random, name string, command func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error) error {
-	try := func() error {
-		ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane)
-		defer stop()
-		wire := w.newWire()
-		if rng.oneIn(2) {
-			killed := rng.oneIn(2) // if false, the command is only interrupted, so it can still clean up
-			wire.add(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2), fire: func() {
-				if killed {
-					wire.cut()
-				}
-				stop()
-			}})
-		}
-		dial := kgo.Dialer(wire.dial)
-		f, err := fleet.Open(fleet.Config{
-			Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{dial}, Topics: w.topics, Group: w.cfg.Group,
-			Pane: w.plan.pane, Grace: w.plan.grace, IdleAfter: w.plan.idle,
-		})
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		return command(ctx, f, dial)
-	}
+func (w *world) operate(rng random, name string, run command) error {
 	for range maxTries {
 		w.note("an operator starts the command: %s", name)
-		err := try()
+		err := w.try(rng, run)
 		if err == nil {
 			return nil
 		}
@@ -65,6 +44,32 @@ func (w *world) operate(rng random, name string, command func(ctx context.Contex
 	}
 	w.addViolation("%s did not finish in %d tries", name, maxTries)
 	return nil
+}
+
+// try runs a command once. It may be killed or interrupted at any request.
+func (w *world) try(rng random, run command) error {
+	ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane)
+	defer stop()
+	wire := w.newWire()
+	if rng.oneIn(2) {
+		killed := rng.oneIn(2) // if false, the command is only interrupted, so it can still clean up
+		wire.add(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2), fire: func() {
+			if killed {
+				wire.cut()
+			}
+			stop()
+		}})
+	}
+	dial := kgo.Dialer(wire.dial)
+	f, err := fleet.Open(fleet.Config{
+		Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{dial}, Topics: w.topics, Group: w.cfg.Group,
+		Pane: w.plan.pane, Grace: w.plan.grace, IdleAfter: w.plan.idle, Viewers: w.cfg.Viewers,
+	})
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return run(ctx, f, dial)
 }
 
 // resize stops all processors, and runs "counter resize" with a random number of repartition

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/internal/pairs"
 )
 
 // mirrorID is the transactional id of the program that copies topics.
@@ -19,7 +20,7 @@ const mirrorID = "mirror"
 
 // adopt moves the counter to copies of its topics, as a fail-over to a mirrored cluster
 // does. Each processor may keep its stores. In half of the cases, the copy of the
-// ingestion topic lacks the newest likes.
+// ingestion topic lacks the newest likes. With likers, the copy of the pairs lags instead.
 func (w *world) adopt(rng random) {
 	w.whileStopped(func() {
 		// Let only the mirroring program write. In a real fail-over, the copies are in
@@ -36,7 +37,10 @@ func (w *world) adopt(rng random) {
 		for _, topic := range append(w.topics.Aggregations[:], w.topics.Changelog, w.topics.Dead) {
 			w.copyTopic(topic, nil)
 		}
-		if rng.oneIn(2) {
+		if w.plan.likers > 0 {
+			w.copyPairs(rng)
+		}
+		if w.plan.likers == 0 && rng.oneIn(2) {
 			w.crowd.forgetKeys()
 			w.copyTopic(likes, func(n int) int { return rng.IntN(min(n, 20) + 1) })
 		} else {
@@ -69,6 +73,15 @@ func (w *world) adopt(rng random) {
 			return f.Adopt(ctx, plan)
 		})
 	})
+}
+
+// copyPairs replaces the topic of pairs by a copy that may end anywhere. The intents are not copied.
+func (w *world) copyPairs(rng random) {
+	w.copyTopic(pairs.DefaultLikes, func(n int) int { return rng.IntN(n/2 + 1) })
+	w.deleteTopic(pairs.DefaultIntents)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.readings, w.imported, w.repaired = nil, nil, false
 }
 
 // refusesCopies reports whether a processor has ended because its topics are copies.

@@ -32,10 +32,13 @@ type videoCounts struct {
 	own     map[int64]uint64 // all likes, in the pane of their event time
 	unlikes map[int64]uint64 // all unlikes, in the pane in which they count
 	taken   map[int64]uint64 // all unlikes, in the pane of their event time
+
+	imported map[int64]uint64 // the likes of imported pairs, which are in no window and in none of the maps above
 }
 
 func newVideoCounts() *videoCounts {
-	return &videoCounts{map[int64]uint64{}, map[int64]uint64{}, map[int64]uint64{}, map[int64]uint64{}, map[int64]uint64{}}
+	type byPane = map[int64]uint64
+	return &videoCounts{byPane{}, byPane{}, byPane{}, byPane{}, byPane{}, byPane{}}
 }
 
 // panes returns the panes with likes or unlikes.
@@ -56,7 +59,7 @@ func (o *oracle) recount(partition int32, log []*seen) {
 	o.likeOffsets[partition] = offsets
 	frontier := int64(noFrontier)
 	for _, r := range log {
-		if isStrangers(r) {
+		if isStrangers(r) || string(r.Key) == "\x00i" { // judge.shares checks what parcels have done
 			continue
 		}
 		b, err := decode(r.Value)
@@ -78,6 +81,13 @@ func (o *oracle) recount(partition int32, log []*seen) {
 				o.videos[d.video] = t
 			}
 			in := max(d.pane, frontier)
+			offsets.add(in, d.video, r.Offset)
+			if d.kind == imported {
+				t.imported[in] += d.likes
+			}
+			if !d.kind.inWindows() {
+				continue
+			}
 			if d.likes > 0 {
 				t.own[d.pane] += d.likes
 				t.counted[in] += d.likes
@@ -89,7 +99,6 @@ func (o *oracle) recount(partition int32, log []*seen) {
 				t.taken[d.pane] += d.unlikes
 				t.unlikes[in] += d.unlikes
 			}
-			offsets.add(in, d.video, r.Offset)
 		}
 		for len(progress) < b.ingestions {
 			progress = append(progress, ingestionProgress{})
@@ -158,14 +167,21 @@ func (o *oracle) finals() map[span]count {
 					continue // still open
 				}
 				var c count
+				last := p // the window's last pane with a count
 				for q := range t.panes() {
 					if q >= w.first && q < w.first+n {
 						c.likes += t.counted[q]
 						c.late += t.late[q]
 						c.unlikes += t.unlikes[q]
+						last = max(last, q)
 					}
 					if q < w.first+n {
 						c.total += int64(t.counted[q]) - int64(t.unlikes[q])
+					}
+				}
+				for q, n := range t.imported {
+					if q <= last {
+						c.total += int64(n)
 					}
 				}
 				out[w] = c
@@ -176,7 +192,7 @@ func (o *oracle) finals() map[span]count {
 }
 
 // total returns the number of likes minus the number of unlikes.
-func (t *videoCounts) total() int64 { return int64(sum(t.counted)) - int64(sum(t.unlikes)) }
+func (t *videoCounts) total() int64 { return int64(sum(t.counted) + sum(t.imported) - sum(t.unlikes)) }
 
 func sum(counts map[int64]uint64) (n uint64) {
 	for c := range maps.Values(counts) {
@@ -217,6 +233,7 @@ type delta struct {
 	pane           int64
 	video          string
 	likes, unlikes uint64
+	kind           kind
 }
 
 var errShort = errors.New("the record is truncated")
@@ -225,8 +242,8 @@ var errShort = errors.New("the record is truncated")
 // the last batch of a commit, id of the repartition topic, pane length, ingestion partition,
 // number of ingestion partitions, and the places 'from' and 'to' in the chain. In the last batch of
 // a commit, the watermark, the ingestion topic's id, the base and the leader epoch follow. At the end
-// come the panes, each with a list of videos that ends with an empty id. Each video's id is
-// followed by a number: four times its likes, plus 2 if a number of unlikes comes next.
+// come the panes, each with a kind (only in version 3) and a list of videos that ends with an empty id.
+// Each video's id is followed by a number: four times its likes, plus 2 if a number of unlikes comes next.
 func decode(b []byte) (e entry, err error) {
 	defer func() {
 		if recover() != nil {
@@ -249,8 +266,9 @@ func decode(b []byte) (e entry, err error) {
 		}
 		return v
 	}
-	if b[0] != 2 {
-		return e, fmt.Errorf("version %d", b[0])
+	version := b[0]
+	if version != 2 && version != 3 {
+		return e, fmt.Errorf("version %d", version)
 	}
 	e.last = b[1] == 1
 	b = b[2+16:]
@@ -265,7 +283,10 @@ func decode(b []byte) (e entry, err error) {
 		varint()
 	}
 	for len(b) > 0 {
-		p := varint()
+		p, k := varint(), other
+		if version == 3 {
+			k = []kind{other, clicked, imported, moved}[uvarint()]
+		}
 		for {
 			n := int(uvarint())
 			id := string(b[:n])
@@ -273,7 +294,7 @@ func decode(b []byte) (e entry, err error) {
 			if n == 0 {
 				break
 			}
-			d := delta{pane: p, video: id}
+			d := delta{pane: p, video: id, kind: k}
 			if d.likes = uvarint(); d.likes%4 == 2 {
 				d.unlikes = uvarint()
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,6 +34,12 @@ func (j *judge) viewerSums() map[int32][]viewerSums {
 		if header(r.Headers, "viewer-time") == "" {
 			continue
 		}
+		if r.copied { // the intents stayed behind in a failover
+			if kindOf(r).inWindows() {
+				j.w.crowd.account(string(r.Value), countOf(r), true)
+			}
+			continue
+		}
 		open[r.ProducerID] = append(open[r.ProducerID], r)
 		var topic string
 		var partition int32
@@ -56,7 +63,7 @@ func (j *judge) pairs() {
 	}
 	sums, forwards := j.viewerSums(), make(map[string]int)
 	for p := range int32(j.w.plan.viewerPartitions) {
-		intents := j.snapshot.read(topicPartition{pairs.DefaultIntents, p})
+		intents := slices.DeleteFunc(j.snapshot.read(topicPartition{pairs.DefaultIntents, p}), (*seen).isGone)
 		t := &pairTopic{
 			judge: j, oracle: j.newPairOracle(p, intents), sums: sums[p],
 			liked: map[string]map[string]int64{}, tallies: map[string]int{}, net: map[string]int64{},
@@ -69,8 +76,12 @@ func (j *judge) pairs() {
 			if key.unlikes {
 				n = -n
 			}
-			j.w.crowd.account(key.video, n, true)
+			if key.kind.inWindows() {
+				j.w.crowd.account(key.video, n, true)
+			}
 		}
+		j.purged -= t.oracle.unsummed[doomed]
+		t.oracle.checkImported(j)
 		for intent, n := range t.oracle.forwards {
 			forwards[intent] += n
 		}
@@ -95,6 +106,8 @@ func (t *pairTopic) follow() error {
 	for _, r := range t.snapshot.read(topicPartition{pairs.DefaultLikes, t.oracle.partition}) {
 		switch {
 		case r.cut, isStrangers(r):
+		case r.copied:
+			t.adopt(r)
 		case string(r.Key) == "\x00p":
 			if err := t.position(r); err != nil {
 				return err
@@ -107,6 +120,23 @@ func (t *pairTopic) follow() error {
 		return fmt.Errorf("I13: at the end, %d intents and %d transactions' sums lie beyond the position", n, len(t.sums))
 	}
 	return nil
+}
+
+// adopt takes a record that was copied in a failover as the state from which the oracle goes on.
+func (t *pairTopic) adopt(r *seen) {
+	if r.Key[0] == 0 {
+		return
+	}
+	who, _, _ := strings.Cut(string(r.Key), "\t")
+	for video := range t.liked[who] {
+		addTo(t.net, video, -1)
+	}
+	t.row(r)
+	for video := range t.liked[who] {
+		addTo(t.net, video, 1)
+	}
+	t.oracle.liked[who] = maps.Clone(t.liked[who])
+	t.oracle.remember(-1, who)
 }
 
 func (t *pairTopic) row(r *seen) {
@@ -170,8 +200,11 @@ func (t *pairTopic) takeSums() {
 	for ; len(t.sums) > 0 && t.sums[0].next <= t.next; t.sums = t.sums[1:] {
 		for _, r := range t.sums[0].records {
 			video, n := string(r.Value), countOf(r)
-			addTo(t.net, video, n)
-			addTo(t.oracle.owed, sumKey{video, paneOf(eventTime(r).UnixMilli(), t.w.plan.pane), n < 0}, -max(n, -n))
+			if kindOf(r) != other {
+				addTo(t.net, video, n)
+			}
+			pane := paneOf(eventTime(r).UnixMilli(), t.w.plan.pane)
+			addTo(t.oracle.owed, sumKey{video, pane, n < 0, kindOf(r)}, -max(n, -n))
 		}
 	}
 }
@@ -199,7 +232,7 @@ func (t *pairTopic) compareSums(purging bool) error {
 }
 
 func (t *pairTopic) comparePairs(total int64, purging bool) error {
-	for n := range t.w.plan.likers {
+	for n := range t.w.plan.likers + dormant {
 		who := liker(n)
 		got, want := t.liked[who], t.oracle.liked[who]
 		if total -= int64(len(got)); t.tallies[who] != len(got) {

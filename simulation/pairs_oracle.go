@@ -19,11 +19,12 @@ type pairOracle struct {
 	liked   map[string]map[string]int64 // by liker and video: the time of the like
 	budgets map[string]budget           // by liker
 	closed  map[string]bool
-	parcels int64 // of the only import
+	removed map[pair]bool // what was ever taken back; without a video, an erased liker
+	parcels int64         // of the only import of release bbed283f
 
 	sums     map[sumKey]int64  // all that VIEWER has to write
 	owed     map[sumKey]int64  // the same, less what the judge has found; no entry is 0
-	unsummed map[string]int64  // by video: pairs that were imported, less those that were purged
+	unsummed map[string]int64  // by video: minus the pairs that were purged
 	forwards map[string]int    // by key and value: the intents that belong into another partition
 	states   map[string][]then // by liker: each change of the liker's pairs
 }
@@ -39,7 +40,10 @@ type sumKey struct {
 	video   string
 	pane    int64
 	unlikes bool
+	kind    kind
 }
+
+type pair struct{ who, video string }
 
 // then is what a liker liked after the intent at an offset.
 type then struct {
@@ -52,7 +56,7 @@ func (j *judge) newPairOracle(partition int32, intents []*seen) *pairOracle {
 		plan: &j.w.plan, partition: partition, waiting: intents, counters: &j.w.counters,
 		liked: map[string]map[string]int64{}, budgets: map[string]budget{}, closed: map[string]bool{},
 		sums: map[sumKey]int64{}, owed: map[sumKey]int64{}, unsummed: map[string]int64{},
-		forwards: map[string]int{}, states: map[string][]then{},
+		forwards: map[string]int{}, states: map[string][]then{}, removed: map[pair]bool{},
 	}
 }
 
@@ -71,6 +75,9 @@ func (o *pairOracle) apply(r *seen) {
 	if who != "" && int32(likes.Partition(r.Key, o.plan.viewerPartitions)) != o.partition {
 		o.forwards[who+string(r.Value)]++
 		return
+	}
+	if op == '-' || op == 'x' {
+		o.removed[pair{who, video}] = true
 	}
 	switch op {
 	case '+':
@@ -94,8 +101,10 @@ func (o *pairOracle) apply(r *seen) {
 		}
 	case 'o':
 		delete(o.closed, video)
-	case 'i':
+	case 'a':
 		o.addParcel(r)
+	case 'i':
+		o.addOldParcel(r)
 	}
 }
 
@@ -118,36 +127,71 @@ func (o *pairOracle) like(r *seen, who, video string) {
 	default:
 		o.budgets[who] = budget{b.hour, b.used + 1}
 		o.set(r, who, video, r.Timestamp.UnixMilli())
-		o.sum(r, video, false)
+		o.sum(r, video, false, clicked)
 	}
 }
 
 func (o *pairOracle) unlike(r *seen, who, video string) {
 	if o.likes(who, video) {
 		delete(o.liked[who], video)
-		o.remember(r, who)
-		o.sum(r, video, true)
+		o.remember(r.Offset, who)
+		o.sum(r, video, true, clicked)
 	}
 }
 
-// addParcel applies a parcel: the import's id, the parcel's number, a flag, and then for each pair its time,
-// the lengths of both ids, and the ids.
+// addParcel applies a parcel: an offset, a flag that keeps the totals, and the pairs. The command and VIEWER share the
+// work of leaving out what was taken back, and the offset divides it. The oracle knows only the result: the files of
+// these worlds are older than all clicks, so nothing that was ever taken back may return.
 func (o *pairOracle) addParcel(r *seen) {
+	k := []kind{imported, moved}[r.Value[1+8]]
+	o.eachPair(r.Value[1+8+1:], func(who, video string, at int64) {
+		switch {
+		case o.likes(who, video):
+			o.counters.add("imported pairs that were known")
+		case o.wasRemoved(who, video):
+			o.counters.add("pairs that were taken back on their way")
+		default:
+			o.counters.add("imported pairs")
+			o.set(r, who, video, at)
+			o.sum(r, video, false, k)
+		}
+	})
+}
+
+func (o *pairOracle) wasRemoved(who, video string) bool {
+	return o.removed[pair{who, video}] || o.removed[pair{who, ""}]
+}
+
+// addOldParcel applies a parcel of release bbed283f: the import's id, the parcel's number, a flag, and the pairs.
+func (o *pairOracle) addOldParcel(r *seen) {
 	if int64(binary.BigEndian.Uint64(r.Value[1+16:])) != o.parcels {
 		return
 	}
 	o.parcels++
-	for b := r.Value[1+16+8+1:]; len(b) > 0; b = b[10+b[8]+b[9]:] {
-		who, video := string(b[10:][:b[8]]), string(b[10+b[8]:][:b[9]])
-		if o.closed[video] {
-			continue
-		}
-		o.counters.add("imported pairs")
-		o.unsummed[video]++
+	o.eachPair(r.Value[1+16+8+1:], func(who, video string, at int64) {
 		if o.likes(who, video) {
-			o.sum(r, video, true)
+			o.sum(r, video, true, other)
 		} else {
-			o.set(r, who, video, int64(binary.BigEndian.Uint64(b)))
+			o.set(r, who, video, at)
+			o.sum(r, video, false, moved)
+		}
+	})
+}
+
+// eachPair passes on a parcel's pairs of open videos. Each has its time, the lengths of both ids, and the ids.
+func (o *pairOracle) eachPair(b []byte, see func(who, video string, at int64)) {
+	for ; len(b) > 0; b = b[10+b[8]+b[9]:] {
+		if who, video := string(b[10:][:b[8]]), string(b[10+b[8]:][:b[9]]); !o.closed[video] {
+			see(who, video, int64(binary.BigEndian.Uint64(b)))
+		}
+	}
+}
+
+// checkImported checks that each pair of a finished import is there, unless it was taken back.
+func (o *pairOracle) checkImported(j *judge) {
+	for _, p := range j.w.imported {
+		if j.w.owner(p.who) == o.partition && !o.likes(p.who, p.video) && !o.wasRemoved(p.who, p.video) {
+			j.addViolation("I15: an import has finished without the pair %v", p)
 		}
 	}
 }
@@ -157,22 +201,22 @@ func (o *pairOracle) set(r *seen, who, video string, at int64) {
 		o.liked[who] = make(map[string]int64)
 	}
 	o.liked[who][video] = at
-	o.remember(r, who)
+	o.remember(r.Offset, who)
 }
 
-// remember notes what a read may show once the intent r is applied. It leaves out the video that gets closed,
+// remember notes what a read may show once an intent is applied. It leaves out the video that gets closed,
 // whose pairs vanish at no particular offset.
-func (o *pairOracle) remember(r *seen, who string) {
-	now, states := then{r.Offset, maps.Clone(o.liked[who])}, o.states[who]
+func (o *pairOracle) remember(offset int64, who string) {
+	now, states := then{offset, maps.Clone(o.liked[who])}, o.states[who]
 	delete(now.liked, doomed)
-	if n := len(states); n > 0 && states[n-1].offset == r.Offset {
+	if n := len(states); n > 0 && states[n-1].offset == offset {
 		states = states[:n-1] // no read may see a part of an erasure
 	}
 	o.states[who] = append(states, now)
 }
 
-func (o *pairOracle) sum(r *seen, video string, unlikes bool) {
-	key := sumKey{video, paneOf(r.Timestamp.UnixMilli(), o.plan.pane), unlikes}
+func (o *pairOracle) sum(r *seen, video string, unlikes bool, k kind) {
+	key := sumKey{video, paneOf(r.Timestamp.UnixMilli(), o.plan.pane), unlikes, k}
 	o.sums[key]++
 	addTo(o.owed, key, 1)
 }

@@ -36,7 +36,7 @@ func (j *judge) lost() map[string]likesSent {
 		}
 		p := j.w.plan
 		r.uncertain = r.cut || j.w.lostSums && r.at.Add(p.skew).Sub(eventTime(r)) > min(p.grace, p.idle)
-		if (r.deleted || r.uncertain) && invalidReason(r) == "" {
+		if (r.deleted || r.uncertain) && invalidReason(r) == "" && kindOf(r).inWindows() {
 			lost[string(r.Value)] = lost[string(r.Value)].plus(countOf(r))
 			j.w.counters.add("likes that Kafka has lost")
 		}
@@ -58,7 +58,7 @@ func (j *judge) mayCountAgain(r *seen) bool {
 func (j *judge) again() map[string]likesSent {
 	again := make(map[string]likesSent)
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
-		if j.mayCountAgain(r) {
+		if j.mayCountAgain(r) && kindOf(r).inWindows() {
 			again[string(r.Value)] = again[string(r.Value)].plus(countOf(r))
 		}
 	}
@@ -88,12 +88,16 @@ func (j *judge) rebuilt(finals map[span]count) {
 	}
 	known := make(map[keyed]bool)
 	must, may := make(map[string]likesSent), make(map[string]likesSent)
-	newest := make(map[string]*seen) // the last like of each video
+	newest := make(map[string]*seen)    // the last like of each video
+	windowless := make(map[string]bool) // the video's total is no sum of final counts; judge.shares checks it
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
 		if r.deleted || invalidReason(r) != "" {
 			continue
 		}
 		v := string(r.Value)
+		if windowless[v] = windowless[v] || j.w.drifts(v) || !kindOf(r).inWindows(); !kindOf(r).inWindows() {
+			continue
+		}
 		if newest[v] == nil || r.at.After(newest[v].at) {
 			newest[v] = r
 		}
@@ -119,7 +123,7 @@ func (j *judge) rebuilt(finals map[span]count) {
 		}
 		// If Kafka has lost the last like, the video's running count may still include it
 		// until another like comes.
-		if total := present[v].total(); totals[v] != total && !newest[v].cut {
+		if total := present[v].total(); totals[v] != total && !newest[v].cut && !windowless[v] {
 			j.addViolation("I5: the last running total of %q is %d, but its final counts add up to %d", v, totals[v], total)
 		}
 	}
@@ -130,7 +134,7 @@ func (j *judge) rebuilt(finals map[span]count) {
 		}
 	}
 	for v, win := range last {
-		if n := present[v]; win.first >= j.erased[v] && finals[win].total != n.total() {
+		if n := present[v]; win.first >= j.erased[v] && finals[win].total != n.total() && !windowless[v] {
 			j.addViolation("I5: the last final count of %q has the total %d, but its final counts add up to %+v", v, finals[win].total, n)
 		}
 	}

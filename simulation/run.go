@@ -33,6 +33,7 @@ func (w *world) runChaos() []string {
 	others.Go(w.sendHostileBatches)
 	others.Go(w.fillDisk)
 	others.Go(w.floodLikes)
+	others.Go(w.tryChores)
 	w.injectFaults(w.plan.chaos)
 	others.Wait()
 	w.heal()
@@ -42,13 +43,16 @@ func (w *world) runChaos() []string {
 	for i, how := range w.plan.pairLosses {
 		w.losePairs(how, w.rand("loss of pairs", i))
 	}
+	for i, name := range w.plan.chores {
+		w.chore(name, w.rand("chore", i))
+	}
 	for _, name := range w.plan.holdUps {
 		// Wait until the backlog from the faults is gone. It would look like a second hold-up.
 		time.Sleep(w.plan.farRestore())
 		w.holdUp(name)
 	}
 	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the overdue windows are published
-	if len(w.plan.interferences)+len(w.plan.pairLosses) > 0 && w.plan.standbys > 0 {
+	if len(w.plan.interferences)+len(w.plan.pairLosses)+len(w.plan.chores) > 0 && w.plan.standbys > 0 {
 		time.Sleep(10 * time.Second) // partitions move to standbys that have caught up again
 	}
 	w.calm = time.Now()

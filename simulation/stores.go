@@ -80,7 +80,7 @@ func (w *world) compareStore(p int, kept, fresh *state.Disk, o *oracle) {
 		w.addViolation("I5: read the restored store of partition %d: %v", p, err)
 	}
 	for i, v := range ids {
-		if !reflect.DeepEqual(was[i], is[i]) || is[i].Total() != o.videos[v].total() {
+		if !reflect.DeepEqual(was[i], is[i]) || is[i].Total() != o.videos[v].total() && !w.drifts(v) {
 			w.addViolation("I5: video %q is %+v in the kept store, and %+v in the store restored from the changelog; "+
 				"want equal values with the total %d",
 				v, was[i], is[i], o.videos[v].total())

@@ -51,6 +51,10 @@ type world struct {
 	copied   bool  // the topics have been replaced by copies, which processors must refuse to use
 	logStart int64 // the log start offset of repartition partition 0 when the world ends
 
+	imported []pair     // the pairs of the last import that has finished
+	repaired bool       // a repair has finished, and no share has drifted since
+	restored []restored // what backups have become in other worlds
+
 	crowd     crowd
 	healed    atomic.Bool               // whether the injected faults, such as a slow disk, have ended
 	calmSince atomic.Pointer[time.Time] // all processors must be ready from this time on; nil turns the check off
