@@ -38,6 +38,34 @@ func TestViewerTime(t *testing.T) {
 	}
 }
 
+// Both parsers take the last kind that a record names, and an unknown one as that of other likes.
+func TestKinds(t *testing.T) {
+	windows := record.Count{Unlikes: 3}
+	effects := map[likes.Kind]record.Effect{
+		likes.Other: {Count: windows}, likes.Clicked: {Count: windows, Share: -3},
+		likes.Imported: {Imported: -3, Share: -3}, likes.Moved: {Share: -3},
+	}
+	for want, cases := range map[likes.Kind][][]string{
+		likes.Other:    {nil, {"other"}, {""}, {"Moved"}, {"moved", "x"}},
+		likes.Clicked:  {{"clicked"}},
+		likes.Imported: {{"imported"}},
+		likes.Moved:    {{"moved"}, {"clicked", "moved"}},
+	} {
+		for _, values := range cases {
+			r, h := new(kgo.Record), likes.Headers{}
+			for _, v := range values {
+				r.Headers = append(r.Headers, kgo.RecordHeader{Key: "viewer-share", Value: []byte(v)})
+				if err := h.Add("viewer-share", []byte(v)); err != nil {
+					t.Errorf("%q: %v", values, err)
+				}
+			}
+			if got := record.EffectOf(r, -3); got != effects[want] || h.Kind != want {
+				t.Errorf("%q: record says %+v, likes %v, want %v", values, got, h.Kind, want)
+			}
+		}
+	}
+}
+
 func TestViewerRows(t *testing.T) {
 	for _, row := range []pairs.Row{
 		{Viewer: "ann", Video: "a cat", Exists: true, At: 5}, {Viewer: "ann", Video: "cat"},

@@ -22,6 +22,10 @@ func TestRecordedIntents(t *testing.T) {
 		"ocat": {Op: pairs.Open, Video: "cat"},
 		"i0123456789abcdef\x00\x00\x00\x00\x00\x00\x00\x02\x01\x00\x00\x00\x00\x00\x00\x01\x02\x03\x03anncat": {
 			Op: pairs.Import, Parcel: parcel},
+		"s": {Op: pairs.Share},
+		"a\x00\x00\x00\x00\x00\x00\x01\x05\x00\x00\x00\x00\x00\x00\x00\x01\x02\x03\x03anncat": {
+			Op: pairs.Add, Parcel: &pairs.Parcel{Seen: 261, Rows: parcel.Rows}},
+		"a\x00\x00\x00\x00\x00\x00\x00\x00\x01": {Op: pairs.Add, Parcel: &pairs.Parcel{KeepTotals: true}},
 	} {
 		got, err := pairs.ParseIntent([]byte(want.Viewer), []byte(value))
 		if err != nil || !reflect.DeepEqual(got, want) || string(want.AppendValue(nil)) != value {
@@ -35,11 +39,29 @@ func TestMalformedIntents(t *testing.T) {
 		{"ann", ""}, {"ann", "+"}, {"", "+cat"}, {"me", "+cat"}, {"a\tb", "+cat"}, {"ann", "+cat\r"},
 		{"ann", "cat"}, {"ann", "otter"}, {"ann", "xylophone"}, {"ann", "ibis"}, {"ann", "dog"}, // no sign
 		{"", "i0123"}, {"", "i" + strings.Repeat("\x00", 25+8) + "\x03\x03annca"},
+		{"ann", "s"}, {"", "seal"}, {"", "ant"}, {"ann", "a" + strings.Repeat("\x00", 9)},
+		{"", "a" + strings.Repeat("\x02", 9)},
 	} {
 		if in, err := pairs.ParseIntent([]byte(c[0]), []byte(c[1])); err == nil {
 			t.Errorf("%q is read as %+v", c, in)
 		}
 	}
+}
+
+func FuzzParseIntent(f *testing.F) {
+	parcel := &pairs.Parcel{Seen: 5, Seq: 2, Rows: []pairs.Row{{Viewer: "ann", Video: "cat", At: 258}}}
+	for _, in := range []pairs.Intent{
+		{Op: pairs.Like, Viewer: "ann", Video: "cat"}, {Op: pairs.Share},
+		{Op: pairs.Add, Parcel: parcel}, {Op: pairs.Import, Parcel: parcel},
+	} {
+		f.Add(in.Viewer, in.AppendValue(nil))
+	}
+	f.Fuzz(func(t *testing.T, key string, value []byte) {
+		in, err := pairs.ParseIntent([]byte(key), value)
+		if err == nil && (in.Viewer != key || string(in.AppendValue(nil)) != string(value)) {
+			t.Errorf("%q, %q is read as %+v, which is written as %q", key, value, in, in.AppendValue(nil))
+		}
+	})
 }
 
 func TestRecordedRows(t *testing.T) {

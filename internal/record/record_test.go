@@ -126,6 +126,27 @@ func TestParseVersion1(t *testing.T) {
 	}
 }
 
+// Each kind has twice the likes of the one before. The last two of "dog" lie in later panes.
+func TestParseShares(t *testing.T) {
+	batch, errBatch := record.ParseBatch(golden(t, "batch-kinds"))
+	cat, errCat := record.ParsePublished(golden(t, "video-share"))
+	dog, errDog := record.ParsePublished(golden(t, "video-share-quiet"))
+	one, two, three := record.Count{Likes: 1}, record.Count{Likes: 2}, record.Count{Likes: 3}
+	shared := record.Published{Ever: three, Counts: [10]record.Count{three}, HasImport: true, Imported: 4, Share: 14}
+	quiet := shared
+	quiet.ImportedSince, quiet.Last = 4, 2
+	want := []any{[]record.Delta{
+		{Video: "cat", Count: one}, {Video: "dog", Count: one},
+		{Video: "cat", Count: two, Share: 2}, {Video: "dog", Count: two, Share: 2},
+		{Video: "cat", Imported: 4, Share: 4}, {Video: "cat", Share: 8},
+		{Pane: 1, Video: "dog", Imported: 4, Share: 4}, {Pane: 2, Video: "dog", Share: 8},
+	}, shared, quiet}
+	err := errors.Join(errBatch, errCat, errDog)
+	if diff := cmp.Diff(want, []any{batch.Deltas, cat, dog}); err != nil || diff != "" {
+		t.Errorf("error %v (-want +got):\n%s", err, diff)
+	}
+}
+
 // A video id must always map to the same partition, because clients rely on that mapping.
 func TestPartition(t *testing.T) {
 	for id, want := range map[string]int{

@@ -79,10 +79,38 @@ type oracle struct {
 	sums       map[ledger.Sum]int64
 	forwards   []pairs.Intent
 	outside    map[string]int64 // by video: likes that imports have put into the totals, less those that were erased
+	shares     pairs.Shares
+	unshared   map[string]int64 // by video: pairs that came without a share, less those that went without one
+	added      int64
 }
 
-func (o *oracle) sum(video string, at, sign int64) {
-	o.sums[ledger.Sum{Video: video, Pane: likes.PaneOf(at, o.Pane), Count: sign}] += sign
+// change notes that a pair was set or removed. Until sums name their kind, that changes no share.
+func (o *oracle) change(video string, at, sign int64, kind likes.Kind) {
+	switch {
+	case o.shares != "" || kind == likes.Imported:
+		o.sum(video, at, sign, kind)
+	case kind == likes.Clicked:
+		o.sum(video, at, sign, likes.Other)
+		fallthrough
+	default:
+		o.unshared[video] += sign
+	}
+}
+
+func (o *oracle) sum(video string, at, sign int64, kind likes.Kind) {
+	o.sums[ledger.Sum{Video: video, Pane: likes.PaneOf(at, o.Pane), Count: sign, Kind: kind}] += sign
+}
+
+// add adds a pair of a parcel, and reports whether it could.
+func (o *oracle) add(r pairs.Row, at int64, kind likes.Kind) bool {
+	_, has := o.pairs[key{r.Viewer, r.Video}]
+	if has || o.closed[r.Video] || o.full(r.Viewer) || pairs.Owner(r.Viewer, owners) != 0 {
+		return false
+	}
+	o.pairs[key{r.Viewer, r.Video}] = r.At
+	o.added++
+	o.change(r.Video, at, 1, kind)
+	return true
 }
 
 func (o *oracle) full(viewer string) bool {
@@ -108,16 +136,16 @@ func (o *oracle) apply(e ledger.Entry) {
 		if o.PerHour == 0 || o.used[e.Viewer] < int64(o.PerHour) {
 			o.used[e.Viewer]++
 			o.pairs[k] = e.At
-			o.sum(e.Video, e.At, 1)
+			o.change(e.Video, e.At, 1, likes.Clicked)
 		}
 	case e.Op == pairs.Unlike && has:
 		delete(o.pairs, k)
-		o.sum(e.Video, e.At, -1)
+		o.change(e.Video, e.At, -1, likes.Clicked)
 	case e.Op == pairs.Erase:
 		for k := range o.pairs {
 			if k.viewer == e.Viewer {
 				delete(o.pairs, k)
-				o.sum(k.video, e.At, -1)
+				o.change(k.video, e.At, -1, likes.Clicked)
 			}
 		}
 		o.hour[e.Viewer], o.used[e.Viewer] = 0, 0
@@ -127,10 +155,21 @@ func (o *oracle) apply(e ledger.Entry) {
 			if k.video == e.Video {
 				delete(o.pairs, k)
 				o.outside[e.Video]--
+				o.unshared[e.Video]--
 			}
 		}
 	case e.Op == pairs.Open:
 		delete(o.closed, e.Video)
+	case e.Op == pairs.Share && o.shares == "":
+		o.shares = pairs.Since
+	case e.Op == pairs.Add:
+		for _, r := range e.Parcel.Rows {
+			if !e.Parcel.KeepTotals {
+				o.add(r, e.At, likes.Imported)
+			} else if o.add(r, e.At, likes.Moved) {
+				o.outside[r.Video]++
+			}
+		}
 	case e.Op == pairs.Import && o.parcels[e.Parcel.ID] == e.Parcel.Seq:
 		if o.parcels[e.Parcel.ID]++; e.Parcel.Last {
 			o.parcels[e.Parcel.ID] = -1
@@ -140,10 +179,8 @@ func (o *oracle) apply(e ledger.Entry) {
 				continue
 			}
 			o.outside[r.Video]++
-			if _, has := o.pairs[key{r.Viewer, r.Video}]; has || o.full(r.Viewer) || pairs.Owner(r.Viewer, owners) != 0 {
-				o.sum(r.Video, e.At, -1)
-			} else {
-				o.pairs[key{r.Viewer, r.Video}] = r.At
+			if !o.add(r, e.At, likes.Moved) {
+				o.sum(r.Video, e.At, -1, likes.Other)
 			}
 		}
 	}
@@ -165,7 +202,7 @@ func drawEntries(t *rapid.T) []ledger.Entry {
 	viewer, video := rapid.SampledFrom(viewers), rapid.SampledFrom(videos)
 	entries, at := make([]ledger.Entry, rapid.IntRange(0, 120).Draw(t, "entries")), int64(1e12)
 	for i := range entries {
-		in := pairs.Intent{Op: pairs.Op(rapid.SampledFrom([]byte("+-+c+oi+x+-+o\x00")).Draw(t, "op"))}
+		in := pairs.Intent{Op: pairs.Op(rapid.SampledFrom([]byte("+-+ac+oi+x+-a+os\x00")).Draw(t, "op"))}
 		switch in.Op {
 		case pairs.Like, pairs.Unlike:
 			in.Viewer, in.Video = viewer.Draw(t, "viewer"), video.Draw(t, "video")
@@ -173,9 +210,10 @@ func drawEntries(t *rapid.T) []ledger.Entry {
 			in.Viewer = viewer.Draw(t, "viewer")
 		case pairs.Close, pairs.Open:
 			in.Video = video.Draw(t, "video")
-		case pairs.Import:
+		case pairs.Import, pairs.Add:
 			in.Parcel = &pairs.Parcel{
 				ID: [16]byte{rapid.ByteRange(0, 2).Draw(t, "id")}, Seq: rapid.Int64Range(0, 2).Draw(t, "seq"), Last: rapid.Bool().Draw(t, "last"),
+				KeepTotals: in.Op == pairs.Add && rapid.Bool().Draw(t, "keep totals"),
 			}
 			for range rapid.IntRange(0, 4).Draw(t, "rows") {
 				in.Parcel.Rows = append(in.Parcel.Rows, pairs.Row{Viewer: viewer.Draw(t, "viewer"), Video: video.Draw(t, "video"), At: int64(i), Exists: true})
@@ -206,7 +244,7 @@ func (k *kafka) commit(l *ledger.Ledger) {
 	k.changelog = append(k.changelog, transaction{slices.Clone(c.Rows), c.Position.Encode()})
 	k.rows.apply(c.Rows)
 	for _, s := range c.Sums {
-		k.sums[ledger.Sum{Video: s.Video, Pane: s.Pane, Count: min(max(s.Count, -1), 1)}] += s.Count
+		k.sums[ledger.Sum{Video: s.Video, Pane: s.Pane, Count: min(max(s.Count, -1), 1), Kind: s.Kind}] += s.Count
 		k.mark = c.Position.Next
 	}
 	k.forwards = append(k.forwards, c.Forwards...)
@@ -237,7 +275,8 @@ func TestAgainstOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		cfg := ledger.Config{Pane: time.Minute, PerHour: rapid.IntRange(0, 3).Draw(t, "per hour"), MaxPairs: rapid.IntRange(1, 4).Draw(t, "most")}
 		entries, lossy := drawEntries(t), rapid.Bool().Draw(t, "lossy")
-		k := &kafka{changelog: []transaction{{position: pairs.Position{Owners: owners}.Encode()}}, sums: map[ledger.Sum]int64{}}
+		first := pairs.Position{Owners: owners, Shares: rapid.SampledFrom([]pairs.Shares{pairs.Always, ""}).Draw(t, "shares")}
+		k := &kafka{changelog: []transaction{{position: first.Encode()}}, sums: map[ledger.Sum]int64{}}
 		l := k.restart(t, cfg, 1)
 		apply := func(most int) {
 			rest := entries[l.Mark().Next:]
@@ -268,6 +307,7 @@ func TestAgainstOracle(t *testing.T) {
 		o := &oracle{
 			Config: cfg, pairs: map[key]int64{}, hour: map[string]int64{}, used: map[string]int64{}, closed: map[string]bool{},
 			parcels: map[[16]byte]int64{}, sums: map[ledger.Sum]int64{}, outside: map[string]int64{},
+			shares: first.Shares, unshared: map[string]int64{},
 		}
 		for _, e := range entries {
 			o.apply(e)
@@ -282,6 +322,7 @@ func TestAgainstOracle(t *testing.T) {
 
 func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
 	got, ofViewer, balance := map[key]int64{}, map[string]int32{}, maps.Clone(o.outside)
+	shares := maps.Clone(o.unshared)
 	for at, r := range k.rows {
 		if r.IsTally() {
 			ofViewer[r.Viewer] -= r.Pairs
@@ -289,6 +330,7 @@ func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
 			got[at] = r.At
 			ofViewer[r.Viewer]++
 			balance[r.Video]--
+			shares[r.Video]--
 		}
 	}
 	if !maps.Equal(got, o.pairs) || pos.Pairs != int64(len(got)) {
@@ -298,11 +340,19 @@ func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
 		t.Errorf("the sums are %v, want %v", k.sums, o.sums)
 	}
 	for s, n := range k.sums {
-		balance[s.Video] += n
+		if s.Kind != likes.Moved {
+			balance[s.Video] += n
+		}
+		if s.Kind != likes.Other {
+			shares[s.Video] += n
+		}
+	}
+	if pos.Shares != o.shares || pos.Added != o.added {
+		t.Errorf("the position is %+v, want the shares %q and %d added pairs", pos, o.shares, o.added)
 	}
 	for _, video := range videos {
-		if balance[video] != 0 {
-			t.Errorf("the total of %s exceeds its pairs by %d", video, balance[video])
+		if balance[video] != 0 || shares[video] != 0 {
+			t.Errorf("the total of %s exceeds its pairs by %d, and the share by %d", video, balance[video], shares[video])
 		}
 		if closed := slices.Contains(pos.Closed, pairs.Closed{Video: video, Purged: true}); closed != o.closed[video] {
 			t.Errorf("%s is closed and purged: %v, want %v", video, closed, o.closed[video])
