@@ -171,22 +171,24 @@ func mergeImports(from []*Unpublished) Imports {
 	}
 	unfinished := UnfinishedImports(positions)
 	var all Imports
+	var last []Receipt // an unfinished import that only the first partitions know must not become the oldest
 	for _, pos := range positions {
 		all.Steps += pos.Imports.Steps
 		for _, r := range pos.Imports.Receipts {
 			if r.Import.Purpose() == Tags && !ImportFinished(positions, r.Import) {
 				continue // the command that it belongs to was killed, and sends it again
 			}
-			if !slices.Contains(unfinished, r.Import) {
-				r = Receipt{Import: r.Import, Partitions: 1, Through: AllVideos}
+			if slices.Contains(unfinished, r.Import) {
+				last = append(last, r)
+			} else {
+				all.Receipts = append(all.Receipts, Receipt{Import: r.Import, Partitions: 1, Through: AllVideos})
 			}
-			all.Receipts = append(all.Receipts, r)
 		}
 	}
 	if all.Steps == 0 {
 		return Imports{}
 	}
-	return all.With()
+	return all.With(last...)
 }
 
 // append appends the encoding of m to dst:
