@@ -52,7 +52,7 @@ func exampleBatches(t *testing.T) [][]byte {
 }
 
 // exampleKinds returns a batch with likes of all kinds, which closes their panes.
-func exampleKinds(t *testing.T) []byte {
+func exampleKinds(t testing.TB) []byte {
 	identity := codecIdentity
 	identity.To = identity.From
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: identity})
@@ -68,7 +68,7 @@ func exampleKinds(t *testing.T) []byte {
 }
 
 // exampleShares returns the videos of exampleKinds. The last pane of the second has no count.
-func exampleShares(t *testing.T) (cat, dog window.Video) {
+func exampleShares(t testing.TB) (cat, dog window.Video) {
 	c := window.NewCounter(window.Position{Identity: codecIdentity, Published: never, At: window.Progress{Frontier: never}})
 	if _, err := c.Fold(0, exampleKinds(t)); err != nil {
 		t.Fatal(err)
@@ -237,24 +237,30 @@ func FuzzParseBatch(f *testing.F) {
 	f.Add([]byte("\x01\x01\xe8\x07\x00\x01\x05\x09\x00" + "\x00\x03cat\x04\x00"))
 	f.Add([]byte("\x02\x010123456789abcdef\xe8\x07\x00\x01\x00\x02\x00" + "0123456789abcdef\x00\x01" + "\x00\x03cat\x04\x03dog\x06\x01\x00"))
 	f.Add([]byte("\x02\x000123456789abcdef\xe8\x07\x00\x01\x00\xff\xff\xff\xff\x0f\x02\x03cat\xfc\x01\x00\x04\x01a\x02\x01\x00"))
+	f.Add(exampleKinds(f))
 	f.Fuzz(func(t *testing.T, value []byte) {
 		b, err := window.ParseBatch(value)
 		if err != nil {
 			return
 		}
 		sum, unlikes := uint64(0), uint64(0)
+		var inWindows window.Count
 		for d := range b.Deltas() {
 			if len(d.ID) == 0 || len(d.ID) > likes.MaxVideoID || d.Count == (window.Count{}) || d.Late > 0 {
 				t.Errorf("got the delta %+v, want an id of 1 to %d bytes, and likes or unlikes, none of them late", d, likes.MaxVideoID)
 			}
 			sum += d.Likes
 			unlikes += d.Unlikes
+			if d.Kind.InWindows() {
+				inWindows = plus(inWindows, d.Count)
+			}
 		}
 		if (sum+unlikes)/likes.MaxCount > uint64(b.To-b.From) || b.IngestionPartition >= b.IngestionPartitions || b.IngestionPartitions > window.MaxIngestionPartitions || b.Pane <= 0 {
 			t.Errorf("ParseBatch accepted %d likes and %d unlikes in %+v; want an error for a number out of range",
 				sum, unlikes, b)
 		}
 		c := window.NewCounter(window.Position{Identity: window.Identity{Pane: b.Pane, From: b.Topic}, Published: never, At: window.Progress{Frontier: never}})
+		sum, unlikes = inWindows.Likes, inWindows.Unlikes
 		if folded, err := c.Fold(0, value); err != nil || folded.Likes != sum || folded.Unlikes != unlikes {
 			t.Errorf("folded %+v, %v; want %d likes, %d unlikes", folded, err, sum, unlikes)
 		}
@@ -266,6 +272,9 @@ func FuzzParseVideo(f *testing.F) {
 	f.Add(v.Append(nil))
 	v.Import(window.ImportID{1}, 5)
 	f.Add(v.Append(nil))
+	shared, quiet := exampleShares(f)
+	f.Add(shared.Append(nil))
+	f.Add(quiet.Append(nil))
 	f.Fuzz(func(t *testing.T, value []byte) {
 		v, err := window.ParseVideo(value)
 		if err != nil {

@@ -27,12 +27,12 @@ func (x *Index) Slots() (all, used int) {
 }
 
 // Deltas returns the unpublished counts of all partitions together. The key of a count
-// names the video, the pane in which the likes happened, and the pane in which they count.
+// names the video, the kind, the pane in which the likes happened, and the pane in which they count.
 func Deltas(all []*Unpublished) map[string]Count {
 	sum := make(map[string]Count)
 	for _, u := range all {
 		for at, n := range u.deltas {
-			sum[fmt.Sprintf("%s %d→%d", at.id, at.own, at.counts)] = n
+			sum[fmt.Sprintf("%s %v %d→%d", at.id, at.kind, at.own, at.counts)] = n
 		}
 	}
 	return sum

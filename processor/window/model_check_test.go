@@ -49,8 +49,30 @@ func (w *world) checkPane(m *member, p *window.ChunkPane) {
 		}
 		w.finals[key] = f.Count
 		count, total := w.oracle.final(key.id, key.pane, key.window)
-		if f.Count != count || f.Total != total {
+		if f.Count != count || f.Total != total || count == (window.Count{}) {
 			w.fault("final %+v: got %v total %d, want %v total %d", key, f.Count, f.Total, count, total)
+		}
+	}
+	for _, v := range p.Values {
+		w.checkVideo(v.ID, &v.Video, p.Pane)
+		if v.Video.Share != 0 {
+			w.Shares++
+		}
+		if v.Video.At(p.Pane) == (window.Count{}) {
+			w.Quiet++
+		}
+	}
+}
+
+// checkVideo compares a video's record, and the rows that a store makes of it, with the oracle at the end of pane p.
+func (w *world) checkVideo(id string, v *window.Video, p likes.Pane) {
+	if total, share := w.oracle.account(id, p); v.Total() != total || v.Share != share || v.Last() != p {
+		w.fault("%s after pane %d: got %+v, want the total %d and the share %d", id, p, v, total, share)
+	}
+	for q := p; q > p-likes.LongestWindow; q-- {
+		count, total := w.oracle.final(id, q, 1)
+		if v.At(q) != count || count != (window.Count{}) && v.PublishedTotal(q) != total {
+			w.fault("%s after pane %d: %+v lacks the row %v with the total %d in pane %d", id, p, v, count, total, q)
 		}
 	}
 }
@@ -187,13 +209,22 @@ func (w *world) checkMembers(lead *member) {
 
 // checkComplete checks that everything that must be published was published.
 func (w *world) checkComplete() {
-	next := int64(len(w.log))
+	next, last := int64(len(w.log)), map[string]likes.Pane{}
+	for _, c := range w.oracle.counts {
+		if p, ok := last[c.id]; !ok || c.pane > p {
+			last[c.id] = c.pane
+		}
+	}
+	for id, p := range last {
+		v := w.members[0].store.videos[id]
+		w.checkVideo(id, &v, p)
+	}
 	for _, c := range w.oracle.counts {
 		count := func(first likes.Pane, n int) window.Count { // the final count of a window of n panes
 			return w.finals[finalKey{c.id, n, first + likes.Pane(n) - 1}]
 		}
 		for _, n := range [...]int{1, 5, 10} {
-			if count(w.oracle.first(c.pane, n), n) == (window.Count{}) {
+			if count(w.oracle.first(c.pane, n), n) == (window.Count{}) && c.inWindows() {
 				w.fault("I1: %s has likes in pane %d, but no final count of its window of %d panes", c.id, c.pane, n)
 			}
 		}

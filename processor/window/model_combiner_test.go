@@ -30,7 +30,7 @@ type ingestion struct {
 }
 
 type ingestionRecord struct {
-	like
+	kindOfLike
 	epoch  int32    // the leader epoch in which it was written
 	number int      // unique among all records
 	stamp  int64    // the event time; the like's own time is earlier if a header says so
@@ -156,7 +156,10 @@ func (w *world) produce(p *ingestion) {
 
 func (w *world) appendTo(p *ingestion, l like) {
 	w.produced++
-	r := ingestionRecord{like: l, epoch: p.epoch, number: w.produced, stamp: l.at}
+	r := ingestionRecord{epoch: p.epoch, number: w.produced, stamp: l.at}
+	if r.like = l; w.kinds {
+		r.kind = likes.Kind(w.rng.IntN(4))
+	}
 	if l.at >= 0 && w.oneIn(4) {
 		// The likes keep their time, but reach the topic up to a few panes later, or a hundred.
 		r.stamp = max(l.at, w.clock)
@@ -181,8 +184,8 @@ func (w *world) read(p *ingestion, n int) {
 			p.task.Skip(at)
 		} else {
 			add := func() error { return p.task.Add(at, r.stamp, []byte(r.id)) }
-			if r.n != 1 || r.times != nil || w.oneIn(2) { // a count header of 1 is the same as no header
-				h := likes.Headers{Count: r.n}
+			if r.n != 1 || r.times != nil || r.kind != likes.Other || w.oneIn(2) { // a count header of 1 is the same as no header
+				h := likes.Headers{Count: r.n, Kind: r.kind}
 				for _, text := range r.times {
 					if err := h.Add(likes.TimeHeader, []byte(text)); err != nil {
 						w.fault("ingestion %d: time %q: %v", p.number, text, err)
@@ -248,7 +251,7 @@ func (w *world) commit(p *ingestion) {
 		}
 		w.counted[r.number] = true
 		if r.id != "" && r.id != "bad\n" && likes.Partition([]byte(r.id), w.repartitions) == 0 {
-			c.likes = append(c.likes, r.like)
+			c.likes = append(c.likes, r.kindOfLike)
 		}
 	}
 	p.committed, p.added = pos, nil

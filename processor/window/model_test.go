@@ -19,6 +19,7 @@ import (
 // leads, but several may act as leaders at once. A seed decides each step:
 //
 //   - likes come in order, late, after a long pause, or with an earlier time in a header;
+//     in half of the schedules, they are of all four kinds;
 //   - ingestion partitions are added, lose their last records, or are
 //     recreated, and their tasks lag, abort or restart;
 //   - members fold, follow, are elected, plan, write, commit or abort; a
@@ -39,6 +40,8 @@ import (
 //	               before the record at that offset
 //	running        running counts equal those of the oracle for the part of the
 //	               repartition topic that was folded, and at the end none is stale
+//	videos         each published record has the oracle's total and viewers' share,
+//	               and the rows of its last ten panes
 //	stores         each member's store equals one restored from the changelog, and
 //	               all counters print the same state (I5)
 //
@@ -119,7 +122,7 @@ type tally struct {
 	Chunks, Splits, Late, Nights, Zombies, LostAnswers, Aborts, CombinerAborts int
 	MidTxnCrashes, LostStores, Compactions, Truncations, Restarts, RunningSent int
 	FoldedInPart, FollowedAhead, Grown, Cut, Recreated, Shrunk, Unlikes, Parts int
-	Together, ViewerTimes                                                      int
+	Together, ViewerTimes, Shares, Quiet                                       int
 }
 
 func (a *tally) add(b *tally) {
@@ -154,6 +157,7 @@ func (a *tally) all() []namedInt {
 		{"added partitions", &a.Grown}, {"ingestion partitions that lost their last records", &a.Cut}, {"recreated ingestion topics", &a.Recreated},
 		{"partial counters", &a.Parts}, {"chunks of several panes", &a.Together},
 		{"partitions that are gone", &a.Shrunk}, {"unlikes", &a.Unlikes}, {"sums of viewers", &a.ViewerTimes},
+		{"records with a share", &a.Shares}, {"records of a pane without a count", &a.Quiet},
 	}
 }
 
@@ -172,6 +176,7 @@ type world struct {
 	clock int64 // ms
 	limit int   // records in a chunk
 	room  int   // memory of a leader's counter, in bytes; 0: no limit
+	kinds bool  // likes are of all kinds
 	trace []string
 	errs  []string
 
@@ -197,7 +202,7 @@ type world struct {
 func runWorld(seed int64, m mutation) (w *world) {
 	rng := rand.New(rand.NewPCG(uint64(seed), 1))
 	w = &world{
-		mutation: m, rng: rng,
+		mutation: m, rng: rng, kinds: seed%2 == 1,
 		clock:        modelPane.Milliseconds() * int64(rng.IntN(40)-10),
 		limit:        1 + rng.IntN(12),
 		repartitions: 1 + rng.IntN(2),

@@ -184,7 +184,7 @@ func (w *world) mutate(m *member, chunk *window.Chunk) {
 			for i := range p.Values {
 				v := &p.Values[i]
 				own, old := v.Video.At(p.Pane), m.store.videos[v.ID]
-				if old.Published() {
+				if old.Liked() && own != (window.Count{}) {
 					old.Add(old.Newest+1, own)
 					v.Video = old
 				}

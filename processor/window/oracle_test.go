@@ -23,7 +23,7 @@ type partitionCommit struct {
 	ingestion, partitions int
 	to                    int64 // place in the chain after the commit
 	origin                window.Origin
-	likes                 []like
+	likes                 []kindOfLike
 	watermark             int64 // the grace is already subtracted
 }
 
@@ -34,6 +34,11 @@ type like struct {
 	n  int64 // how many likes it stands for; negative: unlikes
 }
 
+type kindOfLike struct {
+	like
+	kind likes.Kind
+}
+
 // counted is a like, together with the pane in which it is counted.
 type counted struct {
 	offset int64
@@ -41,6 +46,20 @@ type counted struct {
 	id     string
 	n      int64
 	late   bool
+	kind   likes.Kind
+}
+
+func (c *counted) inWindows() bool { return c.kind == likes.Other || c.kind == likes.Clicked }
+
+// effect returns what the like adds to the total, and to the viewers' share.
+func (c *counted) effect() (total, share int64) {
+	switch c.kind {
+	case likes.Other:
+		return c.n, 0
+	case likes.Moved:
+		return 0, c.n
+	}
+	return c.n, c.n
 }
 
 func newOracle(paneMS int64) *oracle {
@@ -60,7 +79,7 @@ func (o *oracle) add(c *partitionCommit) {
 		if in < o.now.Frontier {
 			in = o.now.Frontier
 		}
-		o.counts = append(o.counts, counted{offset, in, l.id, l.n, in != own})
+		o.counts = append(o.counts, counted{offset, in, l.id, l.n, in != own, l.kind})
 	}
 	for len(o.now.Ingestion) < c.partitions {
 		o.now.Ingestion = append(o.now.Ingestion, window.IngestionProgress{})
@@ -146,21 +165,34 @@ func (o *oracle) first(p likes.Pane, n int) likes.Pane {
 }
 
 // final returns the final count of a video in the window of n panes that
-// ends with pane p.
+// ends with pane p, and the total as of the window's last pane with a count.
 func (o *oracle) final(id string, p likes.Pane, n int) (sum window.Count, total int64) {
+	last := likes.Never
 	for _, c := range o.counts {
-		if c.id != id || c.pane > p {
-			continue
-		}
-		total += c.n
-		if c.pane > p-likes.Pane(n) {
+		if c.id == id && c.pane <= p && c.pane > p-likes.Pane(n) && c.inWindows() {
 			c.addTo(&sum)
+			last = max(last, c.pane)
 		}
 	}
+	total, _ = o.account(id, last)
 	return sum, total
 }
 
+// account returns the total and the viewers' share of a video at the end of pane p.
+func (o *oracle) account(id string, p likes.Pane) (total, share int64) {
+	for _, c := range o.counts {
+		if c.id == id && c.pane <= p {
+			t, s := c.effect()
+			total, share = total+t, share+s
+		}
+	}
+	return total, share
+}
+
 func (c *counted) addTo(sum *window.Count) {
+	if !c.inWindows() {
+		return
+	}
 	if c.n < 0 {
 		sum.Unlikes += uint64(-c.n)
 		return
@@ -184,7 +216,8 @@ func (o *oracle) running(id string, next int64) window.RunningCounts {
 		if c.id != id || c.offset >= next {
 			continue
 		}
-		r.Total += c.n
+		total, _ := c.effect()
+		r.Total += total
 		for i, n := range [...]int{1, 5, 10} {
 			if o.first(c.pane, n) == o.first(r.Pane, n) {
 				c.addTo(&r.Counts[i])

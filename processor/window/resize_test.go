@@ -16,12 +16,12 @@ import (
 
 // Two simulated fleets of processors get the same likes. One fleet keeps a single repartition partition, and the
 // other fleet changes its number of partitions now and then. Both fleets must end with the same final counts, the
-// same numbers of late likes and the same totals.
+// same numbers of late likes and the same totals. Totals and viewers' shares must also equal plain sums.
 func TestResizeChangesNoCount(t *testing.T) {
 	race.SkipSlow(t)
 	var resized, unsettled, late int
 	for seed := range uint64(300) {
-		r := &resizing{t: t, rng: rand.New(rand.NewPCG(seed, 0))}
+		r := &resizing{t: t, rng: rand.New(rand.NewPCG(seed, 0)), want: map[string]account{}, kinds: 1 + 3*int(seed%2)}
 		one, many := r.fleet(1), r.fleet(1+r.rng.IntN(4))
 		for range 40 {
 			switch r.rng.IntN(8) {
@@ -54,6 +54,9 @@ func TestResizeChangesNoCount(t *testing.T) {
 		for _, c := range one.finals {
 			late += int(c.count.Late)
 		}
+		if got := many.accounts(); !maps.Equal(got, r.want) {
+			t.Fatalf("seed %d: the totals and shares are %v, want %v", seed, got, r.want)
+		}
 		if !maps.Equal(one.finals, many.finals) {
 			t.Fatalf("seed %d: final counts differ\nwith one partition  %v\nwith several        %v", seed, one.finals, many.finals)
 		}
@@ -72,7 +75,24 @@ type resizing struct {
 	partitions int // number of ingestion partitions, minus one
 	next       int // number of commits; decides which ingestion partition commits next
 	offsets    []int64
-	ending     bool // if true, the fleets publish everything that is due instead of pausing at random
+	ending     bool // if true, no likes come, and the fleets publish everything that is due
+	kinds      int  // how many kinds of likes there are
+	want       map[string]account
+}
+
+type account struct{ total, share int64 }
+
+func (a account) plus(total, share int64) account { return account{a.total + total, a.share + share} }
+
+// accounts returns what the stores have.
+func (f *resizedFleet) accounts() map[string]account {
+	all := make(map[string]account)
+	for _, q := range f.parts {
+		for id, v := range q.store.videos {
+			all[id] = account{v.Total(), v.Share}
+		}
+	}
+	return all
 }
 
 type resizedFleet struct {
@@ -119,15 +139,18 @@ func (r *resizing) commit(fleets ...*resizedFleet) {
 		at    int64
 		video string
 		n     int64
+		kind  likes.Kind
 	}
 	var all []like
 	r.clock += r.rng.Int64N(modelPane.Milliseconds())
-	for range r.rng.IntN(6) {
-		l := like{r.clock - r.rng.Int64N(3*modelPane.Milliseconds()), fmt.Sprintf("v%d", r.rng.IntN(9)), 1 + r.rng.Int64N(likes.MaxCount)}
+	for n := r.rng.IntN(6); n > 0 && !r.ending; n-- {
+		l := like{r.clock - r.rng.Int64N(3*modelPane.Milliseconds()), fmt.Sprintf("v%d", r.rng.IntN(9)),
+			1 + r.rng.Int64N(likes.MaxCount), likes.Kind(r.rng.IntN(r.kinds))}
 		if r.rng.IntN(4) == 0 {
 			l.n = -l.n
 		}
 		all = append(all, l)
+		r.want[l.video] = r.want[l.video].plus((&counted{n: l.n, kind: l.kind}).effect())
 	}
 	for p >= len(r.offsets) {
 		r.offsets = append(r.offsets, 0)
@@ -138,7 +161,8 @@ func (r *resizing) commit(fleets ...*resizedFleet) {
 		}
 		c := window.NewCombiner(window.CombinerConfig{IngestionPartition: p, RepartitionPartitions: len(f.parts), Grace: modelGrace}, f.tasks[p])
 		for i, l := range all {
-			if err := c.AddLikes(r.offsets[p]+int64(i), l.at, []byte(l.video), &likes.Headers{Count: l.n}); err != nil {
+			h := &likes.Headers{Count: l.n, Kind: l.kind}
+			if err := c.AddLikes(r.offsets[p]+int64(i), l.at, []byte(l.video), h); err != nil {
 				r.t.Fatal(err)
 			}
 		}

@@ -41,7 +41,7 @@ func (s *shelf) Pane(p likes.Pane, after string) window.Rows {
 	for _, id := range slices.Sorted(maps.Keys(s.videos)) {
 		v := s.videos[id]
 		if c := v.At(p); id > after && c != (window.Count{}) {
-			r.rest = append(r.rest, window.Row{ID: []byte(id), Count: c, Total: v.TotalAt(p)})
+			r.rest = append(r.rest, window.Row{ID: []byte(id), Count: c, Total: v.PublishedTotal(p)})
 		}
 	}
 	return r
