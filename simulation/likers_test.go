@@ -13,13 +13,13 @@ import (
 // TestLikers runs random worlds in which viewers are on.
 func TestLikers(t *testing.T) {
 	var sum counters
-	first, last := uint64(1), uint64(*seeds)
+	first, last := *firstSeed, *firstSeed+uint64(*seeds)-1
 	switch {
 	case *onlySeed > 0:
 		first, last = *onlySeed, *onlySeed
-	case last == 0:
+	case *seeds == 0:
 		race.SkipSlow(t)
-		last = 4
+		last = first + 3
 	}
 	t.Run("seeds", func(t *testing.T) {
 		for seed := first; seed <= last; seed++ {
