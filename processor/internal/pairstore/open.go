@@ -34,12 +34,12 @@ func Open(dir *state.Dir, c Config) Stores {
 	return inRocksDB(filepath.Join(dir.Path(), folders), c)
 }
 
-// The store of a partition is in folders/name(partition) in the data directory.
+// The store of a partition is in folders/folderOf(partition) in the data directory.
 const folders, folderPrefix = "viewers", "pairs-"
 
-func name(partition int32) string { return folderPrefix + strconv.Itoa(int(partition)) }
+func folderOf(partition int32) string { return folderPrefix + strconv.Itoa(int(partition)) }
 
 // SetAside moves a closed store in RocksDB to where only an operator deletes it, and returns that folder.
 func SetAside(dataDir string, partition int32) (string, error) {
-	return aside.Move(dataDir, filepath.Join(dataDir, folders, name(partition)))
+	return aside.Move(dataDir, filepath.Join(dataDir, folders, folderOf(partition)))
 }

@@ -40,7 +40,7 @@ type folder struct {
 	shared *shared    // nil while there is no user
 }
 
-func (f *folder) path(partition int32) string { return filepath.Join(f.dir, name(partition)) }
+func (f *folder) path(partition int32) string { return filepath.Join(f.dir, folderOf(partition)) }
 
 func (f *folder) Open(partition int32) (Store, error) {
 	s := &rocksStore{folder: f, shared: f.acquire(), gate: f.Guard.Gate()}
