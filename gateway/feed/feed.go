@@ -88,7 +88,6 @@ type Feed struct {
 	boards   [len(likes.Windows)]board
 	allTime  allTime
 	history  *history.History
-	rankings rankings
 	erasures erasures
 
 	created time.Time

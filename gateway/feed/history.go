@@ -1,7 +1,6 @@
 package feed
 
 import (
-	"sync"
 	"time"
 
 	"distributed-counter/gateway/internal/history"
@@ -47,37 +46,10 @@ type PeriodRanking struct {
 	CompleteSince time.Time // counts before this instant may be missing
 }
 
-const (
-	maxRankings = 1024 // more than there are current periods in all time zones
-	// restFactor limits the cost of a ranking: it is reused for this many times as long as it took to compute.
-	restFactor = 20
-)
-
-// rankings holds the rankings that were asked for. Computing them on demand costs nothing per final count, and is
-// exact in any time zone, whatever is unliked or erased.
-type rankings struct {
-	mu    sync.Mutex // guards known, and lets only one ranking be computed at a time
-	known map[[2]int64]knownRanking
-}
-
-type knownRanking struct {
-	PeriodRanking
-	version uint64     // of the history
-	pane    likes.Pane // the pieces of a range change with time
-	rest    time.Time
-}
-
 // MostLiked ranks the videos by the sums of their final counts in [from, to). The bounds move as in [Feed.Sums].
-// The caller must not change the result.
+// Ranking on demand costs nothing per final count, and is exact in any time zone, whatever is unliked or erased. But
+// each call reads all videos of the range, so keep the result while [Feed.HistoryVersion] and the pane stay the same.
 func (f *Feed) MostLiked(from, to, now time.Time) (PeriodRanking, error) {
-	r, key := &f.rankings, [2]int64{from.UnixMilli(), to.UnixMilli()}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	began, version, pane := time.Now(), f.history.Version(), likes.PaneOf(now.UnixMilli(), f.cfg.Pane)
-	k, is := r.known[key]
-	if is && (k.version == version && k.pane == pane || began.Before(k.rest)) {
-		return k.PeriodRanking, nil
-	}
 	var best top
 	s, err := f.history.SumAll(from, to, now, func(c likes.Final) {
 		best.insert(Ranked{c.Video, c.InTime(), c.Unlikes, c.Total})
@@ -85,10 +57,8 @@ func (f *Feed) MostLiked(from, to, now time.Time) (PeriodRanking, error) {
 	if err != nil {
 		return PeriodRanking{}, err
 	}
-	k.PeriodRanking = PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: best.shown()}, s.CompleteSince}
-	if r.known == nil || len(r.known) >= maxRankings {
-		r.known = make(map[[2]int64]knownRanking)
-	}
-	r.known[key] = knownRanking{k.PeriodRanking, version, pane, began.Add(restFactor * time.Since(began))}
-	return k.PeriodRanking, nil
+	return PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: best.shown()}, s.CompleteSince}, nil
 }
+
+// HistoryVersion returns a number that grows with each change of the history.
+func (f *Feed) HistoryVersion() uint64 { return f.history.Version() }

@@ -210,5 +210,5 @@ var (
 	exampleCounts    = videoCounts{"cat", 3461, map[string]windowCounts{"1min": {exampleRunning, &exampleClosed}}}
 	exampleRanking   = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
 		[]rankedVideo{{ID: "cat", Count: 5, Total: 3461}}}
-	exampleTrending = trendingAnswer{"1min", &exampleRanking, nil, nil, exampleFreshness}
+	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, freshness: exampleFreshness}
 )

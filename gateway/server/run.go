@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/owners"
+	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/gateway/socketio/engineio"
@@ -30,7 +31,7 @@ type gateway struct {
 	io       *socketio.Server
 	rooms    *rooms
 	trends   *trends
-	periods  *trends // for hours, days and weeks, whose slow rankings must not delay the others
+	ranker   *ranker.Ranker
 	replicas *replicas.Replicas
 	owners   *owners.Client // nil if viewers are off
 	conns    *connections
@@ -56,7 +57,7 @@ func Run(ctx context.Context, cfg Config) error {
 	g.rooms.stopping = ctx.Done()
 	parts.Go(func() error { return g.feed.Run(ctx) })
 	parts.Go(func() error { return g.trends.run(ctx) })
-	parts.Go(func() error { return g.periods.run(ctx) })
+	parts.Go(func() error { g.ranker.Run(ctx); return nil })
 	parts.Go(func() error { return g.io.Run(ctx) })
 	parts.Go(func() error { return g.replicas.Run(ctx) })
 	// Reads that have begun may need a lookup, so the owners are tracked until the last request has ended.
@@ -91,7 +92,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	}
 	g.conns = newConnections(cfg, g.replicas.IsPeer)
 	g.rooms = newRooms(cfg)
-	g.trends, g.periods = newTrends(g.rooms), newTrends(g.rooms)
+	g.trends = newTrends(g.rooms, g.trending)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward
 	g.io, err = socketio.New(socketio.Config{
@@ -115,6 +116,10 @@ func newGateway(cfg Config) (*gateway, error) {
 		return nil, err
 	}
 	g.rooms.feed, g.rooms.all = g.feed, g.io.Namespace("/")
+	g.ranker = ranker.New(ranker.Config{Source: g.feed, Pane: cfg.Pane, Now: func() (now, asOf time.Time) {
+		state := g.feed.State()
+		return moment(state), state.AsOf
+	}})
 	g.metrics, err = newMetrics(cfg.Metrics, g)
 	return g, err
 }

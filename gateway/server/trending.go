@@ -1,14 +1,21 @@
 package server
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"iter"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/gateway/internal/ranker"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -24,6 +31,7 @@ type trendingAnswer struct {
 	Last *ranking `json:"last,omitempty"`
 	Now  *ranking `json:"now,omitempty"`
 	freshness
+	pending []<-chan struct{} // each is closed when an outdated ranking has been computed
 }
 
 // ranking is the ranking of one window in a response.
@@ -92,11 +100,44 @@ func parseLimit(text string) (int, error) {
 	return limit, nil
 }
 
-// answer returns the current response to the query.
-func (q trendingQuery) answer(f *feed.Feed) (trendingAnswer, error) {
-	state := f.State()
-	answer := trendingAnswer{Window: q.window.name, freshness: freshnessOf(state)}
-	last, now, err := q.rankings(f, moment(state))
+// rankingLag is how far a ranking may lag behind the counts before it is stale.
+const rankingLag = time.Minute
+
+// rankingPatience is how long a request waits for its ranking. It leaves time to write the answer.
+const rankingPatience = answerTimeout - 2*time.Second
+
+// errNotRanked is the answer while a ranking has never been computed.
+var errNotRanked = problem.New(http.StatusServiceUnavailable,
+	"the gateway has not computed this ranking yet: try again in a few seconds")
+
+// trending returns at once the response to a query, from what is known. Rankings of hours, days and weeks that are
+// outdated are computed in the turns of the clients with the given addresses.
+func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingAnswer, error) {
+	state := g.feed.State()
+	answer, at := trendingAnswer{Window: q.window.name, freshness: freshnessOf(state)}, moment(state)
+	var last, now ranking
+	var err error
+	switch {
+	case q.window == allTime:
+		epoch := time.Unix(0, 0).UTC()
+		_, end := calendar.Day.Around(at, q.zone) // an end that moved with the clock would change every answer
+		last = newRanking(feed.Ranking{Start: epoch, End: epoch}, q.limit)
+		now = newRanking(feed.Ranking{Start: epoch, End: end, Videos: g.feed.AllTime()}, q.limit)
+	case q.window.unit == 0:
+		before, current := g.feed.Trending(q.window.index, at)
+		last, now = newRanking(before, q.limit), newRanking(current, q.limit)
+	default:
+		start, end := q.window.unit.Around(at, q.zone)
+		var errLast error
+		if q.of != "last" {
+			now, err = answer.include(g.ranker.Get(start, end, clients), state, q.limit)
+		}
+		if q.of != "now" {
+			start, end = q.window.unit.Around(start.Add(-time.Millisecond), q.zone)
+			last, errLast = answer.include(g.ranker.Get(start, end, clients), state, q.limit)
+		}
+		err = cmp.Or(err, errLast)
+	}
 	switch q.of {
 	case "both":
 		answer.Last, answer.Now = &last, &now
@@ -108,37 +149,47 @@ func (q trendingQuery) answer(f *feed.Feed) (trendingAnswer, error) {
 	return answer, err
 }
 
-// rankings returns the rankings of the window that contains an instant and of the window before. It may leave out
-// one that the query does not ask for.
-func (q trendingQuery) rankings(f *feed.Feed, at time.Time) (last, now ranking, err error) {
-	if q.window == allTime {
-		epoch := time.Unix(0, 0).UTC()
-		_, end := calendar.Day.Around(at, q.zone) // an end that moved with the clock would change every answer
-		return newRanking(feed.Ranking{Start: epoch, End: epoch}, q.limit),
-			newRanking(feed.Ranking{Start: epoch, End: end, Videos: f.AllTime()}, q.limit), nil
+// include returns the ranking of a period, and makes the answer no fresher than that ranking.
+func (a *trendingAnswer) include(r ranker.Result, state feed.State, limit int) (ranking, error) {
+	if r.Next != nil {
+		a.pending = append(a.pending, r.Next)
 	}
-	if q.window.unit == 0 {
-		before, current := f.Trending(q.window.index, at)
-		return newRanking(before, q.limit), newRanking(current, q.limit), nil
+	switch {
+	case !r.Known:
+		return ranking{}, errNotRanked
+	case r.Err != nil:
+		return ranking{}, unreadable
+	case a.AsOf != nil && r.AsOf.Before(time.Time(*a.AsOf)):
+		a.freshness = freshnessOf(feed.State{AsOf: r.AsOf, Stale: a.Stale || state.AsOf.Sub(r.AsOf) > rankingLag})
 	}
-	around := func(t time.Time) (ranking, error) {
-		start, end := q.window.unit.Around(t, q.zone)
-		r, err := f.MostLiked(start, end, at)
-		if err != nil {
-			return ranking{}, unreadable
+	ranked := newRanking(r.Ranking, limit)
+	ranked.CompleteSince = &r.CompleteSince
+	return ranked, nil
+}
+
+// awaitTrending is like [gateway.trending], but first waits for the rankings that are due, within the given time.
+func (g *gateway) awaitTrending(r *http.Request, q trendingQuery, patience time.Duration) (trendingAnswer, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	defer cancel()
+	answer, err := g.trending(q, g.client(r))
+	for len(answer.pending) > 0 && ctx.Err() == nil {
+		for _, next := range answer.pending {
+			select {
+			case <-next:
+			case <-ctx.Done():
+			}
 		}
-		ranked := newRanking(r.Ranking, q.limit)
-		ranked.CompleteSince = &r.CompleteSince
-		return ranked, nil
+		// Counts may change all the time, so wait again only if a new period has begun meanwhile.
+		if answer, err = g.trending(q, g.client(r)); !errors.Is(err, errNotRanked) {
+			break
+		}
 	}
-	if q.of != "last" {
-		now, err = around(at)
-	}
-	if q.of != "now" && err == nil {
-		start, _ := q.window.unit.Around(at, q.zone)
-		last, err = around(start.Add(-time.Millisecond))
-	}
-	return last, now, err
+	return answer, err
+}
+
+// client returns the address of a request's client, for [gateway.trending].
+func (g *gateway) client(r *http.Request) iter.Seq[string] {
+	return slices.Values([]string{g.cfg.address(r)})
 }
 
 // lasting returns the answer for comparison with earlier answers. If the answer is fresh, lasting leaves out as_of,
@@ -157,7 +208,7 @@ func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	answer, err := asked.answer(g.feed)
+	answer, err := g.awaitTrending(r, asked, rankingPatience)
 	if err != nil {
 		return err
 	}

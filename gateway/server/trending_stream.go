@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"iter"
+	"maps"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -25,21 +28,23 @@ const notVideo = "\x00"
 // trends sends rankings to the clients that follow them. Clients with the same query share a room and its
 // messages, so each ranking is computed and encoded once, however many clients follow it.
 type trends struct {
-	rooms *rooms
+	rooms  *rooms
+	answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error) // see [gateway.trending]
 
-	mu       sync.Mutex // guards what follows, and orders the messages to each client
+	mu       sync.Mutex // guards what follows, and orders the messages to each client; held for one query at a time
 	followed map[trendingQuery]*followedRanking
 }
 
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
+	clients map[string]int // the number of streams of each address
 	answer  trendingAnswer
 	lasting []byte            // JSON of the last answer sent, without as_of if it was fresh; nil at first
 	message *socketio.Message // the answer as an event; nil until a client needs it
 }
 
-func newTrends(r *rooms) *trends {
-	return &trends{rooms: r, followed: make(map[trendingQuery]*followedRanking)}
+func newTrends(r *rooms, answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error)) *trends {
+	return &trends{rooms: r, answer: answer, followed: make(map[trendingQuery]*followedRanking)}
 }
 
 // serveTrendingStream answers GET /videos/trending/stream with server-sent events.
@@ -48,11 +53,17 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 	if err != nil {
 		return err
 	}
-	t := g.trends
-	if asked.window.unit != 0 {
-		t = g.periods
-	}
-	return g.stream(w, r, q, func(s *socketio.Socket) { t.enter(s, asked) })
+	leave := func() {}
+	defer func() { leave() }()
+	return g.stream(w, r, q, func(s *socketio.Socket) {
+		if caughtUp(g.feed) == nil {
+			// Without a fresh ranking to begin with, a short wait usually saves the time until the next update.
+			if answer, err := g.trending(asked, g.client(r)); err != nil || answer.Stale {
+				_, _ = g.awaitTrending(r, asked, trendingPause)
+			}
+		}
+		leave = g.trends.enter(s, asked, g.cfg.address(r))
+	})
 }
 
 func (q trendingQuery) room() string {
@@ -75,42 +86,55 @@ func (t *trends) run(ctx context.Context) error {
 
 func (t *trends) update() {
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	for query, ranking := range t.followed {
-		if t.rooms.all.Size(query.room()) == 0 {
-			delete(t.followed, query)
-			continue
+	queries := slices.Collect(maps.Keys(t.followed))
+	t.mu.Unlock()
+	for _, query := range queries {
+		t.mu.Lock()
+		if ranking := t.followed[query]; ranking != nil {
+			t.renew(query, ranking)
 		}
-		t.renew(query, ranking)
+		t.mu.Unlock()
 	}
 }
 
-// enter moves a client into the room of a query, and sends it the current rankings. While the feed is still reading
-// old counts, enter sends no rankings; [trends.update] sends them once the feed has caught up.
-func (t *trends) enter(s *socketio.Socket, query trendingQuery) {
+// enter moves a client into the room of a query, and sends it the known rankings. If there are none yet, or the feed
+// is still reading old counts, [trends.update] sends them later. Call the result when the stream has ended.
+func (t *trends) enter(s *socketio.Socket, query trendingQuery, address string) (leave func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	ranking := t.followed[query]
 	if ranking == nil {
-		ranking = new(followedRanking)
+		ranking = &followedRanking{clients: make(map[string]int)}
 		t.followed[query] = ranking
+	}
+	if ranking.clients[address]++; ranking.lasting == nil {
 		t.renew(query, ranking)
 	}
 	s.SetRooms([]string{query.room()})
 	if ranking.lasting != nil {
 		s.Send(t.message(ranking))
 	}
+	return func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		if ranking.clients[address]--; ranking.clients[address] == 0 {
+			delete(ranking.clients, address)
+		}
+		if len(ranking.clients) == 0 {
+			delete(t.followed, query)
+		}
+	}
 }
 
-// renew computes the response to a query, and sends it to the room if the rankings have changed. The caller
+// renew looks up the response to a query, and sends it to the room if the rankings have changed. The caller
 // holds mu.
 func (t *trends) renew(query trendingQuery, ranking *followedRanking) {
 	if caughtUp(t.rooms.feed) != nil {
 		return
 	}
-	answer, err := query.answer(t.rooms.feed)
+	answer, err := t.answer(query, maps.Keys(ranking.clients))
 	if err != nil {
-		return // the store logs the cause, and the next update tries again
+		return // the next update tries again; the store logs its errors
 	}
 	ranking.answer, ranking.message = answer, nil
 	lasting := problem.Encode(ranking.answer.lasting())
