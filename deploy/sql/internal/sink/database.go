@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	neturl "net/url"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -17,6 +19,7 @@ type database struct {
 	// client is a command that runs a script from its standard input. It prints each row as values separated
 	// by |, and stops with an error at the first statement that fails.
 	client []string
+	env    []string   // is added to the client's environment
 	setup  string     // precedes each script
 	one    sync.Mutex // lets one client run at a time, because DuckDB allows only one process to open a file
 }
@@ -30,12 +33,13 @@ SELECT set_config('client_encoding', current_setting('server_encoding'), false) 
 // open returns the database at url, which is a PostgreSQL URL or the name of a file. A file is opened with DuckDB
 // if its name ends in .duckdb, and otherwise with SQLite.
 func open(url string) (*database, error) {
-	var client []string
+	var client, env []string
 	var setup string
 	switch {
 	case url == "":
 		return nil, errors.New("no database: set DATABASE_URL to postgres://…, or to the name of a file for SQLite or DuckDB")
 	case strings.HasPrefix(url, "postgres://"), strings.HasPrefix(url, "postgresql://"):
+		url, env = withoutPassword(url)
 		client = []string{"psql", "--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1", url}
 		setup = psqlSetup
 	case filepath.Ext(url) == ".duckdb":
@@ -47,7 +51,36 @@ func open(url string) (*database, error) {
 	if _, err := exec.LookPath(client[0]); err != nil {
 		return nil, fmt.Errorf("the database's client is missing: install %s: %w", client[0], err)
 	}
-	return &database{client: client, setup: setup}, nil
+	return &database{client: client, env: env, setup: setup}, nil
+}
+
+// withoutPassword moves the password of a PostgreSQL URL into the environment, since every user of the machine can
+// read a process's arguments. It splits the URL as psql does: net/url refuses some that psql takes, such as those with
+// a socket's folder as the host. A password that cannot be decoded stays, for psql to refuse.
+func withoutPassword(url string) (rest string, env []string) {
+	take := func(encoded string) bool {
+		password, err := neturl.PathUnescape(encoded)
+		if err == nil && password != "" {
+			env = []string{"PGPASSWORD=" + password}
+		}
+		return err == nil && password != ""
+	}
+	scheme, rest, _ := strings.Cut(url, "://")
+	scheme += "://"
+	if at := strings.IndexAny(rest, "@/"); at >= 0 && rest[at] == '@' {
+		login := rest[:at]
+		if user, password, _ := strings.Cut(login, ":"); take(password) {
+			login = user
+		}
+		scheme, rest = scheme+login+"@", rest[at+1:]
+	}
+	if place, query, has := strings.Cut(rest, "?"); has {
+		rest = place + "?" + strings.Join(slices.DeleteFunc(strings.Split(query, "&"), func(parameter string) bool {
+			password, is := strings.CutPrefix(parameter, "password=")
+			return is && take(password)
+		}), "&")
+	}
+	return scheme + rest, env
 }
 
 // run runs a script, and returns the rows that it selects.
@@ -55,6 +88,7 @@ func (db *database) run(ctx context.Context, script string) ([][]string, error) 
 	db.one.Lock()
 	defer db.one.Unlock()
 	command := exec.CommandContext(ctx, db.client[0], db.client[1:]...)
+	command.Env = append(command.Environ(), db.env...)
 	var problem bytes.Buffer
 	command.Stdin, command.Stderr = strings.NewReader(db.setup+script), &problem
 	out, err := command.Output()
