@@ -18,7 +18,8 @@ params:
     # which reserves no instances.
     # Each instance has its own Kafka client, with up to three connections to each broker: one to write, one for
     # other requests, and one to find the brokers at the start and after an outage. So 100 instances have at most
-    # 300 connections per broker; with IAM, Amazon MSK accepts 3000 connections, and 100 new ones a second.
+    # 300 connections per broker, or 600 with viewers, which have a second client. With IAM, a broker of Amazon MSK
+    # accepts 3000 connections, and 100 new ones a second.
     # If a like takes 25 ms, 100 instances answer about 4000 likes a second.
     concurrency: 100
     # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Keep

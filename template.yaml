@@ -152,9 +152,9 @@ Parameters:
       limit. If that limit is 10, as in a new account, enter 0 to reserve no instances. A bound on the instances
       protects the brokers from too many connections. Each instance has its own Kafka client, with up to three
       connections to each broker: one to write, one for other requests, and one to find the brokers at the start and
-      after an outage. So 100 instances have at most 300 connections per broker. With IAM, a broker of Amazon MSK
-      accepts 3000 connections, and 100 new ones a second. If a like takes 25 ms, 100 instances answer about
-      4000 likes a second.
+      after an outage. So 100 instances have at most 300 connections per broker, or 600 with viewers, which have a
+      second client. With IAM, a broker of Amazon MSK accepts 3000 connections, and 100 new ones a second. If a like
+      takes 25 ms, 100 instances answer about 4000 likes a second.
   RequestsPerSecond:
     Type: Number
     Default: 4000

@@ -90,12 +90,27 @@ func backoff(tries int, most time.Duration) time.Duration {
 	return min(first<<min(max(tries-1, 0), 10), most)
 }
 
-// Warm opens the connections to Kafka, so that the first like need not wait for
+// Warm opens the connections to Kafka, those for viewers included, so that the first like need not wait for
 // them. Calling Warm is optional. If ctx ends before the connections are open, Warm returns nil.
 func (a *API) Warm(ctx context.Context) error {
-	a.producer.mu.Lock()
-	client := a.producer.client
-	a.producer.mu.Unlock()
+	// One after the other, since brokers may limit the rate of new connections.
+	if err := a.producer.warm(ctx); err != nil || a.intents == nil {
+		return err
+	}
+	p, err := a.intents.open()
+	if err == nil {
+		return p.warm(ctx)
+	}
+	if ctx.Err() == nil { // otherwise the API may be closed already
+		return err
+	}
+	return nil
+}
+
+func (p *producer) warm(ctx context.Context) error {
+	p.mu.Lock()
+	client := p.client
+	p.mu.Unlock()
 	err := client.EnsureProduceConnectionIsOpen(ctx, -1)
 	if err == nil {
 		_, _, err = client.ProducerID(ctx)
