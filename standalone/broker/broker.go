@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -33,6 +34,8 @@ type Config struct {
 	// broker never cleans its data. [Broker.Run] fails when the broker has accepted MemoryBytes
 	// bytes of records.
 	MemoryBytes int64
+
+	fsync func(*os.File) error // takes the place of [os.File.Sync] in tests
 }
 
 // Broker is a single Kafka broker. Its methods must not be called concurrently.
@@ -42,8 +45,11 @@ type Broker struct {
 	listener *listener
 	decision *decision
 	cleaner  *cleaner
-	running  *instance // nil after a restart has failed
-	memory   *memory   // nil if the data is on disk
+	disk     *syncer
+	term     term
+	written  map[string][]string // the folders to which each transactional id has written
+	running  *instance           // nil after a restart has failed
+	memory   *memory             // nil if the data is on disk
 }
 
 const (
@@ -71,7 +77,10 @@ func Open(l net.Listener, cfg Config) (*Broker, error) {
 func (b *Broker) open() (err error) {
 	if b.cfg.MemoryBytes > 0 {
 		b.memory = newMemory(b.cfg.MemoryBytes)
-		return b.serve()
+		if err = b.serve(); err == nil {
+			close(b.running.listener.open)
+		}
+		return err
 	}
 	if err := os.MkdirAll(b.cfg.Dir, 0o755); err != nil {
 		return err
@@ -79,12 +88,18 @@ func (b *Broker) open() (err error) {
 	if b.id, err = clusterID(b.cfg.Dir); err != nil {
 		return err
 	}
-	if b.decision, err = openDecision(filepath.Join(b.cfg.Dir, decisionFile)); err != nil {
+	if b.cfg.fsync == nil {
+		b.cfg.fsync = (*os.File).Sync
+	}
+	b.disk, b.written = newSyncer(b.cfg.Dir, b.cfg.fsync), make(map[string][]string)
+	if b.decision, err = openDecision(filepath.Join(b.cfg.Dir, decisionFile), b.disk); err != nil {
 		return err
 	}
-	if err := recoverData(b.cfg.Dir, b.decision); err != nil {
+	histories, err := recoverData(b.cfg.Dir, b.decision)
+	if err != nil {
 		return err
 	}
+	b.term = newTerm(histories, time.Now())
 	return b.start()
 }
 
@@ -105,7 +120,7 @@ func (b *Broker) Close() {
 
 // Run keeps the size of the data bounded until ctx ends. Once per interval, it cleans
 // the data if a cleaning is due. It returns an error only if the broker has stopped
-// serving, or if the broker has reached the limit [Config.MemoryBytes].
+// serving, if its disk has failed, or if the broker has reached the limit [Config.MemoryBytes].
 func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 	if b.memory != nil {
 		return b.memory.wait(ctx)
@@ -117,6 +132,10 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
+		}
+		if err := b.disk.failure(); err != nil {
+			return fmt.Errorf("sync the embedded broker's data in %s: %w: check the disk, and start the program again",
+				b.cfg.Dir, err)
 		}
 		switch err := b.clean(ctx, time.Now()); {
 		case b.running == nil:
@@ -158,7 +177,7 @@ func (b *Broker) restart(ready []*replacement) error {
 		err = b.cleaner.replace(ready)
 	}
 	if err != nil {
-		if failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
+		if _, failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
 			return errors.Join(err, failed)
 		}
 	}
@@ -173,19 +192,62 @@ type instance struct {
 	stopping atomic.Bool
 }
 
+// start starts kfake on the folder, and lets clients in.
 func (b *Broker) start() error {
+	current, err := b.load()
+	if err == nil && !current { // a stop renews the snapshots that kfake has ignored
+		b.stop()
+		if current, err = b.load(); err == nil && !current {
+			b.stop()
+			err = errors.New("kfake could not save the leader epoch")
+		}
+	}
+	if err == nil {
+		close(b.running.listener.open)
+	}
+	return err
+}
+
+// load starts kfake on the folder, and reports whether it has taken the term's epoch for each partition.
+func (b *Broker) load() (current bool, err error) {
 	if err := restartTimeouts(b.cfg.Dir); err != nil {
 		// restartTimeouts could not rewrite the file in which kfake saves open transactions, perhaps because
 		// the disk is full. Recover as after a crash: recoverData removes that file and ends all open
 		// transactions.
-		if failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
-			return errors.Join(err, failed)
+		if _, failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
+			return false, errors.Join(err, failed)
 		}
 	}
-	return b.serve(kfake.DataDir(b.cfg.Dir))
+	parts, err := b.term.partitions(b.cfg.Dir)
+	for _, p := range parts {
+		err = cmp.Or(err, setEpoch(p, b.term.epoch))
+	}
+	if err := errors.Join(err, b.disk.expectAll()); err != nil {
+		return false, err
+	}
+	if err := b.serve(kfake.DataDir(b.cfg.Dir)); err != nil {
+		return false, err
+	}
+	b.running.listener.flush = b.flush(b.running)
+	return !slices.ContainsFunc(parts, func(p *partition) bool {
+		info := b.running.cluster.PartitionInfo(p.topic.Name, p.number)
+		return info != nil && info.Epoch != b.term.epoch
+	}), nil
 }
 
-// serve starts an instance of kfake.
+// flush returns a function that waits for the disk, and logs a failure.
+func (b *Broker) flush(in *instance) func() error {
+	return func() error {
+		err := b.disk.flush()
+		if err != nil {
+			in.log.Logf(kfake.LogLevelError, "cannot sync the data, so requests get no answer: %v", err)
+		}
+		return err
+	}
+}
+
+// serve starts an instance of kfake. It gets no client until the caller opens its listener, so that
+// [Broker.inspect] sees every request.
 func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 	in := &instance{log: &brokerLog{log: b.cfg.Log.With("from", "embedded broker")}, listener: b.listener.forInstance()}
 	in.cluster, err = kfake.NewCluster(append(opts,
@@ -206,7 +268,6 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 		resp, err := b.inspect(in, req)
 		return resp, err, resp != nil || err != nil
 	})
-	close(in.listener.open) // accept clients only now, so that [Broker.inspect] sees every request
 	b.running = in
 	return nil
 }
@@ -230,5 +291,10 @@ func (b *Broker) stop() (saved bool) {
 	in.listener.own.Close()
 	before := in.log.errors.Load()
 	in.cluster.Close()
+	if b.disk != nil {
+		if err := errors.Join(b.disk.expectAll(), b.disk.flush()); err != nil {
+			in.log.Logf(kfake.LogLevelError, "cannot sync the data: %v", err)
+		}
+	}
 	return in.log.errors.Load() == before
 }

@@ -34,10 +34,16 @@ func open(t *testing.T, dir string) *testBroker {
 
 func openSized(t *testing.T, dir string, segmentBytes int64) *testBroker {
 	t.Helper()
+	return openConfig(t, Config{Dir: dir, SegmentBytes: segmentBytes})
+}
+
+func openConfig(t *testing.T, cfg Config) *testBroker {
+	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-	inner, err := Open(l, Config{Dir: dir, Space: func() error { return nil }, Log: log, SegmentBytes: segmentBytes})
+	cfg.Space, cfg.Log = func() error { return nil }, log
+	inner, err := Open(l, cfg)
 	must(t, err)
 	b := &testBroker{Broker: inner, t: t, close: sync.OnceFunc(inner.Close)}
 	t.Cleanup(b.close)

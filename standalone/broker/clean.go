@@ -197,6 +197,10 @@ func (r *replacement) install() error {
 	if err := os.Rename(indexOf(r.path), indexOf(r.old[0].path)); err != nil {
 		return err
 	}
+	// A power cut must not keep the removals and lose the rename.
+	if err := syncPath(r.partition.dir, (*os.File).Sync); err != nil {
+		return err
+	}
 	for _, s := range r.old[1:] {
 		if err := s.remove(); err != nil {
 			return err

@@ -1,5 +1,5 @@
 // Package broker is the Kafka broker that is embedded in `make run`. It runs kfake, the
-// test broker of franz-go, with the data on disk. It adds two guarantees that kfake lacks.
+// test broker of franz-go, with the data on disk. It adds four guarantees that kfake lacks.
 //
 // First, a transaction survives kill -9 as a whole or not at all. kfake ends a transaction
 // with one write per partition, so a kill between these writes would commit only a part of
@@ -13,11 +13,13 @@
 // cleaning. A cleaning prepares new files while kfake runs, and then restarts kfake with these
 // files. Clients see their connections close, and repeat their requests.
 //
-// Each data folder has a cluster id of its own, by which processors tell folders apart.
+// Third, what the broker has answered survives a power cut. Each answer waits until the changed files
+// are synced, and concurrent answers share their syncs (sync.go).
 //
-// Like Kafka, the broker writes each batch to a file before it answers, and does not
-// wait for the disk. Unlike Kafka, it has no replicas. A power failure may therefore destroy
-// the records of the last few seconds, and may leave a transaction incomplete.
+// Fourth, readers notice if the folder has lost its end, as when it is put back from a copy. Each
+// opening of the folder has a new leader epoch (epoch.go).
+//
+// Each data folder has a cluster id of its own, by which processors tell folders apart.
 //
 // kfake renames files while it has them open, and Windows does not allow that. On Windows, the
 // broker must therefore keep its data in memory (memory.go), and loses the data at each stop.

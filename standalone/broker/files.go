@@ -37,6 +37,7 @@ type segment struct {
 }
 
 const (
+	partitionsDir = "partitions"
 	segmentSuffix = ".dat"
 	indexSuffix   = ".idx"
 	// bufferBytes is the size of the buffers for reading and writing segments.
@@ -44,6 +45,32 @@ const (
 )
 
 func indexOf(segment string) string { return strings.TrimSuffix(segment, segmentSuffix) + indexSuffix }
+
+func partitionDir(dir, topic string, number int32) string {
+	return filepath.Join(dir, partitionsDir, fmt.Sprintf("%s-%d", url.PathEscape(topic), number))
+}
+
+// durableFiles returns the files of a folder that a start after a power cut needs, by name. A start rebuilds indexes,
+// and does without snapshots. The decision is synced when it is written.
+func durableFiles(dir string) (map[string]fs.FileInfo, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, unlessMissing(err)
+	}
+	files := make(map[string]fs.FileInfo)
+	for _, e := range entries {
+		name := e.Name()
+		if e.IsDir() || strings.HasSuffix(name, indexSuffix) || name == snapshotFile || name == decisionFile {
+			continue
+		}
+		if info, err := e.Info(); err == nil {
+			files[name] = info
+		} else if unlessMissing(err) != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}
 
 // readPartitions lists the partitions of all topics. kfake may run meanwhile.
 func readPartitions(dir string) ([]*partition, error) {
@@ -54,8 +81,7 @@ func readPartitions(dir string) ([]*partition, error) {
 	var all []*partition
 	for _, t := range topics {
 		for n := range t.Partitions {
-			name := fmt.Sprintf("%s-%d", url.PathEscape(t.Name), n)
-			p := &partition{topic: t, number: n, dir: filepath.Join(dir, "partitions", name)}
+			p := &partition{topic: t, number: n, dir: partitionDir(dir, t.Name, n)}
 			if err := p.list(); err != nil {
 				return nil, err
 			}

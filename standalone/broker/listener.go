@@ -65,6 +65,7 @@ type instanceListener struct {
 	open   chan struct{} // closed once the instance is ready for clients
 	closed chan struct{}
 	once   sync.Once
+	flush  func() error // if not nil, it is called before each answer to a client
 }
 
 func (l *listener) forInstance() *instanceListener {
@@ -85,6 +86,9 @@ func (l *instanceListener) Accept() (net.Conn, error) {
 	}
 	select {
 	case conn := <-l.shared.conns:
+		if l.flush != nil {
+			conn = heldConn{conn, l.flush}
+		}
 		return conn, nil
 	case <-l.closed:
 		return nil, net.ErrClosed

@@ -15,8 +15,8 @@ var compressor = sync.OnceValues(func() (kgo.Compressor, error) {
 	return kgo.DefaultCompressor(kgo.ZstdCompression())
 })
 
-// pack rewrites a segment as fewer, compressed batches. The records keep their offsets
-// and timestamps. pack reports whether the new segment is smaller than the old one.
+// pack rewrites a segment as fewer, compressed batches. The records keep their offsets,
+// timestamps and leader epochs. pack reports whether the new segment is smaller than the old one.
 //
 // Packing is needed because the API writes a separate batch for almost every like. kfake keeps
 // 72 bytes in memory for each batch, and reads all files at each start. Without packing, the
@@ -62,7 +62,8 @@ func (p *packer) add(b *batch) error {
 	p.records = p.records[:0]
 	plain := b.Attributes == 0 && b.each(func(r record) { p.records = append(p.records, r) }) == nil &&
 		len(p.records) == int(b.LastOffsetDelta)+1
-	if !plain || len(p.joined.Records)+len(b.Records) > packedBytes || b.FirstOffset != p.joined.End() {
+	follows := b.FirstOffset == p.joined.End() && b.PartitionLeaderEpoch == p.joined.PartitionLeaderEpoch
+	if !plain || !follows || len(p.joined.Records)+len(b.Records) > packedBytes {
 		if err := p.flush(); err != nil {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 const decisionFile = "committing"
 
 // A decision identifies the transaction that is being committed. The transaction counts as
-// committed once the decision is written to its file, as with PREPARE_COMMIT in Kafka. kfake
+// committed once the decision is on the disk, as with PREPARE_COMMIT in Kafka. kfake
 // ends one transaction at a time, so the file needs only one entry.
 //
 // The decision is written before kfake checks the request, so kfake may still refuse the commit.
@@ -22,17 +22,18 @@ const decisionFile = "committing"
 // that matches the decision, and commits nothing.
 type decision struct {
 	file    *os.File
+	disk    *syncer
 	commits producer // noProducer if no commit is under way
 }
 
 const decisionBytes = 8 + 2
 
-func openDecision(path string) (*decision, error) {
+func openDecision(path string, disk *syncer) (*decision, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, err
 	}
-	d := &decision{file, noProducer}
+	d := &decision{file, disk, noProducer}
 	var data [decisionBytes]byte
 	switch _, err := file.ReadAt(data[:], 0); {
 	case err == nil:
@@ -44,27 +45,34 @@ func openDecision(path string) (*decision, error) {
 	return d, nil
 }
 
+// set replaces the decision. The disk gets the markers of the last commit first, then the decision, and only then
+// what kfake writes next. In any other order, a power cut could leave a part of a transaction committed.
 func (d *decision) set(p producer) error {
 	if p == d.commits {
 		return nil
+	}
+	if err := d.disk.flush(); err != nil {
+		return err
 	}
 	data := binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint64(nil, uint64(p.id)), uint16(p.epoch))
 	if _, err := d.file.WriteAt(data, 0); err != nil {
 		return err
 	}
 	d.commits = p
-	return nil
+	return d.disk.syncNow(d.file)
 }
 
-// recoverData repairs the damage that a kill may have left in the files, and ends all open transactions.
-// It commits the transaction that the decision names, and aborts the others. kfake must not be
-// running. If the process is killed during recoverData, the next call does the rest.
-func recoverData(dir string, d *decision) error {
+// recoverData repairs the damage that a kill or a power cut may have left in the files, and ends all open
+// transactions. It commits the transaction that the decision names, and aborts the others. kfake must not be
+// running. If the process is killed during recoverData, the next call does the rest. It returns the
+// history of each partition, by folder.
+func recoverData(dir string, d *decision) (map[string]history, error) {
 	parts, err := readPartitions(dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	err = errors.Join(
+		d.disk.syncNow(d.file), // a kill may have come between the write and its sync
 		recoverProducers(dir),
 		cutTornEntry(filepath.Join(dir, groupsFile), func([]byte) {}),
 		// kfake would reopen the transactions that this file lists.
@@ -72,27 +80,27 @@ func recoverData(dir string, d *decision) error {
 		os.RemoveAll(filepath.Join(dir, preparedDir)),
 	)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	histories := make(map[string]history, len(parts))
 	for _, p := range parts {
-		if err := recoverPartition(dir, p, d.commits); err != nil {
-			return err
+		if histories[p.dir], err = recoverPartition(dir, p, d.commits); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return histories, nil
 }
 
-func recoverPartition(dir string, p *partition, committed producer) error {
+func recoverPartition(dir string, p *partition, committed producer) (history, error) {
 	var (
-		open        = make(map[int64]producer)
-		last        string // the newest segment
-		end         int64
-		leaderEpoch int32
+		open = make(map[int64]producer)
+		last string // the newest segment
+		h    = history{topicID: p.topic.ID}
 	)
 	for _, s := range p.segments {
-		if s.base < end { // a cleaning replaced this segment, but the process died before removing it
+		if s.base < h.end { // a cleaning replaced this segment, but the process died before removing it
 			if err := s.remove(); err != nil {
-				return err
+				return h, err
 			}
 			continue
 		}
@@ -101,7 +109,8 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 		// the batch belongs to an open transaction.
 		var index []byte
 		intact, err := s.scan(0, func(b *batch, _ int64) error {
-			index, end, leaderEpoch = appendIndex(index, b), b.End(), b.PartitionLeaderEpoch
+			index = appendIndex(index, b)
+			h.add(b)
 			if b.inTransaction() {
 				open[b.ProducerID] = producer{b.ProducerID, b.ProducerEpoch}
 			} else if b.IsControl() {
@@ -120,7 +129,7 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 			last, err = s.path, os.WriteFile(indexOf(s.path), index, 0o644)
 		}
 		if err != nil {
-			return err
+			return h, err
 		}
 	}
 	// Write a marker for each open transaction. Left to itself, kfake would abort these transactions
@@ -128,13 +137,13 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 	// aborted, too. In addition, a producer's next commit marker would make the aborted records look committed.
 	for _, owner := range open {
 		if err := fence(dir, owner, owner == committed); err != nil {
-			return err
+			return h, err
 		}
-		b := marker(end, leaderEpoch, owner, owner == committed, time.Now())
+		b := marker(h.end, h.lastEpoch(), owner, owner == committed, time.Now())
 		if err := appendSegment(last, func(write func(*batch) error) error { return write(&b) }); err != nil {
-			return err
+			return h, err
 		}
-		end = b.End()
+		h.add(&b)
 	}
-	return nil
+	return h, nil
 }

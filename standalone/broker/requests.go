@@ -1,8 +1,10 @@
 package broker
 
 import (
+	"cmp"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -23,29 +25,76 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	if b.memory != nil {
 		return b.memory.inspect(req), nil
 	}
+	b.disk.expect(b.folders(in.cluster, req)...)
 	var err error
 	switch req := req.(type) {
 	case *kmsg.ProduceRequest:
 		if full := b.cfg.Space(); full != nil && req.Acks != 0 {
 			return refusal(req, full), nil
 		}
-		// Clear the saved decision to commit, because these records may begin a new transaction.
 		// The decision names a transaction only by producer id and epoch, and older clients keep
 		// their epoch after a commit. If the decision stayed, recovery after a kill would wrongly
-		// commit the new transaction.
-		err = b.decision.set(noProducer)
+		// commit the transaction that these records begin.
+		if sentBy(req, b.decision.commits) {
+			err = b.decision.set(noProducer)
+		}
 	case *kmsg.EndTxnRequest:
 		if req.Commit {
 			err = b.decision.set(producer{req.ProducerID, req.ProducerEpoch})
 		}
 	case *kmsg.DeleteRecordsRequest:
 		keepLast(in.cluster, req)
+	case *kmsg.OffsetForLeaderEpochRequest:
+		return b.term.epochEnds(b.cfg.Dir, in.cluster, req), nil
 	}
 	if err != nil {
 		in.log.Logf(kfake.LogLevelError,
 			"cannot update the file that records which transaction is being committed: %v", err)
 	}
 	return nil, err
+}
+
+// folders returns the folders to which a request may write. Deleted records are left out: they may come back.
+func (b *Broker) folders(cluster *kfake.Cluster, req kmsg.Request) (folders []string) {
+	var ends *string // the transactional id whose transaction may get markers
+	switch req := req.(type) {
+	case *kmsg.FetchRequest:
+		return nil
+	case *kmsg.ProduceRequest:
+		for _, t := range req.Topics {
+			if t.Topic == "" { // newer requests name a topic by its id
+				t.Topic = cmp.Or(cluster.TopicIDInfo(t.TopicID), new(kfake.TopicInfo)).Topic
+			}
+			for _, p := range t.Partitions {
+				folders = append(folders, partitionDir(b.cfg.Dir, t.Topic, p.Partition))
+			}
+		}
+		if id := req.TransactionID; id != nil {
+			b.written[*id] = union(b.written[*id], folders)
+		}
+		return folders
+	case *kmsg.EndTxnRequest:
+		ends = &req.TransactionalID
+	case *kmsg.InitProducerIDRequest:
+		ends = req.TransactionalID
+	}
+	if ends != nil {
+		folders = slices.Clone(b.written[*ends])
+	}
+	return append(folders, b.cfg.Dir)
+}
+
+// sentBy reports whether a request has a batch of the given producer.
+func sentBy(req *kmsg.ProduceRequest, sender producer) bool {
+	for _, t := range req.Topics {
+		for _, p := range t.Partitions {
+			var b kmsg.RecordBatch
+			if b.ReadFrom(p.Records) == nil && sender == (producer{b.ProducerID, b.ProducerEpoch}) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // limitByPartition removes the overall size limit from a read_committed fetch request, and applies

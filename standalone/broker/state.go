@@ -236,6 +236,31 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 	return os.WriteFile(path, data, 0o644) // kfake ignores an incomplete snapshot
 }
 
+// setEpoch writes a leader epoch into the snapshot of a partition, since kfake has no other way to be told one.
+// That has no effect if the snapshot is missing, damaged or outdated.
+func setEpoch(p *partition, epoch int32) error {
+	path := filepath.Join(p.dir, snapshotFile)
+	if p.size() == 0 { // kfake reads the snapshot only if there is a segment
+		empty := fmt.Appendf(nil, `{"version":%d,"epoch":%d,"segments":[{"base_offset":0,"size":0}]}`, formatVersion, epoch)
+		return errors.Join(os.MkdirAll(p.dir, 0o755), appendFile(filepath.Join(p.dir, "0"+segmentSuffix), nil),
+			os.WriteFile(path, empty, 0o644))
+	}
+	data, err := os.ReadFile(path)
+	var fields map[string]json.RawMessage
+	if valid := json.Unmarshal(data, &fields) == nil && fields != nil; !valid {
+		return unlessMissing(err)
+	}
+	value := strconv.Itoa(int(epoch))
+	if string(fields["epoch"]) == value {
+		return nil
+	}
+	fields["epoch"] = json.RawMessage(value)
+	if data, err = json.Marshal(fields); err != nil {
+		return err
+	}
+	return os.WriteFile(path, data, 0o644)
+}
+
 // restartTimeouts edits the session file so that the timeout of each open transaction begins anew when
 // kfake starts. This avoids a bug in kfake. If a timeout passes while kfake is stopped, kfake aborts
 // the transaction on starting up, but does not fence the producer. The producer could then write the
@@ -249,9 +274,12 @@ func restartTimeouts(dir string) error {
 	return replaceFile(path, bytes.ReplaceAll(data, []byte(`"txStart":"`), []byte(`"ignored":"`)))
 }
 
-// replaceFile replaces the contents of a file, so that a kill leaves either the old or the new ones.
+// replaceFile replaces the contents of a file, so that a kill or a power cut leaves either the old or the new ones.
 func replaceFile(path string, data []byte) error {
 	if err := os.WriteFile(path+".new", data, 0o644); err != nil {
+		return err
+	}
+	if err := syncPath(path+".new", (*os.File).Sync); err != nil {
 		return err
 	}
 	return os.Rename(path+".new", path)
