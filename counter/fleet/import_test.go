@@ -18,6 +18,7 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/race"
@@ -269,6 +270,34 @@ func TestImportIsRemembered(t *testing.T) {
 		if err := s.resize(3); err == nil || !strings.Contains(err.Error(), "imported totals wait") {
 			s.Errorf("a resize that would drop queued totals: %v", err)
 		}
+	})
+}
+
+// The first partition has forgotten an old import, and the others have not yet. It is not added there again.
+func TestImportThatOnePartitionHasForgotten(t *testing.T) {
+	inImportSite(t, 0, func(s *importSite) {
+		s.start(s.site)()
+		c, err := cluster.Open(cluster.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics})
+		s.must(err)
+		defer c.Close()
+		positions, err := c.Positions(s.Context())
+		s.must(err)
+		for p, pos := range positions {
+			var receipts []window.Receipt
+			for n := range window.MaxImports + 1 - min(p, 1) {
+				id := window.ImportID{byte(n >> 8), byte(n)}
+				receipts = append(receipts, window.Receipt{Import: id, Partitions: 1, Through: window.AllVideos})
+			}
+			pos.Imports = pos.Imports.With(receipts...)
+			s.produce(&kgo.Record{
+				Topic: s.cfg.Topics.Changelog, Partition: int32(p), Key: []byte(window.PositionKey), Value: pos.Append(nil),
+			})
+		}
+		defer s.start(&site{})()
+		s.must(s.send(s.Context(), 0, s.file()))
+		clear(s.want)
+		s.like(3 * time.Second)
+		s.check()
 	})
 }
 

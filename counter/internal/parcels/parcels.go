@@ -57,7 +57,9 @@ func Prepare(ctx context.Context, c *cluster.Cluster, id window.ImportID) (*Plan
 		case pos.Incomplete():
 			return nil, cluster.ErrIncomplete
 		default:
-			plan.through[p] = pos.Imports.Through(id, p, len(positions))
+			if plan.through[p] = pos.Imports.Through(id, p, len(positions)); plan.Finished {
+				plan.through[p] = window.AllVideos // even if this partition has forgotten the import
+			}
 			plan.Follows = plan.Follows || slices.ContainsFunc(pos.Imports.Receipts, func(r window.Receipt) bool {
 				return r.Import != id && r.Import.Purpose() == window.Adds
 			})
