@@ -109,7 +109,7 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 // The positions are lost, and the changelog gets a new leader, so tasks have to search several topics for their
 // progress. Each of these topics has a batch that cannot be read, and the tasks skip these batches.
 func TestUnreadableBatchesInASearch(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Start()

@@ -182,7 +182,7 @@ func TestKafkaIsAway(t *testing.T) {
 // A broker answers, but no coordinator is available for groups or for transactions.
 // That happens if most brokers are down. The log names the remedy, again and again.
 func TestCoordinatorsAreAway(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		r := newTrial(t)
 		fault := r.cluster.Fault(kfake.Fault{Err: kerr.CoordinatorNotAvailable, Count: -1,

@@ -141,7 +141,7 @@ func TestRemediesForPermissions(t *testing.T) {
 // The tasks of a processor hang without an error, as in a call to a dead disk. The
 // processor ends, and advises a restart.
 func TestRemedyForAStuckTask(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		var hangs atomic.Bool

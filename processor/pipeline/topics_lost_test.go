@@ -59,12 +59,15 @@ func TestTopicsDeletedWhileStopped(t *testing.T) {
 // Somebody deletes a topic while a processor runs. Within half a minute the
 // topic is there again, and counting goes on as if nothing had happened.
 func TestTopicsDeletedWhileRunning(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	topics := likes.DefaultTopics()
 	for _, topic := range []string{
 		topics.Ingestion, topics.Positions, topics.Repartition, topics.Changelog, topics.Live, topics.Dead, topics.Aggregations[1],
 	} {
 		t.Run(topic, func(t *testing.T) {
+			if topic != topics.Changelog { // the cases run the same goroutines, so the detector needs only one
+				race.SkipSlow(t)
+			}
 			synctest.Test(t, func(t *testing.T) {
 				s := pipelinetest.NewStorage(t)
 				s.Start()

@@ -112,7 +112,7 @@ func TestChangelogGrownBeyondItsOldEnd(t *testing.T) {
 // While a standby follows the changelog, the changelog loses its newest records and then gets new ones.
 // The store of the standby has the lost records, but lacks the new records at the same offsets.
 func TestChangelogTruncatedWhileFollowed(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Cfg.RepartitionPartitions, s.Cfg.Standbys = 1, 1

@@ -70,7 +70,7 @@ func topicsOf(name string) likes.Topics {
 }
 
 func TestWrongClusterIsRefused(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		right, f := newCluster(t, "right")
 		count(right, "cat", 7)

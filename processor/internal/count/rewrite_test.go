@@ -54,7 +54,7 @@ func wantCounts(s *pipelinetest.Storage, videos []string) {
 // The changelog was deleted, and is written again over a slow link, in several
 // transactions.
 func TestChangelogRewrittenOverASlowLink(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, link := pipelinetest.SlowStorage(t)
 		videos := finalVideos(s, 2000)

@@ -34,7 +34,7 @@ func likeSteadily(s *pipelinetest.Storage, video string, d time.Duration) (n uin
 
 // A standby that takes over has already folded the unpublished likes, so it does not read them again.
 func TestStandbyHasFoldedTheOpenPanes(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := pipelinetest.NewPair(t)
 		video, least := videoOf(p.Storage, 0), p.LeastFetched(p.Cfg.Topics.Repartition)
@@ -77,7 +77,7 @@ func TestStandbyHasFoldedLostSums(t *testing.T) {
 
 // The active task of PARTITION deletes a position that a standby is about to read. The standby is not interrupted.
 func TestStandbyMissesADeletedPosition(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := pipelinetest.NewPair(t)
 		const follows = "following the positions as a standby"

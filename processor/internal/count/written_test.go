@@ -103,7 +103,7 @@ func TestLateLikesAfterALoss(t *testing.T) {
 // counted from the beginning of the repartition topic would begin totals at 0 again. So
 // the processor must end with an error.
 func TestProcessorEndsIfTotalsAreLost(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		videos := videosBeside(s, "cat", 3)

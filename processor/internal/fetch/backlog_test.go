@@ -129,7 +129,7 @@ func TestBacklogAtStart(t *testing.T) {
 
 // A backlog that arrives while the task runs is taken over from the client's consumer.
 func TestBacklogAfterStart(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		const backlog = 70_000
 		cfg, kafka := pipelinetest.New(t)

@@ -201,7 +201,7 @@ func TestReservedAttributesInInternalTopicsAreRead(t *testing.T) {
 // When a processor starts, it rereads the keys of old likes. Unreadable batches between these likes
 // do not delay the new likes.
 func TestUnreadableBatchesDelayNoStart(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Start()

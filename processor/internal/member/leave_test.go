@@ -45,7 +45,7 @@ func (f *fleet) endAll(t *testing.T) {
 // All processors are stopped at once, and the brokers shut down a moment later. No processor takes over, and the last
 // transactions cannot be committed. The processors must still exit in time.
 func TestBrokersEndDuringHandOver(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2)
 		ctx, stop := context.WithCancel(context.Background())

@@ -187,7 +187,7 @@ func TestStandbyWaitsForSpace(t *testing.T) {
 // If the last batch of the topic that a standby follows is unreadable, the standby skips that batch. It then has
 // nothing left to read, so it reports no lag.
 func TestStandbysPassAnUnreadableLastBatch(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2)
 		time.Sleep(20 * time.Second)

@@ -80,7 +80,7 @@ func TestDefaultTimeoutsFollowTheBrokers(t *testing.T) {
 
 // If none of the timeouts that the processor tries is within the brokers' bounds, the log names the setting once.
 func TestNoSessionTimeoutFits(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		boundTimeouts(s, "7000", "8000", "900000")

@@ -111,7 +111,7 @@ func TestKeysAreReadAgain(t *testing.T) {
 
 // All keys are read again, even if there are so many that the combiner gets them in several calls.
 func TestManyKeysAreReadAgain(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		const keys = 5000

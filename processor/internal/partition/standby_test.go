@@ -52,7 +52,7 @@ func TestStandbyKnowsKeys(t *testing.T) {
 // keys, and the standby must find these keys. The new likes are sent right after the loss, so the
 // offset in the committed positions never goes back. Only the leader epoch reveals the loss.
 func TestStandbyOfATruncatedPartition(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := pipelinetest.NewPair(t)
 		send := func(keys ...string) {

@@ -158,11 +158,11 @@ type Poison struct {
 	Records []byte
 }
 
-// Two batches that no client can read.
-var (
-	NoGzip = Poison{Codec: 1, Claimed: 3, Records: []byte("no gzip")}                           // marked as gzip, but not compressed
-	Bomb   = Poison{Codec: 2, Claimed: 1, Records: append(binary.AppendUvarint(nil, 2<<30), 0)} // claims 2 GiB
-)
+// NoGzip is marked as gzip, but is not compressed.
+var NoGzip = Poison{Codec: 1, Claimed: 3, Records: []byte("no gzip")}
+
+// Bomb claims to decompress to 2 GiB.
+var Bomb = Poison{Codec: 2, Claimed: 1, Records: append(binary.AppendUvarint(nil, 2<<30), 0)}
 
 // Produce sends the batch in a request of its own, as a faulty or malicious client can.
 func (p Poison) Produce(t *testing.T, cl *kgo.Client, topic string, partition int32) (batch []byte) {

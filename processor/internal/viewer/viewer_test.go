@@ -23,7 +23,7 @@ import (
 )
 
 func withViewers(t *testing.T, test func(*testing.T, *viewerSite)) {
-	race.SkipSlow(t)
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) { test(t, newViewerSite(t)) })
 }
 
