@@ -97,6 +97,8 @@ test('after the computer has slept, the socket looks open but is dead: the page 
     // Pings ('2') still get through, so that Socket.IO itself does not notice that the socket is dead.
     server.onMessage((message) => (dead && message !== '2') || socket.send(message))
   })
+  // The page must become live through this socket. If the socket were slow to open, the page would use HTTP instead.
+  await page.route(/socket\.io|\/videos\/likes/, (route) => (dead ? route.continue() : route.abort()))
   await page.goto(here.origin)
   await ready(page)
   const shown = await watchLamps(page)
