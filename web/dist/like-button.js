@@ -216,7 +216,7 @@ f = class extends Error {
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		e === this.#o && (this.#o = void 0, this.#m = t instanceof f ? t : void 0, t instanceof f ? this.#_(t.retryAfter, r) : t.stale && !e.after ? (this.#t ??= t.liked, this.#_(0, r)) : (this.#d = 0, this.#s.shift(), this.#s.length === 0 ? this.#h(t.liked, n, r) : this.#l = 0));
+		e === this.#o && (this.#o = void 0, this.#m = t instanceof f ? t : void 0, t instanceof f ? this.#_(t.retryAfter, r) : t.stale && !e.after ? (this.#t ??= t.liked, this.#_(0, r)) : (this.#d = 0, this.#s.shift(), t.abandoned && this.#s.length === 0 && t.liked !== this.#t && (this.#p = new f("failed", "the click could not be confirmed")), this.#s.length === 0 ? this.#h(t.liked, n, r) : this.#l = 0));
 	}
 	#h(e, t, n) {
 		let r = this.#n?.liked === !e;
@@ -367,33 +367,34 @@ function M({ status: e, retryAfter: t, body: n }) {
 	throw new f("failed", n?.detail ?? `unexpected answer with status ${e}`, r ? void 0 : i, e || void 0);
 }
 // client/src/viewer.ts
-var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L = class {
+var N = 20, P = 200, F = 1e4, I = 36e5, L = typeof document > "u" ? void 0 : document, R = class {
 	#e;
 	#t;
 	#n = /* @__PURE__ */ new Map();
 	#r;
 	#i;
-	#a;
-	#o = 1e400;
+	#a = /* @__PURE__ */ new Map();
+	#o;
+	#s = 1e400;
 	constructor(t = {}) {
-		this.#e = new O(t, (e) => this.#d(e)), this.#t = t.counter ?? e(this.#e.gateway);
+		this.#e = new O(t, (e) => this.#f(e)), this.#t = t.counter ?? e(this.#e.gateway);
 	}
 	like(e) {
-		return this.#s(e, !0);
+		return this.#c(e, !0);
 	}
 	unlike(e) {
-		return this.#s(e, !1);
+		return this.#c(e, !1);
 	}
 	toggle(e) {
-		return this.#s(e, !this.#n.get(String(e))?.choice.liked);
+		return this.#c(e, !this.#n.get(String(e))?.choice.liked);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of T(x(e, C), P)) t.push(...(await this.#y(n, this.#i)).liked);
+		for (let n of T(x(e, C), P)) t.push(...(await this.#x(n, this.#i)).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return this.#b(`${new URLSearchParams({
+		return this.#S(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
 		})}`, this.#i);
@@ -406,12 +407,12 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await this.#v("DELETE", "")
+			receipt: await this.#y("DELETE", "")
 		};
-		this.#f(void 0, t), this.#p(void 0, t);
+		this.#p(void 0, t), this.#m(void 0, t);
 	}
 	reset() {
-		this.#e.reset(), this.#u();
+		this.#e.reset(), this.#d();
 	}
 	follow(e, t, { count: n = !0 } = {}) {
 		let [r] = x([e], (e) => t({
@@ -423,33 +424,33 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 			error: e
 		}));
 		if (r === void 0) return () => void 0;
-		let [i, a] = [this.#c(r), { changed: t }], o = (e) => {
-			Object.assign(i, e), this.#m(i);
+		let [i, a] = [this.#l(r), { changed: t }], o = (e) => {
+			Object.assign(i, e), this.#h(i);
 		};
 		i.followers.add(a);
 		let s = this.#t.follow(n ? r : [], (e) => o({
 			likes: e,
 			countError: void 0
 		}), (e) => o({ countError: e }));
-		return this.#m(i), () => {
-			s(), i.followers.delete(a), this.#h(Date.now() + N);
+		return this.#h(i), () => {
+			s(), i.followers.delete(a), this.#g(Date.now() + N);
 		};
 	}
-	async #s(e, t) {
+	async #c(e, t) {
 		let n = x([e], C)[0];
 		if (this.#e.who === null && (this.#e.expire(), await this.#e.identify(), this.#e.who === null)) throw this.#e.gone();
-		let r = this.#c(n), { choice: i, likes: a, own: o, waiters: s } = r;
+		let r = this.#l(n), { choice: i, likes: a, own: o, waiters: s } = r;
 		a && i.liked === !t && (r.own = {
 			shown: (o?.shown ?? a.total) + (t ? 1 : -1),
 			until: 1e400
 		}), i.press(t, Date.now());
 		let c = new Promise((e) => s.push(e));
-		this.#g();
+		this.#_();
 		let l = await c;
 		return l instanceof f ? C(l) : l;
 	}
-	#c(e) {
-		I && !this.#r && this.#l(I);
+	#l(e) {
+		L && !this.#r && this.#u(L);
 		let t = this.#n.get(e) ?? {
 			choice: new _(Math.random),
 			followers: /* @__PURE__ */ new Set(),
@@ -457,41 +458,41 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 		};
 		return this.#n.set(e, t), t;
 	}
-	#l(e) {
+	#u(e) {
 		this.#r = new BroadcastChannel(`like-button ${this.#e.gateway}`), this.#r.onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === this.#e.who) return n && this.#p(t, n);
-			n || this.#u();
+			if (e === this.#e.who) return n && this.#m(t, n);
+			n || this.#d();
 		};
 		let t = () => {
-			e.hidden || (this.#e.expire(), this.#p(void 0, {}));
+			e.hidden || (this.#e.expire(), this.#m(void 0, {}));
 		};
 		e.addEventListener("visibilitychange", t), addEventListener("online", t);
 	}
-	#u() {
+	#d() {
 		this.#e.expire(), this.#e.identify().catch(() => void 0);
 	}
-	#d(e) {
-		if (this.#e.who !== void 0 && this.#f(), e) {
-			this.#i = void 0;
+	#f(e) {
+		if (this.#e.who !== void 0 && this.#p(), e) {
+			this.#i = void 0, this.#a.clear();
 			for (let e of this.#n.values()) {
 				for (let t of e.waiters.splice(0)) t(this.#e.gone());
 				e.choice = new _(Math.random), e.own = void 0;
 			}
-			for (let e of this.#n.values()) this.#m(e);
+			for (let e of this.#n.values()) this.#h(e);
 		}
 	}
-	#f(e, t) {
+	#p(e, t) {
 		this.#r?.postMessage({
 			who: this.#e.who,
 			id: e,
 			news: t
 		});
 	}
-	#p(e, t) {
-		this.#i = t.receipt ?? this.#i;
-		for (let [n, r] of this.#n) (e === void 0 || e === n) && (r.choice.hear(t), t.click && (r.own = void 0), this.#m(r));
+	#m(e, t) {
+		t.receipt && this.#b(t.receipt);
+		for (let [n, r] of this.#n) (e === void 0 || e === n) && (r.choice.hear(t), t.click && (r.own = void 0), this.#h(r));
 	}
-	#m(e) {
+	#h(e) {
 		let { choice: t, likes: n, countError: r } = e, { liked: i, pending: a, clickError: o, readError: s } = t, c = Date.now();
 		if (o && (e.own = void 0), e.own && n) {
 			let t = a || n.stale || s ? 1e400 : Math.min(e.own.until, c + F);
@@ -503,7 +504,7 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 				until: t
 			} : void 0;
 		}
-		if (this.#h(Math.max(c + N, Math.min(t.due, e.own?.until ?? 1e400))), !a) for (let t of e.waiters.splice(0)) t(o ?? !!i);
+		if (this.#g(Math.max(c + N, Math.min(t.due, e.own?.until ?? 1e400))), !a) for (let t of e.waiters.splice(0)) t(o ?? !!i);
 		let l = this.#e.who === null, u = n && Math.max(0, e.own?.shown ?? n.total), d = o ?? (l ? void 0 : s) ?? r, f = {
 			liked: i,
 			total: u,
@@ -514,11 +515,11 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 		};
 		for (let t of [...e.followers]) Object.entries(f).every(([e, n]) => t.last?.[e] === n) || (t.last = f, queueMicrotask(() => e.followers.has(t) && t.changed(f)));
 	}
-	#h(e) {
-		e >= this.#o || (this.#o = e, clearTimeout(this.#a), this.#a = setTimeout(() => this.#g(), e - Date.now()));
+	#g(e) {
+		e >= this.#s || (this.#s = e, clearTimeout(this.#o), this.#o = setTimeout(() => this.#_(), e - Date.now()));
 	}
-	#g() {
-		clearTimeout(this.#a), this.#o = 1e400;
+	#_() {
+		clearTimeout(this.#o), this.#s = 1e400;
 		let e = Date.now(), t = /* @__PURE__ */ new Map();
 		for (let [n, r] of this.#n) {
 			let { choice: i, followers: a } = r;
@@ -527,31 +528,35 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 				continue;
 			}
 			let o = i.next(e);
-			o && "write" in o ? this.#v(o.write.liked ? "PUT" : "DELETE", `/likes/${encodeURIComponent(n)}`).catch((e) => e).then((e) => {
+			o && "write" in o ? this.#y(o.write.liked ? "PUT" : "DELETE", `/likes/${encodeURIComponent(n)}`).catch((e) => e).then((e) => {
 				if (r.choice !== i) return;
 				let t = i.wrote(e, Date.now());
-				t && this.#f(n, t), this.#m(r);
-			}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), this.#m(r);
+				t && this.#p(n, t), this.#h(r);
+			}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), this.#h(r);
 		}
-		for (let [e, n] of t) for (let t of T([...n.keys()], P)) this.#_(t, n, e);
+		for (let [e, n] of t) for (let t of T([...n.keys()], P)) this.#v(t, n, e);
 	}
-	async #_(e, t, n) {
-		let r = Date.now(), i = await this.#y(e, n).catch((e) => e);
+	async #v(e, t, n) {
+		let r = Date.now(), i = await this.#x(e, n).catch((e) => e), a = !!n && r - (this.#a.get(n) ?? r) >= I;
 		for (let n of e) {
 			let e = i instanceof f ? i : {
 				liked: i.liked.includes(n),
-				stale: i.stale
-			}, a = this.#n.get(n);
-			a?.choice.read(t.get(n), e, r, Date.now()), a && this.#m(a);
+				stale: i.stale,
+				abandoned: a
+			}, o = this.#n.get(n);
+			o?.choice.read(t.get(n), e, r, Date.now()), o && this.#h(o);
 		}
 	}
-	async #v(e, t) {
+	async #y(e, t) {
 		let { receipt: n } = await this.#e.request(e, t);
 		if (typeof n != "string") throw new f("failed", "the answer of the API has no receipt");
-		return this.#i = n;
+		return this.#b(n);
 	}
-	async #y(e, t) {
-		let { liked: n, stale: r } = await this.#b(function(e) {
+	#b(e) {
+		return this.#a.set(e, Date.now()), this.#i = e;
+	}
+	async #x(e, t) {
+		let { liked: n, stale: r } = await this.#S(function(e) {
 			let t = e.filter((e) => !e.includes(",")).map(E), n = e.filter((e) => e.includes(",")).map((e) => `id=${E(e)}`);
 			return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 		}(e), t);
@@ -561,19 +566,24 @@ var N = 20, P = 200, F = 1e4, I = typeof document > "u" ? void 0 : document, L =
 			stale: r
 		};
 	}
-	async #b(e, t) {
+	async #S(e, t) {
+		if (!t) return this.#e.request("GET", `/likes?${e}`);
+		let n = Date.now();
 		try {
-			return await this.#e.request("GET", `/likes?${e}${t ? `&after=${encodeURIComponent(t)}` : ""}`);
-		} catch (n) {
-			if (!t || n.status !== 400) throw n;
-			return this.#b(e, void 0);
+			let n = await this.#e.request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return this.#a.delete(t), n;
+		} catch (r) {
+			let { status: i, message: a } = r;
+			if (i !== 400 && i !== 409) throw r;
+			if (i === 409 && n - (this.#a.get(t) ?? -1e400) < I) throw new f("failed", a, 0, i);
+			return this.#S(e, void 0);
 		}
 	}
 }, 
 // client/src/button.ts
-R = globalThis.customElements;
-R && !R.get("like-button") && R.define("like-button", d);
+z = globalThis.customElements;
+z && !z.get("like-button") && z.define("like-button", d);
 // client/src/embed-button.ts
-var z = import.meta.url;
-d.viewer = new L({ gateway: new URL(".", z) });
-export { d as LikeButtonElement, f as LikeError, L as Viewer };
+var B = import.meta.url;
+d.viewer = new R({ gateway: new URL(".", B) });
+export { d as LikeButtonElement, f as LikeError, R as Viewer };

@@ -149,6 +149,43 @@ test('a write waits for Retry-After, and a receipt that is refused is left out',
   expect(shown()).toMatchObject({ liked: true, pending: false, error: undefined })
 })
 
+test('a click stays while the gateway is on another cluster than the API, and is confirmed after the move', async () => {
+  const { viewer, shown } = open({ name: 'ann' })
+  await pass()
+  servers.answer = (request) => (request.includes('after') ? problem(409) : request.startsWith('GET') ? Response.json({ liked: [], stale: false }) : undefined)
+  const click = viewer.like('cat')
+  await pass(600_000)
+  expect([await click, shown()]).toMatchObject([true, { liked: true, pending: false, error: { status: 409 } }])
+  await expect(viewer.check(['cat'])).rejects.toMatchObject({ status: 409 })
+  servers.answer = () => undefined
+  await pass(60_000)
+  expect(shown()).toMatchObject({ liked: true, pending: false, error: undefined })
+})
+
+test('after a move, a receipt that the old cluster has confirmed is left out', async () => {
+  const { viewer } = open({ name: 'ann' })
+  void viewer.like('cat')
+  await pass()
+  servers.answer = (request) => (request.includes('after') ? problem(409) : undefined)
+  expect(await viewer.check(['cat', 'dog'])).toEqual(['cat'])
+})
+
+test.each([
+  { lost: false, end: { liked: true, error: undefined } },
+  { lost: true, end: { liked: false, error: { kind: 'failed' } } },
+])('a receipt of a cluster that no gateway comes to is given up; the write is lost: $lost', async ({ lost, end }) => {
+  const { viewer, shown } = open({ name: 'ann' })
+  await pass()
+  servers.refuses = lost
+  servers.answer = (request) => (request.includes('after') ? problem(409) : undefined)
+  void viewer.like('cat')
+  await pass(3_500_000)
+  expect(shown()).toMatchObject({ liked: true, error: { status: 409 } })
+  await pass(200_000)
+  expect(shown()).toMatchObject({ pending: false, ...end })
+  expect(await viewer.check(['cat'])).toEqual(lost ? [] : ['cat'])
+})
+
 test('the token is asked for once, and again after a 401; a second 401 is an error', async () => {
   const calls: boolean[] = []
   const { viewer } = open({ token: (rejected) => tokenOf('ann', calls.push(rejected)) })

@@ -143,8 +143,11 @@ export class Choice {
     return retryAfter < Infinity ? { lost: this.#lose({ ...click, until: now + lateness }) } : undefined
   }
 
-  /** Takes in the answer to a read that was sent at the time `sent`, or its error. */
-  read(step: Read, result: { liked: boolean; stale: boolean } | LikeError, sent: number, now: number): void {
+  /**
+   * Takes in the answer to a read that was sent at the time `sent`, or its error. The answer is `abandoned` if it was
+   * read without its receipt, which no gateway ever accepted.
+   */
+  read(step: Read, result: { liked: boolean; stale: boolean; abandoned?: boolean } | LikeError, sent: number, now: number): void {
     if (step !== this.#reading) return
     this.#reading = undefined
     this.#readError = result instanceof LikeError ? result : undefined
@@ -156,6 +159,9 @@ export class Choice {
     } else {
       this.#misses = 0
       this.#receipts.shift()
+      if (result.abandoned && this.#receipts.length === 0 && result.liked !== this.#known) {
+        this.#clickError = new LikeError('failed', 'the click could not be confirmed')
+      }
       if (this.#receipts.length === 0) this.#learn(result.liked, sent, now)
       else this.#readAt = 0
     }

@@ -46,6 +46,7 @@ type Message = { who: string | null; id?: string | undefined; news?: News }
 const gather = 20 // milliseconds that reads wait, so that buttons that appear together share a request
 const atOnce = 200 // videos in one read
 const countedWithin = 10_000 // milliseconds until a confirmed click is in the live total, even if that is polled
+const longestMove = 3_600_000 // milliseconds for which a gateway may still come to the Kafka cluster of a receipt
 const page = typeof document === 'undefined' ? undefined : document
 
 /** Likes videos on behalf of whoever is signed in. A page needs one Viewer, for all of its buttons. */
@@ -55,6 +56,7 @@ export class Viewer {
   readonly #videos = new Map<string, Video>()
   #tabs: BroadcastChannel | undefined
   #receipt: string | undefined // of the last write
+  readonly #unseen = new Map<string, number>() // when each receipt came that no gateway has accepted yet
   #timer: ReturnType<typeof setTimeout> | undefined
   #wakeAt = Infinity
 
@@ -183,6 +185,7 @@ export class Viewer {
     if (this.#session.who !== undefined) this.#tell()
     if (!anew) return
     this.#receipt = undefined
+    this.#unseen.clear()
     for (const video of this.#videos.values()) {
       for (const done of video.waiters.splice(0)) done(this.#session.gone())
       video.choice = new Choice(Math.random)
@@ -196,7 +199,7 @@ export class Viewer {
   }
 
   #hear(id: string | undefined, news: News): void {
-    this.#receipt = news.receipt ?? this.#receipt
+    if (news.receipt) this.#keep(news.receipt)
     for (const [each, video] of this.#videos) {
       if (id !== undefined && id !== each) continue
       video.choice.hear(news)
@@ -269,8 +272,9 @@ export class Viewer {
   async #read(ids: readonly string[], steps: ReadonlyMap<string, Read>, after: string | undefined): Promise<void> {
     const sent = Date.now()
     const answer = await this.#check(ids, after).catch((error: LikeError) => error)
+    const abandoned = !!after && sent - (this.#unseen.get(after) ?? sent) >= longestMove
     for (const id of ids) {
-      const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id), stale: answer.stale }
+      const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id), stale: answer.stale, abandoned }
       const video = this.#videos.get(id)
       video?.choice.read(steps.get(id)!, result, sent, Date.now())
       if (video) this.#show(video)
@@ -280,6 +284,11 @@ export class Viewer {
   async #write(method: 'PUT' | 'DELETE', path: string): Promise<string> {
     const { receipt } = await this.#session.request<{ receipt: unknown }>(method, path)
     if (typeof receipt !== 'string') throw new LikeError('failed', 'the answer of the API has no receipt')
+    return this.#keep(receipt)
+  }
+
+  #keep(receipt: string): string {
+    this.#unseen.set(receipt, Date.now())
     return (this.#receipt = receipt)
   }
 
@@ -290,11 +299,19 @@ export class Viewer {
   }
 
   async #get<T>(query: string, after: string | undefined): Promise<T> {
+    if (!after) return this.#session.request('GET', `/likes?${query}`)
+    const sent = Date.now()
     try {
-      return await this.#session.request('GET', `/likes?${query}${after ? `&after=${encodeURIComponent(after)}` : ''}`)
+      const answer = await this.#session.request<T>('GET', `/likes?${query}&after=${encodeURIComponent(after)}`)
+      this.#unseen.delete(after)
+      return answer
     } catch (error) {
-      if (!after || (error as LikeError).status !== 400) throw error
-      return this.#get(query, undefined) // a resize makes receipts invalid
+      const { status, message } = error as LikeError
+      // With 400, a resize has made the receipt invalid. With 409, it is of another cluster: the site has left that
+      // one if a gateway has accepted the receipt before, and otherwise the gateways may be about to move there.
+      if (status !== 400 && status !== 409) throw error
+      if (status === 409 && sent - (this.#unseen.get(after) ?? -Infinity) < longestMove) throw new LikeError('failed', message, 0, status)
+      return this.#get(query, undefined)
     }
   }
 }
