@@ -6,6 +6,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"strings"
 )
 
 // intent is a viewer's request. Its value is the one that the API must store: "+video", "-video", or "x" to erase
@@ -58,5 +59,6 @@ func (l *Load) tryIntent(in intent) (receipt string, answer int) {
 	if err != nil || resp.StatusCode != http.StatusAccepted || json.Unmarshal(text, &body) != nil {
 		return "", unknown
 	}
-	return body.Receipt, intended
+	place := strings.SplitN(body.Receipt, ".", 3) // the judge wants the partition and the offset, without the topic
+	return strings.Join(place[:min(len(place), 2)], "."), intended
 }

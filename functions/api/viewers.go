@@ -23,6 +23,7 @@ type intents struct {
 
 	mu       sync.Mutex // guards the rest
 	producer *producer  // nil until the first intent, so that a start pays nothing for it
+	written  *written   // by the producer's present client
 	closed   bool
 }
 
@@ -92,6 +93,7 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 		return err
 	}
 	record := &kgo.Record{Topic: p.cfg.Topic, Key: []byte(intent.Viewer), Value: intent.AppendValue(nil)}
+	before := a.intents.mark(p)
 	failed, err := a.produce(r, p, &a.intents.inFlight, []*kgo.Record{record})
 	switch {
 	case err != nil:
@@ -101,8 +103,11 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 	case record.Offset < 0: // a broker may confirm a retry without saying where the first try went
 		return intentUnavailable(errDeadline)
 	}
-	problem.WriteJSON(w, r, http.StatusAccepted,
-		intentAnswer{pairs.Receipt{Partition: record.Partition, Offset: record.Offset}.String()})
+	receipt, err := before.receipt(r.Context(), record)
+	if err != nil {
+		return intentUnavailable(err)
+	}
+	problem.WriteJSON(w, r, http.StatusAccepted, intentAnswer{receipt.String()})
 	return nil
 }
 

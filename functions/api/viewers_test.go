@@ -60,7 +60,7 @@ func TestIntents(t *testing.T) {
 		defer reader.Close()
 		for n := 0; n < len(want); {
 			for _, r := range reader.PollFetches(t.Context()).Records() {
-				receipt := pairs.Receipt{Partition: r.Partition, Offset: r.Offset}.String()
+				receipt := pairs.Receipt{Partition: r.Partition, Offset: r.Offset, Topic: intentsID(kafka)}.String()
 				if got := fmt.Sprintf("%d %s %s", r.Partition, r.Key, r.Value); got != want[receipt] {
 					t.Errorf("the record of receipt %s is %q, want %q", receipt, got, want[receipt])
 				}

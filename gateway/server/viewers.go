@@ -32,7 +32,7 @@ var viewerRoute = route{
 		{Name: "ids", example: listParameters[0].example, shown: "cat,dog", synonyms: listParameters[0].synonyms,
 			Text: "Up to 200 video ids, written as for /videos/likes. The list may be empty."},
 		listParameters[1],
-		{Name: "after", example: "3.1207", synonyms: []string{"receipt"},
+		{Name: "after", example: "3.1207.5f0c9a1e", synonyms: []string{"receipt"},
 			Text: "The receipt of this viewer's last write. The response then includes that write."},
 		{Name: "limit", example: defaultPage, synonyms: limitSynonyms,
 			Text: "The length of a page, from 1 to 200. The default is 50."},
@@ -129,6 +129,9 @@ func readProblem(err error) error {
 	}
 	if errors.Is(err, owners.ErrReceipt) {
 		return badRequest("after: %v", err)
+	}
+	if errors.Is(err, owners.ErrOtherTopic) { // not 400, after which clients take a read without the receipt as proof
+		return problem.New(http.StatusConflict, "after: "+err.Error())
 	}
 	return err
 }

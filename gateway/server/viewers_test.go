@@ -242,6 +242,7 @@ func TestViewersMatchTheReference(t *testing.T) {
 		check("bob/likes", "", 401, "token")
 		check("bob/likes", ann+"x", 401, "token")
 		check("ann/likes?limit=x", ann, 400, "limit")
+		check("ann/likes?after="+receipt("ann", 3)+".00000000", ann, 409, "another Kafka cluster")
 		if q := w.lastQuery(); q.Viewer != "ann" {
 			t.Errorf("the last query is %+v, want that of the token's viewer", q)
 		}
@@ -313,6 +314,33 @@ func TestReadsFollowTheTopic(t *testing.T) {
 	})
 	withViewers(t, func(c *server.Config) { c.Viewers.Intents = "missing" }, func(w *viewerWorld) {
 		w.read("ann/likes", 503, "does not exist")
+	})
+}
+
+// A receipt counts only in its own topic, whichever partition it names.
+func TestReceiptsOfAnotherTopic(t *testing.T) {
+	withViewers(t, nil, func(w *viewerWorld) {
+		id := func() string { return pairs.ShortID(w.cluster.TopicInfo(viewersOn.Intents).TopicID) }
+		read := "ann/likes?after=" + receipt("ann", 3) + "."
+		old := id()
+		w.read(read+old, 200, "cat")
+		w.read("ann/likes?after=7.1.00000000", 409, "may lack that write")
+		if err := w.cluster.DeleteTopic(viewersOn.Intents); err != nil {
+			t.Fatal(err)
+		}
+		if err := w.cluster.CreateTopic(viewersOn.Intents, 3, nil); err != nil {
+			t.Fatal(err)
+		}
+		w.assign("new:1", 0, 1, 2)
+		w.answerWith("old:1", 409) // the processor is the first to notice
+		w.read(read+old, 409, "may lack that write")
+		w.read(read+id(), 200, "cat")
+		w.read("ann/likes", 200, "cat")
+		if q := w.lastQuery(); q.Topic != id() {
+			t.Errorf("the processor got %+v, want topic %s", q, id())
+		}
+		w.cluster.Close()
+		w.read(read+old, 503, "Kafka") // the gateway cannot know whether it has missed a change
 	})
 }
 

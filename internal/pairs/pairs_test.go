@@ -113,11 +113,15 @@ func TestRecordedPosition(t *testing.T) {
 }
 
 func TestReceipt(t *testing.T) {
-	want := pairs.Receipt{Partition: 11, Offset: 1 << 40}
-	if got, err := pairs.ParseReceipt(want.String()); err != nil || got != want {
-		t.Errorf("got %v, %v, want %v", got, err, want)
+	for text, want := range map[string]pairs.Receipt{
+		"11.1099511627776": {Partition: 11, Offset: 1 << 40}, // of release bbed283f
+		"0.7.00ab0c0d":     {Offset: 7, Topic: pairs.ShortID([16]byte{0, 0xab, 12, 13, 14})},
+	} {
+		if got, err := pairs.ParseReceipt(text); err != nil || got != want || got.String() != text {
+			t.Errorf("%s: got %+v, %v, want %+v", text, got, err, want)
+		}
 	}
-	for _, text := range []string{"", "1", "1.", "-1.2", "1.+2", "1.2.3", "1.9223372036854775807"} {
+	for _, text := range []string{"", "1", "1.", "-1.2", "1.+2", "1.2.3", "1.2.", "1.2.00ab0c", "1.2.00ab0c0d.", "1.9223372036854775807"} {
 		if got, err := pairs.ParseReceipt(text); err == nil {
 			t.Errorf("%q is read as %v", text, got)
 		}

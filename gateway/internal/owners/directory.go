@@ -1,6 +1,7 @@
 package owners
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,15 +27,27 @@ const kafkaAway = "Kafka does not say which processor has this viewer"
 
 // directory says where the partitions are served. It does not change once it is known.
 type directory struct {
+	topic     string   // the [pairs.ShortID] of the topic of intents
 	addresses []string // by partition, "" if not known; after a failed lookup, those from before
 	err       error    // why the last lookup failed
 }
 
 func (d directory) owner(viewer string) int32 { return pairs.Owner(viewer, len(d.addresses)) }
 
-// fits reports whether d has a partition for the viewer, which is also that of the receipt if there is one.
-func (d directory) fits(viewer string, after *pairs.Receipt) bool {
-	return len(d.addresses) > 0 && (after == nil || after.Partition == d.owner(viewer))
+// check returns nil if d has a partition for the viewer, which is also that of the receipt if there is one.
+// After a failed lookup it does not blame the receipt, since d may be out of date.
+func (d directory) check(viewer string, after *pairs.Receipt) error {
+	switch {
+	case len(d.addresses) == 0:
+		return d.err
+	case after == nil:
+		return nil
+	case after.Topic != "" && after.Topic != d.topic:
+		return cmp.Or(d.err, ErrOtherTopic)
+	case after.Partition != d.owner(viewer):
+		return cmp.Or(d.err, ErrReceipt)
+	}
+	return nil
 }
 
 // Run keeps track of the owners until ctx ends. It fails only if the options for Kafka are invalid.
@@ -73,17 +86,17 @@ func (c *Client) update(ctx context.Context, kafka *kadm.Client) {
 	done := c.next
 	c.next = make(chan struct{})
 	c.mu.Unlock()
-	addresses, err := c.lookUp(ctx, kafka)
+	found, err := c.lookUp(ctx, kafka)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.known.err = explain(err); err == nil {
-		c.known.addresses = addresses
+		c.known = found
 	}
 	close(done)
 }
 
 // lookUp returns the address of each partition, which its task keeps in the metadata of its group offset.
-func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) ([]string, error) {
+func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) (directory, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	topic, group := c.cfg.Viewers.Intents, c.cfg.Viewers.Group
@@ -95,11 +108,11 @@ func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) ([]string, erro
 		err = kerr.UnknownTopicOrPartition
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list topic %s: %w", topic, err)
+		return directory{}, fmt.Errorf("list topic %s: %w", topic, err)
 	}
 	offsets, err := kafka.FetchOffsets(ctx, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
+		return directory{}, fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}
 	addresses := make([]string, len(topics[topic].Partitions))
 	for p := range addresses {
@@ -109,7 +122,7 @@ func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) ([]string, erro
 			}
 		}
 	}
-	return addresses, nil
+	return directory{topic: pairs.ShortID(topics[topic].ID), addresses: addresses}, nil
 }
 
 // explain turns the error of a lookup into one for readers.
@@ -146,6 +159,8 @@ func (c *Client) refreshed(ctx context.Context) directory {
 	case <-next:
 		return c.current()
 	case <-ctx.Done():
-		return directory{c.current().addresses, explain(ctx.Err())}
+		d := c.current()
+		d.err = explain(ctx.Err())
+		return d
 	}
 }

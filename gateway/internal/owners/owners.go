@@ -76,6 +76,11 @@ func New(cfg Config) *Client {
 // ErrReceipt is the error for a receipt of a partition that is not the viewer's.
 var ErrReceipt = errors.New("the receipt is not this viewer's, or older than a resize: read without it")
 
+// ErrOtherTopic is the error for a receipt of another topic of intents. It differs from [ErrReceipt], since a read
+// without the receipt may lack the write for as long as a move takes.
+var ErrOtherTopic = errors.New("the receipt is from another Kafka cluster, or from a topic that was deleted: " +
+	"a read without it works, but may lack that write")
+
 // Unavailable is the error of a read that may succeed later.
 type Unavailable struct {
 	Reason string // for the reader: it has no address or name of the installation
@@ -90,21 +95,17 @@ func (u Unavailable) Error() string {
 	return u.Reason + ": " + u.cause.Error()
 }
 
-// Read answers a query, whose Partition and Next it sets. If after is not nil, the answer includes that write.
-// The error is [ErrReceipt] or an [Unavailable].
+// Read answers a query, whose Topic, Partition and Next it sets. If after is not nil, the answer includes that write.
+// The error is [ErrReceipt], [ErrOtherTopic] or an [Unavailable].
 func (c *Client) Read(ctx context.Context, q pairs.Query, after *pairs.Receipt) (pairs.Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, Deadline)
 	defer cancel()
 	d := c.current()
-	if !d.fits(q.Viewer, after) { // the API may have seen the topic, or its growth, first
+	if d.check(q.Viewer, after) != nil { // the API may have seen the topic, or its growth, first
 		d = c.refreshed(ctx)
 	}
-	switch {
-	case d.fits(q.Viewer, after):
-	case d.err != nil:
-		return pairs.Answer{}, c.report(ctx, d.err)
-	default:
-		return pairs.Answer{}, ErrReceipt
+	if err := d.check(q.Viewer, after); err != nil {
+		return pairs.Answer{}, c.report(ctx, err)
 	}
 	if after != nil {
 		q.Next = after.Offset + 1
@@ -121,8 +122,8 @@ func (c *Client) Read(ctx context.Context, q pairs.Query, after *pairs.Receipt) 
 // persist asks until it has an answer or ctx ends, and looks for the owner anew after each failure.
 func (c *Client) persist(ctx context.Context, d directory, q pairs.Query, after *pairs.Receipt) (pairs.Answer, error) {
 	var last error
-	for ; d.fits(q.Viewer, after); d = c.refreshed(ctx) {
-		q.Partition = d.owner(q.Viewer)
+	for ; d.check(q.Viewer, after) == nil; d = c.refreshed(ctx) {
+		q.Topic, q.Partition = d.topic, d.owner(q.Viewer)
 		answer, err := c.ask(ctx, d, q)
 		if u, failed := errors.AsType[Unavailable](err); !failed || u.final {
 			return answer, err
@@ -132,7 +133,7 @@ func (c *Client) persist(ctx context.Context, d directory, q pairs.Query, after 
 		}
 		last = err
 	}
-	return pairs.Answer{}, ErrReceipt
+	return pairs.Answer{}, d.check(q.Viewer, after)
 }
 
 // ask makes one attempt.
@@ -158,6 +159,8 @@ func (c *Client) ask(ctx context.Context, d directory, q pairs.Query) (answer pa
 	switch status {
 	case http.StatusUnauthorized:
 		u.Reason, u.final = "the processor refuses this gateway; both need the same COUNTER_VIEWERS_SECRET", true
+	case http.StatusConflict:
+		u.Reason = "the processor reads another Kafka cluster than this gateway, or a topic that was deleted"
 	case http.StatusServiceUnavailable:
 		u.Reason = "the processor is restoring this viewer's likes, or has not come to the receipt's write yet"
 	}

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"distributed-counter/internal/pairs"
@@ -91,6 +92,8 @@ func (s *Service) await(ctx context.Context, q *pairs.Query) (*view, int, error)
 			return nil, http.StatusMisdirectedRequest, errors.New("this processor does not lead the partition")
 		case v.restoring():
 			return nil, http.StatusServiceUnavailable, errRestoring
+		case !strings.HasPrefix(v.topic, q.Topic):
+			return nil, http.StatusConflict, errors.New("this processor reads another topic of intents")
 		case pairs.Owner(q.Viewer, v.owners) != q.Partition:
 			return nil, http.StatusMisdirectedRequest, errors.New("another partition has this viewer")
 		case v.next >= q.Next:

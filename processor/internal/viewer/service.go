@@ -27,6 +27,7 @@ type Service struct {
 // view is what a read needs to know of a partition. A task replaces it whole.
 type view struct {
 	store    pairstore.Store // nil during a restore
+	topic    string          // the id of the topic of intents, in hex
 	next     int64           // the store has all intents before this offset
 	asOf     time.Time       // and all from before this time
 	owners   int
@@ -53,7 +54,7 @@ func NewService(secret string, r prometheus.Registerer) (*Service, error) {
 		s.intents.WithLabelValues(ledger.Result(result).String())
 	}
 	s.intents.WithLabelValues(malformed)
-	for _, code := range []string{"200", "400", "401", "421", "503"} {
+	for _, code := range []string{"200", "400", "401", "409", "421", "503"} {
 		s.reads.WithLabelValues(code)
 	}
 	for _, c := range []prometheus.Collector{s.intents, s.reads, s.pairs} {
