@@ -113,7 +113,8 @@ type Published struct {
 //   - one count for each bit that is set, beginning with the lowest bit. In version 3,
 //     each is followed by what was imported while its pane was the newest (signed).
 //
-// Version 4 has the version, Share (signed), and either a 0, or a 1 and Last (signed). A value of version 2 or 3 follows.
+// Version 4 has the version, Share (signed), and either a 0, or a 1 and Last (signed). A value of version 2 or 3
+// follows.
 //
 // In version 1, Ever is a plain number of likes, and each count is two plain numbers: likes and late likes.
 func ParsePublished(value []byte) (p Published, err error) {

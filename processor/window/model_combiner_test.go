@@ -184,7 +184,8 @@ func (w *world) read(p *ingestion, n int) {
 			p.task.Skip(at)
 		} else {
 			add := func() error { return p.task.Add(at, r.stamp, []byte(r.id)) }
-			if r.n != 1 || r.times != nil || r.kind != likes.Other || w.oneIn(2) { // a count header of 1 is the same as no header
+			// A count header of 1 is the same as no header.
+			if r.n != 1 || r.times != nil || r.kind != likes.Other || w.oneIn(2) {
 				h := likes.Headers{Count: r.n, Kind: r.kind}
 				for _, text := range r.times {
 					if err := h.Add(likes.TimeHeader, []byte(text)); err != nil {
