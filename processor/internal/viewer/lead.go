@@ -259,7 +259,9 @@ func (r *leader) noteProgress() {
 
 // show lets readers see the store, which has reached a position.
 func (r *leader) show(pos *pairs.Position) {
-	r.shown = view{store: r.store, topic: pos.Topic, next: pos.Next, owners: pos.Owners, closed: slices.Clone(pos.Closed)}
+	r.shown = view{
+		store: r.store, topic: pos.Topic, next: pos.Next, owners: pos.Owners, closed: slices.Clone(pos.Closed),
+	}
 	r.stage.Service.pairs.WithLabelValues(strconv.Itoa(int(r.Partition))).Set(float64(pos.Pairs))
 }
 
