@@ -274,7 +274,7 @@ func (j *judge) readings(o *pairOracle) {
 // no mark, so its forwards are repeated.
 func (j *judge) forwards(missing map[string]int) {
 	for _, r := range j.snapshot.topic(pairs.DefaultIntents) {
-		if r.Attrs.IsTransactional() && !isStrangers(r) {
+		if r.Attrs.IsTransactional() && !isStrangers(r) && !r.isGone() {
 			j.w.counters.add("forwarded intents")
 			missing[string(r.Key)+string(r.Value)]--
 		}
