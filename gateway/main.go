@@ -24,6 +24,7 @@ func run(ctx context.Context, p *process.Process) (err error) {
 		return err
 	}
 	cfg := setup.Config(p)
+	cfg.Auth.WarnIfClosed(cfg.Viewers)
 	cfg.Page = web.Page()
 	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", p.Settings.GatewayAddr); err != nil {
 		return err

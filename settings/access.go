@@ -13,7 +13,7 @@ import (
 // processor may share an environment that lacks the secret.
 func (s Settings) Auth(log *slog.Logger) auth.Config {
 	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
-		Keys: s.TokenKeys, Secret: s.TokenSecret, Log: log}
+		Keys: s.TokenKeys, Secret: s.TokenSecret, Restricted: auth.Anonymous(s.Anonymous).Restricts(), Log: log}
 	if s.TokenSecretID != "" {
 		cfg.ReadSecret = func(ctx context.Context) (string, error) {
 			secret, err := readSecretString(ctx, s.TokenSecretID)
@@ -26,7 +26,10 @@ func (s Settings) Auth(log *slog.Logger) auth.Config {
 func accessRows() []setting {
 	const both = "api, gateway"
 	return []setting{
-		row("COUNTER_ANONYMOUS", "open", api, "what callers without a server key may write: with open, everything; with single, one like per request, but no batches or unlikes; with off, nothing (see access.md)",
+		row("COUNTER_ANONYMOUS", "open", both,
+			"what callers without a server key may write: with open, everything; with single, one like per request, "+
+				"but no batches or unlikes; with off, nothing. Unless it is open, "+
+				"viewers' likes always need a token or a key (see access.md)",
 			oneOf(func(s *Settings, v string) { s.Anonymous = v }, "open", "single", "off")),
 		row("COUNTER_API_KEYS", "", both, "the keys of your servers, which may write anything at any rate; `counter key` makes a key and its entry",
 			serverKeys()).

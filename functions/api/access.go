@@ -19,6 +19,7 @@ type access struct {
 }
 
 func newAccess(cfg Config) (access, error) {
+	cfg.Auth.Restricted = cfg.Anonymous.Restricts()
 	verifier, err := auth.New(cfg.Auth)
 	a := access{verifier: verifier, anonymous: cfg.Anonymous, addressHeader: cfg.AddressHeader}
 	if cfg.Rate > 0 {

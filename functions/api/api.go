@@ -50,8 +50,8 @@ type Config struct {
 	Auth auth.Config
 	// Anonymous says what callers without a server key may write; by default, everything.
 	Anonymous auth.Anonymous
-	// Viewers switches on the routes below /viewers, to which Anonymous does not apply. Unless Auth has keys or
-	// tokens, anybody may name any viewer. Intents have a bound of InFlight to themselves.
+	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, anybody may name any viewer,
+	// or nobody if Anonymous restricts writes. Intents have a bound of InFlight to themselves.
 	Viewers pairs.Config
 	// Rate limits the writes per second of a client address without a server key. By default, there is no limit.
 	Rate int

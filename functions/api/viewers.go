@@ -119,9 +119,6 @@ type intentAnswer struct {
 // intentOf returns the intent of a request, unless the caller may not have it.
 func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error) {
 	caller, err := a.writer(r)
-	if err == nil && !a.access.verifier.Configured() {
-		err = a.access.anonymous.Permit(caller, true) // a name that nobody checks is as good as none
-	}
 	if err != nil {
 		return pairs.Intent{}, err
 	}

@@ -42,9 +42,10 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 	return cfg, nil
 }
 
-// WarnIfOpen logs what anonymous callers can do, if they may write everything in production. Programs call it
-// once the API has started.
+// WarnIfOpen logs what anonymous callers can do, if they may write everything in production, and the remedy if the
+// routes of viewers are closed. Programs call it once the API has started.
 func WarnIfOpen(s settings.Settings, log *slog.Logger) {
+	s.Auth(log).WarnIfClosed(s.Pairs())
 	if auth.Anonymous(s.Anonymous) == auth.Open && !s.Dev {
 		log.Warn("anybody who reaches the API can add or remove 500,000,000 likes with one request: set COUNTER_ANONYMOUS to single or off")
 	}

@@ -42,7 +42,8 @@ type Config struct {
 	Origins []string
 	// Auth configures server keys and tokens. Counts are public, whatever it says.
 	Auth auth.Config
-	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, anybody may name any viewer.
+	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, anybody may name any viewer,
+	// or nobody if Auth is restricted.
 	Viewers pairs.Config
 	// DialProcessor connects to a processor, for those reads. The default is TCP.
 	DialProcessor func(ctx context.Context, network, address string) (net.Conn, error)

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"maps"
 	"net/http"
 	"reflect"
 	"strings"
@@ -192,9 +193,16 @@ func schemaOf(t reflect.Type) map[string]any {
 
 // serveOpenAPI answers GET /docs/openapi.json.
 func (g *gateway) serveOpenAPI(w http.ResponseWriter, r *http.Request) error {
-	document := problem.Encode(openAPI(baseURL(r), g.apiURL(r)))
-	content.New("application/json; charset=utf-8", "no-cache", document).ServeHTTP(w, r)
+	document := openAPI(baseURL(r), g.apiURL(r))
+	paths, _ := document["paths"].(map[string]any)
+	maps.DeleteFunc(paths, func(path string, _ any) bool { return g.isClosed(path) })
+	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(document)).ServeHTTP(w, r)
 	return nil
+}
+
+// isClosed reports whether nobody may use a path of the reference, which then leaves it out.
+func (g *gateway) isClosed(path string) bool {
+	return strings.HasPrefix(path, "/viewers/") && g.cfg.Auth.ClosesViewers()
 }
 
 // serveAsyncAPI answers GET /docs/events.json.

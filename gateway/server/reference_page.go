@@ -36,7 +36,9 @@ func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Content-Security-Policy",
 		"default-src 'none'; style-src 'sha256-"+base64.StdEncoding.EncodeToString(hash[:])+
 			"'; font-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'")
-	page := referencePage(g.page.referenceTop(style), writingRequests(g.apiURL(r)), reading, reference.Channels())
+	closed := func(r shownRequest) bool { return g.isClosed(r.Path) }
+	writing := slices.DeleteFunc(writingRequests(g.apiURL(r)), closed)
+	page := referencePage(g.page.referenceTop(style), writing, slices.DeleteFunc(reading, closed), reference.Channels())
 	content.New("text/html; charset=utf-8", "no-cache", page).ServeHTTP(w, r)
 	return nil
 }

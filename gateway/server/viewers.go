@@ -231,7 +231,7 @@ func freshnessOfRead(a pairs.Answer) freshness {
 // viewersMode returns the member "viewers" of /config.json.
 func (g *gateway) viewersMode() string {
 	switch {
-	case g.owners == nil:
+	case g.owners == nil, g.cfg.Auth.ClosesViewers():
 		return ""
 	case g.verifier.Configured():
 		return "token"

@@ -25,6 +25,8 @@ type Config struct {
 	Secret string
 	// ReadSecret, if not nil, returns the current secret, in place of Secret.
 	ReadSecret func(context.Context) (string, error)
+	// Restricted closes the routes of viewers unless there are keys or tokens. See [Anonymous.Restricts].
+	Restricted bool
 	// Log receives failures to read keys. If nil, nothing is logged.
 	Log *slog.Logger
 }
@@ -80,6 +82,7 @@ type digest = [sha256.Size]byte
 type Verifier struct {
 	servers map[digest]string
 	tokens  *tokens // nil if none are accepted
+	closed  bool    // nobody may act for a viewer
 }
 
 // New returns a Verifier. It reads a key set from a file at once, and one at a URL in the background.
@@ -92,7 +95,7 @@ func New(cfg Config) (*Verifier, error) {
 	if err != nil {
 		return nil, fmt.Errorf("COUNTER_API_KEYS: %w", err)
 	}
-	v := &Verifier{servers: servers}
+	v := &Verifier{servers: servers, closed: cfg.ClosesViewers()}
 	if cfg.Issuer != "" {
 		if v.tokens, err = newTokens(cfg); err != nil {
 			return nil, err

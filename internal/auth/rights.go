@@ -17,10 +17,14 @@ const (
 	Off    Anonymous = "off"    // nothing
 )
 
+// Restricts reports whether some writes need a server key. Viewers then need credentials, too: under a name that
+// nobody checks, anybody could read and take back the likes of others.
+func (a Anonymous) Restricts() bool { return a != Open && a != "" }
+
 // Permit returns a [Refusal] unless the caller may write. The argument 'single' says that the request is one
 // like. A viewer may do no more than an anonymous caller, since these writes are not tied to a viewer.
 func (a Anonymous) Permit(c Caller, single bool) error {
-	if c.Server != "" || a == Open || a == "" || a == Single && single {
+	if c.Server != "" || !a.Restricts() || a == Single && single {
 		return nil
 	}
 	rule := "likes need a server key here (COUNTER_ANONYMOUS is off)"
@@ -36,10 +40,29 @@ func (a Anonymous) Permit(c Caller, single bool) error {
 
 // Protects returns an error if viewers are on outside a trial, and anybody could name any viewer.
 func (c Config) Protects(viewers pairs.Config) error {
-	if !viewers.On || viewers.Trial || len(c.ServerKeys) > 0 || c.Issuer != "" {
+	if !viewers.On || viewers.Trial || c.hasCredentials() {
 		return nil
 	}
-	return errors.New("COUNTER_VIEWERS is on, but anybody could act for any viewer: set COUNTER_API_KEYS, or COUNTER_TOKEN_ISSUER, COUNTER_TOKEN_AUDIENCE, and COUNTER_TOKEN_KEYS or COUNTER_TOKEN_SECRET")
+	return errors.New("COUNTER_VIEWERS is on, but anybody could act for any viewer: " + setCredentials)
+}
+
+const (
+	setCredentials = "set COUNTER_API_KEYS, or COUNTER_TOKEN_ISSUER, COUNTER_TOKEN_AUDIENCE, " +
+		"and COUNTER_TOKEN_KEYS or COUNTER_TOKEN_SECRET"
+	viewersClosed = "the routes of viewers are closed, since COUNTER_ANONYMOUS is not open, " +
+		"and neither keys nor tokens are configured: " + setCredentials
+)
+
+func (c Config) hasCredentials() bool { return len(c.ServerKeys) > 0 || c.Issuer != "" }
+
+// ClosesViewers reports whether viewers need credentials that nobody can have.
+func (c Config) ClosesViewers() bool { return c.Restricted && !c.hasCredentials() }
+
+// WarnIfClosed logs the remedy if viewers are on, but their routes are closed. A program calls it once.
+func (c Config) WarnIfClosed(viewers pairs.Config) {
+	if viewers.On && c.ClosesViewers() {
+		c.Log.Warn(viewersClosed)
+	}
 }
 
 // me stands for the holder of the token, in a path.
@@ -47,9 +70,11 @@ const me = "me"
 
 // Viewer returns the viewer for whom a caller acts, or a [Refusal]. The argument 'named' is the decoded segment
 // of the path. A token's holder names "me" or their own id. A server may name any viewer, and so may
-// everybody if v is not [Verifier.Configured].
+// everybody if v is not [Verifier.Configured], unless [Config.ClosesViewers].
 func (v *Verifier) Viewer(c Caller, named string) (string, error) {
 	switch {
+	case v.closed:
+		return "", missing(viewersClosed)
 	case c.Viewer != "" && (named == me || named == c.Viewer):
 		return c.Viewer, nil
 	case c.Viewer != "":
