@@ -16,7 +16,7 @@ import (
 // erasedViewers is the result of "counter erase --viewer".
 type erasedViewers struct {
 	Viewers int `json:"viewers"`
-	// GoneBy is when neither Kafka nor a running processor holds the ids any more; zero if a topic sets no limit.
+	// GoneBy is when neither Kafka nor a running processor holds the ids any more; zero if no time is promised.
 	GoneBy time.Time `json:"gone_by,omitzero"`
 }
 
@@ -41,8 +41,8 @@ func (c *console) eraseViewers(ctx context.Context, ids []string, yes bool) erro
 			when = fmt.Sprintf("It is not known when their ids leave Kafka: %v.", err)
 		} else {
 			result.GoneBy = time.Now().Add(keeps).UTC().Truncate(time.Second)
-			when = "Their ids leave Kafka and the stores of running processors by " +
-				result.GoneBy.Format(time.RFC3339) + ". Exports and copies keep them."
+			when = "If processors keep running, their ids leave Kafka and the stores by " +
+				result.GoneBy.Format(time.RFC3339) + ". Backups, exports and copies keep them."
 		}
 		return c.print(result, func(s terminal.Screen) []string {
 			return append([]string{fmt.Sprintf("erased %d viewers", len(ids))}, s.Wrap(when, 0)...)

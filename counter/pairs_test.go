@@ -53,7 +53,7 @@ func TestLifeCycleOfPairs(t *testing.T) {
 	s.must(exitGood, "imported 2 pairs; the other 1 were known", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\n=1,cat\ndan,cat\n"))
 	s.must(exitGood, "imported the totals", "import", "--yes", writeFile(t, "video,total\ncat,2\n"))
 	s.must(exitUnknown, "not the id of a viewer", "erase", "--viewer", "--yes", "me")
-	s.must(exitGood, `"gone_by"`, "erase", "--viewer", "--yes", "-o", "json", "dan")
+	s.must(exitGood, `{"viewers":1}`, "erase", "--viewer", "--yes", "-o", "json", "dan") // standalone promises no date
 	s.eventually("the total has three pairs and two other likes", func() bool { return s.total("cat") == 5 })
 	if got, want := s.must(exitGood, "exported 3 pairs", "export", "--pairs", "--wait"),
 		"viewer,video,time\n'=1,cat,\nann,cat,2024-01-31T23:59:00.000Z\nbob,cat,\n"; got != want {

@@ -27,6 +27,7 @@ type Settings struct {
 	Replication int    // replicas of each topic that a processor creates; with 3 or more, min.insync.replicas is 2
 	Group       string // the consumer group of the stage PARTITION; the group of COUNT has the suffix "-count"
 
+	NewNames   string       // with commas between them
 	Prefix     string       // Group and Topics already begin with it; a program puts it before any other name in Kafka
 	Topics     likes.Topics // the names of all topics, including the internal ones
 	Partitions Partitions

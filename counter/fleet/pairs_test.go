@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -237,5 +238,72 @@ func TestResizeViewers(t *testing.T) {
 			s.forget(id)
 		}
 		s.check()
+	})
+}
+
+// Clicks wait in the old partitions, and later ones come to the new partitions, before a processor starts.
+func TestResizeKeepsTheOrderOfClicks(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		eraseViewers := func(from, to, partitions int) {
+			for i := from; i < to; i++ {
+				viewer := fmt.Sprint("u", i)
+				s.produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner(viewer, partitions), Key: []byte(viewer), Value: []byte{byte(pairs.Erase)}})
+				s.forget(viewer)
+			}
+		}
+		stop := s.start(s.site)
+		s.click(pairs.Like, "owl", 40, 2)
+		s.click(pairs.Like, "eel", 40, 2)
+		time.Sleep(time.Second)
+		stop()
+		time.Sleep(time.Minute)
+		eraseViewers(0, 10, 2)
+		s.click(pairs.Like, "cat", 40, 2)
+		s.click(pairs.Unlike, "eel", 20, 2)
+		s.must(resize.Viewers(s.Context(), s.topics(), 7, 2, func(int64, int64) {}))
+		s.cfg.Viewers.Partitions = 7
+		s.cl.ForceMetadataRefresh()
+		time.Sleep(15 * time.Second)
+		s.click(pairs.Like, "owl", 5, 7)
+		s.click(pairs.Like, "eel", 15, 7)
+		s.click(pairs.Unlike, "cat", 20, 7)
+		eraseViewers(25, 40, 7)
+		defer s.start(s.site)()
+		s.check()
+	})
+}
+
+// The command has the settings of a fleet without viewers, or may not see their topics.
+func TestEraseRefusesToLeavePairs(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		defer s.start(s.site)()
+		s.click(pairs.Like, "cat", 3, 2)
+		blind, err := fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g"})
+		s.must(err)
+		defer blind.Close()
+		s.fails(blind.Erase(s.Context(), []string{"cat"}, func(fleet.Erasure) {}), "permissions for viewers")
+		s.check()
+	})
+}
+
+func TestStatusNamesOtherSecretsAndLimits(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		problems := func() string {
+			time.Sleep(30 * time.Second)
+			status, err := s.fleet.Look(s.Context())
+			s.must(err)
+			return fmt.Sprint(status.Problems)
+		}
+		s.cfg.Member, s.cfg.Viewers.Secret = "a", "the first secret"
+		defer s.start(s.site)()
+		if got := problems(); got != "[]" {
+			s.Errorf("one processor has the problems %s", got)
+		}
+		s.cfg.Member, s.cfg.Viewers.Secret, s.cfg.Viewers.PerHour, s.cfg.PairStores = "b", "another secret", 7, nil
+		defer s.start(&site{})()
+		if got := problems(); !strings.Contains(got, "differ in COUNTER_VIEWERS_SECRET") || strings.Contains(got, " secret") ||
+			!regexp.MustCompile(`COUNTER_VIEWER_LIKES_PER_HOUR: 0 on \S+ a; 7 on \S+ b`).MatchString(got) {
+			s.Errorf("the problems are %s, want both settings, and no secret", got)
+		}
 	})
 }

@@ -29,6 +29,7 @@ type Intent struct {
 	Op     Op
 	Viewer string // the record's key; only for Like, Unlike and Erase
 	Video  string
+	Sent   int64   // only if it is forwarded after a resize: its first time, in Unix milliseconds
 	Parcel *Parcel // only for Add and Import
 }
 

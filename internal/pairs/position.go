@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // PositionKey is the key of a position in the topic of likes. A position is the last record of each transaction.
@@ -15,6 +16,10 @@ const version = 2
 // MaxImports is the most imports of release bbed283f that a position remembers, and MaxClosed the most videos that
 // can be closed at a time.
 const MaxImports, MaxClosed = 100, 1000
+
+// WriteEvery is the longest time without a position while VIEWER runs. Kafka begins a new segment only when it gets a
+// record, and compacts no other, so a quiet partition would keep erased viewers for good.
+const WriteEvery = 5 * time.Minute
 
 // Position is how far a VIEWER task has come, and all of its state but the rows.
 type Position struct {

@@ -47,6 +47,9 @@ type Config struct {
 	// can take it over at once.
 	Standbys int
 
+	// NewNames lists the names of topics that an operator has changed on purpose. It may be empty.
+	NewNames []string
+
 	Topics                likes.Topics
 	IngestionPartitions   int                     // of a new ingestion topic; an existing topic may have more
 	RepartitionPartitions int                     // of the repartition topic; changed only by "counter resize"

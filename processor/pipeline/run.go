@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
@@ -154,6 +155,9 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 		Clock: p.clock, Tempo: &commit.Tempo{Short: p.ShortInterval}, Throttle: quota,
 		Log: p.Log, Metrics: p.metrics, Tracer: p.Tracer,
 	}
+	if disk, ok := p.Stores.(interface{ Space() error }); ok { // the stores of all stages are on this disk
+		e.Space = disk.Space
+	}
 	if p.Compress {
 		if e.Compressor, err = transaction.NewZstd(); err != nil {
 			return nil, fmt.Errorf("create compressor: %w", err)
@@ -165,6 +169,7 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	}
 	e.TopicSet = &topics.Set{
 		Config: *p.schema(), Brokers: p.Brokers, Client: cl, Admin: admin, Log: p.Log, Health: p.Health,
+		Fleet: notes.NewFleet(p.Group, p.Topics, p.Viewers), NewNames: p.NewNames,
 		IDs: ids, OnConfigs: e.Producers.Limits.Learn,
 	}
 	internal := []string{t.Positions, t.Repartition, t.Changelog}

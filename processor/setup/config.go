@@ -1,6 +1,8 @@
 package setup
 
 import (
+	"strings"
+
 	"distributed-counter/process"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/internal/pairstore"
@@ -59,6 +61,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		AdminAddr: p.AdminAddr(),
 		PeerAddr:  s.PeerAddr,
 		Standbys:  s.Standbys,
+		NewNames:  strings.FieldsFunc(s.NewNames, func(r rune) bool { return r == ',' || r == ' ' }),
 
 		Topics:                s.Topics,
 		IngestionPartitions:   s.Partitions.Ingestion,

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -194,6 +195,13 @@ func removedSince(ctx context.Context, t *viewers.Topics, from []reader.Range, v
 func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
+	brokers, err := t.Cluster.Admin.BrokerMetadata(ctx)
+	if err != nil {
+		return 0, fmt.Errorf("ask for the cluster's id: %w", err)
+	}
+	if strings.HasPrefix(brokers.Cluster, "embedded") {
+		return 0, errors.New("the broker of standalone cleans its topics by size, not by time")
+	}
 	described, err := t.Cluster.Admin.DescribeTopicConfigs(ctx, t.Pairs.Intents, t.Pairs.Likes)
 	if err != nil {
 		return 0, fmt.Errorf("describe the topics: %w", err)
@@ -219,5 +227,5 @@ func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 		}
 		longest = max(longest, sum)
 	}
-	return longest, nil
+	return longest + 2*pairs.WriteEvery, nil // each cleaning waits for a write
 }

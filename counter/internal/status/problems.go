@@ -91,6 +91,7 @@ func (s *sight) diagnose() []Problem {
 		s.Blocking = slices.Clone(problems[before:])
 	}
 	s.viewerProblems(add, warn, len(problems) > before || len(s.Blocking) > 0)
+	s.sameProblems(add)
 	s.clockProblems(add)
 	s.letterProblems(add)
 	s.sampleProblems(add, warn)

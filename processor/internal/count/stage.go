@@ -87,6 +87,7 @@ type stage struct {
 func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
 		Name: "count", ConsumerGroup: e.Group + "-count", Topic: e.Topics.Repartition, Positions: e.Topics.Changelog,
+		OnDisk: true,
 	}
 	return &stage{Info: info, Env: e, Options: o, scrubTurn: make(chan struct{}, 1)}
 }
@@ -108,12 +109,6 @@ func (s *stage) Serves(partition int32) bool { return int(partition) < s.Reparti
 func (s *stage) NewWork(t *task.Task) task.Work { return &countTask{Task: t, stage: s} }
 func (s *stage) Kept() []int32                  { return s.stores.All() }
 func (s *stage) Hidden() *health.HoldUp         { return s.hidden.Load() }
-
-// DiskFull needs Stores with the method Space, as package disk makes them.
-func (s *stage) DiskFull() bool {
-	disk, ok := s.Stores.(interface{ Space() error })
-	return ok && errors.Is(disk.Space(), state.ErrNoSpace)
-}
 
 func (s *stage) Watch(ctx context.Context) {
 	var marks sync.WaitGroup

@@ -85,6 +85,9 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	topic.Topic, topic.TopicID = m.info.Topic, m.env.TopicID(m.info.Topic)
 	for p, at := range offsets {
 		metadata := fmt.Sprintf("%s%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, m.keyNote(p), topic.TopicID)
+		if metadata += m.info.Same; p == 0 {
+			metadata += m.env.TopicSet.Fleet.String()
+		}
 		metadata += m.readNote()
 		partition := kmsg.NewOffsetCommitRequestTopicPartition()
 		partition.Partition, partition.Offset, partition.Metadata = p, at, &metadata

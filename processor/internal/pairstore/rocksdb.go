@@ -129,6 +129,9 @@ func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
 		defer pin.Unpin()
 		pin.Pin(&end[0])
 		o.SetIterateUpperBound(end)
+		// Before 8.7, the code for range deletions drops the error of a table that cannot be read, and the rest of its
+		// level with it.
+		o.SetIgnoreRangeDeletions(true)
 		it := s.db.NewIterator(o)
 		defer it.Close()
 		for it.Seek(append(bytes.Clone(prefix), uuidTag)); it.Valid(); it.Next() {

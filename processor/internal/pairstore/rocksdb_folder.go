@@ -108,6 +108,7 @@ func newShared(cacheBytes int) *shared {
 		compact: grocksdb.NewCompactRangeOptions(),
 	}
 	s.scan.SetFillCache(false)
+	s.scan.SetIgnoreRangeDeletions(true) // there are none; see [rocksStore.Likes]
 	s.write.DisableWAL(true)
 	s.flushSoon.SetWait(false)
 	s.compact.SetExclusiveManualCompaction(false)

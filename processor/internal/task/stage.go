@@ -4,6 +4,7 @@ package task
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/topics"
+	"distributed-counter/processor/state"
 	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
@@ -36,8 +38,6 @@ type Stage interface {
 	NewWork(*Task) Work
 	// Kept returns the partitions whose state is on this processor's disk. It must not wait.
 	Kept() []int32
-	// DiskFull reports whether other processors should take the partitions over for lack of space.
-	DiskFull() bool
 	// Hidden returns why readers cannot see what the tasks write, or nil.
 	Hidden() *health.HoldUp
 	// Watch does the stage's background work. It returns at the latest when ctx is done.
@@ -69,6 +69,8 @@ type Info struct {
 	Positions     string // the topic that has the positions of the tasks
 	Optional      bool   // the other stages count without this one, so a stuck task does not end the process
 	Reads         bool   // the admin server answers reads, so the group's offsets name its address
+	Same          string // notes of the settings that all processors must have alike, for "counter status"
+	OnDisk        bool   // the tasks have stores, so other processors take them over while the disk is full
 	// Readers is nil, unless Start creates readers of the stage's own. They run for as long as Env.Kafka does.
 	Readers *fetch.Cluster
 }
@@ -78,7 +80,6 @@ func (*Info) CheckCluster(context.Context, kadm.TopicDetails) error { return nil
 func (*Info) Start() error                                          { return nil }
 func (*Info) Serves(int32) bool                                     { return true }
 func (*Info) Kept() []int32                                         { return nil }
-func (*Info) DiskFull() bool                                        { return false }
 func (*Info) Hidden() *health.HoldUp                                { return nil }
 func (*Info) Watch(context.Context)                                 {}
 func (*Info) Tick(context.Context, bool)                            {}
@@ -92,6 +93,7 @@ type Env struct {
 	Pane, Grace, IdleAfter time.Duration
 	MaxTransaction         int          // bytes
 	Hold                   func() error // may be nil
+	Space                  func() error // fails while the disk of the stores is full; may be nil
 
 	Kafka      *fetch.Cluster
 	Producers  *commit.Producers
@@ -109,6 +111,9 @@ type Env struct {
 	skewLogged    health.LastValues
 	deleteRefused sync.Map // names of topics for which the missing permission Delete has been logged
 }
+
+// DiskFull reports whether the stores have no space.
+func (e *Env) DiskFull() bool { return e.Space != nil && errors.Is(e.Space(), state.ErrNoSpace) }
 
 // TopicID returns the id that a topic had when the work began.
 func (e *Env) TopicID(topic string) window.TopicID { return e.TopicSet.IDs[topic] }

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/schema"
@@ -24,12 +25,14 @@ import (
 // Set is the topics of a processor. Once it is open, it is safe for concurrent use.
 type Set struct {
 	schema.Config
-	Brokers []string // for the commands in remedies
-	Client  *kgo.Client
-	Admin   *kadm.Client
-	Log     *slog.Logger
-	Health  health.Reporter
-	IDs     map[string]window.TopicID // by topic; empty until [Set.Open] fills it
+	Fleet    notes.Fleet
+	NewNames []string // those in Fleet that an operator has changed on purpose
+	Brokers  []string // for the commands in remedies
+	Client   *kgo.Client
+	Admin    *kadm.Client
+	Log      *slog.Logger
+	Health   health.Reporter
+	IDs      map[string]window.TopicID // by topic; empty until [Set.Open] fills it
 
 	// These functions are called while the set is being opened.
 	BeforeCreate func(context.Context, kadm.TopicDetails) error // may forbid creating the missing topics
@@ -91,6 +94,9 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	specs := t.All()
 	listed, err := t.listTopics(ctx, specs)
 	if err != nil {
+		return err
+	}
+	if err := t.checkFleet(ctx, listed); err != nil {
 		return err
 	}
 	if err := t.checkPartitions(listed); err != nil { // checked before any missing topic is created

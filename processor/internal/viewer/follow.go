@@ -139,8 +139,8 @@ func (s *stage) checkTopic(partition int32, h pairstore.Head) error {
 	if pos, err := pairs.ParsePosition(h.Position); err == nil && pos.Pairs == 0 {
 		return nil
 	}
-	return health.Holdf("this processor's store of pairs for partition %d was filled from another topic than the present %s, and may be the last copy of its pairs: if KAFKA_BROKERS or VIEWER_LIKES_TOPIC_NAME is wrong, correct it; if the topic was deleted, %s",
-		partition, s.Viewers.Likes, s.RestorePairs())
+	return health.Holdf("this processor's store of pairs for partition %d was filled from another topic than the present %s, and may be the last copy of its pairs: if KAFKA_BROKERS or VIEWER_LIKES_TOPIC_NAME is wrong, correct it; if the topic was deleted, stop all processors, move the folder viewers out of each COUNTER_DATA_DIR and keep it, and start them again: they rebuild the pairs from the intents, or say that they cannot",
+		partition, s.Viewers.Likes)
 }
 
 // see takes a committed record of the changelog.

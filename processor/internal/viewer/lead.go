@@ -18,6 +18,7 @@ import (
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/viewer/ledger"
 	"distributed-counter/processor/transaction"
+	"distributed-counter/processor/window"
 )
 
 const (
@@ -60,7 +61,16 @@ func (r *leader) work(ctx context.Context) error {
 		if !truncated && !errors.Is(err, kerr.OffsetOutOfRange) {
 			return err
 		}
-		start, end, err := r.stage.Readers.Bounds(ctx, r.intents, r.Partition)
+		// With the epoch, a deposed leader refuses to answer. Its end would look like a loss.
+		in, epoch := at(r.intents, r.Partition), r.ledger.Mark().Epoch
+		if truncated {
+			epoch = window.NoEpoch
+		}
+		end, err := r.stage.Readers.Offset(ctx, fetch.AtEnd, in, epoch)
+		if err != nil {
+			return err
+		}
+		start, err := r.stage.Readers.Offset(ctx, fetch.AtStart, in, window.NoEpoch)
 		if err != nil {
 			return err
 		}
@@ -124,7 +134,7 @@ func (r *leader) read(ctx context.Context) error {
 		case <-reader.Done:
 			return context.Canceled
 		case e := <-r.EndOffsets:
-			if err := r.tick(e); err != nil {
+			if err := r.tick(ctx, e); err != nil {
 				return err
 			}
 		case <-ready:
@@ -180,11 +190,15 @@ func (r *leader) parse(ctx context.Context) error {
 		}
 		*f = r.sub.Take()
 	}
+	forwarded := false
 	entries, n := r.buffer[:0], min(len(f.Records), ledger.MaxEntries)
 	for _, rec := range f.Records[:n] {
 		e := ledger.Entry{Offset: rec.Offset, Epoch: rec.LeaderEpoch, At: rec.Timestamp.UnixMilli()}
 		if !rec.Attrs.IsControl() {
 			e.Intent = r.intentOf(rec)
+			if at, ok := forwardedAt(rec); ok && e.Viewer != "" {
+				e.Sent, forwarded = at, true
+			}
 		}
 		if e.Op == pairs.Add {
 			if err := r.leaveOutRemoved(ctx, &e); err != nil {
@@ -192,6 +206,11 @@ func (r *leader) parse(ctx context.Context) error {
 			}
 		}
 		entries = append(entries, e)
+	}
+	if forwarded {
+		if err := r.dropOvertaken(ctx, entries); err != nil {
+			return err
+		}
 	}
 	if b := f.Unreadable; n == 0 && b != nil {
 		r.malformed(b.First, len(b.Bytes), b.Reason)
@@ -225,7 +244,7 @@ func (r *leader) malformed(offset int64, size int, why error) {
 }
 
 // tick is called once a second, with the end of the intents.
-func (r *leader) tick(end health.EndOffset) error {
+func (r *leader) tick(ctx context.Context, end health.EndOffset) error {
 	if l := r.Kafka.LastSnapshot.Load(); l != nil && l.Time.After(r.writtenAt) {
 		if end, ok := health.OffsetOf(l.Ends, r.likes, r.Partition); ok && end <= r.written {
 			return fmt.Errorf("%s/%d: %w", r.likes, r.Partition, transaction.ErrLostEnd)
@@ -240,6 +259,9 @@ func (r *leader) tick(end health.EndOffset) error {
 	r.head.Current = time.Now().UnixMilli()
 	if err := r.CheckHold(); err != nil {
 		return err
+	}
+	if time.Since(r.writtenAt) >= pairs.WriteEvery {
+		return r.commit(ctx)
 	}
 	return r.apply(nil)
 }
@@ -300,7 +322,10 @@ func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
 	}
 	r.addSums(txn, c)
 	for _, in := range c.Forwards {
-		txn.To(r.intents, pairs.Owner(in.Viewer, c.Position.Owners)).Add(in.Viewer, in.AppendValue(value))
+		txn.To(r.intents, pairs.Owner(in.Viewer, c.Position.Owners)).AddRecord(&kgo.Record{
+			Key: []byte(in.Viewer), Value: in.AppendValue(value),
+			Headers: []kgo.RecordHeader{{Key: sentHeader, Value: strconv.AppendInt(nil, in.Sent, 10)}},
+		})
 	}
 	position := &kgo.Record{
 		Topic: r.likes, Partition: r.Partition, Key: []byte(pairs.PositionKey), Value: c.Position.Encode(),

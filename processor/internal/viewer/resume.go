@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -85,7 +86,7 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	if err != nil {
 		return err
 	}
-	pos, changed, err := t.position(last, owners)
+	pos, changed, err := t.position(ctx, last, owners)
 	if err == nil {
 		err = t.checkStore(last)
 	}
@@ -137,13 +138,16 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 }
 
 // position returns the position at which the task begins, and whether it differs from the last one, which may be nil.
-func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position, changed bool, err error) {
+func (t *viewerTask) position(
+	ctx context.Context, last *kgo.Record, owners int,
+) (pos pairs.Position, changed bool, err error) {
 	group, ingestion := t.stage.Viewers.Group, int32(t.TopicSet.Summed())
 	start := pairs.Mark{Topic: fmt.Sprintf("%x", t.TopicID(t.intents)), Partition: t.Partition, Epoch: -1}
 	own := fmt.Sprintf("%x", t.TopicID(t.likes))
 	if last == nil {
 		return pairs.Position{
-			Group: group, Owners: owners, Ingestion: t.Partition % ingestion, Mark: start, Shares: pairs.Always, Likes: own,
+			Group: group, Owners: owners, Ingestion: t.Partition % ingestion, Mark: start,
+			Shares: pairs.Always, Likes: own,
 		}, true, nil
 	}
 	switch pos, err = pairs.ParsePosition(last.Value); {
@@ -159,6 +163,9 @@ func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position,
 		return pos, false, health.Holdf("topic %s is a copy of another topic: stop the copying and all processors, and run counter adopt", t.likes)
 	}
 	if pos.Topic != start.Topic {
+		if err := t.checkIntentsGone(ctx, pos.Topic); err != nil {
+			return pos, false, err
+		}
 		t.Log.Error("the topic of intents was deleted and created again: all pairs are kept, and intents that waited in the old topic are lost", "topic", t.intents)
 		pos.Mark, changed = start, true
 	}
@@ -166,6 +173,25 @@ func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position,
 		pos.Ingestion, changed = t.Partition%ingestion, true
 	}
 	return pos, changed, nil
+}
+
+// checkIntentsGone holds a task whose position is in a topic of intents that exists under another name. If the present
+// name is only a slip, the old intents would be applied again after it is corrected. A start notices the slip, too,
+// but only while the group has offsets.
+func (t *viewerTask) checkIntentsGone(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	listed, err := t.Kafka.Admin.ListTopics(ctx)
+	if err != nil {
+		return fmt.Errorf("list topics: %w", err)
+	}
+	for name, topic := range listed {
+		if fmt.Sprintf("%x", topic.ID[:]) == id && name != t.intents && !slices.Contains(t.TopicSet.NewNames, t.intents) {
+			return health.Holdf("the pairs in %s come from the intents in %s, but this processor is set to %s: correct VIEWER_INTENTS_TOPIC_NAME; to change that name for good, start all processors with COUNTER_NEW_NAMES=%[3]s",
+				t.likes, name, t.intents)
+		}
+	}
+	return nil
 }
 
 // findReplay returns the intents after the position whose sums are in the ingestion topic. There are some only if the

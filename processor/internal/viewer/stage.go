@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"time"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/pairstore"
@@ -45,6 +46,9 @@ func New(e *task.Env, o Options) task.Stage {
 	}
 	info := task.Info{
 		Name: "viewer", ConsumerGroup: v.Group, Topic: v.Intents, Positions: v.Likes, Optional: true, Reads: true,
+		OnDisk: true,
+		Same: notes.Same("COUNTER_VIEWERS_SECRET", notes.Fingerprint(v.Secret)) +
+			notes.Same("COUNTER_VIEWER_LIKES_PER_HOUR", v.PerHour),
 	}
 	return &stage{Info: info, Env: e, Options: o}
 }
@@ -66,12 +70,6 @@ func (s *stage) Start() (err error) {
 }
 
 func (s *stage) Kept() []int32 { return s.inUse.All() }
-
-// DiskFull needs Stores with the method Space, as package disk makes them.
-func (s *stage) DiskFull() bool {
-	disk, ok := s.Stores.(interface{ Space() error })
-	return ok && errors.Is(disk.Space(), state.ErrNoSpace)
-}
 
 // Tick deletes the stores that have long had no task, unless they may be the last copy of their pairs.
 func (s *stage) Tick(ctx context.Context, joined bool) {

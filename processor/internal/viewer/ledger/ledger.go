@@ -34,6 +34,20 @@ type Entry struct {
 	Offset int64
 	Epoch  int32
 	At     int64 // in Unix milliseconds
+
+	spared []string // the videos that an erasure leaves, since the viewer has liked them after it
+}
+
+// YieldTo takes an intent of the viewer that was applied before a forwarded entry. If that intent was sent later, the
+// entry loses what would undo it.
+func (e *Entry) YieldTo(other pairs.Intent) {
+	switch {
+	case other.Sent <= e.Sent:
+	case other.Op == pairs.Erase, e.Op != pairs.Erase && other.Video == e.Video:
+		e.Op = 0
+	case e.Op == pairs.Erase && other.Op == pairs.Like:
+		e.spared = append(e.spared, other.Video)
+	}
 }
 
 // Sum is a number of likes of one video in one pane. A negative number takes likes back.
@@ -199,10 +213,12 @@ func (l *Ledger) apply(e *Entry, row int32) error {
 	switch {
 	case row == elsewhere:
 		if l.count(Forwarded); !l.silent {
-			l.changes.Forwards = append(l.changes.Forwards, e.Intent)
+			in := e.Intent
+			in.Sent = cmp.Or(in.Sent, e.At)
+			l.changes.Forwards = append(l.changes.Forwards, in)
 		}
 	case e.Op == pairs.Erase:
-		return l.erase(row, e.At)
+		return l.erase(row, e)
 	case e.Op == pairs.Import && !l.accept(e.Parcel):
 		l.count(Unchanged)
 	case e.Parcel != nil:
@@ -259,18 +275,21 @@ func (l *Ledger) hasRoom(row int32) (bool, error) {
 	return int(l.rows.tallyOf(row).Pairs) < l.cfg.MaxPairs, err
 }
 
-func (l *Ledger) erase(tally int32, at int64) error {
+func (l *Ledger) erase(tally int32, e *Entry) error {
 	all, err := l.rows.pairsOf(tally)
 	if err != nil {
 		return err
 	}
 	for _, row := range all {
-		l.remove(row)
-		if video := l.rows.rows[row].Video; !l.closed[video] {
-			l.sum(video, at, -1, likes.Clicked)
+		video := l.rows.rows[row].Video
+		if slices.Contains(e.spared, video) {
+			continue
+		}
+		if l.remove(row); !l.closed[video] {
+			l.sum(video, e.At, -1, likes.Clicked)
 		}
 	}
-	if r := l.rows.rows[tally]; r.Exists {
+	if r := l.rows.rows[tally]; r.Exists && len(e.spared) == 0 {
 		*l.rows.change(tally) = pairs.Row{Viewer: r.Viewer}
 	}
 	l.count(Erased)

@@ -128,6 +128,7 @@ func (o *oracle) apply(e ledger.Entry) {
 	_, has := o.pairs[k]
 	switch {
 	case e.Viewer != "" && pairs.Owner(e.Viewer, owners) != 0:
+		e.Sent = e.At
 		o.forwards = append(o.forwards, e.Intent)
 	case e.Op == pairs.Like && !has && !o.closed[e.Video] && !o.full(e.Viewer):
 		if h := e.At / 3_600_000; h > o.hour[e.Viewer] {

@@ -1,0 +1,58 @@
+package status
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"distributed-counter/internal/notes"
+)
+
+// keyProblems warns of ingestion partitions that forget idempotency keys early. A processor states the shortened
+// window in the metadata of the partition's committed offset.
+func (s *sight) keyProblems(warn adder) {
+	short := make(map[int32]time.Duration)
+	for _, stage := range s.stages {
+		for p, offset := range stage.committed {
+			if kept, err := time.ParseDuration(notes.Value(offset.Metadata, "keys")); err == nil {
+				short[p] = kept
+			}
+		}
+	}
+	if len(short) > 0 {
+		warn("raise COUNTER_DEDUPE_MIB, or keep state in RocksDB",
+			"idempotency keys of ingestion partitions %v do not fit into memory, "+
+				"and are remembered for as little as %v: a like that is sent again later counts twice",
+			slices.Sorted(maps.Keys(short)), slices.Min(slices.Collect(maps.Values(short))))
+	}
+}
+
+// sameProblems names the processors whose secrets or limits differ.
+func (s *sight) sameProblems(add adder) {
+	who := make(map[string]map[string][]string) // by setting and value
+	for _, stage := range s.stages {
+		for p, offset := range stage.committed {
+			name := s.leader(stage.name, p)
+			for setting, value := range notes.SameIn(offset.Metadata) {
+				if who[setting] == nil {
+					who[setting] = make(map[string][]string)
+				}
+				if name != "" && !slices.Contains(who[setting][value], name) {
+					who[setting][value] = append(who[setting][value], name)
+				}
+			}
+		}
+	}
+	for _, setting := range slices.Sorted(maps.Keys(who)) {
+		var sides []string
+		for value, names := range who[setting] {
+			slices.Sort(names)
+			sides = append(sides, value+" on "+strings.Join(names, " and "))
+		}
+		if slices.Sort(sides); len(sides) > 1 {
+			add("give all processors the same value, and restart those that you change",
+				"processors differ in %s: %s", setting, strings.Join(sides, "; "))
+		}
+	}
+}
