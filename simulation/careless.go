@@ -35,6 +35,7 @@ func (o *careless) launch(w *world) (stopLikes func()) {
 	ctx, stop := context.WithCancel(context.Background())
 	var liking sync.WaitGroup
 	liking.Go(func() { w.crowd.like(ctx, w.rand("crowd", 0), likePattern{every: time.Second, burst: 3}) })
+	liking.Go(func() { w.crowd.intend(ctx, w.rand("likers", 0)) })
 	o.settle(w)
 	return func() {
 		stop()

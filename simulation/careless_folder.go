@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 )
 
@@ -12,10 +13,11 @@ import (
 type folder struct {
 	dir   string
 	disks map[int]*state.Disk
+	pairs pipeline.PairStores
 }
 
 func (o *careless) emptyFolder() folder {
-	f := folder{o.t.TempDir(), make(map[int]*state.Disk)}
+	f := folder{dir: o.t.TempDir(), disks: make(map[int]*state.Disk)}
 	for p := range o.plan.repartitionPartitions {
 		f.disks[p] = new(state.Disk)
 	}
@@ -24,8 +26,8 @@ func (o *careless) emptyFolder() folder {
 
 // swap gives a stopped host another folder, and returns the one that it had.
 func (h *host) swap(f folder) folder {
-	had := folder{h.dir, h.disks}
-	h.dir, h.disks = f.dir, f.disks
+	had := folder{h.dir, h.disks, h.pairs}
+	h.dir, h.disks, h.pairs = f.dir, f.disks, f.pairs
 	return had
 }
 

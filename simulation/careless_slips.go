@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -11,8 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/settings"
 )
 
 // slip is an operator's mistake. The function makes it and corrects it, and may leave hosts halted.
@@ -21,7 +24,7 @@ type slip struct {
 	do   func(*careless)
 }
 
-var slips = []slip{
+var slips = append([]slip{
 	{"an empty cluster", func(o *careless) { o.emptyCluster(false) }},
 	{"an empty cluster, and folders without origins", func(o *careless) { o.emptyCluster(true) }},
 	{"another environment's cluster", (*careless).liveCluster},
@@ -30,10 +33,22 @@ var slips = []slip{
 	{"an old folder of an earlier changelog", func(o *careless) { o.oldFolder(o.replaceChangelog) }},
 	{"a second fleet", func(o *careless) { o.secondFleet("staging") }},
 	{"a second fleet in the same group", func(o *careless) { o.secondFleet(o.cfg.Group) }},
-	{"a misspelled ingestion topic", (*careless).misspellIngestion},
-	{"another misspelled name", (*careless).misspellOther},
-	{"a lagging copy", (*careless).failOver},
+	{laggingCopy, (*careless).failOver},
+}, misspellings()...)
+
+const laggingCopy = "a lagging copy"
+
+// misspellings returns a slip for each setting that names a topic or the processors' group.
+func misspellings() (all []slip) {
+	for _, row := range settings.Table() {
+		if strings.HasSuffix(row.Name, "_TOPIC_NAME") && strings.Contains(row.UsedBy, "processor") || row.Name == groupSetting {
+			all = append(all, slip{"a misspelled " + row.Name, func(o *careless) { o.misspell(row.Name) }})
+		}
+	}
+	return all
 }
+
+const groupSetting = "KAFKA_GROUP_ID_FOR_WORKER"
 
 func (o *careless) emptyCluster(forget bool) {
 	other := o.otherCluster()
@@ -107,6 +122,7 @@ func (o *careless) secondFleet(group string) {
 	if group != o.cfg.Group {
 		group = name + group
 	}
+	intents, pairTopic := name+"intents", name+"pairs"
 	h := &host{w: o.world, name: name + "p"}
 	h.swap(o.emptyFolder())
 	cl := o.client(kgo.DefaultProduceTopic(topics.Ingestion), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
@@ -121,7 +137,10 @@ func (o *careless) secondFleet(group string) {
 			}
 		}
 		o.note("a second fleet in group %s has the topics %v", group, topics)
-		o.misrun([]*host{h}, func(c *pipeline.Config, _ *wire) { c.Group, c.Topics = group, topics.WithInternal() })
+		o.misrun([]*host{h}, func(c *pipeline.Config, _ *wire) {
+			c.Group, c.Topics = group, topics.WithInternal()
+			c.Viewers.Group, c.Viewers.Intents, c.Viewers.Likes = group+"-viewer", intents, pairTopic
+		})
 	}
 	if o.rng.oneIn(2) {
 		run()
@@ -131,28 +150,24 @@ func (o *careless) secondFleet(group string) {
 			func() { topics.Ingestion = o.topics.Ingestion },
 			func() { topics.Repartition = o.topics.Repartition },
 			func() { topics.Live = o.topics.Live },
+			func() { intents = pairs.DefaultIntents },
+			func() { pairTopic = pairs.DefaultLikes },
 			func() { topics.Aggregations = o.topics.Aggregations },
 		})()
 	}
 	run()
 }
 
-// misspellIngestion has a processor create another ingestion topic, with more partitions than the right one.
-func (o *careless) misspellIngestion() {
-	o.misspell(func(c *pipeline.Config, typo string) { c.Topics.Ingestion += typo; c.IngestionPartitions += 2 })
-}
-
-// misspellOther leaves out the topics of final counts: a slip there looks like a deliberate new name.
-func (o *careless) misspellOther() {
-	o.misspell(pick(o.rng, []func(*pipeline.Config, string){
-		func(c *pipeline.Config, typo string) { c.Topics.Repartition += typo },
-		func(c *pipeline.Config, typo string) { c.Topics.Live += typo },
-		func(c *pipeline.Config, typo string) { c.Group += typo },
-	}))
-}
-
-func (o *careless) misspell(add func(c *pipeline.Config, typo string)) {
+func (o *careless) misspell(setting string) {
 	o.others++
+	environ := []string{fmt.Sprint(setting, "=typo-", o.others)}
+	if setting != groupSetting {
+		environ = append(environ, groupSetting+"="+o.cfg.Group)
+	}
+	s, _, err := settings.Load(environ)
+	if err != nil {
+		o.t.Fatal(err)
+	}
 	hosts := o.victims()
 	if o.rng.oneIn(2) { // as in containers without volumes
 		for _, h := range hosts {
@@ -160,9 +175,11 @@ func (o *careless) misspell(add func(c *pipeline.Config, typo string)) {
 		}
 	}
 	o.misrun(hosts, func(c *pipeline.Config, _ *wire) {
-		add(c, fmt.Sprint("-typo", o.others))
-		c.Topics = c.Topics.WithInternal()
-		o.note("%s has the group %s and the topics %v", c.Member, c.Group, c.Topics)
+		v := s.Pairs()
+		c.Group, c.Topics, c.Viewers.Group, c.Viewers.Intents, c.Viewers.Likes = s.Group, s.Topics, v.Group, v.Intents, v.Likes
+		if c.Topics.Ingestion != o.topics.Ingestion {
+			c.IngestionPartitions += 2 // a task of a partition that the right topic lacks has no position there
+		}
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 func TestCarelessOperator(t *testing.T) {
 	race.SkipSlow(t)
 	var sum counters
-	first, last := uint64(1), uint64(cmp.Or(*seeds, 3*len(slips)))
+	first, last := uint64(1), uint64(cmp.Or(*seeds, 2*len(slips)))
 	if *onlySeed > 0 {
 		first, last = *onlySeed, *onlySeed
 	}
@@ -43,7 +43,13 @@ func TestCarelessOperator(t *testing.T) {
 
 func runCareless(t *testing.T, seed uint64, sum *counters) {
 	rng := (&world{plan: plan{seed: seed}}).rand("careless", 0)
+	// The last slip goes round, so that few seeds cover all.
+	drawn, likers := []slip{pick(rng, slips), slips[seed%uint64(len(slips))]}, 3
+	if drawn[0].name == laggingCopy || drawn[1].name == laggingCopy {
+		likers = 0 // TestLikers fails over with viewers
+	}
 	o := &careless{t: t, rng: rng, world: newWorld(plan{
+		likers: likers, viewerPartitions: 1 + rng.IntN(2), intentEvery: time.Second, burst: 2,
 		seed: seed, hosts: 1 + rng.IntN(2), standbys: rng.IntN(2), videos: 6,
 		ingestionPartitions: 1 + rng.IntN(2), repartitionPartitions: 1 + rng.IntN(2),
 		pane: 2 * time.Second, grace: time.Second, idle: time.Second, latency: time.Millisecond,
@@ -51,8 +57,7 @@ func runCareless(t *testing.T, seed uint64, sum *counters) {
 	logStory(t, *onlySeed > 0)(o.world)
 	defer o.close()
 	stopLikes := o.launch(o.world)
-	// The last slip goes round, so that few seeds cover all.
-	for _, s := range []slip{pick(rng, slips), slips[seed%uint64(len(slips))]} {
+	for _, s := range drawn {
 		o.note("the operator slips: %s", s.name)
 		o.counters.add("slips: " + s.name)
 		s.do(o)

@@ -173,6 +173,9 @@ func (l *life) read(liker string, next int64) bool {
 		return false
 	}
 	q := pairs.Query{Partition: w.owner(liker), Viewer: liker, Next: next, Limit: pairs.MaxCheck}
+	if info := w.cluster.TopicInfo(pairs.DefaultIntents); info != nil {
+		q.Topic = pairs.ShortID(info.TopicID)
+	}
 	if next%2 == 0 {
 		q.Limit, q.Videos = 0, append(w.crowd.likedVideos(), unclicked)
 	}
@@ -180,7 +183,7 @@ func (l *life) read(liker string, next int64) bool {
 	r, answer := httptest.NewRequest(http.MethodPost, pairs.ReadPath, bytes.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Authorization", "Bearer "+secret)
 	(*handler).ServeHTTP(answer, r)
-	if answer.Code == http.StatusMisdirectedRequest || answer.Code == http.StatusServiceUnavailable {
+	if slices.Contains([]int{http.StatusMisdirectedRequest, http.StatusServiceUnavailable, http.StatusConflict}, answer.Code) {
 		return false
 	}
 	var a pairs.Answer

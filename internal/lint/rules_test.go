@@ -97,8 +97,8 @@ var rules = []rule{
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
-		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages and `standalone`; every other package gets a Config.",
-		but:     []string{"settings", "standalone", "process", "functions/setup", "processor/setup", "gateway/setup"},
+		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `standalone` and `simulation`; every other package gets a Config.",
+		but:     []string{"settings", "standalone", "simulation", "process", "functions/setup", "processor/setup", "gateway/setup"},
 		mains:   true,
 		never:   []string{ours + "/settings"},
 		example: example{"functions/api", ours + "/settings"},

@@ -2,6 +2,8 @@ package pairstore
 
 import (
 	"cmp"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strconv"
 
@@ -39,7 +41,12 @@ const folders, folderPrefix = "viewers", "pairs-"
 
 func folderOf(partition int32) string { return folderPrefix + strconv.Itoa(int(partition)) }
 
-// SetAside moves a closed store in RocksDB to where only an operator deletes it, and returns that folder.
+// SetAside moves a closed store in RocksDB to where only an operator deletes it, and returns that folder. The error
+// is [fs.ErrNotExist] if the data directory, which may be "", has no such store.
 func SetAside(dataDir string, partition int32) (string, error) {
-	return aside.Move(dataDir, filepath.Join(dataDir, folders, folderOf(partition)))
+	folder := filepath.Join(dataDir, folders, folderOf(partition))
+	if _, err := os.Stat(folder); err != nil || dataDir == "" {
+		return "", cmp.Or(err, fs.ErrNotExist)
+	}
+	return aside.Move(dataDir, folder)
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -117,13 +118,13 @@ func (t *viewerTask) checkStore(last *kgo.Record) error {
 	if pos, _ := pairs.ParsePosition(last.Value); pos.Likes != fmt.Sprintf("%x", t.TopicID(t.likes)) {
 		return foreign
 	}
-	if t.stage.DataDir == "" {
-		return cmp.Or(t.destroyStore(), t.openStore())
-	}
 	if err := t.closeStore(); err != nil {
 		return err
 	}
 	folder, err := pairstore.SetAside(t.stage.DataDir, t.Partition)
+	if errors.Is(err, fs.ErrNotExist) { // the store is in memory
+		return cmp.Or(t.destroyStore(), t.openStore())
+	}
 	if err != nil {
 		return err
 	}
