@@ -57,7 +57,11 @@ func TestRemediesBySetting(t *testing.T) {
 			func(s *pipelinetest.Storage) { s.Cfg.OutputPartitions[0] = 1 }},
 		{"set LIKES_5_MIN_AGGREGATION_TOPIC_NAME to another topic",
 			func(s *pipelinetest.Storage) { s.Cfg.OutputPartitions[1] = 2 },
-			func(s *pipelinetest.Storage) { s.Cfg.Topics.Aggregations[1] = "other" }},
+			func(s *pipelinetest.Storage) {
+				s.Cfg.Topics.Aggregations[1] = "other"
+				s.Refuses("COUNTER_NEW_NAMES=other")
+				s.Cfg.NewNames = []string{"other"}
+			}},
 		{"has 3 partitions, expected 2: set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=3",
 			func(s *pipelinetest.Storage) {
 				s.DeleteTopic(s.Cfg.Topics.Repartition)

@@ -175,6 +175,8 @@ func TestOutputsOfAnotherFleetAreRefused(t *testing.T) {
 				s.CreateIngestion(3)
 				s.Like("cat", 1)
 				tt.share(&s.Cfg.Topics)
+				s.Refuses("shares topics with the fleet of consumer group g-count")
+				s.ExpireOffsets()
 				s.Refuses(`has the counts of another fleet, with group "g" and changelog video_clicks_partitioned-changelog`)
 				s.Cfg = production
 				count(s, "cat", 3)
@@ -194,6 +196,7 @@ func TestEstablishedFleetOfTheSameGroupIsRefused(t *testing.T) {
 		s.Cfg.Topics = topicsOf("staging-")
 		count(s, "cat", 1)
 		s.Cfg.Topics.Live = production.Topics.Live
+		s.ExpireOffsets()
 		s.Refuses("has the counts of another fleet")
 		s.Cfg = production
 		count(s, "cat", 3)
@@ -220,7 +223,7 @@ func TestAbandonedChangelogIsRefused(t *testing.T) {
 	})
 }
 
-// Two fleets begin on the same empty topic, where neither can see the other.
+// A second fleet insists on its names, and begins while the shared topics are empty.
 func TestSharedOutputsAreReported(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -231,6 +234,7 @@ func TestSharedOutputsAreReported(t *testing.T) {
 		f := newFolder(t)
 		staging.Group, staging.Topics, staging.Health, staging.Stores, staging.DataDir = "staging", topicsOf("staging-"), new(pipelinetest.Health), f, f.dir
 		staging.Topics.Aggregations, staging.Metrics = s.Cfg.Topics.Aggregations, prometheus.NewRegistry()
+		staging.NewNames = []string{staging.Group, staging.Topics.Ingestion}
 		defer pipelinetest.Start(t, staging)()
 		time.Sleep(10 * time.Second)
 		s.Cfg.Topics.Ingestion = staging.Topics.Ingestion
@@ -250,6 +254,8 @@ func TestWrongIngestionTopicIsRefused(t *testing.T) {
 		right := s.Cfg.Topics
 		s.Cfg.Topics.Ingestion = "typo"
 		s.Cfg.Topics = s.Cfg.Topics.WithInternal()
+		s.Refuses(`set VIDEO_EVENTS_INGESTION_TOPIC_NAME to "video_clicks_ingestion", not "typo"`)
+		s.ExpireOffsets()
 		s.Refuses("come from the likes in video_clicks_ingestion, but this processor is set to typo")
 		s.Cfg.Topics = right
 		s.GoesOn()

@@ -192,3 +192,18 @@ func (p Poison) Produce(t *testing.T, cl *kgo.Client, topic string, partition in
 	}
 	return raw
 }
+
+// ExpireOffsets deletes the groups of a stopped fleet, as Kafka does after a week. The record of the fleet's names goes
+// with them, so that only the guards of each stage are left.
+func (s *Storage) ExpireOffsets() {
+	s.T.Helper()
+	time.Sleep(time.Minute) // until the members' sessions have ended
+	admin := kadm.NewClient(s.Client)
+	groups, err := admin.ListGroups(s.T.Context())
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	if deleted, err := admin.DeleteGroups(s.T.Context(), groups.Groups()...); err != nil || deleted.Error() != nil {
+		s.T.Fatal(deleted, err)
+	}
+}

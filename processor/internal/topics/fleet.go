@@ -37,7 +37,8 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 	defer cancel()
 	others, _ := t.Admin.ListGroups(ctx) // those that this user may describe, on the brokers that answer
 	for _, group := range others.Groups() {
-		if slices.Contains(groups, group) || !strings.HasSuffix(group, "-count") && !strings.HasSuffix(group, "-viewer") {
+		ofStage := strings.HasSuffix(group, "-count") || strings.HasSuffix(group, "-viewer")
+		if !ofStage || slices.Contains(groups, group) {
 			continue
 		}
 		if stop, ok := errors.AsType[*health.StopError](t.checkGroup(ctx, group)); ok {
@@ -75,27 +76,34 @@ func (t *Set) checkGroup(ctx context.Context, group string) error {
 // compare judges the names of a fleet with which this processor shares a topic. The last argument is false if that
 // fleet's ingestion topic is retired.
 func (t *Set) compare(group string, other notes.Fleet, ingests bool) error {
-	var wrong, meant []string
+	var right, meant []string
 	for i, own := range t.Fleet {
 		switch n := notes.Name(i); {
 		case own == other[n] || own == "" || other[n] == "" || slices.Contains(t.NewNames, own):
 		case n == notes.Ingestion && !ingests:
 		case n == notes.Repartition || n == notes.Live: // COUNT fills such a topic from its stores, or refuses it
 			if t.logged.Changed(n.Setting(), other[n]) {
-				t.Log.Warn("this processor names another topic than the fleet has used", "name", n.Setting(), "topic", own, "before", other[n])
+				t.Log.Warn("this processor names another topic than the fleet has used",
+					"name", n.Setting(), "topic", own, "before", other[n])
 			}
 		default:
-			wrong, meant = append(wrong, fmt.Sprintf("%s is %q, not %q", n.Setting(), own, other[n])), append(meant, own)
+			right = append(right, fmt.Sprintf("%s to %q, not %q", n.Setting(), other[n], own))
+			meant = append(meant, own)
 		}
 	}
-	if len(wrong) == 0 {
+	if len(right) == 0 {
 		return nil
 	}
-	way := "to change such a name for good, stop all processors, and start them with COUNTER_NEW_NAMES=" + strings.Join(meant, ",")
-	if len(meant) == 1 && meant[0] == t.Fleet[notes.Ingestion] {
-		way = "to move to the new topic for good, wait until the old one is counted, stop all processors, and delete the topic " +
-			likes.Topics{Ingestion: other[notes.Ingestion]}.WithInternal().Positions
+	way := "; to change such a name for good, stop all processors, and start them with COUNTER_NEW_NAMES=" +
+		strings.Join(meant, ",")
+	switch {
+	case slices.Contains(meant, t.Fleet[notes.Group]):
+		way = "" // the stores and the changelog belong to the group
+	case len(meant) == 1 && meant[0] == t.Fleet[notes.Ingestion]:
+		way = "; to move to the new topic for good, wait until the old one is counted, stop all processors, " +
+			"and delete the topic " + likes.Topics{Ingestion: other[notes.Ingestion]}.WithInternal().Positions
 	}
-	return health.Stopf("this processor shares topics with the fleet of consumer group %s, but its %s: correct that (leave out any COUNTER_PREFIX), or give each fleet topics of its own, with COUNTER_PREFIX; %s",
-		group, strings.Join(wrong, ", and its "), way)
+	return health.Stopf("this processor shares topics with the fleet of consumer group %s, but not all its names: "+
+		"set %s (leave out any COUNTER_PREFIX), or give this processor topics and a COUNTER_DATA_DIR of its own%s",
+		group, strings.Join(right, ", and "), way)
 }

@@ -74,11 +74,7 @@ func TestMisspelledIntentsWithoutOffsets(t *testing.T) {
 		s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: []byte("ccat")}, &kgo.Record{Topic: pairs.DefaultIntents, Value: []byte("ocat")})
 		s.click("ann", "+cat")
 		s.Stop()
-		time.Sleep(time.Minute)
-		g := s.Cfg.Group
-		if deleted, err := kadm.NewClient(s.Client).DeleteGroups(t.Context(), g, g+"-count", s.Cfg.Viewers.Group); err != nil || deleted.Error() != nil {
-			t.Fatal(deleted, err)
-		}
+		s.ExpireOffsets()
 		s.Cfg.Viewers.Intents += "x"
 		s.Start()
 		s.wantHeld("correct VIEWER_INTENTS_TOPIC_NAME")
