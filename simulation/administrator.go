@@ -98,6 +98,7 @@ func (w *world) deleteTopic(topic string) {
 		w.observer.cl.AddConsumeTopics(topic)
 	}
 	w.crowd.plain.PurgeTopicsFromClient(topic)
+	w.crowd.intents.PurgeTopicsFromClient(topic)
 }
 
 // observeAll waits until the observer has read everything that is in a topic.

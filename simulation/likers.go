@@ -134,7 +134,7 @@ func (c *crowd) send(partition int32, intents ...pairs.Intent) {
 			if in.Viewer != "" {
 				r.Key = []byte(in.Viewer)
 			}
-			err := c.plain.ProduceSync(ctx, r).FirstErr()
+			err := c.intents.ProduceSync(ctx, r).FirstErr()
 			if err == nil && in.Viewer != "" && partition == c.w.owner(in.Viewer) && r.Offset%3 == 0 {
 				c.w.readEverywhere(in.Viewer, r.Offset+1)
 			}

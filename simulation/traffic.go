@@ -24,6 +24,8 @@ type crowd struct {
 	api   *api.API
 	plain *kgo.Client
 	busy  sync.WaitGroup
+	// intents is like plain. kfake panics at a request with two deleted topics, which a shared client would send.
+	intents *kgo.Client
 
 	mu      sync.Mutex // guards the rest
 	acked   map[string]likesSent
@@ -59,6 +61,7 @@ func (c *crowd) begin(w *world) {
 	if err != nil {
 		panic(err)
 	}
+	c.intents = w.client(c.plain.Opts()...)
 }
 
 // close waits for the requests in flight.
@@ -66,6 +69,7 @@ func (c *crowd) close() {
 	c.busy.Wait()
 	c.api.Close()
 	c.plain.Close()
+	c.intents.Close()
 }
 
 // post sends one like through the API and returns the status code.
