@@ -16,7 +16,10 @@ import (
 	"distributed-counter/processor/schema"
 )
 
-var days = flag.Int("days", 0, "how many days TestFastForward covers; 0 skips it")
+var (
+	days    = flag.Int("days", 0, "how many days TestFastForward covers; 0 skips it")
+	viewers = flag.Bool("viewers", false, "whether TestFastForward adds the sums of VIEWER tasks that never pause")
+)
 
 // The traffic that TestFastForward simulates.
 const (
@@ -167,6 +170,9 @@ func (f *forward) minute(everything bool) {
 				running[v%topicPartitions] = append(running[v%topicPartitions], f.ids[v], f.encoder.RunningCounts(nil, &counts))
 			}
 		}
+		for p := 0; *viewers && p < topicPartitions; p++ {
+			f.commit(ingestion[p], nil, make([]byte, 120))
+		}
 		for p := 0; everything && p < topicPartitions; p++ {
 			f.commit(live[p], running[p]...)
 			for range topicPartitions { // from each ingestion partition
@@ -263,8 +269,12 @@ func (f *forward) start() (start, pause time.Duration, memory uint64) {
 			kept += info.LastStableOffset - info.LogStartOffset
 		}
 	}
-	if day := int64(24 * 60 * 60 * likesPerSecond); kept < day || kept > day*5/4 {
-		f.t.Errorf("the broker keeps %d likes, want between %d (one day) and %d", kept, day, day*5/4)
+	perSecond := int64(likesPerSecond)
+	if *viewers {
+		perSecond += 2 * commitsPerSecond * topicPartitions // a sum and a marker
+	}
+	if day := 24 * 60 * 60 * perSecond; kept < day || kept > day*5/4 {
+		f.t.Errorf("the broker keeps %d records of likes, want between %d (one day) and %d", kept, day, day*5/4)
 	}
 	return start, pause, stats.HeapAlloc
 }
