@@ -19,7 +19,9 @@ func recordShares(ctx context.Context, p *process.Process, ready <-chan struct{}
 	if !s.Pairs().On {
 		return
 	}
-	f, err := fleet.Open(fleet.Config{Brokers: s.Brokers, Kafka: p.Kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs()})
+	f, err := fleet.Open(fleet.Config{
+		Brokers: s.Brokers, Kafka: p.Kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
+	})
 	if err == nil {
 		defer f.Close()
 		f.Narrate(func(line string) { p.Log.Info("upgrading the data of an earlier release", "step", line) })
