@@ -88,7 +88,8 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 		return err
 	}
 	keepTotals, earlier := flags.pairs.keepTotals, imports.FindEarlier(state, file)
-	result := imported{ID: viewers.ImportID(file.Digest[:]).String(), Videos: file.Videos, Pairs: &file.Pairs, Sum: new(big.Int)}
+	id := viewers.ImportID(file.Digest[:])
+	result := imported{ID: id.String(), Videos: file.Videos, Pairs: &file.Pairs, Sum: new(big.Int)}
 	if !keepTotals {
 		result.Sum.SetInt64(file.Pairs)
 	}
@@ -98,7 +99,8 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	case file.Pairs == 0:
 		return c.printImport(result, "imported", "the file has no pairs, so nothing was changed")
 	}
-	if err := c.approve(ctx, describePairs(file, keepTotals, earlier != nil), flags.changeFlags); errors.Is(err, errDryRun) {
+	plan := describePairs(file, keepTotals, earlier != nil)
+	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {
 		return err

@@ -56,7 +56,8 @@ type corrected struct {
 
 // correct runs a correction of totals, and prints its result. The text right says why there may be nothing to do.
 func (c *console) correct(
-	ctx context.Context, flags changeFlags, right string, run func(confirm func(*repair.Plan) error) (*repair.Plan, error),
+	ctx context.Context, flags changeFlags, right string,
+	run func(confirm func(*repair.Plan) error) (*repair.Plan, error),
 ) error {
 	began := false
 	plan, err := run(func(p *repair.Plan) error {

@@ -63,7 +63,9 @@ type restored struct {
 	Result string `json:"result"` // restored, repeated or planned
 }
 
-func (c *console) readBackup(ctx context.Context, f *cluster.Cluster, path string, flags changeFlags) (*backup.File, error) {
+func (c *console) readBackup(
+	ctx context.Context, f *cluster.Cluster, path string, flags changeFlags,
+) (*backup.File, error) {
 	if err := flags.checkInput(path); err != nil {
 		return nil, err
 	}
@@ -86,7 +88,8 @@ func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.
 	case err != nil:
 		return err
 	case done:
-		return c.printLine(restored{&file.Summary, "repeated"}, "this backup was restored before, so nothing was changed")
+		return c.printLine(restored{&file.Summary, "repeated"},
+			"this backup was restored before, so nothing was changed")
 	}
 	if err := c.approve(ctx, "This adds "+describeBackup(&file.Summary)+". No window changes.", flags); err != nil {
 		return err
@@ -99,7 +102,8 @@ func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.
 }
 
 func (c *console) restorePairs(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {
-	plan := "This adds those of the backup's " + thousands(file.Pairs) + " pairs that the fleet lacks. No total changes."
+	plan := "This adds those of the backup's " + thousands(file.Pairs) +
+		" pairs that the fleet lacks. No total changes."
 	if err := c.approve(ctx, plan, flags); err != nil {
 		return err
 	}

@@ -41,7 +41,9 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 			if err != nil {
 				return err
 			}
-			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool { return !t.Named(ids) })
+			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool {
+				return !t.Named(ids)
+			})
 			if !abort {
 				return c.listTransactions(f, chosen, len(ids) > 0)
 			}
@@ -95,7 +97,9 @@ func transactionGrid(all []transactions.Transaction) *terminal.Grid {
 	return g
 }
 
-func (c *console) abortTransactions(ctx context.Context, f *cluster.Cluster, chosen []transactions.Transaction, yes bool) error {
+func (c *console) abortTransactions(
+	ctx context.Context, f *cluster.Cluster, chosen []transactions.Transaction, yes bool,
+) error {
 	if len(chosen) == 0 {
 		fmt.Fprintln(c.err, "nothing to end: no open transaction matches. Without an id, --abort ends only transactions that have been open for too long")
 		return nil

@@ -52,7 +52,9 @@ func (f *File) Restore(ctx context.Context, c *cluster.Cluster) error {
 		return err
 	}
 	// The other likes come last, so that their receipt also says that the restore is finished.
-	return parcels.Send(ctx, c, plan, f.eachOther, func(done int64) { c.Progress("restored", done, f.Videos, "totals") })
+	return parcels.Send(ctx, c, plan, f.eachOther, func(done int64) {
+		c.Progress("restored", done, f.Videos, "totals")
+	})
 }
 
 // RestorePairs adds only the file's pairs, as [imports.Pairs] does.
@@ -60,5 +62,7 @@ func (f *File) RestorePairs(ctx context.Context, c *cluster.Cluster, keepTotals 
 	if f.Pairs == 0 {
 		return 0, nil
 	}
-	return imports.Pairs(ctx, c, keepTotals, f.eachPair, func(done int64) { c.Progress("restored", done, f.Pairs, "pairs") })
+	return imports.Pairs(ctx, c, keepTotals, f.eachPair, func(done int64) {
+		c.Progress("restored", done, f.Pairs, "pairs")
+	})
 }

@@ -49,7 +49,8 @@ func eraseCounts(ctx context.Context, c *cluster.Cluster, videos []string, done 
 
 // eraseIn erases videos of one repartition partition.
 func eraseIn(
-	ctx context.Context, c *cluster.Cluster, p int32, videos []string, soFar *cluster.LikesSoFar, finals kadm.TopicDetails,
+	ctx context.Context, c *cluster.Cluster, p int32, videos []string,
+	soFar *cluster.LikesSoFar, finals kadm.TopicDetails,
 ) (Erasure, error) {
 	e := Erasure{Partition: p}
 	pos, err := c.AwaitPublished(ctx, p, soFar)
@@ -132,7 +133,9 @@ const maxSpared = 2000
 
 // spare returns a position that keeps unfinished imports from reviving erased videos. Its new step also ends any
 // correction that was worked out from their old totals.
-func spare(c *cluster.Cluster, p int32, pos window.Position, imports []window.ImportID, videos []string) ([]*kgo.Record, error) {
+func spare(
+	c *cluster.Cluster, p int32, pos window.Position, imports []window.ImportID, videos []string,
+) ([]*kgo.Record, error) {
 	var spared []window.Receipt
 	for _, id := range imports {
 		for _, v := range videos {

@@ -60,7 +60,9 @@ func checkNoOtherPairs(ctx context.Context, c *cluster.Cluster, t *viewers.Topic
 	return nil
 }
 
-func eraseWithPairs(ctx context.Context, c *cluster.Cluster, t *viewers.Topics, videos []string, done func(Erasure)) error {
+func eraseWithPairs(
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, videos []string, done func(Erasure),
+) error {
 	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(videos))), maxErase) {
 		err := withoutPairs(ctx, t, some, func(paired map[string]bool) error {
 			if err := c.AwaitSums(ctx); err != nil {

@@ -48,7 +48,9 @@ const maxErase = pairs.MaxClosed / 2
 // withoutPairs removes the pairs of videos, and calls eraseCounts while the videos take no likes of viewers. So no pair
 // outlives its like. The argument of eraseCounts has the videos that had pairs. EraseVideos can be repeated after any
 // failure.
-func withoutPairs(ctx context.Context, t *viewers.Topics, videos []string, eraseCounts func(map[string]bool) error) error {
+func withoutPairs(
+	ctx context.Context, t *viewers.Topics, videos []string, eraseCounts func(map[string]bool) error,
+) error {
 	if err := t.Running(ctx); errors.Is(err, viewers.ErrStopped) && unused(ctx, t) {
 		return eraseCounts(nil)
 	} else if err != nil {
@@ -163,7 +165,9 @@ func everywhere(t *viewers.Topics, op pairs.Op, videos []string) (records []*kgo
 }
 
 // removedSince reports for each video whether a pair of it was removed after the ends of the ranges.
-func removedSince(ctx context.Context, t *viewers.Topics, from []reader.Range, videos []string) (map[string]bool, error) {
+func removedSince(
+	ctx context.Context, t *viewers.Topics, from []reader.Range, videos []string,
+) (map[string]bool, error) {
 	ranges, err := t.Committed(ctx)
 	if err != nil {
 		return nil, err

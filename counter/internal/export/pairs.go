@@ -70,7 +70,9 @@ func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all i
 //
 // Where offsets are missing, compaction may have removed a row in favor of one beyond the end of the range. That one
 // lies before any end that is listed afterwards, so reading goes on until a range has no gap.
-func readPairsOf(ctx context.Context, t *viewers.Topics, r reader.Range, to *viewers.Rows, m *viewers.Meter) (pos *pairs.Position, _ error) {
+func readPairsOf(
+	ctx context.Context, t *viewers.Topics, r reader.Range, to *viewers.Rows, m *viewers.Meter,
+) (pos *pairs.Position, _ error) {
 	// A resize leaves tombstones, which must not hide the rows in their new partitions.
 	owned := func(row pairs.Row) bool {
 		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == r.Partition

@@ -53,7 +53,8 @@ func Pairs(
 		}
 		for _, l := range round {
 			p := l.Parcel
-			p.Rows, p.Seen, p.KeepTotals = slices.DeleteFunc(p.Rows, removed.recent.Cover), removed.seen[l.partition], keepTotals
+			p.Rows = slices.DeleteFunc(p.Rows, removed.recent.Cover)
+			p.Seen, p.KeepTotals = removed.seen[l.partition], keepTotals
 		}
 		return nil
 	})

@@ -77,7 +77,10 @@ func (r *removals) without(each func(func(pairs.Row) error) error) func(func(pai
 		defer removal.Close()
 		var erased, unliked pairs.Row // the last of each kind up to the present pair
 		return each(func(row pairs.Row) error {
-			for m := &removal.Value; removal.OK && (m.Viewer < row.Viewer || m.Viewer == row.Viewer && m.Video <= row.Video); removal.Next() {
+			for m := &removal.Value; removal.OK && m.Viewer <= row.Viewer; removal.Next() {
+				if m.Viewer == row.Viewer && m.Video > row.Video {
+					break
+				}
 				last := &unliked
 				if m.Video == "" {
 					last = &erased

@@ -131,7 +131,8 @@ var ErrOvertaken = errors.New("another import, repair or erasure has come betwee
 func Correct(ctx context.Context, c *cluster.Cluster, steps []uint64, each Each, progress func(int64)) error {
 	var name [12]byte
 	_, _ = rand.Read(name[:]) // it never fails
-	return Send(ctx, c, &Plan{ID: window.Corrects.ID(name), through: make([]string, len(steps)), base: steps}, each, progress)
+	plan := &Plan{ID: window.Corrects.ID(name), through: make([]string, len(steps)), base: steps}
+	return Send(ctx, c, plan, each, progress)
 }
 
 // Send sends totals to the processors and, unless the plan is queued, waits until they are applied. The function

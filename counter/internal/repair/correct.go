@@ -47,7 +47,9 @@ func ReadBooks(
 ) (*audit.Books, error) {
 	cfg := audit.Config{
 		Brokers: c.Brokers, Kafka: c.Kafka,
-		Topics:   audit.Topics{Ingestion: c.Topics.Ingestion, Repartition: c.Topics.Repartition, Changelog: c.Topics.Changelog},
+		Topics: audit.Topics{
+			Ingestion: c.Topics.Ingestion, Repartition: c.Topics.Repartition, Changelog: c.Topics.Changelog,
+		},
 		Progress: func(done, all int64) { c.Progress("read", done, all, "records") },
 	}
 	if t != nil {
@@ -88,7 +90,9 @@ func Correct(
 	return first, fmt.Errorf("%w, %d times: run the command again when that has finished", err, attempts)
 }
 
-func correctOnce(ctx context.Context, c *cluster.Cluster, t *viewers.Topics, rule Rule, planned func(*Plan) error) error {
+func correctOnce(
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, rule Rule, planned func(*Plan) error,
+) error {
 	if err := c.AwaitSummed(ctx); err != nil {
 		return err
 	}

@@ -91,7 +91,8 @@ func Record(ctx context.Context, c *cluster.Cluster) error {
 	if _, err := t.Ask(ctx, records); err != nil {
 		return err
 	}
-	if _, err := Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) { return a.Total, a.Pairs }), nil); err != nil {
+	sharePairs := each(func(a audit.Account) (int64, int64) { return a.Total, a.Pairs })
+	if _, err := Correct(ctx, c, t, sharePairs, nil); err != nil {
 		return err
 	}
 	return parcels.Seal(ctx, c, viewers.SharesKnown)
@@ -100,6 +101,7 @@ func Record(ctx context.Context, c *cluster.Cluster) error {
 // Release moves viewers' likes whose pairs are lost to the other likes, where an import that keeps the totals expects
 // them. It changes no total.
 func Release(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
-	_, err := Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) { return a.Total, min(a.Share, a.Pairs) }), nil)
+	capShare := each(func(a audit.Account) (int64, int64) { return a.Total, min(a.Share, a.Pairs) })
+	_, err := Correct(ctx, c, t, capShare, nil)
 	return err
 }

@@ -166,7 +166,8 @@ func fenceAll(ctx context.Context, t *viewers.Topics, n int) (p *cluster.Produce
 			p.Close()
 		}
 		fencing, cancel := context.WithTimeout(ctx, 2*cluster.FencePatience)
-		p, err = cluster.NewProducer(fencing, t.Cluster.Options(), window.TransactionalID(t.Pairs.Likes, i), resizeTimeout)
+		id := window.TransactionalID(t.Pairs.Likes, i)
+		p, err = cluster.NewProducer(fencing, t.Cluster.Options(), id, resizeTimeout)
 		cancel()
 	}
 	return p, err

@@ -98,7 +98,8 @@ func (s *sight) readable(topic string, partition int32) reader.Range {
 // checkIngestionPosition checks that the newest position of an ingestion partition can be read. It returns
 // how far the broker's timestamp on it lies in the future.
 func (f observer) checkIngestionPosition(ctx context.Context, s *sight, partition int32) (time.Duration, error) {
-	_, rec, err := cluster.LastPosition(ctx, f.Cluster, s.readable(f.Topics.Positions, partition), window.ParseIngestionPosition)
+	positions := s.readable(f.Topics.Positions, partition)
+	_, rec, err := cluster.LastPosition(ctx, f.Cluster, positions, window.ParseIngestionPosition)
 	if rec == nil || !stampedByBroker(rec) {
 		return 0, cluster.UnlessDeleted(err)
 	}

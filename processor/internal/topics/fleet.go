@@ -63,7 +63,8 @@ func (t *Set) checkGroup(ctx context.Context, group string) error {
 		listed, err := t.Admin.ListTopics(ctx, o.Topic, positions)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			err = t.compare(group, other, true)
-		} else if id := listed[o.Topic].ID; err == nil && notes.Value(o.Metadata, "topic") == hex.EncodeToString(id[:]) {
+		} else if id := listed[o.Topic].ID; err == nil &&
+			notes.Value(o.Metadata, "topic") == hex.EncodeToString(id[:]) {
 			err = t.compare(group, other, listed.Has(positions)) // otherwise the offset is a copy, or a leftover
 		}
 		if err != nil {
