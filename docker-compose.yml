@@ -150,6 +150,7 @@ services:
     image: distributed-counter/counter
     build: {<<: *build, target: counter}
     mem_limit: 2g
+    volumes: ["counter:/tmp"] # for sorting; a tmpfs would count against mem_limit
     environment: {<<: *environment, GOMEMLIMIT: 1800MiB}
 
   # Prometheus keeps metrics for 15 days, and evaluates the alerts in deploy/prometheus/rules.yml.
@@ -191,4 +192,5 @@ volumes:
   processors:
   gateway-1: # holds only copies of counts that are also in Kafka
   gateway-2:
+  counter: # empty between commands
   prometheus:

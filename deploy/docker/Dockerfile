@@ -13,7 +13,8 @@ WORKDIR /source
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor /sbom/standalone
+RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor /sbom/standalone && \
+    install -d -m 1777 /temporary/tmp
 RUN --mount=type=cache,target=/root/.cache/go-build \
     CGO_ENABLED=0 go build -trimpath -o /usr/local/bin/ ./scripts/release/sbom
 
@@ -80,6 +81,8 @@ EXPOSE 8000
 ENTRYPOINT ["gateway"]
 
 FROM base AS counter
+# counter sorts in /tmp. A new volume that is mounted there gets the same mode, so any --user can write to it.
+COPY --from=source /temporary /
 COPY --from=plain /out/counter /usr/local/bin/
 COPY --from=plain /sbom/counter/sbom.cdx.json /
 ENTRYPOINT ["counter"]

@@ -79,4 +79,5 @@ volumes:
   processors:
   gateway-1:
   gateway-2:
+  counter:
   prometheus:

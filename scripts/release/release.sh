@@ -89,6 +89,7 @@ pack() {
 image_files() {
   local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 stage program parts
   mkdir -p "$root"/source/{empty/data,etc/ssl/certs} "$root/licenses"
+  install -d -m 1777 "$root/source/temporary/tmp"
   # Do not use this machine's certificate bundle: the machine's owner may have added certificate authorities.
   (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
   for stage in plain counting everything; do ln -s built "$root/$stage"; done

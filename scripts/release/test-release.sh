@@ -70,10 +70,11 @@ check_image() {
   skopeo copy --quiet --insecure-policy --override-arch "$architecture" "oci-archive:$release/image-$version-$1.tar" "dir:$copy"
   mkdir "$copy/root"
   for blob in "$copy"/*; do
-    ! gzip -t "$blob" 2>/dev/null || tar -xzf "$blob" -C "$copy/root"
+    ! gzip -t "$blob" 2>/dev/null || tar -xpzf "$blob" -C "$copy/root"
   done
   cmp "$copy/root/usr/local/bin/$1" "$folder/$1"
   [ -x "$copy/root/usr/local/bin/$1" ] && [ -s "$copy/root/etc/ssl/certs/ca-certificates.crt" ] || die "the image of $1 is incomplete"
+  [ "$1" != counter ] || [ "$(stat -c %a "$copy/root/tmp")" = 1777 ] || die "the image of counter has no /tmp to sort in"
 }
 
 # start_image PROGRAM runs the program from the image that check_image has unpacked.

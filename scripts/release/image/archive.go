@@ -25,7 +25,7 @@ func newArchive(w io.Writer, modified time.Time) *archive {
 }
 
 // copy adds a file, or the contents of a folder, as COPY does. Of a file's mode, it keeps
-// only whether the file is executable.
+// only whether the file is executable. A sticky folder, such as /tmp, is writable for all.
 func (a *archive) copy(source string, c copying) error {
 	return filepath.WalkDir(source, func(file string, d fs.DirEntry, err error) error {
 		if err != nil || file == source && d.IsDir() {
@@ -36,12 +36,19 @@ func (a *archive) copy(source string, c copying) error {
 			name = d.Name()
 		}
 		h := tar.Header{Name: path.Join(c.folder, name)[1:], Mode: 0o755, Uid: c.uid, Gid: c.gid}
+		info, err := d.Info()
+		if err != nil {
+			return err
+		}
 		if d.IsDir() {
+			if info.Mode()&fs.ModeSticky != 0 {
+				h.Mode = 0o1777
+			}
 			h.Name += "/"
 			a.add(h, nil)
 			return nil
 		}
-		if info, err := d.Info(); err == nil && info.Mode()&0o100 == 0 {
+		if info.Mode()&0o100 == 0 {
 			h.Mode = 0o644
 		}
 		content, err := os.ReadFile(file)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -56,9 +57,13 @@ func ourRelease(t *testing.T) *release {
 			"counting/out/processor":                   {Mode: 0o700, Data: []byte(architecture)},
 			"counting/sbom/processor/sbom.cdx.json":    {},
 			"counting/out/other":                       {},
+			"source/temporary/tmp":                     {Mode: os.ModeDir},
+			"plain/out/counter":                        {Mode: 0o700},
+			"plain/sbom/counter/sbom.cdx.json":         {},
 			"licenses":                                 {Mode: os.ModeDir},
 		})
-		if err != nil {
+		tmp := filepath.Join(r.files, architecture, "source/temporary/tmp")
+		if err = errors.Join(err, os.Chmod(tmp, os.ModeSticky|0o777)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -99,21 +104,33 @@ func TestArchiveIsAReproducibleLayout(t *testing.T) {
 	}
 }
 
-func TestLayer(t *testing.T) {
-	index := must(ourRelease(t).index("processor"))
+// layer returns the mode, owner, time and name of each file in a program's image.
+func layer(t *testing.T, program string) []string {
+	t.Helper()
+	index := must(ourRelease(t).index(program))
 	image := must(index.Image(must(index.IndexManifest()).Manifests[0].Digest))
 	var got []string
 	r := tar.NewReader(must(must(image.Layers())[0].Uncompressed()))
 	for h, err := r.Next(); err == nil; h, err = r.Next() {
 		got = append(got, fmt.Sprint(h.FileInfo().Mode(), " ", h.Uid, " ", h.ModTime.Unix(), " ", h.Name))
 	}
+	return got
+}
+
+func TestCounterCanWriteTemporaryFiles(t *testing.T) {
+	if got := layer(t, "counter"); !slices.Contains(got, "dtrwxrwxrwx 0 7 tmp/") {
+		t.Errorf("files: %q, want a tmp/ that every user can write", got)
+	}
+}
+
+func TestLayer(t *testing.T) {
 	want := []string{
 		"drwxr-xr-x 0 7 etc/", "drwxr-xr-x 0 7 etc/ssl/", "drwxr-xr-x 0 7 etc/ssl/certs/", "-rw-r--r-- 0 7 etc/ssl/certs/ca-certificates.crt",
 		"drwxr-xr-x 10001 7 data/",
 		"drwxr-xr-x 0 7 usr/", "drwxr-xr-x 0 7 usr/local/", "drwxr-xr-x 0 7 usr/local/bin/", "-rwxr-xr-x 0 7 usr/local/bin/processor",
 		"-rw-r--r-- 0 7 sbom.cdx.json",
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, layer(t, "processor")); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 }
