@@ -2,12 +2,9 @@ package settings
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"strings"
 
@@ -24,8 +21,8 @@ import (
 // settings. If TLS is off, they also set a dialer that reaches localhost even if that name does
 // not resolve.
 //
-// KafkaOptions reads the file that COUNTER_KAFKA_TLS_CA names. For aws-msk-iam, it also
-// reads the variables that AWS sets. It returns an error if the file has no certificate, or
+// KafkaOptions reads the files of the certificates and the key. For aws-msk-iam, it also
+// reads the variables that AWS sets. It returns an error if a certificate is unusable, or
 // if the settings do not fit together. Programs call it once, at the start.
 func (s Settings) KafkaOptions() ([]kgo.Opt, error) {
 	var opts []kgo.Opt
@@ -37,6 +34,8 @@ func (s Settings) KafkaOptions() ([]kgo.Opt, error) {
 		opts = append(opts, kgo.DialTLSConfig(config))
 	} else if s.KafkaTLSCA != "" {
 		return nil, errors.New("COUNTER_KAFKA_TLS_CA is set, but COUNTER_KAFKA_TLS is off: set COUNTER_KAFKA_TLS=on")
+	} else if s.KafkaTLSCert+s.KafkaTLSKey != "" {
+		return nil, errors.New("a client certificate is given, but COUNTER_KAFKA_TLS is off: set COUNTER_KAFKA_TLS=on")
 	} else {
 		opts = append(opts, LoopbackDialer(dialTimeout))
 	}
@@ -119,20 +118,4 @@ func (s Settings) credentials(ctx context.Context) (credentials, error) {
 		return readSecret(ctx, s.KafkaSecret)
 	}
 	return credentials{s.KafkaUser, s.KafkaPassword}, nil
-}
-
-func (s Settings) kafkaTLS() (*tls.Config, error) {
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if s.KafkaTLSCA == "" {
-		return config, nil
-	}
-	text, err := os.ReadFile(s.KafkaTLSCA)
-	if err != nil {
-		return nil, fmt.Errorf("read COUNTER_KAFKA_TLS_CA: %w", err)
-	}
-	config.RootCAs = x509.NewCertPool()
-	if !config.RootCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("COUNTER_KAFKA_TLS_CA is %q: expected a file with a certificate in PEM", s.KafkaTLSCA)
-	}
-	return config, nil
 }

@@ -123,6 +123,7 @@ func TestKafkaOptionsThatDoNotFit(t *testing.T) {
 		want string
 	}{
 		{"a CA without TLS", []string{"COUNTER_KAFKA_TLS_CA=" + none}, "COUNTER_KAFKA_TLS=on"},
+		{"a key without TLS", []string{"COUNTER_KAFKA_TLS_KEY=" + none}, "COUNTER_KAFKA_TLS=on"},
 		{"no such file", []string{"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA=" + none}, "none.pem"},
 		{"no certificate", []string{"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA=kafka_test.go"}, "in PEM"},
 		{"a mechanism without a user", []string{"COUNTER_KAFKA_SASL=plain"}, "COUNTER_KAFKA_USER"},

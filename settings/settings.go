@@ -16,8 +16,10 @@ type Settings struct {
 
 	Brokers []string // host:port each, at least one
 
-	KafkaTLS      bool   // KafkaOptions explains this field and the next six
-	KafkaTLSCA    string // a PEM file of certificate authorities; if empty, the system's authorities are used
+	KafkaTLS      bool   // KafkaOptions explains this field and the next eight
+	KafkaTLSCA    string // certificate authorities, as a PEM file or PEM text; if empty, the system's are used
+	KafkaTLSCert  string // the client certificate: a PEM file, PEM text, or the ARN of a secret in AWS Secrets Manager
+	KafkaTLSKey   string // its private key, likewise
 	KafkaSASL     string // "none", "plain", "scram-sha-256", "scram-sha-512" or "aws-msk-iam"
 	KafkaUser     string // for SASL, with KafkaPassword
 	KafkaPassword string

@@ -33,6 +33,8 @@ func Values(environ []string) []Value {
 		}
 		if row.secret && value != "" {
 			value = "(hidden)"
+		} else if isPEM(value) && strings.HasPrefix(row.Name, "COUNTER_KAFKA_TLS_") {
+			value = "(PEM text)" // it may include the key
 		}
 		l.read(row) // the defaults of later rows may depend on this value
 		all = append(all, Value{Name: row.Name, Value: value, From: from})
