@@ -64,6 +64,18 @@ func embeddedBroker(s *Settings) string {
 	return s.KafkaAddr
 }
 
+// localBrokers returns the list that COUNTER_LOCALHOST_BROKERS replaces: the brokers if all are at localhost, and
+// otherwise a list that nobody reads.
+func localBrokers(s *Settings) *[]string {
+	for _, broker := range s.Brokers {
+		host, _, _ := net.SplitHostPort(broker)
+		if ip := net.ParseIP(host); !strings.EqualFold(host, "localhost") && !ip.IsLoopback() && !ip.IsUnspecified() {
+			return new([]string)
+		}
+	}
+	return &s.Brokers
+}
+
 // BrokersAreEmbedded reports whether KAFKA_BROKERS names the embedded broker, as it does
 // by default.
 func (s Settings) BrokersAreEmbedded() bool {

@@ -151,3 +151,18 @@ func TestPasswordIsNeverShown(t *testing.T) {
 		t.Errorf("%v, notes %v; want an error without the password", err, notes)
 	}
 }
+
+func TestLocalhostBrokers(t *testing.T) {
+	for given, want := range map[string]string{
+		"":                              "bundled:9092",
+		"kafka://Localhost:9094":        "bundled:9092",
+		"127.0.0.1:1,[::1]:2,0.0.0.0:3": "bundled:9092",
+		"mine:9092":                     "mine:9092",
+		"localhost:1,192.0.2.1:2":       "localhost:1,192.0.2.1:2",
+	} {
+		s, _, err := settings.Load([]string{"KAFKA_BROKERS=" + given, "COUNTER_LOCALHOST_BROKERS=bundled"})
+		if got := strings.Join(s.Brokers, ","); err != nil || got != want {
+			t.Errorf("KAFKA_BROKERS=%s: %s, %v; want %s", given, got, err, want)
+		}
+	}
+}
