@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,7 +17,7 @@ import (
 )
 
 func transactionsCommand(c *console) *cobra.Command {
-	var abort, yes bool
+	var abort, finish, yes bool
 	cmd := &cobra.Command{
 		Use:   "transactions [ID…]",
 		Short: "List open transactions in the counter's topics, or end them",
@@ -26,10 +28,14 @@ A processor's own transactions last for a fraction of a second.
 With --abort it ends the transactions that you name by transactional id or producer
 id. If you name none, it ends all transactions that have been open for too long, that
 is, 15 seconds beyond the processors' transaction timeout. The records of an aborted
-transaction are dropped, and its producer gets an error at the next write. The command
-asks for a confirmation first, unless --yes is given.
+transaction are dropped, and its producer gets an error at the next write.
 
-Without --abort, the exit status is 1 if a transaction has been open for too long.`,
+A transaction is stuck if Kafka has ended it in some partitions, but not in all.
+--finish gives each stuck part the outcome of the rest: it commits the part or aborts
+it. If it cannot tell, it leaves that part alone. --abort refuses a stuck part of a
+committed transaction. Both ask for a confirmation first, unless --yes is given.
+
+Without these flags, the exit status is 1 if a transaction has been open for too long.`,
 		Example: "  counter transactions\n  counter transactions --abort report-importer",
 		RunE: func(cmd *cobra.Command, ids []string) error {
 			f, err := c.fleet()
@@ -44,6 +50,9 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool {
 				return !t.Named(ids)
 			})
+			if finish {
+				return c.finishTransactions(cmd.Context(), f, chosen, yes)
+			}
 			if !abort {
 				return c.listTransactions(f, chosen, len(ids) > 0)
 			}
@@ -56,6 +65,8 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 		},
 	}
 	cmd.Flags().BoolVar(&abort, "abort", false, "end the transactions")
+	cmd.Flags().BoolVar(&finish, "finish", false, "give stuck transactions the outcome of their other parts")
+	cmd.MarkFlagsMutuallyExclusive("abort", "finish")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
 	return cmd
 }
@@ -86,9 +97,9 @@ func transactionGrid(all []transactions.Transaction) *terminal.Grid {
 		{Name: "ENDS BY ITSELF", Spare: 2}, {Name: "WHERE"},
 	}}
 	for _, t := range all {
-		id, ends := t.ID, "not known"
-		if id == "" {
-			id, ends = "(forgotten by its coordinator)", "never"
+		id, ends := cmp.Or(t.ID, "(forgotten by its coordinator)"), "not known"
+		if t.Stuck {
+			ends = "no: it is stuck"
 		} else if t.Timeout > 0 {
 			ends = t.Since.Add(t.Timeout).Local().Format(time.TimeOnly)
 		}
@@ -118,4 +129,35 @@ func (c *console) abortTransactions(
 		c.done("transaction aborted", "transactional_id", t.ID, "producer_id", t.Producer, "partitions", t.Places())
 	}
 	return nil
+}
+
+func (c *console) finishTransactions(
+	ctx context.Context, f *cluster.Cluster, chosen []transactions.Transaction, yes bool,
+) (undecided error) {
+	chosen = slices.DeleteFunc(chosen, func(t transactions.Transaction) bool { return !t.Stuck })
+	if len(chosen) == 0 {
+		fmt.Fprintln(c.err, "nothing to finish: no stuck transaction matches")
+	}
+	for _, t := range chosen {
+		outcome, err := transactions.OutcomeOf(ctx, f, &t)
+		if err != nil {
+			return err
+		}
+		if outcome == transactions.Unknown {
+			undecided = errors.Join(undecided, fmt.Errorf("cannot tell how the transaction of %s has ended, so it stays open in %s: if no processor runs, start one and try again; otherwise counter transactions --abort %d drops these records, and counter audit then shows what is missing",
+				t.Owner(), t.Places(), t.Producer))
+			continue
+		}
+		plan := fmt.Sprintf("The transaction of %s was %s. This ends it in the same way in %s, where it has been open for %s.",
+			t.Owner(), outcome, t.Places(), age(time.Since(t.Since)))
+		if err := c.confirm(ctx, plan, yes); err != nil {
+			return err
+		}
+		if err := transactions.Finish(ctx, f, &t, outcome); err != nil {
+			return err
+		}
+		c.done("transaction finished", "outcome", outcome, "transactional_id", t.ID, "producer_id", t.Producer,
+			"partitions", t.Places())
+	}
+	return undecided
 }

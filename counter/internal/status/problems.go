@@ -209,10 +209,12 @@ func (s *sight) transactionProblems(add adder) {
 			continue
 		}
 		ends := ""
-		if t.Timeout > 0 {
+		if t.Stuck {
+			ends = "; it is stuck, because Kafka has lost the marker that ends it"
+		} else if t.Timeout > 0 {
 			ends = fmt.Sprintf("; the broker ends it at %s", clock(t.Since.Add(t.Timeout)))
 		}
-		add("counter transactions --abort", "%s: a transaction has been open for %v, and blocks the counting of later records in %s%s",
+		add(transactions.Remedy(&t), "%s: a transaction has been open for %v, and blocks the counting of later records in %s%s",
 			t.Owner(), s.now().Sub(t.Since).Round(time.Second), t.Places(), ends)
 	}
 }

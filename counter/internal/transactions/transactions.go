@@ -4,9 +4,7 @@ package transactions
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,8 +26,11 @@ type Transaction struct {
 	Since      time.Time     `json:"since"`
 	Timeout    time.Duration `json:"timeout,omitempty"` // the broker aborts it after this time; 0 if unknown
 	Partitions []Partition   `json:"partitions"`
+	// Stuck is set if the transaction is over for its coordinator, but its end has not reached these partitions.
+	// No timeout ends it.
+	Stuck bool `json:"stuck,omitempty"`
 
-	coordinatorEpoch int32
+	parts []kadm.DescribedProducer // one for each partition
 }
 
 // Partition is a partition of a topic.
@@ -66,51 +67,55 @@ func In(ctx context.Context, c *cluster.Cluster, topics []string) ([]Transaction
 	if len(partitions) == 0 {
 		return []Transaction{}, nil
 	}
-	producers, err := producers(ctx, c, partitions)
+	all, err := openIn(ctx, c, partitions)
 	if err != nil {
 		return nil, fmt.Errorf("look for open transactions: %w", err)
 	}
-	open := make(map[int64]*Transaction) // by producer
-	for _, topic := range producers {
-		for _, partition := range topic.Partitions {
-			for _, p := range partition.ActiveProducers {
-				if p.CurrentTxnStartOffset >= 0 {
-					add(open, p)
-				}
-			}
-		}
-	}
-	if err := identify(ctx, c, open); err != nil {
-		return nil, err
-	}
-	all := make([]Transaction, 0, len(open))
-	for _, t := range open {
-		slices.SortFunc(t.Partitions, func(a, b Partition) int {
-			return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-		})
-		all = append(all, *t)
-	}
-	slices.SortFunc(all, func(a, b Transaction) int {
-		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Producer, b.Producer))
-	})
 	return all, nil
 }
 
-// producers returns the producers of the given partitions. The request can fail while a partition
-// moves to another broker, so this method retries the request for a few seconds.
-func producers(ctx context.Context, c *cluster.Cluster, of kadm.TopicsSet) (kadm.DescribedProducersTopics, error) {
+func openIn(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]Transaction, error) {
+	before, err := openParts(ctx, c, in)
+	if err != nil || len(before) == 0 {
+		return []Transaction{}, err
+	}
+	newest, err := describe(ctx, c, before)
+	if err != nil {
+		return nil, err
+	}
+	// A part that has ended meanwhile would look stuck.
+	after, err := openParts(ctx, c, in)
+	if err != nil {
+		return nil, err
+	}
+	return group(slices.DeleteFunc(before, func(b kadm.DescribedProducer) bool {
+		return !slices.ContainsFunc(after, func(a kadm.DescribedProducer) bool { return samePart(a, b) })
+	}), newest), nil
+}
+
+func samePart(a, b kadm.DescribedProducer) bool {
+	return a.CurrentTxnStartOffset == b.CurrentTxnStartOffset && a.Partition == b.Partition && a.Topic == b.Topic
+}
+
+// openParts returns what each producer has open in each partition, in the order of the partitions. The request can
+// fail while a partition moves to another broker, so it is retried for a few seconds.
+func openParts(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]kadm.DescribedProducer, error) {
 	const describeWithin, pause = 3 * time.Second, 250 * time.Millisecond
 	for began := time.Now(); ; {
-		all, err := c.Admin.DescribeProducers(ctx, of)
-		for _, topic := range all {
-			for _, p := range topic.Partitions {
-				if err == nil && p.Err != nil {
-					err = fmt.Errorf("%s/%d: %w", p.Topic, p.Partition, p.Err)
+		var open []kadm.DescribedProducer
+		all, err := c.Admin.DescribeProducers(ctx, in)
+		for _, p := range all.SortedPartitions() {
+			if err == nil && p.Err != nil {
+				err = fmt.Errorf("%s/%d: %w", p.Topic, p.Partition, p.Err)
+			}
+			for _, producer := range p.ActiveProducers {
+				if producer.CurrentTxnStartOffset >= 0 {
+					open = append(open, producer)
 				}
 			}
 		}
 		if err == nil || !kerr.IsRetriable(err) || time.Since(began) >= describeWithin {
-			return all, err
+			return open, err
 		}
 		if !wait.Sleep(ctx, pause) {
 			return nil, ctx.Err()
@@ -151,102 +156,61 @@ func (t *Transaction) Places() string {
 	return strings.Join(names, ", ")
 }
 
-func add(open map[int64]*Transaction, p kadm.DescribedProducer) {
-	t := open[p.ProducerID]
-	if t == nil {
-		t = &Transaction{Producer: p.ProducerID}
-		open[p.ProducerID] = t
+// describe returns the newest transaction of each producer of the parts, if its coordinator knows the producer.
+func describe(
+	ctx context.Context, c *cluster.Cluster, parts []kadm.DescribedProducer,
+) (map[int64]kadm.DescribedTransaction, error) {
+	producers := make([]int64, len(parts))
+	for i, p := range parts {
+		producers[i] = p.ProducerID
 	}
-	t.Epoch, t.coordinatorEpoch = p.ProducerEpoch, max(t.coordinatorEpoch, p.CoordinatorEpoch)
-	// Use the time of the producer's last write as an estimate of when the transaction began.
-	// [identify] replaces the estimate if the coordinator reports the true start.
-	if last := time.UnixMilli(p.LastTimestamp); t.Since.IsZero() || last.Before(t.Since) {
-		t.Since = last
+	listed, err := c.Admin.ListTransactions(ctx, producers, nil)
+	if err != nil || len(listed) == 0 {
+		return nil, err
 	}
-	t.Partitions = append(t.Partitions, Partition{p.Topic, p.Partition})
-}
-
-// identify requests the details of the transactions from their coordinators.
-func identify(ctx context.Context, c *cluster.Cluster, open map[int64]*Transaction) error {
-	if len(open) == 0 {
-		return nil
-	}
-	listed, err := c.Admin.ListTransactions(ctx, slices.Collect(maps.Keys(open)), nil)
-	if err != nil {
-		return fmt.Errorf("list transactions: %w", err)
-	}
-	var ids []string
-	for _, l := range listed {
-		if t := open[l.ProducerID]; t != nil {
-			t.ID = l.TxnID
-			ids = append(ids, l.TxnID)
-		}
-	}
-	if len(ids) == 0 {
-		return nil
-	}
-	described, err := c.Admin.DescribeTransactions(ctx, ids...)
-	if err != nil {
-		return fmt.Errorf("describe transactions: %w", err)
-	}
+	described, err := c.Admin.DescribeTransactions(ctx, listed.TransactionalIDs()...)
+	newest := make(map[int64]kadm.DescribedTransaction)
 	for _, d := range described {
-		if t := open[d.ProducerID]; t != nil && d.Err == nil && d.StartTimestamp > 0 {
-			t.Since = time.UnixMilli(d.StartTimestamp)
-			t.Timeout = time.Duration(d.TimeoutMillis) * time.Millisecond
-		}
+		newest[d.ProducerID], err = d, cmp.Or(err, d.Err)
 	}
-	return nil
+	return newest, err
 }
 
-// Abort ends an open transaction. Consumers that read only committed records never see
-// the transaction's records. The producer gets an error when it writes again.
-func Abort(ctx context.Context, c *cluster.Cluster, t *Transaction) error {
-	topics := make(kadm.TopicsSet)
-	for _, p := range t.Partitions {
-		topics.Add(p.Topic, p.Partition)
-	}
-	if t.ID != "" {
-		// Fencing makes the coordinator end the transaction, as a restart of the
-		// producer would.
-		if err := c.Fence(ctx, t.ID); err != nil {
-			return err
+// group joins open parts to transactions, the oldest first. A coordinator describes only a producer's newest
+// transaction, which says nothing about the age of a stuck part.
+func group(parts []kadm.DescribedProducer, newest map[int64]kadm.DescribedTransaction) []Transaction {
+	all := []Transaction{}
+	for _, p := range parts {
+		d := newest[p.ProducerID]
+		t := Transaction{
+			ID: d.TxnID, Producer: p.ProducerID, Epoch: p.ProducerEpoch, Since: time.UnixMilli(p.LastTimestamp),
+			Stuck: !d.Topics.Lookup(p.Topic, p.Partition), // it lists the partitions that will still get a marker
 		}
-		// If the coordinator regards the transaction as already complete, it writes no end marker.
-		// The transaction then stays open in its partitions, and Abort has to write the marker itself.
-		if open, err := isOpen(ctx, c, t, topics); err != nil || !open {
-			return err
+		if !t.Stuck && d.StartTimestamp > 0 {
+			t.Since, t.Timeout = time.UnixMilli(d.StartTimestamp), time.Duration(d.TimeoutMillis)*time.Millisecond
 		}
+		i := slices.IndexFunc(all, func(u Transaction) bool {
+			return u.Producer == t.Producer && u.Epoch == t.Epoch && u.Stuck == t.Stuck
+		})
+		if i < 0 {
+			i, all = len(all), append(all, t)
+		}
+		u := &all[i]
+		if t.Since.Before(u.Since) {
+			u.Since = t.Since
+		}
+		u.Partitions, u.parts = append(u.Partitions, Partition{p.Topic, p.Partition}), append(u.parts, p)
 	}
-	responses, err := c.Admin.WriteTxnMarkers(ctx, kadm.TxnMarkers{
-		ProducerID: t.Producer, ProducerEpoch: t.Epoch, CoordinatorEpoch: t.coordinatorEpoch, Topics: topics,
+	slices.SortFunc(all, func(a, b Transaction) int {
+		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Producer, b.Producer))
 	})
-	for _, r := range responses {
-		for _, topic := range r.Topics {
-			for _, p := range topic.Partitions {
-				err = errors.Join(err, p.Err)
-			}
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("abort the transaction of producer %d: %w", t.Producer, err)
-	}
-	return nil
+	return all
 }
 
-// isOpen reports whether a transaction is still open in a partition.
-func isOpen(ctx context.Context, c *cluster.Cluster, t *Transaction, in kadm.TopicsSet) (bool, error) {
-	topics, err := producers(ctx, c, in)
-	if err != nil {
-		return false, fmt.Errorf("see whether the transaction of producer %d has ended: %w", t.Producer, err)
+// Remedy returns the command that ends a transaction which has been open for too long.
+func Remedy(t *Transaction) string {
+	if t.Stuck {
+		return fmt.Sprintf("counter transactions --finish %d", t.Producer)
 	}
-	for _, topic := range topics {
-		for _, partition := range topic.Partitions {
-			for _, p := range partition.ActiveProducers {
-				if p.ProducerID == t.Producer && p.ProducerEpoch == t.Epoch && p.CurrentTxnStartOffset >= 0 {
-					return true, nil
-				}
-			}
-		}
-	}
-	return false, nil
+	return fmt.Sprintf("counter transactions --abort %d", t.Producer)
 }

@@ -174,7 +174,7 @@ func describeTransaction(ctx context.Context, admin *kadm.Client, at TopicPartit
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()
 	owner := "an unknown producer"
-	since := ""
+	since, remedy := "", `"counter status" says how to end it`
 	var partitions kadm.TopicsSet
 	partitions.Add(at.Topic, at.Partition)
 	producers, _ := admin.DescribeProducers(ctx, partitions)
@@ -186,13 +186,21 @@ func describeTransaction(ctx context.Context, admin *kadm.Client, at TopicPartit
 		listed, _ := admin.ListTransactions(ctx, []int64{p.ProducerID}, nil)
 		for id := range listed {
 			owner += fmt.Sprintf(", transactional id %q", id)
-			if described, err := admin.DescribeTransactions(ctx, id); err == nil && described[id].StartTimestamp > 0 {
-				since = " since " + time.UnixMilli(described[id].StartTimestamp).UTC().Format(time.DateTime)
+			described, err := admin.DescribeTransactions(ctx, id)
+			if err != nil || described[id].Err != nil {
+				continue
 			}
+			began := p.LastTimestamp
+			remedy = fmt.Sprintf("Kafka has lost the marker that ends it, so run counter transactions --finish %d", p.ProducerID)
+			if d := described[id]; d.Topics.Lookup(at.Topic, at.Partition) {
+				began = d.StartTimestamp
+				remedy = fmt.Sprintf("end it with counter transactions --abort %d, or wait until Kafka ends it", p.ProducerID)
+			}
+			since = " since " + time.UnixMilli(began).UTC().Format(time.DateTime)
 		}
 	})
-	return fmt.Sprintf("%s has a transaction open in %s/%d%s, and the records after it cannot be read: end it with counter transactions --abort, or wait until Kafka ends it",
-		owner, at.Topic, at.Partition, since)
+	return fmt.Sprintf("%s has a transaction open in %s/%d%s, and the records after it cannot be read: %s",
+		owner, at.Topic, at.Partition, since, remedy)
 }
 
 // Overdue returns the open transactions that [HoldUps.Update] has seen for at least LateAfter.

@@ -1,0 +1,63 @@
+package transactions
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// The transaction has epoch 5. A log has records (r), commits (c) and aborts (a) with their epochs, records of
+// another producer (x), and deleted offsets (-).
+func TestWitness(t *testing.T) {
+	for log, want := range map[string][2]Outcome{ // in the task's own partition, and in another
+		"r4 c5 r5 x5 c6 r6 a7": {Committed, Committed},
+		"r4 c5 r5 a6 r7 c8":    {Aborted, Aborted},
+		"r5 r7 c8":             {Committed, Committed}, // its marker was lost too, and the next one has ended it
+		"- r5 - c6":            {Committed, Committed},
+		"r4 c5 r7 c8":          {Aborted, Unknown},
+		"- r4 c5 x5":           {Aborted, Unknown},
+		"r4 c5 - c6 r7 c8":     {Unknown, Unknown},
+		"- x5 r7 c8":           {Unknown, Unknown},
+		"r4 c5 r5":             {Unknown, Unknown},
+		"r5 c5 r5 a6":          {Unknown, Unknown}, // transaction.version 1
+		"":                     {Unknown, Unknown},
+	} {
+		w := witness{producer: 1, epoch: 5}
+		for offset, word := range strings.Fields(log) {
+			if word == "-" {
+				continue
+			}
+			r := &kgo.Record{Offset: int64(offset), ProducerID: 1, ProducerEpoch: int16(word[1] - '0')}
+			switch word[0] {
+			case 'x':
+				r.ProducerID = 2
+			case 'c':
+				r.Key = []byte(commitMarker)
+			}
+			if !w.step(r, word[0] == 'c' || word[0] == 'a') {
+				break
+			}
+		}
+		own, _ := w.verdict(true)
+		other, _ := w.verdict(false)
+		if got := [2]Outcome{own, other}; got != want {
+			t.Errorf("%q: got %q, want %q", log, got, want)
+		}
+	}
+}
+
+func TestStuckPartKeepsItsAge(t *testing.T) {
+	got := group([]kadm.DescribedProducer{
+		{Topic: "changelog", ProducerID: 1, ProducerEpoch: 9, LastTimestamp: 90_500},
+		{Topic: "finals", ProducerID: 1, ProducerEpoch: 5, LastTimestamp: 1000},
+	}, map[int64]kadm.DescribedTransaction{1: {
+		TxnID: "changelog/0", StartTimestamp: 90_000, TimeoutMillis: 10_000, Topics: kadm.TopicsSet{"changelog": {0: {}}},
+	}})
+	if len(got) != 2 || !got[0].Stuck || got[0].Since.Unix() != 1 || got[0].Timeout != 0 || got[0].Places() != "finals/0" ||
+		got[1].Stuck || got[1].Since.UnixMilli() != 90_000 || got[1].Timeout != 10*time.Second {
+		t.Errorf("got %+v", got)
+	}
+}
