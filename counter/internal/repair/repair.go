@@ -34,6 +34,9 @@ func Run(ctx context.Context, c *cluster.Cluster, onlyViewers bool, confirm func
 	if err != nil {
 		return nil, err
 	}
+	if err := parcels.CheckShares(ctx, c); err != nil { // before any plan, so that a dry run refuses too
+		return nil, err
+	}
 	pending := !recorded
 	begin := func(p *Plan) error {
 		if p.Records = pending; confirm != nil {

@@ -3,6 +3,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,14 +55,19 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	var looking errgroup.Group
 	looking.Go(func() error { return f.progress(ctx, s) })
 	looking.Go(func() error { return f.viewerProgress(ctx, s) })
-	looking.Go(func() error { return f.deadLetters(ctx, s) })
+	// The status is of use without these two parts, above all while Kafka is overloaded.
+	var noLetters, noTransactions error
+	looking.Go(func() error {
+		noLetters = f.deadLetters(ctx, s)
+		return nil
+	})
 	looking.Go(func() error {
 		f.sampleLikes(ctx, s)
 		return nil
 	})
-	looking.Go(func() (err error) {
-		s.Transactions, err = transactions.In(ctx, f.Cluster, s.details.Names())
-		return err
+	looking.Go(func() error {
+		s.Transactions, noTransactions = transactions.In(ctx, f.Cluster, s.details.Names())
+		return nil
 	})
 	if err := looking.Wait(); err != nil {
 		return nil, err
@@ -69,6 +75,12 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	s.build()
 	f.compareClocks(ctx, s)
 	s.Problems = s.diagnose()
+	if err := cmp.Or(noTransactions, noLetters); err != nil {
+		s.Problems = append(s.Problems, Problem{
+			"this status is incomplete: " + err.Error(),
+			"run it again; if this stays, check the brokers' load and this user's permissions",
+		})
+	}
 	return s.Status, nil
 }
 

@@ -105,11 +105,25 @@ func (f observer) health(ctx context.Context, s *sight) {
 		if len(p.admin) == 0 && f.AdminPort != "" {
 			p.admin = []adminPlace{{addr: net.JoinHostPort(p.Host, f.AdminPort)}}
 		}
-		p.Name = p.Host + " " + strings.TrimPrefix(p.id, "distributed-counter-")
+		p.Name = p.hostAndID()
 		asking.Go(func() { p.askHealth(ctx) })
 	}
 	asking.Wait()
+	// After a takeover, offsets still have the address of the earlier owner, so it does not show who has answered.
+	named := make(map[string]int)
+	for _, p := range s.Processors {
+		named[p.Name]++
+	}
+	for i, p := range s.Processors {
+		if named[p.Name] > 1 {
+			s.Processors[i].Name = p.hostAndID()
+		}
+	}
 	slices.SortFunc(s.Processors, func(a, b Processor) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+func (p *Processor) hostAndID() string {
+	return p.Host + " " + strings.TrimPrefix(p.id, "distributed-counter-")
 }
 
 // askHealth tries the addresses of a process in turn, until it gets the health of the process.

@@ -217,8 +217,8 @@ func (t *countTask) follow(ctx context.Context, r *restored, head *state.Head) (
 	if r.resend {
 		last.Position.Running = window.TopicID{}
 	}
-	if records > restoreBatch {
-		t.Log.Info("restored from the changelog", "records", records)
+	if records > restoreBatch || records > 0 && head.Changelog == 0 {
+		t.Log.Info("restored from the changelog", "records", records, "from", head.Changelog)
 	}
 	if last.HasPosition && !last.Position.Incomplete() && r.epoch != barrier.LeaderEpoch {
 		if err := t.CheckChangelogPosition(ctx, t.Partition, &last.Position); err != nil {
