@@ -38,11 +38,11 @@ func run(ctx context.Context, p *process.Process) error {
 	}
 	defer a.Close()
 	check := p.Health.Check("api")
-	go a.AwaitLogin(ctx, func(refused error) {
-		if refused != nil {
-			check.NotReady(refused.Error())
+	go a.AwaitLogin(ctx, func(failed error) {
+		if failed != nil {
+			check.NotReady(failed.Error())
 		} else {
-			check.Ready() // even without Kafka, the API can serve the list of videos
+			check.Ready() // for good: a later outage hits all servers alike, so no other one would help
 		}
 	})
 	p.Opened()

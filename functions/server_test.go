@@ -45,19 +45,22 @@ func awaitReadiness(t *testing.T, metrics, want string) {
 	}
 }
 
-// A server whose password is refused is not ready. A server without Kafka is.
+// A server is ready from its first login on, even if Kafka goes away later.
 func TestReadinessOfTheServer(t *testing.T) {
 	kafka := broker(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "counter", "right"))
 	address := kafka.ListenAddrs()[0]
-	want := func(readiness string) {
+	start := func(password string) (metrics string) {
 		p := startAs(t, []string{server}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "KAFKA_BROKERS="+address,
-			"COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s", "COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=counter", "COUNTER_KAFKA_PASSWORD=wrong")
+			"COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s", "COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=counter", "COUNTER_KAFKA_PASSWORD="+password)
 		p.line("taking likes")
-		awaitReadiness(t, field(t, p.line("serving health checks and metrics"), "url"), readiness)
+		return field(t, p.line("serving health checks and metrics"), "url")
 	}
-	want("cannot log in to Kafka")
+	awaitReadiness(t, start("wrong"), `"not ready","reason":"cannot log in to Kafka`)
+	working := start("right")
+	awaitReadiness(t, working, `"ok":true`)
 	kafka.Close()
-	want(`"ok":true`)
+	awaitReadiness(t, start("right"), `"not ready","reason":"cannot reach Kafka`)
+	awaitReadiness(t, working, `"ok":true`)
 }
 
 // The plain server takes likes, and serves the list of videos, health and metrics.

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/wait"
@@ -17,11 +19,10 @@ import (
 // loginPause is the time between two attempts of [API.AwaitLogin].
 const loginPause = 2 * time.Second
 
-// AwaitLogin logs in to Kafka until that succeeds or ctx ends, and calls report after each attempt. The argument
-// is an error from the first refusal until a success, and otherwise nil. So brokers that are down are no error: an
-// outage hits all servers alike, while wrong settings must keep a new server from replacing one that works.
-func (a *API) AwaitLogin(ctx context.Context, report func(refused error)) {
-	var refused error
+// AwaitLogin logs in to Kafka until that succeeds or ctx ends, and calls report after each attempt: with the reason
+// of the failure, or with nil. Brokers that do not answer are a failure too, since a wrong address looks the same, and
+// wrong settings must keep a new server from replacing one that works.
+func (a *API) AwaitLogin(ctx context.Context, report func(failed error)) {
 	for {
 		err := a.producer.login(ctx)
 		switch {
@@ -31,48 +32,69 @@ func (a *API) AwaitLogin(ctx context.Context, report func(refused error)) {
 			report(nil)
 			return
 		case errors.Is(err, kerr.TopicAuthorizationFailed):
-			refused = fmt.Errorf("topic %s: %w: grant this user Write on the topic", a.producer.cfg.Topic, err)
+			report(fmt.Errorf("topic %s: %w: grant this user Write on the topic", a.producer.cfg.Topic, err))
 		case refusesLogin(err):
-			refused = fmt.Errorf("cannot log in to Kafka: %w: set COUNTER_KAFKA_TLS, COUNTER_KAFKA_TLS_CA, COUNTER_KAFKA_SASL, COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD as the brokers require", err)
+			report(fmt.Errorf("cannot log in to Kafka: %w: set COUNTER_KAFKA_TLS, COUNTER_KAFKA_TLS_CA, COUNTER_KAFKA_TLS_CERT, COUNTER_KAFKA_TLS_KEY, COUNTER_KAFKA_SASL, COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD as the brokers require", err))
+		default:
+			report(fmt.Errorf("cannot reach Kafka: %w: start the brokers, or correct KAFKA_BROKERS", err))
 		}
-		report(refused)
 		if !wait.Sleep(ctx, loginPause) {
 			return
 		}
 	}
 }
 
-// login asks each seed broker about the topic, until one answers. The topic need not exist. If no broker
-// answers, the error is a refusal if there was any.
-func (p *producer) login(ctx context.Context) (err error) {
+// login asks a seed broker about the topic, which need not exist. It then asks a broker at its advertised address,
+// because likes go there, and the wrong listener of a broker advertises an address that is of no use here.
+func (p *producer) login(ctx context.Context) error {
 	p.mu.Lock()
 	client := p.client
 	p.mu.Unlock()
-	for _, broker := range client.SeedBrokers() {
+	resp, err := p.askAny(ctx, client.SeedBrokers())
+	if err != nil {
+		return err
+	}
+	if len(resp.Topics) > 0 && resp.Topics[0].ErrorCode == kerr.TopicAuthorizationFailed.Code {
+		return kerr.TopicAuthorizationFailed
+	}
+	advertised := make([]*kgo.Broker, len(resp.Brokers))
+	for i, broker := range resp.Brokers {
+		advertised[i] = client.Broker(int(broker.NodeID))
+	}
+	if _, err := p.askAny(ctx, advertised); err != nil {
+		client.ForceMetadataRefresh() // the addresses may have been corrected
+		return fmt.Errorf("at the addresses that the brokers advertise: %w", err)
+	}
+	return nil
+}
+
+// askAny asks each broker about the topic, until one answers. If none does, the error is a refusal if there was any.
+func (p *producer) askAny(ctx context.Context, brokers []*kgo.Broker) (*kmsg.MetadataResponse, error) {
+	err := errors.New("no broker is listed")
+	for _, broker := range brokers {
 		req := kmsg.NewPtrMetadataRequest()
 		req.Topics = []kmsg.MetadataRequestTopic{{Topic: &p.cfg.Topic}}
 		asking, cancel := context.WithTimeout(ctx, p.cfg.Deadline)
 		resp, failed := req.RequestWith(asking, broker)
 		cancel()
 		if failed == nil {
-			if len(resp.Topics) > 0 && resp.Topics[0].ErrorCode == kerr.TopicAuthorizationFailed.Code {
-				return kerr.TopicAuthorizationFailed
-			}
-			return nil
+			return resp, nil
 		}
 		if !refusesLogin(err) {
 			err = failed
 		}
 	}
-	return err
+	return nil, err
 }
 
-// refusesLogin reports whether a broker was reached, but answered with an error code, closed the
+// refusesLogin reports whether a broker was reached, but answered with an error code or a TLS alert, closed the
 // connection, or presented a certificate that is not trusted here.
 func refusesLogin(err error) bool {
 	var (
 		code        *kerr.Error
 		certificate *tls.CertificateVerificationError
+		alert       *net.OpError
 	)
-	return errors.As(err, &code) || errors.Is(err, io.EOF) || errors.As(err, &certificate)
+	return errors.As(err, &code) || errors.Is(err, io.EOF) || errors.As(err, &certificate) ||
+		errors.As(err, &alert) && alert.Op == "remote error"
 }

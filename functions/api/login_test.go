@@ -16,9 +16,15 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// A refused login is reported with its remedy. Brokers that are down and a missing topic are not.
+// A failed login is reported with its remedy. A missing topic is no failure.
 func TestAwaitLogin(t *testing.T) {
 	cluster := broker(t, kfake.EnableSASL(), kfake.EnableACLs(), kfake.Superuser("PLAIN", "ann", "ann"), kfake.User("PLAIN", "guest", "guest"))
+	misleading := broker(t)
+	misleading.ControlKey(int16(kmsg.Metadata), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		misleading.KeepControl()
+		brokers := []kmsg.MetadataResponseBroker{{Host: "127.0.0.1", Port: 1}}
+		return &kmsg.MetadataResponse{Version: req.GetVersion(), Brokers: brokers}, nil, true
+	})
 	gone := broker(t)
 	down := gone.ListenAddrs()
 	gone.Close()
@@ -28,7 +34,9 @@ func TestAwaitLogin(t *testing.T) {
 	}{
 		"the right password": {cluster.ListenAddrs(), "ann", "ann", topic, ""},
 		"no topic yet":       {cluster.ListenAddrs(), "ann", "ann", "other", ""},
-		"no Kafka":           {down, "ann", "ann", topic, ""},
+		"no Kafka":           {down, "ann", "ann", topic, "KAFKA_BROKERS"},
+		"one broker is down": {append(down, cluster.ListenAddrs()...), "ann", "ann", topic, ""},
+		"a wrong listener":   {misleading.ListenAddrs(), "", "", topic, "advertise"},
 		"a wrong password":   {append(cluster.ListenAddrs(), down...), "ann", "guess", topic, "COUNTER_KAFKA_PASSWORD"},
 		"no password":        {cluster.ListenAddrs(), "", "", topic, "COUNTER_KAFKA_PASSWORD"},
 		"no permission":      {cluster.ListenAddrs(), "guest", "guest", topic, "grant this user Write"},
