@@ -227,6 +227,19 @@ func orOff(k kind, disable func(*Settings)) kind {
 	}
 }
 
+// orAuto returns a kind that accepts "auto" as well as the values of k. For "auto", the field stays zero.
+func orAuto(k kind) kind {
+	return kind{
+		accepts: k.accepts + ", or auto",
+		set: func(s *Settings, v string) error {
+			if strings.EqualFold(v, "auto") {
+				return nil
+			}
+			return k.set(s, v)
+		},
+	}
+}
+
 // hostPort splits an address and refuses a port outside [lowest, 65535].
 func hostPort(v string, lowest int) (host string, err error) {
 	host, port, err := net.SplitHostPort(v)

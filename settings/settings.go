@@ -26,7 +26,7 @@ type Settings struct {
 	KafkaSecret   string // the id of a secret in AWS Secrets Manager, used instead of KafkaUser and KafkaPassword
 	KafkaRack     string // the zone of this process, as in the brokers' broker.rack; empty: not known
 
-	Replication int    // replicas of each topic that a processor creates; with 3 or more, min.insync.replicas is 2
+	Replication int    // replicas of each topic that a processor creates; with 0, the number of brokers decides
 	Group       string // the consumer group of the stage PARTITION; the group of COUNT has the suffix "-count"
 
 	NewNames   string       // with commas between them

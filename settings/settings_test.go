@@ -21,7 +21,7 @@ func TestDefaults(t *testing.T) {
 	}
 	want := settings.Settings{
 		LogLevel: slog.LevelInfo, LogFormat: "auto",
-		Brokers: []string{"localhost:9094"}, KafkaSASL: "none", Replication: 1, Group: "distirbuted-video-clicks-counter",
+		Brokers: []string{"localhost:9094"}, KafkaSASL: "none", Group: "distirbuted-video-clicks-counter",
 		Topics:     likes.DefaultTopics(),
 		Partitions: settings.Partitions{Ingestion: 3, Repartition: 3, Aggregations: [3]int{1, 1, 1}},
 		APIAddr:    ":3000", GatewayAddr: ":8000", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094", PeerAddr: ":0", Standbys: 1,

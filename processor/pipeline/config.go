@@ -54,7 +54,7 @@ type Config struct {
 	IngestionPartitions   int                     // of a new ingestion topic; an existing topic may have more
 	RepartitionPartitions int                     // of the repartition topic; changed only by "counter resize"
 	OutputPartitions      [len(likes.Windows)]int // partitions of each aggregation topic
-	Replication           int                     // replicas of each topic; with 3 or more, min.insync.replicas is 2
+	Replication           int                     // replicas of each topic; 0 is 3 on three or more brokers, else 1
 	IngestionRetention    time.Duration
 	// CreateTime lets the ingestion topic keep its producers' timestamps
 	// instead of the broker's.
@@ -177,7 +177,7 @@ func (c *Config) validate() error {
 		{c.Group == "", "no group"},
 		{c.IngestionPartitions < 1, "no ingestion partitions"},
 		{c.RepartitionPartitions < 1, "no repartition partitions"},
-		{c.Replication < 1, "replication below 1"},
+		{c.Replication < 0, "negative replication"},
 		{c.Standbys < 0, "a negative number of standbys"},
 		{c.Pane < time.Millisecond || c.Pane%time.Millisecond != 0,
 			"Pane is not a positive whole number of milliseconds"},

@@ -125,7 +125,7 @@ func (c *Config) All() []Topic {
 	})
 	for i := range specs {
 		s := &specs[i]
-		s.Copies = c.Replication
+		s.Copies = max(c.Replication, 1)
 		s.Settings["unclean.leader.election.enable"] = "false" // Apache Kafka's default, but not Amazon MSK's
 		if c.Replication >= 3 {
 			s.Settings["min.insync.replicas"] = "2"

@@ -58,7 +58,7 @@ func loggedConfig(t *testing.T, log io.Writer, environ ...string) (pipeline.Conf
 // A field that is added to pipeline.Config, but not set by setup.Config, would be zero in every process. This test
 // finds such fields.
 func TestConfigLeavesNothingOut(t *testing.T) {
-	cfg, _ := config(t, "MODE=dev", "COUNTER_EVENT_TIME=create", "COUNTER_COMPRESSION=lz4",
+	cfg, _ := config(t, "COUNTER_REPLICATION=3", "MODE=dev", "COUNTER_EVENT_TIME=create", "COUNTER_COMPRESSION=lz4",
 		"COUNTER_SESSION_TIMEOUT=7s", "COUNTER_TRANSACTION_TIMEOUT=8s")
 	if _, inMemory := cfg.Stores.(*state.Dir); inMemory != (cfg.DataDir == "") {
 		t.Errorf("stores in memory: %v, DataDir: %q; want a folder only for stores on disk", inMemory, cfg.DataDir)

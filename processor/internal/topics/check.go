@@ -91,8 +91,12 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 				"the processor does not change the setting", attrs...)
 		}
 	}
+	t.configs.Store(configs)
 	return errors.Join(dangerous...)
 }
+
+// Configs returns the settings that the topics of an open set had at the last check.
+func (t *Set) Configs() kadm.ResourceConfigs { return t.configs.Load().(kadm.ResourceConfigs) }
 
 // Unsafe returns a [health.HoldError] if one of VIEWER's topics had a dangerous setting at the last check.
 func (t *Set) Unsafe(topics ...string) error {
@@ -176,7 +180,7 @@ func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs)
 		}
 	}
 	for _, detail := range listed.Sorted() {
-		if have := detail.Partitions.NumReplicas(); have > t.Replication {
+		if have := detail.Partitions.NumReplicas(); have > t.Replication && !t.autoCopies {
 			ignored("COUNTER_REPLICATION", detail.Topic, have)
 		}
 	}

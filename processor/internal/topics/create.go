@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/processor/internal/health"
@@ -25,6 +26,38 @@ var optionalSettings = []string{
 // brokersWithin is how long a processor waits for enough brokers to hold all copies of a topic. After that, the
 // processor assumes that COUNTER_REPLICATION is too high.
 const brokersWithin = time.Minute
+
+// chooseCopies returns 3 if the cluster has three or more brokers, and otherwise 1.
+func (t *Set) chooseCopies(ctx context.Context, listed kadm.TopicDetails) (int, error) {
+	const safe = 3
+	brokers, err := t.Admin.ListBrokers(ctx)
+	if err != nil {
+		return 0, fmt.Errorf("list brokers: %w", err)
+	}
+	if len(brokers) >= safe {
+		return safe, nil
+	}
+	for _, topic := range listed.Sorted() {
+		if !errors.Is(topic.Err, kerr.UnknownTopicOrPartition) {
+			continue
+		}
+		// A broker that is restarting is not listed, but Kafka still gives it copies.
+		answer, err := t.Admin.ValidateCreateTopics(ctx, 1, safe, nil, topic.Topic)
+		if err != nil {
+			return 0, fmt.Errorf("ask whether topic %s can have three copies: %w", topic.Topic, err)
+		}
+		if answer.Error() == nil {
+			return safe, nil
+		}
+		if !errors.Is(answer.Error(), kerr.TopicAlreadyExists) { // unless another processor has just created it
+			break
+		}
+	}
+	if len(brokers) > 1 && listed.Error() != nil && t.logged.Changed("copies", "1") {
+		t.Log.Warn("new topics get only one copy, because the cluster has fewer than three brokers: a lost disk loses likes")
+	}
+	return 1, nil
+}
 
 // createTopic creates a topic that is missing. If the brokers refuse the topic's settings, createTopic tries again
 // without the optional settings that they refuse.

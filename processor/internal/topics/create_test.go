@@ -222,3 +222,30 @@ func TestTopicThatEndangersItsReplicas(t *testing.T) {
 		})
 	}
 }
+
+func TestCopiesOfNewTopics(t *testing.T) {
+	for _, tt := range []struct {
+		brokers, setting, copies int
+		inSync                   string
+	}{{1, 0, 1, "1"}, {2, 0, 1, "1"}, {3, 0, 3, "2"}, {4, 0, 3, "2"}, {3, 1, 1, "1"}} {
+		synctest.Test(t, func(t *testing.T) {
+			cfg, kafka := pipelinetest.New(t, kfake.Ports([]int{9092, 9093, 9094, 9095}[:tt.brokers]...))
+			cfg.Replication = tt.setting
+			if err := pipelinetest.RunFor(t, cfg, time.Second); err != nil {
+				t.Fatal(err)
+			}
+			admin := kadm.NewClient(kafka.Client())
+			listed, _ := admin.ListTopics(t.Context())
+			configs, err := admin.DescribeTopicConfigs(t.Context(), listed.Names()...)
+			if err != nil || !listed.Has(cfg.Topics.Ingestion) {
+				t.Fatalf("%+v: the topics are %v, %v", tt, listed.Names(), err)
+			}
+			for _, topic := range configs {
+				i := slices.IndexFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == "min.insync.replicas" })
+				if copies, inSync := listed[topic.Name].Partitions.NumReplicas(), topic.Configs[i].MaybeValue(); copies != tt.copies || inSync != tt.inSync {
+					t.Errorf("%+v: %s has %d copies, and needs %s in sync", tt, topic.Name, copies, inSync)
+				}
+			}
+		})
+	}
+}

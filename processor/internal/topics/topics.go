@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/login"
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
@@ -42,9 +43,11 @@ type Set struct {
 	ingestionPartitions atomic.Int32 // number of ingestion partitions that are summed
 	growth              health.Reminder
 	logged              health.LastValues
-	fewCopies           sync.Map  // topics, by name, with fewer copies than COUNTER_REPLICATION
-	unsafe              sync.Map  // by name, the error of each topic of VIEWER that has a dangerous setting
-	fewSince            time.Time // the time when a shortage of brokers began; zero while there are enough
+	configs             atomic.Value // kadm.ResourceConfigs, as of the last check
+	autoCopies          bool         // Replication was 0, so [Set.Open] chooses it
+	fewCopies           sync.Map     // topics, by name, with fewer copies than COUNTER_REPLICATION
+	unsafe              sync.Map     // by name, the error of each topic of VIEWER that has a dangerous setting
+	fewSince            time.Time    // the time when a shortage of brokers began; zero while there are enough
 }
 
 // Summed returns the number of ingestion partitions that are summed.
@@ -59,9 +62,10 @@ const (
 
 // Open waits for Kafka, creates the topics that are missing, and checks the existing ones.
 func (t *Set) Open(ctx context.Context) error {
+	t.autoCopies = t.Replication == 0
 	began, logged := time.Now(), make(map[string]bool)
 	for backoff := health.MinBackoff; ; backoff = min(2*backoff, health.MaxBackoff) {
-		err := t.tryTopics(ctx)
+		err := login.Explain(t.tryTopics(ctx))
 		if stop := (*health.StopError)(nil); err == nil || ctx.Err() != nil || errors.As(err, &stop) {
 			return err
 		}
@@ -91,11 +95,14 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	if err := t.checkResize(ctx); err != nil {
 		return err
 	}
-	specs := t.All()
-	listed, err := t.listTopics(ctx, specs)
+	listed, err := t.listTopics(ctx, t.All())
+	if err == nil && t.autoCopies {
+		t.Replication, err = t.chooseCopies(ctx, listed)
+	}
 	if err != nil {
 		return err
 	}
+	specs := t.All()
 	if err := t.checkFleet(ctx, listed); err != nil {
 		return err
 	}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
@@ -71,4 +73,17 @@ func TestForbiddenClusterGetsNoTopics(t *testing.T) {
 			t.Errorf("the cluster has the topics %v, %v; want none", listed.Names(), err)
 		}
 	})
+}
+
+// Kafka accepts three copies, although it lists fewer brokers.
+func TestCopiesWhileABrokerRestarts(t *testing.T) {
+	cluster := kafkatest.Start(t, kfake.NumBrokers(2))
+	cluster.ControlKey(kmsg.CreateTopics.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		return &kmsg.CreateTopicsResponse{Version: r.GetVersion(), Topics: []kmsg.CreateTopicsResponseTopic{{Topic: "new"}}}, nil, true
+	})
+	set := &Set{Admin: kadm.NewClient(cluster.Client()), Log: slog.New(slog.DiscardHandler)}
+	listed, _ := set.Admin.ListTopics(t.Context(), "new")
+	if copies, err := set.chooseCopies(t.Context(), listed); copies != 3 {
+		t.Errorf("%d copies, %v; want 3", copies, err)
+	}
 }
