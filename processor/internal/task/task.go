@@ -42,7 +42,8 @@ type Task struct {
 	Yields   atomic.Bool // another process is taking over, so the task will end at its next interruption
 	Relieved atomic.Bool // the task has ended because another process took over
 
-	InterruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
+	InterruptedAt   atomic.Int64 // when the last attempt failed, in Unix milliseconds
+	failedDeletions atomic.Int64 // in a row
 
 	fencing, Fenced time.Time // when [Task.Fence] began and finished committing its last barrier
 }
@@ -251,24 +252,32 @@ func (t *Task) EpochEnd(ctx context.Context, topic string, epoch int32) (int64, 
 	return end.EndOffset, end.Err
 }
 
+// deletionsToWarn is how many deletions must fail in a row for a warning. A few fail whenever a leader moves.
+const deletionsToWarn = 5
+
 // DeleteBefore deletes a partition's records below an offset, in the background. If that
-// fails, a later call deletes them. A missing permission is logged as a warning, because the
-// topic grows until the permission is granted. The warning appears once per topic.
+// fails, a later call deletes them. A missing permission and a lasting failure are each
+// logged once as a warning, because the topic has no retention, and grows meanwhile.
 func (t *Task) DeleteBefore(ctx context.Context, topic string, offset int64) {
 	t.Background(func() {
-		ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+		asking, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 		defer cancel()
 		var below kadm.Offsets
 		below.AddOffset(topic, t.Partition, offset, -1)
-		deleted, err := t.Kafka.Admin.DeleteRecords(ctx, below)
+		deleted, err := t.Kafka.Admin.DeleteRecords(asking, below)
 		if err == nil {
 			err = deleted.Error()
 		}
-		if errors.Is(err, kerr.TopicAuthorizationFailed) {
+		switch {
+		case err == nil || ctx.Err() != nil:
+			t.failedDeletions.Store(0)
+		case errors.Is(err, kerr.TopicAuthorizationFailed):
 			if _, logged := t.deleteRefused.LoadOrStore(topic, true); !logged {
 				t.Log.Warn("this user may not delete old records of a topic, so the topic only grows: grant Delete on it", "topic", topic, "err", err)
 			}
-		} else if err != nil && ctx.Err() == nil {
+		case t.failedDeletions.Add(1) == deletionsToWarn:
+			t.Log.Warn("deleting old records keeps failing, so the topic only grows: the brokers must allow the request DeleteRecords", "topic", topic, "err", err)
+		default:
 			t.Log.Debug("cannot delete old records", "topic", topic, "below", offset, "err", err)
 		}
 	})

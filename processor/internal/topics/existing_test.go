@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
@@ -106,4 +108,22 @@ func TestWaitingIsLoggedOncePerReason(t *testing.T) {
 			t.Errorf("%d lines, of which %d about no route and %d about a missing permission; want 2, 1, 1: %s", all, one, two, log.All())
 		}
 	})
+}
+
+// Two topics have no retention, so they grow for as long as the brokers refuse to delete their records.
+func TestDeletionThatKeepsFailing(t *testing.T) {
+	for failures, warnings := range map[int]int{3: 0, 1000: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			s := pipelinetest.NewStorage(t)
+			s.Cfg.IngestionPartitions, s.Cfg.RepartitionPartitions = 1, 1
+			s.Kafka.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DeleteRecords}, Err: kerr.PolicyViolation, Count: failures})
+			s.Start()
+			for range 8 {
+				s.Like("cat", 1)
+				time.Sleep(time.Minute)
+			}
+			s.WantLine("only grows", warnings)
+			s.Want("cat", 8)
+		})
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/tombstones"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pairstore"
@@ -20,9 +21,8 @@ import (
 )
 
 const (
-	// outdatedAfter is how long a store can be out of date and still be used. It is far below the time for which the
-	// changelog keeps tombstones.
-	outdatedAfter = 3 * 24 * time.Hour
+	// oldestStore is how long a store can be out of date and still be used, at most.
+	oldestStore = 3 * 24 * time.Hour
 	// touchEvery is how often a store without changes notes that it is current.
 	touchEvery = time.Hour
 	// restoreRows is how many rows a restore applies at once.
@@ -86,7 +86,7 @@ func (f *follower) misfit(ctx context.Context, start int64) (why string, err err
 	switch {
 	case h.Topic != f.TopicID(f.likes):
 		return "the store has no pairs, and is the copy of another topic", nil // see checkTopic
-	case time.Since(time.UnixMilli(h.Current)) > outdatedAfter:
+	case time.Since(time.UnixMilli(h.Current)) > tombstones.Reliable(f.TopicSet.Configs(), f.likes, oldestStore):
 		return "the store is so old that it may have missed removals", nil
 	case h.Next-1 > f.last:
 		return lost, nil

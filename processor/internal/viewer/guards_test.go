@@ -161,3 +161,19 @@ func TestQuietPartitionIsWritten(t *testing.T) {
 		}
 	})
 }
+
+// A store returns after a while. It is kept only if the topic still has the tombstones of that time.
+func TestStoreOlderThanTheTombstones(t *testing.T) {
+	for retention, emptied := range map[string]int{"604800000": 0, "600000": 1} {
+		withViewers(t, func(t *testing.T, s *viewerSite) {
+			s.Start()
+			s.click("ann", "+cat")
+			s.Stop()
+			s.Alter(pairs.DefaultLikes, "delete.retention.ms", retention)
+			time.Sleep(11 * time.Minute)
+			s.Start()
+			s.wantLiked("ann", "cat")
+			s.WantLine("may have missed removals", emptied)
+		})
+	}
+}

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/tombstones"
 )
 
 // These times are in beats.
@@ -56,6 +58,7 @@ type copier struct {
 	progress progress
 	goal     *extent   // what the mirror must hold to be current; nil once it does
 	checked  time.Time // when the topic was last looked at
+	denied   bool      // the user may not read the settings of the topic
 }
 
 // copyMirror copies a mirror's topic until this instance no longer leads, or until something fails.
@@ -90,7 +93,7 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if !p.fits(t) || t.at.Sub(p.Current) > c.tombstones {
+	if !p.fits(t) || t.at.Sub(p.Current) > t.reliable {
 		c.log.Info("reading a topic from its start", "table", c.table, "topic", c.topic)
 		*p = progress{version: p.version, Source: t.source, Pass: t.at.UnixMicro(), Next: t.starts, Current: t.at}
 		p.Moving = c.settles != nil
@@ -165,9 +168,9 @@ func (c *copier) readFailed(ctx context.Context, err error) error {
 func (c *copier) check(ctx context.Context) error {
 	p := &c.progress
 	if c.goal != nil && p.reached(c.goal.ends) {
-		at := c.goal.at
+		goal := c.goal
 		c.goal = nil
-		return c.caughtUp(ctx, at)
+		return c.caughtUp(ctx, goal)
 	}
 	if time.Since(c.checked) < checkEvery*c.beat {
 		return nil
@@ -176,7 +179,7 @@ func (c *copier) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !p.fits(t) || p.Swept && t.at.Sub(p.Current) > c.tombstones {
+	if !p.fits(t) || p.Swept && t.at.Sub(p.Current) > t.reliable {
 		return errReplaced
 	}
 	c.checked = t.at
@@ -186,9 +189,9 @@ func (c *copier) check(ctx context.Context) error {
 	return nil
 }
 
-// caughtUp records that the mirror holds everything that was committed at the given time.
-func (c *copier) caughtUp(ctx context.Context, at time.Time) error {
-	p := &c.progress
+// caughtUp records that the mirror holds everything that was committed at the time of the goal.
+func (c *copier) caughtUp(ctx context.Context, goal *extent) error {
+	p, at := &c.progress, goal.at
 	switch {
 	case !p.Swept && !p.Moving && at.Sub(time.UnixMicro(p.Pass)) >= sweepAfter*c.beat:
 		p.Swept, p.Current = true, at
@@ -196,7 +199,7 @@ func (c *copier) caughtUp(ctx context.Context, at time.Time) error {
 			return err
 		}
 		c.log.Info("a table is complete", "table", c.table)
-	case at.Sub(p.Current) > time.Hour: // seldom, because a write locks readers out of DuckDB
+	case at.Sub(p.Current) > min(time.Hour, goal.reliable/4): // seldom, because a write locks readers out of DuckDB
 		p.Current = at
 		return c.store(ctx, c.db, p, "")
 	}
@@ -206,6 +209,7 @@ func (c *copier) caughtUp(ctx context.Context, at time.Time) error {
 // extent describes a topic at one time.
 type extent struct {
 	at           time.Time
+	reliable     time.Duration   // how long the mirror may rely on tombstones
 	source       string          // as in progress
 	starts, ends map[int32]int64 // each partition's first offset and last stable offset
 }
@@ -228,5 +232,22 @@ func (c *copier) describe(ctx context.Context) (extent, error) {
 	}
 	starts.Each(func(o kadm.ListedOffset) { t.starts[o.Partition] = o.Offset })
 	ends.Each(func(o kadm.ListedOffset) { t.ends[o.Partition] = o.Offset })
-	return t, nil
+	t.reliable, err = c.reliableFor(ctx, admin)
+	return t, err
+}
+
+// reliableFor returns how long the mirror may rely on tombstones. It does not ask again after a denial, since the
+// brokers log each one.
+func (c *copier) reliableFor(ctx context.Context, admin *kadm.Client) (_ time.Duration, err error) {
+	var configs kadm.ResourceConfigs
+	if !c.denied {
+		configs, err = admin.DescribeTopicConfigs(ctx, c.topic)
+	}
+	if errors.Is(err, kerr.TopicAuthorizationFailed) {
+		c.denied = true
+		c.log.Warn("assuming that a topic keeps tombstones for a day: grant this program's Kafka user DescribeConfigs on it, and restart the program", "topic", c.topic)
+	} else if err != nil {
+		return 0, fmt.Errorf("read the topic's settings: %w", err)
+	}
+	return tombstones.Reliable(configs, c.topic, c.tombstones), nil
 }

@@ -21,7 +21,7 @@ type mirror struct {
 	topic, table string
 	keys, values []column
 	index        string        // a column that gets an index, if not empty
-	tombstones   time.Duration // how long the mirror relies on tombstones: half of the topic's delete.retention.ms
+	tombstones   time.Duration // how long the mirror relies on tombstones at most, whatever the topic's setting
 	// row returns a record's columns as SQL literals. For a tombstone, values is nil; a nil key skips the record.
 	row func(r *kgo.Record, partitions int) (key, values []string, err error)
 	// settles is set if a resize moves keys within the topic. It reports whether a record proves that all have moved.

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
@@ -90,6 +91,11 @@ func TestTotalsAreReadAgain(t *testing.T) {
 		"nothing happened":    {func(*kafka, *progress) {}, map[string]int64{"cat": 99, "erased": 1, "dog": 2}},
 		"tombstones are gone": {func(_ *kafka, p *progress) { p.Current = p.Current.Add(-24 * time.Hour) }, map[string]int64{"cat": 1, "dog": 2}},
 		"the end is lost":     {func(_ *kafka, p *progress) { p.Next[0] = 1000 }, map[string]int64{"cat": 1, "dog": 2}},
+		"the topic keeps tombstones for an hour": {func(k *kafka, p *progress) {
+			hour := []kadm.AlterConfig{{Name: "delete.retention.ms", Value: new("3600000")}}
+			kadm.NewClient(kafkatest.NewClient(k, k.opts...)).AlterTopicConfigs(k.Context(), hour, k.topics.Live)
+			p.Current = p.Current.Add(-time.Hour)
+		}, map[string]int64{"cat": 1, "dog": 2}},
 		"replaced, with valid offsets": {func(k *kafka, _ *progress) {
 			k.replaceLive(2)
 			k.write(kgo.TryCommit, k.totals(map[string]int64{"cat": 7})...)
