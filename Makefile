@@ -5,7 +5,7 @@ VIDEO  ?= 93f98662-8907-4f43-bb4c-280501481046 ## the video that is liked:  make
 PKG    ?= ./... ## the packages to test:  make test PKG=./likes
 PREFIX ?= ~/.local ## where the programs are installed, below DESTDIR if that is set:  make install PREFIX=/usr/local
 N      ?= 1 ## start processors 1 to N:  make start-processor N=3
-KAFKA_VERSION ?= ## the version of Apache Kafka, 4.1.1 or newer, by default the newest that is supported:  make start-kafka KAFKA_VERSION=4.1.1
+KAFKA_VERSION ?= ## the version of Apache Kafka; by default 4.2.1, or 4.4.0 if the existing data needs it:  make start-kafka KAFKA_VERSION=4.1.1
 BROKERS ?= ## 1 or 3 Kafka brokers:  make start-kafka BROKERS=3
 RUNNER ?= auto ## where programs run, docker or host:  make start-kafka RUNNER=host
 ARCH   ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of this machine:  make build-lambda ARCH=arm64
@@ -168,21 +168,22 @@ test-kafka-quick: deps ## the part of test-kafka that each change must pass, wit
 	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
 
 .PHONY: test-kafka
-test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
-	$(GO) test ./chaos -count 1 -timeout 20m -v -args -kafka -kills 10 -seed $(SEED)
+test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about twenty minutes
+	$(GO) test ./chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
 
 .PHONY: test-kafka-kills
 test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
 	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
-test-kafka-long: deps ## test-kafka in full, on the oldest and the newest Kafka that are supported; run it overnight
+test-kafka-long: deps ## test-kafka in full, on the oldest supported Kafka, the default and the newest; run it overnight
 	$(GO) test ./processor -count 1 -v -args -long
 	KAFKA_VERSION=4.1.1 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
+	KAFKA_VERSION=4.4.0 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 
 .PHONY: test-upgrade
-test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to the newest
+test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to KAFKA_VERSION
 	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 20m -v -args -kafka -long
 
 .PHONY: test-one-server
@@ -219,6 +220,10 @@ check-platform: ## check what would be deployed: template.yaml, serverless.yml, 
 test-platform: ## the manifests on a Kubernetes API server, check-platform, then the fleet in containers; needs micromamba, Docker and Node.js
 	@scripts/build/deps.sh go
 	@scripts/test/test-platform.sh
+
+.PHONY: test-kubernetes
+test-kubernetes: ## the manifests on the cluster of KUBECONFIG: lost pods and volumes, scaling, a bad rollout, a backup and a restore
+	@scripts/test/kubernetes.sh
 
 .PHONY: check
 check: deps ## format, vet, tidy, the linters of each language, the tests of scripts, import rules and links

@@ -100,8 +100,8 @@ func (w *world) replaceAPI() {
 }
 
 // TestBrokerUpgrade upgrades three brokers one after the other, from the Kafka version
-// oldestKafka to the newest version. Then it raises the cluster's feature levels, which changes
-// the transaction protocol. Meanwhile, two processors keep counting without a restart.
+// oldestKafka to KAFKA_VERSION or its default. Then it raises the cluster's feature levels, which
+// changes the transaction protocol. Meanwhile, two processors keep counting without a restart.
 func TestBrokerUpgrade(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false, "KAFKA_VERSION="+oldestKafka)
@@ -123,7 +123,7 @@ func TestBrokerUpgrade(t *testing.T) {
 		b.process.exitExpected = true
 		b.process.signal(syscall.SIGTERM)
 		likeUntil("the broker has stopped", func() bool { return !b.process.running() })
-		b.env = append(b.env, "KAFKA_VERSION=") // the newest
+		b.env = append(b.env, "KAFKA_VERSION="+os.Getenv("KAFKA_VERSION"))
 		b.launch()
 		likeUntil("all replicas are in sync", w.inSync)
 	}

@@ -2,7 +2,9 @@
 # Runs Kafka brokers as processes of this machine, from Kafka's own jars. Source this file after process.sh; do not run
 # it. $root must be the folder of the repository.
 
-version=${KAFKA_VERSION:-4.4.0} # docker-compose.yml has the same default
+# docker-compose.yml has the same two versions. "Kafka versions" in docs/running.md says why they differ.
+version=${KAFKA_VERSION:-4.2.1}
+newest=4.4.0
 host=${KAFKA_HOST:-127.0.0.1}
 port=${KAFKA_PORT:-9094}
 controller_port=${KAFKA_CONTROLLER_PORT:-$((port - 1))}
@@ -30,6 +32,37 @@ nodes_of_data() {
   if [ -e "$(folder 2)/topics" ] || [ -e "$(folder 3)/topics" ]; then have=3; elif [ -e "$(folder 1)/topics" ]; then have=1; fi
   [ "${BROKERS:-$have}" = "$have" ] || die "the data in $data was written with BROKERS=$have: delete it with make clean-data, or name another folder with KAFKA_DATA="
   printf '%d\n' "$have"
+}
+
+# is_newer FOLDER… reports whether a broker's data needs Kafka 4.3 or newer: whether its log of metadata sets the
+# feature metadata.version to 30 (octal 036) or more. docker-compose.yml repeats this check.
+is_newer() {
+  LC_ALL=C grep -q $'\021metadata.version[\036-\177]' < <(
+    for each; do cat "$each"/__cluster_metadata-0/*.{checkpoint,log} || true; done 2>/dev/null |
+      LC_ALL=C tr -d '\000\200-\377' 2>/dev/null
+  )
+}
+
+# volumes_are_newer PROJECT is like is_newer, for the brokers of a compose project.
+volumes_are_newer() {
+  local volume image mounts=()
+  for volume in "$1"_kafka{,-2,-3}; do
+    ! docker volume inspect "$volume" >/dev/null 2>&1 || mounts+=(--volume "$volume:/brokers/$volume:ro")
+  done
+  [ ${#mounts[@]} != 0 ] || return
+  image=$(docker image ls --quiet apache/kafka | sed -n 1p) # any version will do, so avoid a download
+  docker run --rm --network none "${mounts[@]}" --entrypoint bash "${image:-apache/kafka:$version}" \
+    -c "$(declare -f is_newer); is_newer /brokers/*"
+}
+
+# fit_version COMMAND… switches to the newest Kafka if COMMAND reports data that $version cannot read. It exits instead
+# if the user has chosen the version.
+fit_version() {
+  case $version in 3.* | 4.[012].*) "$@" || return 0 ;; *) return 0 ;; esac
+  [ -z "${KAFKA_VERSION:-}" ] ||
+    die "Kafka $version cannot read the data that a newer Kafka wrote here: set KAFKA_VERSION=$newest, or unset it"
+  say "the existing data needs Kafka $newest" >&2
+  version=$newest jars=$root/dist/kafka/$newest
 }
 
 # settings_of N BROKERS fills the array $settings with the settings that broker N needs wherever it runs: on the host

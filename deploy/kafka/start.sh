@@ -4,7 +4,7 @@
 #
 #   RUNNER            docker, host (Kafka's own jars, fetched by Maven, on this machine's Java), or auto (default):
 #                     auto chooses docker if Docker and compose work and the image is available, and host otherwise
-#   KAFKA_VERSION     4.1.1 or newer (the default is in nodes.sh); an older version cannot use the data of a newer one
+#   KAFKA_VERSION     by default 4.2.1, or 4.4.0 if the existing data needs it
 #   BROKERS           1, or 3 to survive the loss of a broker; by default as many as last time, or 1 at the first start
 #   KAFKA_PORT        the port on 127.0.0.1 (9094); three brokers also use the next two ports
 #   KAFKA_HEAP        limit of each broker's Java heap (1g)
@@ -29,10 +29,17 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/lib/fleet.sh"
 . "$root/deploy/kafka/nodes.sh"
 
-image=apache/kafka:$version
 runner=${RUNNER:-auto}
 container=${KAFKA_CONTAINER:-}
 wait=${KAFKA_WAIT:-120}
+
+# choose_image sets $image to a Kafka that can read the compose project's volumes.
+choose_image() {
+  image=$(
+    [ -n "$container" ] || fit_version volumes_are_newer "$(fleet_project)"
+    say "apache/kafka:$version"
+  ) || exit
+}
 
 # choose_runner turns RUNNER=auto into "docker" or "host", and fails if an explicit choice is not possible. If Kafka
 # already runs on the host, it chooses "host".
@@ -40,12 +47,22 @@ choose_runner() {
   case $runner in
     auto)
       runner=host
-      if ((running == 0)) && has_docker && { [ -n "$container" ] || has_compose; } && has_images "$image"; then runner=docker; fi
+      if ((running == 0)) && has_docker && { [ -n "$container" ] || has_compose; }; then
+        choose_image
+        ! has_images "$image" || runner=docker
+      fi
       ;;
-    docker) need_docker "$image" ;;
+    docker) choose_image; need_docker "$image" ;;
     host) ;;
     *) die "RUNNER=$runner: expected docker, host or auto" ;;
   esac
+}
+
+# announce VERSION DETAILS says which Kafka starts, and warns if that version can lose the markers of transactions.
+announce() {
+  say "starting Kafka $1 ($2)"
+  [[ $1 != 4.[34].* ]] ||
+    say "warning: a crash of Kafka $1 can stop counting, or double likes: see \"Kafka versions\" in docs/running.md" >&2
 }
 
 # in_fleet starts the brokers of the compose project. Other containers in the Docker network main-net reach the
@@ -55,7 +72,8 @@ in_fleet() {
   project=$(fleet_project)
   [ "$project" = "${fleets[0]}" ] || services+=(kafka-2 kafka-3)
   [ -n "$(fleet_containers "$project" kafka)" ] || free_port
-  say "starting Kafka $version (docker, ${#services[@]} of ${#services[@]} brokers)"
+  export KAFKA_VERSION=${image#*:}
+  announce "$KAFKA_VERSION" "docker, ${#services[@]} of ${#services[@]} brokers"
   export KAFKA_PORT=$port KAFKA_PORT_2=$((port + 1)) KAFKA_PORT_3=$((port + 2))
   "$root/scripts/run/compose.sh" --progress quiet up --detach --wait --wait-timeout "$wait" "${services[@]}" ||
     die "Docker could not start Kafka: see above and docker compose -p $project logs kafka; RUNNER=host needs no Docker"
@@ -88,6 +106,7 @@ alone() {
 # on_host starts the brokers that are not running.
 on_host() {
   local i brokers
+  fit_version is_newer "$data"{,-2,-3}/topics
   if [ "${KAFKA_FOREGROUND:-}" = 1 ]; then
     need_java
     fetch_jars
@@ -102,7 +121,7 @@ on_host() {
   ((running > 0)) || free_port
   need_java
   fetch_jars
-  say "starting Kafka $version (host, $((brokers - running)) of $brokers brokers)"
+  announce "$version" "host, $((brokers - running)) of $brokers brokers"
   for ((i = 1; i <= brokers; i++)); do
     RUN=$(folder $i)
     process_pid kafka >/dev/null && continue

@@ -30,8 +30,8 @@ x-program: &program
 services:
   kafka:
     <<: *service
-    # Not 4.4.0: see "Kafka versions" in docs/running.md.
-    image: apache/kafka:4.1.1
+    # Not the newest: see "Kafka versions" in docs/running.md.
+    image: apache/kafka:4.2.1
     stop_grace_period: 60s
     environment:
       KAFKA_HEAP_OPTS: -Xms128m -Xmx384m -XX:+ExitOnOutOfMemoryError

@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>4.1.1</version> <!-- not 4.4.0: see "Kafka versions" in docs/running.md -->
+      <version>4.2.1</version> <!-- not the newest: see "Kafka versions" in docs/running.md -->
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

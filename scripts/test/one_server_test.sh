@@ -33,6 +33,7 @@ test_caddy_reaches_every_program() {
 test_both_runners_have_the_same_kafka() {
   local version
   version=$(sed -n 's|.*image: apache/kafka:||p' $files/compose.yml)
+  want "the default of make" "$(grep ^version= deploy/kafka/nodes.sh)" "*:-$version}"
   want pom.xml "$(grep -A 1 kafka_2 $files/pom.xml)" "*>$version<*"
   want kafka.sha256 "$(found 'kafka_2.*' $files/kafka.sha256)" "kafka_2.13-$version.jar"
 }
