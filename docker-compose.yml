@@ -13,8 +13,9 @@
 #   dashboards   http://localhost:3030; Prometheus is on port 9090. Both need --profile monitoring
 #
 # Settings come from config/.env.prod. If config/.env exists, its settings take precedence. The settings in this file
-# override both files. With RUNNER=docker, the Makefile uses this compose project, so you can mix make and
-# docker compose commands. deploy/docker/three.yml is the same fleet with three brokers.
+# override both files, and so do the shell's values of those in deploy/docker/shell.env, such as KAFKA_BROKERS for your
+# own Kafka. With RUNNER=docker, the Makefile uses this compose project, so you can mix make and docker compose
+# commands. deploy/docker/three.yml is the same fleet with three brokers.
 #
 # By default, anybody who reaches port 3000 may add or remove any number of likes. To prevent that, copy the settings
 # under "Who may like" from config/.env.prod to config/.env, which neither git nor an image takes in, and run "up" again.
@@ -33,9 +34,14 @@ x-program: &program
   <<: *service
   networks: [main-net]
   depends_on: {kafka: {condition: service_healthy}}
-  env_file: [config/.env.prod, {path: "${ENV_FILE:-config/.env}", required: false}]
+  env_file:
+    - deploy/docker/shell.env
+    - config/.env.prod
+    - {path: "${ENV_FILE:-config/.env}", required: false}
+    - deploy/docker/shell-wins.env
   environment: &environment
-    KAFKA_BROKERS: kafka.broker.1.local:9092
+    KAFKA_BROKER_URL: &bundled kafka.broker.1.local:9092 # applies unless KAFKA_BROKERS is set
+    COUNTER_LOCALHOST_BROKERS: *bundled
     COUNTER_ADMIN_ADDR: ":9100" # for Prometheus, and for gateways, which read viewers' likes from processors
   read_only: true
   cap_drop: [ALL]
@@ -56,7 +62,6 @@ x-gateway: &gateway
     <<: *environment
     COUNTER_GATEWAY_ADDR: ":8000"
     COUNTER_GATEWAY_PEERS: gateway-1:8000,gateway-2:8000 # lets the gateways run behind one load balancer
-    COUNTER_PAGE_API: ":${API_PORT:-3000}/dev"
 
 x-monitoring: &monitoring
   <<: *service
@@ -70,7 +75,20 @@ x-monitoring: &monitoring
 services:
   kafka:
     <<: *service
-    image: apache/kafka:${KAFKA_VERSION:-4.4.0}
+    image: apache/kafka:${KAFKA_VERSION:-4.2.1} # not the newest: see "Kafka versions" in docs/running.md
+    # Keep an older Kafka away from the data of 4.3 or newer. is_newer in deploy/kafka/nodes.sh explains the check.
+    command:
+      - bash
+      - -c
+      - |
+        case ${KAFKA_VERSION:-4.2.1} in 3.* | 4.[012].*)
+          if cat "$$KAFKA_LOG_DIRS"/__cluster_metadata-0/*.{checkpoint,log} 2>/dev/null |
+            LC_ALL=C tr -d '\000\200-\377' | LC_ALL=C grep -q $$'\021metadata.version[\036-\177]'; then
+            echo "A newer Kafka wrote this volume, which is unchanged. Start it with: KAFKA_VERSION=4.4.0 docker compose up"
+            exit 1
+          fi
+        esac
+        exec /etc/kafka/docker/run
     hostname: kafka.broker.1.local
     mem_limit: 2g # room for the Java heap (KAFKA_HEAP_OPTS) and for the page cache
     networks: {main-net: {aliases: [kafka.broker.1.local]}}

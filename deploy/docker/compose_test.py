@@ -8,6 +8,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import tempfile
 import unittest
 
 import yaml
@@ -18,15 +19,18 @@ REPLICAS = {"docker-compose.yml": 2, "deploy/docker/three.yml": 3}
 # The folders that images declare as VOLUME: without a mount, each becomes an anonymous volume.
 VOLUMES = {"kafka": {"/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"}, "prometheus": {"/prometheus"}}
 PROFILES = {"counter": ["operator"], "prometheus": ["monitoring"], "grafana": ["monitoring"]}
+HAS_COMPOSE = shutil.which("docker") and subprocess.run(["docker", "compose", "version"], capture_output=True).returncode == 0
+needs_compose = unittest.skipUnless(HAS_COMPOSE, "LOADER reads neither the environment nor env_file")
 
 
-def resolved(file):
+def resolved(file, **shell):
     """Returns the file as docker compose reads it. If docker compose is missing, LOADER reads the file."""
-    if shutil.which("docker") and subprocess.run(["docker", "compose", "version"], capture_output=True).returncode == 0:
+    if HAS_COMPOSE:
         command, folder = ["docker", "compose", "--profile", "*", "--file", file, "config"], ROOT
     else:
         command, folder = ["go", "run", LOADER, pathlib.Path(file).name], (ROOT / file).parent
-    return yaml.safe_load(subprocess.run(command, cwd=folder, stdout=subprocess.PIPE, check=True).stdout)
+    env = {name: value for name, value in os.environ.items() if not name.startswith(("KAFKA_BROKER", "COUNTER_"))} | shell
+    return yaml.safe_load(subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE, check=True).stdout)
 
 
 def environment(service):
@@ -60,6 +64,42 @@ class Compose(unittest.TestCase):
         for where, name, service in self.services():
             if name.startswith("kafka"):
                 self.assertEqual(service["image"], f"apache/kafka:{version}", where)
+
+    @needs_compose
+    def test_kafka_keeps_away_from_newer_data(self):
+        for version, level, starts in [("", 29, True), ("", 30, False), ("4.1.1", 33, False), ("4.4.0", 33, True)]:
+            with self.subTest(version=version, level=level), tempfile.TemporaryDirectory() as data:
+                log = pathlib.Path(data, "__cluster_metadata-0/0.log")
+                log.parent.mkdir()
+                log.write_bytes(b"\xff\x11metadata.version\0" + bytes([level]))
+                *shell, script = resolved("docker-compose.yml", KAFKA_VERSION=version)["services"]["kafka"]["command"]
+                script = script.replace("$$", "$").replace("/etc/kafka/docker/run", "true")
+                run = subprocess.run([*shell, script], env=os.environ | {"KAFKA_LOG_DIRS": data}, capture_output=True)
+                self.assertEqual(run.returncode == 0, starts, run)
+
+    @needs_compose
+    def test_settings_come_from_the_shell_or_the_file(self):
+        own = {"KAFKA_BROKERS": "own:9092", "COUNTER_PAGE_API": ":3001"}
+        own |= {"COUNTER_KAFKA_PASSWORD": 'a #"$b}', "COUNTER_KAFKA_TLS_KEY": "a\nb"}
+        text = "".join(f"{name}='{value}'\n" for name, value in own.items())
+        bundled = {"KAFKA_BROKERS": "", "COUNTER_PAGE_API": ":3000/dev"}
+        cases = [((ROOT / "config" / sample).read_text(), {}, bundled) for sample in (".env.dev", ".env.prod")]
+        cases += [(text, {}, own), ("", own, own), ("KAFKA_BROKERS=other:9092", own, own)]
+        for file in REPLICAS:
+            for number, (content, shell, want) in enumerate(cases):
+                with self.subTest(file=file, case=number), tempfile.NamedTemporaryFile() as settings:
+                    pathlib.Path(settings.name).write_text(content)
+                    services = resolved(file, ENV_FILE=settings.name, **shell)["services"]
+                    for name in ("processor", "api", "gateway-1", "gateway-2", "counter"):
+                        got = environment(services[name])
+                        self.assertEqual({each: got[each].replace("$$", "$") for each in want}, want, name)
+                        self.assertRegex(got["KAFKA_BROKER_URL"], "^kafka.broker.1.local:9092", name)
+                        self.assertEqual(got["COUNTER_LOCALHOST_BROKERS"], got["KAFKA_BROKER_URL"], name)
+
+    def test_counter_sorts_on_a_disk(self):
+        for file, config in self.files.items():
+            mounts = [(each["type"], each["target"]) for each in config["services"]["counter"]["volumes"]]
+            self.assertIn(("volume", "/tmp"), mounts, file)
 
     def test_comes_back_after_a_reboot(self):
         for where, name, service in self.services():

@@ -23,7 +23,8 @@ x-program: &program
     kafka-2: {condition: service_healthy}
     kafka-3: {condition: service_healthy}
   environment: &three
-    KAFKA_BROKERS: kafka.broker.1.local:9092,kafka.broker.2.local:9092,kafka.broker.3.local:9092
+    KAFKA_BROKER_URL: &bundled kafka.broker.1.local:9092,kafka.broker.2.local:9092,kafka.broker.3.local:9092
+    COUNTER_LOCALHOST_BROKERS: *bundled
     COUNTER_REPLICATION: 3
 
 services:

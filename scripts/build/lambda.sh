@@ -31,8 +31,8 @@ folder=${2:-dist/videos}
 # The executable does not depend on this machine's C library, paths or git state. The build tag lambda.norpc
 # leaves out the RPC protocol that only Lambda's retired go1.x runtime used.
 mkdir -p "$folder"
-CGO_ENABLED=0 GOOS=$system GOARCH=$goarch GOFLAGS='' \
-  go build -buildvcs=false -tags lambda.norpc -trimpath \
+CGO_ENABLED=0 GOOS=$system GOARCH=$goarch GOFLAGS='' scripts/build/progress.sh "building the Lambda: a minute the first time" \
+  go build -v -buildvcs=false -tags lambda.norpc -trimpath \
   -ldflags "-s -w -X main.version=${VERSION:-development} -X main.commit=${COMMIT:-unknown}" -o "$folder/bootstrap" ./functions
 go run github.com/aws/aws-lambda-go/cmd/build-lambda-zip -o "$folder.zip" "$folder/bootstrap" 2>&1 |
   sed '/ wrote /d' >&2

@@ -61,8 +61,8 @@ has_images() {
   local image
   for image in "$@"; do
     docker image inspect "$image" >/dev/null 2>&1 && continue
-    say "pulling $image"
-    docker pull -q "$image" || return 1
+    say "pulling $image" >&2
+    docker pull "$image" >&2 || return 1
   done
 }
 
@@ -71,4 +71,26 @@ need_docker() {
   has_docker || die "RUNNER=docker, but no Docker engine answers: start it, or try RUNNER=host"
   has_compose || die "RUNNER=docker, but docker compose 2 is missing, https://docs.docker.com/compose/install: install it, or try RUNNER=host"
   has_images "$@" || die "RUNNER=docker, but there is no image $* and it cannot be pulled: try RUNNER=host"
+}
+
+# outside_brokers LIST prints a list of brokers, unless containers take it to mean the Kafka of the compose project.
+# They do so if it names only that Kafka, or localhost: see COUNTER_LOCALHOST_BROKERS in docs/settings.md.
+outside_brokers() {
+  local broker brokers
+  local bundled='^(kafka://)?(localhost|127\.[0-9.]+|0\.0\.0\.0|\[::1?\]|kafka\.broker\.[123]\.local)?(:[0-9]+)?$'
+  read -ra brokers <<<"$(tr 'A-Z,;\n' 'a-z   ' <<<"$1")"
+  for broker in ${brokers[@]+"${brokers[@]}"}; do
+    [[ $broker =~ $bundled ]] || { printf '%s\n' "$1"; return; }
+  done
+}
+
+# inline_certificates replaces the paths in the TLS settings with the text of their files. A mount would not do: the
+# containers' user may not read a private key. A system's bundle is too long for a variable, and the images have one.
+inline_certificates() {
+  local name text
+  for name in COUNTER_KAFKA_TLS_{CA,CERT,KEY}; do
+    [ -f "${!name:-}" ] || continue
+    text=$(<"${!name}")
+    ((${#text} > 100000)) || export "$name=$text"
+  done
 }

@@ -3,11 +3,15 @@
 #
 #   BROKERS     1 (docker-compose.yml) or 3 (deploy/docker/three.yml); by default, as many as the running fleet has
 #
-# The script sets variables that a compose file cannot compute: the version and commit of the images, and whether
-# somebody has created the network main-net by hand. Compose must use such a network as it is, and never remove it.
+# The script sets variables that a compose file cannot compute: the version and commit of the images, the version of
+# Kafka that the volumes need, the text of certificates, and whether somebody has created the network main-net by hand.
+# Compose must use such a network as it is, and never remove it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
 . scripts/lib/fleet.sh
+root=$PWD
+. deploy/kafka/nodes.sh
 
 network=${NETWORK:-main-net}
 project=$(fleet_project)
@@ -24,5 +28,11 @@ if git rev-parse --git-dir >/dev/null 2>&1; then
   COMMIT=${COMMIT:-$(git rev-parse HEAD)}
   export VERSION COMMIT
 fi
+
+if [[ -z ${KAFKA_VERSION:-} && " $* " == *" up "* && " $* " != *" --no-deps "* ]]; then
+  fit_version volumes_are_newer "$project"
+  export KAFKA_VERSION=$version
+fi
+inline_certificates
 
 exec docker compose --project-name "$project" --file "$file" "$@"

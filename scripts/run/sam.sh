@@ -9,13 +9,14 @@
 # The Lambda answers at http://localhost:3001, without the stage in the path. Build it first:
 #   scripts/build/lambda.sh $(uname -m) dist/sam-local/videos
 # The Lambda finds Kafka on the network main-net. Start Kafka with "make start-kafka RUNNER=docker" or
-# "docker compose up". A variable of this machine, such as COUNTER_ANONYMOUS, overrides the one that template.yaml gives
+# "docker compose up". A variable of this machine, such as KAFKA_BROKERS, overrides the one that template.yaml gives
 # the Lambda. The container has none of this machine's files, so give COUNTER_TOKEN_KEYS as JSON.
 #   LAMBDA_RUNTIME  provided.al2 (default) or provided.al2023
 #   PORT            3001
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+. scripts/lib/fleet.sh
 
 release=1.170.0 # the version of sam to fetch; it is pinned because the rules for checking templates vary by version
 
@@ -65,9 +66,9 @@ sam=sam
 command -v sam >/dev/null || need_sam
 [ "${1:-}" != check ] || exit 0
 
-# The addresses in this machine's KAFKA_BROKERS do not work in a container. Unset the
-# variable, because sam would otherwise prefer it to the template's parameter KafkaBrokers.
-unset KAFKA_BROKERS
+# sam prefers this variable to the template's parameter KafkaBrokers, but localhost does not work in a container.
+[ -n "$(outside_brokers "${KAFKA_BROKERS:-}")" ] || unset KAFKA_BROKERS
+inline_certificates
 exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file dist/sam-local/videos.yaml \
   --docker-network "$network" --port "$port" \
   --parameter-overrides "KafkaBrokers=kafka.broker.1.local:9092 LambdaRuntime=${LAMBDA_RUNTIME:-provided.al2}" "$@"

@@ -7,10 +7,10 @@
 #                                         keeps its state in data/processor-i, or in the Docker volume "processors"
 #
 #   RUNNER      host: run processes on this machine. They outlive the terminal; logs and pids are in data/run.
-#               docker: run containers of the compose project. They get their settings from config/.env, and not
-#               from this script's environment.
-#               auto (default): docker if the compose project's Kafka is running, otherwise host
-#   START_WAIT  seconds to wait for each program (60; for containers 600, since images may have to be built)
+#               docker: run containers of the compose project. They get their settings from config/.env, and only
+#               those in deploy/docker/shell.env from this script's environment.
+#               auto (default): docker if the compose project's Kafka or processors are running, otherwise host
+#   START_WAIT  seconds to wait for each program (60; for containers 600)
 #   FOREGROUND  1: start only the first program that is not running yet; it logs to this terminal, and ends on Ctrl-C
 #
 # Settings come from the environment (make runs this under scripts/run/env.sh). If make start-kafka has started three
@@ -25,12 +25,16 @@ root=$PWD
 
 RUN=data/run
 wait=${START_WAIT:-60}
+project=$(fleet_project)
 
 # choose_runner sets $runner to "docker" or "host", according to RUNNER.
 choose_runner() {
   runner=${RUNNER:-auto}
   case $runner in
-    auto) runner=host; [ -z "$(fleet_containers "$(fleet_project)" kafka)" ] || ! has_compose || runner=docker ;;
+    auto)
+      runner=host
+      [ -z "$(fleet_containers "$project" kafka)$(fleet_containers "$project" processor)" ] || ! has_compose || runner=docker
+      ;;
     docker) need_docker golang:1.26-bookworm ;;
     host) ;;
     *) die "RUNNER=$runner: expected docker, host or auto" ;;
@@ -44,17 +48,59 @@ brokers_of_three() {
   export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=3
 }
 
+# setting_of SERVICE NAME prints a setting of the service's newest container. It fails if there is no container.
+setting_of() {
+  local id
+  id=$(fleet_containers "$project" "$1" --all | sed -n 1p)
+  [ -n "$id" ] && docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$id" | sed -n "s/^$2=//p"
+}
+
+# check_brokers SERVICE exits if the service has containers on another Kafka, and warns of brokers that containers skip.
+check_brokers() {
+  local used
+  if used=$(setting_of "$1" KAFKA_BROKERS); then
+    used=$(outside_brokers "$used")
+    [ "$used" = "$outside" ] ||
+      die "the containers of $1 use ${used:-the bundled Kafka}, not ${outside:-the bundled Kafka}: change KAFKA_BROKERS, or run make stop-${1%-1} first"
+  fi
+  [ -z "$outside" ] || return 0
+  if [ -n "${KAFKA_BROKERS:-}" ]; then
+    say "in containers, KAFKA_BROKERS=$KAFKA_BROKERS means the bundled Kafka; for another one on this machine, add RUNNER=host"
+  elif [ -n "$(outside_brokers "${KAFKA_BROKER_URL:-}")" ]; then
+    say "containers ignore KAFKA_BROKER_URL, and use the bundled Kafka; for your own, set KAFKA_BROKERS=$KAFKA_BROKER_URL"
+  fi
+}
+
 # in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
 # Running containers stay as they are, even if there are more than N.
 in_fleet() {
-  local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) project running count=${2:-1}
-  project=$(fleet_project)
+  local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) outside running count=${2:-1}
+  outside=$(outside_brokers "${KAFKA_BROKERS:-}")
+  check_brokers "$1"
   running=$(fleet_containers "$project" "$1" | wc -l)
-  if ((running < count)); then flags+=(--build); else count=$running; fi
+  if ((running < count)); then
+    say "building the image of $1: several minutes the first time"
+    scripts/run/compose.sh build "$1" || die "the image of $1 could not be built: see above"
+    say "starting $1 on ${outside:-the bundled Kafka}"
+  else
+    count=$running
+  fi
   # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
-  [ -z "$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
-  scripts/run/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1" || die "the containers of $1 did not start: see above and make logs"
+  [ -z "$outside$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
+  if ! scripts/run/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1"; then
+    scripts/run/compose.sh logs --tail 5 "$1" >&2
+    die "the containers of $1 did not start: see above and make logs; after changing a setting, run make stop-${1%-1} first"
+  fi
   say "$1: ready, $count in containers; log: make logs"
+}
+
+# note_page_api says where the page of the gateway's container sends likes, and how to change that.
+note_page_api() {
+  local api
+  api=$(setting_of gateway-1 COUNTER_PAGE_API)
+  say "the page sends likes to $api"
+  [ "$api" = "${COUNTER_PAGE_API:=:3001}" ] ||
+    say "if your API or sam local is at $COUNTER_PAGE_API: make stop-gateway start-gateway COUNTER_PAGE_API=$COUNTER_PAGE_API"
 }
 
 # start NAME DIRECTORY COMMAND starts a program with its state in DIRECTORY, and waits until it is ready.
@@ -134,12 +180,12 @@ case ${1:-} in
   *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
 esac
 choose_runner
-brokers_of_three
+[ "$runner" = docker ] || brokers_of_three
 case $1-$runner in
   api-host) start api "$state" dist/functions ;;
   api-docker) in_fleet api ;;
   gateway-host) start gateway "$state" dist/gateway ;;
-  gateway-docker) in_fleet gateway-1 ;;
+  gateway-docker) in_fleet gateway-1; note_page_api ;;
   processor-host)
     for ((i = 1; i <= ${2:-1}; i++)); do start "processor-$i" "$state/processor-$i" dist/processor; done
     note_surplus "${2:-1}"

@@ -4,6 +4,7 @@ unset MAKEFLAGS MFLAGS MAKELEVEL # otherwise, under make check, a nested make wo
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+. scripts/lib/fleet.sh
 . scripts/lib/testing.sh
 
 # The function "running" starts a process under the name $1, as scripts/run/start.sh would.
@@ -86,6 +87,37 @@ test_one_admin_address_is_for_one_program() {
   want "a second program" "$(script env COUNTER_ADMIN_ADDR=127.0.0.1:$port scripts/run/start.sh processor)" \
     "processor-1 is not started: COUNTER_ADMIN_ADDR=127.0.0.1:$port is in use: unset it*"
   kill $!
+}
+
+# kafka_on LEVEL [VARIABLE…] prints the command that starts Kafka on data with this metadata.version, in octal. The
+# second record is a broker's registration, which names the range of levels that it supports.
+kafka_on() {
+  local topics=$dir/data/kafka/topics
+  mkdir -p "$topics/__cluster_metadata-0"
+  touch "$topics/meta.properties"
+  printf '\377\021metadata.version\0%b\0\021metadata.version\0\7\0\41' "\\0$1" >"$topics/__cluster_metadata-0/0.log"
+  script env -u KAFKA_VERSION -u KAFKA_DATA KAFKA_FOREGROUND=1 "${@:2}" deploy/kafka/start.sh
+}
+
+test_kafka_has_the_version_that_its_data_needs() {
+  machine versions
+  mkdir -p "$dir"/dist/kafka/{4.2.1,4.3.1,4.4.0}
+  printf '#!/bin/sh\necho version \\"17\\" "$@"\n' >"$dir/bin/java"
+  chmod +x "$dir/bin/java"
+  want "data of 4.1" "$(kafka_on 33)" "*/kafka/4.2.1/*"
+  want "data of 4.2" "$(kafka_on 35)" "*/kafka/4.2.1/*"
+  want "data of 4.3" "$(kafka_on 36)" "*/kafka/4.4.0/*"
+  want "data of 4.4" "$(kafka_on 41)" "*/kafka/4.4.0/*"
+  want "a chosen version" "$(kafka_on 36 KAFKA_VERSION=4.3.1)" "*/kafka/4.3.1/*"
+  want "a version that is too old" "$(kafka_on 41 KAFKA_VERSION=4.2.1)" "*set KAFKA_VERSION=4.4.0*"
+}
+
+test_localhost_means_the_bundled_kafka() {
+  local list
+  for list in "" :9094 kafka://LOCALHOST:9094 "127.0.0.1:9094; [::1]:9095" kafka.broker.1.local:9092; do
+    want "$list" "$(outside_brokers "$list")" ""
+  done
+  for list in one localhost.example:9092 localhost:9094,two:9092; do want "$list" "$(outside_brokers $list)" $list; done
 }
 
 run_tests

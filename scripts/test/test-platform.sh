@@ -4,7 +4,8 @@
 # container. Meanwhile, one processor is killed with -9. The judge (chaos/judge) reads all topics from their first
 # record on, recounts the likes, and compares its counts with the likes that were acknowledged. The script also checks
 # the totals that the two gateways show.
-# platform/ has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
+# platform/ has the other checks: the images of both architectures, recorded events, an outage, Prometheus,
+# and other Kafkas.
 # The script first applies the manifests to a Kubernetes API server, which needs no Docker. It then runs
 # make check-platform, and the Go tests of features that the containers do not exercise. At the end, it lists the checks
 # that this machine could not run.
@@ -23,6 +24,7 @@ need curl "apt-get install curl"
 
 dir=$(mktemp -d)
 RUN=$dir
+unset KAFKA_BROKERS "${!COUNTER_@}" # or the containers would use the Kafka of this shell
 likes=${LIKES:-150}
 settle=90 # seconds for the last window (ten panes of two seconds) to become final, even on a slow machine
 export FLEET=distributed-counter-test-$$ NETWORK=counter-test-$$ SUBNET=172.31.$(($$ % 256)).0/24 ENV_FILE=$dir/env BROKERS=1
@@ -65,7 +67,7 @@ cleanup() {
     compose unpause kafka 2>/dev/null || true
   fi
   remove_emulated
-  compose --profile monitoring down --volumes --timeout 30 >/dev/null 2>&1 || say "the test's fleet was left behind; this command removes it: docker compose -p $FLEET down --volumes"
+  compose --profile '*' down --volumes --timeout 30 >/dev/null 2>&1 || say "the test's fleet was left behind; this command removes it: docker compose -p $FLEET down --volumes"
   rm -rf "$dir"
 }
 trap cleanup EXIT
@@ -234,9 +236,10 @@ say "after --scale, three processors are running, each with a folder of its own"
 
 count_emulated
 
-compose --profile monitoring down --volumes --timeout 30 || die "the fleet did not stop"
+compose --profile '*' down --volumes --timeout 30 || die "the fleet did not stop"
 left=$(docker ps --all --quiet --filter "label=com.docker.compose.project=$FLEET"; docker network ls --quiet --filter "name=$NETWORK"; volumes | comm -13 "$dir/volumes" -)
 [ -z "$left" ] || die "docker compose down left behind: $left"
 say "docker compose down left no container, network or volume behind"
+scripts/test/platform/kafka.sh
 printf 'not tried: %s\n' "${untried[@]}"
 say "make test-platform: passed in $SECONDS s"
