@@ -244,3 +244,32 @@ func FuzzTable(f *testing.F) {
 		}
 	})
 }
+
+// A table is damaged while its store is open. No scan may take the damage for the end of the data.
+func TestScansReportDamage(t *testing.T) {
+	race.SkipSlow(t)
+	dir, reported := written(t), 0
+	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))
+	for i := range 10 * len(tables) {
+		copied := t.TempDir()
+		copyDir(t, dir, copied)
+		s, err := newShared(t, small).Open(copied)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// A compaction may have replaced the table.
+		if f, err := os.OpenFile(filepath.Join(copied, filepath.Base(tables[i/10])), os.O_WRONLY, 0); err == nil {
+			f.WriteAt([]byte("damage"), int64(len(readFile(t, tables[i/10]))*(i%10)/12))
+			f.Close()
+		}
+		if _, err := readHistory(s); errors.Is(err, state.ErrDamaged) {
+			reported++
+		} else if err != nil {
+			t.Errorf("damage %d: %v", i, err)
+		}
+		s.Close()
+	}
+	if reported == 0 {
+		t.Error("no damage was reported")
+	}
+}

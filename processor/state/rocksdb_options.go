@@ -74,6 +74,9 @@ func newRocksShared(c Config) *rocksShared {
 		ingestFrom: max(c.WriteBufferBytes/ingestShare, leastIngested),
 	}
 	keepSmall(s.closed)
+	// Only rows are deleted in ranges. In older versions of RocksDB, the code for such ranges drops the error of a
+	// table that cannot be read, so that its videos would seem to have no counts.
+	s.read.SetIgnoreRangeDeletions(true)
 	s.write.DisableWAL(true)
 	s.table = tableOptions(s.cache)
 	s.options = options(c.WriteBufferBytes)

@@ -34,6 +34,7 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 	o.SetReadaheadSize(scanReadahead)
 	// Keep the cache free for videos. Caching rows gains little: a pane is read only a few times in ten minutes.
 	o.SetFillCache(false)
+	o.SetIgnoreRangeDeletions(p >= r.kept) // for the same reason as in the options that videos are read with
 	rows := &rocksRows{store: r, options: o, it: r.db.NewIterator(o)}
 	r.rows[rows] = struct{}{}
 	if after == "" {
