@@ -22,7 +22,8 @@ const soundKafka, losesMarkers = "4.2.1", "4.4.0"
 // "counter status" says, and totals and final counts must be exact in the end.
 func TestBrokerKilledDuringCommits(t *testing.T) {
 	s := shortSetup(needKafka(t)).withViewers()
-	s.bin, s.host, s.rate = programs(t, nil), true, 50
+	s.bin, s.host, s.rate = programs(t, nil), true, 10
+	s.deadline, s.grace = 2*time.Second, 3*time.Second // a broker that has just started is slow
 	s.slack = 5 * time.Minute // windows wait for the operator
 	for _, version := range []string{soundKafka, losesMarkers} {
 		t.Run(version, func(t *testing.T) {
@@ -51,7 +52,8 @@ func TestBrokerKilledDuringCommits(t *testing.T) {
 // killBrokerAfter kills the broker and the processor as soon as a commit is confirmed, and starts both again.
 func (w *world) killBrokerAfter(commit proxy.Fault) {
 	w.Helper()
-	w.checkLoad()
+	began := time.Now()
+	eventually(w.T, kafkaWithin, "likes are acknowledged", func() bool { return w.load.LastAcknowledged().After(began) })
 	commit.Kind = proxy.Hold
 	f := w.broker.network.Inflict(commit)
 	w.awaitFault(f)

@@ -162,10 +162,14 @@ func (t *pairTopic) row(r *seen) {
 func (t *pairTopic) position(r *seen) error {
 	var p struct {
 		Next, Pairs int64
+		Refill      bool
 		Closed      []struct{ Purged bool }
 	}
 	if err := json.Unmarshal(r.Value, &p); err != nil || p.Next < t.next {
 		return fmt.Errorf("I13: the position %s is malformed or goes back", r.Value)
+	}
+	if p.Refill {
+		return nil // more rows follow
 	}
 	if err := t.inTime(p.Next, r.settled); err != nil {
 		return err

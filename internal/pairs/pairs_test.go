@@ -104,7 +104,11 @@ func TestRecordedPosition(t *testing.T) {
 	if got, err := pairs.ParsePosition([]byte(second)); err != nil || !reflect.DeepEqual(got, shared) || string(shared.Encode()) != second {
 		t.Errorf("got %+v, %v, want %+v, which is written as %s", got, err, shared, shared.Encode())
 	}
-	if _, err := pairs.ParsePosition([]byte(`{"version":3,"owners":"x"}`)); !errors.Is(err, pairs.ErrNewer) {
+	const third = `{"version":3,"group":"g","owners":3,"ingestion":1,"topic":"ab","partition":2,"next":7,"epoch":4,"pairs":5,"refill":true}`
+	if got, err := pairs.ParsePosition([]byte(third)); err != nil || !got.Refill || got.Next != 7 || string(got.Encode()) != third {
+		t.Errorf("version 3: got %+v, %v", got, err)
+	}
+	if _, err := pairs.ParsePosition([]byte(`{"version":4,"owners":"x"}`)); !errors.Is(err, pairs.ErrNewer) {
 		t.Errorf("version 3: got %v, want ErrNewer", err)
 	}
 	if mark, ok := pairs.ParseMark([]byte("ab 5 70 -1")); !ok || mark != want.Mark || mark.String() != "ab 5 70 -1" {

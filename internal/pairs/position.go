@@ -10,8 +10,8 @@ import (
 // PositionKey is the key of a position in the topic of likes. A position is the last record of each transaction.
 const PositionKey = "\x00p"
 
-// version is that of a position with Shares. Others have version 1, which release bbed283f can read.
-const version = 2
+// version is the newest. A position has the lowest that it can, for earlier releases: 3 with Refill, 2 with Shares.
+const version = 3
 
 // MaxImports is the most imports of release bbed283f that a position remembers, and MaxClosed the most videos that
 // can be closed at a time.
@@ -33,6 +33,8 @@ type Position struct {
 	Added   int64      `json:"added,omitempty"`   // how many pairs imports have added
 	Shares  Shares     `json:"shares,omitempty"`
 	Likes   string     `json:"likes,omitempty"` // the id of the topic of likes, in hex; in a copy, that of the original
+	// Refill is set while a task writes the rows again from its store. Until it has finished, some are missing.
+	Refill bool `json:"refill,omitempty"`
 }
 
 // Shares says since when the sums of a partition name their kind. It is empty if they do not yet.
@@ -72,9 +74,11 @@ type versioned struct {
 
 // Encode returns the value of the position's record.
 func (p Position) Encode() []byte {
-	v := versioned{version, p}
-	if p.Shares == "" {
-		v.Version = 1
+	v := versioned{1, p}
+	if p.Refill {
+		v.Version = 3
+	} else if p.Shares != "" {
+		v.Version = 2
 	}
 	b, _ := json.Marshal(v) // no field can fail
 	return b

@@ -2,6 +2,7 @@ package record
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -99,10 +100,16 @@ type ViewerPosition struct {
 	Shares string `json:"shares"`
 }
 
-// ParseViewerPosition parses a ViewerPosition of version 1 or 2.
+// ErrRefill is the error for a position after which the topic lacks pairs.
+var ErrRefill = errors.New(`a processor is writing lost pairs back from its store: wait until it has finished, or see "counter status"`)
+
+// ParseViewerPosition parses a ViewerPosition of version 1 or 2. Version 3 is an error, since rows are missing.
 func ParseViewerPosition(value []byte) (p ViewerPosition, err error) {
 	if err := json.Unmarshal(value, &p); err != nil {
 		return p, fmt.Errorf("position of VIEWER: %w: %w", ErrMalformed, err)
+	}
+	if p.Version == 3 {
+		return p, ErrRefill
 	}
 	if p.Version < 1 || p.Version > 2 || p.Owners < 1 {
 		return p, fmt.Errorf("position of VIEWER: %w: version %d, %d owners", ErrMalformed, p.Version, p.Owners)

@@ -14,6 +14,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/record"
 )
 
 // Topics are the two topics as [Find] saw them.
@@ -117,6 +118,9 @@ func IsPosition(rec *kgo.Record) bool { return string(rec.Key) == pairs.Position
 // ParsePosition parses the record of a position.
 func ParsePosition(rec *kgo.Record) (*pairs.Position, error) {
 	pos, err := pairs.ParsePosition(rec.Value)
+	if pos.Refill {
+		err = record.ErrRefill
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s/%d at offset %d: %w", rec.Topic, rec.Partition, rec.Offset, err)
 	}

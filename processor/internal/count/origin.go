@@ -172,19 +172,8 @@ func (t *countTask) yieldTo(
 		}
 		return false, err
 	}
-	if err := r.store.Close(); err != nil {
-		return false, fmt.Errorf("close store: %w", err)
-	}
-	t.differs = nil
-	if err := t.stage.setAside(t.Partition, store); err != nil {
-		return false, err
-	}
-	empty, _, err := t.openStore(ctx)
-	if err != nil {
-		return false, err
-	}
-	r.store = empty
-	return true, nil
+	err = t.replaceStore(ctx, r, func() error { return t.stage.setAside(t.Partition, store) })
+	return err == nil, err
 }
 
 // setAside moves the closed store of another changelog out of the way. pos is the store's position.

@@ -61,15 +61,10 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 	t.stage.rewrites.Add(1)
 	done := sync.OnceFunc(func() { t.stage.rewrites.Add(-1) })
 	defer done()
+	var barrier *kgo.Record
 	if leads {
-		producer, barrier, err := t.Fence(ctx, topic)
-		if err != nil {
-			return err
-		}
-		r.setProducer(producer)
-		// Read the barrier back: its timestamp shows the brokers' clock.
-		none := func(*kgo.Record) error { return nil }
-		if err := t.readTo(ctx, barrier, kgo.NewOffset().At(barrier.Offset), none); err != nil {
+		var err error
+		if barrier, err = t.fenceAgain(ctx, r); err != nil {
 			return err
 		}
 	}
@@ -86,6 +81,13 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 		}
 	}
 	wipe := !head.HasPosition || found && !last.Incomplete() && !behind(&last, &head.Position)
+	if leads && !wipe && found && !last.Incomplete() && head.Position.To == last.To {
+		if wipe, err = t.PutBack(ctx, barrier, head.Epoch, t.inputs(&head.Position)...); err != nil {
+			return err
+		} else if wipe {
+			why = errors.New(task.PutBackCause)
+		}
+	}
 	var faults storeFaults
 	if leads && !wipe {
 		if faults, err = t.inspect(ctx, r.store, &head.Position); err != nil {
@@ -97,12 +99,7 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 	}
 	if wipe {
 		done() // awaitRewrites need not wait for the restore that follows
-		t.Log.Warn("rebuilding the store from the changelog: the old store does not match the changelog", "err", why)
-		if err := r.store.Wipe(); err != nil {
-			return err
-		}
-		t.differs = nil
-		return t.follow(ctx, r, new(state.Head))
+		return t.startOver(ctx, r, head.HasPosition, why)
 	}
 	store := fmt.Sprintf("the store count-%d", t.Partition)
 	if err := task.CheckIdentity(head.Position.Identity, t.countIdentity(), store); err != nil {
@@ -133,6 +130,17 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 		t.logWritten()
 	}
 	return t.complete(ctx, r, head, last.Published, why)
+}
+
+// fenceAgain replaces the producer, and returns its barrier.
+func (t *countTask) fenceAgain(ctx context.Context, r *restored) (*kgo.Record, error) {
+	producer, barrier, err := t.Fence(ctx, t.Topics.Changelog)
+	if err != nil {
+		return nil, err
+	}
+	r.setProducer(producer)
+	// Read the barrier back: its timestamp shows the brokers' clock.
+	return barrier, t.readTo(ctx, barrier, kgo.NewOffset().At(barrier.Offset), func(*kgo.Record) error { return nil })
 }
 
 // awaitRewrites waits until no task of this process is reconciling its store with the changelog. A task calls

@@ -125,7 +125,7 @@ func (s *memoryStore) Scan(cursor []byte, n int, videos []string) (found []pairs
 		rest, next = rest[:n], binary.AppendUvarint(nil, slot+uint64(n))
 	}
 	for _, r := range rest {
-		if !r.IsTally() && slices.Contains(videos, r.Video) {
+		if r.Exists && videos == nil || !r.IsTally() && slices.Contains(videos, r.Video) {
 			found = append(found, r)
 		}
 	}

@@ -146,7 +146,7 @@ func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
 	return to, err
 }
 
-// pairAt returns the pair at which an iterator stands. The video is the end of its key.
+// pairAt returns the row at which an iterator stands. The video is the end of its key, and empty for a tally.
 func pairAt(it *grocksdb.Iterator, viewer string, video []byte) (pairs.Row, error) {
 	if idLength(video) != len(video) {
 		return pairs.Row{}, errLayout
@@ -175,7 +175,7 @@ func (s *rocksStore) Scan(cursor []byte, n int, videos []string) (found []pairs.
 			if mid == 0 {
 				return errLayout
 			}
-			if wanted[string(key[mid:])] {
+			if videos == nil || wanted[string(key[mid:])] {
 				r, err := pairAt(it, parseID(key[:mid]), key[mid:])
 				if err != nil {
 					return err

@@ -25,7 +25,8 @@ type Store interface {
 	// Likes appends the pairs of a viewer, in no particular order.
 	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
 	// Scan looks at up to n rows from a cursor on, and returns the pairs among them that are of one of the videos,
-	// and the next cursor. The first cursor is nil, and so is the one after the last row.
+	// and the next cursor. The first cursor is nil, and so is the one after the last row. If videos is nil, it
+	// returns all rows, with the tallies.
 	Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error)
 	// Apply writes the rows in order, and the head, all or nothing. It deletes the rows that do not exist.
 	Apply(rows []pairs.Row, head Head) error

@@ -69,11 +69,10 @@ func (e *Env) rebuildRemedy(topic string) string {
 	return "delete the topic: the processors rebuild it from the likes that are still in the ingestion topic"
 }
 
-// RestorePairs returns what an operator should do if the topic of viewers' likes has lost pairs.
+// RestorePairs returns what an operator should do if the topic of viewers' likes cannot be used.
 func (e *Env) RestorePairs() string {
-	v := &e.TopicSet.Viewers
-	return fmt.Sprintf("stop all processors, delete the topics %s and %s, move the folder viewers out of each COUNTER_DATA_DIR, start the processors, and load the last backup with counter restore --only-pairs",
-		v.Intents, v.Likes)
+	return fmt.Sprintf("stop all processors, save a copy of the folder viewers in each COUNTER_DATA_DIR, delete the topic %s, and start them again: they fill it from their stores, or say which pairs need a backup",
+		e.TopicSet.Viewers.Likes)
 }
 
 // PassKey passes over a record whose key no processor uses.

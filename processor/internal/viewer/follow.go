@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -47,7 +46,7 @@ type follower struct {
 }
 
 // follow returns a follower, and a subscription from which to feed it. The argument last is the record of the
-// changelog's last position, or nil. A store that does not fit the changelog is emptied.
+// changelog's last position, or nil. [viewerTask.compare] must have found that the store is not ahead.
 func (t *viewerTask) follow(ctx context.Context, last *kgo.Record) (*follower, *fetch.Subscription, error) {
 	f := &follower{viewerTask: t, head: t.store.Head(), last: -1, logged: time.Now()}
 	if last != nil {
@@ -57,18 +56,15 @@ func (t *viewerTask) follow(ctx context.Context, last *kgo.Record) (*follower, *
 	if err != nil {
 		return nil, nil, err
 	}
-	if f.head.Next > 0 {
-		why, err := f.misfit(ctx, start)
-		if err == nil && why != "" {
-			t.Log.Warn("the store of pairs is emptied, and restored from Kafka", "cause", why)
-			if f.head, err = (pairstore.Head{}), t.destroyStore(); err == nil {
-				err = t.openStore()
-			}
-		}
-		if err != nil {
+	reliable := tombstones.Reliable(t.TopicSet.Configs(), t.likes, oldestStore)
+	if f.head.Next > 0 && time.Since(time.UnixMilli(f.head.Current)) > reliable {
+		t.Log.Warn("the store of pairs is emptied, and restored from Kafka",
+			"cause", "the store is so old that it may have missed removals")
+		if f.head, err = (pairstore.Head{}), cmp.Or(t.destroyStore(), t.openStore()); err != nil {
 			return nil, nil, err
 		}
 	}
+	f.head.Epoch = t.epoch
 	from := kgo.NewOffset().At(f.head.Next).WithEpoch(f.head.Epoch)
 	if f.head.Next == 0 {
 		f.head = pairstore.Head{Topic: t.TopicID(t.likes), Epoch: window.NoEpoch, Current: time.Now().UnixMilli()}
@@ -77,71 +73,6 @@ func (t *viewerTask) follow(ctx context.Context, last *kgo.Record) (*follower, *
 		from = kgo.NewOffset().At(start)
 	}
 	return f, t.stage.Readers.Reader.Subscribe(t.likes, t.Partition, from), nil
-}
-
-// misfit returns why the store cannot be brought up to date, or "".
-func (f *follower) misfit(ctx context.Context, start int64) (why string, err error) {
-	const lost = "the topic of likes has lost records that the store has"
-	h := &f.head
-	switch {
-	case h.Topic != f.TopicID(f.likes):
-		return "the store has no pairs, and is the copy of another topic", nil // see checkTopic
-	case time.Since(time.UnixMilli(h.Current)) > tombstones.Reliable(f.TopicSet.Configs(), f.likes, oldestStore):
-		return "the store is so old that it may have missed removals", nil
-	case h.Next-1 > f.last:
-		return lost, nil
-	}
-	// The record is better evidence than the epoch, of which a leader knows only a lower bound.
-	r, err := f.stage.first(ctx, at(f.likes, f.Partition), max(h.Next-1, start), h.Next)
-	switch {
-	case err != nil:
-		return "", err
-	case r != nil && h.Position != nil && !bytes.Equal(r.Value, h.Position):
-		return lost, nil
-	case r != nil && h.Position != nil:
-		h.Epoch = r.LeaderEpoch
-	case h.Epoch != window.NoEpoch:
-		if end, err := f.EpochEnd(ctx, f.likes, h.Epoch); err != nil || end >= 0 && end < h.Next {
-			return lost, err
-		}
-	}
-	return "", nil
-}
-
-// checkStore sets the open store aside if it has the pairs of another topic, and the present topic is in use. The
-// argument is the record of that topic's last position, or nil.
-func (t *viewerTask) checkStore(last *kgo.Record) error {
-	foreign := t.stage.checkTopic(t.Partition, t.store.Head())
-	if foreign == nil || last == nil {
-		return foreign
-	}
-	if pos, _ := pairs.ParsePosition(last.Value); pos.Likes != fmt.Sprintf("%x", t.TopicID(t.likes)) {
-		return foreign
-	}
-	if err := t.closeStore(); err != nil {
-		return err
-	}
-	folder, err := pairstore.SetAside(t.stage.DataDir, t.Partition)
-	if errors.Is(err, fs.ErrNotExist) { // the store is in memory
-		return cmp.Or(t.destroyStore(), t.openStore())
-	}
-	if err != nil {
-		return err
-	}
-	t.Log.Warn("a store of pairs was set aside, because it was filled from another topic: delete its folder once you have seen that the pairs are right", "folder", folder)
-	return t.openStore()
-}
-
-// checkTopic holds a task whose store may be the last copy of the pairs in a deleted topic.
-func (s *stage) checkTopic(partition int32, h pairstore.Head) error {
-	if h.Next == 0 || h.Topic == s.TopicID(s.Viewers.Likes) {
-		return nil
-	}
-	if pos, err := pairs.ParsePosition(h.Position); err == nil && pos.Pairs == 0 {
-		return nil
-	}
-	return health.Holdf("this processor's store of pairs for partition %d was filled from another topic than the present %s, and may be the last copy of its pairs: if KAFKA_BROKERS or VIEWER_LIKES_TOPIC_NAME is wrong, correct it; if the topic was deleted, stop all processors, move the folder viewers out of each COUNTER_DATA_DIR and keep it, and start them again: they rebuild the pairs from the intents, or say that they cannot",
-		partition, s.Viewers.Likes)
 }
 
 // see takes a committed record of the changelog.
@@ -196,7 +127,8 @@ func (f *follower) flush() error {
 // apply writes rows and the head to the store, unless there is nothing new.
 func (f *follower) apply(rows []pairs.Row) error {
 	had := f.store.Head()
-	if f.head.Next == 0 || f.head.Next == had.Next && f.head.Current-had.Current < touchEvery.Milliseconds() {
+	same := f.head.Next == had.Next && f.head.Topic == had.Topic && f.head.Epoch == had.Epoch
+	if f.head.Next == 0 || same && f.head.Current-had.Current < touchEvery.Milliseconds() {
 		return nil
 	}
 	if err := f.store.Apply(rows, f.head); err != nil {
@@ -244,11 +176,10 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := t.checkStore(last); err != nil {
+	if ahead, err := t.compare(ctx, last, nil); err != nil {
 		return err
-	}
-	if last == nil && head.Next > 0 {
-		return health.Holdf("%s/%d has lost its position, so the store is kept as it is: see the log of the partition's leader", t.likes, t.Partition)
+	} else if ahead {
+		return health.Holdf("%s/%d has lost pairs that this standby's store has, so the store is kept as it is: see the log of the partition's leader", t.likes, t.Partition)
 	}
 	f, sub, err := t.follow(ctx, last)
 	if err != nil {

@@ -304,11 +304,26 @@ func (r *leader) commit(ctx context.Context) error {
 	return nil
 }
 
-// write writes changes in one transaction, and then to the store. Sums and forwarded intents are never
-// compressed, because a backlog of plain batches is read faster.
+// write writes changes in one transaction, and then to the store.
 func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
-	if err := r.CheckHold(); err != nil {
+	position, err := r.send(ctx, c)
+	if err != nil {
 		return err
+	}
+	r.reach(position, position.Value)
+	if err := r.apply(c.Rows); err != nil {
+		return err
+	}
+	r.storedAt = time.Now()
+	r.show(&c.Position)
+	return nil
+}
+
+// send writes changes in one transaction, and returns the record of their position. Sums and forwarded intents are
+// never compressed, because a backlog of plain batches is read faster.
+func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, error) {
+	if err := r.CheckHold(); err != nil {
+		return nil, err
 	}
 	r.began = time.Now()
 	txn := r.producer.Begin()
@@ -336,18 +351,12 @@ func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
 	err := r.producer.End(ctx)
 	took := time.Since(r.began)
 	if r.Size.Done(records, size, took, err != nil); err != nil {
-		return err
+		return nil, err
 	}
 	r.Metrics.Committed(r.stage.Name, took) // not for the tempo: a backlog of intents must not slow other likes down
 	r.producer.Locate(position)
 	r.written, r.writtenAt = position.Offset, time.Now()
-	r.reach(position, position.Value)
-	if err := r.apply(c.Rows); err != nil {
-		return err
-	}
-	r.storedAt = time.Now()
-	r.show(&c.Position)
-	return nil
+	return position, nil
 }
 
 // kinds holds the values of [likes.KindHeader].

@@ -15,6 +15,7 @@ import (
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/internal/viewer/ledger"
 )
@@ -67,6 +68,10 @@ func (t *viewerTask) checkOwners(ctx context.Context) (int, error) {
 		}
 		owners = pos.Owners
 	}
+	if last == nil && likes < intents {
+		return 0, health.Holdf("%s is new, and has fewer partitions than %s: add the missing ones with kafka-topics.sh --bootstrap-server %s --alter --topic %[1]s --partitions %[4]d",
+			t.likes, t.intents, t.Brokers[0], intents)
+	}
 	if intents != likes || owners != likes {
 		return 0, t.otherOwners(intents, likes, owners)
 	}
@@ -87,27 +92,59 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	if err != nil {
 		return err
 	}
-	pos, changed, err := t.position(ctx, last, owners)
-	if err == nil {
-		err = t.checkStore(last)
-	}
+	// Another fleet's changelog is refused before the store is touched.
+	pos, changed, err := t.position(last, owners)
 	if err != nil {
 		return err
 	}
-	replay, err := r.findReplay(ctx, t, &pos)
-	if err == nil && last == nil {
-		if err = t.checkFirstStart(ctx, &pos, replay); replay.Next > 0 {
-			pos.Shares = "" // the lost position knew whether the shares have the replayed pairs
+	ahead, err := t.compare(ctx, last, barrier)
+	if err != nil {
+		return err
+	}
+	if ahead {
+		pos, _ = complete(t.store.Head().Position)
+		pos.Likes = t.stage.idOf(t.likes)
+		if err := t.checkPosition(&pos, owners); err != nil {
+			return err
 		}
+	} else if pos.Refill {
+		return t.incomplete("is incomplete, because a processor has not finished refilling it")
 	}
+	moved, err := t.followTopics(ctx, &pos)
 	if err != nil {
 		return err
 	}
+	first := last == nil && !ahead
+	replay, err := r.findReplay(ctx, t, &pos, first)
+	if err != nil {
+		return err
+	}
+	if first && replay.Next > 0 {
+		pos.Shares = "" // the lost position knew whether the shares have the replayed pairs
+	}
+	if ahead {
+		r.follower = &follower{viewerTask: t, logged: time.Now()}
+		r.head = pairstore.Head{Topic: t.TopicID(t.likes), Current: t.Fenced.UnixMilli()}
+		err = r.refill(ctx, pos)
+	} else {
+		err = r.catchUp(ctx, t, last, barrier, pos, changed || moved)
+	}
+	cfg := ledger.Config{Pane: t.Pane, PerHour: t.stage.Viewers.PerHour, MaxPairs: pairs.MaxPairs}
+	r.ledger = ledger.New(cfg.Sparing(rand.IntN), pos, t.store)
+	r.ledger.Replay(replay)
+	return err
+}
+
+// catchUp applies the changelog up to the barrier, and writes the position if it has changed.
+func (r *leader) catchUp(
+	ctx context.Context, t *viewerTask, last, barrier *kgo.Record, pos pairs.Position, changed bool,
+) error {
 	f, sub, err := t.follow(ctx, last)
 	if err != nil {
 		return err
 	}
 	defer sub.Close()
+	empty := f.head.Next == 0
 	if err := t.ReadToBarrier(ctx, sub, barrier, f.see); err != nil {
 		return err
 	}
@@ -115,11 +152,14 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	if err := f.flush(); err != nil {
 		return err
 	}
+	if empty && last != nil {
+		t.Log.Info("restored from the changelog", "pairs", pos.Pairs)
+	}
 	// No position follows these rows: they are a part of a transaction whose end was lost, or another program wrote
 	// them. What the store has for their keys takes their place.
 	strays := f.rows
 	if last == nil && len(strays) > 0 {
-		return t.lostPairs("has rows, but no position")
+		return t.incomplete("has rows, but no position")
 	}
 	for i, row := range strays {
 		strays[i] = pairs.Row{Viewer: row.Viewer, Video: row.Video}
@@ -128,9 +168,6 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 		return err
 	}
 	r.follower, f.rows = f, nil
-	cfg := ledger.Config{Pane: t.Pane, PerHour: t.stage.Viewers.PerHour, MaxPairs: pairs.MaxPairs}
-	r.ledger = ledger.New(cfg.Sparing(rand.IntN), pos, t.store)
-	r.ledger.Replay(replay)
 	if changed || len(strays) > 0 {
 		return r.write(ctx, &ledger.Changes{Rows: strays, Position: pos})
 	}
@@ -138,72 +175,93 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	return nil
 }
 
-// position returns the position at which the task begins, and whether it differs from the last one, which may be nil.
-func (t *viewerTask) position(
-	ctx context.Context, last *kgo.Record, owners int,
-) (pos pairs.Position, changed bool, err error) {
-	group, ingestion := t.stage.Viewers.Group, int32(t.TopicSet.Summed())
-	start := pairs.Mark{Topic: fmt.Sprintf("%x", t.TopicID(t.intents)), Partition: t.Partition, Epoch: -1}
-	own := fmt.Sprintf("%x", t.TopicID(t.likes))
+// position returns the position that the changelog gives, and whether it differs from the last one, which may be nil.
+func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position, changed bool, err error) {
+	own := t.stage.idOf(t.likes)
 	if last == nil {
 		return pairs.Position{
-			Group: group, Owners: owners, Ingestion: t.Partition % ingestion, Mark: start,
-			Shares: pairs.Always, Likes: own,
+			Group: t.stage.Viewers.Group, Owners: owners, Ingestion: t.Partition % int32(t.TopicSet.Summed()),
+			Mark: t.start(), Shares: pairs.Always, Likes: own,
 		}, true, nil
 	}
-	switch pos, err = pairs.ParsePosition(last.Value); {
-	case err != nil:
+	if pos, err = pairs.ParsePosition(last.Value); err != nil {
 		return pos, false, t.UnknownRecord(last, err)
-	case pos.Group != group:
-		return pos, false, health.Holdf("%s was written by group %q, but this processor is in group %q: correct KAFKA_GROUP_ID_FOR_WORKER, or give this fleet topics of its own", t.PositionIn(t.likes), pos.Group, group)
-	case pos.Owners != owners:
-		return pos, false, t.otherOwners(owners, owners, pos.Owners)
-	case pos.Likes == "":
-		pos.Likes, changed = own, true
-	case pos.Likes != own:
-		return pos, false, health.Holdf("topic %s is a copy of another topic: stop the copying and all processors, and run counter adopt", t.likes)
 	}
-	if pos.Topic != start.Topic {
+	if pos.Likes == "" {
+		pos.Likes, changed = own, true
+	}
+	return pos, changed, t.checkPosition(&pos, owners)
+}
+
+func (t *viewerTask) start() pairs.Mark {
+	return pairs.Mark{Topic: t.stage.idOf(t.intents), Partition: t.Partition, Epoch: -1}
+}
+
+func (t *viewerTask) checkPosition(pos *pairs.Position, owners int) error {
+	switch group := t.stage.Viewers.Group; {
+	case pos.Group != group:
+		return health.Holdf("%s was written by group %q, but this processor is in group %q: correct KAFKA_GROUP_ID_FOR_WORKER, or give this fleet topics of its own", t.PositionIn(t.likes), pos.Group, group)
+	case pos.Owners != owners:
+		return t.otherOwners(owners, owners, pos.Owners)
+	case pos.Likes != t.stage.idOf(t.likes):
+		return health.Holdf("topic %s is a copy of another topic: stop the copying and all processors, and run counter adopt", t.likes)
+	}
+	return nil
+}
+
+// followTopics moves a position to topics that were created again, and reports whether it did.
+func (t *viewerTask) followTopics(ctx context.Context, pos *pairs.Position) (moved bool, err error) {
+	if start := t.start(); pos.Topic != start.Topic {
 		if err := t.checkIntentsGone(ctx, pos.Topic); err != nil {
-			return pos, false, err
+			return false, err
 		}
 		t.Log.Error("the topic of intents was deleted and created again: all pairs are kept, and intents that waited in the old topic are lost", "topic", t.intents)
-		pos.Mark, changed = start, true
+		pos.Mark, moved = start, true
 	}
-	if pos.Ingestion >= ingestion { // the ingestion topic was created again, with fewer partitions
-		pos.Ingestion, changed = t.Partition%ingestion, true
+	if n := int32(t.TopicSet.Summed()); pos.Ingestion >= n { // the new ingestion topic has fewer partitions
+		pos.Ingestion, moved = t.Partition%n, true
 	}
-	return pos, changed, nil
+	return moved, nil
 }
 
 // checkIntentsGone holds a task whose position is in a topic of intents that exists under another name. If the present
 // name is only a slip, the old intents would be applied again after it is corrected. A start notices the slip, too,
 // but only while the group has offsets.
 func (t *viewerTask) checkIntentsGone(ctx context.Context, id string) error {
-	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-	defer cancel()
-	listed, err := t.Kafka.Admin.ListTopics(ctx)
-	if err != nil {
-		return fmt.Errorf("list topics: %w", err)
+	name, err := t.nameOf(ctx, id)
+	if name != "" && name != t.intents && !slices.Contains(t.TopicSet.NewNames, t.intents) {
+		return health.Holdf("the pairs in %s come from the intents in %s, but this processor is set to %s: correct VIEWER_INTENTS_TOPIC_NAME; to change that name for good, start all processors with COUNTER_NEW_NAMES=%[3]s",
+			t.likes, name, t.intents)
 	}
-	for name, topic := range listed {
-		if fmt.Sprintf("%x", topic.ID[:]) == id && name != t.intents && !slices.Contains(t.TopicSet.NewNames, t.intents) {
-			return health.Holdf("the pairs in %s come from the intents in %s, but this processor is set to %s: correct VIEWER_INTENTS_TOPIC_NAME; to change that name for good, start all processors with COUNTER_NEW_NAMES=%[3]s",
-				t.likes, name, t.intents)
-		}
-	}
-	return nil
+	return err
 }
 
 // findReplay returns the intents after the position whose sums are in the ingestion topic. There are some only if the
 // changelog has lost its end. A task cannot tell that from the changelog, so it looks whenever intents wait.
-func (r *leader) findReplay(ctx context.Context, t *viewerTask, pos *pairs.Position) (ledger.Replay, error) {
+func (r *leader) findReplay(
+	ctx context.Context, t *viewerTask, pos *pairs.Position, firstStart bool,
+) (ledger.Replay, error) {
 	asked := time.Now()
 	start, end, err := t.stage.Readers.Bounds(ctx, t.intents, t.Partition)
 	if err != nil {
 		return ledger.Replay{}, err
 	}
 	r.goal = health.EndOffset{Time: asked, Offset: end}
+	replay, err := r.findMarked(ctx, t, pos, start, end)
+	if err == nil && (firstStart || pos.Next < start) {
+		err = t.checkNothingLost(ctx, pos, replay)
+	}
+	if err == nil && replay.Next > 0 {
+		t.Log.Error("the topic of likes has lost its end: intents are applied again, without counting their likes twice",
+			"topic", t.likes, "from", pos.Next, "to", replay.Next)
+	}
+	return replay, err
+}
+
+// findMarked does the search of findReplay, for a partition of intents with the given bounds.
+func (r *leader) findMarked(
+	ctx context.Context, t *viewerTask, pos *pairs.Position, start, end int64,
+) (ledger.Replay, error) {
 	first, err := t.stage.first(ctx, at(t.intents, t.Partition), max(pos.Next, start), end)
 	if err != nil || first == nil {
 		return ledger.Replay{}, err
@@ -213,19 +271,12 @@ func (r *leader) findReplay(ctx context.Context, t *viewerTask, pos *pairs.Posit
 	if err != nil || mark.Next <= pos.Next || mark.Epoch >= 0 && first.LeaderEpoch > mark.Epoch {
 		return ledger.Replay{}, err
 	}
-	t.Log.Error("the topic of likes has lost its end: intents are applied again, without counting their likes twice",
-		"topic", t.likes, "from", pos.Next, "to", mark.Next)
-	return ledger.Replay{Next: mark.Next, Epoch: mark.Epoch, Until: written.Add(brokersAgree).UnixMilli()}, nil
+	return ledger.Replay{Next: mark.Next, Epoch: mark.Epoch, Until: written.Add(task.BrokersAgree).UnixMilli()}, nil
 }
 
-// checkFirstStart holds a task without a position if it has worked before, unless a replay brings all pairs back.
-func (t *viewerTask) checkFirstStart(ctx context.Context, pos *pairs.Position, replay ledger.Replay) error {
-	stored, _ := pairs.ParsePosition(t.store.Head().Position) // zero if there is none
-	if replay.Next > 0 && (stored.Pairs == 0 || stored.Topic == pos.Topic) {
-		if whole, err := t.hasAllIntents(ctx, pos.Owners); err != nil || whole {
-			return err
-		}
-	}
+// checkNothingLost holds a task whose group has handled intents beyond its position, unless a replay brings their
+// pairs back. Another processor's store may have them, and would be of no use once this task has gone on.
+func (t *viewerTask) checkNothingLost(ctx context.Context, pos *pairs.Position, replay ledger.Replay) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	offsets, err := t.Kafka.Admin.FetchOffsets(ctx, pos.Group)
@@ -233,11 +284,14 @@ func (t *viewerTask) checkFirstStart(ctx context.Context, pos *pairs.Position, r
 		return fmt.Errorf("fetch offsets of group %s: %w", pos.Group, err)
 	}
 	o, _ := offsets.Lookup(t.intents, t.Partition)
-	worked := o.At > 0 && task.IsOurOffset(o.Metadata) && strings.Contains(o.Metadata, pos.Topic)
-	if worked || replay.Next > 0 || stored.Pairs > 0 {
-		return t.lostPairs("was deleted or emptied")
+	if o.At <= pos.Next || !task.IsOurOffset(o.Metadata) || !strings.Contains(o.Metadata, pos.Topic) {
+		return nil
 	}
-	return nil
+	if whole, err := t.hasAllIntents(ctx, pos.Owners); err != nil || whole && replay.Next > 0 {
+		return err
+	}
+	return health.Holdf("%s/%d was deleted or has lost its end, and the intents cannot bring its pairs back: %s; if no processor has them, stop all processors, delete the consumer group %s, start them again, and load the last backup with counter restore --only-pairs",
+		t.likes, t.Partition, t.useOtherStore(), pos.Group)
 }
 
 // hasAllIntents reports whether the task's partition has all intents of its viewers. After `counter resize`, the
@@ -258,7 +312,12 @@ func (t *viewerTask) hasAllIntents(ctx context.Context, owners int) (bool, error
 	return moved == nil, err
 }
 
-func (t *viewerTask) lostPairs(how string) error {
-	return health.Holdf("%s/%d %s, and the intents cannot bring its pairs back: %s",
-		t.likes, t.Partition, how, t.RestorePairs())
+func (t *viewerTask) useOtherStore() string {
+	return fmt.Sprintf("start the processor whose folder viewers/pairs-%d has the pairs, and stop this one until that one has written them back",
+		t.Partition)
+}
+
+func (t *viewerTask) incomplete(how string) error {
+	return health.Holdf("%s/%d %s: %s; if no processor has them, %s",
+		t.likes, t.Partition, how, t.useOtherStore(), t.RestorePairs())
 }

@@ -11,6 +11,7 @@ import (
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/window"
 )
 
@@ -71,9 +72,6 @@ func (s *stage) lastStable(ctx context.Context, partition int32) (*kgo.Record, e
 	return s.lastPosition(ctx, partition, stable)
 }
 
-// brokersAgree is how far the clocks of two brokers may differ.
-const brokersAgree = time.Minute
-
 // lastMark returns the last mark that the task of a position has written to the ingestion topic, and its time. It
 // looks only for marks that can cover an intent of the given time. If there is none, the mark is zero.
 func (s *stage) lastMark(ctx context.Context, pos *pairs.Position, since time.Time) (pairs.Mark, time.Time, error) {
@@ -93,7 +91,7 @@ func (s *stage) lastMark(ctx context.Context, pos *pairs.Position, since time.Ti
 	if err != nil {
 		return pairs.Mark{}, time.Time{}, err
 	}
-	from := fetch.AtTime(since.Add(-brokersAgree).UnixMilli())
+	from := fetch.AtTime(since.Add(-task.BrokersAgree).UnixMilli())
 	r, err := s.last(ctx, in, from, end, func(r *kgo.Record) bool { return markOf(r).Next > 0 })
 	if err != nil || r == nil {
 		return pairs.Mark{}, time.Time{}, err

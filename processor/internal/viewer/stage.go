@@ -79,21 +79,28 @@ func (s *stage) Tick(ctx context.Context, joined bool) {
 	}
 	s.Background(func() {
 		for p := range expired {
-			if last, err := s.lastStable(ctx, p); err != nil || last == nil {
+			last, err := s.lastStable(ctx, p)
+			if err != nil || last == nil {
 				continue
 			}
-			if err := s.inUse.Delete(p, s.discard); err != nil {
+			if err := s.inUse.Delete(p, func(p int32) error { return s.discard(p, last.Value) }); err != nil {
 				s.Log.Warn("cannot delete unused store", "stage", s.Name, "partition", p, "err", err)
 			}
 		}
 	})
 }
 
-// discard destroys a store, unless it is the copy of another topic.
-func (s *stage) discard(partition int32) error {
+// discard destroys a store, unless it may have pairs that the changelog lacks, whose last position is given.
+func (s *stage) discard(partition int32, last []byte) error {
 	store, err := s.Stores.Open(partition)
 	if err == nil {
-		err = errors.Join(s.checkTopic(partition, store.Head()), store.Close())
+		h := store.Head()
+		stored, usable := complete(h.Position)
+		kafka, whole := complete(last)
+		foreign := h.Next > 0 && h.Topic != s.TopicID(s.Viewers.Likes) && (!usable || stored.Pairs > 0)
+		if err = store.Close(); foreign || !whole || s.further(&stored, &kafka) {
+			return errors.New("it may have pairs that Kafka lacks: delete its folder once you have seen that the pairs are right")
+		}
 	}
 	if err != nil && !task.Damaged(err) {
 		return err
@@ -114,6 +121,7 @@ type viewerTask struct {
 	started        bool
 	// store stays open from one attempt to the next, so that reads are answered while commits fail. It may be nil.
 	store pairstore.Store
+	epoch int32 // the leader epoch of the store's last record, as [viewerTask.compare] has found it
 }
 
 func (*viewerTask) Inherit(task.Work) {}

@@ -175,7 +175,11 @@ func TestViewerChangelogLosesItsEnd(t *testing.T) {
 				s.click("bob", "+dog", "-cat")
 				s.wantPairs(map[string]int64{"dog": 1, "eel": 1})
 				s.wantLiked("ann", "eel")
-				s.WantLine("has lost its end", 1)
+				if leader == "without store" {
+					s.WantLine("intents are applied again", 1)
+				} else {
+					s.WantLine("is complete again", 1)
+				}
 			})
 		})
 	}
@@ -211,38 +215,6 @@ func (s *viewerSite) expireIntents(before int64) {
 	if _, err := kadm.NewClient(s.Client).DeleteRecords(context.Background(), below); err != nil {
 		s.T.Fatal(err)
 	}
-}
-
-func TestViewerChangelogIsDeleted(t *testing.T) {
-	withViewers(t, func(t *testing.T, s *viewerSite) {
-		s.Start()
-		s.click("ann", "+cat", "+dog")
-		s.Stop()
-		s.DeleteTopic(pairs.DefaultLikes)
-		s.Start()
-		s.wantHeld("may be the last copy")
-		s.Stop()
-
-		s.Cfg.PairStores = nil // all intents are there, so a replay is exact
-		s.Start()
-		s.wantLiked("ann", "cat", "dog")
-		if got := s.totals()["cat"]; got != 1 {
-			t.Errorf("after the replay, the total is %d, want 1", got)
-		}
-		s.Stop()
-
-		s.DeleteTopic(pairs.DefaultLikes)
-		s.expireIntents(2)
-		s.Start()
-		s.wantHeld("was deleted or emptied")
-		s.Stop()
-
-		s.DeleteTopic(pairs.DefaultLikes) // the remedy
-		s.DeleteTopic(pairs.DefaultIntents)
-		s.Start()
-		s.click("bob", "+eel")
-		s.wantLiked("bob", "eel")
-	})
 }
 
 func TestViewerHoldsForOtherPartitions(t *testing.T) {

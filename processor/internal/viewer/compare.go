@@ -1,0 +1,165 @@
+package viewer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pairstore"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/window"
+)
+
+// complete returns the position in a record or a store's head, and whether all of its rows come with it.
+func complete(value []byte) (pairs.Position, bool) {
+	pos, err := pairs.ParsePosition(value)
+	return pos, err == nil && !pos.Refill
+}
+
+// further reports whether a store has intents that the changelog's last position lacks. A position with a later
+// epoch has other intents, which have taken the offsets of lost ones.
+func (s *stage) further(stored, last *pairs.Position) bool {
+	if stored.Topic != last.Topic {
+		return stored.Owners == last.Owners && stored.Topic == s.idOf(s.Viewers.Intents)
+	}
+	return stored.Owners == last.Owners && stored.Next > last.Next && (stored.Epoch < 0 || stored.Epoch >= last.Epoch)
+}
+
+func (s *stage) idOf(topic string) string { return fmt.Sprintf("%x", s.TopicID(topic)) }
+
+// compare reports whether the open store is ahead of the changelog, and has to refill it. If the store has something
+// that the changelog lacks, but cannot refill it, compare sets it aside. The argument last is the record of the
+// changelog's last position, or nil. A standby has no barrier.
+func (t *viewerTask) compare(ctx context.Context, last, barrier *kgo.Record) (ahead bool, err error) {
+	h := t.store.Head()
+	stored, usable := complete(h.Position)
+	var kafka pairs.Position
+	if last != nil {
+		if kafka, err = pairs.ParsePosition(last.Value); err != nil {
+			return false, t.UnknownRecord(last, err)
+		}
+	}
+	whole, foreign := last != nil && !kafka.Refill, h.Topic != t.TopicID(t.likes)
+	switch {
+	case h.Next == 0:
+		return false, nil
+	case foreign && usable && stored.Pairs == 0 && (whole || stored.Topic != t.stage.idOf(t.intents)):
+		return false, cmp.Or(t.destroyStore(), t.openStore())
+	case foreign && whole && kafka.Likes != t.stage.idOf(t.likes):
+		return false, t.otherTopic()
+	case foreign && (whole || !usable):
+		return false, t.setAside("it was filled from another topic")
+	case foreign:
+		return true, t.checkDeleted(ctx, h, &stored)
+	case !whole && usable:
+		return true, nil
+	case last == nil:
+		return false, t.setAside("the topic of likes has lost all positions, and the store is incomplete")
+	}
+	if lost, err := t.lostEnd(ctx, h, last); err != nil || !lost {
+		return false, err
+	}
+	if !usable || !t.stage.further(&stored, &kafka) {
+		return false, t.setAside("the topic of likes has lost records of the store, and has gone on without them")
+	}
+	if barrier == nil {
+		return true, nil
+	}
+	putBack, err := t.PutBack(ctx, barrier, h.Epoch, task.Input{
+		TopicPartition: at(t.intents, t.Partition), Next: stored.Next, Epoch: stored.Epoch,
+		Until: t.brokersTime(time.UnixMilli(h.Current)),
+	})
+	if putBack {
+		return false, t.setAside(task.PutBackCause)
+	}
+	return true, err
+}
+
+func (t *viewerTask) brokersTime(ours time.Time) time.Time {
+	_, latest, _ := t.Clock.At(time.Now())
+	return latest.Add(time.Until(ours))
+}
+
+// lostEnd reports whether the changelog has lost the last record that a store has.
+func (t *viewerTask) lostEnd(ctx context.Context, h pairstore.Head, last *kgo.Record) (bool, error) {
+	if h.Next-1 > last.Offset {
+		return true, nil
+	}
+	start, err := t.Offset(ctx, fetch.AtStart, t.likes)
+	if err != nil {
+		return false, err
+	}
+	// The record is better evidence than the epoch, of which a leader knows only a lower bound.
+	r, err := t.stage.first(ctx, at(t.likes, t.Partition), max(h.Next-1, start), h.Next)
+	switch t.epoch = h.Epoch; {
+	case r != nil && h.Position != nil:
+		t.epoch = r.LeaderEpoch
+		return !bytes.Equal(r.Value, h.Position), nil
+	case err != nil || h.Epoch == window.NoEpoch:
+		return false, err
+	}
+	end, err := t.EpochEnd(ctx, t.likes, h.Epoch)
+	return end >= 0 && end < h.Next, err
+}
+
+// checkDeleted holds the task unless the present topic has replaced the one from which the store was filled. The id
+// of the intents shows that cluster and fleet are the same. If they were deleted too, only the operator knows.
+func (t *viewerTask) checkDeleted(ctx context.Context, h pairstore.Head, stored *pairs.Position) error {
+	if slices.Contains(t.TopicSet.NewNames, t.likes) {
+		return nil
+	}
+	name, err := t.nameOf(ctx, fmt.Sprintf("%x", h.Topic))
+	if err == nil && (name != "" || stored.Topic != t.stage.idOf(t.intents)) {
+		return t.otherTopic()
+	}
+	return err
+}
+
+func (t *viewerTask) otherTopic() error {
+	return health.Holdf("this processor's store of pairs for partition %d was filled from another topic than the present %s, and may be the last copy of its pairs: if KAFKA_BROKERS or VIEWER_LIKES_TOPIC_NAME is wrong, correct it; if the stores should fill the new, empty topic, start all processors once with COUNTER_NEW_NAMES=%[2]s; otherwise move the folder viewers out of COUNTER_DATA_DIR, and keep it",
+		t.Partition, t.likes)
+}
+
+// nameOf returns the name of the topic with an id, or "".
+func (t *viewerTask) nameOf(ctx context.Context, id string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	listed, err := t.Kafka.Admin.ListTopics(ctx)
+	if err != nil {
+		return "", fmt.Errorf("list topics: %w", err)
+	}
+	for name, topic := range listed {
+		if fmt.Sprintf("%x", topic.ID[:]) == id {
+			return name, nil
+		}
+	}
+	return "", nil
+}
+
+// setAside replaces the open store with an empty one, and keeps its folder.
+func (t *viewerTask) setAside(why string) error {
+	if err := t.closeStore(); err != nil {
+		return err
+	}
+	folder, err := pairstore.SetAside(t.stage.DataDir, t.Partition)
+	if errors.Is(err, fs.ErrNotExist) {
+		t.Log.Warn("the store of pairs in memory is emptied, and restored from Kafka", "cause", why)
+		return cmp.Or(t.destroyStore(), t.openStore())
+	}
+	if err != nil {
+		return err
+	}
+	t.Log.Warn("a store of pairs was set aside: delete its folder once you have seen that the pairs are right",
+		"cause", why, "folder", folder)
+	return t.openStore()
+}
