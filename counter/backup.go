@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,27 +13,43 @@ import (
 	"distributed-counter/counter/internal/cluster"
 )
 
+type backupFlags struct {
+	strict bool
+	keep   int
+}
+
 func backupCommand(c *console) *cobra.Command {
-	return &cobra.Command{
-		Use:   "backup FILE",
+	var flags backupFlags
+	cmd := &cobra.Command{
+		Use:   "backup FILE|FOLDER",
 		Short: "Write all totals and viewers' likes to one file",
 		Long: `Writes everything that "counter restore" needs to bring back the totals and who likes
 what. Counting goes on, and nothing in Kafka changes. Windows and history are not included.
 
 The file has every like that was acknowledged before the command began. If processors
 are stopped or stuck, it lacks the likes that wait for them, and the command warns.
+With --strict it then fails, leaves FILE as it is, and writes FILE.incomplete.
 
-A name that ends in .gz is compressed, and "-" is standard output. FILE is replaced only
-by a complete backup. Many likes are sorted in temporary files in TMPDIR.`,
-		Example: "  counter backup likes-$(date +%F).backup.gz",
+A name that ends in .gz is compressed, and "-" is standard output. In a FOLDER, the file
+is named after the time. Many likes are sorted in temporary files in TMPDIR.`,
+		Example: "  counter backup --strict likes.backup.gz\n  counter backup --strict --keep 30 /var/backups/likes",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return c.withFleet("backup", func(f *cluster.Cluster) error { return c.backup(cmd.Context(), f, args[0]) })
+			if cmd.Flags().Changed("keep") && (flags.keep < 1 || args[0] == "-" || !backup.IsFolder(args[0])) {
+				return errors.New("backup: --keep needs a number of at least 1, and a folder that exists")
+			}
+			flags.strict = flags.strict || flags.keep > 0
+			return c.withFleet("backup", func(f *cluster.Cluster) error {
+				return c.backup(cmd.Context(), f, args[0], flags)
+			})
 		},
 	}
+	cmd.Flags().BoolVar(&flags.strict, "strict", false, "fail if there is a warning, and replace no file")
+	cmd.Flags().IntVar(&flags.keep, "keep", 0, "keep only the fleet's newest `N` backups in FOLDER; implies --strict")
+	return cmd
 }
 
-func (c *console) backup(ctx context.Context, f *cluster.Cluster, path string) (err error) {
+func (c *console) backup(ctx context.Context, f *cluster.Cluster, path string, flags backupFlags) (err error) {
 	var s *backup.Summary
 	switch {
 	case path == "":
@@ -42,22 +59,39 @@ func (c *console) backup(ctx context.Context, f *cluster.Cluster, path string) (
 	case path == "-":
 		s, err = backup.Write(ctx, f, c.out)
 	default:
-		s, err = backup.WriteFile(ctx, f, path)
+		s, err = backup.Save(ctx, f, path, flags.strict)
 	}
 	if errors.Is(err, context.Canceled) {
 		return errors.New("interrupted, so the backup is not complete")
 	} else if err != nil {
 		return err
 	}
-	for _, warning := range s.Warnings {
-		c.say("Warning: " + warning + ".")
+	return c.finishBackup(s, flags)
+}
+
+func (c *console) finishBackup(s *backup.Summary, flags backupFlags) error {
+	c.warnOfBackup(s)
+	if flags.strict && len(s.Warnings) > 0 {
+		return fmt.Errorf(`the backup in %s may lack likes, so keep the earlier ones: see "counter status"`,
+			cmp.Or(s.File, "standard output"))
+	}
+	if flags.keep > 0 {
+		if err := s.Prune(flags.keep); err != nil {
+			return fmt.Errorf("%s is complete, but older backups cannot be deleted: %w", s.File, err)
+		}
 	}
 	line := "backed up " + describeBackup(s)
-	if path == "-" {
+	if s.File == "" {
 		c.say(line)
 		return nil
 	}
-	return c.printLine(s, line)
+	return c.printLine(s, line+", in "+s.File)
+}
+
+func (c *console) warnOfBackup(s *backup.Summary) {
+	for _, warning := range s.Warnings {
+		c.say("Warning: " + warning + ".")
+	}
 }
 
 func describeBackup(s *backup.Summary) string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -39,6 +40,7 @@ confirmation first, unless --yes is given.`,
 					return err
 				}
 				defer file.Close()
+				c.warnOfBackup(&file.Summary)
 				if onlyPairs {
 					err = c.restorePairs(cmd.Context(), f, file, flags)
 				} else {
@@ -91,7 +93,8 @@ func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.
 		return c.printLine(restored{&file.Summary, "repeated"},
 			"this backup was restored before, so nothing was changed")
 	}
-	if err := c.approve(ctx, "This adds "+describeBackup(&file.Summary)+". No window changes.", flags); err != nil {
+	plan := "This adds " + describeBackup(&file.Summary) + ". No window changes." + erasureWarning(file)
+	if err := c.approve(ctx, plan, flags); err != nil {
 		return err
 	}
 	if err := file.Restore(ctx, f); err != nil {
@@ -101,9 +104,15 @@ func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.
 	return c.printLine(restored{&file.Summary, "restored"}, "restored "+describeBackup(&file.Summary))
 }
 
+// erasureWarning is part of every plan, because no lasting list of erasures could tell whether it applies.
+func erasureWarning(file *backup.File) string {
+	return "\nWarning: videos and viewers that were erased after " + file.AsOf.Format(time.RFC3339) +
+		` may return: repeat "counter erase" for them afterwards.`
+}
+
 func (c *console) restorePairs(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {
 	plan := "This adds those of the backup's " + thousands(file.Pairs) +
-		" pairs that the fleet lacks. No total changes."
+		" pairs that the fleet lacks. No total changes." + erasureWarning(file)
 	if err := c.approve(ctx, plan, flags); err != nil {
 		return err
 	}

@@ -14,7 +14,6 @@ package backup
 import (
 	"bufio"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -22,12 +21,10 @@ import (
 	"hash"
 	"io"
 	"math/big"
-	"strings"
 	"time"
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/draft"
 	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
@@ -50,7 +47,8 @@ type Summary struct {
 	Videos   int64    `json:"videos"` // that have other likes
 	Other    *big.Int `json:"other_likes"`
 	Checksum string   `json:"checksum"`
-	Warnings []string `json:"warnings,omitempty"` // what a new file lacks
+	Warnings []string `json:"warnings,omitempty"` // what the file lacks
+	File     string   `json:"file,omitempty"`     // where it was saved
 
 	digest [32]byte
 }
@@ -64,29 +62,6 @@ func (s *Summary) setDigest(h hash.Hash) { s.Checksum = fmt.Sprintf("sha256:%x",
 
 func (s *Summary) warnf(format string, args ...any) {
 	s.Warnings = append(s.Warnings, fmt.Sprintf(format, args...))
-}
-
-// WriteFile is like [Write]. The file appears only when it is complete, and is compressed if its name ends in .gz.
-func WriteFile(ctx context.Context, c *cluster.Cluster, path string) (s *Summary, err error) {
-	file, err := draft.Create(path, 0o600) // pairs are personal data
-	if err != nil {
-		return nil, err
-	}
-	defer file.Discard()
-	if strings.HasSuffix(strings.ToLower(path), ".gz") {
-		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
-		s, err = Write(ctx, c, packed)
-		err = cmp.Or(err, packed.Close())
-	} else {
-		s, err = Write(ctx, c, file)
-	}
-	if err == nil && file.Target != "" {
-		err = file.Sync()
-	}
-	if err != nil {
-		return nil, err
-	}
-	return s, file.Rename()
 }
 
 // Write writes a backup while counting goes on. It changes nothing in Kafka, and works without processors.
@@ -109,8 +84,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	b, err := repair.ReadBooks(ctx, c, t, func(p record.ViewerRow) error {
 		s.Pairs++
 		c.Progress("wrote", s.Pairs, 0, "pairs")
-		_, err := fmt.Fprintf(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
-		return err
+		return linef(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
 	})
 	if err != nil {
 		return nil, err
@@ -122,6 +96,16 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	s.setDigest(h)
 	_, err = fmt.Fprintf(to, "end\t%x\n", s.digest)
 	return s, err
+}
+
+// linef writes a line in one piece. On a terminal, messages then land between lines, where [Read] skips them.
+func linef(w *bufio.Writer, format string, args ...any) error {
+	line := fmt.Appendf(w.AvailableBuffer(), format, args...)
+	if len(line) > w.Available() {
+		_ = w.Flush() // Write returns the error
+	}
+	_, err := w.Write(line)
+	return err
 }
 
 // await waits for the requests that are acknowledged so far. Stopped or stuck processors only cause a warning: a backup
@@ -154,7 +138,7 @@ func (s *Summary) writeOthers(ctx context.Context, c *cluster.Cluster, b *audit.
 		if n := b.Other(a); n != 0 {
 			s.addOther(n)
 			c.Progress("wrote", s.Videos, 0, "totals")
-			_, err = fmt.Fprintf(w, "other\t%s\t%d\n", a.Video, n)
+			err = linef(w, "other\t%s\t%d\n", a.Video, n)
 		}
 		return cmp.Or(err, ctx.Err())
 	})

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"bufio"
-	"cmp"
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
@@ -12,12 +11,15 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"io/fs"
 	"math/big"
+	"regexp"
 	"strconv"
 	"strings"
 
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/spool"
+	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -34,20 +36,17 @@ func (f *File) Close() {
 	f.others.Close()
 }
 
-// Read checks a whole backup, which may be compressed with gzip.
+// Read checks a whole backup, which may be compressed with gzip. It undoes what terminals and shells do to redirected
+// output: UTF-16, carriage returns, and messages between the lines. The checksum proves that nothing else has changed.
 func Read(
 	ctx context.Context, r io.Reader, progress func(verb string, done, all int64, things string),
-) (_ *File, err error) {
-	in := bufio.NewReader(r)
-	r = in
-	if head, _ := in.Peek(2); string(head) == "\x1f\x8b" {
-		if r, err = gzip.NewReader(in); err != nil {
-			return nil, damaged(err)
-		}
-	}
-	lines := bufio.NewScanner(r) // it drops the carriage returns that a copy for Windows adds
+) (*File, error) {
 	f := &File{Summary: Summary{Other: new(big.Int)}}
-	if err = f.read(ctx, lines, progress); lines.Err() != nil && f.Fleet != nil {
+	lines, err := f.begin(r)
+	if err != nil {
+		return nil, err
+	}
+	if err = f.read(ctx, lines, progress); lines.Err() != nil {
 		err = damaged(lines.Err())
 	}
 	if err != nil {
@@ -57,27 +56,72 @@ func Read(
 	return f, nil
 }
 
-func damaged(why error) error { return fmt.Errorf("the backup is damaged: %w: use another copy", why) }
+func damaged(why error) error {
+	return fmt.Errorf(`the backup is damaged: %w: use another copy, which no terminal (docker or kubectl with -t), `+
+		`shell (">" in PowerShell) or editor has re-encoded`, why)
+}
 
-func (f *File) read(ctx context.Context, lines *bufio.Scanner, progress func(string, int64, int64, string)) error {
-	lines.Scan()
-	first := strings.TrimPrefix(lines.Text(), "\ufeff")
-	if err := f.parseHeader(first); err != nil {
-		return cmp.Or(lines.Err(), err)
+// scanner reads lines, and counts them.
+type scanner struct {
+	*bufio.Scanner
+	n    int64
+	line string
+}
+
+func (s *scanner) next() bool {
+	ok := s.Scan()
+	s.n++
+	s.line = strings.TrimRight(s.Text(), "\r") // each terminal on the way adds one
+	return ok
+}
+
+// begin reads up to the header, which is then the scanner's line.
+func (f *File) begin(r io.Reader) (*scanner, error) {
+	const mostMessages = 1000 // before the header
+	in := bufio.NewReader(r)
+	r = in
+	if head, _ := in.Peek(2); string(head) == "\x1f\x8b" {
+		var err error
+		if r, err = gzip.NewReader(in); err != nil {
+			return nil, damaged(err)
+		}
 	}
+	lines := &scanner{Scanner: bufio.NewScanner(text.NewReader(r))}
+	for lines.next() && lines.n <= mostMessages {
+		if firstLine.MatchString(lines.line) {
+			return lines, f.parseHeader(lines.line)
+		}
+	}
+	switch err := lines.Err(); {
+	case errors.As(err, new(*fs.PathError)):
+		return nil, err
+	case err != nil:
+		return nil, fmt.Errorf(`the file is not from "counter backup", or %w`, damaged(err))
+	case lines.n == 1:
+		return nil, errors.New("the file is empty: docker and kubectl pass on standard input only with -i")
+	}
+	return nil, errors.New(`the file is not from "counter backup": for a table of totals or pairs, use "counter import"`)
+}
+
+// firstLine matches the header of a backup, even if its tabs were replaced.
+var firstLine = regexp.MustCompile(`^\W*` + magic + `\W+\d+\W+as_of|^` + magic + `\t`)
+
+func (f *File) read(ctx context.Context, lines *scanner, progress func(string, int64, int64, string)) error {
 	h := sha256.New()
-	fmt.Fprintln(h, first)
-	for n := int64(2); lines.Scan(); n++ {
-		line := lines.Text()
-		if sum, last := strings.CutPrefix(line, "end\t"); last {
+	fmt.Fprintln(h, lines.line)
+	for lines.next() {
+		if f.skipMessage(lines.line) {
+			continue
+		}
+		if sum, last := strings.CutPrefix(lines.line, "end\t"); last {
 			return f.finish(h, sum, lines)
 		}
-		fmt.Fprintln(h, line)
-		if err := f.add(n, strings.Split(line, "\t")); err != nil {
+		fmt.Fprintln(h, lines.line)
+		if err := f.add(lines.n, strings.Split(lines.line, "\t")); err != nil {
 			return err
 		}
-		if n%4096 == 0 {
-			if progress("checked", n, 0, "lines"); ctx.Err() != nil {
+		if lines.n%4096 == 0 {
+			if progress("checked", lines.n, 0, "lines"); ctx.Err() != nil {
 				return ctx.Err()
 			}
 		}
@@ -85,10 +129,18 @@ func (f *File) read(ctx context.Context, lines *bufio.Scanner, progress func(str
 	return damaged(errors.New("its end is cut off"))
 }
 
+// skipMessage reports whether a line is no part of the backup. It keeps warnings, since nobody has seen them yet.
+func (f *File) skipMessage(line string) bool {
+	if warning, ok := strings.CutPrefix(line, "Warning: "); ok {
+		f.warnf("when this backup was made: %s", strings.TrimSuffix(warning, "."))
+	}
+	return !strings.Contains(strings.TrimSpace(line), "\t")
+}
+
 func (f *File) parseHeader(line string) error {
 	fields := strings.SplitN(line, "\t", 3)
-	if len(fields) < 3 || fields[0] != magic {
-		return errors.New(`the file is not from "counter backup": for a table of totals or pairs, use "counter import"`)
+	if len(fields) < 3 {
+		return damaged(errors.New("its tabs were replaced"))
 	}
 	if n, _ := strconv.Atoi(fields[1]); n > version {
 		return fmt.Errorf("the backup has format version %d: use a newer release", n)
@@ -115,13 +167,13 @@ func (f *File) add(line int64, fields []string) error {
 	return damaged(fmt.Errorf("line %d is neither a pair nor a total", line))
 }
 
-// finish checks the last line. Only empty lines may follow it.
-func (f *File) finish(h hash.Hash, sum string, lines *bufio.Scanner) error {
+// finish checks the last line. Only messages may follow it.
+func (f *File) finish(h hash.Hash, sum string, lines *scanner) error {
 	if f.setDigest(h); f.Checksum != "sha256:"+strings.TrimSpace(sum) {
 		return damaged(errors.New("it does not match its checksum"))
 	}
-	for lines.Scan() {
-		if strings.TrimSpace(lines.Text()) != "" {
+	for lines.next() {
+		if !f.skipMessage(lines.line) {
 			return damaged(errors.New("something follows its end"))
 		}
 	}

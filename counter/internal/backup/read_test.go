@@ -1,15 +1,18 @@
 package backup
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf16"
 
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/window"
@@ -45,6 +48,25 @@ func packed(text string) string {
 	return b.String()
 }
 
+// wide returns a text as Windows PowerShell redirects it.
+func wide(text string) string {
+	b, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+strings.ReplaceAll(text, "\n", "\r\n"))))
+	return string(b)
+}
+
+func TestMessagesSplitNoLine(t *testing.T) {
+	var screen strings.Builder
+	w := bufio.NewWriterSize(&screen, 64)
+	for line := range strings.Lines(recorded(t)) {
+		linef(w, "%s", line)
+		screen.WriteString("progress\n")
+	}
+	w.Flush()
+	if _, err := content(t.Context(), screen.String()); err != nil {
+		t.Errorf("%v:\n%s", err, &screen)
+	}
+}
+
 func TestRecordedBackup(t *testing.T) {
 	const want = `2026-12-27T12:00:00Z [0102030405ff] 3 2 18014398509481982; ann/Rome, "Italy" é/1706745540000; ann/dog/0; ` +
 		`bob/cat/1706745540000; cat=-2; huge=18014398509481984`
@@ -52,6 +74,8 @@ func TestRecordedBackup(t *testing.T) {
 	for name, file := range map[string]string{
 		"plain": text, "gzip": packed(text), "Windows": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
 		"no last line end": strings.TrimSpace(text), "empty lines after it": text + "\n\n",
+		"PowerShell": wide(text), "PowerShell, then gzip": packed(wide(text)),
+		"two terminals": strings.ReplaceAll("waiting\n"+strings.Replace(text, "other", "wrote 3 pairs\nother", 1)+"backed up\n", "\n", "\r\r\n"),
 	} {
 		if got, err := content(t.Context(), file); err != nil || got != want {
 			t.Errorf("%s: got %s, %v; want %s", name, got, err, want)
@@ -67,6 +91,12 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 		"follows its end":   text + text,
 		"newer release":     strings.Replace(text, "backup\t1", "backup\t2", 1),
 		"counter import":    "video,total\ncat,1\n",
+		"PowerShell":        wide(strings.Replace(text, "é", "├⌐", 1)), // decoded as code page 437
+		"re-encoded":        wide(packed(text)),
+		"UTF-16":            wide(text)[2:],
+		"tabs":              strings.ReplaceAll(text, "\t", "  "),
+		"does not match":    strings.Replace(text, "other\tcat\t", "other cat ", 1), // it passes for a message
+		"empty":             "",
 		"unexpected EOF":    packed(text)[:len(packed(text))-3],
 	} {
 		if _, err := content(t.Context(), file); err == nil || !strings.Contains(err.Error(), want) {

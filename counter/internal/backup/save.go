@@ -1,0 +1,117 @@
+package backup
+
+import (
+	"cmp"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/draft"
+	"distributed-counter/counter/internal/lineage"
+)
+
+// datedName is the time layout for the names of backups in a folder. These names sort by age.
+const datedName = "likes-20060102T150405Z.backup.gz"
+
+// Save is like [Write], but writes a file, which appears only when it is complete, and is compressed if its name ends
+// in .gz. If path is a folder, the file is named after the time. If strict is set, a backup with warnings gets a name
+// that ends in .incomplete, so that it neither replaces a good one nor passes for the newest.
+func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*Summary, error) {
+	aside := path + ".incomplete"
+	if IsFolder(path) {
+		removeParts(path)
+		// There is only one such name, so that a series of failures does not fill the disk.
+		aside = filepath.Join(path, "likes.incomplete")
+		path = filepath.Join(path, time.Now().UTC().Format(datedName))
+	}
+	file, err := draft.Create(path, 0o600) // pairs are personal data
+	if err != nil {
+		return nil, fmt.Errorf(`%w: name a place that may be written, or "-" for standard output`, err)
+	}
+	defer file.Discard()
+	s, err := writeDraft(ctx, c, file)
+	if err != nil {
+		return nil, err
+	}
+	s.File = path
+	if strict && len(s.Warnings) > 0 && file.Target != "" {
+		s.File, file.Target = aside, aside
+	}
+	if err := file.Rename(); err != nil {
+		return nil, err
+	}
+	if len(s.Warnings) == 0 && s.supersedes(aside) {
+		_ = os.Remove(aside) // otherwise the next backup tries again
+	}
+	return s, nil
+}
+
+// IsFolder reports whether path names a folder that exists.
+func IsFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+func writeDraft(ctx context.Context, c *cluster.Cluster, file *draft.File) (s *Summary, err error) {
+	if strings.HasSuffix(strings.ToLower(file.Path), ".gz") {
+		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
+		s, err = Write(ctx, c, packed)
+		err = cmp.Or(err, packed.Close())
+	} else {
+		s, err = Write(ctx, c, file)
+	}
+	if err == nil && file.Target != "" {
+		err = file.Sync()
+	}
+	return s, err
+}
+
+// removeParts frees the space that killed commands have left in a folder. A recent file may still be written.
+func removeParts(folder string) {
+	names, _ := fs.Glob(os.DirFS(folder), "likes-*.backup.gz.*.part") // the pattern is valid
+	for _, name := range names {
+		path := filepath.Join(folder, name)
+		if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()) > 12*time.Hour {
+			_ = os.Remove(path)
+		}
+	}
+}
+
+// Prune deletes the oldest of the dated backups that s supersedes in its folder, until keep are left, s included.
+func (s *Summary) Prune(keep int) error {
+	folder := filepath.Dir(s.File)
+	entries, err := os.ReadDir(folder)
+	for _, entry := range slices.Backward(entries) {
+		path := filepath.Join(folder, entry.Name())
+		if _, other := time.Parse(datedName, entry.Name()); other != nil || path >= s.File || !s.supersedes(path) {
+			continue
+		}
+		if keep--; keep < 1 {
+			err = errors.Join(err, os.Remove(path))
+		}
+	}
+	return err
+}
+
+// supersedes reports whether path is a backup of the same fleet, or of one that it goes on from. After Kafka is lost,
+// the new and empty fleet has flawless backups, which must not push out those that have the likes.
+func (s *Summary) supersedes(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	var old File
+	if _, err := old.begin(file); err != nil {
+		return false
+	}
+	return slices.ContainsFunc(old.Fleet, func(n lineage.Name) bool { return slices.Contains(s.Fleet, n) })
+}
