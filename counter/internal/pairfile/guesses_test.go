@@ -61,3 +61,25 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestColumnThatSaysTheKindOfRow(t *testing.T) {
+	for _, tc := range []struct {
+		name, first, second string
+		warns               bool
+	}{
+		{"likeable_type", "Video", "Comment", true},
+		{"votableType", "Video", "Photo", true},
+		{"content_type_id", "7", "9", true},
+		{"onModel", "Video", "Tweet", true},
+		{"moderation_status", "ok", "spam", true},
+		{"target", `App\Models\Video`, `App\Models\Comment`, true},
+		{"transaction_id", "1", "2", false},
+		{"country", "de", "fr", false},
+	} {
+		text := "user_id," + tc.name + ",video_id\n5," + tc.first + ",1\n6," + tc.second + ",1\n"
+		got, notes, err := read(t, text, options{})
+		if got != "5>1 6>1" || err != nil || strings.Contains(notes, "Warning") != tc.warns {
+			t.Errorf("%+v: got %q, %v, and the notes\n%s", tc, got, err, notes)
+		}
+	}
+}

@@ -124,8 +124,8 @@ func (r *Reader) describe(w wanted, rows []sampled) {
 	switch {
 	case r.header != nil:
 		r.notef("header: line %d", rows[0].line)
-	case standsOut(rows):
-		r.notef("Warning: line %d is read as data, but looks like a header. If it is one, choose the columns by name.", rows[0].line)
+	case w.standsOut(rows):
+		r.notef("Warning: line %d is read as data, but looks like a header. If it is one, delete it.", rows[0].line)
 	default:
 		r.notef("no header")
 	}

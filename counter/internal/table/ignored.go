@@ -41,9 +41,9 @@ func (r *Reader) ignore(name []byte, value Cell) {
 
 var (
 	negativeName = regexp.MustCompile(`dislike|unlike|downvote|delete|remove|discard|revoke|cancel|` +
-		`^(is)?(active|enabled|liked?|up|upvote|positive)$|^(like|vote|reaction|rating)?(type|kind|flag|value|weight|state|status)$|` +
-		`^(score|vote|rating|reaction|direction|action)$`)
-	negativeValue = regexp.MustCompile(`^(?i)(-1|(dis|un)liked?|(thumbs?_?)?down(voted?)?|deleted|removed)$`)
+		`^(is)?(active|enabled|liked?|up|upvote|positive)$|^(like|vote|reaction|rating)?(flag|value|weight)$|` +
+		`^(score|vote|rating|direction|action|event|verb|entity|table)$|(type|kind|class|model|state|status|reaction|emoji)(id|name)?$`)
+	negativeValue = regexp.MustCompile(`^(?i)(-1|(dis|un)liked?|(thumbs?_?)?down(voted?)?|deleted|removed|(\S*[\\:.])?(comments?|reply))$`)
 )
 
 // warning returns what an operator should know about the column, or "". It warns of times if timeFlag is not empty.
@@ -60,7 +60,7 @@ func (c *ignored) warning(timeFlag string) string {
 	switch {
 	case values == nil:
 	case negative:
-		return held + ". If it marks dislikes or deleted rows, leave those rows out of the file: every row counts."
+		return held + ". If it marks dislikes, deleted rows or likes of other things than videos, leave those rows out of the file: every row counts."
 	case times:
 		return held + ". If these are the times of the likes, choose it with " + timeFlag + "."
 	}

@@ -236,18 +236,19 @@ func notAName(c Cell) bool {
 		slices.Contains([]string{"null", "na", "nan", "none", "inf"}, normal(string(text))))
 }
 
-// standsOut reports whether the first row could be names, and has one above a column of numbers or times.
-func standsOut(rows []sampled) bool {
-	if len(rows) < 2 || slices.ContainsFunc(rows[0].cells, notAName) {
-		return false
-	}
+// standsOut reports whether a cell of the first row is named like a column, or is of another kind than all below it.
+func (w wanted) standsOut(rows []sampled) bool {
 	for i, top := range rows[0].cells {
-		named := func(r sampled) bool { return i >= len(r.cells) || !notAName(r.cells[i]) }
-		if !top.Null() && !slices.ContainsFunc(rows[1:], named) {
+		head := Head{Name: string(trim(top.Text))}
+		alike := func(r sampled) bool {
+			return i >= len(r.cells) || r.cells[i].Null() || notAName(r.cells[i]) == notAName(top)
+		}
+		if head.IsKey() || head.Is("name", "title", "url", "path", "page", "post", "item", "key", "index") ||
+			len(rows) > 1 && !top.Null() && !slices.ContainsFunc(rows[1:], alike) {
 			return true
 		}
 	}
-	return false
+	return slices.ContainsFunc(w, func(c Column) bool { return c.heads(rows[0].cells) })
 }
 
 // place finds each column, and refuses one that is in doubt.

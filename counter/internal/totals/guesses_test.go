@@ -102,3 +102,27 @@ func TestThePlanNamesWhatItPassesOver(t *testing.T) {
 		f.Close()
 	}
 }
+
+func TestFirstRowThatMayBeAHeader(t *testing.T) {
+	for text, warns := range map[string]bool{
+		"video,2024\ncat,5\ndog,7\n": true,
+		"video_id,0\ncat,5\n":        true,
+		"articleId;2024\ncat;5\n":    true,
+		"url,0\n/cat,5\n":            true,
+		"clip,2024\n501,5\n502,7\n":  true,
+		"0,1\ncat,5\ndog,7\n":        true,
+		"cat,2024\ndog,7\n":          false,
+		"cat,5\n":                    false,
+		"cat,5\ndog,\n":              false,
+		"video,total\nvideo,2024\n":  false,
+	} {
+		f, err := totals.Read(t.Context(), "-", strings.NewReader(text), totals.Options{})
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		if notes := strings.Join(f.Notes, "\n"); strings.Contains(notes, "Warning: line 1") != warns {
+			t.Errorf("%q: want a warning: %v, got:\n%s", text, warns, notes)
+		}
+		f.Close()
+	}
+}
