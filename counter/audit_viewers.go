@@ -81,7 +81,9 @@ func viewersAuditLines(r *audit.ViewersReport, s terminal.Screen) []string {
 		lines = append(lines, listLines(r.UndecidedList, s)...)
 	}
 	lines = append(lines, findingLines(r.Findings, r.List, s)...)
-	if slices.ContainsFunc(r.List, func(f audit.Finding) bool { return f.What == audit.PairsOff }) {
+	if balance := audit.BalanceOf(r); balance.Lost() {
+		lines = append(append(lines, ""), s.Wrap("The "+balance.Loss()+". A repair would remove these likes. Instead, "+audit.BringPairsBack+".", 0)...)
+	} else if slices.ContainsFunc(r.List, func(f audit.Finding) bool { return f.What == audit.PairsOff }) {
 		lines = append(append(lines, ""), s.Wrap("counter repair makes the viewers' share of each video equal to its pairs.", 0)...)
 	}
 	return lines

@@ -42,13 +42,17 @@ func inPairSite(t *testing.T, test func(pairSite)) {
 
 func (s pairSite) restartWithViewers(commitInterval time.Duration) {
 	s.stop()
+	s.launchWithViewers(commitInterval)
+	s.works("audit --viewers") // each task has a position
+}
+
+func (s pairSite) launchWithViewers(commitInterval time.Duration) {
 	v, _, err := settings.Load(s.environ)
 	s.check(err)
 	cfg := s.processor()
 	cfg.Viewers, cfg.CommitInterval = v.Pairs(), commitInterval
 	cfg.Viewers.On, cfg.Viewers.Trial = true, true
 	s.launch(cfg)
-	s.works("audit --viewers") // each task has a position
 }
 
 func intentRecord(op pairs.Op, viewer, video string) *kgo.Record {
@@ -123,10 +127,10 @@ func (s pairSite) importPair(viewer, video string) {
 	s.awaitPairs(1)
 }
 
-// expireLikes deletes all records of the ingestion topic.
-func (s pairSite) expireLikes() {
+// expire deletes all records of a topic.
+func (s *site) expire(topic string) {
 	admin := kadm.NewClient(s.cl)
-	ends, err := admin.ListEndOffsets(s.Context(), s.topics.Ingestion)
+	ends, err := admin.ListEndOffsets(s.Context(), topic)
 	s.check(err)
 	_, err = admin.DeleteRecords(s.Context(), ends.Offsets())
 	s.check(err)
@@ -237,7 +241,7 @@ func TestAuditOfViewersAfterRetention(t *testing.T) {
 			s.Fatalf("%+v, want one pair", r)
 		}
 
-		s.expireLikes()
+		s.expire(s.topics.Ingestion)
 		s.finds(audit.Finding{What: audit.PairsOff, Video: "dog", By: -1})
 		if r := s.audited(); r.Equal != 1 || r.Anonymous != 7 {
 			s.Errorf("%+v, want a proof for cat, with its seven likes", r)

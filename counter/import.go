@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,8 +22,8 @@ import (
 type importFlags struct {
 	totals.Options
 	changeFlags
-	set   bool
-	pairs pairFlags
+	set, onlyRaise bool
+	pairs          pairFlags
 }
 
 func importCommand(c *console) *cobra.Command {
@@ -44,7 +45,8 @@ one, time. Each pair that the fleet lacks is added with one like, unless its vie
 taken it back since. So the same, a longer or a corrected file can be imported at any time.
 
 Upgrade all processors first. With --set or --pairs, they must be running.
-The command asks for a confirmation first, unless --yes is given.`,
+The command shows its plan, warns if likes may count twice or erased ones may return,
+and asks for a confirmation, unless --yes is given.`,
 		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n" +
 			"  counter import --set totals.csv\n  counter import --pairs likes.csv",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -57,6 +59,9 @@ The command asks for a confirmation first, unless --yes is given.`,
 			return c.withFleet("import", func(f *cluster.Cluster) error {
 				if err := flags.pairs.check(cmd.Flags()); err != nil {
 					return err
+				}
+				if flags.onlyRaise && !flags.set {
+					return errors.New("--only-raise needs --set")
 				}
 				if flags.pairs.abandon {
 					return c.abandonImports(cmd.Context(), f, flags)
@@ -76,6 +81,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	cmd.Flags().BoolVar(&flags.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
+	cmd.Flags().BoolVar(&flags.onlyRaise, "only-raise", false, "with --set: keep the totals that are above the file's")
 	return cmd
 }
 
@@ -103,12 +109,12 @@ func (c *console) importTotals(ctx context.Context, f *cluster.Cluster, path str
 	if !flags.set {
 		return c.addTotals(ctx, f, file, flags)
 	}
-	for _, note := range file.Notes {
+	for _, note := range slices.Concat(file.Notes, imports.SetWarnings(ctx, f, file.Each)) {
 		c.say(note)
 	}
 	return c.correct(ctx, flags.changeFlags, "the totals equal those of the file",
 		func(confirm func(*repair.Plan) error) (*repair.Plan, error) {
-			return imports.Set(ctx, f, file.Each, confirm)
+			return imports.Set(ctx, f, file.Each, flags.onlyRaise, confirm)
 		})
 }
 
@@ -130,7 +136,8 @@ func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *total
 	} else if err != nil {
 		return err
 	}
-	if err := c.approve(ctx, describeImport(file, plan), flags.changeFlags); errors.Is(err, errDryRun) {
+	text := describeImport(file, plan, imports.TotalsWarnings(ctx, f, file.Each, plan))
+	if err := c.approve(ctx, text, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {
 		return err
@@ -155,20 +162,18 @@ func (c *console) printImport(i imported, result, line string) error {
 	return c.printLine(i, line)
 }
 
-func describeImport(file *totals.File, plan *parcels.Plan) string {
+func describeImport(file *totals.File, plan *parcels.Plan, warnings []string) string {
 	lines := append([]string(nil), file.Notes...)
 	lines = append(lines,
 		fmt.Sprintf("This adds %s likes to the totals of %s videos. No window changes.", bigThousands(file.Sum), thousands(file.Videos)),
 		"Afterwards, processors of versions without this command cannot count here.")
 	if plan.Begun {
 		lines = append(lines, "An earlier run has added a part of these totals. Only the rest is added.")
-	} else if plan.Follows {
-		lines = append(lines, "Warning: other totals were imported before, and these are added to them. If this file corrects or replaces an earlier one, use --set.")
 	}
 	if plan.Queued {
 		lines = append(lines, "No processor is running, so the totals wait in Kafka until one starts.")
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(append(lines, warnings...), "\n")
 }
 
 func (c *console) abandonImports(ctx context.Context, f *cluster.Cluster, flags importFlags) error {

@@ -103,6 +103,9 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 		return c.printImport(result, "imported", "the file has no pairs, so nothing was changed")
 	}
 	plan := describePairs(file, keepTotals, earlier != nil)
+	if earlier == nil {
+		plan = strings.Join(append([]string{plan}, imports.PairsWarnings(ctx, t, file, keepTotals)...), "\n")
+	}
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"maps"
 	"net"
@@ -68,7 +69,11 @@ func TestRecipeFailover(t *testing.T) {
 			standby.askForAdoption()
 			sh.run(standby, steps[0])
 			standby.startPrograms()
-			if out := sh.run(standby, steps[1]); !strings.Contains(out, "This corrects") {
+			repair := steps[1]
+			if _, _, refusal := execute(t, standby.environ, "repair", "--dry-run"); strings.Contains(refusal, "--force") {
+				repair = strings.Replace(repair, "repair", "repair --force", 1) // as the page says for a long lag
+			}
+			if out := sh.run(standby, repair); !strings.Contains(out, "This corrects") {
 				t.Errorf("the repair has found nothing to correct:\n%s", out)
 			}
 			next := o.fork(copied, standby)
@@ -247,8 +252,10 @@ func (r *running) startPrograms() {
 		}
 	})
 	r.t.Cleanup(programs.Wait)
-	r.eventually("counter status finds no problem", func() bool {
-		status, _, _ := execute(r.t, r.environ, "status")
-		return status == exitGood
+	r.eventually("counter status finds no problem but lost pairs", func() bool {
+		var got struct{ Problems []struct{ Remedy string } }
+		status, out, _ := execute(r.t, r.environ, "status", "-o", "json")
+		return status == exitGood || json.Unmarshal([]byte(out), &got) == nil &&
+			len(got.Problems) == 1 && strings.Contains(got.Problems[0].Remedy, "--only-pairs")
 	})
 }

@@ -16,7 +16,7 @@ import (
 
 func repairCommand(c *console) *cobra.Command {
 	var flags changeFlags
-	var onlyViewers bool
+	var options repair.Options
 	cmd := &cobra.Command{
 		Use:   "repair",
 		Short: "Make the viewers' share of each video equal to its pairs",
@@ -25,6 +25,9 @@ and imported totals. This command makes the viewers' share equal to the number o
 the video's pairs, and keeps the other likes. Counting goes on, and no window changes.
 
 With --only-viewers, it also removes all other likes, so that totals equal pairs.
+
+If many likes of viewers have no pair, the pairs look lost, and the command refuses.
+Bring them back with "counter restore --only-pairs", or give them up with --force.
 
 Totals of an earlier release do not say which likes belong to viewers. The first
 repair records that, and changes no total. Upgrade all processors before it.
@@ -37,14 +40,15 @@ confirmation first, unless --yes is given.`,
 			return c.withFleet("repair", func(f *cluster.Cluster) error {
 				return c.correct(cmd.Context(), flags, "the viewers' share of every video equals its pairs",
 					func(confirm func(*repair.Plan) error) (*repair.Plan, error) {
-						return repair.Run(cmd.Context(), f, onlyViewers, confirm)
+						return repair.Run(cmd.Context(), f, options, confirm)
 					})
 			})
 		},
 	}
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "show the plan, but change nothing")
-	cmd.Flags().BoolVar(&onlyViewers, "only-viewers", false, "also remove all likes that belong to no pair")
+	cmd.Flags().BoolVar(&options.Force, "force", false, "go on even if pairs look lost, and remove their likes")
+	cmd.Flags().BoolVar(&options.OnlyViewers, "only-viewers", false, "also remove all likes that belong to no pair")
 	return cmd
 }
 
@@ -96,6 +100,9 @@ func describeCorrection(p *repair.Plan) string {
 	}
 	if more := p.Videos - int64(len(p.First)); more > 0 {
 		lines = append(lines, "  and "+thousands(more)+" more")
+	}
+	if p.Removed.Sign() > 0 {
+		lines = append(lines, "To be able to undo this, "+repair.SaveFirst+".")
 	}
 	return strings.Join(lines, "\n")
 }

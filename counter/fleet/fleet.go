@@ -166,9 +166,9 @@ func (f *Fleet) ImportPairs(
 // no total.
 func (f *Fleet) RecordShares(ctx context.Context) error { return repair.Record(ctx, f.c) }
 
-// Repair makes the viewers' share of each total equal to the pairs.
+// Repair makes the viewers' share of each total equal to the pairs, even if many pairs look lost.
 func (f *Fleet) Repair(ctx context.Context) error {
-	_, err := repair.Run(ctx, f.c, false, nil)
+	_, err := repair.Run(ctx, f.c, repair.Options{Force: true}, nil)
 	return err
 }
 

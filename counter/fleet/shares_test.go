@@ -158,7 +158,7 @@ func TestErasureOvertakesCorrection(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		defer s.start(s.site)()
 		s.drift("cat", 5)
-		_, err := repair.Run(s.Context(), s.topics().Cluster, false, func(*repair.Plan) error {
+		_, err := repair.Run(s.Context(), s.topics().Cluster, repair.Options{Force: true}, func(*repair.Plan) error {
 			return s.fleet.Erase(s.Context(), []string{"cat"}, func(fleet.Erasure) {})
 		})
 		s.must(err)

@@ -15,16 +15,21 @@ type Account struct {
 	Total int64
 	Share int64 // the part of the total that belongs to pairs
 	Pairs int64
+	// Imported is the part of the total that imports of totals or pairs, and corrections, have added.
+	Imported int64
+	// WasErased is set if the changelog still has the tombstone of an earlier erasure.
+	WasErased bool
 	// Erased is set if the video was being erased while the books were read. Its numbers then need not agree.
 	Erased bool
 }
 
 // numbers returns the fields that entries add up to.
-func (a *Account) numbers() [3]*int64 { return [...]*int64{&a.Total, &a.Share, &a.Pairs} }
+func (a *Account) numbers() [4]*int64 { return [...]*int64{&a.Total, &a.Share, &a.Pairs, &a.Imported} }
 
 func (a *Account) add(e record.Effect) {
 	a.Total += e.Total()
 	a.Share += e.Share
+	a.Imported += e.Imported
 }
 
 // entry is the first byte of a value in [accounts].
@@ -117,7 +122,7 @@ func (a *Account) enter(value []byte, cut *record.Published) (err error) {
 		}
 	}
 	if kind == atCut {
-		*cut = p
+		*cut, a.WasErased = p, a.WasErased || len(rest) == 0
 		return nil
 	}
 	// Counts that have shrunk show an erasure whose tombstone is compacted already.

@@ -12,6 +12,7 @@ import (
 
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/record"
+	"distributed-counter/internal/spool"
 	"distributed-counter/internal/wait"
 )
 
@@ -83,6 +84,33 @@ func ReadBooks(ctx context.Context, cfg Config, onPair func(record.ViewerRow) er
 
 // Each calls see for every video that has a total, a share or pairs, in the order of the ids. It may be called again.
 func (b *Books) Each(see func(Account) error) error {
+	return b.each(func(a Account) error {
+		if a.Total|a.Share|a.Pairs == 0 {
+			return nil
+		}
+		return see(a)
+	})
+}
+
+// Join calls see with the account and the number of each video that listed yields, in the order of the ids.
+func (b *Books) Join(listed func(func(video []byte, n int64) error) error, see func(Account, int64) error) error {
+	have := spool.NewCursor(b.each)
+	defer have.Close()
+	return listed(func(video []byte, n int64) error {
+		for have.OK && have.Value.Video < string(video) {
+			have.Next()
+		}
+		switch {
+		case have.Err != nil:
+			return have.Err
+		case have.OK && have.Value.Video == string(video):
+			return see(have.Value, n)
+		}
+		return see(Account{Video: string(video)}, n)
+	})
+}
+
+func (b *Books) each(see func(Account) error) error {
 	closed := make(map[string]bool)
 	for _, pos := range b.positions {
 		for _, c := range pos.Closed {
@@ -90,9 +118,6 @@ func (b *Books) Each(see func(Account) error) error {
 		}
 	}
 	return b.accounts.each(func(a Account) error {
-		if a.Total|a.Share|a.Pairs == 0 {
-			return nil
-		}
 		a.Erased = a.Erased || closed[a.Video]
 		return see(a)
 	})
@@ -205,7 +230,9 @@ func (b *Books) readTotalsOf(ctx context.Context, partition int) error {
 		return err
 	}
 	return open.each(func(a Account) error {
-		b.accounts.of(a.Video).add(record.Effect{Imported: a.Total, Share: a.Share})
+		for i, sum := range b.accounts.of(a.Video).numbers() {
+			*sum += *a.numbers()[i]
+		}
 		return b.accounts.err
 	})
 }

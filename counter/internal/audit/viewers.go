@@ -24,7 +24,12 @@ type ViewersReport struct {
 	Findings int           `json:"findings"`
 	List     []Finding     `json:"list"` // the first thousand findings
 	Took     time.Duration `json:"took_ns"`
+
+	balance Balance
 }
+
+// BalanceOf returns the balance of the videos in a report.
+func BalanceOf(r *ViewersReport) *Balance { return &r.balance }
 
 // Viewers checks, on a running counter, that the viewers' share of each video's total equals its pairs.
 // It changes nothing, and ignores Config.Since and Config.Until. An error means that there is no result.
@@ -39,6 +44,7 @@ func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
 	r := &b.report
 	err = b.Each(func(a Account) error {
 		r.Videos++
+		r.balance.Add(a)
 		differs, list := Finding{What: PairsOff, Video: a.Video, By: a.Share - a.Pairs, pane: record.Never}, &b.findings
 		if !b.Recorded {
 			differs.By, list = a.Total-a.Pairs, &undecided

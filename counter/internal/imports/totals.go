@@ -11,28 +11,18 @@ import (
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/spool"
 	"distributed-counter/processor/window"
 )
 
 // Set makes the totals that each yields, in the order of their ids, the totals of their videos. It changes the other
-// likes, and calls confirm as [repair.Correct] does.
+// likes, and calls confirm as [repair.Correct] does. If onlyRaise is set, it keeps the totals that are higher.
 func Set(
-	ctx context.Context, c *cluster.Cluster, each func(func(video []byte, total int64) error) error,
-	confirm func(*repair.Plan) error,
+	ctx context.Context, c *cluster.Cluster, each EachTotal, onlyRaise bool, confirm func(*repair.Plan) error,
 ) (*repair.Plan, error) {
 	return repair.Correct(ctx, c, nil, func(b *audit.Books, see func(audit.Account, int64, int64) error) error {
-		have := spool.NewCursor(b.Each)
-		defer have.Close()
-		return each(func(video []byte, total int64) error {
-			for have.OK && have.Value.Video < string(video) {
-				have.Next()
-			}
-			a := audit.Account{Video: string(video)}
-			if have.Err != nil {
-				return have.Err
-			} else if have.OK && have.Value.Video == a.Video {
-				a = have.Value
+		return b.Join(each, func(a audit.Account, total int64) error {
+			if onlyRaise {
+				total = max(total, a.Total)
 			}
 			return see(a, total, a.Share)
 		})

@@ -23,7 +23,6 @@ import (
 const (
 	progressRows = 1 << 14
 	shownRows    = 3
-	countedIDs   = 100_000          // videos whose pairs are counted in memory at a time
 	clockSkew    = 10 * time.Minute // by which a time may lie in the future
 )
 
@@ -81,13 +80,14 @@ func (o *Options) clock() (table.Clock, error) {
 // A File holds the checked pairs of a file. It must be closed.
 type File struct {
 	Pairs, Viewers, Videos int64
+	Oldest                 int64 // the earliest time of a pair, in Unix milliseconds; 0 if one has none
 	// Digest covers the sorted pairs without their times, so it is independent of spelling, order and time zone.
 	// No file of totals has the same.
 	Digest [32]byte
 	Notes  []string // how the file was read, for people; text from the file is quoted
 
 	rows   spool.Sorter // by the key of the row; the value is the time and the line
-	totals spool.Sorter // by video; the values add up to its pairs
+	totals Tally
 }
 
 // Read checks a whole file. The path "-" means stdin. An error names the line and the cause, but not the file.
@@ -253,7 +253,7 @@ func (c *checker) summarize(ctx context.Context) error {
 	f, h := c.file, sha256.New()
 	w := bufio.NewWriter(h)
 	_, _ = w.WriteString("\x00pairs\n") // a hash never fails
-	counts, viewer, liked, repeated := make(map[string]int64), "", 0, int64(0)
+	viewer, liked, repeated := "", 0, int64(0)
 	err := f.each(func(row pairs.Row, line, again int64) error {
 		if row.Viewer != viewer {
 			viewer, liked = row.Viewer, 0
@@ -266,9 +266,11 @@ func (c *checker) summarize(ctx context.Context) error {
 			repeated = again
 		}
 		_, _ = w.Write(append(row.AppendKey(w.AvailableBuffer()), '\n'))
-		f.Pairs++
-		if counts[row.Video]++; len(counts) == countedIDs {
-			return f.addTotals(counts)
+		if f.Pairs++; f.Pairs == 1 || row.At < f.Oldest {
+			f.Oldest = row.At
+		}
+		if err := f.totals.Add(row.Video); err != nil {
+			return err
 		}
 		return c.tick(ctx, f.Pairs)
 	})
@@ -280,17 +282,6 @@ func (c *checker) summarize(ctx context.Context) error {
 	}
 	_ = w.Flush()
 	h.Sum(f.Digest[:0])
-	return f.addTotals(counts)
-}
-
-// addTotals moves counts to the sorter.
-func (f *File) addTotals(counts map[string]int64) error {
-	defer clear(counts)
-	for video, n := range counts {
-		if err := f.totals.Add([]byte(video), binary.AppendVarint(nil, n)); err != nil {
-			return err
-		}
-	}
 	return nil
 }
 
@@ -334,22 +325,7 @@ func (f *File) Each(see func(pairs.Row) error) error {
 
 // EachTotal calls see with the number of pairs of every video, in the order of the ids. The id is valid during the
 // call only.
-func (f *File) EachTotal(see func(video []byte, total int64) error) error {
-	var video []byte
-	var total int64
-	err := f.totals.Each(func(key, value []byte) (err error) {
-		if total > 0 && !bytes.Equal(key, video) {
-			err, total = see(video, total), 0
-		}
-		n, _ := binary.Varint(value)
-		video, total = append(video[:0], key...), total+n
-		return err
-	})
-	if err != nil || total == 0 {
-		return err
-	}
-	return see(video, total)
-}
+func (f *File) EachTotal(see func(video []byte, total int64) error) error { return f.totals.Each(see) }
 
 // Close releases the memory and the temporary files.
 func (f *File) Close() {

@@ -6,6 +6,7 @@ package repair
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -26,10 +27,40 @@ func each(want func(a audit.Account) (total, share int64)) Rule {
 	}
 }
 
-// Run makes the viewers' share of each total equal to the pairs. It keeps the other likes, or removes them if
-// onlyViewers is set. If the shares are not recorded yet, it records them, which leaves no difference to the pairs.
-// It calls confirm, which may be nil, before it changes anything.
-func Run(ctx context.Context, c *cluster.Cluster, onlyViewers bool, confirm func(*Plan) error) (*Plan, error) {
+// SaveFirst says how to make a correction reversible.
+const SaveFirst = "first save the totals with counter export --wait before.csv, " +
+	"which counter import --set before.csv loads again"
+
+// Options say what a repair may remove.
+type Options struct {
+	OnlyViewers bool // all likes that belong to no pair
+	Force       bool // the likes of pairs that look lost
+}
+
+// rule makes each share equal to the pairs. It fails while it is being planned if the pairs look lost.
+func (o Options) rule(b *audit.Books, see func(audit.Account, int64, int64) error) error {
+	var shares, totals audit.Balance
+	err := b.Each(func(a audit.Account) error {
+		shares.Add(a)
+		if !o.OnlyViewers {
+			return see(a, a.Total-a.Share+a.Pairs, a.Pairs)
+		}
+		totals.Add(audit.Account{Share: a.Total, Pairs: a.Pairs, Erased: a.Erased})
+		return see(a, a.Pairs, a.Pairs)
+	})
+	if totals.Lost() && totals.Unpaired == totals.Shares { // no like would be left; old totals have no shares to show it
+		shares = totals
+	}
+	if err != nil || o.Force || !shares.Lost() {
+		return err
+	}
+	return fmt.Errorf("%s, so nothing was changed: %s; to remove these likes instead, %s, and then add --force",
+		shares.Loss(), audit.BringPairsBack, SaveFirst)
+}
+
+// Run makes the viewers' share of each total equal to the pairs. If the shares are not recorded yet, it records them,
+// which leaves no difference to the pairs. It calls confirm, which may be nil, before it changes anything.
+func Run(ctx context.Context, c *cluster.Cluster, o Options, confirm func(*Plan) error) (*Plan, error) {
 	t, recorded, err := look(ctx, c)
 	if err != nil {
 		return nil, err
@@ -48,13 +79,8 @@ func Run(ctx context.Context, c *cluster.Cluster, onlyViewers bool, confirm func
 		return Record(ctx, c)
 	}
 	plan := newPlan()
-	switch {
-	case onlyViewers:
-		plan, err = Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) { return a.Pairs, a.Pairs }), begin)
-	case recorded:
-		plan, err = Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) {
-			return a.Total - a.Share + a.Pairs, a.Pairs
-		}), confirm)
+	if o.OnlyViewers || recorded {
+		plan, err = Correct(ctx, c, t, o.rule, begin)
 	}
 	if err == nil && pending {
 		err = begin(plan)

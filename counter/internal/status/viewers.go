@@ -28,6 +28,7 @@ const intentsWithin = 2 * cluster.OverdueAfter
 type viewerSight struct {
 	*viewers.Topics
 	tasks []viewerTask // by partition of the likes
+	lost  *lostPairs   // nil unless pairs look lost
 }
 
 // viewerTask is how far a partition has come.
@@ -54,7 +55,7 @@ func (f observer) findViewers(ctx context.Context, s *sight) error {
 	return nil
 }
 
-// viewerProgress reads the position of each partition, and the first intent after it.
+// viewerProgress reads the position of each partition, and the first intent after it. It also looks for lost pairs.
 func (f observer) viewerProgress(ctx context.Context, s *sight) error {
 	v := s.viewers
 	if v == nil {
@@ -76,7 +77,11 @@ func (f observer) viewerProgress(ctx context.Context, s *sight) error {
 			return err
 		})
 	}
-	return reading.Wait()
+	if err := reading.Wait(); err != nil {
+		return err
+	}
+	v.lost = f.findLostPairs(ctx, s)
+	return nil
 }
 
 // viewerTask reads the last position in a range of the likes.
@@ -185,6 +190,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 		return
 	}
 	v.unfinished(warn)
+	v.lost.report(add, warn)
 	var state viewers.State
 	for _, t := range v.tasks {
 		state = append(state, t.position)

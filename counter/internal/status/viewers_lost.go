@@ -1,0 +1,85 @@
+package status
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/repair"
+	"distributed-counter/internal/record"
+)
+
+// sharesSample is about how many of the changelog's newest records are read for their viewers' shares.
+const sharesSample = 10_000
+
+// lostPairs is a sign that pairs are lost.
+type lostPairs struct {
+	*audit.Balance
+	sure bool // all totals were compared with the pairs
+}
+
+// findLostPairs returns nil unless pairs look lost. Reading all pairs is too much for each status, so it does that only
+// if the videos that changed last have more viewers' likes than there are pairs. That alone is no proof, because the
+// changelog lacks the unlikes of open panes.
+func (f observer) findLostPairs(ctx context.Context, s *sight) *lostPairs {
+	v := s.viewers
+	if v.misfit() != nil || slices.ContainsFunc(v.tasks, func(t viewerTask) bool { return t.position == nil }) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout/3)
+	defer cancel()
+	hint := new(audit.Balance)
+	if hint.Add(audit.Account{Share: f.newestShares(ctx, s), Pairs: v.summary().Pairs}); !hint.Lost() {
+		return nil
+	}
+	books, err := repair.ReadBooks(ctx, f.Cluster, v.Topics, nil)
+	if err != nil {
+		return &lostPairs{Balance: hint}
+	}
+	defer books.Close()
+	switch balance, err := books.Balance(); {
+	case err != nil:
+		return &lostPairs{Balance: hint}
+	case balance.Lost():
+		return &lostPairs{balance, true}
+	}
+	return nil
+}
+
+// newestShares adds up the viewers' shares of the videos that changed last.
+func (f observer) newestShares(ctx context.Context, s *sight) (sum int64) {
+	type share struct{ offset, likes int64 }
+	partitions := s.stable[f.Topics.Changelog]
+	for p := range partitions {
+		newest, left := make(map[string]share), sharesSample/len(partitions)
+		_, err := f.Last(ctx, s.readable(f.Topics.Changelog, p), func(rec *kgo.Record) bool {
+			if record.IsLike(rec.Key) && rec.Offset >= newest[string(rec.Key)].offset {
+				published, _ := record.ParsePublished(rec.Value) // a tombstone has no share
+				newest[string(rec.Key)] = share{rec.Offset, published.Share}
+			}
+			left--
+			return left <= 0
+		})
+		if err != nil {
+			continue // the status reports an unreadable changelog by itself
+		}
+		for _, video := range newest {
+			sum += video.likes
+		}
+	}
+	return sum
+}
+
+func (l *lostPairs) report(add, warn adder) {
+	switch {
+	case l == nil:
+	case l.sure:
+		add(audit.BringPairsBack+"; if you have none, counter repair says how to give them up", "%s", l.Loss())
+	default:
+		warn("run counter audit --viewers; if it agrees, "+audit.BringPairsBack,
+			"%s, unless they were just taken back", l.Loss())
+	}
+}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/settings"
+)
+
+// totalsAre checks all totals, which are given as the rows of an export.
+func (s *site) totalsAre(want string) {
+	s.Helper()
+	if printed := s.works("export --wait"); !strings.Contains(printed, "video,total "+want+" exported") {
+		s.Errorf("want the totals %s: %s", want, printed)
+	}
+}
+
+// likedBy lets the first n viewers like a video, and waits until that is published.
+func (s pairSite) likedBy(video string, n int) {
+	for i := range n {
+		s.produce(intentRecord(pairs.Like, fmt.Sprint("u", i), video))
+	}
+	time.Sleep(20 * time.Second)
+}
+
+func (s *site) deleteGroup(group string) {
+	s.Helper()
+	_, err := kadm.NewClient(s.cl).DeleteGroup(s.Context(), group)
+	s.check(err)
+}
+
+// losePairs leaves cat with 27 anonymous likes and 12 of viewers, dog with 3 of viewers, and no pair anywhere. It
+// returns a backup from when cat had 7 anonymous likes and 8 pairs, and dog its 3.
+func (s pairSite) losePairs() (backup string) {
+	backup = filepath.Join(s.TempDir(), "likes.backup")
+	s.likedBy("cat", 8)
+	s.likedBy("dog", 3)
+	s.works("backup " + backup)
+	s.like(20)
+	s.likedBy("cat", 12)
+	s.stop()
+	s.deleteTopic(pairs.DefaultLikes)
+	s.expire(pairs.DefaultIntents)
+	v, _, err := settings.Load(s.environ)
+	s.check(err)
+	s.deleteGroup(v.Pairs().Group)
+	s.launchWithViewers(time.Second)
+	s.prints("audit --viewers", "NOT EXACT")
+	return backup
+}
+
+func TestRemedyForLostPairs(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		backup := s.losePairs()
+		for _, command := range []string{"status", "audit --viewers", "repair --yes", "repair --only-viewers --yes"} {
+			if status, printed := s.execute(command); status == exitGood || !strings.Contains(printed, "counter restore --only-pairs") {
+				s.Errorf("%s: status %d, want a failure that names the restore: %s", command, status, printed)
+			}
+		}
+		s.warned("--pairs "+writeFile(s.T, "viewer,video\nu0,dog\n"), "--keep-totals", "forgotten")
+		for range 2 {
+			s.works("restore --only-pairs " + backup)
+			s.works("repair")
+			s.totalsAre("cat,39 dog,3")
+		}
+		s.works("status")
+		if r := s.proven(); r.Pairs != 11 {
+			s.Errorf("%+v, want 11 pairs", r)
+		}
+	})
+}
+
+func TestForcedRepairIsUndone(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		backup, before := s.losePairs(), filepath.Join(s.TempDir(), "before.csv")
+		s.prints("repair", "counter export --wait")
+		s.works("export --wait " + before)
+		s.works("repair --force")
+		s.totalsAre("cat,27")
+		s.works("status")
+		s.works("import --set " + before)
+		s.works("restore --only-pairs " + backup)
+		s.totalsAre("cat,39 dog,3")
+		s.proven()
+	})
+}
+
+// Until the pane is published, the changelog has the likes whose pairs were just removed.
+func TestUnlikesAreNoLostPairs(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.likedBy("dog", 1)
+		s.produce(intentRecord(pairs.Unlike, "u0", "dog"))
+		for range 8 {
+			time.Sleep(time.Second)
+			if status, printed := s.execute("status"); status != exitGood || strings.Contains(printed, "lost") {
+				s.Fatalf("status %d: %s", status, printed)
+			}
+		}
+	})
+}
