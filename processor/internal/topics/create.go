@@ -1,6 +1,7 @@
 package topics
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,18 +44,20 @@ func (t *Set) chooseCopies(ctx context.Context, listed kadm.TopicDetails) (int, 
 		}
 		// A broker that is restarting is not listed, but Kafka still gives it copies.
 		answer, err := t.Admin.ValidateCreateTopics(ctx, 1, safe, nil, topic.Topic)
-		if err != nil {
+		switch err = cmp.Or(err, answer.Error()); {
+		case err == nil:
+			return safe, nil
+		case errors.Is(err, kerr.TopicAlreadyExists): // it has just been created
+		case errors.Is(err, kerr.InvalidReplicationFactor), refusesSettings(err):
+			if len(brokers) > 1 && t.logged.Changed("copies", "1") {
+				t.Log.Warn("new topics get only one copy, because the cluster has fewer than three brokers: a lost disk loses likes")
+			}
+			return 1, nil
+		case errors.Is(err, kerr.TopicAuthorizationFailed):
+			return 1, nil // creating the topic reports that, after the checks that may name a better remedy
+		default:
 			return 0, fmt.Errorf("ask whether topic %s can have three copies: %w", topic.Topic, err)
 		}
-		if answer.Error() == nil {
-			return safe, nil
-		}
-		if !errors.Is(answer.Error(), kerr.TopicAlreadyExists) { // unless another processor has just created it
-			break
-		}
-	}
-	if len(brokers) > 1 && listed.Error() != nil && t.logged.Changed("copies", "1") {
-		t.Log.Warn("new topics get only one copy, because the cluster has fewer than three brokers: a lost disk loses likes")
 	}
 	return 1, nil
 }

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -75,15 +77,18 @@ func TestForbiddenClusterGetsNoTopics(t *testing.T) {
 	})
 }
 
-// Kafka accepts three copies, although it lists fewer brokers.
+// Two brokers are listed, so Kafka's answer decides whether there is a third.
 func TestCopiesWhileABrokerRestarts(t *testing.T) {
-	cluster := kafkatest.Start(t, kfake.NumBrokers(2))
-	cluster.ControlKey(kmsg.CreateTopics.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		return &kmsg.CreateTopicsResponse{Version: r.GetVersion(), Topics: []kmsg.CreateTopicsResponseTopic{{Topic: "new"}}}, nil, true
-	})
-	set := &Set{Admin: kadm.NewClient(cluster.Client()), Log: slog.New(slog.DiscardHandler)}
-	listed, _ := set.Admin.ListTopics(t.Context(), "new")
-	if copies, err := set.chooseCopies(t.Context(), listed); copies != 3 {
-		t.Errorf("%d copies, %v; want 3", copies, err)
+	for code, want := range map[int16]int{0: 3, kerr.InvalidReplicationFactor.Code: 1, kerr.TopicAlreadyExists.Code: 1, kerr.UnknownServerError.Code: 0} {
+		cluster := kafkatest.Start(t, kfake.NumBrokers(2))
+		cluster.ControlKey(kmsg.CreateTopics.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			return &kmsg.CreateTopicsResponse{Version: r.GetVersion(), Topics: []kmsg.CreateTopicsResponseTopic{{Topic: "new", ErrorCode: code}}}, nil, true
+		})
+		var log strings.Builder
+		set := &Set{Admin: kadm.NewClient(cluster.Client()), Log: slog.New(slog.NewTextHandler(&log, nil))}
+		listed, _ := set.Admin.ListTopics(t.Context(), "new")
+		if copies, err := set.chooseCopies(t.Context(), listed); copies != want || (log.Len() > 0) != (code == kerr.InvalidReplicationFactor.Code) {
+			t.Errorf("code %d: %d copies, %v, and the log %q; want %d", code, copies, err, &log, want)
+		}
 	}
 }
