@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"distributed-counter/internal/login"
 )
 
 // newClient returns a Kafka client for likes. The client waits for all in-sync replicas. It is an
@@ -116,7 +118,7 @@ func (p *producer) warm(ctx context.Context) error {
 		_, _, err = client.ProducerID(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("open connections to Kafka: %w", err)
+		return fmt.Errorf("open connections to Kafka: %w", login.Explain(err))
 	}
 	return nil
 }
@@ -134,7 +136,7 @@ func (d *dialWatch) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net
 	defer d.mu.Unlock()
 	d.last = "established"
 	if err != nil {
-		d.last = err.Error()
+		d.last = login.Explain(err).Error()
 	}
 }
 

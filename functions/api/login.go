@@ -2,17 +2,15 @@ package api
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/login"
 	"distributed-counter/internal/wait"
 )
 
@@ -33,8 +31,8 @@ func (a *API) AwaitLogin(ctx context.Context, report func(failed error)) {
 			return
 		case errors.Is(err, kerr.TopicAuthorizationFailed):
 			report(fmt.Errorf("topic %s: %w: grant this user Write on the topic", a.producer.cfg.Topic, err))
-		case refusesLogin(err):
-			report(fmt.Errorf("cannot log in to Kafka: %w: set COUNTER_KAFKA_TLS, COUNTER_KAFKA_TLS_CA, COUNTER_KAFKA_TLS_CERT, COUNTER_KAFKA_TLS_KEY, COUNTER_KAFKA_SASL, COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD as the brokers require", err))
+		case login.Remedy(err) != "":
+			report(fmt.Errorf("cannot log in to Kafka: %w: %s", err, login.Remedy(err)))
 		default:
 			report(fmt.Errorf("cannot reach Kafka: %w: start the brokers, or correct KAFKA_BROKERS", err))
 		}
@@ -80,21 +78,9 @@ func (p *producer) askAny(ctx context.Context, brokers []*kgo.Broker) (*kmsg.Met
 		if failed == nil {
 			return resp, nil
 		}
-		if !refusesLogin(err) {
+		if login.Remedy(err) == "" {
 			err = failed
 		}
 	}
 	return nil, err
-}
-
-// refusesLogin reports whether a broker was reached, but answered with an error code or a TLS alert, closed the
-// connection, or presented a certificate that is not trusted here.
-func refusesLogin(err error) bool {
-	var (
-		code        *kerr.Error
-		certificate *tls.CertificateVerificationError
-		alert       *net.OpError
-	)
-	return errors.As(err, &code) || errors.Is(err, io.EOF) || errors.As(err, &certificate) ||
-		errors.As(err, &alert) && alert.Op == "remote error"
 }
