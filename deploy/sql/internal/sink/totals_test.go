@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
@@ -93,7 +92,7 @@ func TestTotalsAreReadAgain(t *testing.T) {
 		"the end is lost":     {func(_ *kafka, p *progress) { p.Next[0] = 1000 }, map[string]int64{"cat": 1, "dog": 2}},
 		"the topic keeps tombstones for an hour": {func(k *kafka, p *progress) {
 			hour := []kadm.AlterConfig{{Name: "delete.retention.ms", Value: new("3600000")}}
-			kadm.NewClient(kafkatest.NewClient(k, k.opts...)).AlterTopicConfigs(k.Context(), hour, k.topics.Live)
+			k.admin().AlterTopicConfigs(k.Context(), hour, k.topics.Live)
 			p.Current = p.Current.Add(-time.Hour)
 		}, map[string]int64{"cat": 1, "dog": 2}},
 		"replaced, with valid offsets": {func(k *kafka, _ *progress) {
@@ -167,6 +166,9 @@ func TestTotalsWithoutPermission(t *testing.T) {
 		t.Fatal(err)
 	}
 	k.holds(db, map[string]int64{"cat": 3})
+	if !log.has("DescribeConfigs") {
+		t.Error("no warning names the permission DescribeConfigs")
+	}
 }
 
 type logged struct{ sync.Map }
