@@ -19,7 +19,6 @@ type rocksStore struct {
 	marker  *openMarker  // held while db is open
 	db      *grocksdb.DB // nil once closed
 	oldest  likes.Pane   // the store has no rows in panes before this one
-	kept    likes.Pane   // no rows of this pane or a later one were deleted
 	hasHead bool         // false while the store is empty
 	rows    map[*rocksRows]struct{}
 	key     []byte
@@ -62,9 +61,6 @@ func (r *rocksStore) Apply(b *WriteBatch) error {
 		return fmt.Errorf("apply write batch of %d videos: %w", b.videos, err)
 	}
 	r.oldest, r.hasHead = oldest, true
-	if !b.keepPosition {
-		r.kept = max(r.kept, b.head.FirstKept())
-	}
 	return nil
 }
 

@@ -136,7 +136,7 @@ func (r *rocksStore) open() error {
 	if err != nil {
 		return err
 	}
-	head, ok, err := readHead(r.get)
+	_, ok, err := readHead(r.get)
 	if err == nil && !ok {
 		err = r.checkEmpty()
 	}
@@ -144,7 +144,7 @@ func (r *rocksStore) open() error {
 		r.release()
 		return err
 	}
-	r.oldest, r.kept, r.hasHead = oldestPane(ok), head.FirstKept(), ok
+	r.oldest, r.hasHead = oldestPane(ok), ok
 	return nil
 }
 

@@ -3,6 +3,8 @@
 package state
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 
 	"github.com/linxGnu/grocksdb"
@@ -12,7 +14,7 @@ import (
 )
 
 // rocksRows are the rows of a pane. RocksDB's iterator sees the store as it was when the
-// iterator was created. A step to the next block takes four calls into C, about 350 ns in all.
+// iterator was created. A step to the next block takes several calls into C.
 // grocksdb offers no way to combine these calls.
 type rocksRows struct {
 	store   *rocksStore
@@ -21,6 +23,9 @@ type rocksRows struct {
 	started bool                  // whether the iterator is at a block whose rows are being read
 	block   blockReader
 	err     error
+	// witness walks along, and ignores deleted ranges. Only such an iterator reports every damaged table in older
+	// versions of RocksDB.
+	witness *grocksdb.Iterator
 }
 
 // Pane implements [window.Table].
@@ -34,11 +39,13 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 	o.SetReadaheadSize(scanReadahead)
 	// Keep the cache free for videos. Caching rows gains little: a pane is read only a few times in ten minutes.
 	o.SetFillCache(false)
-	o.SetIgnoreRangeDeletions(p >= r.kept) // for the same reason as in the options that videos are read with
 	rows := &rocksRows{store: r, options: o, it: r.db.NewIterator(o)}
+	o.SetIgnoreRangeDeletions(true)
+	rows.witness = r.db.NewIterator(o)
 	r.rows[rows] = struct{}{}
 	if after == "" {
 		rows.it.SeekToFirst()
+		rows.witness.SeekToFirst()
 	} else {
 		r.key = appendRowKey(r.key[:0], p, after)
 		rows.skipTo(r.key, after)
@@ -49,6 +56,9 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 // skipTo skips the rows up to and including the given id. The first row to
 // return may be in the middle of a block that begins at or before that id.
 func (r *rocksRows) skipTo(key []byte, after string) {
+	if r.witness.SeekForPrev(key); !r.witness.Valid() && r.witness.Err() == nil {
+		r.witness.SeekToFirst()
+	}
 	r.it.SeekForPrev(key)
 	if !r.it.Valid() {
 		if r.err = classify(r.it.Err()); r.err == nil {
@@ -72,12 +82,23 @@ func (r *rocksRows) Next() bool {
 	}
 	r.started = true
 	if !r.it.Valid() {
-		r.err = classify(r.it.Err())
+		r.err = cmp.Or(classify(r.it.Err()), r.confirm(nil))
 		r.free(nil) // prevents further steps: RocksDB aborts the process if an invalid iterator is moved
 		return false
 	}
-	r.err = r.block.begin(r.it.Key().Data(), r.it.Value().Data())
+	key := r.it.Key().Data()
+	r.err = cmp.Or(r.confirm(key), r.block.begin(key, r.it.Value().Data()))
 	return r.err == nil
+}
+
+// confirm returns an error unless everything before a key can be read. A nil key stands for the pane's end.
+func (r *rocksRows) confirm(key []byte) error {
+	for ; r.witness.Valid(); r.witness.Next() {
+		if key != nil && bytes.Compare(r.witness.Key().Data(), key) >= 0 {
+			return nil
+		}
+	}
+	return classify(r.witness.Err())
 }
 
 func (r *rocksRows) Row() window.Row { return r.block.row }
@@ -97,6 +118,7 @@ func (r *rocksRows) free(why error) {
 		return
 	}
 	r.it.Close()
+	r.witness.Close()
 	r.options.Destroy()
 	r.it, r.block = nil, blockReader{}
 	delete(r.store.rows, r)
