@@ -78,7 +78,7 @@ prints cat,7 counter export
 say "== A million rows"
 { echo viewer,video && seq -f 'ann,%036.0f' 1000000; } | counter import --pairs --yes -
 counter backup - >"$dir/likes.backup"
-counter export >"$dir/totals"
+counter export --wait >"$dir/totals"
 [ "$(grep -c '^.0*[0-9]*,1\b' "$dir/totals")" = 1000000 ] || die "the export lacks totals: $(head -3 "$dir/totals")"
 counter repair --dry-run
 
@@ -92,7 +92,7 @@ for program in processor api gateway; do scripts/run/start.sh $program; done
 [ -z "$(fleet_containers "$name" kafka --all)" ] || die "the bundled Kafka was started too"
 counter restore --yes - <"$dir/likes.backup"
 counter audit --viewers
-counter export | cmp - "$dir/totals"
+counter export --wait | cmp - "$dir/totals"
 curl -fsS -X POST "$(compose port api 3000)/dev/videos/cat/likes"
 prints '"total":8' curl -sS "$(compose port gateway-1 8000)/videos/cat/likes"
 say "the containers use the right Kafka, and counter has moved a million likes"
