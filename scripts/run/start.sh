@@ -26,6 +26,7 @@ root=$PWD
 RUN=data/run
 wait=${START_WAIT:-60}
 project=$(fleet_project)
+goal=ready
 
 # choose_runner sets $runner to "docker" or "host", according to RUNNER.
 choose_runner() {
@@ -123,10 +124,10 @@ start() {
   await "$name" "$admin"
 }
 
-# await NAME ADMIN-ADDRESS waits until a program is ready.
+# await NAME ADMIN-ADDRESS waits until a program is ready, or only live if that is the $goal.
 await() {
   local begin=$SECONDS host=${2%:*}
-  until [ "$(http_status /readyz "${host:-localhost}" "${2##*:}")" = 200 ]; do
+  until [ "$(http_status /${goal}z "${host:-localhost}" "${2##*:}")" = 200 ]; do
     if ! process_pid "$1" >/dev/null; then
       tail -10 "$RUN/$1.log" >&2
       rm -f "$RUN/$1.pid"
@@ -138,7 +139,7 @@ await() {
     fi
     sleep 0.1
   done
-  say "$1 is ready; log: $RUN/$1.log; metrics: http://${host:-localhost}:${2##*:}/metrics"
+  say "$1 is $goal; log: $RUN/$1.log; metrics: http://${host:-localhost}:${2##*:}/metrics"
 }
 
 # The function "brokers" prints each configured broker as HOST:PORT, followed by a space.
@@ -149,16 +150,15 @@ brokers() {
   printf '%s ' ${list//,/ }
 }
 
-# note_kafka CONSEQUENCE prints a warning if no broker answers. The warning is needed because the API reports that
-# it is ready even without Kafka.
-note_kafka() {
+# kafka_answers reports whether any broker takes a connection.
+kafka_answers() {
   local broker host
   for broker in $(brokers); do
     host=${broker%:*}
     [ "$host" != localhost ] || host=127.0.0.1
     ! tcp_answers "$host" "${broker##*:}" || return 0
   done
-  say "no Kafka answers at $(brokers)yet: $1 (make start-kafka)"
+  return 1
 }
 
 # note_surplus N prints the names of running processors whose number is greater than N. It does not stop them.
@@ -182,7 +182,10 @@ esac
 choose_runner
 [ "$runner" = docker ] || brokers_of_three
 case $1-$runner in
-  api-host) start api "$state" dist/functions ;;
+  api-host)
+    kafka_answers || goal=live # the API may start before Kafka, but is not ready without it
+    start api "$state" dist/functions
+    ;;
   api-docker) in_fleet api ;;
   gateway-host) start gateway "$state" dist/gateway ;;
   gateway-docker) in_fleet gateway-1; note_page_api ;;
@@ -196,7 +199,7 @@ case $1 in
   api)
     api=${COUNTER_API_ADDR:-:3000}
     say "likes: make like, or curl -X POST http://localhost:${api##*:}/dev/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
-    [ "$runner" = docker ] || note_kafka "likes are answered with 503 until a broker is reachable"
+    [ $goal = ready ] || say "no Kafka answers at $(brokers)yet: likes are answered with 503 until a broker is reachable (make start-kafka)"
     ;;
   gateway)
     gateway=${COUNTER_GATEWAY_ADDR:-:8000}
