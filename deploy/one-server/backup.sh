@@ -13,9 +13,7 @@ trap 'exit 1' TERM INT
 rm -rf $state/tmp $backups/unfinished.*
 mkdir $state/tmp
 name=$backups/likes-$(date -u +%Y%m%dT%H%M%SZ)
-TMPDIR=$state/tmp /opt/likes/bin/counter backup $backups/unfinished.gz 2>&1 | tee $state/log
-# After a warning, the file lacks likes, as when the processor is down. It stays as unfinished.gz until the next try.
-if grep -q '^Warning' $state/log; then exit 1; fi
+TMPDIR=$state/tmp /opt/likes/bin/counter backup --strict $backups/unfinished.gz 2>&1 | tee $state/log
 
 cp /etc/likes/settings.env "$name.env"
 mv $backups/unfinished.gz "$name.backup.gz"
