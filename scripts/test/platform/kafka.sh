@@ -18,7 +18,7 @@ counter() { compose run --rm -T counter "$@"; }
 
 cleanup() {
   [ $? = 0 ] || compose logs --tail 15
-  docker rm --force --volumes "$name" >/dev/null
+  docker rm --force --volumes "$name" >/dev/null 2>&1 || true
   compose --profile operator down --volumes
   docker network rm "$name" >/dev/null
   rm -rf "$dir"
@@ -67,8 +67,7 @@ KAFKA_VERSION=$newest deploy/kafka/start.sh
 export KAFKA_BROKERS=localhost:9094
 scripts/run/start.sh processor
 counter import --yes - <<<$'video,total\ncat,7'
-fleet_stop processor
-fleet_stop kafka
+compose down
 docker compose --progress quiet up --detach kafka
 prints "KAFKA_VERSION=$newest" docker compose logs kafka
 deploy/kafka/start.sh
@@ -76,11 +75,15 @@ scripts/run/start.sh processor
 prints cat,7 counter export
 
 say "== A million rows"
-{ echo viewer,video && seq -f 'ann,%036.0f' 1000000; } | counter import --pairs --yes -
-counter backup - >"$dir/likes.backup"
+awk 'BEGIN { print "viewer,video"; for (i = 0; i < 1000000; i++) printf "u%d,v%035d\n", i / 10, i }' |
+  counter import --pairs --yes -
+counter backup --strict - >"$dir/likes.backup"
 counter export --wait >"$dir/totals"
-[ "$(grep -c '^.0*[0-9]*,1\b' "$dir/totals")" = 1000000 ] || die "the export lacks totals: $(head -3 "$dir/totals")"
-counter repair --dry-run
+[ "$(grep -c '^v[0-9]*,1$' "$dir/totals")" = 1000000 ] || die "the export lacks totals: $(head -3 "$dir/totals")"
+counter repair --yes
+compose stop processor
+counter resize --yes --partitions 4
+counter resize --yes --viewers 13
 
 say "== A move to another Kafka, which demands a certificate"
 export KAFKA_BROKERS=$name:9094 COUNTER_KAFKA_TLS=on COUNTER_KAFKA_TLS_CA=$dir/broker.pem
@@ -95,4 +98,8 @@ counter audit --viewers
 counter export --wait | cmp - "$dir/totals"
 curl -fsS -X POST "$(compose port api 3000)/dev/videos/cat/likes"
 prints '"total":8' curl -sS "$(compose port gateway-1 8000)/videos/cat/likes"
+for command in status audit "inspect cat" transactions "republish --yes" "erase --yes cat"; do
+  # shellcheck disable=SC2086 # a list of words
+  counter $command
+done
 say "the containers use the right Kafka, and counter has moved a million likes"
