@@ -212,13 +212,16 @@ func (s *site) restart() {
 }
 
 // refuses runs a processor, and checks that it fails with an error that contains the given remedy.
-func (s *site) refuses(remedy string) {
+// It returns the whole message.
+func (s *site) refuses(remedy string) string {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
 	defer cancel()
-	if err := pipeline.Run(ctx, s.processor()); err == nil || !strings.Contains(err.Error(), remedy) {
+	err := pipeline.Run(ctx, s.processor())
+	if err == nil || !strings.Contains(err.Error(), remedy) {
 		s.Fatalf("a processor ended with %v, want an error with %q", err, remedy)
 	}
+	return err.Error()
 }
 
 func (s *site) produce(r *kgo.Record) {

@@ -92,7 +92,7 @@ func TestRemedyForPartOfAStore(t *testing.T) {
 		s.Cfg.Stores = old
 		topics := s.Cfg.Topics
 		s.DeleteTopic(topics.Changelog)
-		s.Refuses("give them empty folders")
+		s.Refuses("empty folders")
 		if err := old.Destroy(partition); err != nil {
 			t.Fatal(err)
 		}

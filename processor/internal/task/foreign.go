@@ -64,9 +64,9 @@ func (e *Env) rebuildRemedy(topic string) string {
 		return e.RestorePairs()
 	}
 	if topic == e.Topics.Changelog {
-		return e.SaveTotals() + ", make sure that every partition of the changelog has a store on some processor, and only then delete the topic " + topic + ": the processors rebuild it from their stores"
+		return e.SaveTotals() + ", make sure that every partition of the changelog has a store on some processor, and only then delete the topic " + topic + ": the processors rebuild it from their stores; " + LoadTotals
 	}
-	return "delete the topic: the processors rebuild it from the likes that are still in the ingestion topic"
+	return e.SaveTotals() + ", and delete the topic " + topic + ": the processors rebuild it from the likes that are still in the ingestion topic; " + LoadTotals
 }
 
 // RestorePairs returns what an operator should do if the topic of viewers' likes cannot be used.
@@ -121,6 +121,12 @@ func (e *Env) PassCommitted(at health.TopicPartition, b *fetch.UnreadableBatch) 
 
 // SaveTotals returns the first step of every remedy that deletes a copy of the totals.
 func (e *Env) SaveTotals() string {
-	return fmt.Sprintf("save the topic %s, which has every total, to a file (kcat -C -e -b %s -t %[1]s)",
-		e.Topics.Live, e.Brokers[0])
+	return fmt.Sprintf("save the totals, unless you have just done so (kcat -C -e -b %s -t %s >totals.jsonl)",
+		e.Brokers[0], e.Topics.Live)
 }
+
+// LoadTotals is the last step of such a remedy. The repair comes first, because it adds the likes of pairs, which the
+// saved totals include.
+const LoadTotals = "if totals are too low afterwards, run counter repair (only with viewers), and then " +
+	"counter import --set --only-raise --exact-ids --video-column video_uid --duplicates last totals.jsonl " +
+	"(see Saved totals in docs/troubleshooting.md)"

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/likes"
+)
+
+// saveTotals does what the kcat in a remedy does, which cannot run under fake time. It returns the remedy's command
+// that loads the file.
+func (s *site) saveTotals(remedy string) (load string) {
+	s.Helper()
+	m := regexp.MustCompile(`kcat -C -e -b \S+ -t (\S+) >([\w.]+).* counter (import .*?) (\S+\.jsonl)`).FindStringSubmatch(remedy)
+	if m == nil || m[2] != m[4] {
+		s.Fatalf("the remedy does not save and load one file: %s", remedy)
+	}
+	var lines []byte
+	for _, r := range s.read(m[1]) {
+		lines = append(append(lines, r.Value...), '\n')
+	}
+	return m[3] + " " + writeFile(s.T, string(lines))
+}
+
+// The changelog and the newest stores are lost, and the likes have expired. Only the running counts have the totals.
+func TestRemediesLoadTheSavedTotals(t *testing.T) {
+	for _, text := range []string{"cannot continue the totals", "is outdated", "did not finish rewriting"} {
+		t.Run(text, func(t *testing.T) {
+			inPairSite(t, func(s pairSite) {
+				s.stop()
+				old := s.stores
+				s.stores = new(siteStores)
+				s.restartWithViewers(time.Second)
+				s.works("import " + writeFile(s.T, "dog,100\n"))
+				s.likedBy("cat", 3)
+				s.stop()
+				s.expire(s.topics.Ingestion)
+				s.expire(s.topics.Repartition)
+				s.stores = new(siteStores)
+				switch text {
+				case "did not finish rewriting":
+					s.markIncomplete(s.partitionOf("cat"))
+				case "is outdated":
+					s.stores = old
+					fallthrough
+				default:
+					s.deleteTopic(s.topics.Changelog)
+				}
+				s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("eel")})
+
+				remedy := s.refuses(text)
+				load := s.saveTotals(remedy)
+				s.deleteAsTold(remedy)
+				if text == "did not finish rewriting" { // no store is left, so the next start has to advise more
+					s.deleteAsTold(s.refuses("cannot continue the totals"))
+				}
+				s.launchWithViewers(time.Second)
+				s.works("repair")
+				s.works(load)
+				s.like(1)
+				s.totalsAre("cat,11 dog,100 eel,1")
+				s.proven()
+			})
+		})
+	}
+}
+
+// deleteAsTold deletes the topics, the group and the stores that a remedy gives up.
+func (s *site) deleteAsTold(remedy string) {
+	s.Helper()
+	list := regexp.MustCompile(`delete the topics? (.*?), (and start|delete the consumer group ([^,]+))`).FindStringSubmatch(remedy)
+	for _, topic := range regexp.MustCompile(`, | and `).Split(list[1], -1) {
+		s.deleteTopic(topic)
+	}
+	if list[3] != "" {
+		s.deleteGroup(list[3])
+		s.stores = new(siteStores)
+	}
+}
+
+func TestImportReadsWhatKcatSaves(t *testing.T) {
+	race.SkipShort(t)
+	if _, err := exec.LookPath("kcat"); err != nil {
+		t.Skip("kcat is not installed")
+	}
+	from, to := startStack(t), startStack(t)
+	from.like("dog", 1)
+	for n := range 2 {
+		from.like("007", 1)
+		from.eventually("the likes are counted", func() bool { return from.total("007") == n+1 && from.total("dog") == 1 })
+	}
+	saved, err := exec.CommandContext(t.Context(), "kcat", "-C", "-e", "-b", from.at.Kafka[0], "-t", likes.DefaultTopics().Live).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	to.like("dog", 3)
+	load := "import --yes --set --only-raise --exact-ids --video-column video_uid --duplicates last"
+	to.must(exitGood, "corrected 1 videos", append(strings.Fields(load), writeFile(t, string(saved)))...)
+	to.eventually("only the lower total is raised", func() bool { return to.total("007") == 2 && to.total("dog") == 3 })
+}
