@@ -85,6 +85,24 @@ func TestRecipeFailover(t *testing.T) {
 			standby.must(exitGood, "EXACT", "audit")
 		})
 	}
+	t.Run("intents copied", func(t *testing.T) {
+		t.Parallel()
+		all := maps.Clone(late)
+		all[pairs.DefaultIntents] = make([][]*kgo.Record, len(late[pairs.DefaultLikes]))
+		all[pairs.DefaultIntents][0] = []*kgo.Record{{Topic: pairs.DefaultIntents, Key: []byte("ann"), Value: []byte("-fox")}}
+		sh, standby := newShell(t), newStandby(t, primary, all)
+		standby.askForAdoption()
+		sh.refuses("is a copy too", standby, steps[0])
+		admin := kadm.NewClient(kafkatest.NewClient(t, standby.kafka()...))
+		if _, err := admin.DeleteTopic(t.Context(), pairs.DefaultIntents); err != nil {
+			t.Fatal(err)
+		}
+		standby.askForAdoption()
+		sh.run(standby, steps[0])
+		standby.startPrograms()
+		sh.run(standby, steps[1])
+		o.branch(t).check(standby)
+	})
 	t.Run("pairs not copied", func(t *testing.T) {
 		t.Parallel()
 		others := maps.Clone(late)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/pairs"
 	"distributed-counter/settings"
@@ -100,6 +101,62 @@ func TestUnlikesAreNoLostPairs(t *testing.T) {
 			time.Sleep(time.Second)
 			if status, printed := s.execute("status"); status != exitGood || strings.Contains(printed, "lost") {
 				s.Fatalf("status %d: %s", status, printed)
+			}
+		}
+	})
+}
+
+// No processor has a store of the pairs, their intents have expired, and a click waits.
+func TestRemedyForPairsWithoutAStore(t *testing.T) {
+	for _, loss := range []string{"the topic", "its end"} {
+		t.Run(loss, func(t *testing.T) {
+			inPairSite(t, func(s pairSite) {
+				backup := filepath.Join(s.TempDir(), "likes.backup")
+				s.likedBy("cat", 4)
+				early := s.read(pairs.DefaultLikes)
+				s.likedBy("dog", 6)
+				s.works("backup " + backup)
+				s.stop()
+				if loss == "the topic" {
+					s.deleteTopic(pairs.DefaultLikes)
+				} else { // to a task without a store, this looks like a lost end
+					s.expire(pairs.DefaultLikes)
+					for _, r := range early {
+						s.produce(&kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value})
+					}
+				}
+				s.expire(pairs.DefaultIntents)
+				s.produce(intentRecord(pairs.Like, "ann", "eel"))
+				s.launchWithViewers(time.Second)
+				time.Sleep(20 * time.Second)
+
+				const advice = "delete the consumer group "
+				_, rest, _ := strings.Cut(s.prints("status", advice), advice)
+				group, _, _ := strings.Cut(rest, ",")
+				if !strings.Contains(s.log.String(), advice+group+",") {
+					s.Errorf("the processor's remedy does not name the group %s", group)
+				}
+				s.stop()
+				s.deleteGroup(group)
+				s.launchWithViewers(time.Second)
+				s.works("restore --only-pairs " + backup)
+				s.totalsAre("cat,11 dog,6 eel,1")
+				if r := s.proven(); r.Pairs != 11 {
+					s.Errorf("%+v, want 11 pairs", r)
+				}
+			})
+		})
+	}
+}
+
+func TestNothingTrustsHalfARefill(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.restart() // without VIEWER
+		pos := pairs.Position{Owners: pairOwners, Shares: pairs.Always, Refill: true}
+		s.produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte(pairs.PositionKey), Value: pos.Encode()})
+		for _, command := range []string{"status", "audit --viewers", "repair --force"} {
+			if status, printed := s.execute(command); status == exitGood || !strings.Contains(printed, "from its store") {
+				s.Errorf("%s: status %d, want a failure that names the refill: %s", command, status, printed)
 			}
 		}
 	})

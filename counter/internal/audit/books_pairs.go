@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -51,6 +52,8 @@ func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 	}
 	pos, err := record.ParseViewerPosition(position)
 	switch {
+	case errors.Is(err, record.ErrRefill):
+		return fmt.Errorf("%s/%d: %w", r.Topic, r.Partition, err)
 	case err != nil:
 		return errNoPosition(r)
 	case pos.Owners != len(b.positions):

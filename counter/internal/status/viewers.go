@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -158,7 +159,7 @@ func (v *viewerSight) misfit() *Problem {
 	case likes == 0:
 		return &Problem{
 			fmt.Sprintf("topic %s is missing, which says who likes what", v.Pairs.Likes),
-			"keep the processors' data folders, which may have the last copy, and follow the remedy in the log of a processor with COUNTER_VIEWERS=on",
+			"keep " + v.Pairs.Intents + " and the data folders, and start the processors with COUNTER_VIEWERS=on: they write the pairs back from their stores",
 		}
 	case intents != likes:
 		return &Problem{fmt.Sprintf("topics %s and %s have %d and %d partitions, so intents wait: a resize is unfinished, or somebody has added partitions",
@@ -209,7 +210,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 	overdue := !oldest.IsZero() && s.now().Sub(oldest) > intentsWithin
 	nobody := len(s.Processors) > 0 && s.stages[len(s.stages)-1].members == 0
 	const switchOn = "start processors with COUNTER_VIEWERS=on"
-	switch misfit := v.misfit(); {
+	switch misfit := cmp.Or(v.misfit(), s.lostEnd()); {
 	case misfit != nil:
 		add(misfit.Remedy, "%s", misfit.What)
 	case nobody && overdue:

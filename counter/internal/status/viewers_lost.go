@@ -2,7 +2,9 @@ package status
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -26,7 +28,8 @@ type lostPairs struct {
 // changelog lacks the unlikes of open panes.
 func (f observer) findLostPairs(ctx context.Context, s *sight) *lostPairs {
 	v := s.viewers
-	if v.misfit() != nil || slices.ContainsFunc(v.tasks, func(t viewerTask) bool { return t.position == nil }) {
+	unstarted := slices.ContainsFunc(v.tasks, func(t viewerTask) bool { return t.position == nil })
+	if unstarted || v.misfit() != nil || s.lostEnd() != nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout/3)
@@ -82,4 +85,30 @@ func (l *lostPairs) report(add, warn adder) {
 		warn("run counter audit --viewers; if it agrees, "+audit.BringPairsBack,
 			"%s, unless they were just taken back", l.Loss())
 	}
+}
+
+// lostEnd returns a problem if a partition of the likes lacks pairs that a store may still have, or nil.
+func (s *sight) lostEnd() *Problem {
+	v := s.viewers
+	for p := range int32(len(v.tasks)) {
+		if pos := v.tasks[p].position; pos != nil && pos.Refill {
+			return &Problem{
+				fmt.Sprintf("a processor has not finished writing the pairs of %s/%d back from its store", v.Pairs.Likes, p),
+				"wait; if that processor has stopped, start it again with the same COUNTER_DATA_DIR",
+			}
+		}
+		// The group's offset follows the commit of the position, but a missing leader or marker may hide that position.
+		end, listed := s.end[v.Pairs.Likes][p]
+		seen := listed && end.Err == nil && s.readable(v.Pairs.Likes, p).To >= end.Offset
+		handled := s.stages[len(s.stages)-1].committed[p]
+		if next, _ := v.next(p); seen && handled.At > next && strings.Contains(handled.Metadata, v.IntentsID()) {
+			return &Problem{
+				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Pairs.Likes, p),
+				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+
+					"only if no processor has the pairs, stop all processors, delete the consumer group %s, start them again, and %s",
+					v.Pairs.Intents, p, v.Pairs.Group, audit.BringPairsBack),
+			}
+		}
+	}
+	return nil
 }
