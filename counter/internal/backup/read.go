@@ -71,7 +71,7 @@ type scanner struct {
 func (s *scanner) next() bool {
 	ok := s.Scan()
 	s.n++
-	s.line = strings.TrimRight(s.Text(), "\r") // each terminal on the way adds one
+	s.line = strings.TrimRight(s.Text(), "\r ") // no line ends with an id
 	return ok
 }
 

@@ -75,6 +75,7 @@ func TestRecordedBackup(t *testing.T) {
 		"plain": text, "gzip": packed(text), "Windows": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
 		"no last line end": strings.TrimSpace(text), "empty lines after it": text + "\n\n",
 		"PowerShell": wide(text), "PowerShell, then gzip": packed(wide(text)),
+		"padded lines":  strings.ReplaceAll(text, "\n", "  \n"),
 		"two terminals": strings.ReplaceAll("waiting\n"+strings.Replace(text, "other", "wrote 3 pairs\nother", 1)+"backed up\n", "\n", "\r\r\n"),
 	} {
 		if got, err := content(t.Context(), file); err != nil || got != want {
