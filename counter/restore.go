@@ -27,7 +27,8 @@ The command refuses a fleet that has the file's likes: the one that wrote it, on
 goes on from that fleet, or one that has got another backup of it.
 
 With --only-pairs, it adds only who likes what, and changes no total. That is for a
-fleet that has lost its pairs, but kept its totals.
+fleet that has lost its pairs, but kept its totals. If a repair has removed the likes
+of those pairs meanwhile, each pair brings its like back.
 
 If the command is interrupted, run it again with the same file. It asks for a
 confirmation first, unless --yes is given.`,
@@ -111,12 +112,20 @@ func erasureWarning(file *backup.File) string {
 }
 
 func (c *console) restorePairs(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {
-	plan := "This adds those of the backup's " + thousands(file.Pairs) +
-		" pairs that the fleet lacks. No total changes." + erasureWarning(file)
+	removed, err := file.LikesRemoved(ctx, f)
+	if err != nil {
+		return err
+	}
+	effect := "No total changes."
+	if removed {
+		effect = "The totals have lost their likes, as after counter repair --force, so each pair adds its like again."
+	}
+	plan := "This adds those of the backup's " + thousands(file.Pairs) + " pairs that the fleet lacks. " +
+		effect + erasureWarning(file)
 	if err := c.approve(ctx, plan, flags); err != nil {
 		return err
 	}
-	added, err := file.RestorePairs(ctx, f, true)
+	added, err := file.RestorePairs(ctx, f, !removed)
 	if err != nil {
 		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
 	}

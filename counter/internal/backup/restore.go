@@ -57,6 +57,14 @@ func (f *File) Restore(ctx context.Context, c *cluster.Cluster) error {
 	})
 }
 
+// LikesRemoved reports whether a repair has removed the likes of the file's pairs from a fleet's totals.
+func (f *File) LikesRemoved(ctx context.Context, c *cluster.Cluster) (bool, error) {
+	if f.Pairs == 0 {
+		return false, nil
+	}
+	return imports.LikesRemoved(ctx, c, f.eachPair, f.eachOther)
+}
+
 // RestorePairs adds only the file's pairs, as [imports.Pairs] does.
 func (f *File) RestorePairs(ctx context.Context, c *cluster.Cluster, keepTotals bool) (added int64, err error) {
 	if f.Pairs == 0 {
