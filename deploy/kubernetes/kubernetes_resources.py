@@ -30,12 +30,14 @@ def built(overlay):
 
 
 @functools.cache
-def with_components(*names):
-    """Returns the resources of the overlay production, with its lines for these components switched on."""
+def with_components(*names, settings=""):
+    """Returns the resources of the overlay production, with its lines for these components switched on, and more settings."""
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)  # the overlay also takes dashboards from there
         file = pathlib.Path(folder, "kubernetes/production/kustomization.yaml")
         file.write_text(re.sub(rf"# (- \.\./({'|'.join(names)}))", r"\1", file.read_text()))
+        with open(file.with_name("settings.env"), "a") as more:
+            more.write(settings)
         return built(file.parent)
 
 
@@ -76,10 +78,11 @@ def container(template):
 def environment(resources, template):
     """Returns the variables of a pod. A variable that is taken from a Secret or a pod field gets the value "1"."""
     program = container(template)
-    variables = {}
+    variables, present = {}, {each["metadata"]["name"]: each["data"] for each in of_kind(resources, "ConfigMap")}
     for source in program["envFrom"]:
-        if "configMapRef" in source:  # the other sources are Secrets, which the overlays do not create
-            variables |= named(resources, "ConfigMap", source["configMapRef"]["name"])["data"]
+        wanted = source.get("configMapRef")  # the other sources are Secrets, which the overlays do not create
+        if wanted and (wanted["name"] in present or not wanted.get("optional")):
+            variables |= present[wanted["name"]]
     return variables | {each["name"]: each.get("value", "1") for each in program.get("env", [])}
 
 

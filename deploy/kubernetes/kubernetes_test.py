@@ -97,10 +97,10 @@ def each_pod(test):
     """Runs the decorated test once for each pod of each overlay, with the pod's program and template."""
 
     def run(self):
-        for overlay in OVERLAYS:
-            for name, template in pods(built(overlay)).items():
+        for overlay, resources in ({each: built(each) for each in OVERLAYS} | {"backup": with_components("backup")}).items():
+            for name, template in pods(resources).items():
                 with self.subTest(f"{overlay}: {name}"):
-                    test(self, built(overlay), name, template)
+                    test(self, resources, name, template)
 
     return run
 
@@ -179,6 +179,18 @@ class Overlays(unittest.TestCase):
         if name == "processor":  # a processor uses all memory up to its limit, so it has to request that much
             self.assertEqual(program["resources"]["limits"]["memory"], program["resources"]["requests"]["memory"])
 
+    @each_pod
+    def test_counter_can_sort_on_disk(self, resources, name, template):
+        if name not in PROGRAMS:
+            mounts = {each["mountPath"]: each["name"] for each in container(template)["volumeMounts"]}
+            self.assertIn({"name": mounts["/tmp"], "emptyDir": {}}, template["spec"]["volumes"])
+
+    @each_overlay
+    def test_kafka_has_the_tested_version(self, resources):
+        kafka = named(resources, "Kafka", "likes")["spec"]["kafka"]
+        self.assertIn(f"apache/kafka:{kafka['version']}\n", (FOLDER / "test/kafka.yaml").read_text())
+        self.assertNotIn("metadataVersion", kafka, "Strimzi would try to lower it in a cluster that runs a newer Kafka")
+
     def test_images_are_those_of_compose(self):
         compose = (ROOT / "docker-compose.yml").read_text()
         for template in pods(built("dev")).values():
@@ -241,7 +253,7 @@ class Overlays(unittest.TestCase):
             )
 
     def test_the_network_is_open_where_programs_connect(self):
-        resources = built("production")
+        resources = with_components("backup")
         policy = named(resources, "NetworkPolicy", "likes")["spec"]
         allowed = {port["port"] for rule in policy["egress"] for port in rule.get("ports", [])}
         for template in pods(resources).values():
@@ -305,6 +317,17 @@ class Overlays(unittest.TestCase):
         selected = {name for name, each in pods(resources).items() if matches(policy["podSelector"], each["metadata"]["labels"])}
         self.assertEqual(selected, {"api", "gateway"})
 
+    def test_access_does_not_loosen_the_overlay(self):
+        resources = with_components("access", settings="COUNTER_ANONYMOUS=off\nCOUNTER_API_RATE=1\n")
+        variables = environment(resources, pods(resources)["api"])
+        self.assertEqual((variables["COUNTER_ANONYMOUS"], variables["COUNTER_API_RATE"]), ("off", "1"))
+
+    @each_overlay
+    def test_access_outlives_its_component(self, resources):
+        cluster = resources + of_kind(with_components("access"), "ConfigMap")  # kubectl apply deletes nothing
+        for name in "api", "gateway":
+            self.assertEqual(environment(cluster, pods(resources)[name])["COUNTER_ANONYMOUS"], "single")
+
     def test_the_api_accepts_the_settings_of_access(self):
         resources = with_components("access")
         self.check_settings(resources, "api", pods(resources)["api"])
@@ -327,7 +350,7 @@ class Overlays(unittest.TestCase):
             self.assertTrue(any(matches(each, templates[peer]["metadata"]["labels"]) for each in selectors), direction)
 
     def test_passwords_are_those_of_the_users(self):
-        resources = built("production")
+        resources = with_components("backup")
         self.assertEqual(of_kind(resources, "Secret"), [], "the overlay must contain no Secrets, because Strimzi creates them")
         users = {each["metadata"]["name"] for each in of_kind(resources, "KafkaUser")}
         for template in pods(resources).values():

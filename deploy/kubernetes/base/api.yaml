@@ -17,7 +17,11 @@ spec:
         - name: api
           image: distributed-counter/functions
           imagePullPolicy: IfNotPresent
-          envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: credentials, optional: true}}]
+          envFrom: # a later source wins; ../access explains the first two
+            - configMapRef: {name: access, optional: true}
+            - secretRef: {name: access, optional: true}
+            - configMapRef: {name: settings}
+            - secretRef: {name: credentials, optional: true}
           env:
             - {name: COUNTER_DRAIN, value: 10s} # keep serving this long after SIGTERM, until all balancers have stopped sending requests
             - {name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: requests.memory}}} # Go collects garbage more often as the API nears its requested memory

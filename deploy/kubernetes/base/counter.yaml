@@ -15,10 +15,16 @@ spec:
           image: distributed-counter/counter
           args: [idle]
           imagePullPolicy: IfNotPresent
-          envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: credentials, optional: true}}]
+          envFrom: # a later source wins; ../access explains the first two
+            - configMapRef: {name: access, optional: true}
+            - secretRef: {name: access, optional: true}
+            - configMapRef: {name: settings}
+            - secretRef: {name: credentials, optional: true}
           env: [{name: GOMEMLIMIT, value: 1800MiB}]
           resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 2Gi}} # the limit is high because "counter audit" may be run in this pod
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          volumeMounts: [{name: tmp, mountPath: /tmp}]
+      volumes: [{name: tmp, emptyDir: {}}] # commands sort large files there
 ---
 # This job fails if a final count is not exact. The alert KubeJobFailed of kube-prometheus-stack reports the failure.
 # To start an audit immediately, run:
@@ -48,3 +54,5 @@ spec:
               env: [{name: GOMEMLIMIT, value: 1800MiB}]
               resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 2Gi}}
               securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+              volumeMounts: [{name: tmp, mountPath: /tmp}]
+          volumes: [{name: tmp, emptyDir: {}}]

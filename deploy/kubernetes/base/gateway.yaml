@@ -17,7 +17,11 @@ spec:
         - name: gateway
           image: distributed-counter/gateway
           imagePullPolicy: IfNotPresent
-          envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: credentials, optional: true}}]
+          envFrom: # a later source wins; ../access explains the first two
+            - configMapRef: {name: access, optional: true}
+            - secretRef: {name: access, optional: true}
+            - configMapRef: {name: settings}
+            - secretRef: {name: credentials, optional: true}
           env:
             - {name: COUNTER_DRAIN, value: 10s}
             - {name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: requests.memory}}}

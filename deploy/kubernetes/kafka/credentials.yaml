@@ -54,19 +54,3 @@ spec:
           env:
             - {name: COUNTER_KAFKA_USER, value: counter}
             - {name: COUNTER_KAFKA_PASSWORD, valueFrom: {secretKeyRef: {name: counter, key: password}}}
----
-apiVersion: batch/v1
-kind: CronJob
-metadata: {name: audit}
-spec:
-  jobTemplate:
-    spec:
-      template:
-        spec:
-          volumes: [{name: kafka, secret: {secretName: likes-cluster-ca-cert}}]
-          containers:
-            - name: audit
-              volumeMounts: [{name: kafka, mountPath: /kafka}]
-              env:
-                - {name: COUNTER_KAFKA_USER, value: counter}
-                - {name: COUNTER_KAFKA_PASSWORD, valueFrom: {secretKeyRef: {name: counter, key: password}}}

@@ -8,4 +8,11 @@ configMapGenerator:
   - name: settings
     behavior: merge
     envs: [settings.env]
-patches: [{path: credentials.yaml}]
+patches:
+  - path: credentials.yaml
+  - target: {kind: CronJob, name: audit|backup, labelSelector: app.kubernetes.io/part-of=likes}
+    patch: |-
+      - {op: add, path: /spec/jobTemplate/spec/template/spec/volumes/-, value: {name: kafka, secret: {secretName: likes-cluster-ca-cert}}}
+      - {op: add, path: /spec/jobTemplate/spec/template/spec/containers/0/volumeMounts/-, value: {name: kafka, mountPath: /kafka}}
+      - {op: add, path: /spec/jobTemplate/spec/template/spec/containers/0/env/-, value: {name: COUNTER_KAFKA_USER, value: counter}}
+      - {op: add, path: /spec/jobTemplate/spec/template/spec/containers/0/env/-, value: {name: COUNTER_KAFKA_PASSWORD, valueFrom: {secretKeyRef: {name: counter, key: password}}}}

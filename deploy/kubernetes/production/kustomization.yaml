@@ -5,6 +5,7 @@ kind: Kustomization
 namespace: likes
 resources: [../base, autoscaling.yaml, ingress.yaml, network.yaml]
 components:
+  # - ../backup # a backup every night. Needs the claim "backups", and must come before ../kafka
   - ../kafka # needs Strimzi. Leave it out if you already have brokers
   - ../monitoring # needs the Prometheus Operator
   - ../keda # needs KEDA, and ../monitoring
