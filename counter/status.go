@@ -26,7 +26,7 @@ still wait to be counted. It changes nothing.
 
 It asks Kafka, and requests /readyz from each processor that it can reach.
 The exit status is 0 if all is well, 1 if something is wrong, and 2 if Kafka
-does not answer. A warning, such as one about an id in quotes, does not change it.`,
+does not answer. A warning, such as one about a past loss, does not change it.`,
 		Example: "  counter status --watch\n  counter status --output json | jq .problems",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

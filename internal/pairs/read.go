@@ -46,8 +46,8 @@ func ParseReceipt(text string) (Receipt, error) {
 const (
 	// ReadPath is where a processor's admin server takes a [Query] by POST, with [Config.Secret] as the bearer token.
 	// It answers 200 with an [Answer], 401 for a wrong secret, 409 if it reads another topic than [Query.Topic],
-	// 421 if it has no store of the partition, and 503 if the store is being restored, or has not reached
-	// [Query.Next] within ReadWait. Errors have a line of text.
+	// 410 if the intent before [Query.Next] is lost, 421 if it has no store of the partition, and 503 if the store is
+	// being restored, or has not reached [Query.Next] within ReadWait. Errors have a line of text.
 	ReadPath = "/viewers/read"
 	// ReadWait is how long a read waits for a write.
 	ReadWait = time.Second

@@ -17,6 +17,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
+	"distributed-counter/internal/expiry"
 	"distributed-counter/processor/window"
 )
 
@@ -74,6 +75,7 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	}
 	s.build()
 	f.compareClocks(ctx, s)
+	f.findExpiries(ctx, s)
 	s.Problems = s.diagnose()
 	if err := cmp.Or(noTransactions, noLetters); err != nil {
 		s.Problems = append(s.Problems, Problem{
@@ -123,6 +125,7 @@ type stage struct {
 	state              string // of the group; "Empty" if it has no members
 	members            int
 	committed          map[int32]kadm.OffsetResponse
+	oldest             expiry.Oldest // zero unless records wait
 }
 
 func (f observer) topics(ctx context.Context, s *sight) error {

@@ -67,6 +67,8 @@ func (s *sight) diagnose() []Problem {
 		add(remedy, what, args...)
 		s.Blocking = append(s.Blocking, problems[len(problems)-1])
 	}
+	s.expiryWarnings(warn)
+	s.lossWarnings(warn)
 	s.importWarnings(warn)
 	s.replicaProblems(add, block)
 	before := len(problems) // replicas that are only behind explain no delay
@@ -178,7 +180,7 @@ func (s *sight) memberProblems(add, block adder) {
 		return
 	}
 	if len(s.Processors) == 0 {
-		block("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes are kept in Kafka, and nothing is counted")
+		block("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes wait in Kafka, and nothing is counted")
 		return
 	}
 	for _, stage := range s.stages {

@@ -16,7 +16,7 @@ type Status struct {
 	FinalUntil time.Time `json:"final_until,omitzero"`
 	// Problems lists what is wrong, one for each cause.
 	Problems []Problem `json:"problems"`
-	// Warnings lists what may be wrong, but may also be meant.
+	// Warnings lists what may be wrong, but may also be meant, as well as past losses and the expiry of waiting likes.
 	Warnings     []Problem                  `json:"warnings"`
 	Processors   []Processor                `json:"processors"`
 	Tasks        []Task                     `json:"tasks"`

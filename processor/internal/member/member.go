@@ -146,6 +146,7 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task.Task)) {
 	r := &runningTask{
 		task: m.env.NewTask(m.stage, p, m.report), stop: stop, done: make(chan struct{}),
 	}
+	r.task.CommitOffsets = m.commitOffsets
 	m.running[p] = r
 	begin(r.task)
 	m.tasks.Go(func() {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/expiry"
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/wait"
@@ -42,16 +43,12 @@ func (m *member) offsets() map[int32]int64 {
 
 // taskNote returns the part of an offset's metadata that tells "counter status" of a shortened window for keys, or
 // gateways how far running counts are sent.
-func (m *member) taskNote(partition int32) string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if r := m.running[partition]; r != nil {
-		if kept, short := r.task.Stall.KeyWindow(); short {
-			return fmt.Sprint(" keys=", kept.Truncate(time.Second))
-		}
-		if sent := r.task.Stall.Sent(); sent > 0 {
-			return fmt.Sprintf(" %s=%d", notes.Sent, sent)
-		}
+func taskNote(t *task.Task) string {
+	if kept, short := t.Stall.KeyWindow(); short {
+		return fmt.Sprint(" keys=", kept.Truncate(time.Second))
+	}
+	if sent := t.Stall.Sent(); sent > 0 {
+		return fmt.Sprintf(" %s=%d", notes.Sent, sent)
 	}
 	return ""
 }
@@ -82,20 +79,25 @@ func (m *member) commitOffsets(ctx context.Context, offsets map[int32]int64) err
 // commitAs commits offsets as a given member. If the group has no members, Kafka also accepts offsets from a client
 // outside the group. Such a client passes an empty id and the generation -1.
 func (m *member) commitAs(ctx context.Context, id string, generation int32, offsets map[int32]int64) error {
-	if len(offsets) == 0 {
-		return nil
+	m.mu.Lock()
+	tasks := m.tasksThat(func(r *runningTask) bool { _, has := offsets[r.task.Partition]; return has && r.task.Leads() })
+	m.mu.Unlock()
+	// The commit replaces the notes of the tasks' predecessors.
+	if err := task.Recall(ctx, tasks...); err != nil || len(tasks) == 0 {
+		return err
 	}
 	topic := kmsg.NewOffsetCommitRequestTopic()
 	// The request's version decides whether the topic's name or its id is sent.
 	topic.Topic, topic.TopicID = m.info.Topic, m.env.TopicID(m.info.Topic)
-	for p, at := range offsets {
-		metadata := fmt.Sprintf("%s%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, m.taskNote(p), topic.TopicID)
+	for _, t := range tasks {
+		p := t.Partition
+		metadata := fmt.Sprintf("%s%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, taskNote(t), topic.TopicID)
 		if metadata += m.info.Same; p == 0 {
-			metadata += m.env.TopicSet.Fleet.String()
+			metadata += m.env.TopicSet.Fleet.String() + expiry.Note(m.env.TopicSet.Configs(), m.info.Topic)
 		}
-		metadata += m.readNote()
+		metadata += t.Losses.Notes() + m.readNote()
 		partition := kmsg.NewOffsetCommitRequestTopicPartition()
-		partition.Partition, partition.Offset, partition.Metadata = p, at, &metadata
+		partition.Partition, partition.Offset, partition.Metadata = p, offsets[p], &metadata
 		topic.Partitions = append(topic.Partitions, partition)
 	}
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -22,14 +23,14 @@ import (
 
 // truncated handles a partition that has lost its last records after they were
 // read. Every record that is now at or after the first lost offset is new.
-func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
+func (r *partitionRun) truncated(ctx context.Context, lost *kgo.ErrDataLoss) {
 	pos := r.combiner.Position()
 	if lost.ConsumedTo != pos.Next || lost.ResetTo >= pos.Next {
 		// The client had fetched beyond the task's position, so the loss may affect only records that are not
 		// counted yet. The task reads again from its position, and the client then reports any earlier loss.
 		return
 	}
-	r.move(pos.Next, lost.ResetTo, lost.ResetToEpoch)
+	r.move(ctx, pos.Next, lost.ResetTo, lost.ResetToEpoch)
 }
 
 // outOfRange handles a position that is before the partition's start or beyond its end.
@@ -48,6 +49,7 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 			"the ingestion topic must keep likes longer: raise its retention.ms or retention.bytes",
 			"topic", topic, "from", next, "to", start)
 		r.Metrics.Lost.Add(float64(start - next))
+		r.lose(ctx, notes.Expired, next, start)
 		r.combiner.ReadEpoch(window.NoEpoch)
 		r.combiner.Skip(start - 1)
 		return nil
@@ -59,17 +61,23 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 	// The broker does not know the leader epoch of the last record that was read. So the task cannot find out at which
 	// offset the loss began. The task therefore continues at the partition's end. Nothing is counted twice that way,
 	// because every counted record that still exists lies before the end.
-	r.move(next, end, window.NoEpoch)
+	r.move(ctx, next, end, window.NoEpoch)
 	return nil
 }
 
-func (r *partitionRun) move(from, to int64, epoch int32) {
+func (r *partitionRun) lose(ctx context.Context, cause notes.Cause, first, next int64) {
+	from := time.UnixMilli(r.combiner.Position().Watermark)
+	r.NoteLoss(ctx, notes.Loss{Cause: cause, From: from, First: first, Next: next})
+}
+
+func (r *partitionRun) move(ctx context.Context, from, to int64, epoch int32) {
 	topic := r.Topics.Ingestion
 	r.Log.Error("Kafka has lost likes that were counted already: "+
 		"counting goes on with the records that have replaced the lost ones, and nothing is counted twice; "+
 		"look for a broker that lost its disk, or an unclean leader election",
 		"topic", topic, "from", to, "to", from)
 	r.Metrics.Truncated.Add(float64(from - to))
+	r.lose(ctx, notes.Truncated, to, from)
 	r.combiner.Move(r.TopicID(topic), to, epoch)
 	r.caughtUpAt = health.EndOffset{} // the field held the partition's end offset from before the loss
 }
@@ -84,6 +92,7 @@ func (t *partitionTask) continueInNewTopic(
 	if err != nil {
 		return err
 	}
+	t.NoteLoss(ctx, notes.Loss{Cause: notes.Replaced, From: time.UnixMilli(pos.Watermark)})
 	from := pos.Next
 	pos.Move(t.TopicID(topic), start, window.NoEpoch)
 	if err := p.Commit(ctx, []*kgo.Record{t.positionRecord(*pos)}); err != nil {

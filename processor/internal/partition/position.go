@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
@@ -205,6 +206,7 @@ func (t *partitionTask) resumeFromBatches(
 		if err := t.checkSuccessor(ctx, have[i].Origin.Topic, have[i].Watermark); err != nil {
 			return window.IngestionPosition{}, nil, false, err
 		}
+		t.NoteLoss(ctx, notes.Loss{Cause: notes.Replaced, From: time.UnixMilli(have[i].Watermark)})
 	}
 	pos, resume, known := window.Resume(id, have, max(start, first), t.Grace)
 	pos.First = first

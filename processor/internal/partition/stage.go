@@ -137,7 +137,7 @@ func (t *partitionTask) attempt(ctx context.Context) error {
 	for {
 		err := r.read(ctx)
 		if lost := (*kgo.ErrDataLoss)(nil); errors.As(err, &lost) {
-			r.truncated(lost)
+			r.truncated(ctx, lost)
 		} else if !errors.Is(err, kerr.OffsetOutOfRange) {
 			return err
 		} else if err := r.outOfRange(ctx); err != nil {

@@ -1,11 +1,14 @@
 package task
 
 import (
+	"bytes"
 	"context"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/backward"
+	"distributed-counter/internal/notes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -27,11 +30,39 @@ type Input struct {
 }
 
 // PutBack reports whether Kafka's folder was put back from a copy. It is for a task whose changelog has lost the
-// store's last record, which had the given leader epoch.
+// store's last record, which had the given leader epoch. If so, it notes the loss.
 //
 // After any other loss, new records have a later leader epoch, which tells them from the lost ones. A copy uses the
 // same epochs again, so a task that went on from its store would take new input for counted, and skip it.
 func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, inputs ...Input) (bool, error) {
+	if reused, err := t.reusesEpochs(ctx, barrier, epoch, inputs); err != nil || !reused {
+		return false, err
+	}
+	start, err := t.Offset(ctx, fetch.AtStart, barrier.Topic)
+	if err != nil {
+		return false, err
+	}
+	// The copy was made after its last position.
+	last, err := backward.Last(func(from, to int64, see func(*kgo.Record) error) error {
+		return t.Kafka.ReadRange(ctx, health.TopicPartition{Topic: barrier.Topic, Partition: t.Partition}, from, to, see)
+	}, start, barrier.Offset, backward.Near, func(r *kgo.Record) bool { return bytes.Equal(r.Key, PositionKey) })
+	if err != nil {
+		return false, err
+	}
+	loss := notes.Loss{Cause: notes.PutBack}
+	if last != nil {
+		loss.From = last.Timestamp
+	}
+	for _, in := range inputs {
+		if in.Topic == t.info.Topic {
+			loss.Next = in.Next
+		}
+	}
+	t.NoteLoss(ctx, loss)
+	return true, nil
+}
+
+func (t *Task) reusesEpochs(ctx context.Context, barrier *kgo.Record, epoch int32, inputs []Input) (bool, error) {
 	changelog := health.TopicPartition{Topic: barrier.Topic, Partition: barrier.Partition}
 	stored, err := t.recordAt(ctx, changelog, barrier.Offset) // the producer knows only a lower bound of its epoch
 	if err != nil || epoch == window.NoEpoch {

@@ -24,10 +24,11 @@ const AgainInterval = 2 * time.Second
 
 // Task is the work on one partition in one stage, for as long as the group assigns that
 // partition to this process. While the task runs, other goroutines use only the atomic fields,
-// the fields that never change, and the fields named stall, EndOffsets, standby and lead.
+// the fields that never change, and the fields named Stall, Losses, EndOffsets, standby and lead.
 type Task struct {
 	*Env
 	stage      string // the name of the stage
+	info       *Info
 	work       Work
 	Partition  int32
 	Log        *slog.Logger
@@ -37,6 +38,9 @@ type Task struct {
 	Size       commit.Size
 	Lead       chan struct{} // closed when the task has to lead; until then, the task is a standby
 	Standby    Standby
+	Losses     Losses
+	// CommitOffsets commits offsets of the stage's group, with their notes. The member sets it.
+	CommitOffsets func(context.Context, map[int32]int64) error
 
 	Working  atomic.Bool // the task has fenced its predecessor, and does the work now
 	Yields   atomic.Bool // another process is taking over, so the task will end at its next interruption
@@ -63,7 +67,7 @@ func (e *Env) NewTask(s Stage, partition int32, report func()) *Task {
 	t := &Task{
 		Env: e, stage: name, Partition: partition, Log: e.Log.With("stage", name, "partition", partition),
 		Size:       commit.Size{Most: e.MaxTransaction},
-		EndOffsets: make(chan health.EndOffset, 1), report: report,
+		EndOffsets: make(chan health.EndOffset, 1), report: report, info: s.Describe(),
 		Lead: make(chan struct{}), Standby: Standby{EndOffsets: make(chan health.EndOffset, 1)},
 	}
 	t.Stall.Assigned()

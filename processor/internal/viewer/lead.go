@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
@@ -50,10 +51,12 @@ type leader struct {
 	shown     view             // what readers see
 	goal      health.EndOffset // an end of the intents that is not committed yet; zero if there is none
 	asOf      time.Time        // all intents from before then are committed
+	handled   time.Time        // like asOf, but never beyond intents that have expired unnoticed
 }
 
 func (r *leader) work(ctx context.Context) error {
-	r.Resume("reading intents", r.ledger.Mark().Next)
+	resumed := r.ledger.Mark().Next
+	r.Resume("reading intents", resumed)
 	r.noteProgress()
 	for {
 		err := r.read(ctx)
@@ -81,10 +84,16 @@ func (r *leader) work(ctx context.Context) error {
 		case next < start:
 			r.Log.Error("intents were deleted before they were read: raise the retention of their topic", "topic", r.intents, "records", start-next)
 			r.Metrics.Lost.Add(float64(start - next))
+			cause := notes.Expired
+			if next == resumed && !r.Losses.Inherited() { // deleting the group is how an operator gives pairs up
+				cause = notes.GivenUp
+			}
+			r.NoteLoss(ctx, notes.Loss{Cause: cause, From: r.handled, First: next, Next: start})
 			r.ledger.MoveTo(start)
 		case next > end:
 			r.Log.Error("the topic of intents has lost records that were read: their pairs and likes are kept", "topic", r.intents, "records", next-end)
 			r.Metrics.Truncated.Add(float64(next - end))
+			r.NoteLoss(ctx, notes.Loss{Cause: notes.Truncated, From: r.handled, First: end, Next: next})
 			r.ledger.MoveTo(end)
 		default:
 			return fmt.Errorf("read %s/%d: the broker has refused offset %d", r.intents, r.Partition, next)
@@ -273,8 +282,12 @@ func (r *leader) noteProgress() {
 		if r.goal.Time.After(r.asOf) {
 			r.asOf = r.goal.Time
 		}
+		if r.shown.next == r.goal.Offset { // an end before the position is that of a truncated partition
+			r.handled = r.asOf
+		}
 		r.goal = health.EndOffset{}
 	}
+	r.Losses.Reached(r.handled)
 	r.shown.asOf = r.asOf
 	r.stage.Service.show(r.Partition, r.shown)
 }
@@ -283,6 +296,7 @@ func (r *leader) noteProgress() {
 func (r *leader) show(pos *pairs.Position) {
 	r.shown = view{
 		store: r.store, topic: pos.Topic, next: pos.Next, owners: pos.Owners, closed: slices.Clone(pos.Closed),
+		losses: r.Losses.All(),
 	}
 	r.stage.Service.pairs.WithLabelValues(strconv.Itoa(int(r.Partition))).Set(float64(pos.Pairs))
 }
@@ -297,7 +311,7 @@ func (r *leader) commit(ctx context.Context) error {
 	r.Stall.Advance(c.Position.Next)
 	r.Stall.NoteResult()
 	if at := r.Clock.ToOurs(time.UnixMilli(r.newest)); at.After(r.asOf) && !at.After(time.Now()) {
-		r.asOf = at
+		r.asOf, r.handled = at, at
 	}
 	r.noteProgress()
 	r.ledger.Committed()

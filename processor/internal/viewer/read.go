@@ -81,11 +81,17 @@ var errRestoring = errors.New("the pairs of this partition are being restored")
 
 func (v *view) restoring() bool { return v != nil && v.store == nil }
 
+// lost reports whether an intent that was stored before the given time is known to be lost. An offset that is used
+// again shows that only until a new intent has it.
+func (v *view) lost(offset int64, stored time.Time) bool {
+	return v.losses.Skipped(offset) || offset >= v.next && v.asOf.After(stored) && v.losses.Reused(offset)
+}
+
 // await returns a view that can answer a query, or else a status and the reason.
 func (s *Service) await(ctx context.Context, q *pairs.Query) (*view, int, error) {
 	ctx, cancel := context.WithTimeout(ctx, pairs.ReadWait)
 	defer cancel()
-	for {
+	for began := time.Now(); ; {
 		v := s.view(q.Partition)
 		switch {
 		case v == nil:
@@ -96,6 +102,8 @@ func (s *Service) await(ctx context.Context, q *pairs.Query) (*view, int, error)
 			return nil, http.StatusConflict, errors.New("this processor reads another topic of intents")
 		case pairs.Owner(q.Viewer, v.owners) != q.Partition:
 			return nil, http.StatusMisdirectedRequest, errors.New("another partition has this viewer")
+		case v.lost(q.Next-1, began):
+			return nil, http.StatusGone, errors.New("the write was lost in Kafka")
 		case v.next >= q.Next:
 			return v, http.StatusOK, nil
 		}

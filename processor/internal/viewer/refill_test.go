@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pairstore"
@@ -50,6 +51,9 @@ func TestStoreRefillsTheTopic(t *testing.T) {
 		s.Start()
 		s.wantLiked("ann", "eel")
 		s.wantLiked("bob", "cat", "fox")
+		if got := s.losses("g-viewer"); len(got) > 0 {
+			s.T.Errorf("nothing is lost, but %v is noted", got)
+		}
 	})
 }
 
@@ -81,6 +85,7 @@ func TestWithoutAnyStoreWaitingClicksAreKept(t *testing.T) {
 		}
 		s.Start()
 		s.wantLiked("bob", "fox")
+		s.wantLoss("g-viewer", notes.GivenUp)
 		if got := s.totals(); got["fox"] != 1 || got["cat"] != 1 {
 			t.Errorf("the totals are %v", got)
 		}
@@ -189,6 +194,7 @@ func TestKafkaIsPutBack(t *testing.T) {
 			time.Sleep(20 * time.Second)
 			cold(func() error { return os.CopyFS(older, os.DirFS(s.Dir)) })
 			s.Start()
+			lost := time.Now()
 			like("cat", 2, 30)
 			time.Sleep(30 * time.Second)
 			cold(func() error { return errors.Join(os.RemoveAll(s.Dir), os.CopyFS(s.Dir, os.DirFS(older))) })
@@ -207,6 +213,9 @@ func TestKafkaIsPutBack(t *testing.T) {
 			s.Want("cat", 4)
 			s.wantLiked("1", "cat", "dog")
 			s.wantLiked("2", "dog")
+			s.wantLoss("g-count", notes.PutBack, lost)
+			s.wantLoss("g-viewer", notes.PutBack, lost)
+			s.wantReceipts(map[int64]int{12: 200, 30: 410})
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -33,6 +34,9 @@ func (t *viewerTask) lead(ctx context.Context) error {
 	}
 	defer producer.Close()
 	t.stage.Service.show(t.Partition, view{})
+	if err := task.Recall(ctx, t.Task); err != nil { // reads must know which receipts are lost
+		return err
+	}
 	r := &leader{producer: producer, written: barrier.Offset, writtenAt: time.Now()}
 	if err := t.restore(ctx, r, barrier, owners); err != nil {
 		return err
@@ -110,7 +114,10 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	} else if pos.Refill {
 		return t.incomplete("is incomplete, because a processor has not finished refilling it")
 	}
-	moved, err := t.followTopics(ctx, &pos)
+	if last != nil {
+		r.handled = t.Losses.ReachedBefore(last.Timestamp)
+	}
+	moved, err := t.followTopics(ctx, &pos, r.handled)
 	if err != nil {
 		return err
 	}
@@ -209,13 +216,15 @@ func (t *viewerTask) checkPosition(pos *pairs.Position, owners int) error {
 	return nil
 }
 
-// followTopics moves a position to topics that were created again, and reports whether it did.
-func (t *viewerTask) followTopics(ctx context.Context, pos *pairs.Position) (moved bool, err error) {
+// followTopics moves a position to topics that were created again, and reports whether it did. The position has
+// the intents up to the given time.
+func (t *viewerTask) followTopics(ctx context.Context, pos *pairs.Position, until time.Time) (moved bool, err error) {
 	if start := t.start(); pos.Topic != start.Topic {
 		if err := t.checkIntentsGone(ctx, pos.Topic); err != nil {
 			return false, err
 		}
 		t.Log.Error("the topic of intents was deleted and created again: all pairs are kept, and intents that waited in the old topic are lost", "topic", t.intents)
+		t.NoteLoss(ctx, notes.Loss{Cause: notes.Replaced, From: until})
 		pos.Mark, moved = start, true
 	}
 	if n := int32(t.TopicSet.Summed()); pos.Ingestion >= n { // the new ingestion topic has fewer partitions

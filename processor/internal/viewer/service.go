@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/viewer/ledger"
@@ -32,6 +33,7 @@ type view struct {
 	asOf     time.Time       // and all from before this time
 	owners   int
 	closed   []pairs.Closed
+	losses   notes.Losses
 	replaced chan struct{} // closed once there is a newer view
 }
 
@@ -54,7 +56,7 @@ func NewService(secret string, r prometheus.Registerer) (*Service, error) {
 		s.intents.WithLabelValues(ledger.Result(result).String())
 	}
 	s.intents.WithLabelValues(malformed)
-	for _, code := range []string{"200", "400", "401", "409", "421", "503"} {
+	for _, code := range []string{"200", "400", "401", "409", "410", "421", "503"} {
 		s.reads.WithLabelValues(code)
 	}
 	for _, c := range []prometheus.Collector{s.intents, s.reads, s.pairs} {

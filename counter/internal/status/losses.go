@@ -1,0 +1,125 @@
+package status
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"distributed-counter/internal/expiry"
+	"distributed-counter/internal/notes"
+)
+
+// input names the records that a stage reads.
+func (s *stage) input() string {
+	if s.name == StageViewer {
+		return "viewers' likes, unlikes and erasures"
+	}
+	return "likes"
+}
+
+// findExpiries finds the oldest like and the oldest intent that wait.
+func (f observer) findExpiries(ctx context.Context, s *sight) {
+	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
+	defer cancel()
+	for i := range s.stages {
+		stage, before := &s.stages[i], s.now()
+		waits := func(t Task) bool { return t.Stage == stage.name && t.Waiting > 0 }
+		if stage.name == StageCount || !slices.ContainsFunc(s.Tasks, waits) {
+			continue
+		}
+		if stage.members > 0 {
+			before = before.Add(-expiry.Patience)
+		}
+		// What makes this fail, such as a partition without a leader, is a problem of its own.
+		stage.oldest, _ = expiry.Find(ctx, f.Admin, stage.topic, stage.committed, before)
+	}
+}
+
+// expiryWarnings says how much time is left to solve the problems.
+func (s *sight) expiryWarnings(warn adder) {
+	for _, stage := range s.stages {
+		o := stage.oldest
+		if o.Stored.IsZero() {
+			continue
+		}
+		when := "have expired, and Kafka may delete them at any moment"
+		if left := o.Expires.Sub(s.now()); left > 0 {
+			when = fmt.Sprintf("expire at %s, in %v, and are then lost", date(o.Expires), left.Round(time.Second))
+		}
+		warn("if they cannot be counted in time, raise retention.ms of that topic with kafka-configs.sh",
+			"%s have waited in %s since %s: the oldest %s", stage.input(), stage.topic, clock(o.Stored), when)
+	}
+}
+
+// stageLoss is a loss in any number of partitions.
+type stageLoss struct {
+	notes.Loss
+	stage *stage // nil if the loss concerns all stages
+}
+
+// losses returns the losses that processors have noted. It joins those that differ only in their partitions.
+func (s *sight) losses() (joined []stageLoss) {
+	var all []stageLoss
+	for i := range s.stages {
+		for _, offset := range s.stages[i].committed {
+			for _, l := range notes.LossesIn(offset.Metadata).Recent(s.At) {
+				if all = append(all, stageLoss{Loss: l}); l.Cause != notes.PutBack {
+					all[len(all)-1].stage = &s.stages[i]
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b stageLoss) int {
+		return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Cause, b.Cause))
+	})
+	for _, l := range all {
+		same := func(j stageLoss) bool { return j.stage == l.stage && j.Cause == l.Cause && !l.From.After(j.To) }
+		if i := slices.IndexFunc(joined, same); i >= 0 {
+			joined[i].Loss = joined[i].Join(l.Loss)
+		} else {
+			joined = append(joined, l)
+		}
+	}
+	return joined
+}
+
+// lossWarnings reports past losses. As problems, they would keep the exit status at 1 for days, and hide new ones.
+func (s *sight) lossWarnings(warn adder) {
+	for _, l := range s.losses() {
+		period := "before " + date(l.To)
+		if !l.From.IsZero() {
+			period = fmt.Sprintf("between %s and %s", date(l.From), date(l.To))
+		}
+		what, remedy := l.describe(period)
+		if s.viewers != nil {
+			remedy += "; then run counter audit --viewers"
+		}
+		warn(remedy+"; this warning ends at "+date(l.Noticed.Add(notes.LossKept)), "%s", what)
+	}
+}
+
+func (l *stageLoss) describe(period string) (what, remedy string) {
+	remedy = "repeat the erasures of that period"
+	if l.Cause == notes.PutBack {
+		return "Kafka's folder was put back from an older copy: likes, imports and erasures made " + period +
+			" may be lost", remedy
+	}
+	topic, writes := l.stage.topic, l.stage.input()+" sent "+period
+	switch l.Cause {
+	case notes.Expired:
+		return fmt.Sprintf("%s are lost: Kafka deleted them from %s before they were counted", writes, topic),
+			"raise the retention of that topic, and " + remedy
+	case notes.GivenUp:
+		return fmt.Sprintf("%s were lost: processors went on without their pairs, and %s no longer had them", writes, topic),
+			"if pairs are still missing, load the last backup with counter restore --only-pairs; " +
+				"repeat the erasures of that period, and those since the backup"
+	case notes.Replaced:
+		return fmt.Sprintf("%s may be lost: %s was replaced by a new topic", writes, topic), remedy
+	default:
+		return fmt.Sprintf("%s may be lost: Kafka has lost records of %s", writes, topic), remedy
+	}
+}
+
+func date(t time.Time) string { return t.Local().Format(time.DateTime) }

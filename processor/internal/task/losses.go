@@ -1,0 +1,141 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"distributed-counter/internal/notes"
+	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/health"
+)
+
+const (
+	// noteWithin is how long counting waits for the group to store the note of a loss.
+	noteWithin = 2 * time.Second
+	// behindKey is the key of a note of a task in a backlog: the time that it has reached, in Unix seconds.
+	behindKey = "behind"
+)
+
+// Losses holds what a partition has lost. Each leader passes it on to the next in the notes of the group's offset,
+// where `counter status` and gateways read it. It is safe for concurrent use.
+type Losses struct {
+	mu       sync.Mutex
+	all      notes.Losses
+	recalled bool
+	before   kadm.Offset // the predecessor's; zero if it has left none in the present topic
+	reached  time.Time
+}
+
+// All returns the recent losses.
+func (l *Losses) All() notes.Losses {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.all.Recent(time.Now())
+}
+
+// Reached notes that the task has handled its input up to a time. It is for a stage whose positions have no time.
+func (l *Losses) Reached(at time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.reached = at
+}
+
+// ReachedBefore returns a time that the predecessor had reached, given when it wrote its last position.
+func (l *Losses) ReachedBefore(written time.Time) time.Time {
+	before, _ := l.predecessor()
+	if at, err := strconv.ParseInt(notes.Value(before.Metadata, behindKey), 10, 64); err == nil {
+		return time.Unix(at, 0)
+	}
+	return written.Add(-behindAfter)
+}
+
+// Inherited reports whether the predecessor has left an offset in the group.
+func (l *Losses) Inherited() bool {
+	before, _ := l.predecessor()
+	return before.Metadata != ""
+}
+
+// Notes returns the notes for the group's offset, each with a space in front. [Recall] must come first.
+func (l *Losses) Notes() string {
+	text := l.All().String()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.reached.IsZero() && time.Since(l.reached) > behindAfter {
+		text += fmt.Sprintf(" %s=%d", behindKey, l.reached.Unix())
+	}
+	return text
+}
+
+func (l *Losses) predecessor() (_ kadm.Offset, recalled bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.before, l.recalled
+}
+
+// Recall gives leading tasks of one stage the losses that their predecessors have noted, unless they have them.
+func Recall(ctx context.Context, tasks ...*Task) error {
+	if !slices.ContainsFunc(tasks, func(t *Task) bool { _, done := t.Losses.predecessor(); return !done }) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	group, topic := tasks[0].info.ConsumerGroup, tasks[0].info.Topic
+	offsets, err := tasks[0].Kafka.Admin.FetchOffsets(ctx, group)
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
+	}
+	for _, t := range tasks {
+		o, l := offsets[topic][t.Partition], &t.Losses
+		l.mu.Lock()
+		if !l.recalled && notes.Value(o.Metadata, "topic") == fmt.Sprintf("%x", t.TopicID(topic)) {
+			l.before, l.all = o.Offset, notes.LossesIn(o.Metadata).With(l.all...)
+		}
+		l.recalled = true
+		l.mu.Unlock()
+	}
+	return nil
+}
+
+// NoteLoss notes a loss, whose To and Noticed it sets. A leader calls it before it moves its position, after which no
+// successor would notice the loss. If the group does not answer, the note goes with the next commit of offsets.
+func (t *Task) NoteLoss(ctx context.Context, loss notes.Loss) {
+	ctx, cancel := context.WithTimeout(ctx, noteWithin)
+	defer cancel()
+	loss.To, loss.Noticed = time.Now(), time.Now()
+	if loss.From.After(loss.To) { // the watermark of a partition that was gone
+		loss.From = time.Time{}
+	}
+	if loss.Cause == notes.Expired || loss.Cause == notes.GivenUp {
+		in := health.TopicPartition{Topic: t.info.Topic, Partition: t.Partition}
+		if kept, _ := t.recordAt(ctx, in, loss.Next); kept != nil && kept.Timestamp.After(loss.From) {
+			loss.To = kept.Timestamp
+		}
+	}
+	t.Losses.mu.Lock()
+	t.Losses.all = t.Losses.all.With(loss)
+	t.Losses.mu.Unlock()
+	for !t.Yields.Load() && t.commitNotes(ctx) != nil {
+		if !wait.Sleep(ctx, health.MinBackoff) {
+			return
+		}
+	}
+}
+
+func (t *Task) commitNotes(ctx context.Context) error {
+	if err := Recall(ctx, t); err != nil {
+		return err
+	}
+	next, known := t.Stall.Position()
+	if before, _ := t.Losses.predecessor(); !known {
+		next = before.At
+	}
+	return t.CommitOffsets(ctx, map[int32]int64{t.Partition: next})
+}
