@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/follow"
 	"distributed-counter/internal/tombstones"
 )
 
@@ -93,7 +94,13 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if !p.fits(t) || t.at.Sub(p.Current) > t.reliable {
+	var lost map[int32]int64
+	if p.Newest > 0 {
+		if lost, err = follow.Rewritten(ctx, kadm.NewClient(c.client), c.topic, p.Next, p.Newest); err != nil {
+			return err
+		}
+	}
+	if !p.fits(t) || len(lost) > 0 || t.at.Sub(p.Current) > t.reliable {
 		c.log.Info("reading a topic from its start", "table", c.table, "topic", c.topic)
 		*p = progress{version: p.version, Source: t.source, Pass: t.at.UnixMicro(), Next: t.starts, Current: t.at}
 		p.Moving = c.settles != nil

@@ -9,8 +9,10 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/follow"
 	"distributed-counter/likes"
 )
 
@@ -23,29 +25,44 @@ CREATE TABLE IF NOT EXISTS likes (
 CREATE TABLE IF NOT EXISTS likes_offsets (
   topic text, part int, next_offset bigint,
   PRIMARY KEY (topic, part));
+CREATE TABLE IF NOT EXISTS likes_offset_times (
+  topic text, part int, newest bigint,
+  PRIMARY KEY (topic, part));
 `
 
 // offsets replaces each offset in the given map with the offset that the database has stored, and returns the map.
-// If the database has no offset for a partition, the map's entry stays unchanged.
+// If the database has no offset for a partition, the map's entry stays unchanged. If new records have taken offsets
+// that were read, the entry is the first of them.
 func (db *database) offsets(
-	ctx context.Context, from map[string]map[int32]kgo.Offset,
+	ctx context.Context, admin *kadm.Client, from map[string]map[int32]kgo.Offset,
 ) (map[string]map[int32]kgo.Offset, error) {
-	rows, err := db.run(ctx, "SELECT topic, part, next_offset FROM likes_offsets;")
+	rows, err := db.run(ctx, `SELECT topic, part, next_offset, coalesce(newest, 0)
+FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);`)
 	if err != nil {
 		return nil, fmt.Errorf("read offsets: %w", err)
 	}
 	for _, row := range rows {
 		var part int32
-		var next int64
-		if len(row) != 3 {
-			return nil, fmt.Errorf("read offsets: got %q, expected a topic, a partition and an offset", row)
+		var next, newest int64
+		if len(row) != 4 {
+			return nil, fmt.Errorf("read offsets: got %q, expected a topic, a partition, an offset and a time", row)
 		}
-		if _, err := fmt.Sscan(row[1]+" "+row[2], &part, &next); err != nil {
+		if _, err := fmt.Sscan(strings.Join(row[1:], " "), &part, &next, &newest); err != nil {
 			return nil, fmt.Errorf("read offsets: got %q: %w", row, err)
 		}
-		if _, assigned := from[row[0]][part]; assigned {
-			from[row[0]][part] = kgo.NewOffset().At(next)
+		if _, assigned := from[row[0]][part]; !assigned {
+			continue
 		}
+		if newest > 0 {
+			lost, err := follow.Rewritten(ctx, admin, row[0], map[int32]int64{part: next}, newest)
+			if err != nil {
+				return nil, err
+			}
+			if first, is := lost[part]; is {
+				next = first
+			}
+		}
+		from[row[0]][part] = kgo.NewOffset().At(next)
 	}
 	return from, nil
 }
@@ -57,11 +74,12 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 		topic string
 		part  int32
 	}
-	next := make(map[partition]int64)
+	next, newest := make(map[partition]int64), make(map[partition]int64)
 	var b strings.Builder
 	b.WriteString("BEGIN;\n")
 	for _, r := range records {
-		next[partition{r.Topic, r.Partition}] = r.Offset + 1
+		p := partition{r.Topic, r.Partition}
+		next[p], newest[p] = r.Offset+1, max(newest[p], r.Timestamp.UnixMilli())
 		if r.Value == nil { // an operator has erased the video
 			if likes.CheckVideoID(r.Key) != nil {
 				continue // no row has this key, and it cannot be quoted
@@ -85,6 +103,8 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	for p, offset := range next {
 		fmt.Fprintf(&b, "INSERT INTO likes_offsets VALUES (%s, %d, %d) "+
 			"ON CONFLICT (topic, part) DO UPDATE SET next_offset = excluded.next_offset;\n", quote(p.topic), p.part, offset)
+		fmt.Fprintf(&b, "INSERT INTO likes_offset_times VALUES (%s, %d, %d) "+
+			"ON CONFLICT (topic, part) DO UPDATE SET newest = excluded.newest;\n", quote(p.topic), p.part, newest[p])
 	}
 	b.WriteString("COMMIT;\n")
 	return b.String(), nil

@@ -37,6 +37,7 @@ type progress struct {
 	Source  string          `json:"source"`  // the topic's id and number of partitions
 	Pass    int64           `json:"pass"`    // when the pass began, in microseconds since the epoch
 	Next    map[int32]int64 `json:"next"`    // the next offset to read in each partition
+	Newest  int64           `json:"newest"`  // the latest timestamp before them, in Unix milliseconds; 0 if unknown
 	Current time.Time       `json:"current"` // no tombstone from before this time is still needed
 	Swept   bool            `json:"swept"`   // the rows of other passes are deleted
 	Moving  bool            `json:"moving"`  // keys may be on their way to other partitions, so the sweep must wait
@@ -114,7 +115,7 @@ INSERT INTO likes_progress VALUES (%s, %d, %s) ON CONFLICT (name) DO UPDATE SET 
 func (m *mirror) changes(records []*kgo.Record, p *progress) (string, error) {
 	written, deleted := make(map[string]string), make(map[string]string)
 	for _, r := range records {
-		p.Next[r.Partition] = r.Offset + 1
+		p.Next[r.Partition], p.Newest = r.Offset+1, max(p.Newest, r.Timestamp.UnixMilli())
 		if r.Attrs.IsControl() {
 			continue
 		}

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
@@ -98,6 +99,12 @@ func (s *sink) follow(ctx context.Context) error {
 
 // copyFinals copies this instance's share of the final counts.
 func (s *sink) copyFinals(ctx context.Context) error {
+	admin, err := kadm.NewOptClient(s.kafka...)
+	if err != nil {
+		return fmt.Errorf("connect to Kafka: %w", err)
+	}
+	defer admin.Close()
+	type offsets = map[string]map[int32]kgo.Offset
 	client, err := kgo.NewClient(append(slices.Clip(s.kafka),
 		kgo.ConsumeTopics(s.topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
@@ -105,7 +112,9 @@ func (s *sink) copyFinals(ctx context.Context) error {
 		// from the database, not from the group.
 		kgo.ConsumerGroup(s.group),
 		kgo.DisableAutoCommit(),
-		kgo.AdjustFetchOffsetsFn(s.db.offsets),
+		kgo.AdjustFetchOffsetsFn(func(ctx context.Context, from offsets) (offsets, error) {
+			return s.db.offsets(ctx, admin, from)
+		}),
 		kgo.BlockRebalanceOnPoll(), // a partition moves to another instance only between two transactions
 		kgo.OnPartitionsAssigned(s.setLeads(true)),
 		kgo.OnPartitionsRevoked(s.setLeads(false)),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -280,4 +281,30 @@ func (k *kafka) holds(db *database, want map[string]int64) {
 		}
 		return cmp.Diff(wanted, got)
 	})
+}
+
+// After Kafka's folder was put back, new counts have the offsets and the leader epochs of those in the database.
+func TestKafkaIsPutBack(t *testing.T) {
+	race.SkipShort(t)
+	for name, start := range databases {
+		t.Run(name, func(t *testing.T) {
+			db, dir, older := mustOpen(t, start(t)), t.TempDir(), t.TempDir()
+			k := &kafka{T: t, topics: likes.DefaultTopics()}
+			kafkatest.Start(t, kfake.DataDir(dir), kfake.SeedTopics(1, append(k.topics.Aggregations[:], k.topics.Live)...)).Close()
+			if err := os.CopyFS(older, os.DirFS(dir)); err != nil {
+				t.Fatal(err)
+			}
+			var finals [][]string
+			for i, video := range []string{"lost", "new"} {
+				k.opts = kafkatest.Start(t, kfake.DataDir([]string{dir, older}[i])).ClientOptions()
+				want := map[string]int64{video: 1}
+				k.write(kgo.TryCommit, append(k.totals(want), k.final(likes.VideoID(video), i, 1, 1))...)
+				stop := k.start(k.sink(db))
+				k.holds(db, want)
+				stop()
+				finals = append(finals, []string{video, "1min", "1", "0", "1"})
+				k.copies(db, finals)
+			}
+		})
+	}
 }
