@@ -108,12 +108,19 @@ groups:
         annotations:
           summary: '{{ $value | humanize }} likes were counted in a later minute than their own'
           remedy: 'This is normal after an outage. If there was no outage, raise COUNTER_GRACE.'
+      - alert: LikesExpireSoon
+        expr: clamp_min(min by (topic) (likes_gateway_expiry_timestamp_seconds) - time(), 0) < 12 * 3600
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: 'The oldest likes that wait in {{ $labels.topic }} expire in {{ $value | humanizeDuration }}, and are then lost'
+          remedy: 'counter status shows why they wait. If they cannot be counted in time, raise retention.ms of that topic.'
       - alert: LikesDeletedUnread
         expr: increase(likes_deleted_unread_total[1h]) > 0 or (likes_deleted_unread_total > 0 unless likes_deleted_unread_total offset 1h)
         labels: {severity: page}
         annotations:
           summary: 'Kafka deleted {{ $value | humanize }} likes before they were read: they are lost'
-          remedy: 'Raise COUNTER_INGESTION_RETENTION and retention.ms of the topic that the log names, and add processors.'
+          remedy: 'Raise COUNTER_INGESTION_RETENTION and retention.ms of the topic that the log names, and add processors. counter status names the period: repeat its erasures.'
       - alert: LikesTruncated
         expr: increase(likes_truncated_records_total[1h]) > 0 or (likes_truncated_records_total > 0 unless likes_truncated_records_total offset 1h)
         labels: {severity: ticket}

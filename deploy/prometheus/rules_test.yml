@@ -27,6 +27,7 @@ tests:
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '20000000000x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x80'}
+      - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '86400x80'}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 20m, exp_samples: []}
   - name: nothing is wrong, scraped once a minute, as by default
@@ -59,6 +60,7 @@ tests:
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '1000000x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
+      - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '3600x80'}
       - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="503"}', values: '0+1x80'}
     promql_expr_test:
       - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
@@ -74,6 +76,7 @@ tests:
           - {labels: '{alertname="GatewayWithoutKafka"}', value: 1}
           - {labels: '{alertname="KeysForgotten"}', value: 1}
           - {labels: '{alertname="LikesDeletedUnread"}', value: 1}
+          - {labels: '{alertname="LikesExpireSoon"}', value: 1}
           - {labels: '{alertname="LikesHeldUp"}', value: 1}
           - {labels: '{alertname="LikesLate"}', value: 1}
           - {labels: '{alertname="LikesNotStored"}', value: 1}

@@ -55,13 +55,59 @@ func testLostWhileAway(t *testing.T, beforeLoss, afterLoss func(*world)) {
 		stop()
 		for _, id := range []likes.VideoID{"cat", "new", "newer"} {
 			if v := video(f, id); v.Total() != 1 {
-				w.Errorf("%s has a total of %d, want 1", id, v.Total())
+				w.Errorf("%s has a total of %d, want 1: %q", id, v.Total(), w.logged)
 			}
 		}
-		if n := w.lines("Kafka has lost counts"); n != 1 {
+		if n := w.lines("lost counts"); n != 1 {
 			w.Errorf("%d log lines about the loss, want 1", n)
 		}
 	})
+}
+
+// New counts take the offsets and the leader epoch of those on disk.
+func TestKafkaIsPutBack(t *testing.T) {
+	for _, running := range []bool{false, true} {
+		dir, older := t.TempDir(), t.TempDir()
+		inWorld(t, func(w *world) {
+			publish := func(id likes.VideoID, times int) {
+				for range times {
+					r := w.liveRecord(id, 1, 1)
+					r.Partition = 0
+					w.produce(r)
+				}
+			}
+			w.restartKafka(kfake.DataDir(dir), func() {})
+			w.create()
+			w.store = feed.NewDisk()
+			publish("cat", 1)
+			w.restartKafka(kfake.DataDir(dir), func() { os.CopyFS(older, os.DirFS(dir)) })
+			publish("lost", 3)
+			_, stop := w.feed()
+			if time.Sleep(5 * time.Second); !running {
+				stop()
+			}
+			w.restartKafka(kfake.DataDir(older), func() {})
+			time.Sleep(20 * time.Second)
+			publish("new", 1)
+			publish("dog", 5)
+			if time.Sleep(20 * time.Second); running {
+				stop()
+			}
+			for range 2 {
+				f, stop := w.feed()
+				time.Sleep(5 * time.Second)
+				stop()
+				for id, want := range map[likes.VideoID]int64{"cat": 1, "lost": 0, "new": 1} {
+					if v := video(f, id); v.Total() != want {
+						w.Errorf("running: %t: %s has a total of %d, want %d", running, id, v.Total(), want)
+					}
+				}
+			}
+			if n := w.lines("cannot resume"); n != 1 {
+				w.Errorf("running: %t: all counts were read again %d times, want once", running, n)
+			}
+		})
+	}
 }
 
 // Earlier versions of the gateway saved no leader epochs. This version goes on from the state that they saved, and

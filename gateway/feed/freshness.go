@@ -71,6 +71,8 @@ type sample struct {
 	applied     offsets // the offsets that VIEWER has reached in that topic
 	intentsID   string  // the id of the topic to which all of these offsets belong, in hex, or ""
 	sent        offsets // the offsets in the repartition topic up to which COUNT has sent running counts
+
+	appliedNotes map[partition]string // the metadata of VIEWER's offsets
 }
 
 // freshness decides from a series of samples whether counts are fresh. It reads no

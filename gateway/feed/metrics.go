@@ -13,6 +13,7 @@ type metrics struct {
 	foreign     prometheus.Counter
 	foreignOnce sync.Once
 	age         prometheus.Histogram
+	expiry      *prometheus.GaugeVec
 }
 
 func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
@@ -24,6 +25,11 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 			Name: "likes_gateway_foreign_records_total",
 			Help: "Records that the gateway skipped because they are not counts. An unreadable record batch counts as one record.",
 		}),
+		expiry: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "likes_gateway_expiry_timestamp_seconds",
+			Help: "When Kafka may delete the oldest like or intent that waits. " +
+				"Only topics in which one has waited for a minute have a value.",
+		}, []string{"topic"}),
 		age: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "likes_gateway_record_age_seconds", Help: "Time from a record's timestamp until its count was passed on to clients.",
 			Buckets: []float64{.002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10},
@@ -51,7 +57,7 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	past := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_history_bytes", Help: "Estimated size of the final counts of past windows.",
 	}, func() float64 { return float64(f.history.Bytes()) })
-	for _, c := range []prometheus.Collector{m.records, m.foreign, m.age, up, staleness, videos, past} {
+	for _, c := range []prometheus.Collector{m.records, m.foreign, m.age, m.expiry, up, staleness, videos, past} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics of the feed: %w", err)
 		}

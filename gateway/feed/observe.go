@@ -169,9 +169,8 @@ func (f *Feed) sampleViewers(ctx context.Context, kafka *kadm.Client, s *sample)
 		return err
 	})
 	requests.Go(func() (err error) {
-		var metadata map[partition]string
-		s.applied, metadata, err = committed(ctx, kafka, v.Group, v.Intents)
-		s.intentsID = topicID(metadata)
+		s.applied, s.appliedNotes, err = committed(ctx, kafka, v.Group, v.Intents)
+		s.intentsID = topicID(s.appliedNotes)
 		return err
 	})
 	err := requests.Wait()

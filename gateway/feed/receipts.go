@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 )
 
@@ -20,10 +21,12 @@ func (f *Feed) Includes(r pairs.Receipt) bool {
 type handled struct {
 	topic string // its id, in hex
 	next  offsets
+	notes map[partition]string // of these offsets
 }
 
 func (h handled) has(at partition, r pairs.Receipt) bool {
-	return r.Offset < h.next[at] && strings.HasPrefix(h.topic, r.Topic)
+	return r.Offset < h.next[at] && strings.HasPrefix(h.topic, r.Topic) &&
+		!notes.LossesIn(h.notes[at]).Skipped(r.Offset)
 }
 
 // maxConvoys bounds the convoys that wait for a stage. Intents beyond it join a later convoy.
@@ -69,6 +72,6 @@ func (r *receipts) add(s sample) {
 	}
 	same := last.topic == s.intentsID && maps.Equal(last.next, s.applied)
 	if s.intentsID != "" && !same && len(r.convoys) < maxConvoys {
-		r.convoys = append(r.convoys, convoy{handled: handled{s.intentsID, s.applied}})
+		r.convoys = append(r.convoys, convoy{handled: handled{s.intentsID, s.applied, s.appliedNotes}})
 	}
 }

@@ -3,6 +3,7 @@ package feed
 import (
 	"testing"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 )
 
@@ -39,6 +40,20 @@ func TestReceiptsWaitForEveryStage(t *testing.T) {
 		}
 		if last := s.applied[partition{}] - 1; !has(last, "") || has(last+1, "") || len(r.convoys) > 0 {
 			t.Errorf("got %+v, want all intents up to offset %d, and no convoy", r, last)
+		}
+	}
+}
+
+func TestLostReceiptIsNotCounted(t *testing.T) {
+	var r receipts
+	at, lost := offsets{{}: 9}, notes.Losses{{Cause: notes.Expired, First: 3, Next: 5}}
+	for range 4 {
+		r.add(sample{intentsID: "0a", applied: at, ingestion: at, partitioned: at, repartition: at, sent: at,
+			results: at, read: at, appliedNotes: map[partition]string{{}: lost.String()}})
+	}
+	for offset, want := range map[int64]bool{2: true, 3: false, 4: false, 5: true} {
+		if got := r.counted.has(partition{}, pairs.Receipt{Offset: offset}); got != want {
+			t.Errorf("offset %d is counted: %t", offset, got)
 		}
 	}
 }

@@ -36,6 +36,9 @@ func (f *Feed) session(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if p.rewritten, err = f.rewritten(ctx, kafka); err != nil {
+		return err
+	}
 	f.mu.Lock()
 	f.receipts = receipts{} // the counts may be read anew
 	f.mu.Unlock()
@@ -51,6 +54,7 @@ func (f *Feed) session(ctx context.Context) error {
 	parts.Go(func() error { return f.watchTopics(ctx, kafka, p.layout) })
 	parts.Go(func() error { f.observe(ctx, kafka); return nil })
 	parts.Go(func() error { f.fillHistory(ctx); return nil })
+	parts.Go(func() error { f.watchExpiry(ctx, kafka); return nil })
 	return parts.Wait()
 }
 
@@ -96,11 +100,13 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
 			for _, r := range p.Records {
 				if failed == nil {
+					f.saving.newest = max(f.saving.newest, r.Timestamp.UnixMilli())
 					failed = f.take(r)
 				}
 			}
 			if n := len(p.Records); n > 0 && failed == nil {
 				at, last := partition{p.Topic, p.Partition}, p.Records[n-1]
+				f.saving.rewound = f.saving.rewound || p.Records[0].Offset < f.next[at]
 				f.mu.Lock()
 				f.next[at] = last.Offset + 1
 				f.mu.Unlock()
@@ -144,7 +150,7 @@ func (f *Feed) rewindAfterLoss(topic string, n int32, err error) {
 	f.mu.Lock()
 	f.next[at] = lost.ResetTo
 	f.mu.Unlock()
-	f.epochs[at] = lost.ResetToEpoch
+	f.epochs[at], f.saving.rewound = lost.ResetToEpoch, true
 }
 
 // pollOnce waits for records. If the feed has a store, pollOnce returns after pollEvery at the latest.
@@ -181,7 +187,7 @@ func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) b
 	f.mu.Lock()
 	f.next[at] = batch.End
 	f.mu.Unlock()
-	f.epochs[at] = batch.Epoch
+	f.epochs[at], f.saving.newest = batch.Epoch, max(f.saving.newest, time.Now().UnixMilli())
 	client.RemoveConsumePartitions(map[string][]int32{at.topic: {at.n}})
 	client.AddConsumePartitions(map[string]map[int32]kgo.Offset{
 		at.topic: {at.n: kgo.NewOffset().At(batch.End).WithEpoch(batch.Epoch)},

@@ -1,14 +1,19 @@
 package feed
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/follow"
 	"distributed-counter/likes"
 )
 
@@ -46,6 +51,15 @@ type savedState struct {
 	History history.State `json:"history"`
 	Away    awayErasures  `json:"away,omitempty"`
 	AllTime top           `json:"all_time"`
+	// Newest is the latest timestamp before the offsets, in Unix milliseconds. Earlier releases leave it out.
+	Newest int64 `json:"newest,omitempty"`
+	// Rewound is set if Kafka has lost records while the feed was running.
+	Rewound bool `json:"rewound,omitempty"`
+}
+
+// newest returns Newest, or else a bound for it that allows for clocks that differ.
+func (s *savedState) newest() int64 {
+	return cmp.Or(s.Newest, s.At.Add(time.Minute).UnixMilli())
 }
 
 type savedTopic struct {
@@ -69,6 +83,8 @@ type saving struct {
 	// resumed reports whether the feed has begun with saved counts and has not caught up yet.
 	resumed bool
 	away    awayErasures // nil without a store
+	newest  int64        // as in savedState
+	rewound bool
 }
 
 // saveIfDue saves the changes from time to time. Until they are saved, changes are in
@@ -119,7 +135,8 @@ func (f *Feed) save() {
 // have counts, and the argument 'past' describes the history.
 func (f *Feed) state(videos int64, past history.State) []byte {
 	s := savedState{Format: storeFormat, Pane: f.cfg.Pane, At: f.saving.at.UTC(), Topics: make(map[string]savedTopic),
-		Videos: videos, History: past, Away: f.saving.away, AllTime: f.allTime.top}
+		Videos: videos, History: past, Away: f.saving.away, AllTime: f.allTime.top,
+		Newest: f.saving.newest, Rewound: f.saving.rewound}
 	for name, topic := range f.layout {
 		s.Topics[name] = savedTopic{topic.id.String(), make(map[int32]int64), make(map[int32]int32)}
 	}
@@ -139,6 +156,29 @@ func (f *Feed) state(videos int64, past history.State) []byte {
 		panic("feed: encode state: " + err.Error()) // numbers, texts and times can be encoded
 	}
 	return text
+}
+
+// rewritten reports whether Kafka has lost records whose counts are in the store from which the feed is to resume.
+func (f *Feed) rewritten(ctx context.Context, kafka *kadm.Client) (bool, error) {
+	if f.cfg.Store == nil || f.layout != nil {
+		return false, nil
+	}
+	row, err := f.cfg.Store.Get([]byte{kv.StateKey})
+	if err != nil {
+		return false, &kv.Error{Err: err}
+	}
+	var s savedState
+	if readable := json.Unmarshal(row, &s) == nil; !readable { // resume clears the store
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	for _, topic := range f.topics() {
+		if lost, err := follow.Rewritten(ctx, kafka, topic, s.Topics[topic].Next, s.newest()); err != nil || len(lost) > 0 {
+			return true, err
+		}
+	}
+	return s.Rewound, nil
 }
 
 // resume loads the saved state if it fits the topics, and reports whether it did so. If
@@ -181,7 +221,7 @@ func (f *Feed) resume(p plan) (bool, error) {
 	for i := range f.boards {
 		f.boards[i].restore(s.Boards[i])
 	}
-	f.saving = saving{past: s.History, resumed: true, away: s.Away}
+	f.saving = saving{past: s.History, resumed: true, away: s.Away, newest: s.newest()}
 	if f.saving.away == nil {
 		f.saving.away = make(awayErasures)
 	}
@@ -221,6 +261,9 @@ func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 			}
 			next[here] = at
 		}
+	}
+	if p.rewritten {
+		return nil, errors.New("the topics have lost counts that are on disk, or Kafka's folder was put back from a copy")
 	}
 	return next, nil
 }

@@ -81,6 +81,7 @@ type plan struct {
 	layout      layout
 	starts      map[partition]int64 // the first record that each partition still has
 	from, until map[partition]int64
+	rewritten   bool // Kafka has lost records whose counts are in the store
 }
 
 const (
@@ -210,7 +211,9 @@ func (f *Feed) begin(p plan) error {
 		}
 	}
 	f.next = p.from
-	f.resetPast(time.Now().Add(-recall*f.cfg.Pane), nil)
+	since := time.Now().Add(-recall * f.cfg.Pane)
+	f.saving.newest = since.UnixMilli()
+	f.resetPast(since, nil)
 	if f.cfg.Store != nil {
 		records := int64(0)
 		for at, end := range p.until {

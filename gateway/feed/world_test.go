@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -37,6 +38,7 @@ type world struct {
 	history int  // Config.HistoryBytes
 	store   feed.Store
 	viewers pairs.Config
+	metrics prometheus.Registerer
 
 	mu     sync.Mutex // guards the fields below
 	away   bool
@@ -106,7 +108,7 @@ func (w *world) feedOf(group string) (*feed.Feed, func()) {
 	f, err := feed.New(feed.Config{
 		Brokers: w.cluster.ListenAddrs(), Topics: w.topics, Group: group, Pane: pane, Audience: w, Health: w,
 		HistoryBytes: w.history, Store: w.store, Viewers: w.viewers, Log: slog.New(slog.NewTextHandler(w, nil)),
-		Kafka: []kgo.Opt{kgo.Dialer(w.dial), w.login("gateway")},
+		Kafka: []kgo.Opt{kgo.Dialer(w.dial), w.login("gateway")}, Metrics: w.metrics,
 	})
 	if err != nil {
 		w.Fatal(err)

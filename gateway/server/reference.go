@@ -120,7 +120,7 @@ func viewerOperation(errorContent map[string]any) map[string]any {
 		"responses": object{
 			"200": object{"description": "The viewer's likes. They include all writes from before as_of.",
 				"content": object{"application/json": answer}},
-			"400": failure("The request is wrong; 'detail' explains why."),
+			"400": failure("The request is wrong, or Kafka has lost the receipt's write; 'detail' explains which."),
 			"401": object{"$ref": "#/components/responses/unauthorized"},
 			"403": failure("The token is that of another viewer."),
 			"404": object{"$ref": "#/components/responses/off"},

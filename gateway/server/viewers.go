@@ -133,7 +133,7 @@ func readProblem(err error) error {
 	if u, is := errors.AsType[owners.Unavailable](err); is {
 		return problem.New(http.StatusServiceUnavailable, u.Reason+": try again in a second")
 	}
-	if errors.Is(err, owners.ErrReceipt) {
+	if errors.Is(err, owners.ErrReceipt) || errors.Is(err, owners.ErrLost) {
 		return badRequest("after: %v", err)
 	}
 	if errors.Is(err, owners.ErrOtherTopic) { // not 400, after which clients take a read without the receipt as proof

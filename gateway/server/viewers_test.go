@@ -336,6 +336,14 @@ func TestReadsFollowTheTopic(t *testing.T) {
 	})
 }
 
+// After 400, every released client reads again without the receipt, and shows what is true.
+func TestLostReceipt(t *testing.T) {
+	withViewers(t, nil, func(w *viewerWorld) {
+		w.answerWith("old:1", 410)
+		w.read("ann/likes?after="+receipt("ann", 3), 400, "was lost")
+	})
+}
+
 // A receipt counts only in its own topic, whichever partition it names.
 func TestReceiptsOfAnotherTopic(t *testing.T) {
 	withViewers(t, nil, func(w *viewerWorld) {

@@ -81,6 +81,10 @@ var ErrReceipt = errors.New("the receipt is not this viewer's, or older than a r
 var ErrOtherTopic = errors.New("the receipt is from another Kafka cluster, or from a topic that was deleted: " +
 	"a read without it works, but may lack that write")
 
+// ErrLost is the error for the receipt of a write that Kafka has lost.
+var ErrLost = errors.New("the write of this receipt was lost in Kafka: read without the receipt, " +
+	"and send the write again if it is missing")
+
 // Unavailable is the error of a read that may succeed later.
 type Unavailable struct {
 	Reason string // for the reader: it has no address or name of the installation
@@ -96,7 +100,7 @@ func (u Unavailable) Error() string {
 }
 
 // Read answers a query, whose Topic, Partition and Next it sets. If after is not nil, the answer includes that write.
-// The error is [ErrReceipt], [ErrOtherTopic] or an [Unavailable].
+// The error is [ErrReceipt], [ErrOtherTopic], [ErrLost] or an [Unavailable].
 func (c *Client) Read(ctx context.Context, q pairs.Query, after *pairs.Receipt) (pairs.Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, Deadline)
 	defer cancel()
@@ -159,6 +163,8 @@ func (c *Client) ask(ctx context.Context, d directory, q pairs.Query) (answer pa
 	switch status {
 	case http.StatusUnauthorized:
 		u.Reason, u.final = "the processor refuses this gateway; both need the same COUNTER_VIEWERS_SECRET", true
+	case http.StatusGone:
+		return pairs.Answer{}, ErrLost
 	case http.StatusConflict:
 		u.Reason = "the processor reads another Kafka cluster than this gateway, or a topic that was deleted"
 	case http.StatusServiceUnavailable:
