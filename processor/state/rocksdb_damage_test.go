@@ -16,8 +16,11 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/linxGnu/grocksdb"
+
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
 )
 
 var (
@@ -245,31 +248,68 @@ func FuzzTable(f *testing.F) {
 	})
 }
 
-// A table is damaged while its store is open. No scan may take the damage for the end of the data.
+// The first block of a table is damaged while its store is open. No scan may take that for the end of the level.
 func TestScansReportDamage(t *testing.T) {
 	race.SkipSlow(t)
-	dir, reported := written(t), 0
+	const videos = 5000
+	dir, reported := t.TempDir(), 0
+	s, err := newShared(t, small).Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b state.WriteBatch
+	var v window.Video
+	v.Add(60, window.Count{Likes: 1})
+	for i := range videos {
+		b.Publish(fmt.Sprintf("%05d", i), &v, 60)
+	}
+	b.SetHead(historyHead(60))
+	if err := errors.Join(s.Apply(&b), s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	o, table := state.DBOptions(grocksdb.NewLRUCache(1<<20), 1<<20)
+	all := grocksdb.NewCompactRangeOptions()
+	table.SetBlockSize(256)
+	o.SetBlockBasedTableFactory(table)
+	o.SetTargetFileSizeBase(4 << 10)
+	all.SetBottommostLevelCompaction(grocksdb.KForce)
+	db, err := grocksdb.OpenDb(o, dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	db.CompactRangeOpt(grocksdb.Range{}, all) // into many tables of one level
+	db.Close()
 	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))
-	for i := range 10 * len(tables) {
+	for i, name := range tables {
 		copied := t.TempDir()
 		copyDir(t, dir, copied)
 		s, err := newShared(t, small).Open(copied)
 		if err != nil {
 			t.Fatal(err)
 		}
-		// A compaction may have replaced the table.
-		if f, err := os.OpenFile(filepath.Join(copied, filepath.Base(tables[i/10])), os.O_WRONLY, 0); err == nil {
-			f.WriteAt([]byte("damage"), int64(len(readFile(t, tables[i/10]))*(i%10)/12))
-			f.Close()
+		f, err := os.OpenFile(filepath.Join(copied, filepath.Base(name)), os.O_WRONLY, 0)
+		if err != nil {
+			t.Fatal(err)
 		}
-		if _, err := readHistory(s); errors.Is(err, state.ErrDamaged) {
-			reported++
-		} else if err != nil {
-			t.Errorf("damage %d: %v", i, err)
+		f.WriteString("damage")
+		f.Close()
+		check := func(what string, n int, err error) {
+			if errors.Is(err, state.ErrDamaged) {
+				reported++
+			} else if err != nil || n != videos {
+				t.Errorf("table %d of %d: got %d %s, %v", i, len(tables), n, what, err)
+			}
 		}
+		list, err := s.List("", videos)
+		check("videos", len(list), err)
+		rows, n := s.Pane(60, ""), 0
+		for rows.Next() {
+			n++
+		}
+		check("rows", n, rows.Close())
 		s.Close()
 	}
-	if reported == 0 {
-		t.Error("no damage was reported")
+	if reported < 2 {
+		t.Errorf("damage was reported in %d of %d tables", reported, len(tables))
 	}
 }
