@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -19,6 +20,7 @@ import (
 func TestRefusedLogin(t *testing.T) {
 	https := httptest.NewTLSServer(nil) // for its certificate
 	defer https.Close()
+	mutual := kafkatest.NewCertificate(t, time.Hour).Config
 	passwords := []kfake.Opt{kfake.EnableSASL(), kfake.Superuser("PLAIN", "ann", "secret")}
 	certificate := []kfake.Opt{kfake.TLS(&tls.Config{Certificates: https.TLS.Certificates})}
 	for _, tc := range []struct {
@@ -28,6 +30,7 @@ func TestRefusedLogin(t *testing.T) {
 	}{
 		{"no password", passwords, nil},
 		{"a wrong password", passwords, []kgo.Opt{kgo.SASL(plain.Auth{User: "ann", Pass: "guess"}.AsMechanism())}},
+		{"no client certificate", []kfake.Opt{kfake.TLS(mutual)}, []kgo.Opt{kgo.DialTLSConfig(&tls.Config{RootCAs: mutual.RootCAs})}},
 		{"an unknown certificate authority", certificate, []kgo.Opt{kgo.DialTLS()}},
 	} {
 		cluster := kafkatest.Start(t, tc.broker...)
@@ -37,7 +40,7 @@ func TestRefusedLogin(t *testing.T) {
 		}
 		_, err = f.Look(t.Context())
 		f.Close()
-		if err == nil || !strings.Contains(err.Error(), "COUNTER_KAFKA_PASSWORD") || strings.Contains(err.Error(), "start the brokers") {
+		if err == nil || !strings.Contains(err.Error(), "COUNTER_KAFKA_TLS_CERT") || strings.Contains(err.Error(), "start the brokers") {
 			t.Errorf("%s: %v, want an error that names the settings for the login", tc.name, err)
 		}
 	}

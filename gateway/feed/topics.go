@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/login"
 	"distributed-counter/internal/wait"
 )
 
@@ -103,6 +104,7 @@ func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 		if ctx.Err() != nil {
 			return plan{}, ctx.Err()
 		}
+		err = login.Explain(err)
 		f.failed(err)
 		quiet := patience
 		if errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.LeaderNotAvailable) {

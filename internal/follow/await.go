@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/login"
 	"distributed-counter/internal/wait"
 )
 
@@ -31,7 +33,8 @@ func Await(ctx context.Context, from Source, w io.Writer) bool {
 			return ctx.Err() == nil
 		}
 		if !printed {
-			fmt.Fprintf(w, "waiting for Kafka at %s (%v): start it, or set KAFKA_BROKERS\n", brokers, err)
+			remedy := cmp.Or(login.Remedy(err), "start it, or set KAFKA_BROKERS")
+			fmt.Fprintf(w, "waiting for Kafka at %s (%v): %s\n", brokers, err, remedy)
 		}
 		if !wait.Sleep(ctx, often) {
 			return false

@@ -4,10 +4,8 @@ package cluster
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 	"strings"
@@ -18,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/login"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
@@ -130,9 +129,8 @@ func (c *Cluster) Ping(ctx context.Context) error {
 		return nil
 	}
 	brokers := strings.Join(c.Brokers, ", ")
-	if refused(err) {
-		return fmt.Errorf("cannot log in to Kafka at %s: %w: set COUNTER_KAFKA_TLS, COUNTER_KAFKA_TLS_CA, COUNTER_KAFKA_SASL, COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD as the brokers require",
-			brokers, err)
+	if remedy := login.Remedy(err); remedy != "" {
+		return fmt.Errorf("cannot log in to Kafka at %s: %w: %s", brokers, err, remedy)
 	}
 	why := err.Error()
 	if unreachable := (*net.OpError)(nil); errors.As(err, &unreachable) {
@@ -142,17 +140,6 @@ func (c *Cluster) Ping(ctx context.Context) error {
 	}
 	const remedy = "start the brokers, or set KAFKA_BROKERS to where they are; likes that were acknowledged are safe, and are counted when the brokers are back"
 	return fmt.Errorf("no Kafka at %s: %s: %s", brokers, why, remedy)
-}
-
-// refused reports whether a broker was reached, but the connection failed: the
-// broker answered with an error code, closed the connection, or presented a certificate
-// that is not trusted here.
-func refused(err error) bool {
-	var (
-		code        *kerr.Error
-		certificate *tls.CertificateVerificationError
-	)
-	return errors.As(err, &code) || errors.Is(err, io.EOF) || errors.As(err, &certificate)
 }
 
 // Owners returns the number of repartition partitions in which counts are kept.
