@@ -240,18 +240,13 @@ func TestRecipeBackupAndRestore(t *testing.T) {
 	stop := o.load(lost)
 	sh.runKilled(lost, nightly, "BACKUPS="+folder)
 	earlier, _ := filepath.Glob(filepath.Join(folder, "*.gz"))
-	monday, monthAgo := filepath.Join(sh.dir, "monday.gz"), time.Now().AddDate(0, 0, -32)
+	monday := filepath.Join(sh.dir, "monday.gz")
 	if err := os.Link(earlier[0], monday); err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range earlier {
-		if err := os.Chtimes(file, monthAgo, monthAgo); err != nil {
-			t.Fatal(err)
-		}
-	}
 	o.send(lost, click{http.MethodPut, pair{"ann", "owl"}}) // so that the two backups differ
 	began := o.mark()
-	out := sh.run(lost, nightly, "BACKUPS="+folder)
+	out := sh.run(lost, nightly, "BACKUPS="+folder, "KEEP=1")
 	stop()
 	kept, _ := filepath.Glob(filepath.Join(folder, "*.gz"))
 	if len(kept) != 1 || strings.Contains(out, "Warning") {
