@@ -121,13 +121,14 @@ func (r *Reader) want(all wanted, header []Cell) wanted {
 
 // describe notes which columns are read, and which are not. The rows begin with the header, if there is one.
 func (r *Reader) describe(w wanted, rows []sampled) {
-	switch {
-	case r.header != nil:
+	if r.header != nil {
 		r.notef("header: line %d", rows[0].line)
-	case w.standsOut(rows):
-		r.notef("Warning: line %d is read as data, but looks like a header. If it is one, delete it.", rows[0].line)
-	default:
+	} else {
 		r.notef("no header")
+	}
+	data := rows[min(1, len(r.header)):]
+	if len(data) > 0 && w.names(r.header) == 0 && w.standsOut(data) {
+		r.notef("Warning: line %d is read as data, but looks like a header. If it is one, delete it.", data[0].line)
 	}
 	for i, c := range w {
 		r.notef("%s: %s", c.Flag, title(r.header, r.places[i]))
@@ -140,7 +141,7 @@ func (r *Reader) describe(w wanted, rows []sampled) {
 		r.notef("Warning: both columns hold numbers, and have no known name. If their order is wrong, pass %s.", w[0].Flag)
 	}
 	r.others = make([][]byte, r.width)
-	used := freeColumns(nil, nil, rows[min(1, len(r.header)):], r.width)
+	used := freeColumns(nil, nil, data, r.width)
 	for i := range r.others {
 		switch {
 		case slices.Contains(r.places, i):

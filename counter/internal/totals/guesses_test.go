@@ -106,6 +106,7 @@ func TestThePlanNamesWhatItPassesOver(t *testing.T) {
 func TestFirstRowThatMayBeAHeader(t *testing.T) {
 	for text, warns := range map[string]bool{
 		"video,2024\ncat,5\ndog,7\n": true,
+		"a,b\nvideo,2024\ncat,5\n":   true,
 		"video_id,0\ncat,5\n":        true,
 		"articleId;2024\ncat;5\n":    true,
 		"url,0\n/cat,5\n":            true,
@@ -120,7 +121,7 @@ func TestFirstRowThatMayBeAHeader(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
-		if notes := strings.Join(f.Notes, "\n"); strings.Contains(notes, "Warning: line 1") != warns {
+		if notes := strings.Join(f.Notes, "\n"); strings.Contains(notes, "Warning: line") != warns {
 			t.Errorf("%q: want a warning: %v, got:\n%s", text, warns, notes)
 		}
 		f.Close()
