@@ -82,7 +82,8 @@ func viewersAuditLines(r *audit.ViewersReport, s terminal.Screen) []string {
 	}
 	lines = append(lines, findingLines(r.Findings, r.List, s)...)
 	if balance := audit.BalanceOf(r); balance.Lost() {
-		lines = append(append(lines, ""), s.Wrap("The "+balance.Loss()+". A repair would remove these likes. Instead, "+audit.BringPairsBack+".", 0)...)
+		advice := "The " + balance.Loss() + ". A repair would remove these likes. Instead, " + audit.BringPairsBack
+		lines = append(append(lines, ""), s.Wrap(advice+".", 0)...)
 	} else if slices.ContainsFunc(r.List, func(f audit.Finding) bool { return f.What == audit.PairsOff }) {
 		lines = append(append(lines, ""), s.Wrap("counter repair makes the viewers' share of each video equal to its pairs.", 0)...)
 	}

@@ -48,7 +48,8 @@ func (o Options) rule(b *audit.Books, see func(audit.Account, int64, int64) erro
 		totals.Add(audit.Account{Share: a.Total, Pairs: a.Pairs, Erased: a.Erased})
 		return see(a, a.Pairs, a.Pairs)
 	})
-	if totals.Lost() && totals.Unpaired == totals.Shares { // no like would be left; old totals have no shares to show it
+	// Totals of an earlier release have no shares, so a loss shows only in that no like would be left.
+	if totals.Lost() && totals.Unpaired == totals.Shares {
 		shares = totals
 	}
 	if err != nil || o.Force || !shares.Lost() {
