@@ -109,7 +109,7 @@ func (l *stageLoss) describe(period string) (what, remedy string) {
 	topic, writes := l.stage.topic, l.stage.input()+" sent "+period
 	switch l.Cause {
 	case notes.Expired:
-		return fmt.Sprintf("%s are lost: Kafka deleted them from %s before they were counted", writes, topic),
+		return fmt.Sprintf("some %s are lost: Kafka deleted them from %s before they were counted", writes, topic),
 			"raise the retention of that topic, and " + remedy
 	case notes.GivenUp:
 		return fmt.Sprintf("%s were lost: processors went on without their pairs, and %s no longer had them", writes, topic),
