@@ -17,7 +17,7 @@ check:
   timeout: 1h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
   parallel:
-    matrix: [{TARGET: [test, check, check-web, test-race, test-web, test-kafka-quick]}]
+    matrix: [{TARGET: [test, check, check-web, test-all, test-web, test-kafka-quick]}]
   script: [.ci/run "$TARGET"]
 
 # Also runs on a schedule, to find vulnerabilities that have become known since the last push.
@@ -33,6 +33,17 @@ nightly:
   parallel:
     matrix: [{STEP: [tests, nocgo, clients, platform, fresh, kafka, upgrade, release, one-server]}] # one-server needs a privileged runner
   script: [.ci/run test-nightly "STEPS=$STEP"]
+
+# These steps need a runner with the shell executor, Docker, kind, kubectl, Go, Node.js and micromamba. They run only if
+# the project's variable DOCKER_RUNNER has the tag of such a runner.
+docker:
+  stage: check
+  timeout: 90m
+  tags: [$DOCKER_RUNNER]
+  rules: [{if: $CI_PIPELINE_SOURCE == "schedule" && $DOCKER_RUNNER}]
+  parallel:
+    matrix: [{STEP: [containers, kubernetes]}]
+  script: [scripts/test/nightly.sh "$STEP"]
 
 # These steps search for rare faults for a long time, so a release does not wait for them.
 search:

@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 60
     strategy:
       fail-fast: false
-      matrix: {TARGET: [test, check, check-web, test-race, test-web, test-kafka-quick]}
+      matrix: {TARGET: [test, check, check-web, test-all, test-web, test-kafka-quick]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}
@@ -50,6 +50,23 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0} # the steps fresh and upgrade need the history
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
+
+  # These steps need Docker, so they run on the machine itself, which also has kind, kubectl, Go, Node.js and conda.
+  docker:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix: {STEP: [containers, kubernetes]}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - if: matrix.STEP == 'containers'
+        run: |
+          "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
+          echo "$RUNNER_TEMP/mamba/bin" >>"$GITHUB_PATH"
+      - run: scripts/test/nightly.sh ${{ matrix.STEP }}
 
   # These steps search for rare faults for a long time, so a release does not wait for them.
   search:

@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-steps=(tests nocgo clients platform fresh kafka upgrade release one-server simulate fuzz kafka-long soak)
+steps=(tests nocgo clients platform fresh kafka upgrade release one-server containers kubernetes simulate fuzz kafka-long soak)
 
 # run STEP
 run() {
@@ -24,6 +24,8 @@ run() {
     upgrade) make test-upgrade ;;
     release) make release VERSION=v0.0.0-nightly && make test-release VERSION=v0.0.0-nightly ;;
     one-server) make test-one-server ;;
+    containers) make test-platform ;;
+    kubernetes) scripts/test/kubernetes-kind.sh ;;
     simulate)
       scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
         make simulate FIRST="$first"
