@@ -71,7 +71,7 @@ func (c *copies) checkIntents(ctx context.Context) error {
 			return err
 		}
 		if records[0].Attrs.TimestampType() != logAppendTime {
-			return fmt.Errorf("topic %s is a copy too, and its clicks would be applied again: delete it, start a processor, which creates it, and try again", r.Topic)
+			return fmt.Errorf("topic %s is a copy too, and its clicks would be applied again: save it with kcat -C -e -J if you want to send its last clicks again through the API, delete it, start a processor, which creates it, and try again", r.Topic)
 		}
 	}
 	return nil

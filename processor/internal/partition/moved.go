@@ -123,7 +123,7 @@ func (t *partitionTask) checkSuccessor(ctx context.Context, old window.TopicID, 
 	if first == nil || first.Attrs.TimestampType() != 0 || first.Timestamp.Add(copyAge).UnixMilli() >= until {
 		return err
 	}
-	return health.Stopf("topic %s was created again, and begins with a like of %s, so it seems to be a copy of likes that are counted already: to count only later likes, delete its records from before %s with kafka-delete-records.sh; if none of its likes is counted yet, set COUNTER_EVENT_TIME=create",
+	return health.Stopf("topic %s was created again, and begins with a like of %s, so it seems to be a copy of likes that are counted already: to count only later likes, keep the source of the copy, and delete this topic's records from before %s with kafka-delete-records.sh; if none of its likes is counted yet, set COUNTER_EVENT_TIME=create",
 		t.Topics.Ingestion, first.Timestamp.UTC().Format(time.RFC3339),
 		time.UnixMilli(until).UTC().Format(time.RFC3339))
 }
