@@ -78,10 +78,12 @@ func TestKafkaIsPutBack(t *testing.T) {
 			}
 			w.restartKafka(kfake.DataDir(dir), func() {})
 			w.create()
-			w.store = feed.NewDisk()
+			w.store, w.history = feed.NewDisk(), 1<<20
+			began := time.Now()
 			publish("cat", 1)
 			w.restartKafka(kfake.DataDir(dir), func() { os.CopyFS(older, os.DirFS(dir)) })
 			publish("lost", 3)
+			w.final(0, "old", 3, 3)
 			_, stop := w.feed()
 			if time.Sleep(5 * time.Second); !running {
 				stop()
@@ -97,6 +99,9 @@ func TestKafkaIsPutBack(t *testing.T) {
 				f, stop := w.feed()
 				time.Sleep(5 * time.Second)
 				stop()
+				if h := history(f, 0, "old", began.Add(-5*pane), time.Now()); len(h.Counts) != 1 {
+					w.Errorf("running: %t: the history has %v, want the window that only the disk has", running, h.Counts)
+				}
 				for id, want := range map[likes.VideoID]int64{"cat": 1, "lost": 0, "new": 1} {
 					if v := video(f, id); v.Total() != want {
 						w.Errorf("running: %t: %s has a total of %d, want %d", running, id, v.Total(), want)

@@ -182,7 +182,7 @@ func (f *Feed) rewritten(ctx context.Context, kafka *kadm.Client) (bool, error) 
 }
 
 // resume loads the saved state if it fits the topics, and reports whether it did so. If
-// no saved state fits, resume clears the store.
+// no saved state fits, resume clears the store, except for a history that it leaves in f.saving.
 func (f *Feed) resume(p plan) (bool, error) {
 	row, err := f.cfg.Store.Get([]byte{kv.StateKey})
 	if err != nil {
@@ -199,6 +199,11 @@ func (f *Feed) resume(p plan) (bool, error) {
 		if err != nil {
 			f.cfg.Log.Warn("cannot resume from the counts on disk: reading all counts from Kafka again", "err", err)
 		}
+	}
+	if errors.Is(err, errLostCounts) && s.Format == storeFormat && s.History.Done && f.cfg.HistoryBytes > 0 {
+		// The history may be the only copy of windows that have expired in Kafka.
+		f.saving.past = s.History
+		return false, f.cfg.Store.Clear([]byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys})
 	}
 	if next == nil {
 		return false, f.clearStore()
@@ -242,6 +247,8 @@ func (f *Feed) clearStore() error {
 	return nil
 }
 
+var errLostCounts = errors.New("the topics have lost counts that are on disk, or Kafka's folder was put back from a copy")
+
 // fits returns the offsets of the state, or an error if the state does not belong to these topics.
 func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 	if s.Format < 1 || s.Format > storeFormat || s.Pane != pane {
@@ -255,7 +262,7 @@ func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 		}
 		for n, at := range s.Topics[name].Next {
 			here := partition{name, n}
-			if at < p.starts[here] || at > p.until[here] {
+			if p.rewritten = p.rewritten || at > p.until[here]; at < p.starts[here] {
 				return nil, fmt.Errorf("partition %s/%d has offsets %d to %d, but the offset saved on disk is %d",
 					name, n, p.starts[here], p.until[here], at)
 			}
@@ -263,7 +270,7 @@ func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 		}
 	}
 	if p.rewritten {
-		return nil, errors.New("the topics have lost counts that are on disk, or Kafka's folder was put back from a copy")
+		return nil, errLostCounts
 	}
 	return next, nil
 }

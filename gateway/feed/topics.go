@@ -216,6 +216,9 @@ func (f *Feed) begin(p plan) error {
 	since := time.Now().Add(-recall * f.cfg.Pane)
 	f.saving.newest = since.UnixMilli()
 	f.resetPast(since, nil)
+	if kept := f.saving.past; kept.Done {
+		f.keepPast(kept)
+	}
 	if f.cfg.Store != nil {
 		records := int64(0)
 		for at, end := range p.until {
