@@ -6,11 +6,11 @@
 #   npx serverless deploy --stage prod --param runtime=provided.al2023 --param kafkaBrokers=HOST:PORT,…
 service: distributed-counter
 
-# --param NAME=VALUE changes one of these parameters.
+# --param NAME=VALUE changes one of these parameters; the letter case of NAME does not matter.
 params:
   default:
     architecture: arm64 # or x86_64, if the binary was built with "make build-lambda ARCH=x86_64"
-    runtime: provided.al2 # AWS allows new functions on this runtime until January 31, 2027; the binary also runs on provided.al2023
+    runtime: provided.al2 # AWS no longer supports this runtime; the binary also runs on provided.al2023
     memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
     # How many instances of the function may run at the same time. This bound protects the brokers. The instances are
@@ -32,7 +32,7 @@ params:
     requestsPerAddress: 0
     origins: "*" # the websites whose pages may use the API from a browser, separated by commas, such as https://*.example.com
 
-    # Who may like (docs/access.md). Pass these at every deployment: one without them lets anybody in again.
+    # Who may like (docs/access.md). Pass these at every deployment: one that would open the API without them fails.
     anonymous: open # without a server key, a request may write anything (open), one like (single), or nothing (off)
     videoIds: "" # a regular expression that the whole id of a liked video must match, such as [0-9]+
     listings: public # with private, the list of videos needs a server key
@@ -64,12 +64,15 @@ params:
     kafkaTls: "off"
     kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from kafkaTlsCaLayer; needed if the brokers' CA is private
     kafkaTlsCaLayer: "" # the ARN of a version of the Lambda layer that contains the file kafkaTlsCa
+    # For brokers that demand a client certificate: the ARN of a secret in Secrets Manager whose text has the
+    # certificate and its private key in PEM.
+    kafkaTlsSecret: ""
     kafkaSasl: none # plain, scram-sha-256, scram-sha-512 or aws-msk-iam; all of them need kafkaTls=on
     # For plain and scram-…: the ARN of a secret in Secrets Manager with the members
     # "username" and "password", the format that Amazon MSK uses for SCRAM. The function
     # reads the secret for each new connection, so a new password needs no deployment.
     kafkaSecret: ""
-    kafkaSecretKey: "" # the ARN of the KMS key that encrypts the secret, if it is not the default key
+    kafkaSecretKey: "" # the ARN of the KMS key that encrypts kafkaSecret or kafkaTlsSecret, unless it is the default key
     # Instead of kafkaSecret: a user and a password, which anybody who may read the function's configuration can see.
     kafkaUser: ""
     kafkaPassword: ""
@@ -96,6 +99,8 @@ provider:
     KAFKA_BROKERS: ${param:kafkaBrokers}
     COUNTER_KAFKA_TLS: ${param:kafkaTls}
     COUNTER_KAFKA_TLS_CA: ${param:kafkaTlsCa}
+    COUNTER_KAFKA_TLS_CERT: ${param:kafkaTlsSecret}
+    COUNTER_KAFKA_TLS_KEY: ${param:kafkaTlsSecret}
     COUNTER_KAFKA_SASL: ${param:kafkaSasl}
     COUNTER_KAFKA_USER: ${param:kafkaUser}
     COUNTER_KAFKA_PASSWORD: ${param:kafkaPassword}
@@ -120,6 +125,9 @@ provider:
     COUNTER_GUESTS: ${param:guests}
     COUNTER_GUESTS_PER_HOUR: ${param:guestsPerHour}
     OTEL_EXPORTER_OTLP_ENDPOINT: ${param:collector}
+
+package:
+  individually: true # otherwise "serverless deploy" looks for a zip of the whole service, and fails
 
 functions:
   videos:
@@ -186,6 +194,7 @@ functions:
 resources: ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters
 
 plugins:
+  - ./deploy/lambda/parameters.js # keeps a misspelled or forgotten parameter from opening the API
   - ./deploy/lambda/preflight.js # refuses to package a function that could not work
   - ./deploy/lambda/throttle.js # throttles the stage after each deployment
   - ./functions/offline # runs the function, which serverless-offline cannot do; must be listed before serverless-offline

@@ -3,8 +3,7 @@
 #   make build-lambda                                 for this machine's architecture
 #   sam local start-api                               http://localhost:3001, without the stage in the path
 #   make build-lambda ARCH=arm64                      for AWS
-#   sam deploy --guided --stack-name likes --parameter-overrides LambdaRuntime=provided.al2023
-#                                                     asks for each parameter; all but KafkaBrokers have defaults
+#   sam deploy --stack-name likes --resolve-s3 --capabilities CAPABILITY_IAM --parameter-overrides LambdaRuntime=provided.al2023 KafkaBrokers=HOST:PORT,…
 #
 # "make build-lambda" generates dist/videos.yaml from this file. sam runs and deploys that file (see samconfig.toml).
 AWSTemplateFormatVersion: "2010-09-09"
@@ -21,7 +20,7 @@ Parameters:
     Default: provided.al2
     AllowedValues: [provided.al2, provided.al2023]
     Description: >-
-      AWS creates new functions on provided.al2 until January 31, 2027, and updates existing ones until March 2, 2027.
+      AWS no longer supports provided.al2 (https://docs.aws.amazon.com/lambda/latest/dg/lambda-runtimes.html).
       The function's executable, named bootstrap, runs on both runtimes.
   Architecture:
     Type: String
@@ -43,6 +42,14 @@ Parameters:
     Description: >-
       The PEM file of the authority that signed the brokers' certificates. The file is needed only if the system does
       not trust that authority; Amazon MSK needs no file. Save the file as dist/videos/ca.pem, and enter ca.pem.
+  KafkaTlsSecret:
+    Type: String
+    Default: ""
+    AllowedPattern: "(arn:[a-z-]+:secretsmanager:.+)?"
+    ConstraintDescription: the ARN of a secret in Secrets Manager, not the key itself
+    Description: >-
+      For brokers that demand a client certificate, the ARN of a secret in Secrets Manager whose text has the
+      certificate and its private key in PEM.
   KafkaSasl:
     Type: String
     Default: none
@@ -57,7 +64,7 @@ Parameters:
   KafkaSecretKey:
     Type: String
     Default: ""
-    Description: The ARN of the KMS key that encrypts the secret. An empty value means the default key of Secrets Manager. Amazon MSK does not accept secrets that use the default key.
+    Description: The ARN of the KMS key that encrypts KafkaSecret or KafkaTlsSecret. An empty value means the default key of Secrets Manager. Amazon MSK does not accept secrets that use the default key.
   MskCluster:
     Type: String
     Default: arn:aws:kafka:::cluster/none/none
@@ -249,6 +256,11 @@ Parameters:
 
 # With these parameters the function would refuse to start, so CloudFormation refuses them first.
 Rules:
+  Certificate:
+    RuleCondition: !Not [!Equals [!Ref KafkaTlsSecret, ""]]
+    Assertions:
+      - Assert: !Equals [!Ref KafkaTls, "on"]
+        AssertDescription: KafkaTlsSecret needs KafkaTls.
   Tokens:
     RuleCondition: !Or
       - !Not [!Equals [!Ref TokenKeys, ""]]
@@ -285,7 +297,8 @@ Conditions:
   HasSecret: !Not [!Equals [!Ref KafkaSecret, ""]]
   HasSecretKey: !Not [!Equals [!Ref KafkaSecretKey, ""]]
   HasTokenSecret: !Not [!Equals [!Ref TokenSecret, ""]]
-  ReadsSecrets: !Or [!Condition HasSecret, !Condition HasTokenSecret]
+  HasCertificate: !Not [!Equals [!Ref KafkaTlsSecret, ""]]
+  ReadsSecrets: !Or [!Condition HasCertificate, !Condition HasSecret, !Condition HasTokenSecret]
   HasViewers: !Equals [!Ref Viewers, "on"]
   OnArm: !Equals [!Ref Architecture, arm64]
   ByMskIam: !Equals [!Ref KafkaSasl, aws-msk-iam]
@@ -397,6 +410,8 @@ Resources:
           KAFKA_BROKERS: !Ref KafkaBrokers
           COUNTER_KAFKA_TLS: !Ref KafkaTls
           COUNTER_KAFKA_TLS_CA: !Ref KafkaTlsCa
+          COUNTER_KAFKA_TLS_CERT: !Ref KafkaTlsSecret
+          COUNTER_KAFKA_TLS_KEY: !Ref KafkaTlsSecret
           COUNTER_KAFKA_SASL: !Ref KafkaSasl
           COUNTER_KAFKA_SECRET: !Ref KafkaSecret
           SECRETS_MANAGER_TTL: "10" # seconds for which the extension keeps a secret
@@ -420,6 +435,8 @@ Resources:
           COUNTER_GUESTS_PER_HOUR: !Ref GuestsPerHour
           COUNTER_TOKEN_SECRET: "" # "sam local" passes on this machine's value only if the variable is listed here
           COUNTER_TOKEN_SECOND_SECRET: "" # likewise
+          COUNTER_KAFKA_USER: "" # likewise
+          COUNTER_KAFKA_PASSWORD: "" # likewise
           MODE: prod # likewise
           OTEL_EXPORTER_OTLP_ENDPOINT: !Ref Collector
       Events: # the function answers preflights (OPTIONS) itself, as the server does
@@ -504,6 +521,15 @@ Resources:
                   - HasSecretKey
                   - {Effect: Allow, Action: "kms:Decrypt", Resource: !Ref KafkaSecretKey}
                   - !Ref AWS::NoValue
+          - !Ref AWS::NoValue
+        - !If
+          - HasCertificate
+          - PolicyName: read-certificate
+            PolicyDocument:
+              Version: "2012-10-17"
+              Statement:
+                - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref KafkaTlsSecret}
+                - !If [HasSecretKey, {Effect: Allow, Action: "kms:Decrypt", Resource: !Ref KafkaSecretKey}, !Ref AWS::NoValue]
           - !Ref AWS::NoValue
         - !If
           - HasTokenSecret
@@ -684,3 +710,6 @@ Outputs:
   Url:
     Description: The address of the API. To send a like, POST to the path /videos/ID/likes under this address.
     Value: !Sub https://${Api}.execute-api.${AWS::Region}.${AWS::URLSuffix}/${Stage}
+  Access:
+    Description: Who may use the API now. Check it, because sam ignores a misspelled parameter.
+    Value: !Sub Anonymous=${Anonymous} Listings=${Listings} Guests=${Guests} RequestsPerAddress=${RequestsPerAddress} Origin=${Origin} VideoIds=${VideoIds}

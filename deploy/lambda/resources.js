@@ -23,6 +23,10 @@ module.exports = async ({ resolveVariable }) => {
   const layers = [...new Set([...list(await param('kafkaTlsCaLayer')), ...list(await param('tokenKeysLayer'))])];
   const secret = await param('kafkaSecret');
   const tokenSecret = await param('tokenSecret');
+  const certificate = await param('kafkaTlsSecret');
+  if (certificate && !(/^arn:[a-z-]+:secretsmanager:./.test(certificate) && /^(on|true|yes|1)$/i.test(await param('kafkaTls')))) {
+    throw new Error('kafkaTlsSecret: expected the ARN of a secret in Secrets Manager, and kafkaTls=on');
+  }
   const subnets = list(await param('subnets'));
 
   // By default, Lambda logs three lines per request, and AWS charges more for these lines than for the request.
@@ -33,7 +37,8 @@ module.exports = async ({ resolveVariable }) => {
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests
   if (secret) policies.MayReadSecret = mayRead('read-secret', secret, await param('kafkaSecretKey'));
   if (tokenSecret) policies.MayReadTokenSecret = mayRead('read-token-secret', tokenSecret);
-  if (secret || tokenSecret) layers.push(secretsExtension(await param('architecture')));
+  if (certificate) policies.MayReadCertificate = mayRead('read-certificate', certificate, await param('kafkaSecretKey'));
+  if (secret || tokenSecret || certificate) layers.push(secretsExtension(await param('architecture')));
   if (layers.length > 0) properties.Layers = layers;
   if (subnets.length > 0) {
     properties.VpcConfig = { SubnetIds: subnets, SecurityGroupIds: list(await param('securityGroups')) };

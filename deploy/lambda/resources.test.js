@@ -1,15 +1,19 @@
 'use strict';
 
-// These tests package the Lambda as for a deployment, and check the CloudFormation template. To run them:
+// These tests package the Lambda as for a deployment, and check the CloudFormation template. Some deploy it
+// to a mock of AWS. To run them:
 //   scripts/run/serverless.sh test
 
 const { after, before, test } = require('node:test');
 const assert = require('node:assert');
-const { execFileSync } = require('node:child_process');
+const { execFile, execFileSync } = require('node:child_process');
 const crypto = require('node:crypto');
+const { once } = require('node:events');
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
+const consumers = require('node:stream/consumers');
+const mockAws = require('./testdata/aws');
 
 const root = path.resolve(__dirname, '../..');
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'package-'));
@@ -249,4 +253,73 @@ test('a bootstrap that Lambda could not execute is refused', () => {
   refused(/has a bootstrap for another system/, () => packaged());
   fs.rmSync(path.join(folder, 'dist', 'videos.zip'));
   refused(/has no bootstrap/, () => packaged());
+});
+
+test('with a client certificate', () => {
+  const secret = 'arn:aws:secretsmanager:eu-central-1:123456789012:secret:certificate';
+  const resources = packaged('kafkaTls=on', `kafkaTlsSecret=${secret}`);
+  const { Environment: { Variables }, Layers } = resources.VideosLambdaFunction.Properties;
+  assert.deepEqual([Variables.COUNTER_KAFKA_TLS_CERT, Variables.COUNTER_KAFKA_TLS_KEY, Layers.length], [secret, secret, 1]);
+  assert.equal(resources.MayReadCertificate.Properties.PolicyDocument.Statement[0].Resource, secret);
+  refused(/kafkaTls=on/, () => packaged(`kafkaTlsSecret=${secret}`));
+});
+
+test("parameters in another letter case, and with SAM's names", () => {
+  const resources = packaged('Anonymous=off', 'VIDEO_IDS=A=b', 'Origin=https://a.example', 'RequestsPerAddress=600');
+  const { COUNTER_ANONYMOUS, COUNTER_VIDEO_IDS, COUNTER_API_ORIGINS } = resources.VideosLambdaFunction.Properties.Environment.Variables;
+  assert.deepEqual([COUNTER_ANONYMOUS, COUNTER_VIDEO_IDS, COUNTER_API_ORIGINS], ['off', 'A=b', 'https://a.example']);
+  assert.ok(resources.Firewall);
+});
+
+// deploys runs "serverless deploy" with the arguments, as a shell reads them, and returns the output. It asserts that
+// the deployment succeeds, or else that it fails before it has changed anything.
+async function deploys(expected, deployed, args = '') {
+  const changes = [];
+  const server = mockAws(deployed, changes);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  // Nothing is inherited, so no profile or proxy can lead to AWS.
+  const env = {
+    HOME: folder,
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${server.address().port}`,
+    AWS_EC2_METADATA_DISABLED: 'true',
+    AWS_ACCESS_KEY_ID: 'a',
+    AWS_SECRET_ACCESS_KEY: 'b',
+    SAM_CLI_TELEMETRY: '0',
+    SLS_AWS_MONITORING_FREQUENCY: '1',
+    SLS_TELEMETRY_DISABLED: '1',
+  };
+  const command = `"$0" node_modules/.bin/serverless deploy ${args} --param kafkaBrokers=broker.example:9092 2>&1`;
+  const child = execFile('/bin/sh', ['-c', command, process.execPath], { cwd: folder, env });
+  const [output, [status]] = await Promise.all([consumers.text(child.stdout), once(child, 'close')]);
+  server.close();
+  assert.deepEqual([status === 0, changes.length > 0], [expected, expected], output);
+  return output;
+}
+
+test('a deployment opens a closed API only if it says so', async () => {
+  const closed = ['anonymous=off', 'listings=private', "videoIds=[a-z']+", 'origins=https://a.example', 'guestsPerHour=5', 'tokenViewer=uid'];
+  const { Variables } = packaged(...closed).VideosLambdaFunction.Properties.Environment;
+  const deployed = { Variables, firewall: true };
+  const remedies = (await deploys(false, deployed)).match(/(?<=add: ).*/g);
+  assert.deepEqual(remedies.map((each) => each.match(/--param/g).length), [7, 7]);
+  for (const remedy of remedies) await deploys(true, deployed, remedy.replace('LIMIT', '600'));
+});
+
+test('a deployment of the function alone, or of a package, is checked too', async () => {
+  const deployed = { Variables: { COUNTER_ANONYMOUS: 'single' } };
+  assert.match(await deploys(false, deployed, 'function --function videos'), /anonymous=single/);
+  packaged();
+  assert.match(await deploys(false, deployed, '--package packaged --param anonymous=single'), /anonymous=single/);
+  packaged('anonymous=open');
+  await deploys(true, deployed, '--package packaged');
+});
+
+test('a deployment that opens nothing only warns', async () => {
+  const first = await deploys(true, { failure: 'ResourceNotFoundException' }, '--param anonymus=off --param=Listings=private');
+  assert.deepEqual(first.match(/(?<=unknown parameter )\w+/g), ['anonymus']);
+  assert.match(await deploys(true, { Variables: { COUNTER_ANONYMOUS: 'open', COUNTER_API_KEYS: 'old:0a' } }), /apiKeys is not given/);
+});
+
+test('a deployment stops if it cannot see the deployed function', async () => {
+  assert.match(await deploys(false, { failure: 'AccessDeniedException' }), /lambda:GetFunction/);
 });

@@ -243,6 +243,17 @@ class Template(unittest.TestCase):
         self.assertEqual(stack.function()["Layers"], Stack(KafkaSecret="other").function()["Layers"])
         self.assertEqual(len(Stack(TokenSecret=TOKEN_SECRET, KafkaSecret="other").function()["Layers"]), 1)
 
+    def test_the_client_certificate_is_read_while_running(self):
+        secret = TOKEN_SECRET.replace("tokens", "certificate")
+        stack = Stack(KafkaTls="on", KafkaTlsSecret=secret, KafkaSecretKey="key")
+        self.assertEqual(stack.allowed(), Stack().allowed() | {"secretsmanager:GetSecretValue": secret, "kms:Decrypt": "key"})
+        self.assertEqual(len(stack.function()["Layers"]), 1)
+        for name in ("COUNTER_KAFKA_TLS_CERT", "COUNTER_KAFKA_TLS_KEY"):
+            self.assertEqual(stack.function()["Environment"]["Variables"][name], secret)
+        self.assertTrue(stack.accepted())
+        self.assertFalse(Stack(KafkaTlsSecret=secret).accepted())
+        self.assertFalse(Stack(KafkaTls="on", KafkaTlsSecret="the key itself").accepted())
+
     def test_the_firewall_bounds_an_address_and_keeps_no_credentials(self):
         (firewall,) = Stack(RequestsPerAddress=600).of_type("AWS::WAFv2::WebACL")
         (rule,) = firewall["Rules"]
@@ -263,6 +274,7 @@ class Template(unittest.TestCase):
             self.assertTrue(commands, tool)
             for command in commands:
                 self.assertIn(choice, command)
+                self.assertNotIn("--guided", command)  # it saves Anonymous=open, which later deployments send again
 
     def test_brokers_have_no_default(self):
         template = yaml_parse((ROOT / "template.yaml").read_text())

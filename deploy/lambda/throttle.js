@@ -6,6 +6,8 @@
 //
 // The limits come from the stack's outputs (see resources.js), so "deploy --package" applies those that were packaged.
 
+const request = require('./request');
+
 module.exports = class Throttle {
   constructor(serverless) {
     this.hooks = { 'after:deploy:deploy': () => this.throttle(serverless) };
@@ -14,9 +16,9 @@ module.exports = class Throttle {
   async throttle(serverless) {
     const aws = serverless.getProvider('aws');
     try {
-      const { Stacks } = await describeStacks(aws, { StackName: aws.naming.getStackName() });
+      const { Stacks } = await request(aws, 'CloudFormation', 'describeStacks', { StackName: aws.naming.getStackName() });
       const outputs = Object.fromEntries(Stacks[0].Outputs.map((each) => [each.OutputKey, each.OutputValue]));
-      await updateStage(aws, {
+      await request(aws, 'APIGateway', 'updateStage', {
         restApiId: outputs.RestApiId,
         stageName: aws.getApiGatewayStage(),
         patchOperations: [
@@ -31,18 +33,3 @@ module.exports = class Throttle {
     }
   }
 };
-
-// osls 4 installs AWS's clients, and gives plugins their configuration. Other versions of the framework make the
-// requests themselves.
-
-async function describeStacks(aws, input) {
-  if (!aws.getAwsSdkV3Config) return aws.request('CloudFormation', 'describeStacks', input);
-  const { CloudFormation } = require('@aws-sdk/client-cloudformation');
-  return new CloudFormation(await aws.getAwsSdkV3Config()).describeStacks(input);
-}
-
-async function updateStage(aws, input) {
-  if (!aws.getAwsSdkV3Config) return aws.request('APIGateway', 'updateStage', input);
-  const { APIGateway } = require('@aws-sdk/client-api-gateway');
-  return new APIGateway(await aws.getAwsSdkV3Config()).updateStage(input);
-}

@@ -1,0 +1,125 @@
+'use strict';
+
+// This Serverless plugin keeps a misspelled or forgotten parameter from opening the API. The framework itself ignores
+// unknown parameters, and remembers none from one deployment to the next.
+
+const request = require('./request');
+
+const rank = (anonymous) => ['off', 'single', 'open'].indexOf(anonymous);
+const limit = (number) => Number(number) || Infinity;
+
+// For each parameter of access: its variable, and whether a change lets more in. The others can only lock callers out.
+const access = {
+  anonymous: ['COUNTER_ANONYMOUS', (from, to) => rank(to) > rank(from)],
+  listings: ['COUNTER_LISTINGS', (from, to) => to === 'public'],
+  videoIds: ['COUNTER_VIDEO_IDS', (from, to) => to === ''],
+  origins: ['COUNTER_API_ORIGINS', (from, to) => to === '*'],
+  guestsPerHour: ['COUNTER_GUESTS_PER_HOUR', (from, to) => limit(to) > limit(from)],
+  tokenViewer: ['COUNTER_TOKEN_VIEWER', (from, to) => to === 'sub'], // with new ids, all viewers could like again
+  apiKeys: ['COUNTER_API_KEYS'],
+  tokenIssuer: ['COUNTER_TOKEN_ISSUER'],
+  tokenSecret: ['COUNTER_TOKEN_SECRET_ID'],
+  viewers: ['COUNTER_VIEWERS'],
+  guests: ['COUNTER_GUESTS'],
+};
+
+const fold = (name) => name.toLowerCase().replace(/[\s_-]/g, '');
+
+module.exports = class Parameters {
+  constructor(serverless, options, { log }) {
+    Object.assign(this, { serverless, options, log, aws: serverless.getProvider('aws') });
+    this.names = new Map([['origin', 'origins'], ['lambdaruntime', 'runtime']]); // as template.yaml calls them
+    for (const name of Object.keys(serverless.configurationInput.params.default)) this.names.set(fold(name), name);
+    this.respell();
+    this.hooks = {
+      initialize: () => this.noteStated(),
+      'before:aws:deploy:deploy:createStack': () => this.compare({ firewall: true }),
+      'before:deploy:function:deploy': () => this.compare({ firewall: false }),
+    };
+  }
+
+  spelled(name) {
+    return this.names.get(fold(name)) ?? name;
+  }
+
+  // respell corrects the names in the command line, which the framework reads again once it has loaded its plugins.
+  respell() {
+    process.argv.forEach((argument, i, all) => {
+      const name = all[i - 1] === '--param' ? /^[^=]+/ : /(?<=^--param=)[^=]+/;
+      all[i] = argument.replace(name, (given) => this.spelled(given));
+    });
+  }
+
+  // noteStated notes the names of the given parameters in the service, from where they get into a package.
+  noteStated() {
+    const { service, configurationInput, classes } = this.serverless;
+    const given = [this.options.param ?? []].flat().map((param) => param.split('=')[0]);
+    const ofStage = Object.entries(configurationInput.params[this.aws.getStage()] ?? {});
+    const stated = [...given, ...ofStage.filter(([, value]) => value !== null).map(([name]) => name)];
+    for (const name of stated) {
+      if (name !== this.spelled(name)) throw new classes.Error(`parameter ${name}: write it as ${this.spelled(name)}`);
+      if (!(name in configurationInput.params.default)) {
+        this.log.warning(`unknown parameter ${name}: expected one of those under params.default in serverless.yml`);
+      }
+    }
+    if (this.options.package && this.options.param && this.serverless.processedInput.commands[0] === 'deploy') {
+      this.log.warning('a package keeps the parameters that it was made with: pass them to "serverless package"');
+    }
+    service.custom.statedParameters = stated;
+  }
+
+  // compare refuses a deployment that lets more in than the deployed one only because parameters are left out.
+  async compare({ firewall }) {
+    const { service, classes } = this.serverless;
+    const omitted = (name) => !service.custom.statedParameters?.includes(name);
+    const { name: FunctionName, environment } = service.getFunction('videos');
+    const deployed = await this.find('Lambda', 'getFunction', { FunctionName });
+    if (!deployed) return;
+    const { Variables: before = {}, Error: unreadable } = deployed.Configuration.Environment ?? {};
+    if (unreadable) throw this.cannotCompare(unreadable.Message);
+    const after = { ...service.provider.environment, ...environment };
+    const loosened = [];
+    for (const [name, [variable, loosens]] of Object.entries(access)) {
+      const [from, to] = [before[variable], String(after[variable] ?? '')];
+      if (!omitted(name) || !from || from === to) continue;
+      if (loosens?.(from, to)) loosened.push([name, from, to]);
+      else this.log.warning(`parameter ${name} is not given, so its deployed value changes to "${to}"`);
+    }
+    if (firewall && omitted('requestsPerAddress') && (await this.removesFirewall())) {
+      loosened.push(['requestsPerAddress', 'LIMIT', '0']);
+    }
+    if (loosened.length === 0) return;
+    // The framework refuses an empty value, but trims a space.
+    const flag = (name, value) => `--param '${name}=${value.replaceAll("'", "'\\''") || ' '}'`;
+    throw new classes.Error(
+      'nothing was deployed, because parameters that restrict the deployed API are missing.\n' +
+        `To keep the restrictions, add: ${loosened.map(([name, from]) => flag(name, from)).join(' ')}\n` +
+        `To lift them, add: ${loosened.map(([name, , to]) => flag(name, to)).join(' ')}`,
+    );
+  }
+
+  async removesFirewall() {
+    if (this.serverless.service.provider.compiledCloudFormationTemplate.Resources.Firewall) return false;
+    const input = { StackName: this.aws.naming.getStackName(), LogicalResourceId: 'Firewall' };
+    return Boolean(await this.find('CloudFormation', 'describeStackResource', input));
+  }
+
+  // find returns AWS's description of a resource, or undefined if the resource does not exist.
+  async find(service, method, input) {
+    try {
+      return await request(this.aws, service, method, input);
+    } catch (error) {
+      const code = error.providerError?.code ?? error.name;
+      if (code === 'ResourceNotFoundException') return undefined;
+      if (code === 'ValidationError' && error.message.includes('does not exist')) return undefined;
+      throw this.cannotCompare(error.message);
+    }
+  }
+
+  cannotCompare(cause) {
+    return new this.serverless.classes.Error(
+      `cannot tell whether this deployment would open the API: ${cause}: ` +
+        'the credentials need lambda:GetFunction and cloudformation:DescribeStackResource',
+    );
+  }
+};

@@ -1,0 +1,52 @@
+'use strict';
+
+const http = require('node:http');
+const { text } = require('node:stream/consumers');
+
+const stack = 'distributed-counter-dev';
+const outputs = { RestApiId: 'a1b2', RequestsPerSecond: '4000', Burst: '100' };
+const event = (status) => ({
+  EventId: status,
+  StackName: stack,
+  LogicalResourceId: stack,
+  ResourceType: 'AWS::CloudFormation::Stack',
+  ResourceStatus: status,
+});
+const results = {
+  GetCallerIdentity: { Account: '123456789012', Arn: 'arn:aws:iam::123456789012:user/test' },
+  DescribeStacks: {
+    Stacks: [{
+      StackStatus: 'UPDATE_COMPLETE',
+      Outputs: Object.entries(outputs).map(([OutputKey, OutputValue]) => ({ OutputKey, OutputValue })),
+    }],
+  },
+  DescribeStackResource: { StackResourceDetail: { PhysicalResourceId: 'bucket' } },
+  DescribeChangeSet: { Status: 'CREATE_COMPLETE', StackId: stack },
+  DescribeStackEvents: { StackEvents: [event('UPDATE_COMPLETE'), event('UPDATE_IN_PROGRESS')] },
+  ListStackResources: { StackResourceSummaries: [] },
+};
+
+function xml(value) {
+  if (Array.isArray(value)) return value.map((member) => xml({ member })).join('');
+  if (typeof value === 'string') return value;
+  return Object.entries(value).map(([name, each]) => `<${name}>${xml(each)}</${name}>`).join('');
+}
+
+// mockAws returns a server that lets "serverless deploy" update a stack, and notes each write in changes. The stack's
+// function has the given Variables, unless asking for it ends in the given failure.
+module.exports = function mockAws({ Variables, firewall, failure }, changes) {
+  return http.createServer(async (request, response) => {
+    const form = new URLSearchParams(await text(request));
+    const action = form.get('Action');
+    if (!/^(get|head|describe|list)/i.test(action ?? request.method)) changes.push(action ?? request.url);
+    if (request.url.endsWith(`/functions/${stack}-videos`)) {
+      if (failure) response.writeHead(400, { 'x-amzn-ErrorType': failure });
+      response.end(JSON.stringify({ Configuration: { Environment: { Variables } } }));
+    } else if (form.get('LogicalResourceId') === 'Firewall' && !firewall) {
+      const missing = { Code: 'ValidationError', Message: `Resource Firewall does not exist for stack ${stack}` };
+      response.writeHead(400).end(xml({ ErrorResponse: { Error: missing } }));
+    } else {
+      response.end(action ? xml({ [`${action}Response`]: { [`${action}Result`]: results[action] ?? {} } }) : '');
+    }
+  });
+};
