@@ -47,7 +47,9 @@ func (r *removals) read(ctx context.Context, see func(pairs.Intent, int64) error
 	for p, unread := range ranges {
 		unread.From = max(unread.From, r.seen[p])
 		err := c.Read(ctx, unread, func(rec *kgo.Record) error {
-			c.Progress("read", rec.Offset-unread.From, unread.To-unread.From, "clicks of a partition")
+			if done := rec.Offset - unread.From; done >= pairs.MaxParcel { // not for the few between two parcels
+				c.Progress("read", done, unread.To-unread.From, "clicks of a partition")
+			}
 			if len(rec.Key) == 0 {
 				return nil
 			}
