@@ -68,7 +68,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: about three minutes
+test: deps ## the quick tests, end to end on the embedded broker included: about four minutes
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install
