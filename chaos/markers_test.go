@@ -24,7 +24,7 @@ func TestBrokerKilledDuringCommits(t *testing.T) {
 	s := shortSetup(needKafka(t)).withViewers()
 	s.bin, s.host, s.rate = programs(t, nil), true, 10
 	s.deadline, s.grace = 2*time.Second, 3*time.Second // a broker that has just started is slow
-	s.slack = 5 * time.Minute // windows wait for the operator
+	s.slack = 5 * time.Minute                          // windows wait for the operator
 	for _, version := range []string{soundKafka, losesMarkers} {
 		t.Run(version, func(t *testing.T) {
 			t.Setenv("KAFKA_VERSION", version)

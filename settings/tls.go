@@ -79,7 +79,8 @@ func (s Settings) clientCertificate(ctx context.Context) (*tls.Certificate, erro
 	case err != nil:
 		return nil, fmt.Errorf("COUNTER_KAFKA_TLS_CERT and COUNTER_KAFKA_TLS_KEY: %w: expected a certificate, before any of its authorities, and its private key, both in PEM", err)
 	case pair.Leaf != nil && time.Now().After(pair.Leaf.NotAfter):
-		return nil, fmt.Errorf("COUNTER_KAFKA_TLS_CERT expired at %s: renew it", pair.Leaf.NotAfter.Format(time.RFC3339))
+		return nil, fmt.Errorf("COUNTER_KAFKA_TLS_CERT expired at %s: renew it",
+			pair.Leaf.NotAfter.Format(time.RFC3339))
 	}
 	return &pair, nil
 }

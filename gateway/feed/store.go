@@ -174,7 +174,8 @@ func (f *Feed) rewritten(ctx context.Context, kafka *kadm.Client) (bool, error) 
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	for _, topic := range f.topics() {
-		if lost, err := follow.Rewritten(ctx, kafka, topic, s.Topics[topic].Next, s.newest()); err != nil || len(lost) > 0 {
+		lost, err := follow.Rewritten(ctx, kafka, topic, s.Topics[topic].Next, s.newest())
+		if err != nil || len(lost) > 0 {
 			return true, err
 		}
 	}

@@ -80,7 +80,10 @@ func (m *member) commitOffsets(ctx context.Context, offsets map[int32]int64) err
 // outside the group. Such a client passes an empty id and the generation -1.
 func (m *member) commitAs(ctx context.Context, id string, generation int32, offsets map[int32]int64) error {
 	m.mu.Lock()
-	tasks := m.tasksThat(func(r *runningTask) bool { _, has := offsets[r.task.Partition]; return has && r.task.Leads() })
+	tasks := m.tasksThat(func(r *runningTask) bool {
+		_, has := offsets[r.task.Partition]
+		return has && r.task.Leads()
+	})
 	m.mu.Unlock()
 	// The commit replaces the notes of the tasks' predecessors.
 	if err := task.Recall(ctx, tasks...); err != nil || len(tasks) == 0 {

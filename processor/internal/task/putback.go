@@ -19,7 +19,7 @@ import (
 const BrokersAgree = time.Minute
 
 // PutBackCause says why a store is set aside if [Task.PutBack] is true.
-const PutBackCause = "Kafka's folder was put back from an older copy, so counting goes on from that copy"
+const PutBackCause = "the folder of Kafka was put back from an older copy, so counting goes on from that copy"
 
 // Input is how far a store has the records of a partition from which it was made.
 type Input struct {
@@ -44,7 +44,7 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 	}
 	// The copy was made after its last position.
 	last, err := backward.Last(func(from, to int64, see func(*kgo.Record) error) error {
-		return t.Kafka.ReadRange(ctx, health.TopicPartition{Topic: barrier.Topic, Partition: t.Partition}, from, to, see)
+		return t.Kafka.Ranges(ctx, barrier.Topic, t.Partition)(from, to, see)
 	}, start, barrier.Offset, backward.Near, func(r *kgo.Record) bool { return bytes.Equal(r.Key, PositionKey) })
 	if err != nil {
 		return false, err
