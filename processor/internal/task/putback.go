@@ -43,9 +43,8 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 		return false, err
 	}
 	// The copy was made after its last position.
-	last, err := backward.Last(func(from, to int64, see func(*kgo.Record) error) error {
-		return t.Kafka.Ranges(ctx, barrier.Topic, t.Partition)(from, to, see)
-	}, start, barrier.Offset, backward.Near, func(r *kgo.Record) bool { return bytes.Equal(r.Key, PositionKey) })
+	last, err := backward.Last(t.Kafka.Ranges(ctx, barrier.Topic, t.Partition), start, barrier.Offset, backward.Near,
+		func(r *kgo.Record) bool { return bytes.Equal(r.Key, PositionKey) })
 	if err != nil {
 		return false, err
 	}
