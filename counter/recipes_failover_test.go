@@ -41,7 +41,7 @@ import (
 
 // Each case fails over to its own copy of one cluster, which lacks some of the last clicks.
 func TestRecipeFailover(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	t.Parallel()
 	primary, o, sh := startStack(t), newOracle(t), newShell(t)
 	o.furnish(primary)

@@ -183,7 +183,7 @@ func (r *running) checkWindows(n int) {
 }
 
 func TestRecipeCutOver(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	t.Parallel()
 	site, o, sh := startStack(t), newOracle(t), newShell(t)
 	cutOver := recipes(t, "import.md", "Cut over a site")[0]
@@ -223,7 +223,7 @@ func TestRecipeCutOver(t *testing.T) {
 }
 
 func TestRecipeBackupAndRestore(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	t.Parallel()
 	lost, o, sh := startStack(t), newOracle(t), newShell(t)
 	o.furnish(lost)
@@ -270,7 +270,7 @@ func TestRecipeBackupAndRestore(t *testing.T) {
 }
 
 func TestRecipeMove(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	t.Parallel()
 	old, next, o, sh := startStack(t), startStack(t), newOracle(t), newShell(t)
 	move := recipes(t, "backup.md", "Move to another Kafka cluster")[0]
