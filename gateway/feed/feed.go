@@ -200,5 +200,11 @@ func (f *Feed) Video(id likes.VideoID) (Video, error) {
 	return v, err
 }
 
+// Total returns [Video.Total] of a video, or any error from the store.
+func (f *Feed) Total(id likes.VideoID) (int64, error) {
+	v, err := f.Video(id)
+	return v.Total(), err
+}
+
 // Videos returns the number of videos that have counts. With a store, this number is up to a second old.
 func (f *Feed) Videos() int { return f.values.len() }

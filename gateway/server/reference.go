@@ -47,6 +47,8 @@ func openAPI(base, api string) map[string]any {
 		}
 		if !route.stream {
 			counts["headers"] = freshnessHeaders
+		}
+		if !route.stream && route.name != "totals" {
 			responses["304"] = object{"description": "The client already has the newest counts: their entity tag is in If-None-Match.",
 				"headers": freshnessHeaders}
 		}

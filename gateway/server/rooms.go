@@ -27,6 +27,7 @@ type rooms struct {
 	cfg     Config
 	feed    *feed.Feed
 	all     *socketio.Namespace
+	totals  *totals
 	turn    chan struct{} // bounds how many clients are sent their current counts at the same time
 	metrics *roomMetrics
 
@@ -36,7 +37,9 @@ type rooms struct {
 }
 
 func newRooms(cfg Config) *rooms {
-	return &rooms{cfg: cfg, turn: make(chan struct{}, turns()), metrics: newRoomMetrics()}
+	r := &rooms{cfg: cfg, turn: make(chan struct{}, turns()), metrics: newRoomMetrics()}
+	r.totals = newTotals(r)
+	return r
 }
 
 // Connect implements socketio.Handler. It accepts every client.
@@ -154,6 +157,7 @@ func (r *rooms) current(room string, send func(socketio.Message)) {
 // CaughtUp implements feed.Audience. It sends the current counts to the clients that registered before the feed
 // had caught up.
 func (r *rooms) CaughtUp() {
+	r.totals.markAll()
 	for _, room := range r.videos() {
 		r.current(room, func(m socketio.Message) { r.all.Send(room, m) })
 	}
@@ -161,7 +165,13 @@ func (r *rooms) CaughtUp() {
 
 // videos returns the ids of the videos that have clients.
 func (r *rooms) videos() []string {
-	return slices.DeleteFunc(r.all.Rooms(), func(room string) bool { return strings.HasPrefix(room, notVideo) })
+	ids := slices.DeleteFunc(r.all.Rooms(), func(room string) bool { return strings.HasPrefix(room, notVideo) })
+	for _, id := range r.totals.followed() {
+		if r.all.Size(string(id)) == 0 {
+			ids = append(ids, string(id))
+		}
+	}
+	return ids
 }
 
 // Running implements feed.Audience.
@@ -170,11 +180,12 @@ func (r *rooms) Running(l likes.RunningCounts) (clients int) {
 		clients = r.all.Send(room, r.running(l))
 		r.metrics.sent.Add(float64(clients))
 	}
-	return clients
+	return clients + r.totals.mark(l.Video)
 }
 
 // Final implements feed.Audience.
 func (r *rooms) Final(window int, f likes.Final) {
+	r.totals.mark(f.Video) // without running counts, the total is that of a final count
 	if room := string(f.Video); r.all.Size(room) > 0 {
 		r.metrics.sent.Add(float64(r.all.Send(room, r.final(window, f))))
 	}

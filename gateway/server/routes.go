@@ -98,6 +98,22 @@ var routes = []route{
 		other: "text/event-stream", sample: "event: live_counts\ndata: {\"video_uid\":\"cat\",\"total\":3461,…}\n\n",
 	},
 	{
+		path: "/totals", name: "totals", serve: (*gateway).serveTotals,
+		summary: "The totals of several videos, by id. Any cache may keep the response for two seconds, " +
+			"unless the request has 'after'.",
+		query:   slices.Concat(listParameters, []parameter{afterParameter}),
+		example: exampleTotals,
+	},
+	{
+		path: "/totals/stream", name: "totals_stream", serve: (*gateway).serveTotalsStream, stream: true,
+		summary: "A stream of server-sent events with the totals of videos. The events are 'feed_state' and " +
+			"'totals'. The first event 'totals' carries the response to GET /totals. Later ones have only the totals " +
+			"that have changed, at most three times a second. A change of 'stale' also causes one.",
+		query:  slices.Concat(listParameters, streamParameters),
+		other:  "text/event-stream",
+		sample: "event: totals\ndata: " + string(problem.Encode(exampleTotals)) + "\n\n",
+	},
+	{
 		path: "/videos/{id}/likes/history", name: "history", serve: (*gateway).serveHistory,
 		summary: "The final counts of a video in closed windows, oldest first. Windows without likes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
@@ -218,6 +234,7 @@ var (
 	exampleRunning   = bounded{Count: 5, Start: exampleTime, End: exampleTime.Add(time.Minute)}
 	exampleClosed    = closed{bounded{Count: 12, Start: exampleTime.Add(-time.Minute), End: exampleTime}, 0, 3456}
 	exampleCounts    = videoCounts{"cat", 3461, map[string]windowCounts{"1min": {exampleRunning, &exampleClosed}}}
+	exampleTotals    = totalsAnswer{map[string]int64{"cat": 3461, "dog": 0}, nil, exampleFreshness}
 	exampleRanking   = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
 		[]rankedVideo{{ID: "cat", Count: 5, Total: 3461}}}
 	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, freshness: exampleFreshness}

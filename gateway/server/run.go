@@ -57,6 +57,7 @@ func Run(ctx context.Context, cfg Config) error {
 	g.rooms.stopping = ctx.Done()
 	parts.Go(func() error { return g.feed.Run(ctx) })
 	parts.Go(func() error { return g.trends.run(ctx) })
+	parts.Go(func() error { return g.rooms.totals.run(ctx) })
 	parts.Go(func() error { g.ranker.Run(ctx); return nil })
 	parts.Go(func() error { return g.io.Run(ctx) })
 	parts.Go(func() error { return g.replicas.Run(ctx) })
@@ -127,6 +128,7 @@ func newGateway(cfg Config) (*gateway, error) {
 // stateChanged reports a change of the feed's state to the clients and to the health check.
 func (g *gateway) stateChanged() {
 	g.rooms.stateChanged()
+	g.rooms.totals.schedule()
 	if g.ready != nil {
 		g.ready.stateChanged()
 	}
