@@ -279,6 +279,12 @@ bench-pairs: build ## one like per viewer: a backlog of 10,000,000 likes, HTTP a
 	@$(GO) build -o dist/bench-pairs ./bench/pairs
 	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench-pairs $(BENCH)
 
+.PHONY: bench-site
+bench-site: build ## an ordinary day: CPU and disk writes while idle and for page views, compared with Redis and PostgreSQL
+	@$(GO) build -o dist/bench-site ./bench/site
+	@$(GO) build -o dist/bench-site-peer ./bench/peers/site
+	@scripts/bench/bench.sh bench-site $(BENCH)
+
 .PHONY: bench-takeover
 bench-takeover: build ## how long running counts stand still when a processor is killed, stopped or frozen, or all are restarted
 	@$(GO) build -o dist/bench-takeover ./bench/takeover

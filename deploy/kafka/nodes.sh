@@ -104,6 +104,7 @@ prepare() {
   voters=1@127.0.0.1:$controller_port
   for ((i = 2; i <= $2; i++)); do voters+=,$i@127.0.0.1:$((controller_port - i + 1)); done
   settings_of "$1" "$2"
+  [ -z "${KAFKA_SETTINGS:-}" ] || settings+=("$(<"$KAFKA_SETTINGS")") # of two values, Kafka takes the later one
   settings+=(
     "log.dirs=$folder/topics"
     inter.broker.listener.name=OUTSIDE

@@ -22,6 +22,8 @@ if [ "$program" = bench-takeover ]; then
     broker=$KAFKA_HOST:$KAFKA_PORT
   fi
   [ "${BROKERS:-1}" != 3 ] || broker+=,${broker%:*}:$((KAFKA_PORT + 1)),${broker%:*}:$((KAFKA_PORT + 2))
+elif [ "$program" = bench-site ]; then
+  export KAFKA_SETTINGS=${KAFKA_SETTINGS:-$root/deploy/one-server/kafka.properties} KAFKA_HEAP=384m
 fi
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
@@ -42,6 +44,7 @@ elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-pairs ]; then
 fi
 case ${BENCH_WARM:-1}:$program in
   0:* | *:bench | *:bench-takeover | *:bench-function) ;; # these three warm it up themselves
+  *:bench-site) ;; # a small site never gives its broker a backlog
   *) scripts/build/go.sh go run ./bench/throughput -only-warm -broker "$broker" -broker-pid "$pid" -dir "$root/data" ;;
 esac
 "dist/$program" -broker "$broker" -broker-pid "$pid" -dir "$root/data" "${peers[@]}" "$@"

@@ -1,0 +1,74 @@
+// Command site measures what an ordinary day costs a whole installation: the CPU time and the disk writes of all its
+// processes, the broker included. `make bench-site` starts a broker with the settings of deploy/one-server, and runs
+// it. The same requests go to bench/peers/site, a small handler over Redis or PostgreSQL.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"distributed-counter/bench/internal/rig"
+)
+
+func main() {
+	b := bench{Rig: new(rig.Rig)}
+	flag.StringVar(&b.programs, "programs", "dist", "the folder with processor, functions, gateway and standalone")
+	flag.StringVar(&b.peer, "peer", "dist/bench-site-peer", "the program of bench/peers/site")
+	flag.StringVar(&b.who, "who", "parts,redis,postgres", "the installations: parts, standalone, redis, postgres")
+	flag.StringVar(&b.work, "work", "idle,trickle,views,totals,counts,liked,stream", "the scenarios")
+	flag.DurationVar(&b.settle, "settle", 30*time.Second, "the wait before the first scenario")
+	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle and trickle last; whole minutes are fair")
+	flag.DurationVar(&b.span, "for", 5*time.Second, "how long a round of the other scenarios lasts")
+	flag.IntVar(&b.rounds, "rounds", 5, "how often the installations take turns; the median round is shown")
+	flag.IntVar(&b.rate, "rate", 500, "page views per second")
+	flag.StringVar(&b.profile, "profile", "", "a folder for CPU profiles, which are taken in a round of their own")
+	b.Main("bench site", b.run)
+}
+
+// bench holds the command's flags, and the installations.
+type bench struct {
+	*rig.Rig
+	programs, peer, who, work, profile string
+	settle, quiet, span                time.Duration
+	rounds, rate                       int
+
+	sites []*site
+}
+
+func (b *bench) run(ctx context.Context) (err error) {
+	scenarios, work := b.scenarios(), strings.Split(b.work, ",")
+	if slices.ContainsFunc(work, func(name string) bool { return scenarios[name] == nil }) ||
+		min(b.rounds, b.rate) < 1 || min(b.quiet, b.span) < time.Second || flag.NArg() > 0 {
+		return errors.New("usage: site [flags], with known scenarios that last a second or more; see -h")
+	}
+	if err := b.Claim(ctx); err != nil {
+		return err
+	}
+	run, err := b.Begin(settings...)
+	if err != nil {
+		return err
+	}
+	defer run.End(&err)
+	for who := range strings.SplitSeq(b.who, ",") {
+		s, err := b.start(ctx, run, who)
+		if err != nil {
+			return fmt.Errorf("start %s: %w", who, err)
+		}
+		b.sites = append(b.sites, s)
+	}
+	if err := sleep(ctx, b.settle); err != nil {
+		return err
+	}
+	for _, name := range work {
+		fmt.Printf("\n%s\n", name)
+		if err := scenarios[name](ctx, name); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return nil
+}

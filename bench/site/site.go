@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"path/filepath"
+	"sync/atomic"
+
+	"distributed-counter/bench/internal/probe"
+	"distributed-counter/bench/internal/rig"
+	"distributed-counter/bench/program"
+	"distributed-counter/internal/auth"
+)
+
+var signIn = auth.Config{Issuer: "my-site", Audience: "likes", Secret: rand.Text() + rand.Text()}
+
+// settings are those of deploy/one-server/settings.env that bear on the cost, without its limits for each address.
+var settings = []string{
+	"COUNTER_TOKEN_ISSUER=" + signIn.Issuer, "COUNTER_TOKEN_AUDIENCE=" + signIn.Audience,
+	"COUNTER_TOKEN_SECRET=" + signIn.Secret, "COUNTER_VIEWERS_SECRET=" + rand.Text() + rand.Text(),
+	"COUNTER_VIEWERS=on", "VIEWER_INTENTS_TOPIC_PARTITIONS=3", "COUNTER_PEER_ADDR=off",
+	"COUNTER_MEMORY_MIB=384", "COUNTER_GATEWAY_CACHE_MIB=32",
+}
+
+// site is a running installation.
+type site struct {
+	name, api, gateway string
+	totals             string // the path at which buttons read
+	peer               bool
+	parts              []part
+	tokens             []string // of the regular visitors; nil until [site.fill]
+	newcomers          atomic.Int64
+}
+
+// part is a process, with its children.
+type part struct {
+	name    string
+	pid     int
+	program *program.Program // nil for the broker
+}
+
+func (b *bench) start(ctx context.Context, run *rig.Run, who string) (*site, error) {
+	api, errAPI := program.FreeAddr()
+	gateway, err := program.FreeAddr()
+	if err := errors.Join(errAPI, err); err != nil {
+		return nil, err
+	}
+	s := &site{name: who, api: "http://" + api, gateway: "http://" + gateway, totals: "/totals"}
+	env := []string{"COUNTER_API_ADDR=" + api, "COUNTER_GATEWAY_ADDR=" + gateway, "COUNTER_DATA_DIR=" + run.Path(who)}
+	names := []string{who}
+	switch who {
+	case "parts":
+		names, env = []string{"processor", "functions", "gateway"}, append(env, "COUNTER_GATEWAY_DIR="+run.Path("gateway"))
+		s.parts = []part{{name: "kafka", pid: b.BrokerPID}}
+	case "standalone":
+		env = append(env, "KAFKA_BROKERS=", "COUNTER_KAFKA_ADDR=127.0.0.1:0")
+	case "redis", "postgres":
+		s.peer, s.api, env = true, s.gateway, append(env, "DATABASE="+who)
+	default:
+		return nil, errors.New("expected parts, standalone, redis or postgres")
+	}
+	for _, name := range names {
+		cfg := program.Config{Path: filepath.Join(b.programs, name), Env: env, Log: run.Path(name + ".log")}
+		if s.peer {
+			cfg.Path = b.peer
+		}
+		p, err := run.Launch(ctx, cfg)
+		if err == nil {
+			_, err = p.Ready(ctx)
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.parts = append(s.parts, part{name, p.PID(), p})
+	}
+	err = s.readTotals(ctx, 0)
+	if refused, is := errors.AsType[*probe.StatusError](err); is && refused.Status == http.StatusNotFound {
+		s.totals, err = "/videos/likes", nil // an earlier release
+	}
+	return s, err
+}
