@@ -65,6 +65,8 @@ func newFile(name string, body []byte) *content.Content {
 	}
 	if strings.HasPrefix(name, "assets/") {
 		cache = "public, max-age=31536000, immutable" // these files get a new name when their content changes
+	} else if path.Ext(name) == ".js" {
+		cache = "public, max-age=3600, stale-while-revalidate=86400" // other sites load these with every page
 	}
 	return content.New(contentType, cache, body)
 }
