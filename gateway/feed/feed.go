@@ -191,7 +191,9 @@ func (f *Feed) Ready() <-chan struct{} { return f.ready }
 // View calls the function 'use' with the counts of a video. Until that function returns, the counts
 // do not change and the audience is not called for this video. The function must not block, and
 // must not call the feed. If the store fails, View returns the error without calling the function.
-func (f *Feed) View(id likes.VideoID, use func(Video)) error { return f.values.view(id, use) }
+func (f *Feed) View(id likes.VideoID, use func(Video)) error {
+	return f.values.view(id, func(v *values) { use(v.video(id)) })
+}
 
 // Video returns the counts of a video, or the zero Video if it has none. It returns any error from the store.
 func (f *Feed) Video(id likes.VideoID) (Video, error) {
@@ -201,9 +203,14 @@ func (f *Feed) Video(id likes.VideoID) (Video, error) {
 }
 
 // Total returns [Video.Total] of a video, or any error from the store.
-func (f *Feed) Total(id likes.VideoID) (int64, error) {
-	v, err := f.Video(id)
-	return v.Total(), err
+func (f *Feed) Total(id likes.VideoID) (total int64, err error) {
+	err = f.values.view(id, func(v *values) {
+		if total = v.total; !v.live {
+			video := v.video(id)
+			total = video.Total()
+		}
+	})
+	return total, err
 }
 
 // Videos returns the number of videos that have counts. With a store, this number is up to a second old.

@@ -199,6 +199,7 @@ func (f *Feed) adopt(p plan) error {
 // no store, or its counts do not fit the topics, the feed begins without counts.
 // The caller holds mu.
 func (f *Feed) begin(p plan) error {
+	defer f.values.cool()
 	f.values.clear(0)
 	f.values.written = nil
 	f.allTime.set(top{})

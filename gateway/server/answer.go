@@ -19,20 +19,18 @@ func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 	problem.Write(w, r, err, "internal error")
 }
 
-// writeCounts answers with counts as JSON, or with 304 if the client already has them. The JSON of the
-// argument 'value' must end with the members as_of and stale, and their values must equal those in the
-// argument 'fresh'. Unless the counts are stale, as_of keeps moving even if the counts do not change, so
-// the entity tag leaves as_of out. Equal counts therefore have the same tag on every replica.
-func writeCounts(w http.ResponseWriter, r *http.Request, value any, fresh freshness) error {
-	body := problem.Encode(value) // encode the value only once: encoding takes a large part of a request's time
-	counts := len(body) - len(problem.Encode(fresh)) + len("{")
-	writeTagged(w, r, body, append(body[:counts:counts], problem.Encode(fresh.lasting())[len("{"):]...))
+// writeCounts answers with counts, or with 304 if the client already has them. The JSON in the body must end with
+// the members of the argument 'fresh'. Unless the counts are stale, as_of keeps moving even if the counts do not
+// change, so the entity tag leaves as_of out. Equal counts therefore have the same tag on every replica.
+func writeCounts(w http.ResponseWriter, r *http.Request, body []byte, fresh freshness) error {
+	counts := len(body) - len(fresh.appendEnd(nil))
+	writeTagged(w, r, body, body[:counts], fresh.lasting().appendEnd(nil))
 	return nil
 }
 
 // writeTagged answers with JSON, or with 304 if the client already has it. The entity tag
-// is computed from the argument 'tagged', which may differ from the body.
-func writeTagged(w http.ResponseWriter, r *http.Request, body, tagged []byte) {
+// is computed from the pieces in 'tagged', which may differ from the body.
+func writeTagged(w http.ResponseWriter, r *http.Request, body []byte, tagged ...[]byte) {
 	// no-cache: the client may store the response, but must revalidate it each time.
-	content.NewWeak("application/json; charset=utf-8", "no-cache", body, tagged).ServeHTTP(w, r)
+	content.NewWeak(jsonType, "no-cache", body, tagged...).ServeHTTP(w, r)
 }

@@ -105,7 +105,7 @@ func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment str
 	}
 	fresh := freshnessOf(state)
 	fresh.setHeaders(w.Header())
-	return writeCounts(w, r, likesAnswer{counts, counted, fresh}, fresh)
+	return writeCounts(w, r, problem.Encode(likesAnswer{counts, counted, fresh}), fresh)
 }
 
 // serveManyLikes answers GET /videos/likes?ids=…: the counts of several videos, in the order
@@ -123,7 +123,7 @@ func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ strin
 		return err
 	}
 	answer.setHeaders(w.Header())
-	return writeCounts(w, r, answer, answer.freshness)
+	return writeCounts(w, r, answer.encode(), answer.freshness)
 }
 
 // manyCounts returns the counts of several videos. The feed must have caught up.

@@ -81,7 +81,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	for _, f := range h.Counts {
 		answer.Counts = append(answer.Counts, closedOf(f))
 	}
-	return writeCounts(w, r, answer, fresh)
+	return writeCounts(w, r, problem.Encode(answer), fresh)
 }
 
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.

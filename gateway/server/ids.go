@@ -1,7 +1,6 @@
 package server
 
 import (
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
@@ -24,22 +23,22 @@ type idList []listed
 // ids returns the list in the parameters "id" and "ids". It fails if the list is empty, or has more than the given
 // number of entries.
 func (q query) ids(most int) (idList, error) {
-	form := fmt.Sprintf("ids: expected 1 to %d video ids, as ids=cat,dog or id=cat&id=dog", most)
+	const form = "ids: expected 1 to %d video ids, as ids=cat,dog or id=cat&id=dog"
 	var list idList
 	entries, parts := 0, 0
 	for _, a := range q {
 		if a.name != "id" && a.name != "ids" {
 			continue
 		}
+		list = slices.Grow(list, min(strings.Count(a.raw, ",")+1, most))
 		for text, mayBeList := range a.entries {
 			if entries++; entries > most {
 				continue // only counted, for the error
 			}
-			id, err := likes.ParseAddressableID([]byte(text))
-			if err != nil {
+			if err := likes.CheckAddressableID([]byte(text)); err != nil {
 				return nil, badRequest("%s[%d]: %v", a.name, len(list), err)
 			}
-			entry := listed{whole: id}
+			entry := listed{whole: likes.VideoID(text)}
 			if a.name == "ids" {
 				entry.parts = partsOf(text, mayBeList)
 			}
@@ -48,11 +47,11 @@ func (q query) ids(most int) (idList, error) {
 	}
 	switch {
 	case entries == 0:
-		return nil, badRequest("%s", form)
+		return nil, badRequest(form, most)
 	case entries > most:
-		return nil, badRequest("%s; there are %d", form, entries)
+		return nil, badRequest(form+"; there are %d", most, entries)
 	case parts > max(most, likes.MaxVideoID/2): // the parts of a single id always fit
-		return nil, badRequest("%s; there are %d if encoded commas separate ids", form, parts)
+		return nil, badRequest(form+"; there are %d if encoded commas separate ids", most, parts)
 	}
 	return list, nil
 }
@@ -92,6 +91,9 @@ func fitted(text string) string {
 // partsOf returns the ids that an entry names if spaces around ids mean nothing and, optionally, commas separate
 // ids. It returns nil if that reading is no different.
 func partsOf(entry string, split bool) []likes.VideoID {
+	if !split && strings.TrimSpace(entry) == entry {
+		return nil
+	}
 	texts := []string{entry}
 	if split {
 		texts = strings.Split(entry, ",")
@@ -109,7 +111,7 @@ func partsOf(entry string, split bool) []likes.VideoID {
 // counts. The other reading follows at the end, so that a client finds every id that it may have meant. The parts
 // are left out only if the whole id has counts and none of them has.
 func (l idList) resolve(counted func(likes.VideoID) bool) []likes.VideoID {
-	var ids, others []likes.VideoID
+	ids, others := make([]likes.VideoID, 0, len(l)), []likes.VideoID(nil)
 	for _, entry := range l {
 		whole := entry.parts == nil || counted(entry.whole)
 		parts := slices.ContainsFunc(entry.parts, counted)

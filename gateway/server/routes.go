@@ -207,22 +207,13 @@ var ownRoutes = []route{
 // routeOf returns the route of a path, and the segment that stands for the id. Both path and segment are still
 // percent-encoded.
 func routeOf(path string) (found *route, id string) {
-	segments := strings.Split(path, "/")
-next:
 	for i := range routes {
-		pattern := strings.Split(routes[i].path, "/")
-		if len(pattern) != len(segments) {
-			continue
+		before, after, hasID := strings.Cut(routes[i].path, "{id}")
+		rest, begins := strings.CutPrefix(path, before)
+		id, ends := strings.CutSuffix(rest, after)
+		if begins && ends && (id == "" || hasID && !strings.Contains(id, "/")) {
+			return &routes[i], id
 		}
-		id = ""
-		for k, p := range pattern {
-			if p == "{id}" {
-				id = segments[k]
-			} else if p != segments[k] {
-				continue next
-			}
-		}
-		return &routes[i], id
 	}
 	return nil, ""
 }

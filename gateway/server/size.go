@@ -33,7 +33,8 @@ func maxRequest(rooms int) int {
 // for lists of videos must not be available for anything else.
 func checkSize(r *http.Request) error {
 	size := len(r.Host) + len(r.RequestURI)
-	if _, is := viewerOf(sentPath(r)); is || strings.TrimSuffix(r.URL.Path, "/stream") == "/videos/likes" {
+	path := strings.TrimSuffix(r.URL.Path, "/stream")
+	if _, is := viewerOf(sentPath(r)); is || path == "/videos/likes" || path == "/totals" {
 		size -= len(r.URL.RawQuery)
 	}
 	for name, values := range r.Header {

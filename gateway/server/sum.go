@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -54,5 +55,6 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, segment strin
 	}
 	fresh := freshnessOf(state)
 	fresh.setHeaders(w.Header())
-	return writeCounts(w, r, sumAnswer{id, s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}, fresh)
+	answer := sumAnswer{id, s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
+	return writeCounts(w, r, problem.Encode(answer), fresh)
 }

@@ -213,5 +213,5 @@ func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string
 		return err
 	}
 	answer.setHeaders(w.Header())
-	return writeCounts(w, r, answer, answer.freshness)
+	return writeCounts(w, r, problem.Encode(answer), answer.freshness)
 }

@@ -6,13 +6,14 @@ package content
 
 import (
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"encoding/base64"
 	"net/http"
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/klauspost/compress/gzip"
 )
 
 // Content is a body that does not change, with its headers. It is an
@@ -33,26 +34,32 @@ const shortest = 1024
 // is a hash of the body, so every process that serves the body sends the same tag.
 func New(contentType, cacheControl string, body []byte) *Content {
 	return &Content{contentType: contentType, cacheControl: cacheControl, body: body, tag: entityTag(body),
-		gzipped: sync.OnceValue(func() []byte { return compress(body) })}
+		gzipped: sync.OnceValue(func() []byte { return compress(thorough, body) })}
 }
 
-// NewWeak is like New, but gives the content a weak tag. The tag is a hash of the last
-// argument, in which the caller passes the part of the body that matters to clients. Bodies with the
+// NewWeak is like New, for a body that is served only once, and so is compressed in haste. Its weak tag is a hash of
+// the last arguments, in which the caller passes the parts of the body that matter to clients. Bodies with the
 // same weak tag are equivalent, but may differ in their bytes.
-func NewWeak(contentType, cacheControl string, body, tagged []byte) *Content {
-	c := New(contentType, cacheControl, body)
-	c.tag = "W/" + entityTag(tagged)
-	return c
+func NewWeak(contentType, cacheControl string, body []byte, tagged ...[]byte) *Content {
+	return &Content{contentType: contentType, cacheControl: cacheControl, body: body, tag: "W/" + entityTag(tagged...),
+		gzipped: sync.OnceValue(func() []byte { return compress(hasty, body) })}
 }
 
 // Body returns the uncompressed body. The caller must not change it.
 func (c *Content) Body() []byte { return c.body }
 
-// writers is a pool of gzip writers. They are reused because each takes 800 kB, and
-// because every change of a count creates a new Content that may be compressed.
-var writers = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+// These are pools of gzip writers, each of which takes about a megabyte. The standard library's writer would clear
+// most of that for every body.
+var thorough, hasty = writersOf(7), writersOf(gzip.BestSpeed)
 
-func compress(body []byte) []byte {
+func writersOf(level int) *sync.Pool {
+	return &sync.Pool{New: func() any {
+		z, _ := gzip.NewWriterLevel(nil, level) // the level is valid
+		return z
+	}}
+}
+
+func compress(writers *sync.Pool, body []byte) []byte {
 	var small bytes.Buffer
 	z := writers.Get().(*gzip.Writer)
 	defer writers.Put(z)
@@ -94,10 +101,13 @@ func (c *Content) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// entityTag returns the strong entity tag of a body.
-func entityTag(body []byte) string {
-	sum := sha256.Sum256(body)
-	return `"` + base64.RawURLEncoding.EncodeToString(sum[:12]) + `"`
+// entityTag returns the strong entity tag of a body, which may come in pieces.
+func entityTag(body ...[]byte) string {
+	hash := sha256.New()
+	for _, piece := range body {
+		hash.Write(piece)
+	}
+	return `"` + base64.RawURLEncoding.EncodeToString(hash.Sum(nil)[:12]) + `"`
 }
 
 // notModified sets the ETag of an answer. If the client has content with that tag,
