@@ -52,7 +52,7 @@ func (d directory) check(viewer string, after *pairs.Receipt) error {
 
 // Run keeps track of the owners until ctx ends. It fails only if the options for Kafka are invalid.
 func (c *Client) Run(ctx context.Context) error {
-	defer c.transport.CloseIdleConnections()
+	defer c.transport.closeIdle()
 	client, err := kgo.NewClient(slices.Concat([]kgo.Opt{
 		kgo.SeedBrokers(c.cfg.Brokers...),
 		kgo.ClientID("distributed-counter-gateway"),

@@ -3,17 +3,13 @@
 package owners
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
-	"net/url"
 	"sync"
 	"time"
 
@@ -31,8 +27,6 @@ const (
 
 	attemptTimeout = pairs.ReadWait + time.Second // leaves time to ask the successor of a processor that hangs
 	dialTimeout    = time.Second
-	idleTimeout    = 30 * time.Second // below the idle timeout of the admin server
-	maxAnswer      = 1 << 20          // bytes; the longest page has a fifth of that
 	logEvery       = time.Minute
 )
 
@@ -49,8 +43,8 @@ type Config struct {
 // Client reads viewers' likes while [Client.Run] runs. It is safe for concurrent use.
 type Client struct {
 	cfg       Config
-	transport *http.Transport // used without an http.Client, so that the secret follows no redirect
-	wanted    chan struct{}   // requests a lookup
+	transport *transport
+	wanted    chan struct{} // requests a lookup
 
 	mu     sync.Mutex // guards the rest
 	known  directory
@@ -67,9 +61,8 @@ func New(cfg Config) *Client {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Client{
 		cfg: cfg, wanted: make(chan struct{}, 1), next: make(chan struct{}), reads: make(map[int32]int),
-		known: directory{err: Unavailable{Reason: kafkaAway}},
-		transport: &http.Transport{DialContext: cfg.Dial, DisableCompression: true,
-			MaxIdleConnsPerHost: MaxReads, IdleConnTimeout: idleTimeout},
+		known:     directory{err: Unavailable{Reason: kafkaAway}},
+		transport: newTransport(cfg),
 	}
 }
 
@@ -151,11 +144,9 @@ func (c *Client) ask(ctx context.Context, d directory, q pairs.Query) (answer pa
 	}
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	status, body, err := c.post(ctx, address, q)
+	status, answer, err := c.transport.send(ctx, address, q)
 	if err == nil && status == http.StatusOK {
-		if err = json.Unmarshal(body, &answer); err == nil {
-			return answer, nil
-		}
+		return answer, nil
 	}
 	// The body of an error is left out, since it might quote the viewer.
 	u := Unavailable{Reason: silent,
@@ -171,27 +162,6 @@ func (c *Client) ask(ctx context.Context, d directory, q pairs.Query) (answer pa
 		u.Reason = "the processor is restoring this viewer's likes, or has not come to the receipt's write yet"
 	}
 	return pairs.Answer{}, u
-}
-
-func (c *Client) post(ctx context.Context, address string, q pairs.Query) (status int, body []byte, err error) {
-	query, _ := json.Marshal(q) // no field can fail
-	to := url.URL{Scheme: "http", Host: address, Path: pairs.ReadPath}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, to.String(), bytes.NewReader(query))
-	if err != nil {
-		return 0, nil, err
-	}
-	r.Header.Set("Content-Type", "application/json")
-	r.Header["Idempotency-Key"] = nil // is not sent, but lets net/http replace an idle connection that has died
-	if secret := c.cfg.Viewers.Secret; secret != "" {
-		r.Header.Set("Authorization", "Bearer "+secret)
-	}
-	resp, err := c.transport.RoundTrip(r)
-	if err != nil {
-		return 0, nil, err
-	}
-	defer resp.Body.Close()
-	body, err = io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-	return resp.StatusCode, body, err
 }
 
 func (c *Client) enter(partition int32) bool {

@@ -1,6 +1,7 @@
 package viewer
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -8,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"slices"
 	"strconv"
@@ -23,22 +25,50 @@ const (
 	staleAfter = 5 * time.Second
 	// maxQuery bounds a query, in bytes. JSON may take six bytes for one of an id.
 	maxQuery = pairs.MaxCheck*(6*likes.MaxVideoID+3) + 4<<10
+	// idleTimeout ends an upgraded connection without queries.
+	idleTimeout = 2 * time.Minute
 )
 
 // ServeHTTP answers a [pairs.Query].
 func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	answer, code, err := s.read(w, r)
+	answer, code, err := s.readRequest(w, r)
 	s.reads.WithLabelValues(strconv.Itoa(code)).Inc()
 	w.Header().Set("Cache-Control", "no-store")
 	if err != nil {
 		http.Error(w, err.Error(), code)
 		return
 	}
+	if r.Header.Get("Upgrade") == pairs.ReadLines {
+		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			s.serveLines(r.Context(), conn, answer)
+			return
+		}
+	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(answer) // it fails only if the gateway has gone
 }
 
-func (s *Service) read(w http.ResponseWriter, r *http.Request) (a pairs.Answer, code int, err error) {
+// serveLines speaks [pairs.ReadLines], from the first answer until the connection ends.
+func (s *Service) serveLines(ctx context.Context, conn net.Conn, first pairs.Answer) {
+	defer conn.Close()
+	const upgraded = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + pairs.ReadLines + "\r\n\r\n"
+	queries := bufio.NewScanner(conn)
+	queries.Buffer(nil, maxQuery)
+	for out := first.AppendLine([]byte(upgraded), http.StatusOK); ; {
+		_ = conn.SetDeadline(time.Now().Add(idleTimeout)) // if it fails, so does the write
+		if _, err := conn.Write(out); err != nil || !queries.Scan() {
+			return
+		}
+		answer, code := pairs.Answer{}, http.StatusBadRequest
+		if q, err := pairs.ParseQueryLine(queries.Bytes()); err == nil {
+			answer, code, _ = s.read(ctx, &q) // gateways go by the status alone
+		}
+		s.reads.WithLabelValues(strconv.Itoa(code)).Inc()
+		out = answer.AppendLine(out[:0], code)
+	}
+}
+
+func (s *Service) readRequest(w http.ResponseWriter, r *http.Request) (a pairs.Answer, code int, err error) {
 	// Digests have the same length, so the comparison does not even show that of the secret.
 	got, want := sha256.Sum256([]byte(r.Header.Get("Authorization"))), sha256.Sum256([]byte("Bearer "+s.secret))
 	if s.secret != "" && subtle.ConstantTimeCompare(got[:], want[:]) != 1 {
@@ -48,19 +78,23 @@ func (s *Service) read(w http.ResponseWriter, r *http.Request) (a pairs.Answer, 
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxQuery)).Decode(&q); err != nil {
 		return a, http.StatusBadRequest, fmt.Errorf("read the query: %w", err)
 	}
-	if err := checkQuery(&q); err != nil {
+	return s.read(r.Context(), &q)
+}
+
+func (s *Service) read(ctx context.Context, q *pairs.Query) (a pairs.Answer, code int, err error) {
+	if err := checkQuery(q); err != nil {
 		return a, http.StatusBadRequest, err
 	}
-	v, code, err := s.await(r.Context(), &q)
+	v, code, err := s.await(ctx, q)
 	if err != nil {
 		return a, code, err
 	}
 	// If the view has been replaced meanwhile by that of a restore, the store may have had a part of a transaction.
-	if a, err = v.answer(&q); err == nil && s.view(q.Partition).restoring() {
+	if a, err = v.answer(q); err == nil && s.view(q.Partition).restoring() {
 		err = errRestoring
 	}
 	if err != nil {
-		return a, http.StatusServiceUnavailable, err
+		return pairs.Answer{}, http.StatusServiceUnavailable, err
 	}
 	return a, http.StatusOK, nil
 }
@@ -89,8 +123,6 @@ func (v *view) lost(offset int64, stored time.Time) bool {
 
 // await returns a view that can answer a query, or else a status and the reason.
 func (s *Service) await(ctx context.Context, q *pairs.Query) (*view, int, error) {
-	ctx, cancel := context.WithTimeout(ctx, pairs.ReadWait)
-	defer cancel()
 	for began := time.Now(); ; {
 		v := s.view(q.Partition)
 		switch {
@@ -110,6 +142,8 @@ func (s *Service) await(ctx context.Context, q *pairs.Query) (*view, int, error)
 		select {
 		case <-v.replaced:
 		case <-ctx.Done():
+			return nil, http.StatusServiceUnavailable, ctx.Err()
+		case <-time.After(pairs.ReadWait - time.Since(began)):
 			return nil, http.StatusServiceUnavailable, errors.New("the write has not been applied yet")
 		}
 	}
