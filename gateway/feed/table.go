@@ -3,7 +3,6 @@ package feed
 import (
 	"fmt"
 	"hash/maphash"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -17,9 +16,6 @@ const shards = 1024
 
 // typicalRow is how many bytes a typical video takes in the store, with its id.
 const typicalRow = 128
-
-// hotPerShard bounds the copies of rows in a shard. All shards together have 16,384, which take at most 8 MiB.
-const hotPerShard = 16
 
 // table holds the values of all videos. With a store, only the values that have changed since the last save are in
 // memory, and copies of some that were read. Only Feed.Run changes values, in one goroutine at a time.
@@ -36,9 +32,9 @@ type table struct {
 }
 
 type shard struct {
-	mu     sync.Mutex // guards the maps, and orders the calls to the audience about each video
+	mu     sync.Mutex // guards the rest, and orders the calls to the audience about each video
 	videos map[likes.VideoID]*values
-	hot    map[likes.VideoID]*values // what the store has for videos that were read and have not changed since
+	hot    hot // never has a video that is in videos
 }
 
 func newTable(store Store) *table {
@@ -72,35 +68,24 @@ func (t *table) get(s *shard, id likes.VideoID) (*values, error) {
 }
 
 // view calls the function 'use' with the values of a video. If they cannot be read, view returns an error.
-func (t *table) view(id likes.VideoID, use func(*values)) (err error) {
-	s := t.shard(t.hash(id))
+func (t *table) view(id likes.VideoID, use func(*values)) error {
+	hash := t.hash(id)
+	s := t.shard(hash)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v := s.hot[id]
-	if v == nil {
-		if v, err = t.get(s, id); err != nil {
-			return err
-		}
-		if t.store != nil && s.videos[id] == nil {
-			s.keepHot(id, v)
-		}
+	if i := s.hot.index(hash, id); i >= 0 {
+		use(&s.hot.rows[i].values)
+		return nil
+	}
+	v, err := t.get(s, id)
+	if err != nil {
+		return err
+	}
+	if t.store != nil && s.videos[id] == nil {
+		s.hot.add(hash, id, v)
 	}
 	use(v)
 	return nil
-}
-
-// keepHot keeps the copy of a row, if need be in place of a random one. A popular video is soon back.
-func (s *shard) keepHot(id likes.VideoID, v *values) {
-	if s.hot == nil {
-		s.hot = make(map[likes.VideoID]*values)
-	}
-	for other := range s.hot {
-		if len(s.hot) < hotPerShard {
-			break
-		}
-		delete(s.hot, other)
-	}
-	s.hot[likes.VideoID(strings.Clone(string(id)))] = v // the id may be a part of a long request
 }
 
 // hold calls f, and keeps the values of a video from changing until f returns.
@@ -124,7 +109,7 @@ func (t *table) change(id likes.VideoID, by func(*values)) error {
 	if err != nil {
 		return err
 	}
-	delete(s.hot, id)
+	s.hot.remove(hash, id)
 	if by(v); v.empty() && !v.stored {
 		delete(s.videos, id)
 		return nil
@@ -207,7 +192,7 @@ func (t *table) cool() {
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.Lock()
-		s.hot = nil
+		s.hot = hot{}
 		s.mu.Unlock()
 	}
 }

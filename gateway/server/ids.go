@@ -1,7 +1,7 @@
 package server
 
 import (
-	"net/url"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -64,7 +64,7 @@ func (a argument) entries(yield func(text string, mayBeList bool) bool) {
 		yield(a.value, false)
 	case strings.Contains(a.raw, ","): // whoever sends plain commas encodes only those within ids
 		for raw := range strings.SplitSeq(a.raw, ",") {
-			text, _ := url.QueryUnescape(raw) // cannot fail: parseQuery has decoded the whole value
+			text, _ := unescape(raw) // cannot fail: parseQuery has decoded the whole value
 			if !yield(fitted(text), false) {
 				return
 			}
@@ -125,6 +125,19 @@ func (l idList) resolve(counted func(likes.VideoID) bool) []likes.VideoID {
 		}
 	}
 	return append(ids, others...)
+}
+
+// distinct removes repeated ids, and keeps the order. A bit for each hash spares most ids the search.
+func distinct[ID ~string](ids []ID) []ID {
+	seed, seen, kept := maphash.MakeSeed(), make([]uint64, len(ids)), ids[:0]
+	for _, id := range ids {
+		hash := maphash.String(seed, string(id))
+		word, bit := &seen[hash/64%uint64(len(seen))], uint64(1)<<(hash%64)
+		if *word&bit == 0 || !slices.Contains(kept, id) {
+			*word, kept = *word|bit, append(kept, id)
+		}
+	}
+	return kept
 }
 
 // counted reports whether a video is known to have counts.

@@ -145,6 +145,7 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 			pageWindow{l.Name, g.cfg.EventNames[i], int64(l.Panes) * g.cfg.Pane.Milliseconds()})
 	}
 	body := problem.Encode(config)
+	w.Header().Set("Cache-Control", briefly)
 	writeTagged(w, r, body, body)
 	return nil
 }

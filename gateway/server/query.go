@@ -48,8 +48,8 @@ func parseQuery(raw string, parameters []parameter, doubt doubt) (query, error) 
 	var q query
 	for pair := range strings.SplitSeq(raw, "&") {
 		rawName, rawValue, _ := strings.Cut(pair, "=")
-		name, nameErr := url.QueryUnescape(rawName)
-		value, err := url.QueryUnescape(rawValue)
+		name, nameErr := unescape(rawName)
+		value, err := unescape(rawValue)
 		if nameErr != nil {
 			err = nameErr
 		} else if strings.Contains(pair, ";") {
@@ -70,6 +70,14 @@ func parseQuery(raw string, parameters []parameter, doubt doubt) (query, error) 
 		}
 	}
 	return q, nil
+}
+
+// unescape is url.QueryUnescape, but faster for a text without escapes.
+func unescape(raw string) (string, error) {
+	if !strings.Contains(raw, "%") && !strings.Contains(raw, "+") {
+		return raw, nil
+	}
+	return url.QueryUnescape(raw)
 }
 
 func badRequest(format string, args ...any) error {

@@ -2,7 +2,6 @@ package server
 
 import (
 	"net/http"
-	"slices"
 	"strconv"
 
 	"distributed-counter/internal/problem"
@@ -15,6 +14,9 @@ type totalsAnswer struct {
 	Counted *bool            `json:"counted,omitempty"` // see [gateway.includes]
 	freshness
 }
+
+// briefly is the header Cache-Control of answers that every visitor needs, and that are the same for all.
+const briefly = "public, max-age=2"
 
 // serveTotals answers GET /totals?ids=…. The answer is hardly longer than the request, so neither an entity tag nor
 // compression would pay.
@@ -35,7 +37,7 @@ func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, 
 		}
 		body = body.add(id, total)
 	}
-	caching := "public, max-age=2"
+	caching := briefly
 	if counted != nil {
 		caching = "no-store" // an old answer would take back the like of the receipt
 	}
@@ -45,12 +47,10 @@ func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, 
 	return nil
 }
 
-// distinctIDs returns the videos of a query, sorted, and each once.
+// distinctIDs returns the videos of a query, each once.
 func (g *gateway) distinctIDs(q query) ([]likes.VideoID, error) {
 	list, err := q.ids(g.cfg.MaxRooms)
-	ids := list.resolve(g.counted)
-	slices.Sort(ids)
-	return slices.Compact(ids), err
+	return distinct(list.resolve(g.counted)), err
 }
 
 // totalsJSON is the unfinished JSON of a [totalsAnswer]. It is empty until it has a total.

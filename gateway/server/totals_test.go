@@ -45,6 +45,7 @@ func TestTotals(t *testing.T) {
 		if got := decode[totals](w, body); got.Counted == nil || *got.Counted {
 			t.Errorf("with an unknown receipt: got %s, want counted to be false", body)
 		}
+		get(strings.Repeat("&id="+strings.Repeat("%41", 128), 200), 200, "public, max-age=2")
 		get("", 400, "no-store")
 		get("ids=cat,,dog", 400, "no-store")
 	})

@@ -197,15 +197,14 @@ func videosToCheck(q query) (videos []string, err error) {
 		return nil, nil
 	}
 	list, err := q.ids(pairs.MaxCheck)
-	seen := make(map[likes.VideoID]bool, len(list))
+	videos = make([]string, 0, len(list))
 	for _, entry := range list {
-		for _, id := range append([]likes.VideoID{entry.whole}, entry.parts...) {
-			if !seen[id] {
-				seen[id], videos = true, append(videos, string(id))
-			}
+		videos = append(videos, string(entry.whole))
+		for _, id := range entry.parts {
+			videos = append(videos, string(id))
 		}
 	}
-	return videos, err
+	return distinct(videos), err
 }
 
 func (g *gateway) listLikes(ctx context.Context, viewer string, q query, after *pairs.Receipt) (pageAnswer, error) {

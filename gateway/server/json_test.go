@@ -1,0 +1,47 @@
+package server
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"distributed-counter/internal/problem"
+	"distributed-counter/likes"
+)
+
+// The reference describes the types, so the appended JSON must equal theirs.
+func TestAppendedJSONIsThatOfTheTypes(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		at := func() time.Time { return time.UnixMilli(rapid.Int64Range(0, 1<<42).Draw(t, "time")).UTC() }
+		count := func() uint64 { return rapid.Uint64().Draw(t, "count") }
+		ids := rapid.StringOfN(rapid.RuneFrom([]rune("a /\"\\<&é猫…\u2028\u2029\ufffd")), 1, 4, -1)
+		sums := rapid.MapOf(ids, rapid.Int64()).Draw(t, "totals")
+		many := manyAnswer{Videos: []videoCounts{}, Counted: rapid.Ptr(rapid.Bool(), true).Draw(t, "counted")}
+		if many.Stale = rapid.Bool().Draw(t, "stale"); rapid.Bool().Draw(t, "known") {
+			many.AsOf = new(instant(at()))
+		}
+		var short totalsJSON
+		for _, id := range slices.Sorted(maps.Keys(sums)) {
+			v := videoCounts{likes.VideoID(id), sums[id], make(map[string]windowCounts)}
+			for _, w := range likes.Windows {
+				c := windowCounts{Running: bounded{count(), count(), at(), at()}}
+				if rapid.Bool().Draw(t, "final") {
+					c.Final = &closed{bounded{count(), count(), at(), at()}, count(), -v.Total}
+				}
+				v.Windows[w.Name] = c
+			}
+			many.Videos, short = append(many.Videos, v), short.add(v.ID, v.Total)
+		}
+		for got, value := range map[string]any{
+			string(many.encode()):                           many,
+			string(short.end(many.Counted, many.freshness)): totalsAnswer{sums, many.Counted, many.freshness},
+		} {
+			if want := string(problem.Encode(value)); got != want {
+				t.Errorf("got  %s\nwant %s", got, want)
+			}
+		}
+	})
+}
