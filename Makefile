@@ -282,7 +282,7 @@ bench-pairs: build ## one like per viewer: a backlog of 10,000,000 likes, HTTP a
 .PHONY: bench-site
 bench-site: build ## an ordinary day: CPU and disk writes while idle and for page views, compared with Redis and PostgreSQL
 	@$(GO) build -o dist/bench-site ./bench/site
-	@$(GO) build -o dist/bench-site-peer ./bench/peers/site
+	@$(GO) build -o dist/bench-site-peer ./bench/peers/handler
 	@scripts/bench/bench.sh bench-site $(BENCH)
 
 .PHONY: bench-takeover

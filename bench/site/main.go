@@ -1,6 +1,6 @@
 // Command site measures what an ordinary day costs a whole installation: the CPU time and the disk writes of all its
 // processes, the broker included. `make bench-site` starts a broker with the settings of deploy/one-server, and runs
-// it. The same requests go to bench/peers/site, a small handler over Redis or PostgreSQL.
+// it. The same requests go to bench/peers/handler, a small handler over Redis or PostgreSQL.
 package main
 
 import (
@@ -18,7 +18,7 @@ import (
 func main() {
 	b := bench{Rig: new(rig.Rig)}
 	flag.StringVar(&b.programs, "programs", "dist", "the folder with processor, functions, gateway and standalone")
-	flag.StringVar(&b.peer, "peer", "dist/bench-site-peer", "the program of bench/peers/site")
+	flag.StringVar(&b.peer, "peer", "dist/bench-site-peer", "the program of bench/peers/handler")
 	flag.StringVar(&b.who, "who", "parts,redis,postgres", "the installations: parts, standalone, redis, postgres")
 	flag.StringVar(&b.work, "work", "idle,trickle,views,totals,counts,liked,stream", "the scenarios")
 	flag.DurationVar(&b.settle, "settle", 30*time.Second, "the wait before the first scenario")

@@ -1,4 +1,4 @@
-// Command site is the simplest alternative to the counter, for bench/site: a like button's three requests over Redis
+// Command handler is the simplest alternative to the counter, for bench/site: a button's three requests over Redis
 // or PostgreSQL, as DATABASE says. It checks tokens with the counter's own code, and acknowledges a like only when
 // that is on disk. It runs the database as its child, and reaches it over TCP, as the counter's parts reach each other.
 package main
@@ -33,7 +33,7 @@ type database interface {
 	liked(ctx context.Context, viewer string, videos []string) ([]string, error)
 }
 
-func main() { program.Main("site", run) }
+func main() { program.Main("handler", run) }
 
 func run(ctx context.Context) error {
 	db := map[string]database{"redis": new(redisDB), "postgres": new(postgresDB)}[os.Getenv("DATABASE")]
