@@ -20,10 +20,11 @@
 // per window. This size does not grow with time, and nothing is kept per client. A million
 // videos take 350 MB. The feed keeps every video that ever got a like, just as the compacted topic does.
 //
-// With a [Store], only what has changed in the last second is in memory. Once a second, these changes are
+// With a [Store], the feed keeps what has changed in the last second. Once a second, these changes are
 // written to the store atomically, together with the offsets up to which the topics were read. After a restart,
 // a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
-// store does not match the topics in Kafka, the feed clears the store.
+// store does not match the topics in Kafka, the feed clears the store. Beside the changes, up to 8 MiB hold copies
+// of the rows that were last read.
 //
 // The history, which holds the final counts of past windows and their sums by hour and day, takes as much space
 // as Config.HistoryBytes allows.

@@ -5,6 +5,8 @@
 //	GET /videos/{id}/likes            the counts of one video
 //	GET /videos/likes?ids=cat,dog     the counts of several videos
 //	GET /videos/likes/stream?ids=cat  the counts and their changes as server-sent events
+//	GET /totals?ids=cat,dog           only the totals, which caches may keep for a moment
+//	GET /totals/stream?ids=cat        the totals and their changes as server-sent events
 //	GET /videos/{id}/likes/history    the final counts of one video in past windows, hours or days
 //	GET /videos/{id}/likes/sum        the sum of those counts in any period
 //	GET /videos/{id}/badge.svg        the total of one video as a picture
