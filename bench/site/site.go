@@ -52,7 +52,8 @@ func (b *bench) start(ctx context.Context, run *rig.Run, who string) (*site, err
 	names := []string{who}
 	switch who {
 	case "parts":
-		names, env = []string{"processor", "functions", "gateway"}, append(env, "COUNTER_GATEWAY_DIR="+run.Path("gateway"))
+		names = []string{"processor", "functions", "gateway"}
+		env = append(env, "COUNTER_GATEWAY_DIR="+run.Path("gateway"))
 		s.parts = []part{{name: "kafka", pid: b.BrokerPID}}
 	case "standalone":
 		env = append(env, "KAFKA_BROKERS=", "COUNTER_KAFKA_ADDR=127.0.0.1:0")

@@ -299,7 +299,9 @@ func TestPage(t *testing.T) {
 	inWorld(t, func(w *world) {
 		script := strings.Repeat("console.log('hello');\n", 100)
 		g := w.gateway(func(c *server.Config) {
-			c.Page = fstest.MapFS{"index.html": {Data: []byte("<!doctype html><p>page</p>")}, "v/index.html": {Data: []byte("<p>video</p>")}, "assets/app-1a2b.js": {Data: []byte(script)}}
+			c.Page = fstest.MapFS{"index.html": {Data: []byte("<!doctype html><p>page</p>")},
+				"v/index.html": {Data: []byte("<p>video</p>")}, "assets/app-1a2b.js": {Data: []byte(script)},
+				"like-button.js": {Data: []byte(script)}}
 		})
 		defer g.stop()
 		for _, tc := range []struct {
@@ -314,6 +316,9 @@ func TestPage(t *testing.T) {
 			{"/v/a/b", "application/problem+json", "no-store", 404},
 			{"/v/", "application/problem+json", "no-store", 404},
 			{"/assets/app-1a2b.js", "text/javascript; charset=utf-8", "public, max-age=31536000, immutable", 200},
+			{"/like-button.js", "text/javascript; charset=utf-8",
+				"public, max-age=3600, stale-while-revalidate=86400", 200},
+			{"/config.json", "application/json; charset=utf-8", "public, max-age=2", 200},
 			{"/assets/", "application/problem+json", "no-store", 404},
 			{"/../server.go", "application/problem+json", "no-store", 404},
 		} {

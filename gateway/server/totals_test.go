@@ -25,7 +25,8 @@ func TestTotals(t *testing.T) {
 		get := func(query string, status int, caching string) string {
 			w.Helper()
 			resp, body := g.get("GET", "/totals?"+query)
-			if h := resp.Header; resp.StatusCode != status || h.Get("Cache-Control") != caching || h.Get("Vary") != "Origin" {
+			h := resp.Header
+			if resp.StatusCode != status || h.Get("Cache-Control") != caching || h.Get("Vary") != "Origin" {
 				w.Errorf("%s: got %d %v, want %d and %s, by origin", query, resp.StatusCode, h, status, caching)
 			}
 			return body

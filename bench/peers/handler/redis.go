@@ -24,7 +24,7 @@ func (db *redisDB) connect(_ context.Context, addr string) error {
 
 func (db *redisDB) do(command string, args ...any) (any, error) {
 	conn := db.pool.Get()
-	defer conn.Close()
+	defer func() { _ = conn.Close() }() // it only returns to the pool
 	return conn.Do(command, args...)
 }
 

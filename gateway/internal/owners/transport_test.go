@@ -79,7 +79,9 @@ func TestTransport(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				network := sockettest.Listen()
-				dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return network.DialContext(ctx, "", "") }
+				dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+					return network.DialContext(ctx, "", "")
+				}
 				e := &echo{T: t, transport: newTransport(Config{Dial: dial}), refuses: c.refuses}
 				server := &http.Server{Handler: e}
 				go server.Serve(network)

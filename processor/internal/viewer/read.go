@@ -51,7 +51,8 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // serveLines speaks [pairs.ReadLines], from the first answer until the connection ends.
 func (s *Service) serveLines(ctx context.Context, conn net.Conn, first pairs.Answer) {
 	defer conn.Close()
-	const upgraded = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + pairs.ReadLines + "\r\n\r\n"
+	const upgraded = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " +
+		pairs.ReadLines + "\r\n\r\n"
 	queries := bufio.NewScanner(conn)
 	queries.Buffer(nil, maxQuery)
 	for out := first.AppendLine([]byte(upgraded), http.StatusOK); ; {
