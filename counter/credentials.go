@@ -11,29 +11,41 @@ import (
 )
 
 func keyCommand(c *console) *cobra.Command {
-	return &cobra.Command{
+	var readOnly bool
+	cmd := &cobra.Command{
 		Use:   "key [NAME]",
-		Short: "Make a server key, with which a server of yours sends likes",
+		Short: "Make a server key, with which a server of yours sends likes, or a read-only key",
 		Long: `Prints a new random server key, and its entry for COUNTER_API_KEYS. The entry has
 only the name and a hash, so the key cannot be shown again. Nothing is stored or
-sent. NAME is "server" by default.`,
+sent. NAME is "server" by default, or "reader" with --read-only.
+
+A read-only key opens /overview and the other private listings. It neither writes
+nor reads viewers' likes, so a browser may keep it.`,
 		Args:              cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // it needs no settings
 		RunE: func(_ *cobra.Command, args []string) error {
-			key, entry, err := auth.NewServerKey(append(args, "server")[0])
+			newKey, name := auth.NewServerKey, "server"
+			use, header := "Your server sends this header.", "Authorization: Bearer "
+			if readOnly {
+				newKey, name = auth.NewReadOnlyKey, "reader"
+				use, header = "Enter this key on the page /overview.", ""
+			}
+			key, entry, err := newKey(append(args, name)[0])
 			if err != nil {
 				return err
 			}
 			return c.print(map[string]string{"key": key, "entry": entry}, func(terminal.Screen) []string {
 				return []string{
-					"Your server sends this header. Keep it secret; it cannot be shown again:", "",
-					"    Authorization: Bearer " + key, "",
+					use + " Keep it secret; it cannot be shown again:", "",
+					"    " + header + key, "",
 					"Give the API and the gateways this setting. Separate several entries by commas:", "",
 					"    COUNTER_API_KEYS=" + entry,
 				}
 			})
 		},
 	}
+	cmd.Flags().BoolVar(&readOnly, "read-only", false, "make a key that only reads listings")
+	return cmd
 }
 
 func tokenCommand(c *console) *cobra.Command {

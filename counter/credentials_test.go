@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -34,6 +36,30 @@ func TestKeyAndTokenAreAccepted(t *testing.T) {
 	for _, env := range [][]string{env, {"COUNTER_API_KEYS=hush", "COUNTER_TOKEN_SECRET=hush", "COUNTER_TOKEN_KEYS=hush"}} {
 		if _, out, errOut := execute(t, env, "settings"); strings.Contains(out+errOut, "hush") {
 			t.Errorf("a secret is shown: %s%s", out, errOut)
+		}
+	}
+}
+
+func TestReadOnlyKeyOnlyReadsListings(t *testing.T) {
+	_, out, _ := execute(t, nil, "key", "--read-only", "-o", "json")
+	var made struct{ Key, Entry string }
+	if err := json.Unmarshal([]byte(out), &made); err != nil {
+		t.Fatal(err)
+	}
+	v, err := auth.New(auth.Config{ServerKeys: []string{made.Entry}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The second credential is the text that the entry's hash is made of. A Lambda's event could carry it.
+	for _, credential := range []string{made.Key, "\n" + made.Key} {
+		r := httptest.NewRequest("GET", "/", nil)
+		r.Header.Set("Authorization", "Bearer "+credential)
+		if got, err := v.Recognize(r); got != (auth.Caller{Reader: "reader"}) || v.PermitListing(r) != nil {
+			t.Errorf("got %+v, %v, and %v for a listing; want a reader who may list", got, err, v.PermitListing(r))
+		}
+		var refusal auth.Refusal
+		if got, err := v.Identify(r); !errors.As(err, &refusal) || refusal.Status != http.StatusForbidden {
+			t.Errorf("got %+v, %v; want 403", got, err)
 		}
 	}
 }

@@ -52,10 +52,12 @@ func accessRows() []setting {
 				return err
 			}}),
 		row("COUNTER_LISTINGS", "public", both,
-			"with private, the built-in page, the list of videos and the rankings need a server key; "+
+			"with private, the built-in page, the list of videos, the rankings and the site's history need a key; "+
 				"the counts of named videos stay public",
 			oneOf(func(s *Settings, v string) { s.PrivateListings = v == "private" }, "public", "private")),
-		row("COUNTER_API_KEYS", "", both, "the keys of your servers, which may write anything at any rate; `counter key` makes a key and its entry",
+		row("COUNTER_API_KEYS", "", both,
+			"the keys of your servers, which may write anything at any rate, and read-only keys; "+
+				"`counter key` makes a key and its entry",
 			serverKeys()).
 			hidden(),
 		row("COUNTER_TOKEN_ISSUER", "", both,
@@ -103,7 +105,7 @@ func accessRows() []setting {
 
 func serverKeys() kind {
 	return kind{
-		accepts: "a list of name:hash, where hash is the SHA-256 of a key in hex",
+		accepts: "a list of name:hash, where hash is the SHA-256 of a server key in hex",
 		set: func(s *Settings, v string) error {
 			s.APIKeys = split(v, ",\n")
 			_, err := auth.ParseServerKeys(s.APIKeys)

@@ -65,7 +65,7 @@ const private = "private, no-store"
 // serveCaller answers GET /whoami.
 func (a *API) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", private)
-	caller, err := a.access.verifier.Identify(r)
+	caller, err := a.access.verifier.Recognize(r)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 // serveCaller answers GET /whoami.
 func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", private)
-	caller, err := g.verifier.Identify(r)
+	caller, err := g.verifier.Recognize(r)
 	if err != nil {
 		return err
 	}

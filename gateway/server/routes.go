@@ -193,7 +193,8 @@ var ownRoutes = []route{
 	{
 		path: "/whoami", name: "whoami",
 		summary: "Who the header Authorization says that the caller is. The answer has one member: 'server' with the " +
-			"name of a server key, 'viewer' with the subject of a token, or 'anonymous'. The API answers this request, too.",
+			"name of a server key, 'reader' with that of a read-only key, 'viewer' with the subject of a token, " +
+			"or 'anonymous'. The API answers this request, too.",
 		example: auth.Caller{Viewer: "ann"},
 	},
 	{

@@ -15,7 +15,7 @@ import (
 
 // Config configures a [Verifier]. With the zero value, every caller is anonymous.
 type Config struct {
-	// ServerKeys lists the keys of servers, each as name:hash. See [NewServerKey].
+	// ServerKeys lists server keys and read-only keys, each as name:hash. See [NewServerKey] and [NewReadOnlyKey].
 	ServerKeys []string
 	// Issuer and Audience list what a token may have as its claims iss and aud, separated by commas.
 	Issuer, Audience string
@@ -90,6 +90,7 @@ func (c Config) secretIssuer() string {
 // Caller is who sent a request. Exactly one field is set. Its JSON is the answer to GET /whoami.
 type Caller struct {
 	Server    string `json:"server,omitempty"` // the name of the key
+	Reader    string `json:"reader,omitempty"` // the name of a read-only key
 	Viewer    string `json:"viewer,omitempty"` // the id in the token
 	Anonymous bool   `json:"anonymous,omitempty"`
 }
@@ -147,9 +148,20 @@ func (v *Verifier) Configured() bool { return len(v.servers) > 0 || v.tokens != 
 // maxCredential is the length of the longest token, in bytes.
 const maxCredential = 8 << 10
 
-// Identify returns the caller of a request, or a [Refusal]: 401 for credentials that are wrong, and 503 for a
-// token whose key cannot be fetched.
+// Identify is like [Verifier.Recognize], but refuses a read-only key with 403. So a route takes such a key only if
+// it asks for it.
 func (v *Verifier) Identify(r *http.Request) (Caller, error) {
+	caller, err := v.Recognize(r)
+	if caller.Reader != "" {
+		return Caller{}, Refusal{Status: http.StatusForbidden,
+			Detail: "a read-only key neither writes nor reads viewers' likes: send a server key or a viewer's token"}
+	}
+	return caller, err
+}
+
+// Recognize returns the caller of a request, or a [Refusal]: 401 for credentials that are wrong, and 503 for a
+// token whose key cannot be fetched.
+func (v *Verifier) Recognize(r *http.Request) (Caller, error) {
 	headers := r.Header["Authorization"]
 	if len(headers) == 0 || !v.Configured() {
 		return Caller{Anonymous: true}, nil
@@ -169,6 +181,11 @@ func (v *Verifier) Identify(r *http.Request) (Caller, error) {
 	sum := sha256.Sum256([]byte(credential))
 	if name, is := v.servers[sum]; is {
 		return Caller{Server: name}, nil
+	}
+	if strings.HasPrefix(credential, readOnlyPrefix) {
+		if name, is := v.servers[readOnlyHash(credential)]; is {
+			return Caller{Reader: name}, nil
+		}
 	}
 	switch {
 	case strings.Count(credential, ".") != 2:

@@ -2,11 +2,12 @@ package auth
 
 import "net/http"
 
-// PermitListing returns a [Refusal] unless a request has a server key, which private listings demand.
+// PermitListing returns a [Refusal] unless a request has a server key or a read-only key, as private listings demand.
 func (v *Verifier) PermitListing(r *http.Request) error {
-	const rule = "the page, the list of videos and the rankings need a server key here (COUNTER_LISTINGS is private)"
-	switch caller, err := v.Identify(r); {
-	case err != nil, caller.Server != "":
+	const rule = "the page, the list of videos, the rankings and the site's history need a server key " +
+		"or a read-only key here (COUNTER_LISTINGS is private)"
+	switch caller, err := v.Recognize(r); {
+	case err != nil, caller.Server != "", caller.Reader != "":
 		return err
 	case caller.Viewer != "":
 		return Refusal{Status: http.StatusForbidden, Detail: rule + ", and a viewer's token is none"}

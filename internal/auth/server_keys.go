@@ -15,11 +15,27 @@ var serverName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,64}$`)
 // NewServerKey returns a random key, and its entry for [Config.ServerKeys]: the name, a colon, and the key's
 // SHA-256 in hex. A fast hash is enough, since a key of at least 128 random bits cannot be guessed.
 func NewServerKey(name string) (key, entry string, err error) {
+	key = "counter_" + rand.Text()
+	return withEntry(key, name, sha256.Sum256([]byte(key)))
+}
+
+const readOnlyPrefix = "counter_read_"
+
+// NewReadOnlyKey is like [NewServerKey], for a key that only reads listings.
+func NewReadOnlyKey(name string) (key, entry string, err error) {
+	key = readOnlyPrefix + rand.Text()
+	return withEntry(key, name, readOnlyHash(key))
+}
+
+// readOnlyHash returns the hash in the entry of a read-only key. Every release trims a credential before it hashes
+// it, so none can take any credential for a server key with this hash, even if it knows no read-only keys.
+func readOnlyHash(key string) digest { return sha256.Sum256([]byte("\n" + key)) }
+
+func withEntry(key, name string, hash digest) (string, string, error) {
 	if !serverName.MatchString(name) {
 		return "", "", errors.New("the name of a server key has 1 to 64 letters, digits, dots, dashes and underscores")
 	}
-	key = "counter_" + rand.Text()
-	return key, fmt.Sprintf("%s:%x", name, sha256.Sum256([]byte(key))), nil
+	return key, fmt.Sprintf("%s:%x", name, hash), nil
 }
 
 // ParseServerKeys returns the names of keys by their hashes. Several keys may share a name. Errors do not quote
