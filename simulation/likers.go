@@ -39,10 +39,11 @@ func likersPlan(seed uint64) plan {
 	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool {
 		return slices.Contains([]string{"delete-likes", "delete-records", "adopt", "cut-power", "elect-unclean", "resize", "erase"}, name)
 	})
+	// VIEWER looks up offsets by time, and kfake would answer without the skew. The hosts' clocks may still be wrong.
+	p.skew = 0
 	switch seed % 4 {
 	case 1, 3:
-		// A repair looks up an offset by time, and kfake would answer without the skew.
-		p.interferences, p.holdUps, p.skew = nil, nil, 0
+		p.interferences, p.holdUps = nil, nil
 		p.pairLosses = []string{pick(r, pairLosses), pick(r, pairLosses)}
 	case 2:
 		p.interferences, p.holdUps = nil, []string{pick(r, viewerHoldUps).name}
@@ -51,7 +52,7 @@ func likersPlan(seed uint64) plan {
 	p.chores = chores[(seed+(seed-1)/4)%4] // the first four seeds have all; later ones combine them with each case above
 	if p.has("failover") {
 		// Copies keep their times. The oracle does not take over the budgets in them.
-		p.skew, p.hostSkew, p.perHour, p.pairLosses, p.interferences = 0, 0, 0, nil, nil
+		p.hostSkew, p.perHour, p.pairLosses, p.interferences = 0, 0, nil, nil
 	}
 	return p
 }

@@ -37,6 +37,12 @@ func TestLikers(t *testing.T) {
 	}
 }
 
+// In this world, the broker restarts under running processors, and forgets what they joined their groups with.
+func TestRepairAfterBrokerRestart(t *testing.T) {
+	race.SkipSlow(t)
+	runRandom(t, likersPlan(33), new(counters))
+}
+
 // oneLiker returns the plan of a world without faults, in which only the script sends intents.
 func oneLiker() plan {
 	p := quiet()

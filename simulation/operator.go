@@ -15,8 +15,9 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// maxTries is the number of times that an operator starts a command before giving up.
-const maxTries = 10
+// maxTries is the number of times that an operator starts a command before giving up. Half of the tries
+// are killed, so fewer would fail by chance.
+const maxTries = 30
 
 // errProcessorsFirst is the error of a command whose message asks the operator to
 // start the processors and to try again.

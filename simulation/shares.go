@@ -32,6 +32,10 @@ func (j *judge) books() map[string]account {
 		if isStrangers(r) || r.isGone() || r.Key[0] == 0 {
 			continue
 		}
+		if r.Value == nil { // a processor has deleted a stranger's record
+			delete(books, string(r.Key))
+			continue
+		}
 		p, err := record.ParsePublished(r.Value)
 		if err != nil {
 			j.addViolation("I15: the changelog record of %q: %v", r.Key, err)
@@ -127,6 +131,9 @@ func (j *judge) shares() {
 	}
 	for _, r := range j.w.restored {
 		others := j.otherLikes(r.from, r.to)
+		if r.books[doomed] == (account{}) {
+			delete(others, doomed) // a backup leaves out a closed video
+		}
 		for v := range union(r.books, others) {
 			if a := r.books[v]; a.share != a.pairs || !others[v].has(a.total-a.share) {
 				j.addViolation("I15: %q is restored as %+v, and had %+v other likes", v, a, others[v])

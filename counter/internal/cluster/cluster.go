@@ -85,6 +85,12 @@ func (c *Cluster) CountGroup() string { return c.Group + "-count" }
 
 // Members returns the members of a consumer group, which need not exist.
 func (c *Cluster) Members(ctx context.Context, group string) ([]kadm.DescribedGroupMember, error) {
+	g, err := c.DescribeGroup(ctx, group)
+	return g.Members, err
+}
+
+// DescribeGroup describes a group. One that does not exist has no members.
+func (c *Cluster) DescribeGroup(ctx context.Context, group string) (kadm.DescribedGroup, error) {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
 	groups, err := c.Admin.DescribeGroups(ctx, group)
@@ -92,9 +98,9 @@ func (c *Cluster) Members(ctx context.Context, group string) ([]kadm.DescribedGr
 		err = groups.Error()
 	}
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, fmt.Errorf("describe group %s: %w", group, err)
+		return kadm.DescribedGroup{}, fmt.Errorf("describe group %s: %w", group, err)
 	}
-	return groups[group].Members, nil
+	return groups[group], nil
 }
 
 // Config describes the fleet to look at.

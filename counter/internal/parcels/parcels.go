@@ -83,23 +83,21 @@ func CheckShares(ctx context.Context, c *cluster.Cluster) error {
 // checkProcessors reports whether no processor runs. It refuses processors whose data in the group is not able.
 func checkProcessors(ctx context.Context, c *cluster.Cluster, able func([]byte) bool) (none bool, err error) {
 	// Brokers leave out the members' data during a rebalance.
-	rebalancing := func(m kadm.DescribedGroupMember) bool {
-		joined, ok := m.Join.AsConsumer()
-		return !ok || len(joined.Topics) == 0
-	}
-	members, err := c.Members(ctx, c.CountGroup())
-	for began := time.Now(); slices.ContainsFunc(members, rebalancing); members, err = c.Members(ctx, c.CountGroup()) {
+	rebalancing := func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 && g.State != "Stable" }
+	g, err := c.DescribeGroup(ctx, c.CountGroup())
+	for began := time.Now(); rebalancing(g); g, err = c.DescribeGroup(ctx, c.CountGroup()) {
 		if time.Since(began) > cluster.Patience || !wait.Sleep(ctx, time.Second) {
 			return false, errRebalancing
 		}
 	}
-	for _, m := range members {
-		if joined, _ := m.Join.AsConsumer(); !able(joined.UserData) {
+	for _, m := range g.Members {
+		// The embedded broker forgets the data when it cleans its folder.
+		if joined, ok := m.Join.AsConsumer(); !ok || len(joined.Topics) > 0 && !able(joined.UserData) {
 			return false, fmt.Errorf("the processor %s on %s is of a release that cannot do this: upgrade all processors first",
 				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"))
 		}
 	}
-	return err == nil && len(members) == 0, err
+	return err == nil && len(g.Members) == 0, err
 }
 
 // Each yields changes of totals, in ascending order of their ids.
