@@ -68,13 +68,7 @@ func TestBacklog(t *testing.T) {
 				like(m, cl, half)
 				tc.write(m)
 				like(m, cl, half)
-				var single atomic.Int64
-				kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-					if r.(*kmsg.FetchRequest).MaxWaitMillis == 0 {
-						single.Add(1)
-					}
-					return nil, nil, false
-				})
+				single := countSingleRequests(kafka)
 				cfg.Metrics, cfg.Memory.Fetch = prometheus.NewRegistry(), 64<<10
 				defer pipelinetest.Start(t, cfg)()
 				time.Sleep(30 * time.Second)
@@ -90,6 +84,45 @@ func TestBacklog(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A backlog that has piled up behind an open transaction is read with single requests too, once that is aborted.
+func TestBacklogWithinAnAbortedTransaction(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		const half = 60_000
+		cfg, kafka := pipelinetest.New(t)
+		cfg.Memory.Fetch = 64 << 10
+		defer pipelinetest.Start(t, cfg)()
+		time.Sleep(10 * time.Second)
+		stranger := backlogClient(kafka, kgo.TransactionalID("stranger"))
+		if err := stranger.BeginTransaction(); err != nil {
+			t.Fatal(err)
+		}
+		for range 2 {
+			likeOften(t, stranger, cfg.Topics.Ingestion, 1)
+			likeOften(t, backlogClient(kafka), cfg.Topics.Ingestion, half)
+		}
+		single := countSingleRequests(kafka)
+		if err := stranger.EndTransaction(t.Context(), kgo.TryAbort); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(30 * time.Second)
+		if got := pipelinetest.Metrics(t, cfg)["likes_counted_total"]; got != 2*half || single.Load() < 5 {
+			t.Errorf("%v likes were counted with %d single requests, want %d with at least 5", got, single.Load(), 2*half)
+		}
+	})
+}
+
+func countSingleRequests(kafka *kafkatest.Cluster) *atomic.Int64 {
+	var single atomic.Int64
+	kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		if r.(*kmsg.FetchRequest).MaxWaitMillis == 0 {
+			single.Add(1)
+		}
+		return nil, nil, false
+	})
+	return &single
 }
 
 // A task that starts with a backlog reads it with single requests from the first like on. The client's

@@ -2,9 +2,11 @@ package fetch
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/recordbatch"
 	"distributed-counter/processor/internal/health"
@@ -27,12 +29,18 @@ type plainBatches struct {
 	epoch      int32 // leader epoch of the last batch
 }
 
-// cutPlain returns the plain batches at the start of a response.
-func cutPlain(response []byte, from int64) plainBatches {
+type abortedTxn = kmsg.FetchResponseTopicPartitionAbortedTransaction
+
+// cutPlain returns the plain batches at the start of a response. It stops at a batch whose producer has aborted a
+// transaction. Other batches may lie within such a transaction: a whole backlog does, if the transaction has caused it.
+func cutPlain(response []byte, from int64, aborted ...abortedTxn) plainBatches {
 	p := plainBatches{from: from, next: from}
 	var b recordbatch.Batch
 	for raw, rest := recordbatch.Cut(response); raw != nil; raw, rest = recordbatch.Cut(rest) {
 		if !ParseBatch(raw, &b) || b.Codec() != kgo.CodecNone || b.NumRecords < 0 || b.End() <= p.next {
+			break
+		}
+		if slices.ContainsFunc(aborted, func(t abortedTxn) bool { return t.ProducerID == b.ProducerID }) {
 			break
 		}
 		p.bytes, p.next, p.epoch = response[:len(response)-len(rest)], b.End(), b.PartitionLeaderEpoch

@@ -265,8 +265,8 @@ func (s *Subscription) fetchPlain(ctx context.Context, leader Source, next int64
 	if err != nil {
 		return plainBatches{}, 0, err
 	}
-	batches := cutPlain(got.RecordBatches, next)
-	if got.ErrorCode != 0 || len(got.AbortedTransactions) > 0 || batches.next <= next {
+	batches := cutPlain(got.RecordBatches, next, got.AbortedTransactions...)
+	if got.ErrorCode != 0 || batches.next <= next {
 		return plainBatches{}, 0, ErrNotSimple
 	}
 	return batches, got.LastStableOffset, nil

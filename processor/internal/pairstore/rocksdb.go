@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"runtime"
-	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -86,36 +85,19 @@ func (s *rocksStore) use(what string, f func() error) error {
 func (s *rocksStore) Head() Head { return *s.head.Load() }
 
 func (s *rocksStore) Lookup(rows []pairs.Row) error {
-	keys, order := sortedKeys(rows)
+	keys := sortKeys(rows)
+	defer keys.release()
 	return s.use("look up pairs", func() error {
 		if len(rows) == 0 {
 			return nil
 		}
-		values, err := multiGet(s.db, s.read, keys)
-		for i := 0; err == nil && i < len(order); i++ {
-			r := &rows[order[i]]
-			*r, err = parseRow(r.Viewer, r.Video, values[i].bytes())
+		err := keys.multiGet(s.db, s.read)
+		for i := 0; err == nil && i < len(rows); i++ {
+			r := &rows[keys.places[i].row]
+			*r, err = parseRow(r.Viewer, r.Video, keys.values[i].bytes())
 		}
 		return err
 	})
-}
-
-// sortedKeys returns the keys of rows in ascending order, and the index of each key's row. Equal keys keep their
-// order. RocksDB finds and inserts sorted keys faster, since neighbors share blocks and cache lines.
-func sortedKeys(rows []pairs.Row) (keys [][]byte, order []int) {
-	all := make([]byte, 0, 34*len(rows))
-	unsorted := make([][]byte, len(rows))
-	keys, order = make([][]byte, len(rows)), make([]int, len(rows))
-	for i, r := range rows {
-		from := len(all)
-		all = appendKey(all, r)
-		unsorted[i], order[i] = all[from:], i
-	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Or(bytes.Compare(unsorted[a], unsorted[b]), a-b) })
-	for i, at := range order {
-		keys[i] = unsorted[at]
-	}
-	return keys, order
 }
 
 func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
@@ -193,17 +175,18 @@ func (s *rocksStore) Apply(rows []pairs.Row, head Head) error {
 	defer batch.Destroy()
 	value := appendHead(nil, head)
 	batch.Put([]byte(headKey), value)
-	keys, order := sortedKeys(rows)
-	for i, at := range order {
-		switch {
-		case i+1 < len(keys) && bytes.Equal(keys[i], keys[i+1]): // the later row wins
-		case rows[at].Exists:
-			value = appendValue(value[:0], rows[at])
-			batch.Put(keys[i], value)
+	keys := sortKeys(rows)
+	for i, at := range keys.places {
+		switch key := keys.at(at); {
+		case i+1 < len(rows) && bytes.Equal(key, keys.at(keys.places[i+1])): // the later row wins
+		case rows[at.row].Exists:
+			value = appendValue(value[:0], rows[at.row])
+			batch.Put(key, value)
 		default:
-			batch.Delete(keys[i])
+			batch.Delete(key)
 		}
 	}
+	keys.release()
 	return s.use("write pairs", func() error {
 		return s.gate.Write(func() error {
 			// The flush comes first, so that an error always means that nothing was applied.

@@ -65,6 +65,8 @@ func (s *stage) Start() (err error) {
 	cfg := s.Kafka.Config
 	cfg.Ingestion, cfg.Internal, cfg.OffBeat = s.Viewers.Intents, []string{s.Viewers.Likes}, true
 	cfg.Sizes.Fetches, cfg.OnUnreadable = s.Fetches, s.passBatch
+	// Each partition holds up to three fetches, and the client's records take several times their size.
+	cfg.Sizes.Fetch = int32(min(int64(cfg.Sizes.Fetch), max(s.Fetches/int64(4*max(s.Viewers.Partitions, 1)), 32<<10)))
 	s.Readers, err = fetch.NewCluster(s.Kafka.Client, cfg)
 	return err
 }
