@@ -16,6 +16,10 @@ func heldUp(name string) story {
 		script: func(w *world) {
 			w.start(2)
 			w.crowd.post("cat")
+			w.background.Go(func() {
+				time.Sleep(time.Second) // an idle task would meet the hold-up only at the end of the pane
+				w.crowd.post("cat")
+			})
 			w.holdUp(name)
 			w.crowd.post("cat")
 		},
@@ -41,14 +45,6 @@ func TestHiddenCountsAreAHoldUp(t *testing.T) {
 func TestTasksBeginAgainSlowly(t *testing.T) {
 	t.Parallel()
 	s := heldUp("no-permission")
-	script := s.script
-	s.script = func(w *world) {
-		w.background.Go(func() {
-			time.Sleep(6 * time.Second) // the hold-up has begun
-			w.crowd.post("cat")
-		})
-		script(w)
-	}
 	s.check = func(t *testing.T, w *world) {
 		if n := w.counters.n["tasks that began again"]; n < 10 {
 			t.Errorf("tasks restarted %d times, want at least 10: the story proves nothing", n)

@@ -88,6 +88,8 @@ settings_of() {
     offsets.topic.num.partitions=4
     transaction.state.log.num.partitions=4
     group.initial.rebalance.delay.ms=0
+    # An idle controller would write and sync an empty record twice a second.
+    metadata.max.idle.interval.ms=0
     num.partitions=3
     # Our programs create the topics themselves, with the right settings. A mistyped name must not create a topic.
     auto.create.topics.enable=false

@@ -26,10 +26,11 @@ const (
 
 const (
 	// staleAfter is how long counts stay fresh after the feed has last confirmed that they
-	// are complete. In a healthy system the feed can confirm that every one to two seconds:
-	// even without likes, PARTITION writes a watermark each second, and COUNT commits
-	// its offsets twice a second.
+	// are complete. In a healthy system the feed can confirm that every one to two seconds,
+	// since each stage commits changed offsets twice a second.
 	staleAfter = 3500 * time.Millisecond
+	// watermarkWithin is the longest time between two watermarks of a processor without likes: a minute, and a margin.
+	watermarkWithin = 65 * time.Second
 	// settle is the longest time that a like takes to pass through all stages of a healthy system.
 	// The feed notes the end offsets of all topics at one instant, and waits until their readers have
 	// reached these offsets. A like that was still between two stages at that instant is written to the next
@@ -73,13 +74,20 @@ type sample struct {
 	sent        offsets // the offsets in the repartition topic up to which COUNT has sent running counts
 
 	appliedNotes map[partition]string // the metadata of VIEWER's offsets
+	staffed      bool                 // the groups of PARTITION and COUNT are known to have members
+}
+
+// atRest reports whether nothing waits anywhere, so that no offset changes unless a topic grows.
+func (s *sample) atRest() bool {
+	return s.partitioned != nil && s.counted != nil && s.applied.cover(s.intents) && s.partitioned.cover(s.ingestion) &&
+		s.counted.cover(s.repartition) && s.sent.cover(s.repartition) && s.read.cover(s.results)
 }
 
 // freshness decides from a series of samples whether counts are fresh. It reads no
 // clock. It tracks how far four readers have come: VIEWER, PARTITION, COUNT, and the feed
 // itself. Offsets alone do not always reveal a stopped processor: while no likes arrive, such a processor has
-// no lag. But a running processor keeps writing watermarks to the repartition topic. So if the gateway can see
-// that topic, counts are fresh only while the topic grows.
+// no lag. So if the gateway can see the repartition topic, and the topic has not grown, the processors' groups
+// must have members, and no watermark may be overdue.
 type freshness struct {
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample
@@ -87,7 +95,8 @@ type freshness struct {
 	trackers  [4]tracker // one each for VIEWER, PARTITION, COUNT and the feed
 	behind    bool       // the feed has not read all that it can read
 	last      offsets    // the ends of the repartition topic, nil while they are not visible
-	grown     time.Time  // when the repartition topic was last found longer than before
+	grown     time.Time  // when the repartition topic was first seen, or last found longer than before
+	alive     time.Time  // the last sign of life from the processors
 	confirmed time.Time  // the counts include every like that came before confirmed.Add(-settle)
 }
 
@@ -106,12 +115,16 @@ func (f *freshness) add(l sample) {
 		f.trackers[i].add(l.at, c.ends, c.done)
 		confirmed = earlier(confirmed, f.trackers[i].reached)
 	}
-	if f.last != nil && !f.last.cover(l.repartition) {
+	grew := f.last != nil && !f.last.cover(l.repartition)
+	if grew || f.last == nil {
 		f.grown = l.at
+	}
+	if grew || l.staffed && l.at.Sub(f.grown) <= watermarkWithin {
+		f.alive = l.at
 	}
 	f.last = l.repartition
 	if l.repartition != nil {
-		confirmed = earlier(confirmed, f.grown)
+		confirmed = earlier(confirmed, f.alive)
 	}
 	// Never move f.confirmed back. A restarted processor may commit lower offsets than before,
 	// but the counts that were already complete stay complete.

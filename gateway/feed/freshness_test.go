@@ -27,6 +27,13 @@ func whole(ingestion, partitioned, repartition, counted, results, read int64) *s
 		ingestion: one(ingestion), partitioned: one(partitioned), repartition: one(repartition), counted: one(counted)}
 }
 
+// resting returns a sample in which nothing waits, and the groups have members.
+func resting(repartition int64) *sample {
+	s := whole(7, 7, repartition, repartition, 5, 5)
+	s.staffed = true
+	return s
+}
+
 // blindLook returns a sample from a gateway that cannot see the offsets of the processors.
 func blindLook(results, read int64) *sample {
 	l := whole(0, 0, 0, 0, results, read)
@@ -66,6 +73,18 @@ func TestFreshness(t *testing.T) {
 			{at: 4_500, look: whole(7, 7, 13, 13, 5, 5), asOf: -500, reason: ProcessorsAway},
 			{at: 9_000, look: whole(7, 7, 16, 13, 5, 5), asOf: 3_500, reason: ProcessorsAway}, // PARTITION is back
 			{at: 9_500, look: whole(7, 7, 16, 16, 5, 5), asOf: 8_000, reason: ""},
+		}},
+		{"processors rest, and then leave their groups", []step{
+			{at: 0, look: resting(10), asOf: -1_000, reason: ""},
+			{at: 59_000, look: resting(10), asOf: 58_000, reason: ""},
+			{at: 60_000, look: resting(16), asOf: 59_000, reason: ""},
+			{at: 119_000, look: resting(16), asOf: 118_000, reason: ""},
+			{at: 123_000, look: whole(7, 7, 16, 16, 5, 5), asOf: 118_000, reason: ProcessorsAway},
+		}},
+		{"processors stay in their groups, but send no watermark", []step{
+			{at: 0, look: resting(10), asOf: -1_000, reason: ""},
+			{at: 65_000, look: resting(10), asOf: 64_000, reason: ""},
+			{at: 69_000, look: resting(10), asOf: 64_000, reason: ProcessorsAway},
 		}},
 		{"PARTITION stops reading", []step{
 			{at: 0, look: whole(7, 7, 10, 10, 5, 5), asOf: unknown, reason: GatewayBehind},

@@ -19,6 +19,7 @@ import (
 
 const (
 	observeEvery   = 500 * time.Millisecond // the pause between two samples
+	observeAtRest  = time.Second            // the same while nothing waits
 	observeTimeout = 2 * time.Second        // the time limit for taking one sample
 	watchEvery     = 250 * time.Millisecond // the pause between two checks of the state
 	// hiddenAfter is how long the offsets of the processors must be invisible before a log line
@@ -57,13 +58,15 @@ func (f *Feed) staleness() time.Duration {
 func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 	var since time.Time // when the offsets of the processors became hidden
 	logged := false
+	var last observation
 	for {
 		at := time.Now()
-		l, err := f.takeSample(ctx, kafka)
+		l, err := f.nextSample(ctx, kafka, last)
 		if ctx.Err() != nil {
 			return
 		}
-		if err != nil {
+		if last = l; err != nil {
+			last = observation{}
 			f.failed(err)
 		} else {
 			f.add(l.sample)
@@ -78,7 +81,11 @@ func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 					"err", l.hidden)
 			}
 		}
-		if !wait.Sleep(ctx, observeEvery) {
+		pause := observeEvery
+		if last.repeats >= restAfter {
+			pause = observeAtRest
+		}
+		if !wait.Sleep(ctx, pause) {
 			return
 		}
 	}
@@ -88,15 +95,15 @@ func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 // field 'hidden' holds the reason.
 type observation struct {
 	sample
-	hidden error
+	hidden  error
+	repeats int       // how many samples before this one had the same offsets, with nothing waiting
+	askedAt time.Time // when the groups were last asked for their members
 }
 
 // takeSample requests all offsets of a sample from Kafka. It fails if Kafka does not
 // answer. If the topics and groups of the processors do not exist, or the gateway has no
 // permission to see them, the sample lacks their offsets.
 func (f *Feed) takeSample(ctx context.Context, kafka *kadm.Client) (observation, error) {
-	ctx, cancel := context.WithTimeout(ctx, observeTimeout)
-	defer cancel()
 	s := observation{sample: sample{at: time.Now()}}
 	var results errgroup.Group
 	results.Go(func() (err error) {

@@ -98,6 +98,26 @@ func TestFirstBatchesLost(t *testing.T) {
 	})
 }
 
+// An idle task does not wait for the end of its pane to make up for lost sums.
+func TestLostSumsAreSentAgainWhileIdle(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := pipelinetest.NewStorage(t)
+		s.Cfg.Pane = time.Minute
+		s.Start()
+		time.Sleep(10 * time.Second)
+		s.Like("cat", 1)
+		time.Sleep(2 * time.Second)
+		s.Truncate(s.Cfg.Topics.Repartition, s.PartitionOf("cat"), -2)
+		time.Sleep(25 * time.Second)
+		if s.Log.With(`beginning again" stage=partition`) == 0 {
+			t.Error("PARTITION has not begun again")
+		}
+		time.Sleep(2 * time.Minute)
+		s.Want("cat", 1)
+	})
+}
+
 // In one case, the repartition topic loses its newest records, which contain unpublished likes. In the other case, the
 // topic of positions loses its newest records, so the PARTITION task sends some likes a second time. In both cases,
 // COUNT asks the PARTITION task to resume at the right offset.
@@ -121,7 +141,7 @@ func TestChainBroken(t *testing.T) {
 					if topic == topics.Repartition {
 						partition = s.PartitionOf("cat")
 					}
-					s.Truncate(topic, partition, 20)
+					s.Truncate(topic, partition, 8)
 					s.Like("cat", 3)
 					if !running {
 						s.Start()

@@ -25,7 +25,11 @@ import (
 func TestHoldUpsHaveNames(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
-	fault := func(r *trial, f kfake.Fault) func() { f.Count = -1; return r.cluster.Fault(f).Remove }
+	fault := func(r *trial, f kfake.Fault) func() {
+		f.Count = -1
+		defer r.like() // an idle task would meet the fault only at the end of the pane
+		return r.cluster.Fault(f).Remove
+	}
 	for _, tc := range []struct {
 		cause string
 		begin func(r *trial) (end func())

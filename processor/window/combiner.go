@@ -236,6 +236,17 @@ func (c *Combiner) Full() bool {
 // record was added or skipped, or the watermark has advanced.
 func (c *Combiner) Dirty() bool { return c.pos != c.flushed }
 
+// Due is like Dirty, but ignores a watermark that has passed the end of no pane, since COUNT has no use for it. Longer
+// panes are cut into minutes, so that gateways and the comparison of clocks get a commit in each.
+func (c *Combiner) Due() bool {
+	pos, grace := c.pos, c.cfg.Grace.Milliseconds()
+	passed := func(pane time.Duration) bool {
+		return likes.PaneOf(c.pos.Watermark-grace, pane) > likes.PaneOf(c.flushed.Watermark-grace, pane)
+	}
+	pos.Watermark = c.flushed.Watermark
+	return pos != c.flushed || passed(pos.Pane) || pos.Pane > time.Minute && passed(time.Minute)
+}
+
 // Commit is what one transaction of PARTITION writes.
 type Commit struct {
 	// Batches holds the record values for each repartition partition, in the order in which they

@@ -14,8 +14,10 @@ import (
 const (
 	// maxSkew is how far the brokers' clock may differ from this machine's before that is a problem.
 	maxSkew = 5 * time.Second
-	// positionWithin is how long to wait for a new position. A processor at work writes one each second.
+	// positionWithin is how long to wait for a new position.
 	positionWithin = 2 * time.Second
+	// positionEvery is the longest time between two positions of a processor that is ready.
+	positionEvery = time.Minute + positionWithin
 )
 
 func stampedByBroker(rec *kgo.Record) bool { return rec.Attrs.TimestampType() == 1 }
@@ -25,13 +27,17 @@ func (s *sight) now() time.Time { return s.At.Add(s.skew) }
 
 // compareClocks finds out whether windows and transactions only seem late, because the brokers' clock is behind.
 // An old timestamp does not prove that, since processors may be stuck. So it takes the timestamp of a position
-// that is written after the look began. If none comes, the clocks are taken to be equal.
+// that is written after the look began. If none comes, the clocks are taken to be equal, unless all processors are
+// ready: then their newest position is recent.
 func (f observer) compareClocks(ctx context.Context, s *sight) {
 	tooLong := func(t transactions.Transaction) bool {
 		return transactions.TooLong(&t, s.cfg.TransactionTimeout, s.now())
 	}
 	if len(s.Processors) == 0 || s.overdue() == 0 && !slices.ContainsFunc(s.Transactions, tooLong) {
 		return
+	}
+	if !s.positionAt.IsZero() && !slices.ContainsFunc(s.Processors, func(p Processor) bool { return p.Ready != IsReady }) {
+		s.skew = min(s.skew, s.positionAt.Add(positionEvery).Sub(s.At))
 	}
 	ctx, cancel := context.WithTimeout(ctx, positionWithin)
 	defer cancel()

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/internal/kafkatest"
 )
 
-// Only a position that is written during the look shows that the brokers' clock is behind.
+// A position that is written during the look, or by processors that are ready, shows that the brokers' clock is behind.
 func TestCompareClocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := healthy()
@@ -49,6 +49,16 @@ func TestCompareClocks(t *testing.T) {
 		if f.compareClocks(t.Context(), s); s.skew != 0 {
 			t.Errorf("without a new position, the skew is %v, want 0", s.skew)
 		}
+		s.positionAt = time.Now()
+		for _, ready := range []Ready{NotReady, IsReady} {
+			for i := range s.Processors {
+				s.Processors[i].Ready = ready
+			}
+			if f.compareClocks(t.Context(), s); (s.overdue() == 0) != (ready == IsReady) {
+				t.Errorf("with idle processors whose readiness is %q, windows are %v overdue", ready, s.overdue())
+			}
+		}
+		s.skew, s.positionAt = 0, time.Time{}
 		time.AfterFunc(time.Second, write)
 		if f.compareClocks(t.Context(), s); s.skew.Round(time.Minute) != -10*time.Minute || s.overdue() != 0 {
 			t.Errorf("the skew is %v, and windows are %v overdue; want -10m and 0", s.skew, s.overdue())

@@ -101,6 +101,7 @@ type sight struct {
 	// watermarks holds the known watermarks, by ingestion partition: every like before
 	// a partition's watermark is summed.
 	watermarks map[int32]time.Time
+	positionAt time.Time // the brokers' timestamp of PARTITION's newest position
 	// published holds the times up to which counts are final, by repartition partition.
 	published map[int32]time.Time
 	// positions holds the newest positions, by repartition partition.

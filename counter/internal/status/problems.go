@@ -44,6 +44,9 @@ func (s *sight) task(stage *stage, p int32) Task {
 	switch stage.name {
 	case StagePartition:
 		t.Until = s.watermarks[p]
+		if t.committed && t.next == t.end && t.Processor != "" {
+			t.Until = s.At // a task without likes writes its watermark only once a pane
+		}
 	case StageCount:
 		t.Until = s.published[p]
 	case StageViewer:
@@ -241,7 +244,8 @@ func (s *sight) delayProblem(add adder) {
 	if !s.FinalUntil.IsZero() {
 		final = "counts are final only up to " + clock(s.FinalUntil)
 	}
-	add("read the logs of the processors; if likes come faster than they are counted, add processors",
+	add("read the logs of the processors; if likes come faster than they are counted, add processors; "+
+		"if nothing waits, compare this machine's clock with the brokers'",
 		"windows are %v overdue: %s", s.overdue().Round(time.Second), final)
 }
 

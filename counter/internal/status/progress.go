@@ -51,8 +51,12 @@ func (f observer) progress(ctx context.Context, s *sight) error {
 	}
 	for partition := range s.stable[f.Topics.Positions] {
 		read(func() (func(), error) {
-			ahead, err := f.checkIngestionPosition(ctx, s, partition)
-			return func() { s.skew = max(s.skew, ahead) }, err
+			at, err := f.checkIngestionPosition(ctx, s, partition)
+			return func() {
+				if at.After(s.positionAt) {
+					s.positionAt, s.skew = at, max(time.Until(at), 0)
+				}
+			}, err
 		})
 	}
 	read(func() (func(), error) {
@@ -96,14 +100,14 @@ func (s *sight) readable(topic string, partition int32) reader.Range {
 }
 
 // checkIngestionPosition checks that the newest position of an ingestion partition can be read. It returns
-// how far the broker's timestamp on it lies in the future.
-func (f observer) checkIngestionPosition(ctx context.Context, s *sight, partition int32) (time.Duration, error) {
+// the broker's timestamp on it, if it has one.
+func (f observer) checkIngestionPosition(ctx context.Context, s *sight, partition int32) (time.Time, error) {
 	positions := s.readable(f.Topics.Positions, partition)
 	_, rec, err := cluster.LastPosition(ctx, f.Cluster, positions, window.ParseIngestionPosition)
 	if rec == nil || !stampedByBroker(rec) {
-		return 0, cluster.UnlessDeleted(err)
+		return time.Time{}, cluster.UnlessDeleted(err)
 	}
-	return time.Until(rec.Timestamp), nil
+	return rec.Timestamp, nil
 }
 
 // findFirstLike finds the time of the oldest like. While nothing is published, only that time shows

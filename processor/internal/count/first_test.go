@@ -76,7 +76,7 @@ func TestProcessorWithOutdatedStoreExits(t *testing.T) {
 		s.DeleteTopic(s.Cfg.Topics.Changelog)
 	}
 	cutLaterSums := func(s *pipelinetest.Storage) {
-		s.Truncate(s.Cfg.Topics.Repartition, s.PartitionOf("cat"), 230) // keeps the records that the old store has seen
+		s.Truncate(s.Cfg.Topics.Repartition, s.PartitionOf("cat"), -24) // keeps the records that the old store has seen
 		s.DeleteTopic(s.Cfg.Topics.Changelog)
 	}
 	for name, tt := range map[string]outdatedStore{

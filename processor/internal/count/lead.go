@@ -66,6 +66,7 @@ func (c *countRun) lead(ctx context.Context) error {
 	defer due.Stop()
 	replaced, stopScrub := c.startScrub(ctx)
 	defer stopScrub()
+	foldedAt := time.Now()
 	for {
 		if c.txnDone == nil {
 			if c.counter.Full() {
@@ -83,12 +84,17 @@ func (c *countRun) lead(ctx context.Context) error {
 		if c.paused() {
 			ready = nil // folding pauses until a pane is published or the transaction under way has ended
 		}
+		ticks := tick.C
+		if time.Since(c.txnBegan) > health.EndsInterval && time.Since(foldedAt) > health.EndsInterval && len(c.gaps) == 0 {
+			ticks = nil // the end offsets wake an idle task often enough
+		}
 		select {
 		case <-ctx.Done():
 			return c.finish(ctx)
 		case <-c.Kafka.Reader.Done:
 			return c.finish(ctx)
 		case <-ready:
+			foldedAt = time.Now()
 			if err := c.fold(); errors.Is(err, kerr.OffsetOutOfRange) {
 				return c.deletedUnread(ctx)
 			} else if err != nil {
@@ -101,10 +107,11 @@ func (c *countRun) lead(ctx context.Context) error {
 		case videos := <-replaced:
 			c.repair.addAll(videos)
 		case <-due.C:
-		case <-tick.C:
+		case <-ticks:
 			c.limitVideos()
 			c.askForGaps(ctx)
 		case e := <-c.EndOffsets:
+			c.limitVideos()
 			if c.caughtUpAt.Time.IsZero() {
 				c.caughtUpAt = e
 			}

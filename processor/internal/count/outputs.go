@@ -195,13 +195,14 @@ const outputsInterval = 3 * time.Second
 // get none of the new counts, so watchOutputs reports the transaction.
 func (s *stage) watchOutputs(ctx context.Context) {
 	var h health.HoldUps
+	var last health.OffsetSnapshot
 	var logged health.Reminders // by topic
 	topics := append([]string{s.Topics.Live}, s.Topics.Aggregations[:]...)
 	for wait.Sleep(ctx, outputsInterval) {
 		ask, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-		l, err := s.Kafka.Snapshot(ask, topics...)
+		l, err := s.Kafka.Refresh(ask, last, topics...)
 		cancel()
-		if err != nil {
+		if last = l; err != nil {
 			continue // the supervisor reports an outage, and tasks report what they cannot write
 		}
 		h.Update(ctx, s.Kafka.Admin, &l)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -207,6 +208,25 @@ func (c *Cluster) Snapshot(ctx context.Context, topics ...string) (health.Offset
 	c.refuseDeposed(l.Stable)
 	return l, nil
 }
+
+// Refresh is like Snapshot, given the last one of the same topics. While nothing is written, and no transaction is
+// open, it need not ask for the last stable offsets.
+func (c *Cluster) Refresh(
+	ctx context.Context, last health.OffsetSnapshot, topics ...string,
+) (health.OffsetSnapshot, error) {
+	if now := time.Now(); last.AtRest {
+		ends, err := c.Admin.ListEndOffsets(ctx, topics...)
+		if c.refuseDeposed(ends); err == nil && sameOffsets(ends, last.Ends) {
+			last.Time = now
+			return last, nil
+		}
+	}
+	l, err := c.Snapshot(ctx, topics...)
+	l.AtRest = err == nil && l.Ends.Error() == nil && sameOffsets(l.Ends, last.Ends) && sameOffsets(l.Ends, l.Stable)
+	return l, err
+}
+
+func sameOffsets(a, b kadm.ListedOffsets) bool { return maps.EqualFunc(a, b, maps.Equal) }
 
 // refuseDeposed marks the offsets that come from a deposed leader as failed. With such an end offset, a task would
 // take a partition for idle although it has unread likes.

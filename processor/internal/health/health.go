@@ -125,6 +125,8 @@ type OffsetSnapshot struct {
 	// These two fields hold each partition's end offset and its last stable offset. An open transaction of any program
 	// can keep the last stable offset from advancing.
 	Ends, Stable kadm.ListedOffsets
+	// AtRest is set if no transaction is open, and nothing has changed since the snapshot before.
+	AtRest bool
 }
 
 // OffsetOf returns a partition's offset, and whether the brokers have reported

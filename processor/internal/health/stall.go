@@ -45,7 +45,7 @@ type Stall struct {
 	done   time.Time
 	judged bool      // whether upTo was called; if not, the field done holds the time when the task was assigned
 	waits  *Upstream // the ingestion partition that COUNT waits for; nil if it waits for none
-	// watermark is the committed watermark in PARTITION, and the frontier in
+	// watermark is the watermark up to which PARTITION has nothing to commit, or the frontier of
 	// COUNT; zero until there is one.
 	watermark time.Time
 

@@ -137,14 +137,16 @@ const lookTimeout = 3 * time.Second
 // snapshot requests the offsets from the brokers. It returns an error if no broker answers. The
 // last argument points to the average duration of successful calls, which this method updates.
 // A high average extends the timeout, so that a broker that is far away does not seem absent.
-func (g *Groups) snapshot(ctx context.Context, usual *time.Duration) (health.OffsetSnapshot, error) {
+func (g *Groups) snapshot(
+	ctx context.Context, last health.OffsetSnapshot, usual *time.Duration,
+) (health.OffsetSnapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookTimeout+*usual*2, health.RequestTimeout))
 	defer cancel()
 	var names []string
 	for _, s := range g.Stages {
 		names = append(names, s.Describe().Topic, s.Describe().Positions)
 	}
-	l, err := g.Env.Kafka.Snapshot(ctx, names...)
+	l, err := g.Env.Kafka.Refresh(ctx, last, names...)
 	if err == nil && ctx.Err() == nil && l.Ends.Error() == nil {
 		*usual += (time.Since(l.Time) - *usual) / 4
 	}
@@ -159,10 +161,11 @@ const awayAfter = 10 * time.Second
 func (g *Groups) watch(ctx context.Context, members []*member, fatal chan<- error) {
 	var outage health.Reminder
 	var usual time.Duration
+	var last health.OffsetSnapshot
 	answered := time.Now()
 	for {
-		l, err := g.snapshot(ctx, &usual)
-		if ctx.Err() != nil {
+		l, err := g.snapshot(ctx, last, &usual)
+		if last = l; ctx.Err() != nil {
 			return
 		}
 		if err == nil {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -23,9 +23,9 @@ const (
 	// offsetsInterval is the time between two commits of the group's offsets while
 	// the offsets change. Tools that measure lag read the offsets, and gateways use them to decide
 	// whether counts are fresh. Unchanged offsets are committed again after offsetsAgain, in
-	// case they were reset.
+	// case Kafka has lost them.
 	offsetsInterval = 500 * time.Millisecond
-	offsetsAgain    = 5 * time.Second
+	offsetsAgain    = time.Minute
 )
 
 // offsets returns the next offset of each task that no other process has taken over.
@@ -123,22 +123,34 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	return err
 }
 
-// run commits the offsets whenever they have changed. It also repeats the commit of unchanged offsets, once per
-// offsetsAgain. It returns when ctx is done.
+// changingNotes returns the notes that can change while the offsets do not.
+func (m *member) changingNotes() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var all strings.Builder
+	for _, t := range m.tasksOf() {
+		all.WriteString(taskNote(t) + t.Losses.Notes() + ";")
+	}
+	return all.String()
+}
+
+// run commits the offsets whenever they, their notes or the group have changed, and otherwise once per offsetsAgain.
+// It returns when ctx is done.
 func (m *member) run(ctx context.Context) {
-	var last map[int32]int64 // the offsets that were committed last
-	var at time.Time         // when that was
+	var last string  // describes the last commit
+	var at time.Time // when that was
 	for wait.Sleep(ctx, offsetsInterval) {
-		now := m.offsets()
-		if maps.Equal(now, last) && time.Since(at) < offsetsAgain {
+		offsets := m.offsets()
+		id, generation := m.cl.GroupMetadata()
+		now := fmt.Sprint(id, generation, offsets, m.changingNotes())
+		if now == last && time.Since(at) < offsetsAgain {
 			continue
 		}
-		if err := m.commitOffsets(ctx, now); err != nil {
+		if err := m.commitOffsets(ctx, offsets); err != nil {
 			if ctx.Err() == nil {
 				m.env.Log.Debug("cannot commit offsets", "group", m.info.ConsumerGroup, "err", err)
 			}
-			last = nil
-			continue
+			now = ""
 		}
 		last, at = now, time.Now()
 	}

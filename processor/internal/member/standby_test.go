@@ -196,7 +196,7 @@ func TestStandbysPassAnUnreadableLastBatch(t *testing.T) {
 		fault := f.cluster.Fault(kfake.Fault{
 			Keys: []kmsg.Key{kmsg.InitProducerID, kmsg.EndTxn}, Err: kerr.TransactionalIDAuthorizationFailed, Count: -1,
 		})
-		time.Sleep(15 * time.Second)
+		time.Sleep(f.cfg.Pane + 15*time.Second) // until each task has tried, and its transaction has timed out
 		for _, topic := range []string{f.cfg.Topics.Positions, f.cfg.Topics.Changelog} {
 			for p := range int32(3) {
 				pipelinetest.NoGzip.Produce(t, cl, topic, p)

@@ -41,6 +41,7 @@ type partitionRun struct {
 	position  *kgo.Record // position record of the transaction under way, or else of the previous transaction
 	next      int64       // the next ingestion offset according to that record
 	txnBegan  time.Time   // when the transaction began
+	txnEnded  time.Time   // when the previous one ended
 	upTo      time.Time   // all records from before this instant are in this transaction or an earlier one
 	watermark time.Time   // the watermark in the position record
 	sums      int         // how many sums the transaction writes
@@ -66,7 +67,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		if r.txnDone == nil && (r.combiner.Dirty() || len(r.dead) > 0) {
+		if r.txnDone == nil && r.due() {
 			beat := commit.NextBeat(r.txnBegan, r.Tempo.Interval(r.stage.CommitInterval))
 			if wait := time.Until(beat); wait <= 0 || r.full() {
 				if err := r.CheckHold(); err != nil {
@@ -100,8 +101,9 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 				r.caughtUpAt = e
 			}
 			r.advanceWatermark()
-			if r.txnDone == nil && !r.combiner.Dirty() && len(r.dead) == 0 && !r.caughtUpTo.IsZero() {
+			if r.txnDone == nil && !r.due() && !r.caughtUpTo.IsZero() {
 				r.Stall.DoneUpTo(r.caughtUpTo, nil)
+				r.Stall.Reached(r.Clock.ToOurs(time.UnixMilli(r.combiner.Position().Watermark)))
 			}
 			if at := r.caughtUpAt.Time; !at.IsZero() && len(r.rest) == 0 {
 				r.sub.Expect(at)
@@ -111,6 +113,28 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 			return r.finish(ctx)
 		}
 	}
+}
+
+// due reports whether the task has to commit. Without likes, that is once a pane.
+func (r *partitionRun) due() bool {
+	return r.combiner.Due() || len(r.dead) > 0 || r.combiner.Dirty() && !r.lastCommitStands()
+}
+
+// lastCommitStands reports whether this attempt has committed, and the end offsets show no sign that it was fenced
+// since, or that Kafka has lost its batches. Only another commit would bring either to light.
+func (r *partitionRun) lastCommitStands() bool {
+	l := r.Kafka.LastSnapshot.Load()
+	if r.position == nil || l == nil || !l.Time.After(r.txnEnded) {
+		return r.position != nil
+	}
+	for p := range int32(r.RepartitionPartitions) {
+		last, _ := r.producer.Records.To(r.Topics.Repartition, p).Last()
+		if end, ok := health.OffsetOf(l.Ends, r.Topics.Repartition, p); ok && end <= last {
+			return false
+		}
+	}
+	end, ok := health.OffsetOf(l.Ends, r.Topics.Positions, r.Partition)
+	return !ok || end == r.position.Offset+2 // the position, and its transaction's marker
 }
 
 // full reports whether the task must commit before it adds more records.
@@ -238,7 +262,7 @@ func (r *partitionRun) commit(ctx context.Context) {
 
 // finishTxn handles the result of a transaction.
 func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
-	r.txnDone = nil
+	r.txnDone, r.txnEnded = nil, time.Now()
 	r.Size.Done(r.sums, r.txnBytes, time.Since(r.txnBegan), err != nil)
 	r.combiner.Limit(r.Size.Records())
 	if err != nil {
