@@ -13,7 +13,7 @@
 //	DELETE [/{stage}]/viewers/{viewer}/likes/{video}
 //	                                     202, the same: the viewer likes it no more
 //	DELETE [/{stage}]/viewers/{viewer}   202, the same: erases the viewer
-//	POST   [/{stage}]/guests             200 {"token":"…"}: a new guest's token, or a renewed one
+//	POST   [/{stage}]/guests             200 {"token":"…"}: a guest's token; with a secret and a like, also a receipt
 //	GET    /healthz, /                   200, even without Kafka
 //	OPTIONS                              204, also as a CORS preflight
 //

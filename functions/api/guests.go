@@ -1,20 +1,30 @@
 package api
 
 import (
+	"bytes"
+	"errors"
+	"fmt"
 	"net/http"
+	"regexp"
 	"strconv"
 	"time"
 
+	"distributed-counter/functions/internal/rawjson"
+	"distributed-counter/internal/auth"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
+	"distributed-counter/likes"
 )
 
 // guestAnswer is the answer to POST /guests.
 type guestAnswer struct {
-	Token string `json:"token"`
+	Token   string `json:"token"`
+	Receipt string `json:"receipt,omitempty"` // of the request's like
 }
 
-// serveGuest answers with the token of a new guest, or renews the token of the guest who asks.
+// serveGuest answers with a token for the guest whose secret or token the request has, or else for a new guest.
+// If the request has a like, it answers once that is durable.
 func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", private)
 	if !a.access.guests {
@@ -24,15 +34,28 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := readBody(w, r); err != nil {
+	var body bytes.Buffer
+	if err := readBody(&body, w, r); err != nil {
 		return err
 	}
-	// The token comes first, so that attempts while the secret cannot be read do not use up the limit.
-	token, err := a.access.verifier.GuestToken(r.Context(), caller)
-	if err != nil {
+	guest, video, err := parseGuest(body.Bytes())
+	switch {
+	case err != nil:
+		return problem.New(http.StatusBadRequest,
+			err.Error()+`: send {"secret":"…","like":"cat"}, where like may be left out, or no body`)
+	case guest == "":
+		guest = auth.GuestFor(caller)
+	case video != nil:
+		if err := a.checkListed(video); err != nil {
+			return err
+		}
+	}
+	// The token comes first, so that attempts while the site's secret cannot be read do not use up the limit.
+	var answer guestAnswer
+	if answer.Token, err = a.access.verifier.GuestToken(r.Context(), guest); err != nil {
 		return err
 	}
-	if limiter := a.access.newGuests; limiter != nil && caller.Server == "" && !a.access.verifier.IsGuest(caller) {
+	if limiter := a.access.newGuests; limiter != nil && caller.Server == "" && caller.Viewer != guest {
 		if wait := limiter.Take(remote.Address(r, a.access.addressHeader)); wait > 0 {
 			seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 			w.Header().Set("Retry-After", seconds)
@@ -40,6 +63,47 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 				"this address has made too many guests (COUNTER_GUESTS_PER_HOUR): try again in "+seconds+" s")
 		}
 	}
-	problem.WriteJSON(w, r, http.StatusOK, guestAnswer{token})
+	if video != nil {
+		answer.Receipt, err = a.storeIntent(r, pairs.Intent{Op: pairs.Like, Viewer: guest, Video: string(video)})
+		if err != nil {
+			return err
+		}
+	}
+	problem.WriteJSON(w, r, http.StatusOK, answer)
 	return nil
+}
+
+// guestMember finds a secret or a like in JSON, and also in a form or in broken JSON, which must not be ignored.
+var guestMember = regexp.MustCompile(`(?i)\b(secret|like)\W*[:=]`)
+
+// parseGuest returns the guest and the liked video of a body. It ignores a body that names neither, since clients
+// may send any body for a new guest.
+func parseGuest(body []byte) (guest string, video []byte, err error) {
+	if !guestMember.Match(bytes.ReplaceAll(body, []byte{0}, nil)) { // UTF-16 has zeros between the letters
+		return "", nil, nil
+	}
+	if body, err = decodeJSON(body); err != nil {
+		return "", nil, err
+	}
+	var secret []byte
+	err = rawjson.Members(body, func(name, value []byte) (err error) {
+		switch string(name) {
+		case "secret":
+			secret, err = rawjson.String(value)
+		case "like":
+			if video, err = rawjson.StringOrInteger(value); err == nil {
+				err = likes.CheckAddressableID(video)
+			}
+		default:
+			err = errors.New("the body has no such member")
+		}
+		if err != nil {
+			return fmt.Errorf("%.40q: %w", name, err)
+		}
+		return nil
+	})
+	if err == nil {
+		guest, err = auth.GuestOf(string(secret))
+	}
+	return guest, video, err
 }

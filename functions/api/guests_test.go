@@ -70,3 +70,68 @@ func TestGuests(t *testing.T) {
 		expect(429, "POST", "/guests")
 	})
 }
+
+func withSecret(more string) string {
+	return `{"secret":"0123456789abcdef0123456789abcdef"` + more + "}"
+}
+
+// secretsGuest is the guest of [withSecret]. Likes are stored under it, so it must never change.
+const secretsGuest = "guest:3eb1bd439947eb762998e566ccc2e099"
+
+type admission struct {
+	Status                 int
+	Token, Receipt, Viewer string
+}
+
+func (w *world) admit(body string, headers ...string) admission {
+	got := serve(w.api, request("POST", "/guests", body, headers...))
+	var a admission
+	json.Unmarshal(got.Body.Bytes(), &a)
+	json.Unmarshal(serve(w.api, request("GET", "/whoami", "", "Authorization", "Bearer "+a.Token)).Body.Bytes(), &a)
+	a.Status = got.Code
+	return a
+}
+
+func TestASecretIsAlwaysTheSameGuest(t *testing.T) {
+	for _, site := range []string{"s", "t"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, func(c *api.Config) { withGuests(3)(c); c.Auth.Secret = strings.Repeat(site, 32) })
+			if got := w.admit(withSecret(`,"like":"cat"`)); got.Status != 503 {
+				t.Errorf("a like without Kafka: got %+v, want 503", got)
+			}
+			w.start(topic, viewersOn.Intents)
+			time.Sleep(time.Second) // until the API tries Kafka again
+			first, other := w.admit(withSecret(`,"like":42`)), w.admit("")
+			if first.Viewer != secretsGuest || first.Receipt == "" {
+				t.Errorf("got %+v, want %s and a receipt", first, secretsGuest)
+			}
+			// The limit is used up, and only the guest's own token is exempt.
+			if got := w.admit(withSecret(""), "Authorization", "Bearer "+other.Token); got.Status != 429 {
+				t.Errorf("with another guest's token: got %+v, want 429", got)
+			}
+			got := w.admit(withSecret(""), "Authorization", "Bearer "+first.Token)
+			if got.Viewer != secretsGuest || got.Receipt != "" {
+				t.Errorf("the renewal: got %+v, want %s and no receipt", got, secretsGuest)
+			}
+		})
+	}
+}
+
+func TestBodiesOfGuests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *api.Config) { withGuests(0)(c); c.ListedOnly = true })
+		for status, bodies := range map[int][]string{
+			200: {"{}", "null", "hello", `{"from":"like-button"}`, "\ufeff" + withSecret("")},
+			400: {`{"like":"cat"}`, `{"secret":null}`, "secret=" + strings.Repeat("a", 32), withSecret(","),
+				strings.ToUpper(withSecret("")), withSecret(`,"video":"cat"`), withSecret(`,"like":""`),
+				withSecret(`,"like":"\ud83d"`), withSecret(`,"like":"a","like":"b"`)},
+			404: {withSecret(`,"like":"not listed"`)},
+		} {
+			for _, body := range bodies {
+				if got := w.admit(body); got.Status != status {
+					t.Errorf("%s: got %+v, want %d", body, got, status)
+				}
+			}
+		}
+	})
+}

@@ -36,7 +36,7 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 	if err != nil {
 		return err
 	}
-	if err := readBody(w, r); err != nil {
+	if err := readBody(io.Discard, w, r); err != nil {
 		return err
 	}
 	count := int64(1)
@@ -163,17 +163,17 @@ var errLikeTooLarge = problem.New(http.StatusRequestEntityTooLarge,
 	fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
 		maxBody))
 
-// readBody reads and discards a body of up to [maxBody] bytes, since a connection can be reused
+// readBody copies a body of up to [maxBody] bytes. Even an ignored body is read, since a connection can be reused
 // only once a request has been read completely. The content type is ignored, because
 // navigator.sendBeacon can send any type, and some tools send a type without a body.
-func readBody(w http.ResponseWriter, r *http.Request) error {
+func readBody(to io.Writer, w http.ResponseWriter, r *http.Request) error {
 	if r.ContentLength > maxBody {
 		return errLikeTooLarge
 	}
 	if r.Body == nil || r.Body == http.NoBody {
 		return nil
 	}
-	_, err := io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, maxBody))
+	_, err := io.Copy(to, http.MaxBytesReader(w, r.Body, maxBody))
 	var limit *http.MaxBytesError
 	switch {
 	case errors.As(err, &limit):

@@ -39,7 +39,7 @@ func TestReference(t *testing.T) {
 			path, _, _ = strings.Cut(path, "?")
 			method = strings.ToLower(method)
 			operation := reference.API()["paths"].(map[string]any)[path].(map[string]any)[method].(map[string]any)
-			if operation["requestBody"] != nil && answer.Code == 200 {
+			if operation["requestBody"] != nil && body != "" && answer.Code == 200 {
 				if err := document.Check(body, "paths", path, method, "requestBody", "content", "application/json", "schema"); err != nil {
 					t.Errorf("%s %s accepted a body that is not described: %v", method, path, err)
 				}
@@ -108,7 +108,8 @@ func TestReference(t *testing.T) {
 		check("POST", "/guests", "", "Authorization", "Bearer wrong")
 		check("POST", "/guests", "", "Origin", "https://foreign.example")
 		check("POST", "/guests", strings.Repeat(" ", 64<<10+1))
-		check("POST", "/guests", "")
+		check("POST", "/guests", `{"secret":"short"}`)
+		check("POST", "/guests", withSecret(""))
 		check("POST", "/guests", "")
 		w = newWorld(t, func(c *api.Config) {
 			c.Auth.Guests, c.Auth.ReadSecret = true, func(context.Context) (string, error) { return "", io.EOF }

@@ -3,6 +3,7 @@ package api
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"sync"
@@ -75,40 +76,54 @@ func (a *API) viewerResource(segments []string) resource {
 			"and write a slash within an id as %2F"+hint)}
 }
 
+var errViewersOff = problem.New(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
+
 // serveIntent stores the intent of a request, and answers 202 once it is durable.
 func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []string) error {
 	w.Header().Set("Cache-Control", private)
 	if a.intents == nil {
-		return problem.New(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
+		return errViewersOff
 	}
 	intent, err := a.intentOf(r, segments)
 	if err != nil {
 		return err
 	}
-	if err := readBody(w, r); err != nil {
+	if err := readBody(io.Discard, w, r); err != nil {
 		return err
+	}
+	receipt, err := a.storeIntent(r, intent)
+	if err != nil {
+		return err
+	}
+	problem.WriteJSON(w, r, http.StatusAccepted, intentAnswer{receipt})
+	return nil
+}
+
+// storeIntent returns an intent's receipt once it is durable.
+func (a *API) storeIntent(r *http.Request, intent pairs.Intent) (string, error) {
+	if a.intents == nil {
+		return "", errViewersOff
 	}
 	p, err := a.intents.open()
 	if err != nil {
-		return err
+		return "", err
 	}
 	record := &kgo.Record{Topic: p.cfg.Topic, Key: []byte(intent.Viewer), Value: intent.AppendValue(nil)}
 	before := a.intents.mark(p)
 	failed, err := a.produce(r, p, &a.intents.inFlight, []*kgo.Record{record})
 	switch {
 	case err != nil:
-		return err
+		return "", err
 	case len(failed) > 0:
-		return intentUnavailable(failed[0].err)
+		return "", intentUnavailable(failed[0].err)
 	case record.Offset < 0: // a broker may confirm a retry without saying where the first try went
-		return intentUnavailable(errDeadline)
+		return "", intentUnavailable(errDeadline)
 	}
 	receipt, err := before.receipt(r.Context(), record)
 	if err != nil {
-		return intentUnavailable(err)
+		return "", intentUnavailable(err)
 	}
-	problem.WriteJSON(w, r, http.StatusAccepted, intentAnswer{receipt.String()})
-	return nil
+	return receipt.String(), nil
 }
 
 // intentAnswer is the body of a 202.

@@ -3,7 +3,10 @@ package auth
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/hex"
+	"errors"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -22,24 +25,38 @@ const (
 
 func isGuestID(viewer string) bool { return strings.HasPrefix(viewer, guestPrefix) }
 
-// IsGuest reports whether the caller has a guest's token.
-func (v *Verifier) IsGuest(c Caller) bool { return isGuestID(c.Viewer) && v.tokens.guests }
+var guestSecret = regexp.MustCompile(`^[\w+/=-]+$`)
 
-// GuestToken returns a fresh token for the caller if that is a guest, and otherwise for a new guest. It needs
-// [Config.Guests]. The error is a [Refusal] if the secret cannot be read.
-func (v *Verifier) GuestToken(ctx context.Context, c Caller) (string, error) {
+// GuestOf returns the id of the guest who has made a secret. Browsers keep their secrets, so the hash must never
+// change, and must not depend on the site's secret.
+func GuestOf(secret string) (string, error) {
+	if len(secret) < 32 || len(secret) > 128 || !guestSecret.MatchString(secret) {
+		return "", errors.New("a guest's secret must be 32 to 128 random characters of hex or base64")
+	}
+	hash := sha256.Sum256([]byte(secret))
+	return guestPrefix + hex.EncodeToString(hash[:16]), nil
+}
+
+// GuestFor returns the caller's id if that is a guest, and otherwise the id of a new guest. It needs
+// [Config.Guests], without which any token may have such an id.
+func GuestFor(c Caller) string {
+	if isGuestID(c.Viewer) {
+		return c.Viewer
+	}
+	var id [16]byte
+	rand.Read(id[:])
+	return guestPrefix + hex.EncodeToString(id[:])
+}
+
+// GuestToken returns a fresh token for a guest. It needs [Config.Guests]. The error is a [Refusal] if the site's
+// secret cannot be read.
+func (v *Verifier) GuestToken(ctx context.Context, guest string) (string, error) {
 	now, ring := time.Now(), v.tokens.site.keys
 	secrets := ring.current(ctx, now)
 	if secrets == nil {
 		if secrets, _ = ring.renewed(ctx); secrets == nil {
 			return "", errNoKeys
 		}
-	}
-	guest := c.Viewer
-	if !v.IsGuest(c) {
-		var id [16]byte
-		rand.Read(id[:])
-		guest = guestPrefix + hex.EncodeToString(id[:])
 	}
 	return sign(secrets.keys[0].Key,
 		map[string]any{"iss": guestIssuer, "aud": guestIssuer, "sub": guest, "exp": now.Add(guestLife).Unix()})

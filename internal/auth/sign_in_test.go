@@ -80,7 +80,7 @@ func TestTheKeyDecidesTheIssuer(t *testing.T) {
 // admit returns the header and the caller of a guest.
 func admit(t *testing.T, v *auth.Verifier, c auth.Caller) (string, auth.Caller) {
 	r := httptest.NewRequest("GET", "/", nil)
-	r.Header.Set("Authorization", "Bearer "+must(v.GuestToken(t.Context(), c)))
+	r.Header.Set("Authorization", "Bearer "+must(v.GuestToken(t.Context(), auth.GuestFor(c))))
 	return r.Header.Get("Authorization"), must(v.Identify(r))
 }
 

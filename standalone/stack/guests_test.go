@@ -1,6 +1,9 @@
 package stack_test
 
 import (
+	"encoding/json"
+	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -17,11 +20,21 @@ var guests = []string{"COUNTER_GUESTS=on", "COUNTER_GUESTS_PER_HOUR=1"}
 // host:port/stage.
 func visitAsGuest(t *testing.T, s settings.Settings, at *stack.Place, api string) {
 	guest := &visitor{t: t, at: at, api: api}
-	for range 2 { // the second request renews
-		var answer struct{ Token string }
-		guest.send("POST", api+"/guests", 200, &answer)
-		guest.token = answer.Token
+	first, err := http.Post("http://"+api+"/guests", "text/plain;charset=UTF-8",
+		strings.NewReader(`{"secret":"0123456789abcdef0123456789abcdef","like":"é/猫"}`))
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer first.Body.Close()
+	var answer struct{ Token, Receipt, Detail string }
+	if err := json.NewDecoder(first.Body).Decode(&answer); err != nil || answer.Receipt == "" {
+		t.Fatalf("the first like: %s %+v, error %v; want a receipt", first.Status, answer, err)
+	}
+	guest.token, guest.receipt = answer.Token, answer.Receipt
+	guest.send("POST", api+"/guests", 200, &answer) // renews
+	guest.token = answer.Token
+	guest.likes("é/猫")
+	guest.write("DELETE", "/likes/"+url.PathEscape("é/猫"))
 	(&visitor{t: t}).send("POST", api+"/guests", 429, new(any))
 	var caller struct{ Viewer string }
 	if guest.send("GET", at.Page+"/whoami", 200, &caller); !strings.HasPrefix(caller.Viewer, "guest:") {
