@@ -31,7 +31,7 @@ nightly:
   timeout: 90m
   rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}, {if: $CI_COMMIT_TAG =~ /^v\d/}]
   parallel:
-    matrix: [{STEP: [tests, nocgo, clients, platform, fresh, kafka, upgrade, release, one-server]}] # one-server needs a privileged runner
+    matrix: [{STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, upgrade, release, one-server]}] # one-server needs a privileged runner
   script: [.ci/run test-nightly "STEPS=$STEP"]
 
 # These steps need a runner with the shell executor, Docker, kind, kubectl, Go, Node.js and micromamba. They run only if

@@ -204,7 +204,7 @@ test-clients: deps ## third-party Socket.IO and Kafka clients, from their regist
 	@scripts/test/provider.sh
 
 .PHONY: test-web
-test-web: build ## the page: unit tests, then Chromium against the real programs: about seven minutes
+test-web: build ## the page: unit tests, then browsers against the real programs: about eight minutes
 	@scripts/build/web.sh test
 
 .PHONY: check-web

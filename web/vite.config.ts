@@ -48,6 +48,7 @@ export default defineConfig({
     proxy: {
       '/socket.io': { target: gateway, ws: true },
       '/config.json': gateway,
+      '/totals': gateway,
       '/videos': gateway,
       '/viewers': gateway,
     },

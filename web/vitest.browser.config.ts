@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
 
-// These tests run Chromium against the real gateway, API and processor. They mostly wait for windows to
+// These tests run browsers against the real gateway, API and processor. They mostly wait for windows to
 // close, so two files run at a time, with three concurrent tests in each. Each test has its own API and gateway.
 export default defineConfig({
   test: {

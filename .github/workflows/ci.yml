@@ -45,10 +45,10 @@ jobs:
     timeout-minutes: 90
     strategy:
       fail-fast: false
-      matrix: {STEP: [tests, nocgo, clients, platform, fresh, kafka, upgrade, release, one-server]}
+      matrix: {STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, upgrade, release, one-server]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # the steps fresh and upgrade need the history
+        with: {persist-credentials: false, fetch-depth: 0} # the steps browsers, fresh and upgrade need the history
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
 
   # These steps need Docker, so they run on the machine itself, which also has kind, kubectl, Go, Node.js and conda.

@@ -5,7 +5,8 @@
 #   scripts/build/web.sh start    starts the development server, which expects a gateway at http://localhost:8000
 #   scripts/build/web.sh build    rebuilds web/dist, which is committed
 #   scripts/build/web.sh check    fails if web/dist differs from a fresh build
-#   scripts/build/web.sh test     runs the unit tests, then tests the page in Chromium against the programs in dist/
+#   scripts/build/web.sh test     runs the unit tests, then tests the page in browsers against the programs in dist/
+#   scripts/build/web.sh browsers runs every test of the elements in all three browsers; it needs the git history
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -18,13 +19,19 @@ tool() {
   "$node" "node_modules/${at[$1]}" "${@:2}"
 }
 
-need_chromium() {
-  [ -z "${CHROMIUM:-}" ] || return 0
-  [ ! -x /usr/bin/chromium ] || return 0
-  is_debian || die "Chromium is missing: name one with CHROMIUM=/path/to/chromium"
-  become_root || die "Chromium is missing, and only root can install software: apt-get install chromium"
-  apt_update || die "apt-get update failed: see above"
-  apt_install chromium || die "apt-get could not install chromium: see above"
+need_browsers() {
+  local missing=()
+  command -v "${CHROMIUM:-/usr/bin/chromium}" >/dev/null || missing+=(chromium)
+  command -v "${FIREFOX:-/usr/bin/firefox-esr}" >/dev/null || missing+=(firefox-esr)
+  command -v WebKitWebDriver >/dev/null || missing+=(webkit2gtk-driver)
+  command -v Xvfb >/dev/null || missing+=(xvfb)
+  [ ${#missing[@]} != 0 ] || return 0
+  if is_debian && become_root && apt_update && apt_install "${missing[@]}"; then return 0; fi
+  if [ "${missing[0]}" = chromium ] || [ -n "${CI:-}${BROWSERS:-}" ]; then
+    die "browsers are missing: apt-get install ${missing[*]}, or name your own with CHROMIUM=PATH and FIREFOX=PATH"
+  fi
+  say "testing only in Chromium, because these packages are missing: ${missing[*]}"
+  export BROWSERS=chromium
 }
 
 build() {
@@ -49,10 +56,15 @@ case ${1:-} in
   build) build dist ;;
   check) check ;;
   test)
-    need_chromium
+    need_browsers
     tool tsc --noEmit
     tool vitest run
     tool vitest run --config vitest.browser.config.ts
     ;;
-  *) die "usage: scripts/build/web.sh start | build | check | test" ;;
+  browsers)
+    export BROWSERS=all
+    need_browsers
+    tool vitest run --config vitest.browser.config.ts browser/elements
+    ;;
+  *) die "usage: scripts/build/web.sh start | build | check | test | browsers" ;;
 esac

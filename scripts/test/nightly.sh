@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-steps=(tests nocgo clients platform fresh kafka upgrade release one-server containers kubernetes simulate fuzz kafka-long soak)
+steps=(tests nocgo clients browsers platform fresh kafka upgrade release one-server containers kubernetes simulate fuzz kafka-long soak)
 
 # run STEP
 run() {
@@ -17,6 +17,7 @@ run() {
     tests) RAPID_SEED=0 make test-all ;; # with the slow tests, and with new cases for the property tests
     nocgo) scripts/test/check-nocgo.sh ;;
     clients) make test-clients ;;
+    browsers) make build && scripts/build/web.sh browsers ;;
     platform) make check-platform ;;
     fresh) # All of these packages except ./likes use other code if cgo is off.
       STORE=auto PKG="./likes ./processor/state ./standalone/stack" scripts/test/try-fresh.sh pure ;;

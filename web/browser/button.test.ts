@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import { build } from 'vite'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { bundle } from './bundle'
 import { axeFindings } from './checks'
 import { freePorts, Program } from './program'
 import { card, eventually, ready, total } from './sight'
@@ -89,7 +89,6 @@ test.sequential('on a dark phone without storage, the page likes, and shows a fa
 })
 
 test.sequential('in React, the hook and a translated element share a viewer, who lists and erases likes', async () => {
-  const entry = new URL('app.js', import.meta.url).pathname
   const app = `
     import { createElement as h, StrictMode } from 'react'
     import { createRoot } from 'react-dom/client'
@@ -101,15 +100,9 @@ test.sequential('in React, the hook and a translated element share a viewer, who
       return h('button', { id: 'own', onClick: toggle }, liked + ' ' + total)
     }
     createRoot(document.body).render(h(StrictMode, null, h(Own), h('like-button', { video: 42, viewer, label: 'Mag ich' })))`
-  const built = await build({
-    configFile: false,
-    logLevel: 'error',
-    plugins: [{ name: 'app', resolveId: (id) => (id === entry ? id : null), load: (id) => (id === entry ? app : null) }],
-    build: { write: false, minify: false, rollupOptions: { input: entry } },
-  })
   const page = await open()
   await page.goto(`${origin}/licences.txt`) // any document of the gateway's origin
-  await page.evaluate(`(() => { ${(built as { output: { code: string }[] }).output[0]!.code} })()`)
+  await page.evaluate(`(() => { ${await bundle(app)} })()`)
   const own = () => page.locator('#own').innerText()
   await eventually(own).toBe('false 0')
   await page.locator('#own').click()

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
-import { build } from 'vite'
 import { expect } from 'vitest'
+import { bundle } from './bundle'
 import { eventually } from './sight'
 import { storiesWith } from './story'
 import type { Place } from './world'
@@ -42,7 +42,7 @@ test('two gateways on one page: each element uses the gateway whose script prece
   const asked = new Set<string>()
   page.on('request', (request) => {
     const { origin, pathname, searchParams } = new URL(request.url())
-    if (pathname === '/videos/likes') asked.add(`${origin} ${searchParams.get('ids')}`)
+    if (pathname === '/totals') asked.add(`${origin} ${searchParams.get('ids')}`)
   })
   const noise: string[] = []
   page.on('pageerror', (error) => noise.push(error.message))
@@ -58,7 +58,7 @@ test('two gateways on one page: each element uses the gateway whose script prece
 
 test('if the event stream is blocked, the elements still show new likes', async ({ here }) => {
   const page = await here.open()
-  await page.route('**/videos/likes/stream?*', (route) => route.abort())
+  await page.route('**/totals/stream?*', (route) => route.abort())
   await visitExample(page, here)
   await eventually(() => shown(page, here.ids[0]!)).toBe('0 likes')
   await here.like(here.ids[0]!, 3)
@@ -71,8 +71,8 @@ test('if the event stream is blocked, the elements still show new likes', async 
 const app = (gateway: string, ids: readonly string[]) => `
   import { createElement } from 'react'
   import { createRoot } from 'react-dom/client'
-  import { LikeCounter } from 'client/index'
-  import { LikeCounterContext, useLikes, useTrending } from 'client/react'
+  import { LikeCounter } from '../client/src/index'
+  import { LikeCounterContext, useLikes, useTrending } from '../client/src/react'
   const counter = new LikeCounter('${gateway}')
   const Sum = () => useLikes(${JSON.stringify(ids)}).map((likes) => likes?.total ?? '?').join(' + ')
   const Most = () => {
@@ -83,16 +83,8 @@ const app = (gateway: string, ids: readonly string[]) => `
   root.render(createElement(LikeCounterContext.Provider, { value: counter }, createElement(Sum), createElement(Most)))`
 
 test('a page in React draws the likes of several videos, and the most liked ones', async ({ here }) => {
-  const built = await build({
-    configFile: false,
-    logLevel: 'error',
-    resolve: { alias: { client: new URL('../client/src', import.meta.url).pathname } },
-    plugins: [{ name: 'app', resolveId: (id) => (id === 'app' ? id : null), load: (id) => (id === 'app' ? app(here.origin, here.ids) : null) }],
-    build: { write: false, rollupOptions: { input: 'app' } },
-  })
-  const [bundle] = (built as { output: { code: string }[] }).output
   const page = await here.open()
-  await page.goto(await here.site('<!doctype html><body></body><script type="module" src="/app.js"></script>', bundle!.code))
+  await page.goto(await here.site('<!doctype html><body></body><script type="module" src="/app.js"></script>', await bundle(app(here.origin, here.ids))))
   await eventually(() => page.locator('body').innerText()).toBe('0 + 0')
   await here.like(here.ids[1]!, 2)
   await eventually(() => page.locator('body').innerText()).toBe('0 + 2, trending')

@@ -1,14 +1,11 @@
 import { createServer, request, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
-import { compile } from 'svelte/compiler'
-import { build } from 'vite'
 import { afterAll, expect } from 'vitest'
 import { eventually } from './sight'
 import { storiesWith } from './story'
-import type { Place } from './world'
 
-// These tests put <like-counter> into difficult surroundings: strict pages, frameworks, frames and a broken network.
+// These tests put <like-counter> into difficult surroundings: strict pages, frames and a broken network.
 
 const test = storiesWith(2)
 
@@ -51,81 +48,6 @@ test('on a strict page, ids that are paths or have commas are counted, and a bad
   expect(await page.locator('like-counter[error]').getAttribute('error')).toMatch(/131 bytes.*128/)
   expect(logged).toEqual([expect.stringMatching(/131 bytes/)])
   expect(await page.locator('svg path').first().evaluate((e) => getComputedStyle(e).fill)).toBe('rgb(214, 51, 108)')
-})
-
-// Each app shows one element, binds a number to it, and offers `show` to change the id. It passes errors to `report`.
-const apps = {
-  react: `
-    import { createElement } from 'react'
-    import { createRoot } from 'react-dom/client'
-    const root = createRoot(document.querySelector('#app'))
-    window.show = (video) => root.render(createElement('like-counter', { video, gateway, onerror: report }))
-    show(first)`,
-  vue: `
-    import { createApp, ref } from 'vue/dist/vue.esm-bundler.js'
-    const id = ref(first)
-    window.show = (next) => void (id.value = next)
-    const template = '<like-counter :video="id" :gateway.prop="gateway" @error="report" />'
-    const app = createApp({ template, setup: () => ({ id, gateway, report }) })
-    app.config.compilerOptions.isCustomElement = (tag) => tag === 'like-counter'
-    app.mount('#app')`,
-  svelte: `
-    import { mount } from 'svelte'
-    ${compile(`
-      <script>let id = $state(first); window.show = (next) => void (id = next)</script>
-      <like-counter video={id} {gateway} onerror={report}></like-counter>`, { name: 'App' }).js.code}
-    mount(App, { target: document.querySelector('#app') })`,
-  angular: `
-    import '@angular/compiler'
-    import { Component, CUSTOM_ELEMENTS_SCHEMA, signal } from '@angular/core'
-    import { bootstrapApplication } from '@angular/platform-browser'
-    const id = signal(first)
-    window.show = (next) => id.set(next)
-    const template = '<like-counter [video]="id()" [gateway]="gateway" (error)="report($event)" />'
-    class App { id = id; gateway = gateway; report = report }
-    bootstrapApplication(Component({ selector: '#app', template, schemas: [CUSTOM_ELEMENTS_SCHEMA] })(App))`,
-}
-
-/** Bundles an app. It defines the element only when `define` is called. */
-async function bundle(app: string, here: Place, first: number): Promise<string> {
-  const entry = new URL('app.js', import.meta.url).pathname
-  const source = `
-    import { LikeCounterElement } from '../client/src/like-counter-element'
-    window.define = () => customElements.define('like-counter', LikeCounterElement)
-    if (location.search === '?defined') define()
-    const [gateway, first, report] = ['${here.origin}', ${first}, (event) => void (document.title = event.message)];
-    ${app}`
-  const built = await build({
-    configFile: false,
-    logLevel: 'error',
-    plugins: [{ name: 'app', resolveId: (id) => (id === entry ? id : null), load: (id) => (id === entry ? source : null) }],
-    build: { write: false, minify: false, rollupOptions: { input: entry } },
-  })
-  return (built as { output: { code: string }[] }).output[0]!.code
-}
-
-test('React, Vue, Svelte and Angular bind the element, whether it is defined before or after they draw', async ({ here }) => {
-  const first = 4711
-  await here.like(String(first), 2)
-  await here.like(here.ids[0]!, 1)
-  const page = await here.open()
-  for (const [name, app] of Object.entries(apps)) {
-    const html = `<!doctype html>${name}<div id="app"></div><script type="module" src="/app.js"></script>`
-    const site = await here.site(html, await bundle(app, here, first))
-    for (const defined of [true, false]) {
-      await page.goto(defined ? `${site}?defined` : site)
-      await page.locator('like-counter').waitFor({ state: 'attached' })
-      if (!defined) await page.evaluate('define()')
-      await eventually(() => shown(page)).toEqual(['2 likes'])
-      await page.evaluate('show("..")')
-      await eventually(() => page.title()).toMatch(/no URL can hold/)
-      await page.evaluate(`show('${here.ids[0]}')`)
-      await eventually(() => shown(page)).toEqual(['1 like'])
-      expect(await page.locator('like-counter[error]').count(), name).toBe(0)
-      await page.evaluate('show(undefined)')
-      await eventually(() => shown(page)).toEqual(['–'])
-    }
-  }
 })
 
 test('eight frames of an insecure page all update, and leave a connection free', async ({ here }) => {

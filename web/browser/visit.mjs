@@ -40,7 +40,7 @@ try {
   if (second) {
     const other = await open()
     await shows(other, `false ${first.split(' ')[1]}`)
-    await other.route('**/videos/likes?*', (route) => route.abort())
+    await other.route(/\/(totals|videos\/likes)\?/, (route) => route.abort())
     await guest.getByRole('button').click()
     await shows(guest, second)
     await shows(other, `false ${second.split(' ')[1]}`)

@@ -7,6 +7,7 @@ export type LikeCounterProps = {
   gateway?: string | URL | null | undefined
   total?: number | string | undefined
   compact?: boolean | undefined
+  live?: 'on' | 'off' | undefined
 }
 
 /** What a template can bind on <like-button>. */
@@ -20,6 +21,7 @@ export type LikeButtonProps = {
   label?: string | undefined
   subject?: string | undefined
   count?: 'on' | 'off' | undefined
+  live?: 'on' | 'off' | undefined
   'delayed-text'?: string | undefined
   'failed-text'?: string | undefined
   'refused-text'?: string | undefined

@@ -1,489 +1,138 @@
-import { counterOf as g } from "./like-counter.js";
-// client/src/heart.ts
-var ae = "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z", 
+// client/src/attempt.ts
+function uc(e) {
+	try {
+		return e();
+	} catch {}
+}
 // client/src/dom.ts
-oe = globalThis.HTMLElement ?? Object;
-function $(e, t) {
+var ec = globalThis.HTMLElement ?? Object;
+function e(e, t) {
+	let n = globalThis.customElements?.get(e);
+	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
+}
+function td(e, t, ...n) {
+	let r = uc(() => {
+		let e = new CSSStyleSheet();
+		return e.replaceSync(t), e;
+	});
+	r || n.push(Object.assign(document.createElement("style"), { textContent: t }));
+	let i = e.attachShadow({ mode: "open" });
+	i.append(...n), r && (i.adoptedStyleSheets = [r]);
+}
+function i(e, t) {
 	let n = document.createElement(e);
 	return n.setAttribute("part", t), n;
 }
-function i(e, t, n) {
+function a() {
+	let e = (e, t) => {
+		let n = document.createElementNS("http://www.w3.org/2000/svg", e);
+		for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
+		return n;
+	}, t = e("svg", {
+		part: "heart",
+		viewBox: "0 0 24 24",
+		width: "1em",
+		stroke: "currentColor",
+		"aria-hidden": "true"
+	});
+	return t.append(e("path", { d: "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z" })), t;
+}
+function o(e, t) {
+	for (let n of t) {
+		let t = Object.getOwnPropertyDescriptor(e, n);
+		t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
+	}
+}
+function s(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
 }
-var a = (e) => e !== null && e !== "false";
-function o(e) {
-	return e && (e.closest("[lang]")?.getAttribute("lang") ?? o(e.getRootNode().host));
+var c = (e) => e !== null && e !== "false", l = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? ""), ee = (e) => /^-?\d+$/.test(e ?? "") ? Number(e) : void 0;
+function te(e) {
+	return e && (e.closest("[lang]")?.getAttribute("lang") ?? te(e.getRootNode().host));
 }
-var s = /* @__PURE__ */ new WeakMap(), c, l = /* @__PURE__ */ new Set(), u = 1e4, 
-// client/src/like-button-element.ts
-d = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0 1em 0 .8em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:hover{border-color:currentColor}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;top:100%;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none}@supports(position-try-fallbacks:flip-block){button{anchor-name:--like}[part=message]{position:fixed;position-anchor:--like;top:anchor(bottom);inset-inline-start:anchor(start);position-try-fallbacks:flip-block,flip-inline,flip-block flip-inline}}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", f = {
-	delayed: "Not sent yet. It will be sent later.",
-	failed: "Not saved. Try again.",
-	refused: "This like was not counted.",
-	"signed-out": "Sign in to like."
-}, p = 1e4, m = /* @__PURE__ */ new Set(), h, e = class extends oe {
-	static observedAttributes = [
-		"video",
-		"count",
-		"label",
-		"subject",
-		"total",
-		"compact",
-		"lang",
-		"pressed",
-		"pending",
-		"delayed",
-		"stale",
-		"signed-out",
-		"error"
-	];
-	#e;
-	#t;
-	#n;
-	#r = {};
-	#i = {};
-	#a = !1;
-	#o = {};
-	#s = {};
-	#c = !1;
-	#l = !1;
-	#u;
-	#d;
-	#f;
-	#p;
-	static get viewer() {
-		return h;
-	}
-	static set viewer(e) {
-		h = e;
-		for (let e of m) e.#_();
-	}
-	get viewer() {
-		return this.#e ?? h;
-	}
-	set viewer(e) {
-		e !== this.#e && (this.#e = e, this.#_());
-	}
-	get video() {
-		return this.getAttribute("video");
-	}
-	set video(e) {
-		this.#t = e, i(this, "video", e);
-	}
-	connectedCallback() {
-		(function(e, t) {
-			for (let n of t) {
-				let t = Object.getOwnPropertyDescriptor(e, n);
-				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
-			}
-		})(this, ["video", "viewer"]), this.#n ??= this.#h(), m.add(this), this.#v();
-	}
-	disconnectedCallback() {
-		m.delete(this), this.#_();
-	}
-	attributeChangedCallback(e, t, n) {
-		this.#c || (e === "pressed" && (this.#i.liked = this.#a = a(n)), e === "total" && (this.#i.total = /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), this.#_());
-	}
-	focus(e) {
-		this.#n?.button.focus(e);
-	}
-	get #m() {
-		let e = this.video;
-		return e === String(this.#t) ? this.#t ?? e : e || void 0;
-	}
-	#h() {
-		let e = {
-			button: $("button", "button"),
-			label: $("span", "label"),
-			count: $("span", "count"),
-			message: $("span", "message")
-		};
-		e.button.append(function() {
-			let e = (e, t) => {
-				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
-				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
-				return n;
-			}, t = e("svg", {
-				part: "heart",
-				viewBox: "0 0 24 24",
-				"aria-hidden": "true"
-			});
-			return t.append(e("path", { d: ae })), t;
-		}(), e.label), e.button.onclick = (e) => {
-			e.preventDefault(), this.#x();
-		};
-		let t = $("div", "status");
-		return t.setAttribute("role", "status"), t.append(e.message), function(e, t) {
-			let n = e.attachShadow({ mode: "open" }), r = new CSSStyleSheet();
-			return r.replaceSync(t), n.adoptedStyleSheets = [r], n;
-		}(this, d).append(e.button, e.count, t), e;
-	}
-	#g() {
-		let { button: e, label: t } = this.#n;
-		t.textContent = this.getAttribute("label") || "Like", i(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
-	}
-	#_() {
-		this.#l || (this.#l = !0, queueMicrotask(() => {
-			this.#l = !1, this.#v();
-		}));
-	}
-	#v() {
-		let e = this.#d;
-		if (this.#f?.(), this.#d = this.#f = void 0, !m.has(this)) return e && (this.#o = {
-			liked: this.#s.liked,
-			total: this.#s.total
-		}), e?.();
-		let [t, n, r, i] = [
-			this.#m,
-			this.viewer,
-			this.#r,
-			this.#y
-		], a = r.id !== void 0 && t !== r.id, o = a ? this.#i : {
-			...this.#o,
-			...this.#i
-		};
-		this.#i.total !== void 0 && (o.liked ??= this.#a && this.hasAttribute("pressed")), a || (o.total = (r.viewer && this.#s.total) ?? o.total);
-		let l = n && n === r.viewer && t === r.id;
-		l || this.#C(""), this.#r = {
-			id: t,
-			viewer: n
-		}, this.#o = o, this.#i = {}, this.#g(), this.#b(l ? this.#s : o), t !== void 0 && n && (this.#d = n.follow(t, (e) => this.#b(e), {
-			count: i,
-			initial: o
-		}), i && (this.#f = function(e, t) {
-			if (typeof IntersectionObserver > "u") return () => void 0;
-			let n, r = (e) => {
-				n?.(), n = e ? t() : void 0;
-			};
-			return c ??= new IntersectionObserver((e) => {
-				for (let { target: t, isIntersecting: n } of e) s.get(t)?.(n);
-			}, { rootMargin: "25%" }), s.set(e, r), c.observe(e), () => {
-				c.unobserve(e), s.delete(e), r(!1);
-			};
-		}(this, () => n.counter.prefer(t)))), e?.();
-	}
-	get #y() {
-		return this.getAttribute("count") !== "off";
-	}
-	#b(e) {
-		let { liked: t, total: n, stale: r, pending: s, delayed: c, signedOut: d, error: f } = e, { button: p, count: m } = this.#n, h = this.#s;
-		this.#s = e, i(p, "aria-pressed", !!t), m.textContent = this.#y ? function(e, t) {
-			if (t === void 0) return "–";
-			let n = a(e.getAttribute("compact")) ? { notation: "compact" } : void 0;
-			try {
-				return Math.max(0, t).toLocaleString(o(e)?.replaceAll("_", "-"), n);
-			} catch {
-				return Math.max(0, t).toLocaleString(void 0, n);
-			}
-		}(this, n) : "", this.#c = !0;
-		for (let [e, n] of Object.entries({
-			pressed: t,
-			pending: s,
-			delayed: c,
-			stale: r,
-			"signed-out": d
-		})) i(this, e, n ? "" : null);
-		i(this, "error", f?.message), this.#c = !1, !c != !h.delayed && this.#C(c ? this.#S("delayed") : ""), f && f.message !== h.error?.message && function(e, t) {
-			let { message: n } = t;
-			i(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
-				error: t,
-				message: n,
-				cancelable: !0
-			})) && !l.has(n) && (l.add(n), setTimeout(() => l.delete(n), u), console.error(t));
-		}(this, f);
-	}
-	#x() {
-		this.#l && this.#v();
-		let { id: e, viewer: t } = this.#r;
-		if (this.#C(this.#s.delayed ? this.#S("delayed") : ""), e === void 0 || !t) return this.#b({
-			...this.#s,
-			error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
-		});
-		(this.#u?.id !== e || this.#u.ended) && (this.#u = {
-			id: e,
-			before: this.#s.liked
-		});
-		let n = this.#u;
-		this.#o = {}, t.toggle(e).then((t) => {
-			let r = !n.ended && t !== n.before;
-			n.ended = !0, r && this.dispatchEvent(new CustomEvent("likechange", {
-				bubbles: !0,
-				composed: !0,
-				detail: {
-					video: String(e),
-					liked: t
-				}
-			}));
-		}, ({ kind: t = "failed" }) => {
-			n.ended = !0, e === this.#m && (t !== "signed-out" || this.dispatchEvent(new Event("signedout", {
-				bubbles: !0,
-				composed: !0,
-				cancelable: !0
-			}))) && this.#C(this.#S(t));
-		});
-	}
-	#S(e) {
-		return this.getAttribute(`${e}-text`) ?? f[e];
-	}
-	#C(e) {
-		this.#n.message.textContent = e, clearTimeout(this.#p), e && (this.#p = setTimeout(() => this.#C(""), p));
-	}
-}, 
-// client/src/like-error.ts
-_ = class extends Error {
-	kind;
-	retryAfter;
-	status;
-	constructor(e, t, n, r) {
-		super(`like counter: ${t}`), this.kind = e, this.retryAfter = n, this.status = r;
-	}
-}, v = 6e4, y = 5e3, b = {
-	first: 500,
-	last: 3e4
-}, x = 6e4, S = class {
-	#e;
-	#t;
-	#n;
-	#r = 0;
-	#i = "idle";
-	#a;
-	#o;
-	#s = [];
-	#c = 0;
-	#l = 0;
-	#u = !1;
-	#d = 0;
-	#f = 0;
-	#p = 0;
-	#m = [];
-	#h;
-	#g;
-	constructor(e) {
-		this.#e = e;
-	}
-	get liked() {
-		return this.#i === "write" ? this.#n.liked : this.#t;
-	}
-	get pending() {
-		return this.#i !== "idle";
-	}
-	get unsent() {
-		return this.#i === "write" && this.#n.until ? this.#n : void 0;
-	}
-	get delayed() {
-		return this.#i === "write" && this.#u;
-	}
-	get clickError() {
-		return this.#h;
-	}
-	get readError() {
-		return this.#g;
-	}
-	get due() {
-		return this.#a ? 1e400 : this.#i === "write" ? this.#c : this.#d;
-	}
-	busy(e) {
-		return this.pending || this.#m.some(({ until: t }) => e < t + y);
-	}
-	assume(e) {
-		this.#t ??= e;
-	}
-	press(e, t, n) {
-		this.#r = Math.max(t, this.#r + 1), this.#n = {
-			liked: e,
-			at: this.#r,
-			...n && { until: n }
-		}, this.#f = 0, this.hurry(), this.#b();
-	}
-	resume(e, t) {
-		e.at <= this.#r || (this.#v({
-			...e,
-			until: t + v
-		}), this.press(e.liked, e.at, e.until));
-	}
-	hurry() {
-		this.#c = this.#l;
-	}
-	letGo() {
-		this.#n &&= {
-			liked: this.#n.liked,
-			at: this.#n.at
-		}, this.hurry();
-	}
-	hear({ click: e, receipt: t, lost: n }) {
-		this.#o = void 0, this.#d = 0, t && this.#s.push(t), n && this.#v(n), e && (this.#a && this.#a.click.liked !== e.liked && (this.#a.crossed = !0), e.at > this.#r || e.at === this.#r && (e.liked || !this.#n?.liked) ? (this.#r = e.at, this.#n = e, this.#t = e.liked, this.#h = void 0, this.#f = 0, this.#a || (this.#i = "idle")) : this.#n && this.#n.liked !== e.liked && this.#b());
-	}
-	next(e) {
-		if (!(e < this.due)) return this.#i === "write" ? (this.#f++, this.#a = {
-			click: this.#n,
-			covers: this.#s.length,
-			crossed: !1
-		}, { write: this.#n }) : (this.#d = 1e400, this.#o = { after: this.#s[0] });
-	}
-	wrote(e, t) {
-		let { click: n, covers: r, crossed: i } = this.#a, a = n.liked === this.#n.liked;
-		if (this.#a = void 0, this.#d = this.#p = 0, this.#u = typeof e != "string", typeof e == "string") return this.#s.splice(0, r, e), this.#t = n.liked, a && !i && (this.#i = "verify"), {
-			click: a ? this.#n : n,
-			receipt: e
-		};
-		let { retryAfter: o = 1e400 } = e, s = t + o < (this.#n.until ?? 0), c = a && !s && (o > x || this.#f >= 5);
-		return (s || o <= x) && (this.#l = t + o, this.#c = t + (c ? o : this.#x(this.#f, o))), c && (this.#u = !1, this.#i = "idle", this.#n = void 0, this.#h = e), o < 1e400 ? { lost: this.#v({
-			...n,
-			until: t + v
-		}) } : void 0;
-	}
-	read(e, t, n, r) {
-		e === this.#o && (this.#o = void 0, this.#g = t instanceof _ ? t : void 0, t instanceof _ ? this.#y(t.retryAfter, r) : t.stale && !e.after ? (this.#t ??= t.liked, this.#y(0, r)) : (this.#p = 0, this.#s.shift(), t.abandoned && this.#s.length === 0 && t.liked !== this.#t && (this.#h = new _("failed", "the click could not be confirmed")), this.#s.length === 0 ? this.#_(t.liked, n, r) : this.#d = 0));
-	}
-	#_(e, t, n) {
-		let r = this.#n?.liked === !e;
-		this.#t = e;
-		let i = this.#m.some((n) => n.liked === e && n.at <= this.#r && t < n.until + 6e4);
-		if (r && i && (this.#f < 5 || n < (this.#n.until ?? 0))) return this.#c = Math.max(this.#c, n + this.#x(this.#f, 0)), this.#b();
-		r && !e && this.pending && (this.#h = new _("refused", "the like was not counted; the viewer may be at a limit")), r || (this.#f = 0), this.#m.some((n) => n.liked !== e && t < n.until) && (this.#d = n + y), this.#i = "idle";
-	}
-	#v(e) {
-		return this.#m = [...this.#m.filter(({ liked: t }) => t !== e.liked), e], e;
-	}
-	#y(e, t) {
-		(++this.#p >= 5 || e === void 0) && (this.#i = "idle"), e !== void 0 && (this.#d = t + this.#x(this.#p, Math.min(e, x)));
-	}
-	#b() {
-		this.#i = "write", this.#o = this.#h = void 0;
-	}
-	#x(e, t) {
-		return Math.max(t, Math.min(b.first * 2 ** (e - 1), b.last)) * (1 + this.#e() / 2);
-	}
-}, 
-// client/src/kept.ts
-C = class {
-	#e;
-	constructor(e, t) {
-		this.#e = `like-button ${e} ${t} `;
-	}
-	get(e) {
-		return w((t) => JSON.parse(t.getItem(this.#e + e) ?? "")) ?? void 0;
-	}
-	set(e, t) {
-		let n = this.#e + e;
-		return !!w((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, JSON.stringify(t)), !0));
-	}
-	names() {
-		return (w((e) => Array.from({ length: e.length }, (t, n) => e.key(n) ?? "")) ?? []).filter((e) => e.startsWith(this.#e)).map((e) => e.slice(this.#e.length));
-	}
-};
-function w(e) {
+function ne(e, t) {
+	if (t === void 0) return "–";
+	let n = c(e.getAttribute("compact")) ? { notation: "compact" } : void 0;
 	try {
-		return typeof document > "u" ? void 0 : e(localStorage);
-	} catch {}
-}
-var T = 1e4, ee = class {
-	#e;
-	constructor(e) {
-		this.#e = new C(e, "click");
-	}
-	put(e) {
-		this.#t(e) || this.#e.set(E(e), e);
-	}
-	remove(e) {
-		this.#t(e) || this.#e.set(E(e));
-	}
-	all(e) {
-		return this.#e.names().flatMap((t) => {
-			let n = this.#e.get(t);
-			return n?.click && e < (n.who ? n.click.until ?? 0 : n.click.at + T) ? [n] : (this.#e.set(t), []);
-		});
-	}
-	#t(e) {
-		return (this.#e.get(E(e))?.click?.at ?? 0) > e.click.at;
-	}
-}, E = ({ who: e, id: t }) => JSON.stringify([e, t]), 
-// client/src/requests.ts
-D = 1e4;
-async function O(e, t = "GET", n) {
-	let r;
-	try {
-		let i = n ? { authorization: `Bearer ${n}` } : {};
-		r = await fetch(e, {
-			method: t,
-			headers: i,
-			keepalive: t !== "GET",
-			signal: AbortSignal.timeout(D)
-		});
+		return Math.max(0, t).toLocaleString(te(e)?.replaceAll("_", "-"), n);
 	} catch {
-		throw new _("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow this page's origin`, 0);
+		return Math.max(0, t).toLocaleString(void 0, n);
 	}
-	let { ok: i, status: a } = r, o = await r.json().catch(() => void 0);
-	if (i && o) return o;
-	let s = a >= 400 && a < 500 && a !== 408 && a !== 429, c = r.headers.get("retry-after"), l = Number(c) * 1e3 || Date.parse(c ?? "") - Date.now() || 0;
-	throw new _("failed", o?.detail ?? `unexpected answer with status ${a}`, s ? void 0 : l, a);
 }
-var k = (e) => String(e).replace(/\/+$/, ""), A = (e) => `/likes/${encodeURIComponent(e)}`, 
-// client/src/guest.ts
-j = "\0guest", M = 864e5, N = class {
-	#e;
-	#t;
-	constructor(e) {
-		this.#e = new C(e, "guest");
+var u = /* @__PURE__ */ new WeakMap(), d;
+function re(e, t) {
+	if (typeof IntersectionObserver > "u") return () => void 0;
+	let n, r = (e) => {
+		n?.(), n = e ? t() : void 0;
+	};
+	return d ??= new IntersectionObserver((e) => {
+		for (let { target: t, isIntersecting: n } of e) u.get(t)?.(n);
+	}, { rootMargin: "25%" }), u.set(e, r), d.observe(e), () => {
+		d.unobserve(e), u.delete(e), r(!1);
+	};
+}
+var ie = /* @__PURE__ */ new Set(), ae = 1e4;
+function oe(e, t) {
+	let { message: n } = t;
+	s(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
+		error: t,
+		message: n,
+		cancelable: !0
+	})) && !ie.has(n) && (ie.add(n), setTimeout(() => ie.delete(n), ae), console.error(t));
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
+function se(e, t) {
+	if (t.has(e)) throw TypeError("Cannot initialize the same private elements twice on an object");
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldInitSpec.js
+function f(e, t, n) {
+	se(e, t), t.set(e, n);
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/assertClassBrand.js
+function p(e, t, n) {
+	if (typeof e == "function" ? e === t : e.has(t)) return arguments.length < 3 ? t : n;
+	throw TypeError("Private element is not present on this object");
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldGet2.js
+function m(e, t) {
+	return e.get(p(e, t));
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldSet2.js
+function h(e, t, n) {
+	return e.set(p(e, t), n), n;
+}
+// client/src/backoff.ts
+var ce = 5e3, le = 6e4;
+function ue({ headers: e }) {
+	let t = e.get("retry-after");
+	return Number(t) * 1e3 || Date.parse(t ?? "") - Date.now() || 0;
+}
+var de = /* @__PURE__ */ new WeakMap(), et = /* @__PURE__ */ new WeakMap(), tt = class {
+	constructor() {
+		f(this, de, 0), f(this, et, 0);
 	}
-	get #n() {
-		return this.#e.get("pass");
+	get waits() {
+		return Date.now() < m(et, this);
 	}
-	get token() {
-		return this.#n?.token;
+	failed(e) {
+		var t, n;
+		let r = e instanceof Error && e.cause instanceof Response ? ue(e.cause) : 0;
+		h(et, this, Date.now() + Math.max(r, Math.min(ce * (2 ** (h(de, this, (t = m(de, this), n = t++, t)), n) - 1), le)));
 	}
-	get possible() {
-		return this.#e.set("probe", 1) && this.#e.set("probe");
-	}
-	admit(e) {
-		return this.#t ??= O(`${e}/guests`, "POST").then(({ token: e }) => (this.token || this.#e.set("pass", {
-			token: e,
-			since: Date.now()
-		}), this.token ?? e)).finally(() => this.#t = void 0);
-	}
-	async renew(e) {
-		let t = this.#n;
-		if (!t || Date.now() < t.since + M) return;
-		let { token: n } = await O(`${e}/guests`, "POST", t.token);
-		this.#r(t.token, {
-			token: n,
-			since: Date.now()
-		});
-	}
-	wrote(e, t) {
-		this.#r(e, { receipt: t });
-	}
-	forget(e) {
-		e === this.token && this.#e.set("pass");
-	}
-	async move(e, t, n) {
-		let { token: r } = this;
-		if (!r) return;
-		let i = (t) => O(`${e}/viewers/me/likes${t ? `?after=${encodeURIComponent(t)}` : ""}`, "GET", r), a = this.#n?.receipt;
-		for (;;) {
-			let { likes: e } = await i(a).catch((e) => e.status === 400 || e.status === 409 ? i() : Promise.reject(e));
-			if (e.length === 0) break;
-			for (let { id: i } of e) await n(i), a = (await O(`${t}/viewers/me${A(i)}`, "DELETE", r)).receipt, this.wrote(r, a);
-		}
-		await O(`${t}/viewers/me`, "DELETE", r), this.forget(r);
-	}
-	#r(e, t) {
-		e === this.token && this.#e.set("pass", {
-			...this.#n,
-			...t
-		});
+	worked() {
+		h(de, this, h(et, this, 0));
 	}
 }, 
 // client/src/ids.ts
-P = 128, te = (e) => typeof e == "object" && e ? [...e] : [e], ne = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
-function F(e, t) {
-	return te(e).flatMap((e) => {
-		let n = I(e);
-		return n === void 0 ? [String(e)] : (t(ne(e, n), String(e)), []);
+nt = 128, rt = (e) => typeof e == "object" && e ? [...e] : [e], it = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
+function at(e, t) {
+	return rt(e).flatMap((e) => {
+		let n = ot(e);
+		return n === void 0 ? [String(e)] : (t(it(e, n), String(e)), []);
 	});
 }
-function I(e) {
-	if (typeof e == "bigint" || Number.isSafeInteger(e)) return I(String(e));
+function ot(e) {
+	if (typeof e == "bigint" || Number.isSafeInteger(e)) return ot(String(e));
 	if (typeof e == "number") return "the number is not whole, or too large to be exact; pass the id as a string";
 	if (typeof e != "string") return "the id is neither a string nor a number";
 	if (e === "") return "the id is empty";
@@ -491,200 +140,1186 @@ function I(e) {
 	if (/\p{Cs}/u.test(e)) return "the id has half of a surrogate pair";
 	if (/\p{Cc}/u.test(e)) return "the id has a control character";
 	let t = new TextEncoder().encode(e).length;
-	return t > P ? `the id has ${t} bytes of UTF-8; the limit is ${P}` : void 0;
+	return t > nt ? `the id has ${t} bytes of UTF-8; the limit is ${nt}` : void 0;
 }
-function L(e) {
+function g(e) {
 	throw e;
 }
-var R = 7e3;
-function z(e, t) {
+var st = 7e3;
+function ct(e, t) {
 	let n = [], r = 1e400;
 	for (let i of e) {
-		let e = B(i).length + (i.includes(",") ? "&id=" : ",").length;
-		(r + e > R || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
+		let e = lt(i).length + (i.includes(",") ? "&id=" : ",").length;
+		(r + e > st || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 	}
 	return n;
 }
-var B = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+var lt = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+function ut(e) {
+	let t = e.filter((e) => !e.includes(",")).map(lt), n = e.filter((e) => e.includes(",")).map((e) => `id=${lt(e)}`);
+	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
+function _(e, t) {
+	se(e, t), t.add(e);
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
+function dt(e) {
+	"@babel/helpers - typeof";
+	return dt = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
+		return typeof e;
+	} : function(e) {
+		return e && typeof Symbol == "function" && e.constructor === Symbol && e !== Symbol.prototype ? "symbol" : typeof e;
+	}, dt(e);
+}
+// \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
+function v(e, t, n) {
+	return (t = (
+	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
+	function(e) {
+		var t = (
+		// \0@oxc-project+runtime@0.164.0/helpers/esm/toPrimitive.js
+		function(e, t) {
+			if (dt(e) != "object" || !e) return e;
+			var n;
+			if (typeof Symbol < "u" && (n = e[Symbol.toPrimitive]) !== void 0) {
+				var r = n.call(e, t);
+				if (dt(r) != "object") return r;
+				throw TypeError("@@toPrimitive must return a primitive value.");
+			}
+			return String(e);
+		})(e, "string");
+		return dt(t) == "symbol" ? t : t + "";
+	})(t)) in e ? Object.defineProperty(e, t, {
+		value: n,
+		enumerable: !0,
+		configurable: !0,
+		writable: !0
+	}) : e[t] = n, e;
+}
+// client/src/stream.ts
+var en = 20, tn = 5e3, nn = 3e4, rn = 2, an = 2, on = typeof document > "u" ? void 0 : document, y = /* @__PURE__ */ new WeakMap(), sn = /* @__PURE__ */ new WeakMap(), cn = /* @__PURE__ */ new WeakMap(), ln = /* @__PURE__ */ new WeakMap(), un = /* @__PURE__ */ new WeakMap(), dn = /* @__PURE__ */ new WeakMap(), er = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakSet(), rr = /* @__PURE__ */ new WeakMap(), ir = class {
+	constructor(e, t = 5e3) {
+		_(this, nr), v(this, "works", !1), f(this, y, void 0), f(this, sn, void 0), f(this, cn, new tt()), f(this, ln, !1), f(this, un, void 0), f(this, dn, 1e400), f(this, er, void 0), f(this, tr, void 0), f(this, rr, () => {
+			h(er, this, void 0);
+			let e = m(y, this).wanted();
+			if (on?.removeEventListener("visibilitychange", m(rr, this)), e && on?.addEventListener("visibilitychange", m(rr, this)), e && !on?.hidden) return m(y, this).begin();
+			p(nr, this, ar).call(this), clearTimeout(m(tr, this)), h(tr, this, void 0), m(y, this).end?.();
+		}), h(y, this, e), h(sn, this, t);
+	}
+	get opened() {
+		return m(tr, this) !== void 0;
+	}
+	update() {
+		m(er, this) ?? h(er, this, setTimeout(m(rr, this), en));
+	}
+	open() {
+		p(nr, this, ar).call(this), this.opened || this.pollLater(), h(ln, this, m(cn, this).waits);
+		let e = m(y, this).url(), t = e && !m(ln, this) && function() {
+			let e = globalThis.window?.top;
+			return !e || e === window || e.length > 0 && e[0] === window;
+		}() && uc(() => new EventSource(e));
+		if (!t) return !1;
+		h(un, this, t), h(dn, this, Date.now() + nn);
+		let n = 1e400, r = () => h(dn, this, Date.now() + rn * n);
+		t.addEventListener("heartbeat", ({ data: e }) => {
+			n = JSON.parse(e).every, r();
+		});
+		for (let [e, n] of Object.entries(m(y, this).events)) t.addEventListener(e, ({ data: e }) => {
+			this.works = !0, m(cn, this).worked(), r(), n(JSON.parse(e));
+		});
+		return t.onerror = () => {
+			t.readyState === an && m(cn, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, h(dn, this, Date.now() + nn);
+		}, !0;
+	}
+	pollLater(e = m(sn, this) * (1 + Math.random() / 2)) {
+		let t = Date.now() + e;
+		clearTimeout(m(tr, this)), h(tr, this, setTimeout(() => {
+			this.pollLater();
+			let e = Date.now() > m(dn, this);
+			e && this.works && m(y, this).silent?.(), (e || m(ln, this) || m(un, this)?.readyState === an || Date.now() > t + tn) && this.open(), m(y, this).poll();
+		}, e));
+	}
+};
+function ar() {
+	m(un, this)?.close(), h(un, this, void 0), h(dn, this, 1e400), this.works = !1;
+}
+// client/src/follow.ts
+var or = 100, sr = 5e3, cr = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), dr = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), ei = /* @__PURE__ */ new WeakMap(), ti = /* @__PURE__ */ new WeakMap(), ni = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakSet(), ri = class {
+	constructor(e) {
+		_(this, C), f(this, cr, void 0), f(this, b, /* @__PURE__ */ new Map()), f(this, x, void 0), f(this, lr, new tt()), f(this, ur, /* @__PURE__ */ new Set()), f(this, dr, /* @__PURE__ */ new Set()), f(this, S, /* @__PURE__ */ new Set()), f(this, ei, 0), f(this, ti, void 0), f(this, ni, !1), h(cr, this, e), h(x, this, new ir({
+			wanted: () => si.call(p(C, this)),
+			begin: () => p(C, this, ii).call(this),
+			end: () => this.end(),
+			url: () => m(S, this).size > 0 ? e.url([...m(S, this)]) : void 0,
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => p(C, this, ui).call(this, t(e))])),
+			silent: () => this.fresh(!0),
+			poll: () => p(C, this, li).call(this, (e) => !m(x, this).works || !m(S, this).has(e))
+		}));
+	}
+	follow(e, t, n, r = !0) {
+		let i = {
+			changed: t,
+			failed: n,
+			told: /* @__PURE__ */ new Set(),
+			live: r
+		}, a = [], o = new Set(at(e, (e, t) => a.push(setTimeout(() => na(i, e, t)))));
+		for (let e of o) {
+			let n = m(b, this).get(e) ?? {
+				likes: void 0,
+				followers: /* @__PURE__ */ new Set(),
+				heard: -1e400
+			};
+			m(b, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
+		}
+		return m(x, this).update(), () => {
+			for (let e of a) clearTimeout(e);
+			for (let e of o) {
+				let t = m(b, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && m(b, this).delete(e);
+			}
+			m(x, this).update();
+		};
+	}
+	prefer(e) {
+		let t = { id: e };
+		return m(dr, this).add(t), p(C, this, oi).call(this, or), () => void m(dr, this).delete(t);
+	}
+	end() {
+		clearTimeout(m(ti, this)), h(ti, this, void 0), h(ei, this, 0);
+	}
+	async read(e, t) {
+		if (e.length === 0 || m(lr, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : m(cr, this).cachedFor);
+		for (let t of e) m(ur, this).add(t);
+		try {
+			let r = await m(cr, this).counts(e, (e, t) => p(C, this, di).call(this, e, t), t);
+			return m(lr, this).worked(), p(C, this, ui).call(this, r, n), si.call(p(C, this)) || m(x, this).update(), !r.stale;
+		} catch (t) {
+			m(lr, this).failed(t), m(x, this).works || this.fresh(!0);
+			for (let n of e) p(C, this, di).call(this, t, n);
+			return !1;
+		} finally {
+			for (let t of e) m(ur, this).delete(t);
+		}
+	}
+	fresh(e, t) {
+		e !== m(ni, this) && (h(ni, this, e), this.showAll());
+	}
+	shown(e) {
+		return e;
+	}
+	showAll() {
+		for (let e of m(b, this).values()) e.likes && p(C, this, ea).call(this, e, e.likes);
+	}
+};
+function ii() {
+	let e = !m(x, this).opened;
+	p(C, this, ai).call(this), p(C, this, li).call(this, () => e);
+}
+function ai() {
+	let { opened: e } = m(x, this), t = new Set([...m(dr, this)].map(({ id: e }) => e)), n = p(C, this, ci).call(this, ta), r = m(cr, this).streamable(function(e, t) {
+		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
+		return e.map((e, n) => ({
+			id: e,
+			distance: t.has(e) ? -1 : Math.abs(n - r)
+		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
+	}(n, t)), i = n.filter((e) => m(S, this).has(e)).length < r.length;
+	if (e) {
+		if (!r.some((e) => !m(S, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < m(ei, this)) return p(C, this, oi).call(this, Math.min(m(ei, this) - Date.now(), sr));
+		h(ei, this, Date.now() + sr);
+	}
+	h(S, this, new Set(r)), m(x, this).open();
+}
+function oi(e) {
+	m(x, this).opened && (m(ti, this) ?? h(ti, this, setTimeout(() => {
+		h(ti, this, void 0), p(C, this, ai).call(this);
+	}, e)));
+}
+function si() {
+	return [...m(b, this).values()].some((e) => ta(e) || !e.likes);
+}
+function ci(e) {
+	return [...m(b, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+}
+function li(e) {
+	let t = p(C, this, ci).call(this, (t, n) => !m(ur, this).has(n) && (!t.likes || ta(t) && e(n)));
+	this.read(t, m(x, this).works && t.some((e) => m(S, this).has(e)));
+}
+function ui({ videos: e, stale: t = m(ni, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && m(x, this).works ? m(ni, this) : t, n);
+	for (let t of e) {
+		let e = m(b, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), p(C, this, ea).call(this, e, t));
+	}
+}
+function di(e, t) {
+	let n = m(b, this).get(t);
+	if (n && !n.likes) for (let r of [...n.followers]) na(r, e, t);
+}
+function ea(e, t) {
+	let n = this.shown({
+		...t,
+		stale: m(ni, this)
+	});
+	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
+		e.likes = n;
+		for (let { changed: t } of [...e.followers]) t(n);
+	}
+}
+var ta = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function na({ failed: e, told: t }, n, r) {
+	t.has(r) || (t.add(r), e(n, r));
+}
+// client/src/gateway.ts
+var ra = (e) => ({
+	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
+	stale: e.some(({ stale: e }) => e)
+}), ia = /* @__PURE__ */ new WeakMap(), aa = /* @__PURE__ */ new WeakMap(), oa = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), sa = class {
+	constructor(e = "", t = 200, n) {
+		_(this, w), f(this, ia, void 0), f(this, aa, void 0), f(this, oa, void 0), h(ia, this, String(e).replace(/\/+$/, "")), h(aa, this, t), h(oa, this, n);
+	}
+	async counts(e, t = g) {
+		let n = at(e, t), r = [];
+		for (let e of this.groups(n)) r.push(await p(w, this, ca).call(this, `videos/likes?${ut(e)}`));
+		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
+		for (let e of n) i.has(e) || t(it(e, "the gateway left it out; it may be older than this client"), e);
+		return {
+			videos: n.flatMap((e) => i.get(e) ?? []),
+			...ra(r)
+		};
+	}
+	async history(e, t = {}) {
+		at([e], g);
+		let { window: n, from: r, to: i, tz: a } = t;
+		return p(w, this, ca).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+			window: n,
+			from: r?.toISOString(),
+			to: i?.toISOString(),
+			tz: a
+		});
+	}
+	async sum(e, { from: t, to: n, tz: r } = {}) {
+		return at([e], g), p(w, this, ca).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+			from: t?.toISOString(),
+			to: n?.toISOString(),
+			tz: r
+		});
+	}
+	trending(e = {}) {
+		return p(w, this, ca).call(this, "videos/trending", {
+			...e,
+			of: "both"
+		}, m(oa, this));
+	}
+	async totals(e, t) {
+		let n = [];
+		for (let r of this.groups([...e].sort())) n.push(await p(w, this, ca).call(this, `totals?${ut(r)}${t ? "&after=now" : ""}`));
+		return {
+			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
+			...ra(n)
+		};
+	}
+	stream(e, t = "videos/likes") {
+		return p(w, this, la).call(this, `${t}/stream?${ut(e)}&heartbeat=1`);
+	}
+	trendingStream({ window: e, limit: t, tz: n }) {
+		return p(w, this, la).call(this, "videos/trending/stream", {
+			window: e,
+			limit: t,
+			tz: n,
+			of: "both",
+			heartbeat: 1
+		});
+	}
+	groups(e) {
+		return ct(e, m(aa, this));
+	}
+};
+async function ca(e, t, n) {
+	let r = await fetch(p(w, this, la).call(this, e, t), {
+		...n && { headers: { Authorization: `Bearer ${n}` } },
+		signal: AbortSignal.timeout?.(1e4)
+	});
+	if (r.ok) return r.json();
+	let i = await r.json().catch(() => ({}));
+	throw Error(`like counter: ${i.detail ?? `the gateway answered ${r.status}`}`, { cause: r });
+}
+function la(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t === void 0 ? [] : [[e, String(t)]]);
+	return `${m(ia, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+}
+// client/src/trending.ts
+var ua = 1e3, da = /* @__PURE__ */ new WeakMap(), eo = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), to = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), no = class {
+	constructor(e) {
+		_(this, D), f(this, da, void 0), f(this, eo, /* @__PURE__ */ new Set()), f(this, T, new ir({
+			wanted: () => m(eo, this).size > 0,
+			begin: () => p(D, this, ro).call(this),
+			end: () => p(D, this, io).call(this),
+			url: () => m(da, this).url,
+			events: {
+				feed_state: ({ stale: e }) => p(D, this, oo).call(this, e),
+				trending: (e) => p(D, this, so).call(this, e)
+			},
+			silent: () => p(D, this, oo).call(this, !0),
+			poll: () => void p(D, this, ao).call(this)
+		})), f(this, to, new tt()), f(this, E, void 0), h(da, this, e);
+	}
+	follow(e) {
+		let t = (t) => e(t);
+		return m(E, this) && t(m(E, this)), m(eo, this).add(t), m(T, this).update(), () => {
+			m(eo, this).delete(t), m(T, this).update();
+		};
+	}
+};
+function ro() {
+	m(T, this).opened || m(T, this).pollLater(m(T, this).open() ? ua : 0);
+}
+function io() {
+	m(eo, this).size === 0 && h(E, this, void 0);
+}
+async function ao() {
+	if (m(T, this).works && m(E, this) || m(to, this).waits) return;
+	let e = m(E, this);
+	try {
+		let t = await m(da, this).request();
+		m(to, this).worked(), m(T, this).opened && (!m(T, this).works || m(E, this) === e) && p(D, this, so).call(this, t);
+	} catch (e) {
+		m(to, this).failed(e), m(T, this).works || p(D, this, oo).call(this, !0);
+	}
+}
+function oo(e) {
+	m(E, this) && p(D, this, so).call(this, {
+		...m(E, this),
+		stale: e
+	});
+}
+function so({ now: e, last: t, stale: n }) {
+	let r = {
+		now: e,
+		last: t,
+		stale: n
+	};
+	if (JSON.stringify(r) !== JSON.stringify(m(E, this))) {
+		h(E, this, r);
+		for (let e of [...m(eo, this)]) e(r);
+	}
+}
+// client/src/windows.ts
+var co = {
+	feed_state: (e) => ({
+		...e,
+		videos: []
+	}),
+	live_counts: ({ video_uid: e, total: t, windows: n, as_of: r }) => ({
+		as_of: r,
+		videos: [{
+			id: e,
+			total: t,
+			windows: n
+		}]
+	})
+}, lo = ({ id: e, total: t, windows: n }) => ({
+	id: e,
+	total: t,
+	windows: {
+		"1min": n["1min"].running,
+		"5min": n["5min"].running,
+		"10min": n["10min"].running
+	}
+}), uo = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakMap(), ts = class extends ri {
+	constructor(...e) {
+		super(...e), f(this, uo, -1e400), f(this, es, void 0);
+	}
+	fresh(e, t) {
+		!e && t && h(uo, this, Math.max(m(uo, this), Date.parse(t) - Date.now())), super.fresh(e);
+	}
+	shown(e) {
+		if (e.stale) return e;
+		let t = Date.now() + m(uo, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
+			if (t < r) return e;
+			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
+			return {
+				count: 0,
+				start: new Date(i).toISOString(),
+				end: new Date(i + r - n).toISOString()
+			};
+		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
+		return Number.isFinite(r) && (m(es, this) ?? h(es, this, setTimeout(() => {
+			h(es, this, void 0), this.showAll();
+		}, r + 1))), {
+			...e,
+			windows: Object.fromEntries(n)
+		};
+	}
+	end() {
+		super.end(), clearTimeout(m(es, this)), h(es, this, void 0);
+	}
+}, 
+// client/src/index.ts
+ns = (e) => console.error(e), rs = ({ totals: e, ...t }) => ({
+	...t,
+	videos: Object.entries(e).map(([e, t]) => ({
+		id: e,
+		total: t
+	}))
+}), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), ss = /* @__PURE__ */ new WeakMap(), cs = /* @__PURE__ */ new WeakSet(), ls = class extends sa {
+	constructor(...e) {
+		super(...e), _(this, cs), f(this, is, new ts({
+			counts: (e, t) => p(cs, this, us).call(this, e, t),
+			cachedFor: 0,
+			events: co,
+			streamable: (e) => this.groups(e)[0] ?? [],
+			url: (e) => this.stream(e)
+		})), f(this, as, new ri({
+			counts: (e, t, n) => p(cs, this, ds).call(this, e, t, n),
+			cachedFor: 5e3,
+			events: {
+				...co,
+				totals: rs
+			},
+			streamable: (e) => this.groups(e)[0] ?? [],
+			url: (e) => m(os, this) ? this.stream(e, "totals") : this.stream(e)
+		})), f(this, os, !0), f(this, ss, /* @__PURE__ */ new Map());
+	}
+	follow(e, t, n = ns) {
+		return m(is, this).follow(e, t, n);
+	}
+	followTotals(e, t, n = ns, { live: r = !0 } = {}) {
+		return m(as, this).follow(e, t, n, r);
+	}
+	refresh(e) {
+		return m(as, this).read([String(e)], !0);
+	}
+	prefer(e) {
+		let t = [m(is, this), m(as, this)].map((t) => t.prefer(String(e)));
+		return () => t.forEach((e) => e());
+	}
+	followTrending(e, t) {
+		let n = this.trendingStream(e), r = m(ss, this).get(n) ?? new no({
+			request: () => this.trending(e),
+			url: n
+		});
+		return m(ss, this).set(n, r), r.follow(t);
+	}
+};
+async function us(e, t) {
+	let n = await this.counts(e, t);
+	return {
+		...n,
+		videos: n.videos.map(lo)
+	};
+}
+async function ds(e, t, n) {
+	try {
+		if (m(os, this)) return rs(await this.totals(e, n));
+	} catch (e) {
+		let { cause: t, name: n } = e;
+		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
+	}
+	let r = await p(cs, this, us).call(this, e, t);
+	return h(os, this, !1), r;
+}
+// client/src/counters.ts
+var t = globalThis, tc = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function nc(e) {
+	let t = e.replace(/\/+$/, ""), n = tc.get(t) ?? new ls(t);
+	return tc.set(t, n), n;
+}
+// client/src/like-counter-element.ts
+var rc, ic = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c; stroke: none }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", ac = /* @__PURE__ */ new WeakMap(), oc = /* @__PURE__ */ new WeakMap(), sc = /* @__PURE__ */ new WeakMap(), cc = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakSet(), n = class extends ec {
+	constructor(...e) {
+		super(...e), _(this, O), f(this, ac, void 0), f(this, oc, {}), f(this, sc, {}), f(this, cc, void 0), f(this, lc, void 0);
+	}
+	get video() {
+		return this.getAttribute("video");
+	}
+	set video(e) {
+		h(lc, this, e), s(this, "video", e);
+	}
+	get gateway() {
+		return this.getAttribute("gateway");
+	}
+	set gateway(e) {
+		s(this, "gateway", e);
+	}
+	connectedCallback() {
+		o(this, ["video", "gateway"]), this.shadowRoot || td(this, ic, a(), i("span", "count"), document.createElement("i")), p(O, this, dc).call(this);
+	}
+	disconnectedCallback() {
+		m(ac, this)?.call(this), h(ac, this, void 0);
+	}
+	attributeChangedCallback(e, t, n) {
+		e === "total" && h(cc, this, ee(n)), m(ac, this) && (e === "video" || e === "gateway" || e === "live" ? p(O, this, dc).call(this) : n !== t && p(O, this, el).call(this, m(sc, this)));
+	}
+};
+function dc() {
+	m(ac, this)?.call(this);
+	let e = this.video, t = e ? e === String(m(lc, this)) ? m(lc, this) ?? e : e : void 0, n = nc(this.gateway ?? rc.gatewayOf(this)), r = m(oc, this);
+	h(oc, this, {
+		id: t,
+		counter: n
+	}), r.id !== void 0 && t !== r.id && h(cc, this, void 0), p(O, this, el).call(this, t === r.id && n === r.counter ? m(sc, this) : {});
+	let i = n.followTotals(t === void 0 ? [] : [t], (e) => p(O, this, el).call(this, e), (e) => {
+		p(O, this, el).call(this, {
+			...m(sc, this),
+			stale: (m(sc, this).total ?? m(cc, this)) !== void 0,
+			error: e
+		}), oe(this, e);
+	}, { live: !l(this, "live") }), a = t === void 0 ? void 0 : re(this, () => n.prefer(t));
+	h(ac, this, () => {
+		i(), a?.();
+	});
+}
+function el(e) {
+	let { total: t = m(cc, this), stale: n, error: r } = h(sc, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = ne(this, t), a.textContent = t === void 0 ? "" : t === 1 ? " like" : " likes", this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+}
+rc = n, v(n, "observedAttributes", [
+	"video",
+	"gateway",
+	"live",
+	"total",
+	"compact",
+	"lang",
+	"stale",
+	"error"
+]), v(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", n);
+var tl = 1e4, nl = 4, k = /* @__PURE__ */ new WeakMap(), rl = /* @__PURE__ */ new WeakMap(), il = /* @__PURE__ */ new WeakMap(), al = /* @__PURE__ */ new WeakMap(), ol = /* @__PURE__ */ new WeakSet(), sl = class {
+	constructor(e) {
+		_(this, ol), v(this, "region", i("div", "status")), f(this, k, i("span", "message")), f(this, rl, void 0), f(this, il, void 0), f(this, al, 0), h(rl, this, e), this.region.setAttribute("role", "status"), this.region.append(m(k, this));
+	}
+	say(e) {
+		if (clearTimeout(m(il, this)), m(al, this) && cancelAnimationFrame(m(al, this)), m(k, this).textContent = "", !e) return m(k, this).removeAttribute("popover");
+		h(il, this, setTimeout(() => this.say(""), tl)), "showPopover" in m(k, this) && getComputedStyle(m(k, this)).position === "fixed" && p(ol, this, cl).call(this), m(k, this).textContent = e;
+	}
+};
+function cl() {
+	let e = m(k, this);
+	if (h(al, this, requestAnimationFrame(() => p(ol, this, cl).call(this))), !e.isConnected) return;
+	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
+	let { left: t, right: n, top: r, bottom: i } = m(rl, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - nl);
+	e.style.setProperty("--x", `${Math.max(nl, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+}
+// client/src/like-button-element.ts
+var ll = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0 1em 0 .8em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:hover{border-color:currentColor}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", ul = {
+	delayed: "Not sent yet. It will be sent later.",
+	failed: "Not saved. Try again.",
+	refused: "This like was not counted.",
+	"signed-out": "Sign in to like."
+}, dl = /* @__PURE__ */ new Set(), eu, tu = /* @__PURE__ */ new WeakMap(), nu = /* @__PURE__ */ new WeakMap(), ru = /* @__PURE__ */ new WeakMap(), iu = /* @__PURE__ */ new WeakMap(), au = /* @__PURE__ */ new WeakMap(), ou = /* @__PURE__ */ new WeakMap(), su = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), cu = /* @__PURE__ */ new WeakMap(), lu = /* @__PURE__ */ new WeakMap(), uu = /* @__PURE__ */ new WeakMap(), du = /* @__PURE__ */ new WeakMap(), ed = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakSet(), r = class extends ec {
+	constructor(...e) {
+		super(...e), _(this, j), f(this, tu, void 0), f(this, nu, void 0), f(this, ru, void 0), f(this, iu, {}), f(this, au, {}), f(this, ou, !1), f(this, su, {}), f(this, A, {}), f(this, cu, !1), f(this, lu, !1), f(this, uu, void 0), f(this, du, void 0), f(this, ed, void 0);
+	}
+	static get viewer() {
+		return eu;
+	}
+	static set viewer(e) {
+		eu = e;
+		for (let e of dl) p(j, e, ad).call(e);
+	}
+	get viewer() {
+		return m(tu, this) ?? eu;
+	}
+	set viewer(e) {
+		e !== m(tu, this) && (h(tu, this, e), p(j, this, ad).call(this));
+	}
+	get video() {
+		return this.getAttribute("video");
+	}
+	set video(e) {
+		h(nu, this, e), s(this, "video", e);
+	}
+	connectedCallback() {
+		o(this, ["video", "viewer"]), m(ru, this) ?? h(ru, this, p(j, this, rd).call(this)), dl.add(this), p(j, this, od).call(this);
+	}
+	disconnectedCallback() {
+		dl.delete(this), p(j, this, ad).call(this);
+	}
+	attributeChangedCallback(e, t, n) {
+		m(cu, this) || (e === "pressed" && (m(au, this).liked = h(ou, this, c(n))), e === "total" && (m(au, this).total = ee(n)), p(j, this, ad).call(this));
+	}
+	focus(e) {
+		m(ru, this)?.button.focus(e);
+	}
+};
+function nd() {
+	let e = this.video;
+	return e === String(m(nu, this)) ? m(nu, this) ?? e : e || void 0;
+}
+function rd() {
+	let e = i("button", "button"), t = {
+		button: e,
+		heart: a(),
+		label: i("span", "label"),
+		count: i("span", "count"),
+		message: new sl(e)
+	};
+	return e.append(t.heart, t.label), e.onclick = (e) => {
+		e.preventDefault(), p(j, this, ld).call(this);
+	}, td(this, ll, e, t.count, t.message.region), t;
+}
+function id() {
+	let { button: e, label: t } = m(ru, this);
+	t.textContent = this.getAttribute("label") || "Like", s(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
+}
+function ad() {
+	m(lu, this) || (h(lu, this, !0), queueMicrotask(() => {
+		h(lu, this, !1), p(j, this, od).call(this);
+	}));
+}
+function od() {
+	let e = m(du, this);
+	if (m(ed, this)?.call(this), h(du, this, h(ed, this, void 0)), !dl.has(this)) return e && h(su, this, {
+		liked: m(A, this).liked,
+		total: m(A, this).total
+	}), e?.();
+	let [t, n, r, i] = [
+		nd.call(p(j, this)),
+		this.viewer,
+		m(iu, this),
+		sd.call(p(j, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? m(au, this) : {
+		...m(su, this),
+		...m(au, this)
+	};
+	m(au, this).total !== void 0 && (o.liked ??= m(ou, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(A, this).total) ?? o.total);
+	let s = n && n === r.viewer && t === r.id;
+	s || p(j, this, dd).call(this, ""), h(iu, this, {
+		id: t,
+		viewer: n
+	}), h(su, this, o), h(au, this, {}), p(j, this, id).call(this), p(j, this, cd).call(this, s ? m(A, this) : o), t !== void 0 && n && (h(du, this, n.follow(t, (e) => p(j, this, cd).call(this, e), {
+		count: i,
+		live: !l(this, "live"),
+		initial: o
+	})), i && h(ed, this, re(this, () => n.counter.prefer(t)))), e?.();
+}
+function sd() {
+	return !l(this, "count");
+}
+function cd(e) {
+	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: c } = e, { button: l, heart: ee, count: te } = m(ru, this), u = m(A, this);
+	h(A, this, e), s(l, "aria-pressed", !!t), s(ee, "fill", t ? "currentColor" : "none"), te.textContent = sd.call(p(j, this)) ? ne(this, n) : "", h(cu, this, !0);
+	for (let [e, n] of Object.entries({
+		pressed: t,
+		pending: i,
+		delayed: a,
+		stale: r,
+		"signed-out": o
+	})) s(this, e, n ? "" : null);
+	s(this, "error", c?.message), h(cu, this, !1);
+	let d = !t != !u.liked;
+	(d || !a != !u.delayed) && p(j, this, dd).call(this, a ? p(j, this, ud).call(this, "delayed") : ""), d && u.pending && !i && c && "kind" in c && p(j, this, dd).call(this, p(j, this, ud).call(this, c.kind)), c && c.message !== u.error?.message && oe(this, c);
+}
+function ld() {
+	m(lu, this) && p(j, this, od).call(this);
+	let { id: e, viewer: t } = m(iu, this);
+	if (p(j, this, dd).call(this, m(A, this).delayed ? p(j, this, ud).call(this, "delayed") : ""), e === void 0 || !t) return p(j, this, cd).call(this, {
+		...m(A, this),
+		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
+	});
+	(m(uu, this)?.id !== e || m(uu, this).ended) && h(uu, this, {
+		id: e,
+		before: m(A, this).liked
+	});
+	let n = m(uu, this);
+	h(su, this, {}), t.toggle(e).then((t) => {
+		let r = !n.ended && t !== n.before;
+		n.ended = !0, r && this.dispatchEvent(new CustomEvent("likechange", {
+			bubbles: !0,
+			composed: !0,
+			detail: {
+				video: String(e),
+				liked: t
+			}
+		}));
+	}, ({ kind: t = "failed" }) => {
+		n.ended = !0, e === nd.call(p(j, this)) && (t !== "signed-out" || this.dispatchEvent(new Event("signedout", {
+			bubbles: !0,
+			composed: !0,
+			cancelable: !0
+		}))) && p(j, this, dd).call(this, p(j, this, ud).call(this, t));
+	});
+}
+function ud(e) {
+	return this.getAttribute(`${e}-text`) ?? ul[e];
+}
+function dd(e) {
+	m(ru, this).message.say(e);
+}
+v(r, "observedAttributes", [
+	"video",
+	"count",
+	"live",
+	"label",
+	"subject",
+	"total",
+	"compact",
+	"lang",
+	"pressed",
+	"pending",
+	"delayed",
+	"stale",
+	"signed-out",
+	"error"
+]);
+// client/src/like-error.ts
+var M = class extends Error {
+	constructor(e, t, n, r) {
+		super(`like counter: ${t}`), v(this, "kind", void 0), v(this, "retryAfter", void 0), v(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
+	}
+}, ef = 6e4, tf = 5e3, nf = {
+	first: 500,
+	last: 3e4
+}, rf = 6e4, af = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakMap(), ep = /* @__PURE__ */ new WeakMap(), tp = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakSet(), np = class {
+	constructor(e) {
+		_(this, V), f(this, af, void 0), f(this, N, void 0), f(this, P, void 0), f(this, F, 0), f(this, I, "idle"), f(this, L, void 0), f(this, of, void 0), f(this, R, []), f(this, sf, 0), f(this, cf, 0), f(this, lf, !1), f(this, z, 0), f(this, B, 0), f(this, uf, 0), f(this, df, []), f(this, ep, void 0), f(this, tp, void 0), h(af, this, e);
+	}
+	get liked() {
+		return m(I, this) === "write" ? m(P, this).liked : m(N, this);
+	}
+	get pending() {
+		return m(I, this) !== "idle";
+	}
+	get unsent() {
+		return m(I, this) === "write" && m(P, this).until ? m(P, this) : void 0;
+	}
+	get delayed() {
+		return m(I, this) === "write" && m(lf, this);
+	}
+	get clickError() {
+		return m(ep, this);
+	}
+	get readError() {
+		return m(tp, this);
+	}
+	get due() {
+		return m(L, this) ? 1e400 : m(I, this) === "write" ? m(sf, this) : m(z, this);
+	}
+	busy(e) {
+		return this.pending || m(df, this).some(({ until: t }) => e < t + tf);
+	}
+	assume(e) {
+		m(N, this) ?? h(N, this, e);
+	}
+	press(e, t, n) {
+		h(F, this, Math.max(t, m(F, this) + 1)), h(P, this, {
+			liked: e,
+			at: m(F, this),
+			...n && { until: n }
+		}), h(B, this, 0), this.hurry(), p(V, this, op).call(this);
+	}
+	resume(e, t) {
+		e.at <= m(F, this) || (p(V, this, ip).call(this, {
+			...e,
+			until: t + ef
+		}), this.press(e.liked, e.at, e.until));
+	}
+	hurry() {
+		h(sf, this, m(cf, this));
+	}
+	letGo() {
+		m(P, this) && h(P, this, {
+			liked: m(P, this).liked,
+			at: m(P, this).at
+		}), this.hurry();
+	}
+	hear({ click: e, receipt: t, lost: n }) {
+		h(of, this, void 0), h(z, this, 0), t && m(R, this).push(t), n && p(V, this, ip).call(this, n), e && (m(L, this) && m(L, this).click.liked !== e.liked && (m(L, this).crossed = !0), e.at > m(F, this) || e.at === m(F, this) && (e.liked || !m(P, this)?.liked) ? (h(F, this, e.at), h(P, this, e), h(N, this, e.liked), h(ep, this, void 0), h(B, this, 0), m(L, this) || h(I, this, "idle")) : m(P, this) && m(P, this).liked !== e.liked && p(V, this, op).call(this));
+	}
+	next(e) {
+		var t;
+		if (!(e < this.due)) return m(I, this) === "write" ? (h(B, this, (t = m(B, this), ++t)), h(L, this, {
+			click: m(P, this),
+			covers: m(R, this).length,
+			crossed: !1
+		}), { write: m(P, this) }) : (h(z, this, 1e400), h(of, this, { after: m(R, this)[0] }));
+	}
+	wrote(e, t) {
+		let { click: n, covers: r, crossed: i } = m(L, this), a = n.liked === m(P, this).liked;
+		if (h(L, this, void 0), h(z, this, h(uf, this, 0)), h(lf, this, typeof e != "string"), typeof e == "string") return m(R, this).splice(0, r, e), h(N, this, n.liked), a && !i && h(I, this, "verify"), {
+			click: a ? m(P, this) : n,
+			receipt: e
+		};
+		let { retryAfter: o = 1e400 } = e, s = t + o < (m(P, this).until ?? 0), c = a && !s && (o > rf || m(B, this) >= 5);
+		return (s || o <= rf) && (h(cf, this, t + o), h(sf, this, t + (c ? o : p(V, this, sp).call(this, m(B, this), o)))), c && (h(lf, this, !1), h(I, this, "idle"), h(P, this, void 0), h(ep, this, e)), o < 1e400 ? { lost: p(V, this, ip).call(this, {
+			...n,
+			until: t + ef
+		}) } : void 0;
+	}
+	read(e, t, n, r) {
+		e === m(of, this) && (h(of, this, void 0), h(tp, this, t instanceof M ? t : void 0), t instanceof M ? p(V, this, ap).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(N, this) ?? h(N, this, t.liked), p(V, this, ap).call(this, 0, r)) : (h(uf, this, 0), m(R, this).shift(), t.abandoned && m(R, this).length === 0 && t.liked !== m(N, this) && h(ep, this, new M("failed", "the click could not be confirmed")), m(R, this).length === 0 ? p(V, this, rp).call(this, t.liked, n, r) : h(z, this, 0)));
+	}
+};
+function rp(e, t, n) {
+	let r = m(P, this)?.liked === !e;
+	h(N, this, e);
+	let i = m(df, this).some((n) => n.liked === e && n.at <= m(F, this) && t < n.until + 6e4);
+	if (r && i && (m(B, this) < 5 || n < (m(P, this).until ?? 0))) return h(sf, this, Math.max(m(sf, this), n + p(V, this, sp).call(this, m(B, this), 0))), p(V, this, op).call(this);
+	r && !e && this.pending && h(ep, this, new M("refused", "the like was not counted; the viewer may be at a limit")), r || h(B, this, 0), m(df, this).some((n) => n.liked !== e && t < n.until) && h(z, this, n + tf), h(I, this, "idle");
+}
+function ip(e) {
+	return h(df, this, [...m(df, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+}
+function ap(e, t) {
+	var n;
+	(h(uf, this, (n = m(uf, this), ++n)) >= 5 || e === void 0) && h(I, this, "idle"), e !== void 0 && h(z, this, t + p(V, this, sp).call(this, m(uf, this), Math.min(e, rf)));
+}
+function op() {
+	h(I, this, "write"), h(of, this, h(ep, this, void 0));
+}
+function sp(e, t) {
+	return Math.max(t, Math.min(nf.first * 2 ** (e - 1), nf.last)) * (1 + m(af, this).call(this) / 2);
+}
+// client/src/count.ts
+var cp = 1e4, lp = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), up = class {
+	constructor() {
+		f(this, lp, void 0), f(this, H, void 0), f(this, U, void 0);
+	}
+	get held() {
+		return m(U, this) === void 0 ? void 0 : {
+			others: m(H, this),
+			until: m(U, this)
+		};
+	}
+	get due() {
+		return m(U, this) ?? 1e400;
+	}
+	hold(e) {
+		m(lp, this) !== void 0 && e !== void 0 && (m(H, this) ?? h(H, this, m(lp, this) - Number(e))), h(U, this, 1e400);
+	}
+	resume({ others: e }) {
+		m(H, this) ?? h(H, this, e), h(U, this, 1e400);
+	}
+	release() {
+		h(H, this, h(U, this, void 0));
+	}
+	update(e, t, n) {
+		h(lp, this, e), m(U, this) !== void 0 && h(U, this, t ? 1e400 : Math.min(m(U, this), n + cp)), m(H, this) !== void 0 && e !== void 0 && h(H, this, Math.max(e - 1, Math.min(m(H, this), e)));
+	}
+	agrees(e) {
+		return m(H, this) !== void 0 && e !== void 0 && this.shown(e) === m(lp, this);
+	}
+	shown(e) {
+		if (m(lp, this) === void 0) return;
+		let t = +!!e;
+		return Math.max(t, m(H, this) === void 0 || e === void 0 ? m(lp, this) : m(H, this) + t);
+	}
+}, 
+// client/src/kept.ts
+dp = /* @__PURE__ */ new WeakMap(), em = class {
+	constructor(e, t) {
+		f(this, dp, void 0), h(dp, this, `like-button ${e} ${t} `);
+	}
+	get(e) {
+		return tm((t) => JSON.parse(t.getItem(m(dp, this) + e) ?? "")) ?? void 0;
+	}
+	set(e, t) {
+		let n = m(dp, this) + e;
+		return !!tm((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, JSON.stringify(t)), !0));
+	}
+	sift(e) {
+		return this.names().flatMap((t) => {
+			let n = this.get(t);
+			return n && e(n) ? [n] : (this.set(t), []);
+		});
+	}
+	names() {
+		return (tm((e) => Array.from({ length: e.length }, (t, n) => e.key(n) ?? "")) ?? []).filter((e) => e.startsWith(m(dp, this))).map((e) => e.slice(m(dp, this).length));
+	}
+}, tm = (e) => uc(() => document && e(localStorage)), nm = 1e4, rm = /* @__PURE__ */ new WeakMap(), im = /* @__PURE__ */ new WeakSet(), am = class {
+	constructor(e) {
+		_(this, im), f(this, rm, void 0), h(rm, this, new em(e, "click"));
+	}
+	put(e) {
+		p(im, this, om).call(this, e) || m(rm, this).set(sm(e), e);
+	}
+	remove(e) {
+		p(im, this, om).call(this, e) || m(rm, this).set(sm(e));
+	}
+	all(e) {
+		return m(rm, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + nm));
+	}
+};
+function om(e) {
+	return (m(rm, this).get(sm(e))?.click?.at ?? 0) > e.click.at;
+}
+var sm = ({ who: e, id: t }) => JSON.stringify([e, t]), 
+// client/src/requests.ts
+cm = 1e4;
+async function lm(e, t, n) {
+	let r;
+	try {
+		let i = n ? { authorization: `Bearer ${n}` } : {};
+		r = await fetch(e, {
+			...t,
+			headers: i,
+			signal: AbortSignal.timeout?.(cm)
+		});
+	} catch {
+		throw new M("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow this page's origin`, 0);
+	}
+	let { ok: i, status: a } = r, o = await r.json().catch(() => void 0);
+	if (i && o) return o;
+	let s = a >= 400 && a < 500 && a !== 408 && a !== 429;
+	throw new M("failed", o?.detail ?? `unexpected answer with status ${a}`, s ? void 0 : ue(r), a);
+}
+var um = (e) => String(e).replace(/\/+$/, ""), dm = (e) => `/likes/${encodeURIComponent(e)}`;
 // client/src/token.ts
-function V(e) {
+function eh(e) {
 	try {
 		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
 		return t instanceof Object ? t : void 0;
 	} catch {}
 }
-var H = /* @__PURE__ */ new Set([
+var th = /* @__PURE__ */ new Set([
 	"exp",
 	"iat",
 	"nbf",
 	"jti",
 	"nonce"
 ]);
-function U(e) {
-	let t = V(e);
-	if (!t) throw new _("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? JSON.stringify(Object.entries(t).filter(([e]) => !H.has(e))));
+function nh(e) {
+	let t = eh(e);
+	if (!t) throw new M("failed", "the function `token` returned something other than a JWT");
+	return String(t.sub ?? JSON.stringify(Object.entries(t).filter(([e]) => !th.has(e))));
 }
-var W = 864e5, 
-// client/src/session.ts
-G = typeof document > "u" ? void 0 : document, K = 1e4, q = class {
-	gateway;
-	who;
-	#e;
-	#t;
-	#n;
-	#r;
-	#i;
-	#a;
-	#o;
-	#s = !1;
-	#c = 0;
-	constructor(e, t, n) {
-		this.gateway = k(e.gateway ?? ""), this.#e = e, this.#t = t, this.#n = n, this.#r = new N(this.gateway);
+var rh = 864e5, 
+// client/src/guest.ts
+ih = "\0guest", ah = 864e5, oh = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), sh = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakSet(), ch = class {
+	constructor(e) {
+		_(this, G), f(this, oh, void 0), f(this, W, void 0), f(this, sh, void 0), h(oh, this, e), h(W, this, new em(e.gateway, "guest"));
+	}
+	get exists() {
+		return !!(eg.call(p(G, this)) ?? p(G, this, K).call(this));
+	}
+	get possible() {
+		return this.exists || m(W, this).set("probe", "0".repeat(64)) && m(W, this).set("probe");
+	}
+	async request(e, t, n) {
+		let r = p(G, this, K).call(this);
+		try {
+			if (r) return await p(G, this, dh).call(this, "pass", r.token, e, t);
+		} catch (e) {
+			if (e.status !== 401 || !(eg.call(p(G, this)) ?? n)) throw e;
+		}
+		if (!eg.call(p(G, this)) && !m(W, this).set("secret", tg())) throw new M("failed", "the browser's storage is full");
+		(n || !m(sh, this)) && h(sh, this, p(G, this, uh).call(this, n).finally(() => h(sh, this, void 0)));
+		let { token: i, receipt: a } = await m(sh, this);
+		return n && a ? { receipt: a } : p(G, this, dh).call(this, "pass", i, e, t);
+	}
+	async renew() {
+		let e = p(G, this, K).call(this);
+		e && Date.now() >= e.since + ah && await p(G, this, uh).call(this, void 0, e.token);
+	}
+	async move(e, t) {
+		let n = [...t && this.exists ? ["pass"] : [], ...m(W, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await p(G, this, lh).call(this, t, e).catch((e) => e.status === 401 || g(e));
+	}
+};
+async function lh(e, t) {
+	let n = async (t, n) => {
+		if (e === "pass" && this.exists) return this.request(t, n);
+		let { token: r } = p(G, this, K).call(this, e) ?? g(new M("failed", "another tab has moved the guest", 0));
+		return p(G, this, dh).call(this, e, r, t, n);
+	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
+		...e && { after: e },
+		...r && { cursor: r }
+	})}`);
+	for (;;) {
+		let { likes: a, cursor: o, stale: s } = await i(p(G, this, K).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : g(e));
+		if (a.length === 0 && s) throw new M("failed", "the guest's likes may be out of date", 0);
+		if (a.length === 0) break;
+		let c = !1;
+		for (let { id: e } of a) await t(e) ? await n("DELETE", dm(e)) : c = !0;
+		if (c && !o) return;
+		c && (r = o);
+	}
+	r || (await n("DELETE", ""), m(W, this).set(e), e === "pass" && m(W, this).set("secret"));
+}
+async function uh(e, t) {
+	let [n, r] = [eg.call(p(G, this)), p(G, this, K).call(this)], i = await m(oh, this).send("POST", "/guests", t, n ? {
+		secret: n,
+		like: e
+	} : void 0), [a, o] = [p(G, this, K).call(this), nh(i.token)];
+	if (a && a.token !== r?.token && !i.receipt) return { token: a.token };
+	let s = a && nh(a.token) === o;
+	return (!a || s || m(W, this).set(`former ${nh(a.token)}`, a)) && (m(W, this).set("pass", {
+		...s && a,
+		...i,
+		since: Date.now()
+	}), m(W, this).set(`former ${o}`)), i;
+}
+async function dh(e, t, n, r) {
+	let i = await m(oh, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(G, this, K).call(this, e), i];
+	return o && a && nh(a.token) === nh(t) && m(W, this).set(e, {
+		...a,
+		receipt: o
+	}), i;
+}
+function eg() {
+	return m(W, this).get("secret");
+}
+function K(e = "pass") {
+	return m(W, this).get(e);
+}
+var tg = () => Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (e) => e.toString(16).padStart(2, "0")).join(""), 
+// client/src/site.ts
+ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakSet(), sg = class {
+	constructor(e = "", t) {
+		_(this, og), v(this, "gateway", void 0), f(this, ng, void 0), f(this, rg, void 0), f(this, ig, void 0), f(this, ag, void 0), this.gateway = um(e), h(ng, this, t);
 	}
 	prepare() {
-		this.#f().catch(() => void 0);
+		m(ng, this) === void 0 && p(og, this, cg).call(this).catch(() => void 0);
+	}
+	async guests(e) {
+		if (!e) return !!(await p(og, this, cg).call(this).catch((e) => m(ag, this) ?? g(e))).guests;
+		m(rg, this) ?? h(rg, this, lm(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await m(rg, this).catch(() => p(og, this, cg).call(this));
+		return !!(m(ag, this) ?? h(ag, this, t)).guests;
+	}
+	async send(e, t, n, r) {
+		return e === "GET" ? lm(this.gateway + t, { method: e }, n) : (this.prepare(), lm(um(m(ng, this) ?? (m(ag, this) ?? await p(og, this, cg).call(this)).api) + t, {
+			method: e,
+			keepalive: !0,
+			...r && { body: JSON.stringify(r) }
+		}, n));
+	}
+};
+function cg() {
+	return m(ig, this) ?? h(ig, this, lm(`${this.gateway}/config.json`, {}).then((e) => h(ag, this, e), (e) => (h(ig, this, void 0), g(e))));
+}
+// client/src/session.ts
+var lg = typeof document > "u" ? void 0 : document, ug = 1e4, dg = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), i_ = /* @__PURE__ */ new WeakMap(), a_ = /* @__PURE__ */ new WeakMap(), o_ = /* @__PURE__ */ new WeakMap(), s_ = /* @__PURE__ */ new WeakSet(), c_ = class {
+	constructor(e, t, n) {
+		_(this, s_), v(this, "gateway", void 0), v(this, "who", void 0), f(this, dg, void 0), f(this, e_, void 0), f(this, t_, void 0), f(this, q, void 0), f(this, n_, void 0), f(this, J, void 0), f(this, r_, void 0), f(this, i_, !1), f(this, a_, !0), f(this, o_, 0), h(n_, this, new sg(e.gateway, e.api)), this.gateway = m(n_, this).gateway, h(dg, this, e), h(e_, this, t), h(t_, this, n), h(q, this, new ch(m(n_, this)));
+	}
+	async insist() {
+		if (h(a_, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		this.#a = void 0, clearTimeout(this.#o);
+		h(J, this, void 0), clearTimeout(m(r_, this));
 	}
 	reset() {
-		this.expire(), this.#d(void 0);
+		this.expire(), p(s_, this, d_).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = this.#a ??= this.#u(this.#l()), t = await e.catch((e) => new _("failed", `no token: ${String(e)}`, 0));
-			if (e === this.#a || this.#a === void 0 && t instanceof _) {
-				if (t instanceof _) throw this.expire(), t;
-				return this.#d(this.#e.name ?? (t === "\0guest" ? "\0guest" : t ? U(t) : null)), t === "\0guest" ? this.#r.token : t;
+			let e = m(J, this) ?? h(J, this, p(s_, this, u_).call(this, p(s_, this, l_).call(this))), t = await e.catch((e) => new M("failed", `no token: ${String(e)}`, 0));
+			if (e === m(J, this) || m(J, this) === void 0 && t instanceof M) {
+				if (t instanceof M) throw this.expire(), t;
+				return p(s_, this, d_).call(this, m(dg, this).name ?? (t === "\0guest" ? "\0guest" : t ? nh(t) : null)), t;
 			}
 		}
 	}
-	async request(e, t) {
-		let n = this.#c, r = () => {
-			if (this.who === null || n !== this.#c) throw this.gone();
+	async request(e, t, n) {
+		let r = m(o_, this), i = () => {
+			if (this.who === null || r !== m(o_, this)) throw this.gone();
 		};
-		for (let n = !0;; n = !1) {
-			let i = await this.identify(), [a, o] = [this.#a, this.who === j];
-			if (r(), o && !i && e === "GET") return {
+		for (let r = !0;; r = !1) {
+			let a = await this.identify(), [o, s] = [m(J, this), this.who === ih];
+			if (i(), s && !m(q, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			let s = e === "GET" ? this.gateway : await this.#f();
-			o && (i ??= await this.#r.admit(s)), r();
-			let c = await O(`${s}/viewers/${encodeURIComponent(this.#e.name ?? "me")}${t}`, e, i).catch((e) => e);
-			if (o && !(c instanceof _) && c.receipt && this.#r.wrote(i, c.receipt), r(), !(c instanceof _)) return c;
-			if (c.status !== 401 || !n || !i) throw c;
-			o ? this.#r.forget(i) : a === this.#a && (this.#s = !0, this.expire());
+			m(t_, this).call(this) && m(n_, this).prepare();
+			let c = `/viewers/${encodeURIComponent(m(dg, this).name ?? "me")}`, l = await (s ? m(q, this).request(e, t, n) : m(n_, this).send(e, c + t, a)).catch((e) => e);
+			if (i(), !(l instanceof M)) return l;
+			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
+			o === m(J, this) && (h(i_, this, !0), this.expire());
 		}
 	}
 	async adoptGuest(e) {
-		let { token: t } = this.#r;
-		t && this.who && this.who !== "\0guest" && await this.#r.move(this.gateway, await this.#f(), e).catch(async (e) => {
-			if (e.status !== 401) throw e;
-			await O(`${this.gateway}/whoami`, "GET", t).catch(({ status: e }) => e === 401 && this.#r.forget(t));
-		});
+		let t = this.who === ih;
+		t && await m(q, this).renew().catch(() => void 0), await m(q, this).move(e, !t);
 	}
 	gone() {
-		return this.who === null ? new _("signed-out", "nobody is signed in") : new _("failed", "the viewer has changed");
+		return this.who === null ? new M("signed-out", "nobody is signed in") : new M("failed", "the viewer has changed");
 	}
-	async #l() {
-		let e = this.#s;
-		this.#s = !1;
-		let t = await new Promise((t, n) => {
-			let r = setTimeout(n, D, "the function did not answer in time");
-			(async () => this.#e.token?.(e))().then(t, n).finally(() => clearTimeout(r));
-		});
-		if (t || this.#e.name !== void 0 || !this.#r.possible) return t;
-		let n = await this.#p().then(({ guests: e }) => e, () => !!this.#r.token);
-		return n && this.#f().then((e) => this.#r.renew(e)).catch(() => void 0), n ? j : t;
-	}
-	#u(e) {
-		let t = () => {
-			if (G?.hidden || !this.#n()) return this.expire();
-			let t = this.#l();
-			t.then(() => {
-				e === this.#a && (this.#a = this.#u(t), this.identify().catch(() => void 0));
-			}, () => n(K));
-		}, n = (n) => {
-			G && e === this.#a && (this.#o = setTimeout(t, n));
-		};
-		return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-			let { exp: n, iat: r } = V(e) ?? {};
-			if (typeof n != "number") return W;
-			let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-			return Math.min(W, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
-		}(e, Date.now())), () => void 0), e;
-	}
-	#d(e) {
-		if (e === this.who && e !== void 0) return;
-		let t = this.who !== void 0 || !e;
-		t && this.#c++, this.who = e, this.#t(t);
-	}
-	async #f() {
-		return k(this.#e.api ?? (await this.#p()).api);
-	}
-	#p() {
-		return this.#i ??= O(`${this.gateway}/config.json`).catch((e) => {
-			throw this.#i = void 0, e;
-		});
-	}
-}, 
+};
+async function l_() {
+	let e = m(i_, this);
+	h(i_, this, !1);
+	let t = await new Promise((t, n) => {
+		let r = setTimeout(n, cm, "the function did not answer in time");
+		(async () => m(dg, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
+	});
+	if (t || m(dg, this).name !== void 0 || !m(q, this).possible) return t;
+	let { exists: n } = m(q, this);
+	return await m(n_, this).guests(m(a_, this) && !n).catch((e) => n || e.status !== 404 && g(e)) ? ih : t;
+}
+function u_(e) {
+	let t = () => {
+		if (lg?.hidden || !m(t_, this).call(this)) return this.expire();
+		let t = p(s_, this, l_).call(this);
+		t.then(() => {
+			e === m(J, this) && (h(J, this, p(s_, this, u_).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(ug));
+	}, n = (n) => {
+		lg && e === m(J, this) && h(r_, this, setTimeout(t, n));
+	};
+	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
+		let { exp: n, iat: r } = eh(e) ?? {};
+		if (typeof n != "number") return rh;
+		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
+		return Math.min(rh, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+	}(e, Date.now())), () => void 0), e;
+}
+function d_(e) {
+	var t;
+	if (e === this.who && e !== void 0) return;
+	let n = this.who !== void 0 || !e;
+	n && h(o_, this, (t = m(o_, this), ++t)), this.who = e, m(e_, this).call(this, n);
+}
 // client/src/viewer.ts
-J = 20, Y = 200, X = 1e4, Z = 36e5, re = 36e5, ie = 5e3, Q = typeof document > "u" ? void 0 : document, t = class {
-	counter;
-	#e;
-	#t;
-	#n;
-	#r = /* @__PURE__ */ new Map();
-	#i;
-	#a;
-	#o = /* @__PURE__ */ new Map();
-	#s;
-	#c = 1e400;
+var e1 = 20, t1 = 200, n1 = 36e5, r1 = 36e5, i1 = 5e3, a1 = 6e5, o1 = typeof document > "u" ? void 0 : document, s1 = ({ count: e, followers: t }) => [...t].some(({ counts: e }) => e) ? e.due : 1e400, Y = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), u1 = /* @__PURE__ */ new WeakMap(), d1 = /* @__PURE__ */ new WeakMap(), e0 = /* @__PURE__ */ new WeakMap(), t0 = /* @__PURE__ */ new WeakMap(), n0 = /* @__PURE__ */ new WeakMap(), r0 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), i0 = class {
 	constructor(e = {}) {
-		this.#e = new q(e, (e) => this.#p(e), () => this.#r.size > 0), this.#t = !!e.token || e.name !== void 0, this.#n = new ee(this.#e.gateway), this.counter = e.counter ?? g(this.#e.gateway), this.#n.all(Date.now()).length > 0 && queueMicrotask(() => this.#f());
+		_(this, Q), v(this, "counter", void 0), f(this, Y, void 0), f(this, c1, void 0), f(this, X, void 0), f(this, l1, void 0), f(this, Z, /* @__PURE__ */ new Map()), f(this, u1, !1), f(this, d1, void 0), f(this, e0, void 0), f(this, t0, /* @__PURE__ */ new Map()), f(this, n0, void 0), f(this, r0, 1e400), h(Y, this, new c_(e, (e) => p(Q, this, u0).call(this, e), () => m(Z, this).size > 0)), h(c1, this, !!e.token || e.name !== void 0), h(X, this, new am(m(Y, this).gateway)), h(l1, this, new em(m(Y, this).gateway, "count")), m(l1, this).sift(({ until: e }) => Date.now() < e), this.counter = e.counter ?? nc(m(Y, this).gateway), m(X, this).all(Date.now()).length !== 0 && queueMicrotask(() => {
+			m(c1, this) && p(Q, this, d0).call(this, void 0), p(Q, this, l0).call(this);
+		});
 	}
 	like(e) {
-		return this.#l(e, !0);
+		return p(Q, this, a0).call(this, e, !0);
 	}
 	unlike(e) {
-		return this.#l(e, !1);
+		return p(Q, this, a0).call(this, e, !1);
 	}
 	toggle(e) {
-		return this.#l(e, !this.#r.get(String(e))?.choice.liked, Date.now() + re);
+		return p(Q, this, a0).call(this, e, !m(Z, this).get(String(e))?.choice.liked, Date.now() + r1);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of z(F(e, L), Y)) t.push(...(await this.#T(n, this.#a)).liked);
+		for (let n of ct(at(e, g), t1)) t.push(...(await p(Q, this, dv).call(this, n, m(e0, this))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return this.#E(`${new URLSearchParams({
+		return p(Q, this, ey).call(this, `${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, this.#a);
+		})}`, m(e0, this));
 	}
 	async erase() {
-		let { who: e } = this.#e;
-		for (let e of this.#r.values()) e.choice.letGo(), this.#y(e);
-		if (await Promise.all([...this.#r.values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== this.#e.who) throw this.#e.gone();
+		let { who: e } = m(Y, this);
+		for (let e of m(Z, this).values()) e.choice.letGo(), p(Q, this, $).call(this, e);
+		if (await Promise.all([...m(Z, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== m(Y, this).who) throw m(Y, this).gone();
 		let t = {
 			click: {
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await this.#C("DELETE", "")
+			receipt: await p(Q, this, lv).call(this, "DELETE")
 		};
-		this.#_(void 0, t), this.#v(void 0, t);
+		p(Q, this, rv).call(this, void 0, t), p(Q, this, iv).call(this, void 0, t);
 	}
 	reset() {
-		this.#e.reset(), this.#f();
+		m(Y, this).reset(), p(Q, this, l0).call(this);
 	}
-	follow(e, t, { count: n = !0, initial: r = {} } = {}) {
-		let [i] = F([e], (e) => t({
+	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
+		let [a] = at([e], (e) => t({
 			liked: void 0,
 			total: void 0,
 			stale: !1,
@@ -692,205 +1327,222 @@ J = 20, Y = 200, X = 1e4, Z = 36e5, re = 36e5, ie = 5e3, Q = typeof document > "
 			signedOut: !1,
 			error: e
 		}));
-		if (i === void 0) return () => void 0;
-		let [a, o] = [this.#u(i), { changed: t }], s = (e) => {
-			Object.assign(a, e), this.#y(a);
+		if (a === void 0) return () => void 0;
+		let [o, s] = [p(Q, this, o0).call(this, a), {
+			changed: t,
+			counts: n
+		}], c = (e) => {
+			Object.assign(o, e), p(Q, this, $).call(this, o);
 		};
-		a.followers.add(o), this.#t && this.#e.who === null || a.choice.assume(r.liked), r.total !== void 0 && (a.likes ??= {
-			total: r.total,
+		o.followers.add(s), m(c1, this) && m(Y, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
+			total: i.total,
 			stale: !1
-		}), this.#e.prepare();
-		let c = this.counter.follow(n ? i : [], (e) => s({
+		});
+		let l = (this.counter.followTotals ?? this.counter.follow).call(this.counter, n ? a : [], (e) => c({
 			likes: e,
 			countError: void 0
-		}), (e) => s({ countError: e }));
-		return this.#y(a), () => {
-			c(), a.followers.delete(o), this.#b(Date.now() + J);
+		}), (e) => c({ countError: e }), { live: r });
+		return p(Q, this, $).call(this, o), () => {
+			l(), o.followers.delete(s), p(Q, this, av).call(this, Date.now() + e1);
 		};
 	}
-	async #l(e, t, n) {
-		let r = F([e], L)[0];
-		if (this.#e.who === null && (this.#e.expire(), await this.#e.identify(), this.#e.who === null)) throw this.#e.gone();
-		let i = this.#u(r), { choice: a, likes: o, own: s, waiters: c } = i;
-		o && a.liked === !t && (i.own = {
-			shown: (s?.shown ?? o.total) + (t ? 1 : -1),
-			until: 1e400
-		}), a.press(t, Date.now(), n);
-		let l = new Promise((e) => c.push(e));
-		this.#x();
-		let u = await l;
-		return u instanceof _ ? L(u) : u;
-	}
-	#u(e) {
-		Q && !this.#i && this.#d(Q);
-		let t = this.#r.get(e) ?? {
-			id: e,
-			choice: new S(Math.random),
-			followers: /* @__PURE__ */ new Set(),
-			waiters: []
+};
+async function a0(e, t, n) {
+	let r = at([e], g)[0];
+	m(Y, this).who === null && await m(Y, this).insist();
+	let { choice: i, count: a, waiters: o } = p(Q, this, o0).call(this, r);
+	a.hold(i.liked), i.press(t, Date.now(), n);
+	let s = new Promise((e) => o.push(e));
+	p(Q, this, ov).call(this);
+	let c = await s;
+	return c instanceof M ? g(c) : c;
+}
+function o0(e) {
+	o1 && !m(u1, this) && p(Q, this, c0).call(this, o1);
+	let t = m(Z, this).get(e);
+	return t || (t = {
+		id: e,
+		choice: new np(Math.random),
+		count: new up(),
+		since: Date.now(),
+		followers: /* @__PURE__ */ new Set(),
+		waiters: []
+	}, m(Z, this).set(e, t), p(Q, this, s0).call(this, t)), t;
+}
+function s0({ id: e, count: t, since: n }) {
+	let r = m(l1, this).get(e);
+	r && r.who === m(Y, this).who && n < r.until && t.resume(r);
+}
+function c0(e) {
+	h(u1, this, !0), uc(() => {
+		h(d1, this, new BroadcastChannel(`like-button ${m(Y, this).gateway}`)), m(d1, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === m(Y, this).who) return n && p(Q, this, iv).call(this, t, n);
+			n || p(Q, this, l0).call(this);
 		};
-		return this.#r.set(e, t), t;
-	}
-	#d(e) {
-		this.#i = new BroadcastChannel(`like-button ${this.#e.gateway}`), this.#i.onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === this.#e.who) return n && this.#v(t, n);
-			n || this.#f();
-		};
-		let t = () => {
-			if (!e.hidden) {
-				this.#e.expire();
-				for (let { choice: e } of this.#r.values()) e.hurry();
-				this.#v(void 0, {});
-			}
-		};
-		e.addEventListener("visibilitychange", t), addEventListener("online", t);
-	}
-	#f() {
-		this.#e.expire(), this.#e.identify().catch(() => void 0);
-	}
-	#p(e) {
-		let { who: t } = this.#e;
-		if (t !== void 0 && this.#_(), e) {
-			this.#a = void 0, this.#o.clear();
-			for (let e of this.#r.values()) {
-				for (let t of e.waiters.splice(0)) t(this.#e.gone());
-				let { liked: t, pending: n } = e.choice;
-				e.choice = new S(Math.random), !this.#t && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.own = void 0;
-			}
-		}
-		for (let e of this.#r.values()) this.#y(e);
-		t && (this.#m((e) => e === t || e === void 0 && this.#t), t !== "\0guest" && this.#h(t));
-	}
-	#m(e) {
-		let t = Date.now();
-		for (let n of this.#n.all(t).filter(({ who: t }) => e(t))) {
-			let e = this.#u(n.id);
-			n.who !== this.#e.who && this.#n.remove(n), e.choice.resume(n.click, t), this.#y(e);
-		}
-	}
-	async #h(e) {
-		let t = await this.#e.adoptGuest(async (t) => {
-			if (e !== this.#e.who) throw this.#e.gone();
-			let n = await this.#C("PUT", A(t)).catch((e) => e.status === 404 ? void 0 : L(e));
-			n && (this.#_(t, { receipt: n }), this.#v(t, { receipt: n }));
-		}).catch((e) => e);
-		if (e === this.#e.who) {
-			if (!t) return this.#m((e) => e === j);
-			t.retryAfter !== void 0 && setTimeout(() => void this.#h(e), Math.max(t.retryAfter, ie));
-		}
-	}
-	#g(e) {
-		let [t, n] = [e.choice.unsent, this.#t ? this.#e.who ?? void 0 : j];
-		(t !== e.unsent?.click || t && n !== e.unsent?.who) && (e.unsent && this.#n.remove(e.unsent), e.unsent = t && {
-			who: n,
-			id: e.id,
-			click: t
-		}, e.unsent && this.#n.put(e.unsent));
-	}
-	#_(e, t) {
-		this.#i?.postMessage({
-			who: this.#e.who,
-			id: e,
-			news: t
+	}), addEventListener("pagehide", () => {
+		for (let { unsent: e } of m(Z, this).values()) e && !e.who && m(X, this).put({
+			...e,
+			left: Date.now()
 		});
-	}
-	#v(e, t) {
-		t.receipt && this.#w(t.receipt);
-		for (let [n, r] of this.#r) (e === void 0 || e === n) && (r.choice.hear(t), t.click && (r.own = void 0), this.#y(r));
-	}
-	#y(e) {
-		let { choice: t, likes: n, countError: r } = e, { liked: i, pending: a, delayed: o, clickError: s, readError: c } = t, l = Date.now();
-		if (this.#g(e), s && (e.own = void 0), e.own && n) {
-			let t = a || n.stale || c ? 1e400 : Math.min(e.own.until, l + X);
-			e.own = l < t ? {
-				shown: function(e, t, n) {
-					let r = n ? t : t - 1;
-					return Math.max(r, Math.min(e, r + 1));
-				}(e.own.shown, n.total, !!i),
-				until: t
-			} : void 0;
+	});
+	let t = () => {
+		if (!e.hidden) {
+			m(Y, this).expire();
+			for (let { choice: e } of m(Z, this).values()) e.hurry();
+			p(Q, this, iv).call(this, void 0, {});
 		}
-		if (this.#b(Math.max(l + J, Math.min(t.due, e.own?.until ?? 1e400))), !a) for (let t of e.waiters.splice(0)) t(s ?? !!i);
-		let u = this.#e.who === null, d = n && Math.max(0, e.own?.shown ?? n.total), f = s ?? (u ? void 0 : c) ?? r, p = {
-			liked: i,
-			total: d,
-			stale: !!n && (n.stale || !!r),
-			pending: a,
-			delayed: o,
-			signedOut: u,
-			error: f
-		};
-		for (let t of [...e.followers]) Object.entries(p).every(([e, n]) => t.last?.[e] === n) || (t.last = p, queueMicrotask(() => e.followers.has(t) && t.changed(p)));
-	}
-	#b(e) {
-		e >= this.#c || (this.#c = e, clearTimeout(this.#s), this.#s = setTimeout(() => this.#x(), e - Date.now()));
-	}
-	#x() {
-		clearTimeout(this.#s), this.#c = 1e400;
-		let e = Date.now(), t = /* @__PURE__ */ new Map();
-		for (let [n, r] of this.#r) {
-			let { choice: i, followers: a } = r;
-			if (a.size === 0 && !i.busy(e)) {
-				this.#r.delete(n);
-				continue;
-			}
-			let o = i.next(e);
-			o && "write" in o ? this.#C(o.write.liked ? "PUT" : "DELETE", A(n)).catch((e) => e).then((e) => {
-				if (r.choice !== i) return;
-				let t = i.wrote(e, Date.now());
-				t && this.#_(n, t), this.#y(r);
-			}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), this.#y(r);
-		}
-		for (let [e, n] of t) for (let t of z([...n.keys()], Y)) this.#S(t, n, e);
-	}
-	async #S(e, t, n) {
-		let r = Date.now(), i = await this.#T(e, n).catch((e) => e), a = !!n && r - (this.#o.get(n) ?? r) >= Z;
-		for (let n of e) {
-			let e = i instanceof _ ? i : {
-				liked: i.liked.includes(n),
-				stale: i.stale,
-				abandoned: a
-			}, o = this.#r.get(n);
-			o?.choice.read(t.get(n), e, r, Date.now()), o && this.#y(o);
+	};
+	e.addEventListener("visibilitychange", t), addEventListener("online", t);
+}
+function l0() {
+	m(Y, this).expire(), m(Y, this).identify().catch(() => void 0);
+}
+function u0(e) {
+	let { who: t } = m(Y, this);
+	if (t !== void 0 && p(Q, this, rv).call(this), e) {
+		h(e0, this, void 0), m(t0, this).clear();
+		for (let e of m(Z, this).values()) {
+			for (let t of e.waiters.splice(0)) t(m(Y, this).gone());
+			let { liked: t, pending: n } = e.choice;
+			e.choice = new np(Math.random), !m(c1, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new up();
 		}
 	}
-	async #C(e, t) {
-		let { receipt: n } = await this.#e.request(e, t);
-		if (typeof n != "string") throw new _("failed", "the answer of the API has no receipt");
-		return this.#w(n);
+	for (let e of m(Z, this).values()) p(Q, this, s0).call(this, e), p(Q, this, $).call(this, e);
+	t && (m(c1, this) && p(Q, this, d0).call(this, void 0), p(Q, this, d0).call(this, t), p(Q, this, ev).call(this, t));
+}
+function d0(e) {
+	let t = Date.now();
+	for (let n of m(X, this).all(t).filter(({ who: t }) => t === e)) {
+		let e = p(Q, this, o0).call(this, n.id);
+		n.who !== m(Y, this).who && m(X, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t), p(Q, this, $).call(this, e);
 	}
-	#w(e) {
-		return this.#o.set(e, Date.now()), this.#a = e;
-	}
-	async #T(e, t) {
-		let { liked: n, stale: r } = await this.#E(function(e) {
-			let t = e.filter((e) => !e.includes(",")).map(B), n = e.filter((e) => e.includes(",")).map((e) => `id=${B(e)}`);
-			return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
-		}(e), t);
-		if (!Array.isArray(n)) throw new _("failed", "the answer of the gateway has no list of videos");
-		return {
-			liked: n,
-			stale: r
-		};
-	}
-	async #E(e, t) {
-		if (!t) return this.#e.request("GET", `/likes?${e}`);
-		let n = Date.now();
-		try {
-			let n = await this.#e.request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return this.#o.delete(t), n;
-		} catch (r) {
-			let { status: i, message: a } = r;
-			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (this.#o.get(t) ?? -1e400) < Z) throw new _("failed", a, 0, i);
-			return this.#E(e, void 0);
+}
+async function ev(e, t = i1) {
+	let n = await m(Y, this).adoptGuest(async (t) => {
+		if (e !== m(Y, this).who) throw m(Y, this).gone();
+		let n = await p(Q, this, lv).call(this, "PUT", t).catch((e) => e.status === 404 ? void 0 : g(e));
+		if (!n) return !1;
+		p(Q, this, rv).call(this, t, { receipt: n }), p(Q, this, iv).call(this, t, { receipt: n });
+		let { liked: r } = await p(Q, this, dv).call(this, [t], n);
+		return r.includes(t) || g(new M("refused", "the viewer may be at a limit", a1));
+	}).catch((e) => e);
+	e === m(Y, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(Q, this, d0).call(this, ih) : setTimeout(() => void p(Q, this, ev).call(this, e, Math.min(2 * t, a1)), Math.max(n.retryAfter, t)));
+}
+function tv(e) {
+	let [t, n] = [e.choice.unsent, m(c1, this) ? m(Y, this).who ?? void 0 : ih];
+	(t !== e.unsent?.click || t && n !== e.unsent?.who) && (e.unsent && m(X, this).remove(e.unsent), e.unsent = t && {
+		who: n,
+		id: e.id,
+		click: t
+	}, e.unsent && m(X, this).put(e.unsent));
+}
+function nv(e, t) {
+	let [{ id: n, count: { held: r } }, { who: i }] = [e, m(Y, this)], a = i && r ? {
+		who: i,
+		...r
+	} : void 0;
+	e.held !== JSON.stringify(a) && (e.held = JSON.stringify(a), m(l1, this).set(n, a && {
+		...a,
+		until: Math.min(a.until, t + r1)
+	}));
+}
+function rv(e, t) {
+	m(d1, this)?.postMessage({
+		who: m(Y, this).who,
+		id: e,
+		news: t
+	});
+}
+function iv(e, t) {
+	t.receipt && p(Q, this, uv).call(this, t.receipt);
+	for (let [n, r] of m(Z, this)) (e === void 0 || e === n) && (t.click && p(Q, this, s0).call(this, r), t.receipt && (e !== void 0 || r.choice.liked) && r.count.hold(void 0), r.choice.hear(t), p(Q, this, $).call(this, r));
+}
+function $(e) {
+	let { choice: t, count: n, likes: r, countError: i } = e, { liked: a, pending: o, delayed: s, clickError: c, readError: l } = t, ee = Date.now();
+	if (p(Q, this, tv).call(this, e), n.update(r?.total, o, ee), p(Q, this, nv).call(this, e, ee), p(Q, this, av).call(this, Math.max(ee + e1, Math.min(t.due, s1(e)))), !o) for (let t of e.waiters.splice(0)) t(c ?? !!a);
+	let te = m(Y, this).who === null, ne = n.shown(a), u = c ?? (te ? void 0 : l) ?? i, d = {
+		liked: a,
+		total: ne,
+		stale: !!r && (r.stale || !!i),
+		pending: o,
+		delayed: s,
+		signedOut: te,
+		error: u
+	};
+	for (let t of [...e.followers]) Object.entries(d).every(([e, n]) => t.last?.[e] === n) || (t.last = d, queueMicrotask(() => e.followers.has(t) && t.changed(d)));
+}
+function av(e) {
+	e >= m(r0, this) || (h(r0, this, e), clearTimeout(m(n0, this)), h(n0, this, setTimeout(() => p(Q, this, ov).call(this), e - Date.now())));
+}
+function ov() {
+	clearTimeout(m(n0, this)), h(r0, this, 1e400);
+	let e = Date.now(), t = /* @__PURE__ */ new Map();
+	for (let [n, r] of m(Z, this)) {
+		let { choice: i, followers: a } = r;
+		if (a.size === 0 && !i.busy(e)) {
+			m(Z, this).delete(n);
+			continue;
 		}
+		e >= s1(r) && p(Q, this, sv).call(this, r);
+		let o = i.next(e);
+		o && "write" in o ? p(Q, this, lv).call(this, o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
+			if (r.choice !== i) return;
+			let t = i.wrote(e, Date.now());
+			t && p(Q, this, rv).call(this, n, t), p(Q, this, $).call(this, r);
+		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), p(Q, this, $).call(this, r);
 	}
-}, 
+	for (let [e, n] of t) for (let t of ct([...n.keys()], t1)) p(Q, this, cv).call(this, t, n, e);
+}
+async function sv(e) {
+	let { id: t, choice: n, count: r } = e;
+	if (r.agrees(n.liked)) return r.release();
+	if (r.hold(void 0), o1?.hidden || n.readError) return;
+	let i = m(e0, this);
+	await (this.counter.refresh?.(t) ?? !0) && !n.pending && i === m(e0, this) && r.release(), p(Q, this, $).call(this, e);
+}
+async function cv(e, t, n) {
+	let r = Date.now(), i = await p(Q, this, dv).call(this, e, n).catch((e) => e), a = !!n && r - (m(t0, this).get(n) ?? r) >= n1;
+	for (let n of e) {
+		let e = i instanceof M ? i : {
+			liked: i.liked.includes(n),
+			stale: i.stale,
+			abandoned: a
+		}, o = m(Z, this).get(n);
+		o?.choice.read(t.get(n), e, r, Date.now()), o && p(Q, this, $).call(this, o);
+	}
+}
+async function lv(e, t) {
+	let { receipt: n } = await m(Y, this).request(e, t ? dm(t) : "", e === "PUT" ? t : void 0);
+	if (typeof n != "string") throw new M("failed", "the answer of the API has no receipt");
+	return p(Q, this, uv).call(this, n);
+}
+function uv(e) {
+	return m(t0, this).set(e, Date.now()), h(e0, this, e);
+}
+async function dv(e, t) {
+	let { liked: n, stale: r } = await p(Q, this, ey).call(this, ut(e), t);
+	if (!Array.isArray(n)) throw new M("failed", "the answer of the gateway has no list of videos");
+	return {
+		liked: n,
+		stale: r
+	};
+}
+async function ey(e, t) {
+	if (!t) return m(Y, this).request("GET", `/likes?${e}`);
+	let n = Date.now();
+	try {
+		let n = await m(Y, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+		return m(t0, this).delete(t), n;
+	} catch (r) {
+		let { status: i, message: a } = r;
+		if (i !== 400 && i !== 409) throw r;
+		if (i === 409 && n - (m(t0, this).get(t) ?? -1e400) < n1) throw new M("failed", a, 0, i);
+		return p(Q, this, ey).call(this, e, void 0);
+	}
+}
 // client/src/button.ts
-n = globalThis.customElements;
-n && !n.get("like-button") && n.define("like-button", e);
+var ty = e("like-button", r), 
 // client/src/embed-button.ts
-var r = import.meta.url;
-e.viewer = new t({ gateway: new URL(".", r) });
-export { e as LikeButtonElement, _ as LikeError, t as Viewer };
+ny = import.meta.url;
+ty.viewer ??= new i0({ gateway: new URL(".", ny) });
+export { ty as LikeButtonElement, M as LikeError, i0 as Viewer };

@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { attempts, Choice, lateness, steady, type Click, type News, type Read } from '../client/src/choice'
+import { attempts, Choice, lateness, type Click, type News, type Read } from '../client/src/choice'
+import { Count } from '../client/src/count'
 import { LikeError } from '../client/src/like-error'
 
 const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 1000) }, (_, i) => i + 1)
@@ -128,6 +130,55 @@ test('after any faults and refusals, all tabs show what the server has, and a lo
   }
 }, 120_000)
 
+test('a click follows the tables of choice.md, and takes each of their ways', () => {
+  const [states, rows] = readFileSync(new URL('../client/src/choice.md', import.meta.url), 'utf8').match(/(^\|.*\n)+/gm)!
+    .map((table) => table.trim().split('\n').slice(2).map((row) => row.slice(2, -2).split(' | '))) as [string[][], string[][]]
+  const ways = rows.flatMap(([from, event, to]) => from!.split(', ').map((from) => ({ from, event: event!, to: to! })))
+  const untaken = new Set(ways)
+  const [hour, busy] = [3_600_000, new LikeError('failed', 'busy', 0)]
+  for (const seed of seeds) {
+    const random = randomOf(seed)
+    let [choice, now, state, server, click] = [new Choice(random), 1, 'settled', false, false]
+    const next = () => choice.next((now = Math.max(now, choice.due)))
+    const read = (result: LikeError | boolean) => choice.read(next() as Read, result instanceof LikeError ? result : { liked: result, stale: false }, now, now)
+    const write = (result: string | LikeError) => {
+      expect(next()).toMatchObject({ write: { liked: click } })
+      choice.wrote(result, now)
+    }
+    const events: Record<string, () => unknown> = {
+      'click': () => choice.press((click = !choice.liked), now, now + hour),
+      'write gets a receipt': () => (write('receipt'), (server = click)),
+      'write fails for now': () => write(busy),
+      'write is rejected': () => write(new LikeError('failed', 'forbidden')),
+      'writes fail for an hour': () => {
+        for (now += hour; choice.pending;) write(busy)
+      },
+      'reload': () => {
+        const { unsent } = choice
+        choice = new Choice(random)
+        read(server)
+        if (unsent) choice.resume(unsent, now)
+      },
+      'read agrees': () => read(server),
+      'read lacks the like': () => ((now += 2 * lateness), read((server = false))), // no lost write can explain it
+      'five reads fail': () => Array.from({ length: 5 }, () => read(busy)),
+    }
+    read(server)
+    for (let i = 0; i < 20; i++) {
+      const open = ways.filter(({ from, event }) => from === state && (click || event !== 'read lacks the like'))
+      const way = open[Math.floor(random() * open.length)]!
+      events[way.event]!()
+      untaken.delete(way)
+      state = way.to
+      const [, heart, ...rest] = states.find(([name]) => name === state)!
+      const flags = [choice.pending, choice.delayed, choice.unsent].map((on) => (on ? 'yes' : 'no'))
+      expect([choice.liked, ...flags, choice.clickError?.kind ?? 'none'], `seed ${seed}: ${way.from}, ${way.event}`)
+        .toEqual([heart === 'click' ? click : server, ...rest])
+    }
+  }
+  expect([...untaken]).toEqual([])
+}, 120_000)
+
 test('the pauses between attempts double, and then the click is taken back', () => {
   const choice = new Choice(() => 0)
   choice.read(choice.next(0) as Read, { liked: false, stale: false }, 0, 0)
@@ -149,16 +200,19 @@ test('the count moves only with clicks while their echoes arrive, and is never m
     const random = randomOf(seed)
     const quiet = random() < 0.5
     let [others, liked] = [100, random() < 0.5]
-    let [counted, shown] = [liked, others + Number(liked)]
+    let counted = liked
+    const count = new Count()
+    count.update(others + Number(counted), true, 0)
     const echoes: boolean[] = []
     for (let i = 0; i < 30; i++) {
       const event = random()
       if (event < 0.3) {
+        count.hold(liked)
         echoes.push((liked = !liked))
-        shown += liked ? 1 : -1
       } else if (event < 0.7) counted = echoes.shift() ?? counted
       else if (!quiet) others += Math.floor(random() * 7) - 2
-      shown = steady(shown, others + Number(counted), liked)
+      count.update(others + Number(counted), true, 0)
+      const shown = count.shown(liked)!
       if (Math.abs(shown - others - Number(liked)) > (quiet ? 0 : 1)) expect.fail(`seed ${seed}: ${shown} for ${others}`)
     }
   }

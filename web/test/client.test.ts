@@ -34,9 +34,11 @@ class FakeStream extends EventTarget {
   readyState = 0
   onerror: (() => void) | undefined
   readonly ids: string[]
+  readonly url: string
 
   constructor(url: string) {
     super()
+    this.url = url
     this.ids = idsOf(url)
     FakeStream.all.push(this)
   }
@@ -195,6 +197,71 @@ test('videos that do not fit into the stream are polled, in groups that fit into
   expect(gateway.asked.length).toBeGreaterThan(1)
 })
 
+/** Follows totals at a gateway whose /totals gives `answer`. */
+function followTotals(answer: () => Response, live = true) {
+  const [others, urls, totals] = [fetch, [] as string[], new Map<string, number>()]
+  vi.stubGlobal('fetch', async (url: string) => (urls.push(url), url.includes('/totals') ? answer() : others(url)))
+  new LikeCounter('http://gateway.example').followTotals(['cat', '__proto__'], ({ id, total }) => totals.set(id, total), () => undefined, { live })
+  return { urls, totals }
+}
+
+const seven = () => new Response('{"totals":{"cat":7,"__proto__":1},"as_of":null,"stale":false}')
+
+test('without live, totals take one request with sorted ids, and leave no stream or timer', async () => {
+  const { urls, totals } = followTotals(seven, false)
+  await vi.advanceTimersByTimeAsync(minute)
+  expect([urls, [...totals], FakeStream.all, vi.getTimerCount()])
+    .toEqual([['http://gateway.example/totals?ids=__proto__,cat'], [['cat', 7], ['__proto__', 1]], [], 0])
+})
+
+test('a total that may come from a cache does not replace one that was just pushed', async () => {
+  const { urls, totals } = followTotals(seven)
+  await vi.advanceTimersByTimeAsync(100)
+  FakeStream.all[0]!.send('totals', { totals: { cat: 8 }, stale: false })
+  FakeStream.all[0]!.fail(0)
+  await vi.advanceTimersByTimeAsync(2000)
+  expect([urls.length, totals.get('cat')]).toEqual([2, 8])
+  await vi.advanceTimersByTimeAsync(15_000)
+  expect(totals.get('cat')).toBe(7)
+})
+
+test('a video that is followed again gets no cached total, which its stream would not correct', async () => {
+  vi.stubGlobal('fetch', async (url: string) => Response.json({ totals: { cat: url.includes('after=') ? 8 : 7 }, stale: false }))
+  const [counter, again] = [new LikeCounter('http://gateway.example'), vi.fn()]
+  const stop = counter.followTotals('cat', () => undefined)
+  await vi.advanceTimersByTimeAsync(100)
+  FakeStream.all[0]!.send('totals', { totals: { cat: 8 }, stale: false })
+  stop()
+  counter.followTotals('cat', again)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(again.mock.calls).toEqual([[{ id: 'cat', total: 8, stale: false }]])
+})
+
+test.for([() => new Response('', { status: 404 }), () => new Response('<html>'), () => expect.fail('CORS')])('without /totals, the full counts serve: %#', async (answer) => {
+  gateway.total = 5
+  const { totals } = followTotals(answer)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(totals.get('cat')).toBe(5)
+  FakeStream.all[0]!.fail(FakeStream.CLOSED)
+  await vi.advanceTimersByTimeAsync(8000)
+  FakeStream.all[1]!.like('cat', 6, 1)
+  expect([new URL(FakeStream.all[1]!.url).pathname, totals.get('cat')]).toEqual(['/videos/likes/stream', 6])
+})
+
+test.for([['1', 14], ['200', 3]] as const)('a client that is refused with Retry-After %s backs off, and comes back', async ([wait, most]) => {
+  let refused = true
+  const { urls, totals } = followTotals(() => (refused ? new Response('', { status: 429, headers: { 'retry-after': wait } }) : seven()))
+  for (let second = 0; second < 600; second++) {
+    await vi.advanceTimersByTimeAsync(1000)
+    if (FakeStream.all.at(-1)!.readyState === 0) FakeStream.all.at(-1)!.fail(FakeStream.CLOSED)
+  }
+  expect(urls.length).toBeLessThanOrEqual(most)
+  expect(FakeStream.all.length).toBeLessThanOrEqual(14)
+  refused = false
+  await vi.advanceTimersByTimeAsync(4 * minute)
+  expect([totals.get('cat'), FakeStream.all.at(-1)!.readyState]).toEqual([7, 0])
+})
+
 const feed = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => `video-${from + i}`)
 
 test('a feed that grows gets its counts at once, and changes its stream rarely, and never for the same videos', async () => {
@@ -260,7 +327,7 @@ test('if the first counts cannot be read, the reason is reported once, and the c
   await vi.advanceTimersByTimeAsync(20_000)
   expect(failed.mock.calls).toEqual([[new TypeError('fetch failed'), 'cat']])
   gateway.down = false
-  await vi.advanceTimersByTimeAsync(8000)
+  await vi.advanceTimersByTimeAsync(minute)
   expect(changed).toHaveBeenCalledWith(expect.objectContaining({ id: 'cat', stale: false }))
 })
 

@@ -1,104 +1,8 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { LikeCounter, Likes, Listener } from '../client/src/index'
-import { Viewer, type LikeState, type ViewerOptions } from '../client/src/viewer'
+import { expect, test, vi } from 'vitest'
+import { away, leave, minutes, open, pass, problem, servers, signed, storage, tokenOf, visible } from './fakes'
+import { Viewer, type LikeState } from '../client/src/viewer'
 
-const signed = (claims: object) => `h.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.s`
-const tokenOf = (sub: string, serial = 0) => signed({ sub, serial })
-const subOf = (token: string) => (JSON.parse(Buffer.from(token.split('.')[1]!, 'base64url').toString()) as { sub: string }).sub
-const pass = (ms = 100) => vi.advanceTimersByTimeAsync(ms)
-
-/** An API and a gateway. `asked` has their requests, and `answer` may answer in their place. */
-class Servers {
-  readonly pairs = new Set<string>()
-  readonly asked: string[] = []
-  answer: (request: string, token: string | undefined) => Promise<Response> | Response | undefined = () => undefined
-  refuses = false
-  guests: number | undefined // how many were made, if guests are on
-  #receipts = 0
-
-  readonly fetch = async (address: string, { method = 'GET', headers }: RequestInit): Promise<Response> => {
-    const { pathname, search, searchParams: query, host } = new URL(address)
-    if (pathname === '/config.json') return Response.json({ api: 'http://api.example', guests: this.guests !== undefined })
-    expect(host).toBe(method === 'GET' ? 'likes.example' : 'api.example')
-    const token = (headers as Record<string, string>)['authorization']?.slice('Bearer '.length)
-    if (pathname === '/guests') return Response.json({ token: tokenOf(token ? subOf(token) : `guest${++this.guests!}`, token ? 1 : 0) })
-    if (pathname === '/whoami') return (await this.answer('whoami', token)) ?? Response.json({})
-    const [, , name, , id] = pathname.split('/').map(decodeURIComponent)
-    const who = name === 'me' ? subOf(token!) : name
-    const request = `${method} ${who} ${id ?? search}`.trim()
-    this.asked.push(request)
-    const other = await this.answer(request, token)
-    if (other) return other
-    const ids = [...(query.get('ids')?.split(',') ?? []), ...query.getAll('id')]
-    const likes = [...this.pairs].filter((pair) => pair.startsWith(`${who} `)).slice(0, 2).map((pair) => ({ id: pair.split(' ')[1] }))
-    if (method === 'GET') return Response.json({ liked: ids.filter((each) => this.pairs.has(`${who} ${each}`)), likes, stale: false })
-    if (method === 'PUT' && !this.refuses) this.pairs.add(`${who} ${id}`)
-    if (method === 'DELETE') for (const pair of this.pairs) if (id ? pair === `${who} ${id}` : pair.startsWith(`${who} `)) this.pairs.delete(pair)
-    return Response.json({ receipt: `r${++this.#receipts}` }, { status: 202 })
-  }
-}
-
-class FakeChannel {
-  static all: FakeChannel[] = []
-  onmessage: ((event: { data: unknown }) => void) | undefined
-
-  constructor() {
-    FakeChannel.all.push(this)
-  }
-
-  postMessage(data: unknown) {
-    for (const other of FakeChannel.all) if (other !== this) setTimeout(() => other.onmessage?.({ data: structuredClone(data) }))
-  }
-}
-
-class FakeStorage extends Map<string, string> {
-  get length() {
-    return this.size
-  }
-
-  key = (i: number) => [...this.keys()][i]
-  getItem = (key: string) => this.get(key) ?? null
-  setItem = (key: string, value: string) => void this.set(key, value)
-  removeItem = (key: string) => void this.delete(key)
-}
-
-const visible = vi.hoisted(() => {
-  const listeners: (() => void)[] = []
-  Object.assign(globalThis, { document: { addEventListener: (_: string, listener: () => void) => listeners.push(listener) } })
-  return listeners
-})
-
-let servers: Servers
-let storage: FakeStorage
-
-beforeEach(() => {
-  vi.useFakeTimers()
-  servers = new Servers()
-  FakeChannel.all = []
-  visible.length = 0
-  vi.stubGlobal('localStorage', (storage = new FakeStorage()))
-  vi.stubGlobal('fetch', servers.fetch)
-  vi.stubGlobal('BroadcastChannel', FakeChannel)
-  vi.stubGlobal('addEventListener', () => undefined)
-})
-
-afterEach(() => {
-  vi.useRealTimers()
-  vi.unstubAllGlobals()
-})
-
-/** Returns a tab with a button for the video 'cat'. `count` sends the tab a live total. */
-function open(options: ViewerOptions = { token: () => tokenOf('ann') }) {
-  const listeners: Listener[] = []
-  const counter = { follow: (_: unknown, listener: Listener) => (listeners.push(listener), () => undefined) } as unknown as LikeCounter
-  const viewer = new Viewer({ gateway: 'http://likes.example/', counter, ...options })
-  const states: LikeState[] = []
-  viewer.follow('cat', (state) => states.push(state))
-  const count = (total: number) => listeners[0]!({ total, stale: false } as Likes)
-  return { viewer, states, count, shown: () => states.at(-1)! }
-}
-
-const problem = (status: number, headers = {}) => Response.json({ detail: `status ${status}` }, { status, headers })
+const unsent = () => [...storage.keys()].filter((key) => key.includes(' click ')).length
 
 test('the checks of many buttons share requests, and a bad id fails alone', async () => {
   servers.pairs.add('ann v7').add('ann a,b')
@@ -311,16 +215,6 @@ test('without a button, no timer stays behind', async () => {
   expect([[...servers.pairs], vi.getTimerCount()]).toEqual([['ann cat'], 0])
 })
 
-/** Ends all tabs, as a reload does. */
-function leave() {
-  vi.clearAllTimers()
-  FakeChannel.all = []
-  visible.length = 0
-}
-
-const away = (request: string) => (request.startsWith('GET') ? undefined : Promise.reject(new Error('offline')))
-const minutes = 60_000
-
 test('a first click, and one after the first token has expired, are each the next request', async () => {
   const token = () => signed({ sub: 'ann', exp: Date.now() / 1000 + 60 })
   const fetched: string[] = []
@@ -353,12 +247,12 @@ test('a click that cannot be sent stays, is sent when the network is back, and i
   servers.answer = () => undefined
   for (const listener of visible) listener()
   await pass()
-  expect([shown(), [...servers.pairs], storage.size]).toMatchObject([{ liked: true, pending: false, delayed: false }, ['ann cat'], 0])
+  expect([shown(), [...servers.pairs], unsent()]).toMatchObject([{ liked: true, pending: false, delayed: false }, ['ann cat'], 0])
 
   servers.answer = away
   const click = viewer.toggle('cat').catch((error: unknown) => error)
   await pass(62 * minutes)
-  expect([await click, shown(), storage.size]).toMatchObject([{ kind: 'failed' }, { liked: true, pending: false }, 0])
+  expect([await click, shown(), unsent()]).toMatchObject([{ kind: 'failed' }, { liked: true, pending: false }, 0])
 })
 
 test.for([
@@ -402,7 +296,7 @@ test.for([[1000, ['ann cat']], [11_000, []]] as const)('a click before the first
   await pass(after)
   open()
   await pass()
-  expect([[...servers.pairs], storage.size]).toEqual([pairs, 0])
+  expect([[...servers.pairs], unsent()]).toEqual([pairs, 0])
 })
 
 test('an unsent click does not outlast an erasure', async () => {
@@ -413,7 +307,7 @@ test('an unsent click does not outlast an erasure', async () => {
   await pass(minutes)
   const erased = viewer.erase().then(() => 'erased')
   await pass()
-  expect([await erased, storage.size]).toEqual(['erased', 0])
+  expect([await erased, unsent()]).toEqual(['erased', 0])
 })
 
 test('the rendered state shows until the answers come, and a click starts from it', async () => {
@@ -424,54 +318,4 @@ test('the rendered state shows until the answers come, and a click starts from i
   void viewer.toggle('dog')
   await pass()
   expect([states.map(({ liked, total }) => `${liked} ${total}`), [...servers.pairs]]).toEqual([['true 7', 'false 6', 'false 6'], []])
-})
-
-test('a guest is made at the first click, and is the same on later pages, with a new token each day', async () => {
-  servers.guests = 0
-  const { viewer, shown } = open({})
-  await pass()
-  expect([shown(), servers.guests, servers.asked]).toMatchObject([{ liked: false, signedOut: false }, 0, []])
-  void Promise.all([viewer.toggle('cat'), viewer.toggle('dog')])
-  await pass()
-  leave()
-  await pass(25 * 60 * minutes)
-  const later = open({})
-  await pass()
-  expect([later.shown().liked, servers.guests, [...servers.pairs]]).toEqual([true, 1, ['guest1 cat', 'guest1 dog']])
-  expect([...storage.values()].join()).toContain(tokenOf('guest1', 1))
-})
-
-test('a guest whose token is refused becomes a new one; without storage there is no guest', async () => {
-  servers.guests = 0
-  const { viewer } = open({})
-  void viewer.toggle('cat')
-  await pass()
-  servers.answer = (_, token) => (token === tokenOf('guest1') ? problem(401) : undefined)
-  void viewer.toggle('dog')
-  await pass()
-  expect([...servers.pairs]).toEqual(['guest1 cat', 'guest2 dog'])
-  vi.stubGlobal('localStorage', undefined)
-  const { shown } = open({})
-  await pass()
-  expect(shown().signedOut).toBe(true)
-})
-
-test.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])("at sign-in, the guest's likes move and count once, although request %d fails", async (failing) => {
-  servers.guests = 0
-  servers.pairs.add('ann dog')
-  const site: { user?: string } = {}
-  const { viewer, shown } = open({ token: () => site.user && tokenOf(site.user) })
-  await pass()
-  for (const id of ['cat', 'dog', 'owl']) void viewer.toggle(id)
-  await pass()
-  servers.answer = away
-  viewer.toggle('eel').catch(() => undefined)
-  await pass()
-  servers.asked.length = 0
-  servers.answer = () => (servers.asked.length === failing ? problem(429) : undefined)
-  site.user = 'ann'
-  viewer.reset()
-  await pass(minutes)
-  expect([[...servers.pairs].sort(), shown().liked, storage.size]).toEqual([['ann cat', 'ann dog', 'ann eel', 'ann owl'], true, 0])
-  expect(servers.asked).toContain('DELETE guest1')
 })

@@ -1,9 +1,10 @@
 // Defines the element <like-button>.
 
-import { LikeButtonElement, type LikeChange } from './like-button-element.js'
+import { define } from './dom.js'
+import { LikeButtonElement as Own, type LikeChange } from './like-button-element.js'
 
-const elements = globalThis.customElements
-if (elements && !elements.get('like-button')) elements.define('like-button', LikeButtonElement)
+const LikeButtonElement = define('like-button', Own)
+type LikeButtonElement = Own
 
 declare global {
   interface HTMLElementTagNameMap {

@@ -1,4 +1,5 @@
 // The logic of a like button. It has no I/O, clock or randomness of its own. Times are in milliseconds.
+// choice.md has the table of its states.
 
 import { LikeError } from './like-error.js'
 
@@ -243,14 +244,4 @@ export class Choice {
   #pause(failures: number, atLeast: number): number {
     return Math.max(atLeast, Math.min(pause.first * 2 ** (failures - 1), pause.last)) * (1 + this.#random() / 2)
   }
-}
-
-/**
- * Returns the count to show while the live `total` may or may not include the viewer's last clicks. The viewer's share
- * of it is 0 or 1, which leaves two candidates. Taking the one nearer to what is `shown` keeps the number still when
- * the own like arrives, and lets it follow the likes of others.
- */
-export function steady(shown: number, total: number, liked: boolean): number {
-  const least = liked ? total : total - 1
-  return Math.max(least, Math.min(shown, least + 1))
 }

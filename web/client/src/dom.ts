@@ -1,17 +1,29 @@
 // What <like-counter> and <like-button> share. A strict page would block both innerHTML (Trusted Types) and a <style>.
 
+import { attempt } from './attempt.js'
 import { heart } from './heart.js'
 
 /** HTMLElement, or Object outside a browser, for example in server-side rendering. */
 export const Element = (globalThis.HTMLElement ?? Object) as typeof HTMLElement
 
-/** Gives an element a shadow root with a style sheet. */
-export function adopt(host: HTMLElement, look: string): ShadowRoot {
+/** Defines an element, and returns its class, which is that of another copy of the script if that one came first. */
+export function define<T extends CustomElementConstructor>(name: string, own: T): T {
+  const first = globalThis.customElements?.get(name)
+  if (!first) globalThis.customElements?.define(name, own)
+  return first && 'video' in first.prototype ? (first as T) : own
+}
+
+/** Gives an element a shadow root. That hides the element's own text, so all that can fail comes first. */
+export function draw(host: HTMLElement, look: string, ...parts: Node[]): void {
+  const sheet = attempt(() => {
+    const sheet = new CSSStyleSheet()
+    sheet.replaceSync(look)
+    return sheet
+  })
+  if (!sheet) parts.push(Object.assign(document.createElement('style'), { textContent: look }))
   const root = host.attachShadow({ mode: 'open' })
-  const style = new CSSStyleSheet()
-  style.replaceSync(look)
-  root.adoptedStyleSheets = [style]
-  return root
+  root.append(...parts)
+  if (sheet) root.adoptedStyleSheets = [sheet]
 }
 
 /** Returns a new element that a page can style with ::part(name). */
@@ -21,14 +33,14 @@ export function part(tag: string, name: string): HTMLElement {
   return element
 }
 
-/** Returns a new heart, which screen readers skip. */
+/** Returns a new heart, which screen readers skip. Its attributes serve where no style sheet is possible. */
 export function heartIcon(): SVGElement {
   const svg = (name: string, attributes: Record<string, string>) => {
     const element = document.createElementNS('http://www.w3.org/2000/svg', name)
     for (const [attribute, value] of Object.entries(attributes)) element.setAttribute(attribute, value)
     return element
   }
-  const icon = svg('svg', { part: 'heart', viewBox: '0 0 24 24', 'aria-hidden': 'true' })
+  const icon = svg('svg', { part: 'heart', viewBox: '0 0 24 24', width: '1em', stroke: 'currentColor', 'aria-hidden': 'true' })
   icon.append(svg('path', { d: heart }))
   return icon
 }
@@ -42,13 +54,16 @@ export function upgrade(host: HTMLElement, names: readonly string[]): void {
 }
 
 /** Sets an attribute, or removes it if the value is missing. */
-export function reflect(host: HTMLElement, name: string, value: unknown): void {
+export function reflect(host: globalThis.Element, name: string, value: unknown): void {
   if (value === null || value === undefined) host.removeAttribute(name)
   else if (String(value) !== host.getAttribute(name)) host.setAttribute(name, String(value))
 }
 
 /** Reports whether an attribute's value means yes. Some frameworks write "false" instead of removing the attribute. */
 export const isOn = (value: string | null): boolean => value !== null && value !== 'false'
+
+/** Reports whether a feature's attribute switches it off. */
+export const isOff = (host: HTMLElement, name: string): boolean => /^(off|false)$/i.test(host.getAttribute(name) ?? '')
 
 /** Returns the number in an attribute `total`, if it is a whole one. */
 export const totalOf = (value: string | null): number | undefined => (/^-?\d+$/.test(value ?? '') ? Number(value) : undefined)

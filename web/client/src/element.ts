@@ -1,9 +1,10 @@
 // Defines the element <like-counter>.
 
-import { LikeCounterElement } from './like-counter-element.js'
+import { define } from './dom.js'
+import { LikeCounterElement as Own } from './like-counter-element.js'
 
-const elements = globalThis.customElements
-if (elements && !elements.get('like-counter')) elements.define('like-counter', LikeCounterElement)
+const LikeCounterElement = define('like-counter', Own)
+type LikeCounterElement = Own
 
 declare global {
   interface HTMLElementTagNameMap {

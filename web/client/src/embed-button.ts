@@ -1,9 +1,11 @@
-// A gateway serves this module as /like-button.js. It imports /like-counter.js, so both elements share one stream.
+// A gateway serves this module as /like-button.js. It has both elements and loads no other file, which a cache might
+// hold in another version.
 
+import './embed.js'
 import { LikeButtonElement, Viewer } from './button.js'
 
 // Until the site sets its own Viewer, the buttons show this gateway's counts, and nobody is signed in.
 const script = import.meta.url
-LikeButtonElement.viewer = new Viewer({ gateway: new URL('.', script) })
+LikeButtonElement.viewer ??= new Viewer({ gateway: new URL('.', script) })
 
 export * from './button.js'

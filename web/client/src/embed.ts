@@ -1,5 +1,6 @@
 // A gateway serves this module as /like-counter.js. A page of another origin needs no other script.
 
+import { define } from './dom.js'
 import { LikeCounterElement } from './like-counter-element.js'
 
 /** Returns the URL of the gateway that serves a script. */
@@ -15,7 +16,7 @@ LikeCounterElement.gatewayOf = (element) => {
   )
   return gatewayOf(before.at(-1)?.src ?? import.meta.url)
 }
-if (!customElements.get('like-counter')) customElements.define('like-counter', LikeCounterElement)
+define('like-counter', LikeCounterElement)
 
-export { counterOf } from './counters.js' // for like-button.js, which shares the stream of counts
+export { counterOf } from './counters.js' // the like-button.js of older releases imports it
 export { LikeCounter } from './index.js'

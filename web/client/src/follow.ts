@@ -1,22 +1,25 @@
-import type { Freshness, VideoCounts, WindowCount, WindowName } from './gateway.js'
+import { Backoff } from './backoff.js'
+import type { Freshness } from './gateway.js'
 import { validIds, type ErrorListener, type VideoIds } from './ids.js'
 import { Stream } from './stream.js'
 
-/** The current likes of a video. `total` is below zero if more likes were taken back than sent. */
-export type Likes = {
+/** A video's likes of all time. `total` is below zero if more likes were taken back than sent. */
+export type Total = {
   id: string
   total: number
-  /** The likes in the current window of each length. */
-  windows: Record<WindowName, WindowCount>
   /** True if these counts may be out of date, because the gateway does not answer or lags behind. */
   stale: boolean
 }
 
-export type Listener = (likes: Likes) => void
+/** What an answer or an event says. */
+type News<T> = Partial<Freshness> & { videos: Omit<T, 'stale'>[] }
 
 /** The functions through which the class Following uses a gateway. */
-type Source = {
-  counts: (ids: readonly string[], failed: ErrorListener) => Promise<Freshness & { videos: VideoCounts[] }>
+export type Source<T> = {
+  counts: (ids: readonly string[], failed: ErrorListener, uncached: boolean) => Promise<News<T>>
+  /** For how many milliseconds an answer may have been in caches, unless it is `uncached`. */
+  cachedFor: number
+  events: Record<string, (data: never) => News<T>>
   /** Returns as many ids from the start of the list as one stream can carry. */
   streamable: (ids: readonly string[]) => readonly string[]
   /** Returns the URL of the stream of these videos. */
@@ -24,11 +27,10 @@ type Source = {
 }
 
 /** One call of `follow`. `told` has the ids for which `failed` was called. */
-type Follower = { changed: Listener; failed: ErrorListener; told: Set<string> }
+type Follower<T> = { changed: (likes: T) => void; failed: ErrorListener; told: Set<string>; live: boolean }
 
-type Video = { likes: Likes | undefined; followers: Set<Follower>; pushed: number }
-
-type Pushed = { video_uid: string; total: number; windows: Likes['windows']; as_of: string }
+/** The video's counts are at least as new as the time `heard`. */
+type Video<T> = { likes: T | undefined; followers: Set<Follower<T>>; heard: number }
 
 const gather = 100 // milliseconds that a change of the preferred videos waits for more changes
 const reopenEvery = 5000 // milliseconds between two changes of the stream, at least
@@ -37,38 +39,39 @@ const reopenEvery = 5000 // milliseconds between two changes of the stream, at l
  * Follows videos over one stream of server-sent events. The counts of videos that do not fit into the stream are
  * requested regularly. While the stream does not work, the counts of all videos are requested regularly.
  */
-export class Following {
-  readonly #gateway: Source
-  readonly #videos = new Map<string, Video>()
-  readonly #stream = new Stream({
-    wanted: () => this.#videos.size > 0,
-    begin: () => this.#begin(),
-    end: () => this.#end(),
-    url: () => this.#gateway.url([...this.#streamed]),
-    events: { feed_state: (state: Freshness) => this.#fresh(state), live_counts: (live: Pushed) => this.#pushed(live) },
-    silent: () => this.#fresh({ stale: true, as_of: null }),
-    // The stream sends nothing for a video without likes. So a video is also polled while its counts are unknown.
-    poll: () => void this.#poll((id, { likes }) => !this.#stream.works || !this.#streamed.has(id) || !likes),
-  })
+export class Following<T extends Total> {
+  readonly #gateway: Source<T>
+  readonly #videos = new Map<string, Video<T>>()
+  readonly #stream: Stream
+  readonly #backoff = new Backoff()
+  readonly #asking = new Set<string>()
   readonly #preferred = new Set<{ id: string }>()
   #streamed: ReadonlySet<string> = new Set()
   #reopenAt = 0
   #chooses: ReturnType<typeof setTimeout> | undefined
   #stale = false
-  #ahead = -Infinity // a lower bound on how many milliseconds the gateway's clock is ahead of this computer's
-  #rolls: ReturnType<typeof setTimeout> | undefined
 
-  constructor(gateway: Source) {
+  constructor(gateway: Source<T>) {
     this.#gateway = gateway
+    this.#stream = new Stream({
+      wanted: () => this.#wanted,
+      begin: () => this.#begin(),
+      end: () => this.end(),
+      url: () => (this.#streamed.size > 0 ? gateway.url([...this.#streamed]) : undefined),
+      events: Object.fromEntries(Object.entries(gateway.events).map(([name, read]) => [name, (data: never) => this.#take(read(data))])),
+      silent: () => this.fresh(true),
+      poll: () => this.#poll((id) => !this.#stream.works || !this.#streamed.has(id)),
+    })
   }
 
-  follow(given: VideoIds, changed: Listener, failed: ErrorListener): () => void {
-    const follower: Follower = { changed, failed, told: new Set() }
+  /** Without `live`, a video is read only until its counts are known. */
+  follow(given: VideoIds, changed: (likes: T) => void, failed: ErrorListener, live = true): () => void {
+    const follower: Follower<T> = { changed, failed, told: new Set(), live }
     // Errors are reported later, so that the caller can finish its setup first.
     const reports: ReturnType<typeof setTimeout>[] = []
     const ids = new Set(validIds(given, (error, id) => reports.push(setTimeout(() => tell(follower, error, id)))))
     for (const id of ids) {
-      const video = this.#videos.get(id) ?? { likes: undefined, followers: new Set(), pushed: 0 }
+      const video = this.#videos.get(id) ?? { likes: undefined, followers: new Set(), heard: -Infinity }
       this.#videos.set(id, video)
       if (video.likes) changed(video.likes)
       video.followers.add(follower)
@@ -94,16 +97,16 @@ export class Following {
   #begin(): void {
     const resumed = !this.#stream.opened
     this.#choose()
-    // Request unknown counts now: the stream omits videos without likes, and may not carry a new video yet.
-    void this.#poll((_id, { likes }) => resumed || !likes)
+    this.#poll(() => resumed)
   }
 
   /** Opens a new stream if the present one lacks a preferred video, or has room for more videos. */
   #choose(): void {
     const { opened } = this.#stream
     const preferred = new Set([...this.#preferred].map(({ id }) => id))
-    const next = this.#gateway.streamable(ranked([...this.#videos.keys()], preferred))
-    const room = [...this.#streamed].filter((id) => this.#videos.has(id)).length < next.length
+    const live = this.#ids(isLive)
+    const next = this.#gateway.streamable(ranked(live, preferred))
+    const room = live.filter((id) => this.#streamed.has(id)).length < next.length
     if (opened) {
       if (!next.some((id) => !this.#streamed.has(id) && (room || preferred.has(id)))) return
       if (Date.now() < this.#reopenAt) return this.#chooseIn(Math.min(this.#reopenAt - Date.now(), reopenEvery))
@@ -121,39 +124,56 @@ export class Following {
     }, wait)
   }
 
-  #end(): void {
+  protected end(): void {
     clearTimeout(this.#chooses)
     this.#chooses = undefined
     this.#reopenAt = 0
-    clearTimeout(this.#rolls)
-    this.#rolls = undefined
   }
 
-  #pushed({ video_uid: id, total, windows, as_of }: Pushed): void {
-    this.#learn(as_of)
-    const video = this.#videos.get(id)
-    if (!video) return
-    video.pushed = Date.now()
-    this.#change(video, { id, total, windows, stale: this.#stale })
+  get #wanted(): boolean {
+    return [...this.#videos.values()].some((video) => isLive(video) || !video.likes)
   }
 
-  /** Requests the counts of the videos for which `needed` returns true. */
-  async #poll(needed: (id: string, video: Video) => boolean): Promise<void> {
-    const ids = [...this.#videos].flatMap(([id, video]) => (needed(id, video) ? [id] : []))
-    if (ids.length === 0) return
-    const asked = Date.now()
+  #ids(chosen: (video: Video<T>, id: string) => boolean): string[] {
+    return [...this.#videos].flatMap(([id, video]) => (chosen(video, id) ? [id] : []))
+  }
+
+  /** Requests the live counts that are `missed`, and all unknown ones: a stream may omit videos without likes. */
+  #poll(missed: (id: string) => boolean): void {
+    const ids = this.#ids((video, id) => !this.#asking.has(id) && (!video.likes || (isLive(video) && missed(id))))
+    // A stream does not repeat what it sent before a video was followed again, so it would not correct a cached answer.
+    void this.read(ids, this.#stream.works && ids.some((id) => this.#streamed.has(id)))
+  }
+
+  /** Requests counts, and reports whether they came and are not stale. */
+  async read(ids: readonly string[], uncached: boolean): Promise<boolean> {
+    if (ids.length === 0 || this.#backoff.waits) return false
+    const since = Date.now() - (uncached ? 0 : this.#gateway.cachedFor)
+    for (const id of ids) this.#asking.add(id)
     try {
-      const { videos, ...state } = await this.#gateway.counts(ids, (error, id) => this.#fail(error, id))
-      this.#fresh(state)
-      for (const { id, total, windows: w } of videos) {
-        const video = this.#videos.get(id)
-        if (!video || video.pushed >= asked) continue // counts that were pushed during the request are newer
-        const windows = { '1min': w['1min'].running, '5min': w['5min'].running, '10min': w['10min'].running }
-        this.#change(video, { id, total, windows, stale: state.stale })
-      }
+      const news = await this.#gateway.counts(ids, (error, id) => this.#fail(error, id), uncached)
+      this.#backoff.worked()
+      this.#take(news, since)
+      if (!this.#wanted) this.#stream.update()
+      return !news.stale
     } catch (error) {
-      if (!this.#stream.works) this.#fresh({ stale: true, as_of: null })
+      this.#backoff.failed(error)
+      if (!this.#stream.works) this.fresh(true)
       for (const id of ids) this.#fail(error as Error, id)
+      return false
+    } finally {
+      for (const id of ids) this.#asking.delete(id)
+    }
+  }
+
+  /** Takes in an event, or an answer that may be as old as `since`, and so must not replace what was heard later. */
+  #take({ videos, stale = this.#stale, as_of }: News<T>, since?: number): void {
+    this.fresh(since !== undefined && this.#stream.works ? this.#stale : stale, as_of)
+    for (const likes of videos) {
+      const video = this.#videos.get(likes.id)
+      if (!video || (video.heard >= (since ?? Infinity) && video.heard <= Date.now())) continue // a clock may be set back
+      video.heard = since ?? Date.now()
+      this.#change(video, likes)
     }
   }
 
@@ -163,51 +183,30 @@ export class Following {
     if (video && !video.likes) for (const follower of [...video.followers]) tell(follower, error, id)
   }
 
-  #fresh({ stale, as_of }: Freshness): void {
-    if (!stale && as_of !== null) this.#learn(as_of)
+  protected fresh(stale: boolean, _asOf?: string | null): void {
     if (stale === this.#stale) return
     this.#stale = stale
-    for (const video of this.#videos.values()) if (video.likes) this.#change(video, { ...video.likes, stale })
+    this.showAll()
   }
 
-  /**
-   * Updates the estimate of how far the gateway's clock is ahead. `asOf` is a time from a message of the gateway, so
-   * the gateway's clock must by now show that time or a later one.
-   */
-  #learn(asOf: string): void {
-    this.#ahead = Math.max(this.#ahead, Date.parse(asOf) - Date.now())
+  /** Returns what followers get for a video's counts. */
+  protected shown(likes: T): T {
+    return likes
   }
 
-  #change(video: Video, next: Likes): void {
-    const windows = Object.entries(next.windows).map(([name, window]) => [name, this.#current(window)])
-    const likes = { ...next, windows: Object.fromEntries(windows) as Likes['windows'] }
-    if (!this.#stale) this.#rolls ??= this.#roll(likes)
+  protected showAll(): void {
+    for (const video of this.#videos.values()) if (video.likes) this.#change(video, video.likes)
+  }
+
+  #change(video: Video<T>, next: Omit<T, 'stale'>): void {
+    const likes = this.shown({ ...next, stale: this.#stale } as T)
     if (JSON.stringify(likes) === JSON.stringify(video.likes)) return
     video.likes = likes
     for (const { changed } of [...video.followers]) changed(likes)
   }
-
-  /**
-   * Returns the given window or, if it has ended, the current window with a count of zero. The client has to reset the
-   * count itself, because the gateway sends no running counts when a window ends.
-   */
-  #current(window: WindowCount): WindowCount {
-    const [start, end, now] = [Date.parse(window.start), Date.parse(window.end), Date.now() + this.#ahead]
-    if (this.#stale || now < end) return window
-    const begin = start + Math.floor((now - start) / (end - start)) * (end - start)
-    return { count: 0, start: new Date(begin).toISOString(), end: new Date(begin + end - start).toISOString() }
-  }
-
-  /** Starts a timer that updates all videos when the shortest window ends. All videos have the same windows. */
-  #roll({ windows }: Likes): ReturnType<typeof setTimeout> | undefined {
-    const left = Math.min(...Object.values(windows).map(({ end }) => Date.parse(end))) - Date.now() - this.#ahead
-    if (!Number.isFinite(left)) return undefined
-    return setTimeout(() => {
-      this.#rolls = undefined
-      for (const video of this.#videos.values()) if (video.likes) this.#change(video, video.likes)
-    }, left + 1)
-  }
 }
+
+const isLive = <T>({ followers }: Video<T>): boolean => [...followers].some(({ live }) => live)
 
 /** Puts the preferred ids first, and then their neighbors in the list, which a feed is likely to show next. */
 function ranked(ids: readonly string[], preferred: ReadonlySet<string>): string[] {
@@ -217,7 +216,7 @@ function ranked(ids: readonly string[], preferred: ReadonlySet<string>): string[
   return distances.sort((a, b) => a.distance - b.distance).map(({ id }) => id)
 }
 
-function tell({ failed, told }: Follower, error: Error, id: string): void {
+function tell({ failed, told }: Follower<never>, error: Error, id: string): void {
   if (told.has(id)) return
   told.add(id)
   failed(error, id)

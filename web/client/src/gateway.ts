@@ -59,6 +59,11 @@ export type Ranking = {
   videos: { id: string; count: number; unlikes?: number; total: number }[]
 }
 
+export type Totals = Freshness & { totals: Record<string, number> }
+
+const oldest = (answers: Freshness[]): Freshness =>
+  ({ as_of: answers.map(({ as_of }) => as_of ?? '').sort()[0] || null, stale: answers.some(({ stale }) => stale) })
+
 type Query = Record<string, string | number | undefined>
 
 /** Requests counts from a gateway. */
@@ -90,11 +95,7 @@ export class Gateway {
     // An answer may have another order than the ids, and more videos.
     const byId = new Map(answers.flatMap(({ videos }) => videos).map((video) => [video.id, video]))
     for (const id of valid) if (!byId.has(id)) failed(videoError(id, 'the gateway left it out; it may be older than this client'), id)
-    return {
-      videos: valid.flatMap((id) => byId.get(id) ?? []),
-      as_of: answers.map(({ as_of }) => as_of ?? '').sort()[0] || null,
-      stale: answers.some(({ stale }) => stale),
-    }
+    return { videos: valid.flatMap((id) => byId.get(id) ?? []), ...oldest(answers) }
   }
 
   /** Returns the final counts of a video's past windows, oldest first. The default is the last 60 windows. */
@@ -115,11 +116,21 @@ export class Gateway {
     return this.#get('videos/trending', { ...of, of: 'both' }, this.#key)
   }
 
+  /** Returns the totals of valid ids. No cache keeps an answer to a request with `after`, whatever its value. */
+  protected async totals(ids: readonly string[], uncached: boolean): Promise<Totals> {
+    const answers: Totals[] = []
+    // Sorted ids give all visitors of a page the same URL.
+    for (const group of this.groups([...ids].sort())) {
+      answers.push(await this.#get(`totals?${listed(group)}${uncached ? '&after=now' : ''}`))
+    }
+    return { totals: Object.fromEntries(answers.flatMap(({ totals }) => Object.entries(totals))), ...oldest(answers) }
+  }
+
   async #get<T>(path: string, query?: Query, key?: string): Promise<T> {
-    const answer = await fetch(this.#at(path, query), { ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout(10_000) })
+    const answer = await fetch(this.#at(path, query), { ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout?.(10_000) })
     if (answer.ok) return answer.json() as Promise<T>
     const problem = (await answer.json().catch(() => ({}))) as { detail?: string }
-    throw new Error(`like counter: ${problem.detail ?? `the gateway answered ${answer.status}`}`)
+    throw new Error(`like counter: ${problem.detail ?? `the gateway answered ${answer.status}`}`, { cause: answer })
   }
 
   #at(path: string, query: Query = {}): string {
@@ -128,8 +139,8 @@ export class Gateway {
   }
 
   /** Returns the URL of the stream of these videos. The ids must fit into one request. */
-  protected stream(ids: readonly string[]): string {
-    return this.#at(`videos/likes/stream?${listed(ids)}&heartbeat=1`)
+  protected stream(ids: readonly string[], of = 'videos/likes'): string {
+    return this.#at(`${of}/stream?${listed(ids)}&heartbeat=1`)
   }
 
   /** Returns the URL of a stream of rankings. The stream has the same data as the result of the method `trending`. */

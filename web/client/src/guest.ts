@@ -1,90 +1,137 @@
-// A guest is a browser without a signed-in user. It gets a token at its first click, and keeps it.
+// A guest is a browser without a signed-in user. It makes a secret at its first click, for which the API gives it a
+// token whenever it needs one.
 
+import { raise } from './ids.js'
 import { Shelf } from './kept.js'
-import type { LikeError } from './like-error.js'
-import { pathOf, send } from './requests.js'
+import { LikeError } from './like-error.js'
+import { pathOf, type Method } from './requests.js'
+import type { Site } from './site.js'
+import { holder } from './token.js'
 
 /** Stands for this browser's guest, also before it has a token. No viewer's id has a control character. */
 export const guest = '\0guest'
 
 /** `since` is when the token came, and `receipt` is that of the guest's last write. */
-type Pass = { token: string; since: number; receipt?: string }
+type Pass = { token: string; since: number; receipt?: string | undefined }
+type Admission = Omit<Pass, 'since'>
+type Page = { likes: { id: string }[]; cursor?: string; stale: boolean }
 
-const renewAfter = 86_400_000 // milliseconds; a guest who comes by during a rotation of the secret gets the new one
+/** Gives a like to the present viewer, and reports whether that viewer has it. */
+export type Take = (id: string) => Promise<boolean>
 
-/** The guest's token, which all tabs share. */
+const renewAfter = 86_400_000 // milliseconds; a guest who comes by during a rotation of the site's secret gets the new one
+
+/**
+ * The guest that all tabs share. Its entries are `secret` and `pass`. A pass that an older script or API has made
+ * belongs to no secret, and cannot be had again. So when another takes its place, it is kept as `former ID` until its
+ * likes have moved.
+ */
 export class Guest {
+  readonly #site: Site
   readonly #shelf: Shelf
-  #asking: Promise<string> | undefined
+  #admitting: Promise<Admission> | undefined
 
-  constructor(gateway: string) {
-    this.#shelf = new Shelf(gateway, 'guest')
+  constructor(site: Site) {
+    this.#site = site
+    this.#shelf = new Shelf(site.gateway, 'guest')
   }
 
-  get #pass(): Pass | undefined {
-    return this.#shelf.get('pass')
+  /** Whether this browser has clicked as a guest. */
+  get exists(): boolean {
+    return !!(this.#secret ?? this.#pass())
   }
 
-  get token(): string | undefined {
-    return this.#pass?.token
-  }
-
-  /** Whether the browser can keep a token. Otherwise each page would be a new guest. */
+  /** Whether the browser can keep a secret. Otherwise each page would be a new guest. */
   get possible(): boolean {
-    return this.#shelf.set('probe', 1) && this.#shelf.set('probe')
+    return this.exists || (this.#shelf.set('probe', '0'.repeat(64)) && this.#shelf.set('probe'))
   }
 
-  /** Makes a new guest, and returns its token. */
-  admit(api: string): Promise<string> {
-    return (this.#asking ??= send<Pass>(`${api}/guests`, 'POST')
-      .then(({ token }) => {
-        if (!this.token) this.#shelf.set('pass', { token, since: Date.now() }) // else another tab was faster
-        return this.token ?? token
-      })
-      .finally(() => (this.#asking = undefined)))
+  /** Sends a request for a path below /viewers/me. `like` is the video if the request likes one. */
+  async request<T>(method: Method, path: string, like?: string): Promise<T> {
+    const pass = this.#pass()
+    try {
+      if (pass) return await this.#send('pass', pass.token, method, path)
+    } catch (error) {
+      // Without a secret, a new token is that of another guest, which is of use only for a new like.
+      if ((error as LikeError).status !== 401 || !(this.#secret ?? like)) throw error
+    }
+    if (!this.#secret && !this.#shelf.set('secret', newSecret())) throw new LikeError('failed', "the browser's storage is full")
+    // A like waits for no other request, since the page may be gone by then.
+    if (like || !this.#admitting) this.#admitting = this.#admit(like).finally(() => (this.#admitting = undefined))
+    const { token, receipt } = await this.#admitting
+    return like && receipt ? ({ receipt } as T) : this.#send('pass', token, method, path) // an older API ignores the like
   }
 
-  /** Exchanges an old token for a new one of the same guest. */
-  async renew(api: string): Promise<void> {
-    const old = this.#pass
-    if (!old || Date.now() < old.since + renewAfter) return
-    const { token } = await send<Pass>(`${api}/guests`, 'POST', old.token)
-    this.#change(old.token, { token, since: Date.now() })
+  /** Exchanges an old token for a new one. */
+  async renew(): Promise<void> {
+    const old = this.#pass()
+    if (old && Date.now() >= old.since + renewAfter) await this.#admit(undefined, old.token)
   }
 
-  wrote(token: string, receipt: string): void {
-    this.#change(token, { receipt })
+  /** Moves the likes of the former passes, and with `all` also those of the guest. */
+  async move(take: Take, all: boolean): Promise<void> {
+    const names = [...(all && this.exists ? ['pass'] : []), ...this.#shelf.names().filter((name) => name.startsWith('former '))]
+    // A refused token may be good again on a later page.
+    for (const name of names) await this.#move(name, take).catch((error: LikeError) => error.status === 401 || raise(error))
   }
 
-  forget(token: string): void {
-    if (token === this.token) this.#shelf.set('pass')
-  }
-
-  /**
-   * Passes each of the guest's likes to `take`, and erases the guest. A like is taken back only once it was taken, so
-   * a move that is interrupted loses nothing, and the next one goes on with the rest.
-   */
-  async move(gateway: string, api: string, take: (id: string) => Promise<void>): Promise<void> {
-    const { token } = this
-    if (!token) return
-    const list = (after?: string) =>
-      send<{ likes: { id: string }[] }>(`${gateway}/viewers/me/likes${after ? `?after=${encodeURIComponent(after)}` : ''}`, 'GET', token)
-    let after = this.#pass?.receipt
+  /** Takes each like back once it was taken, so an interrupted move loses nothing. Erases a guest who has none left. */
+  async #move(name: string, take: Take): Promise<void> {
+    const request = async <T>(method: Method, path: string): Promise<T> => {
+      if (name === 'pass' && this.exists) return this.request(method, path)
+      const { token } = this.#pass(name) ?? raise(new LikeError('failed', 'another tab has moved the guest', 0))
+      return this.#send(name, token, method, path)
+    }
+    let from: string | undefined // the cursor behind the likes that stay
+    const list = (after?: string) => request<Page>('GET', `/likes?${new URLSearchParams({ ...(after && { after }), ...(from && { cursor: from }) })}`)
     for (;;) {
       // A receipt outlasts neither a resize nor a move to another cluster.
-      const { likes } = await list(after).catch((error: LikeError) => (error.status === 400 || error.status === 409 ? list() : Promise.reject(error)))
+      const { likes, cursor, stale } = await list(this.#pass(name)?.receipt)
+        .catch((error: LikeError) => (error.status === 400 || error.status === 409 ? list() : raise(error)))
+      if (likes.length === 0 && stale) throw new LikeError('failed', "the guest's likes may be out of date", 0)
       if (likes.length === 0) break
+      let stays = false
       for (const { id } of likes) {
-        await take(id)
-        after = (await send<{ receipt: string }>(`${api}/viewers/me${pathOf(id)}`, 'DELETE', token)).receipt
-        this.wrote(token, after)
+        if (await take(id)) await request('DELETE', pathOf(id))
+        else stays = true
       }
+      if (stays && !cursor) return
+      if (stays) from = cursor
     }
-    await send(`${api}/viewers/me`, 'DELETE', token)
-    this.forget(token)
+    if (from) return
+    await request('DELETE', '')
+    this.#shelf.set(name)
+    if (name === 'pass') this.#shelf.set('secret')
   }
 
-  #change(token: string, change: Partial<Pass>): void {
-    if (token === this.token) this.#shelf.set('pass', { ...this.#pass, ...change })
+  async #admit(like?: string, token?: string): Promise<Admission> {
+    const [secret, before] = [this.#secret, this.#pass()]
+    const answer = await this.#site.send<Admission>('POST', '/guests', token, secret ? { secret, like } : undefined)
+    const [old, id] = [this.#pass(), holder(answer.token)]
+    if (old && old.token !== before?.token && !answer.receipt) return { token: old.token } // another request was faster
+    const same = old && holder(old.token) === id
+    if (!old || same || this.#shelf.set(`former ${holder(old.token)}`, old)) {
+      this.#shelf.set('pass', { ...(same && old), ...answer, since: Date.now() })
+      this.#shelf.set(`former ${id}`)
+    }
+    return answer
+  }
+
+  async #send<T>(name: string, token: string, method: Method, path: string): Promise<T> {
+    const answer = await this.#site.send<T & { receipt?: string }>(method, `/viewers/me${path}`, token)
+    const [pass, { receipt }] = [this.#pass(name), answer]
+    if (receipt && pass && holder(pass.token) === holder(token)) this.#shelf.set(name, { ...pass, receipt })
+    return answer
+  }
+
+  get #secret(): string | undefined {
+    return this.#shelf.get('secret')
+  }
+
+  #pass(name = 'pass'): Pass | undefined {
+    return this.#shelf.get(name)
   }
 }
+
+// Pages without HTTPS have no crypto.randomUUID.
+const newSecret = (): string => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')

@@ -1,20 +1,34 @@
 // This module is a client for the gateway of a like counter. It runs in a browser, or in Node.js 20 or newer.
 
-import { Following, type Likes, type Listener } from './follow.js'
-import { Gateway } from './gateway.js'
+import { Following, type Total } from './follow.js'
+import { Gateway, type Totals } from './gateway.js'
 import type { ErrorListener, VideoId, VideoIds } from './ids.js'
 import { FollowingTrending, type Trending, type TrendingListener, type TrendingQuery } from './trending.js'
+import { countEvents, FollowingWindows, running, type Likes, type Listener } from './windows.js'
 
 export type * from './gateway.js'
-export type { ErrorListener, Likes, Listener, Trending, TrendingListener, TrendingQuery, VideoId, VideoIds }
+export type { ErrorListener, Likes, Listener, Total, Trending, TrendingListener, TrendingQuery, VideoId, VideoIds }
+
+const log: ErrorListener = (error) => console.error(error)
+const videosOf = ({ totals, ...state }: Totals) => ({ ...state, videos: Object.entries(totals).map(([id, total]) => ({ id, total })) })
 
 /** Reads the counts of a gateway, once or as they change. */
 export class LikeCounter extends Gateway {
-  readonly #following = new Following({
-    counts: (ids, failed) => this.counts(ids, failed),
+  readonly #following = new FollowingWindows({
+    counts: (ids, failed) => this.#running(ids, failed),
+    cachedFor: 0,
+    events: countEvents,
     streamable: (ids) => this.groups(ids)[0] ?? [],
     url: (ids) => this.stream(ids),
   })
+  readonly #totals = new Following<Total>({
+    counts: (ids, failed, uncached) => this.#readTotals(ids, failed, uncached),
+    cachedFor: 5000, // in a proxy, and then in the browser
+    events: { ...countEvents, totals: videosOf },
+    streamable: (ids) => this.groups(ids)[0] ?? [],
+    url: (ids) => (this.#hasTotals ? this.stream(ids, 'totals') : this.stream(ids)),
+  })
+  #hasTotals = true
   readonly #trending = new Map<string, FollowingTrending>() // by the URL of the stream
 
   /**
@@ -26,8 +40,21 @@ export class LikeCounter extends Gateway {
    * `failed` is called once for each id that is not valid, and for each video whose first counts cannot be read; the
    * client keeps asking for the latter. Other videos are not affected. By default, the error goes to the console.
    */
-  follow(ids: VideoIds, changed: Listener, failed: ErrorListener = (error) => console.error(error)): () => void {
+  follow(ids: VideoIds, changed: Listener, failed = log): () => void {
     return this.#following.follow(ids, changed, failed)
+  }
+
+  /**
+   * Does what `follow` does, for totals alone, which cost the gateway less and can be cached. With `live: false`, it
+   * reads them once, and opens no stream.
+   */
+  followTotals(ids: VideoIds, changed: (total: Total) => void, failed = log, { live = true } = {}): () => void {
+    return this.#totals.follow(ids, changed, failed, live)
+  }
+
+  /** Reads a followed total again, past all caches. Reports whether that worked. */
+  refresh(id: VideoId): Promise<boolean> {
+    return this.#totals.read([String(id)], true)
   }
 
   /**
@@ -35,7 +62,8 @@ export class LikeCounter extends Gateway {
    * The elements call it while they are visible.
    */
   prefer(id: VideoId): () => void {
-    return this.#following.prefer(String(id))
+    const ends = [this.#following, this.#totals].map((following) => following.prefer(String(id)))
+    return () => ends.forEach((end) => end())
   }
 
   /**
@@ -48,5 +76,23 @@ export class LikeCounter extends Gateway {
     const following = this.#trending.get(url) ?? new FollowingTrending({ request: () => this.trending(of), url })
     this.#trending.set(url, following)
     return following.follow(changed)
+  }
+
+  async #running(ids: readonly string[], failed: ErrorListener) {
+    const answer = await this.counts(ids, failed)
+    return { ...answer, videos: answer.videos.map(running) }
+  }
+
+  /** Falls back on the full counts, since an older gateway, or a proxy with a list of paths, has no /totals. */
+  async #readTotals(ids: readonly string[], failed: ErrorListener, uncached: boolean) {
+    try {
+      if (this.#hasTotals) return videosOf(await this.totals(ids, uncached))
+    } catch (error) {
+      const { cause, name } = error as Error // CORS may hide a 404
+      if (name === 'TimeoutError' || (cause instanceof Response && (cause.status === 429 || cause.status >= 500))) throw error
+    }
+    const answer = await this.#running(ids, failed)
+    this.#hasTotals = false
+    return answer
   }
 }

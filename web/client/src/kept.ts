@@ -1,5 +1,6 @@
-// What a Viewer keeps in the browser, so that it outlives the page: unsent clicks, and a guest's token.
+// What a Viewer keeps in the browser, so that it outlives the page: unsent clicks, their numbers, and a guest.
 
+import { attempt } from './attempt.js'
 import type { Click } from './choice.js'
 
 /** The entries of one gateway in localStorage. Without storage, as in a sandboxed frame, nothing is kept. */
@@ -20,22 +21,26 @@ export class Shelf {
     return !!stored((storage) => (value === undefined ? storage.removeItem(key) : storage.setItem(key, JSON.stringify(value)), true))
   }
 
+  /** Returns the entries that are still good, and removes the others. */
+  sift<T>(good: (entry: T) => boolean): T[] {
+    return this.names().flatMap((name) => {
+      const entry = this.get<T>(name)
+      if (entry && good(entry)) return [entry]
+      this.set(name)
+      return []
+    })
+  }
+
   names(): string[] {
     const keys = stored((storage) => Array.from({ length: storage.length }, (_, i) => storage.key(i) ?? '')) ?? []
     return keys.filter((key) => key.startsWith(this.#prefix)).map((key) => key.slice(this.#prefix.length))
   }
 }
 
-function stored<T>(use: (storage: Storage) => T): T | undefined {
-  try {
-    return typeof document === 'undefined' ? undefined : use(localStorage)
-  } catch {
-    return undefined
-  }
-}
+const stored = <T>(use: (storage: Storage) => T): T | undefined => attempt(() => document && use(localStorage))
 
-/** A click that is not written yet. `who` is missing if the click came before the page knew its viewer. */
-export type Unsent = { who?: string | undefined; id: string; click: Click }
+/** A click that is not written yet. `who` is missing if the click came before the page knew its viewer, and `left` is when that page was left. */
+export type Unsent = { who?: string | undefined; id: string; click: Click; left?: number }
 
 const nextPage = 10_000 // milliseconds for which a click without a viewer passes to the viewer of the next page
 
@@ -57,12 +62,7 @@ export class Outbox {
 
   /** Returns the clicks that may still be sent, and removes the others. */
   all(now: number): Unsent[] {
-    return this.#shelf.names().flatMap((name) => {
-      const unsent = this.#shelf.get<Unsent>(name)
-      if (unsent?.click && now < (unsent.who ? (unsent.click.until ?? 0) : unsent.click.at + nextPage)) return [unsent]
-      this.#shelf.set(name)
-      return []
-    })
+    return this.#shelf.sift<Unsent>(({ who, click, left }) => click && now < (who ? (click.until ?? 0) : (left ?? click.at) + nextPage))
   }
 
   #hasLater(unsent: Unsent): boolean {

@@ -1,6 +1,7 @@
-import { adopt, Element, heartIcon, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, Element, heartIcon, isOff, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeError, LikeErrorKind } from './like-error.js'
+import { Message, messageLook } from './message.js'
 import type { InitialState, LikeState, Viewer } from './viewer.js'
 
 // The element takes the page's font and color. A pressed heart is filled, so that color is not the only sign.
@@ -9,7 +10,7 @@ const look =
   ':host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}' +
   ':host([hidden]),span:empty{display:none!important}' +
   'button{display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0 1em 0 .8em;font:inherit;color:inherit;' +
-  'background:var(--like-background,none);border:1px solid color-mix(in srgb,currentColor 50%,#0000);' +
+  'background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);' +
   'border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}' +
   'button:hover{border-color:currentColor}' +
   ':host([delayed]) button{border-style:dashed}' +
@@ -18,13 +19,7 @@ const look =
   '[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}' +
   '[part=count]{font-variant-numeric:tabular-nums}' +
   ':host([stale]) [part=count]{opacity:.6}' +
-  // The message lies over the page, and lets clicks through. With an anchor, it also escapes a box that clips, and
-  // turns away from the window's edges.
-  '[part=message]{position:absolute;z-index:1;top:100%;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);' +
-  'margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;' +
-  'border:1px solid GrayText;border-radius:.4em;pointer-events:none}' +
-  '@supports(position-try-fallbacks:flip-block){button{anchor-name:--like}[part=message]{position:fixed;position-anchor:--like;' +
-  'top:anchor(bottom);inset-inline-start:anchor(start);position-try-fallbacks:flip-block,flip-inline,flip-block flip-inline}}' +
+  messageLook +
   '@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:active svg{scale:.75}}' +
   '@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}'
 
@@ -34,7 +29,8 @@ const texts: Record<LikeErrorKind | 'delayed', string> = {
   refused: 'This like was not counted.',
   'signed-out': 'Sign in to like.',
 }
-const messageFor = 10_000 // milliseconds
+
+type Parts = Record<'button' | 'label' | 'count', HTMLElement> & { heart: SVGElement; message: Message }
 
 const connected = new Set<LikeButtonElement>()
 let shared: Viewer | undefined
@@ -48,11 +44,11 @@ export type LikeChange = { video: string; liked: boolean }
  * A confirmed click fires `likechange`. A click without a signed-in user fires `signedout`.
  */
 export class LikeButtonElement extends Element {
-  static readonly observedAttributes = ['video', 'count', 'label', 'subject', 'total', 'compact', 'lang',
+  static readonly observedAttributes = ['video', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
     'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'error']
   #viewer: Viewer | null | undefined
   #assigned: VideoId | null | undefined // kept as it came, so that a rounded number or an object is refused
-  #parts: Record<'button' | 'label' | 'count' | 'message', HTMLElement> | undefined
+  #parts: Parts | undefined
   #followed: { id?: VideoId | undefined; viewer?: Viewer | undefined } = {}
   #given: InitialState = {} // what the page has written since the last update
   #givenPressed = false // what the page last wrote into `pressed`
@@ -63,7 +59,6 @@ export class LikeButtonElement extends Element {
   #clicks: { id: VideoId; before: boolean | undefined; ended?: true } | undefined // those that are confirmed together
   #stop: (() => void) | undefined
   #unwatch: (() => void) | undefined
-  #timer: ReturnType<typeof setTimeout> | undefined
 
   /** The Viewer of all buttons that have none of their own. */
   static get viewer(): Viewer | undefined {
@@ -124,18 +119,15 @@ export class LikeButtonElement extends Element {
     return id === String(this.#assigned) ? (this.#assigned ?? id) : id || undefined
   }
 
-  #draw(): Record<'button' | 'label' | 'count' | 'message', HTMLElement> {
-    const parts = { button: part('button', 'button'), label: part('span', 'label'), count: part('span', 'count'), message: part('span', 'message') }
-    parts.button.append(heartIcon(), parts.label)
-    parts.button.onclick = (event) => {
+  #draw(): Parts {
+    const button = part('button', 'button')
+    const parts = { button, heart: heartIcon(), label: part('span', 'label'), count: part('span', 'count'), message: new Message(button) }
+    button.append(parts.heart, parts.label)
+    button.onclick = (event) => {
       event.preventDefault() // a link around the button would be followed
       this.#click()
     }
-    // A screen reader announces only changes of a region that was there before, so this one is never hidden.
-    const status = part('div', 'status')
-    status.setAttribute('role', 'status')
-    status.append(parts.message)
-    adopt(this, look).append(parts.button, parts.count, status)
+    draw(this, look, button, parts.count, parts.message.region)
     return parts
   }
 
@@ -179,28 +171,32 @@ export class LikeButtonElement extends Element {
     this.#name()
     this.#show(same ? this.#state : initial)
     if (id !== undefined && viewer) {
-      this.#stop = viewer.follow(id, (state) => this.#show(state), { count, initial })
+      this.#stop = viewer.follow(id, (state) => this.#show(state), { count, live: !isOff(this, 'live'), initial })
       if (count) this.#unwatch = whileVisible(this, () => viewer.counter.prefer(id))
     }
     stop?.() // only now, so that the counts of the same video are kept
   }
 
   get #counts(): boolean {
-    return this.getAttribute('count') !== 'off'
+    return !isOff(this, 'count')
   }
 
   #show(state: Partial<LikeState>): void {
     const { liked, total, stale, pending, delayed, signedOut, error } = state
-    const { button, count } = this.#parts!
+    const { button, heart, count } = this.#parts!
     const last = this.#state
     this.#state = state
     reflect(button, 'aria-pressed', !!liked)
+    reflect(heart, 'fill', liked ? 'currentColor' : 'none')
     count.textContent = this.#counts ? written(this, total) : ''
     this.#showing = true
     for (const [name, on] of Object.entries({ pressed: liked, pending, delayed, stale, 'signed-out': signedOut })) reflect(this, name, on ? '' : null)
     reflect(this, 'error', error?.message)
     this.#showing = false
-    if (!delayed !== !last.delayed) this.#say(delayed ? this.#text('delayed') : '')
+    const flipped = !liked !== !last.liked
+    if (flipped || !delayed !== !last.delayed) this.#say(delayed ? this.#text('delayed') : '')
+    // A click of an earlier page has no promise that would tell of its end.
+    if (flipped && last.pending && !pending && error && 'kind' in error) this.#say(this.#text((error as LikeError).kind))
     if (error && error.message !== last.error?.message) report(this, error)
   }
 
@@ -229,8 +225,6 @@ export class LikeButtonElement extends Element {
   }
 
   #say(text: string): void {
-    this.#parts!.message.textContent = text
-    clearTimeout(this.#timer)
-    if (text) this.#timer = setTimeout(() => this.#say(''), messageFor)
+    this.#parts!.message.say(text)
   }
 }

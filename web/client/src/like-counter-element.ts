@@ -1,5 +1,5 @@
 import { counterOf } from './counters.js'
-import { adopt, Element, heartIcon, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, Element, heartIcon, isOff, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeCounter } from './index.js'
 
@@ -10,17 +10,17 @@ const look = `
   :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }
   :host([hidden]) { display: none }
   :host([stale]) { opacity: 0.6 }
-  svg { width: 1.1em; height: 1.1em; fill: #d6336c }
+  svg { width: 1.1em; height: 1.1em; fill: #d6336c; stroke: none }
   i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }`
 
 /**
  * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While the number may
  * be out of date, the element has the attribute `stale`. If there is no number to show, the attribute `error` has the
  * reason, and the element fires the event `error`, which is logged unless a listener calls preventDefault.
- * It starts from the number in the attribute `total`.
+ * It starts from the number in the attribute `total`. With live="off", it reads the number once.
  */
 export class LikeCounterElement extends Element {
-  static readonly observedAttributes = ['video', 'gateway', 'total', 'compact', 'lang', 'stale', 'error']
+  static readonly observedAttributes = ['video', 'gateway', 'live', 'total', 'compact', 'lang', 'stale', 'error']
   /** Returns the gateway's URL for an element that has no attribute `gateway`; '' means the page's own origin. */
   static gatewayOf: (element: Element) => string = () => ''
   #stop: (() => void) | undefined
@@ -50,7 +50,7 @@ export class LikeCounterElement extends Element {
 
   connectedCallback(): void {
     upgrade(this, ['video', 'gateway'])
-    if (!this.shadowRoot) adopt(this, look).append(heartIcon(), part('span', 'count'), document.createElement('i'))
+    if (!this.shadowRoot) draw(this, look, heartIcon(), part('span', 'count'), document.createElement('i'))
     this.#follow()
   }
 
@@ -62,7 +62,7 @@ export class LikeCounterElement extends Element {
   attributeChangedCallback(name: string, old: string | null, value: string | null): void {
     if (name === 'total') this.#given = totalOf(value)
     if (!this.#stop) return
-    if (name === 'video' || name === 'gateway') this.#follow()
+    if (name === 'video' || name === 'gateway' || name === 'live') this.#follow()
     else if (value !== old) this.#show(this.#state) // a framework may have reset `stale` or `error`
   }
 
@@ -75,10 +75,10 @@ export class LikeCounterElement extends Element {
     this.#followed = { id, counter }
     if (last.id !== undefined && id !== last.id) this.#given = undefined
     this.#show(id === last.id && counter === last.counter ? this.#state : {}) // a moved element keeps its number
-    const stop = counter.follow(id === undefined ? [] : [id], (likes) => this.#show(likes), (error) => {
+    const stop = counter.followTotals(id === undefined ? [] : [id], (likes) => this.#show(likes), (error) => {
       this.#show({ ...this.#state, stale: (this.#state.total ?? this.#given) !== undefined, error })
       report(this, error)
-    })
+    }, { live: !isOff(this, 'live') })
     const unwatch = id === undefined ? undefined : whileVisible(this, () => counter.prefer(id))
     this.#stop = () => {
       stop()

@@ -1,6 +1,8 @@
-import { guest, Guest } from './guest.js'
+import { guest, Guest, type Take } from './guest.js'
+import { raise } from './ids.js'
 import { LikeError } from './like-error.js'
-import { send, timeout, trimmed } from './requests.js'
+import { timeout, type Method } from './requests.js'
+import { Site } from './site.js'
 import { holder, renewIn } from './token.js'
 
 /**
@@ -19,9 +21,6 @@ export type ViewerOptions = {
   name?: string
 }
 
-/** What a gateway's /config.json says. */
-type Config = { api: string; guests?: boolean }
-
 const page = typeof document === 'undefined' ? undefined : document
 const renewAgain = 10_000 // milliseconds after a renewal has failed
 
@@ -34,10 +33,11 @@ export class Session {
   readonly #changed: (anew: boolean) => void
   readonly #watched: () => boolean
   readonly #guest: Guest
-  #config: Promise<Config> | undefined
+  readonly #site: Site
   #token: Promise<string | null | undefined> | undefined // may be `guest`
   #renewal: ReturnType<typeof setTimeout> | undefined
   #rejected = false
+  #cached = true // whether a cached word on guests will do
   #epoch = 0
 
   /**
@@ -45,16 +45,20 @@ export class Session {
    * returns true, the token is renewed before it expires, so that a click need not wait for one.
    */
   constructor(options: ViewerOptions, changed: (anew: boolean) => void, watched: () => boolean) {
-    this.gateway = trimmed(options.gateway ?? '')
+    this.#site = new Site(options.gateway, options.api)
+    this.gateway = this.#site.gateway
     this.#options = options
     this.#changed = changed
     this.#watched = watched
-    this.#guest = new Guest(this.gateway)
+    this.#guest = new Guest(this.#site)
   }
 
-  /** Finds the API now, so that the first click need not wait for that. */
-  prepare(): void {
-    this.#api().catch(() => undefined) // the click tries again
+  /** Asks again who is signed in, and whether the site allows guests. Throws if there is no viewer. */
+  async insist(): Promise<void> {
+    this.#cached = false
+    this.expire()
+    await this.identify()
+    if (this.who === null) throw this.gone()
   }
 
   /** Forgets the token, so that the next request asks for one. */
@@ -80,47 +84,41 @@ export class Session {
         throw token
       }
       this.#become(this.#options.name ?? (token === guest ? guest : token ? holder(token) : null))
-      return token === guest ? this.#guest.token : token
+      return token
     }
   }
 
-  /** Sends a request for a path below /viewers/{viewer}: a GET to the gateway, others to the API. Throws a LikeError. */
-  async request<T>(method: 'GET' | 'PUT' | 'DELETE', path: string): Promise<T> {
+  /** Sends a request for a path below /viewers/{viewer}. `like` is the video if it likes one. Throws a LikeError. */
+  async request<T>(method: Method, path: string, like?: string): Promise<T> {
     const epoch = this.#epoch
     const check = () => {
       if (this.who === null || epoch !== this.#epoch) throw this.gone()
     }
     for (let first = true; ; first = false) {
-      let token = await this.identify()
+      const token = await this.identify()
       const [used, isGuest] = [this.#token, this.who === guest]
       check()
-      if (isGuest && !token && method === 'GET') return { liked: [], likes: [], as_of: new Date().toISOString(), stale: false } as T
-      const base = method === 'GET' ? this.gateway : await this.#api()
-      if (isGuest) token ??= await this.#guest.admit(base)
-      check()
-      const url = `${base}/viewers/${encodeURIComponent(this.#options.name ?? 'me')}${path}`
-      const answer = await send<T & { receipt?: string }>(url, method, token).catch((error: LikeError) => error)
-      if (isGuest && !(answer instanceof LikeError) && answer.receipt) this.#guest.wrote(token!, answer.receipt)
+      if (isGuest && !this.#guest.exists && method === 'GET') return { liked: [], likes: [], as_of: new Date().toISOString(), stale: false } as T
+      if (this.#watched()) this.#site.prepare()
+      const viewer = `/viewers/${encodeURIComponent(this.#options.name ?? 'me')}`
+      const sent = isGuest ? this.#guest.request<T>(method, path, like) : this.#site.send<T>(method, viewer + path, token)
+      const answer = await sent.catch((error: LikeError) => error)
       check()
       if (!(answer instanceof LikeError)) return answer
-      if (answer.status !== 401 || !first || !token) throw answer
-      if (isGuest) this.#guest.forget(token)
-      else if (used === this.#token) {
+      if (isGuest && answer.status === 404) await this.insist() // guests may have been switched off
+      if (answer.status !== 401 || !first || !token || isGuest) throw answer
+      if (used === this.#token) {
         this.#rejected = true
         this.expire()
       }
     }
   }
 
-  /** Passes the likes of this browser's guest to `take`, if a user is signed in; see Guest.move. */
-  async adoptGuest(take: (id: string) => Promise<void>): Promise<void> {
-    const { token } = this.#guest
-    if (!token || !this.who || this.who === guest) return
-    await this.#guest.move(this.gateway, await this.#api(), take).catch(async (error: LikeError) => {
-      if (error.status !== 401) throw error
-      // The user's token may be the one that is refused.
-      await send(`${this.gateway}/whoami`, 'GET', token).catch(({ status }: LikeError) => status === 401 && this.#guest.forget(token))
-    })
+  /** Renews a guest's token, and passes to `take` the likes of this browser's guests other than the present viewer. */
+  async adoptGuest(take: Take): Promise<void> {
+    const isGuest = this.who === guest
+    if (isGuest) await this.#guest.renew().catch(() => undefined) // it may leave a former pass
+    await this.#guest.move(take, !isGuest)
   }
 
   /** Returns the error for work whose viewer is no longer signed in. */
@@ -136,8 +134,9 @@ export class Session {
       void (async () => this.#options.token?.(rejected))().then(resolve, reject).finally(() => clearTimeout(timer))
     })
     if (token || this.#options.name !== undefined || !this.#guest.possible) return token
-    const guests = await this.#configure().then(({ guests }) => guests, () => !!this.#guest.token)
-    if (guests) this.#api().then((api) => this.#guest.renew(api)).catch(() => undefined) // the old token still works
+    const { exists } = this.#guest
+    // While the gateway does not answer, it would be wrong to ask the visitor to sign in.
+    const guests = await this.#site.guests(this.#cached && !exists).catch((error: LikeError) => exists || (error.status !== 404 && raise(error)))
     return guests ? guest : token
   }
 
@@ -165,16 +164,5 @@ export class Session {
     if (anew) this.#epoch++
     this.who = who
     this.#changed(anew)
-  }
-
-  async #api(): Promise<string> {
-    return trimmed(this.#options.api ?? (await this.#configure()).api)
-  }
-
-  #configure(): Promise<Config> {
-    return (this.#config ??= send<Config>(`${this.gateway}/config.json`).catch((error: unknown) => {
-      this.#config = undefined
-      throw error
-    }))
   }
 }

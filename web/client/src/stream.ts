@@ -1,3 +1,6 @@
+import { attempt } from './attempt.js'
+import { Backoff } from './backoff.js'
+
 /** The callbacks that a Stream needs from its user. */
 export type Reader = {
   /** Reports whether the reader has any listeners, and therefore wants a stream. */
@@ -9,8 +12,8 @@ export type Reader = {
   begin: () => void
   /** Is called instead of `begin` if `wanted` is false or the page is hidden. The stream is closed by then. */
   end?: () => void
-  /** Returns the URL of the stream. */
-  url: () => string
+  /** Returns the URL of the stream, or nothing if the reader only polls. */
+  url: () => string | undefined
   /** The handlers, by event name. Each receives the event's parsed data. */
   events: Record<string, (data: never) => void>
   /** Is called if a stream that worked has missed its heartbeats. A new stream and a call of `poll` follow. */
@@ -33,7 +36,6 @@ const page = typeof document === 'undefined' ? undefined : document
  * Web Locks or a BroadcastChannel if they are sandboxed or differ in origin, but any frame can see its own position.
  */
 function mayStream(): boolean {
-  if (typeof EventSource === 'undefined') return false
   const top = globalThis.window?.top
   return !top || top === window || (top.length > 0 && top[0] === window)
 }
@@ -48,6 +50,8 @@ export class Stream {
   works = false
   readonly #reader: Reader
   readonly #pollEvery: number
+  readonly #backoff = new Backoff()
+  #owed = false // whether a stream is to be opened when the backoff ends
   #source: EventSource | undefined
   #deadAt = Infinity // when the stream counts as dead, unless an event arrives before
   #begins: ReturnType<typeof setTimeout> | undefined
@@ -76,8 +80,10 @@ export class Stream {
   open(): boolean {
     this.#close()
     if (!this.opened) this.pollLater() // a new stream must not put off the poll of what it does not carry
-    if (!mayStream()) return false
-    const source = new EventSource(this.#reader.url())
+    this.#owed = this.#backoff.waits
+    const url = this.#reader.url()
+    const source = url && !this.#owed && mayStream() && attempt(() => new EventSource(url))
+    if (!source) return false
     this.#source = source
     this.#deadAt = Date.now() + connectsIn
     let beatEvery = Infinity // an older gateway sends no heartbeats, so its silence means nothing
@@ -89,11 +95,13 @@ export class Stream {
     for (const [event, read] of Object.entries(this.#reader.events)) {
       source.addEventListener(event, ({ data }: MessageEvent<string>) => {
         this.works = true
+        this.#backoff.worked()
         heard()
         read(JSON.parse(data) as never)
       })
     }
     source.onerror = () => {
+      if (source.readyState === closed) this.#backoff.failed()
       if (this.works) this.pollLater(Math.random() * 1000)
       this.works = false
       beatEvery = Infinity // the browser reconnects, perhaps to another gateway
@@ -112,7 +120,7 @@ export class Stream {
       // stream, the stream is silent, or the computer has slept. A dead connection still looks open.
       const dead = Date.now() > this.#deadAt
       if (dead && this.works) this.#reader.silent?.()
-      if (dead || this.#source?.readyState === closed || Date.now() > due + sleptAfter) this.open()
+      if (dead || this.#owed || this.#source?.readyState === closed || Date.now() > due + sleptAfter) this.open()
       this.#reader.poll()
     }, wait)
   }

@@ -1,3 +1,4 @@
+import { Backoff } from './backoff.js'
 import type { Freshness, Ranking, TrendingWindow, Zoned } from './gateway.js'
 import { Stream } from './stream.js'
 
@@ -38,6 +39,7 @@ export class FollowingTrending {
     silent: () => this.#fresh(true),
     poll: () => void this.#poll(),
   })
+  readonly #backoff = new Backoff()
   #newest: Trending | undefined
 
   constructor(gateway: Source) {
@@ -65,13 +67,15 @@ export class FollowingTrending {
 
   /** Requests the rankings, unless the stream brings them. */
   async #poll(): Promise<void> {
-    if (this.#stream.works && this.#newest) return
+    if ((this.#stream.works && this.#newest) || this.#backoff.waits) return
     const before = this.#newest
     try {
       const trending = await this.#gateway.request()
+      this.#backoff.worked()
       // If the stream has delivered rankings during the request, they are newer, so the answer is dropped.
       if (this.#stream.opened && (!this.#stream.works || this.#newest === before)) this.#change(trending)
-    } catch {
+    } catch (error) {
+      this.#backoff.failed(error)
       if (!this.#stream.works) this.#fresh(true)
     }
   }

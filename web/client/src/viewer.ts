@@ -1,13 +1,15 @@
 // This module is the client of one viewer. It runs in a browser, or in Node.js 20 or newer.
 
-import { Choice, steady, type News, type Read } from './choice.js'
+import { attempt } from './attempt.js'
+import { Choice, type News, type Read } from './choice.js'
+import { Count, type Held } from './count.js'
 import { counterOf } from './counters.js'
-import type { Likes } from './follow.js'
+import type { Total } from './follow.js'
 import type { Freshness } from './gateway.js'
 import { guest } from './guest.js'
 import { grouped, listed, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
-import { Outbox, type Unsent } from './kept.js'
+import { Outbox, Shelf, type Unsent } from './kept.js'
 import { LikeError } from './like-error.js'
 import { pathOf } from './requests.js'
 import { Session, type ViewerOptions } from './session.js'
@@ -36,18 +38,22 @@ export type LikeState = {
 /** What the server rendered into the page. It is shown until the counter answers. */
 export type InitialState = { liked?: boolean | undefined; total?: number | undefined }
 
+type FollowOptions = { count?: boolean; live?: boolean; initial?: InitialState }
+
 /** A page of a viewer's likes, newest first. `cursor` is there if more follow. */
 export type LikedPage = Freshness & { likes: { id: string; at: string }[]; cursor?: string }
 
 type Video = {
   id: string
   choice: Choice
-  followers: Set<{ changed: (state: LikeState) => void; last?: LikeState }>
+  followers: Set<{ changed: (state: LikeState) => void; counts: boolean; last?: LikeState }>
   waiters: ((result: boolean | LikeError) => void)[] // the calls of `like` and `unlike` that have not ended
-  likes?: Pick<Likes, 'total' | 'stale'>
+  likes?: Pick<Total, 'total' | 'stale'>
   unsent?: Unsent | undefined // what this tab has put into the outbox
   countError?: Error | undefined
-  own?: { shown: number; until: number } | undefined // the count, while the live total may lack the viewer's clicks
+  count: Count
+  since: number // when the video appeared, and its total was requested
+  held?: string // what this tab has kept of the count, as JSON
 }
 
 /** What tabs tell each other. Without `news`, only who is signed in. Without `id`, the news concern all videos. */
@@ -55,11 +61,13 @@ type Message = { who: string | null; id?: string | undefined; news?: News }
 
 const gather = 20 // milliseconds that reads wait, so that buttons that appear together share a request
 const atOnce = 200 // videos in one read
-const countedWithin = 10_000 // milliseconds until a confirmed click is in the live total, even if that is polled
 const longestMove = 3_600_000 // milliseconds for which a gateway may still come to the Kafka cluster of a receipt
 const keptFor = 3_600_000 // milliseconds for which a button's click is tried
 const moveAgain = 5000 // milliseconds after which the move of a guest's likes goes on, at least
+const limitedFor = 600_000 // the same, if the user could not take a like
 const page = typeof document === 'undefined' ? undefined : document
+
+const recountAt = ({ count, followers }: Video): number => ([...followers].some(({ counts }) => counts) ? count.due : Infinity)
 
 /** Likes videos on behalf of whoever is signed in. A page needs one Viewer, for all of its buttons. */
 export class Viewer {
@@ -68,7 +76,9 @@ export class Viewer {
   readonly #session: Session
   readonly #signsIn: boolean // false if the viewer can only be a guest
   readonly #outbox: Outbox
+  readonly #held: Shelf
   readonly #videos = new Map<string, Video>()
+  #listens = false
   #tabs: BroadcastChannel | undefined
   #receipt: string | undefined // of the last write
   readonly #unseen = new Map<string, number>() // when each receipt came that no gateway has accepted yet
@@ -80,9 +90,15 @@ export class Viewer {
     this.#session = new Session(options, (anew) => this.#changed(anew), () => this.#videos.size > 0)
     this.#signsIn = !!options.token || options.name !== undefined
     this.#outbox = new Outbox(this.#session.gateway)
+    this.#held = new Shelf(this.#session.gateway, 'count')
+    this.#held.sift<Held>(({ until }) => Date.now() < until)
     this.counter = options.counter ?? counterOf(this.#session.gateway)
     // A page without buttons sends the clicks of the last page, too.
-    if (this.#outbox.all(Date.now()).length > 0) queueMicrotask(() => this.#identify())
+    if (this.#outbox.all(Date.now()).length === 0) return
+    queueMicrotask(() => {
+      if (this.#signsIn) this.#resume(undefined)
+      this.#identify()
+    })
   }
 
   /**
@@ -126,7 +142,7 @@ export class Viewer {
     await Promise.all([...this.#videos.values()].map(({ choice, waiters }) => choice.pending && new Promise((done) => waiters.push(done))))
     if (who !== undefined && who !== this.#session.who) throw this.#session.gone()
     const click = { liked: false, at: Date.now() }
-    const news = { click, receipt: await this.#write('DELETE', '') }
+    const news = { click, receipt: await this.#write('DELETE') }
     this.#tell(undefined, news)
     this.#hear(undefined, news)
   }
@@ -139,12 +155,12 @@ export class Viewer {
 
   /**
    * Calls the listener with what a video's button shows, now and after each change. Returns a function that
-   * unsubscribes. With `count: false`, the video's likes are not requested.
+   * unsubscribes. With `count: false`, the video's likes are not requested, and with `live: false` only once.
    */
-  follow(given: VideoId, changed: (state: LikeState) => void, { count = true, initial = {} }: { count?: boolean; initial?: InitialState } = {}): () => void {
+  follow(given: VideoId, changed: (state: LikeState) => void, { count = true, live = true, initial = {} }: FollowOptions = {}): () => void {
     const [id] = validIds([given], (error) => changed({ liked: undefined, total: undefined, stale: false, pending: false, signedOut: false, error }))
     if (id === undefined) return () => undefined
-    const [video, follower] = [this.#video(id), { changed }]
+    const [video, follower] = [this.#video(id), { changed, counts: count }]
     const counted = (change: Partial<Video>) => {
       Object.assign(video, change)
       this.#show(video)
@@ -152,8 +168,8 @@ export class Viewer {
     video.followers.add(follower)
     if (!this.#signsIn || this.#session.who !== null) video.choice.assume(initial.liked)
     if (initial.total !== undefined) video.likes ??= { total: initial.total, stale: false }
-    this.#session.prepare()
-    const stop = this.counter.follow(count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }))
+    const follow = this.counter.followTotals ?? this.counter.follow // a site may pass the counter of an older script
+    const stop = follow.call(this.counter, count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }), { live })
     this.#show(video)
     return () => {
       stop()
@@ -164,15 +180,9 @@ export class Viewer {
 
   async #press(given: VideoId, liked: boolean, until?: number): Promise<boolean> {
     const id = validIds([given], raise)[0]!
-    if (this.#session.who === null) {
-      this.#session.expire() // the user may have signed in since
-      await this.#session.identify()
-      if (this.#session.who === null) throw this.#session.gone()
-    }
-    const video = this.#video(id)
-    const { choice, likes, own, waiters } = video
-    // While `liked` is unknown, so is whether the click changes the total.
-    if (likes && choice.liked === !liked) video.own = { shown: (own?.shown ?? likes.total) + (liked ? 1 : -1), until: Infinity }
+    if (this.#session.who === null) await this.#session.insist() // the user may have signed in since
+    const { choice, count, waiters } = this.#video(id)
+    count.hold(choice.liked)
     choice.press(liked, Date.now(), until)
     const ended = new Promise<boolean | LikeError>((done) => waiters.push(done))
     this.#work()
@@ -181,18 +191,34 @@ export class Viewer {
   }
 
   #video(id: string): Video {
-    if (page && !this.#tabs) this.#listen(page)
-    const video = this.#videos.get(id) ?? { id, choice: new Choice(Math.random), followers: new Set(), waiters: [] }
-    this.#videos.set(id, video)
+    if (page && !this.#listens) this.#listen(page)
+    let video = this.#videos.get(id)
+    if (!video) {
+      video = { id, choice: new Choice(Math.random), count: new Count(), since: Date.now(), followers: new Set(), waiters: [] }
+      this.#videos.set(id, video)
+      this.#recall(video)
+    }
     return video
   }
 
+  /** Takes over the count that another page or tab has kept. */
+  #recall({ id, count, since }: Video): void {
+    const held = this.#held.get<Held & { who: string }>(id)
+    if (held && held.who === this.#session.who && since < held.until) count.resume(held)
+  }
+
   #listen(page: Document): void {
-    this.#tabs = new BroadcastChannel(`like-button ${this.#session.gateway}`)
-    this.#tabs.onmessage = ({ data: { who, id, news } }: MessageEvent<Message>) => {
-      if (who === this.#session.who) return news && this.#hear(id, news)
-      if (!news) this.#identify() // the user may have changed here, too
-    }
+    this.#listens = true
+    attempt(() => {
+      this.#tabs = new BroadcastChannel(`like-button ${this.#session.gateway}`)
+      this.#tabs.onmessage = ({ data: { who, id, news } }: MessageEvent<Message>) => {
+        if (who === this.#session.who) return news && this.#hear(id, news)
+        if (!news) this.#identify() // the user may have changed here, too
+      }
+    })
+    addEventListener('pagehide', () => {
+      for (const { unsent } of this.#videos.values()) if (unsent && !unsent.who) this.#outbox.put({ ...unsent, left: Date.now() })
+    })
     const again = () => {
       if (page.hidden) return
       this.#session.expire()
@@ -220,39 +246,46 @@ export class Viewer {
         video.choice = new Choice(Math.random)
         if (!this.#signsIn && !pending) video.choice.assume(liked) // the site may be about to set its own Viewer
         if (video.unsent?.who) video.unsent = undefined // it stays in the outbox, for when that viewer is back
-        video.own = undefined
+        video.count = new Count()
       }
     }
-    for (const video of this.#videos.values()) this.#show(video)
+    for (const video of this.#videos.values()) {
+      this.#recall(video)
+      this.#show(video)
+    }
     if (!who) return
-    this.#resume((from) => from === who || (from === undefined && this.#signsIn))
-    if (who !== guest) void this.#adoptGuest(who)
+    if (this.#signsIn) this.#resume(undefined)
+    this.#resume(who)
+    void this.#adoptGuest(who)
   }
 
-  /** Takes over some clicks of the outbox. */
-  #resume(mine: (who: string | undefined) => boolean): void {
+  /** Takes over a viewer's clicks in the outbox. */
+  #resume(from: string | undefined): void {
     const now = Date.now()
-    for (const unsent of this.#outbox.all(now).filter(({ who }) => mine(who))) {
+    for (const unsent of this.#outbox.all(now).filter(({ who }) => who === from)) {
       const video = this.#video(unsent.id)
       if (unsent.who !== this.#session.who) this.#outbox.remove(unsent)
+      video.count.hold(undefined)
       video.choice.resume(unsent.click, now)
       this.#show(video)
     }
   }
 
-  /** Gives the likes and the unsent clicks of this browser's guest to the user who has signed in. */
-  async #adoptGuest(who: string): Promise<void> {
+  /** Gives the likes and the unsent clicks of this browser's earlier guests to the present viewer. */
+  async #adoptGuest(who: string, pause = moveAgain): Promise<void> {
     const take = async (id: string) => {
       if (who !== this.#session.who) throw this.#session.gone()
-      const receipt = await this.#write('PUT', pathOf(id)).catch((error: LikeError) => (error.status === 404 ? undefined : raise(error)))
-      if (!receipt) return // the site no longer has that video
+      const receipt = await this.#write('PUT', id).catch((error: LikeError) => (error.status === 404 ? undefined : raise(error)))
+      if (!receipt) return false // the site no longer has that video
       this.#tell(id, { receipt })
       this.#hear(id, { receipt })
+      const { liked } = await this.#check([id], receipt)
+      return liked.includes(id) || raise(new LikeError('refused', 'the viewer may be at a limit', limitedFor))
     }
     const error = await this.#session.adoptGuest(take).catch((error: LikeError) => error)
     if (who !== this.#session.who) return
-    if (!error) return this.#resume((from) => from === guest)
-    if (error.retryAfter !== undefined) setTimeout(() => void this.#adoptGuest(who), Math.max(error.retryAfter, moveAgain))
+    if (error?.retryAfter !== undefined) setTimeout(() => void this.#adoptGuest(who, Math.min(2 * pause, limitedFor)), Math.max(error.retryAfter, pause))
+    else if (who !== guest) this.#resume(guest)
   }
 
   /** Makes the outbox agree with a video's click. */
@@ -264,6 +297,15 @@ export class Viewer {
     if (video.unsent) this.#outbox.put(video.unsent)
   }
 
+  /** Keeps a video's count for the next page, for as long as it is held. */
+  #storeCount(video: Video, now: number): void {
+    const [{ id, count: { held } }, { who }] = [video, this.#session]
+    const kept = who && held ? { who, ...held } : undefined
+    if (video.held === JSON.stringify(kept)) return
+    video.held = JSON.stringify(kept)
+    this.#held.set(id, kept && { ...kept, until: Math.min(kept.until, now + keptFor) })
+  }
+
   #tell(id?: string, news?: News): void {
     this.#tabs?.postMessage({ who: this.#session.who, id, news })
   }
@@ -272,27 +314,25 @@ export class Viewer {
     if (news.receipt) this.#keep(news.receipt)
     for (const [each, video] of this.#videos) {
       if (id !== undefined && id !== each) continue
+      if (news.click) this.#recall(video)
+      if (news.receipt && (id !== undefined || video.choice.liked)) video.count.hold(undefined)
       video.choice.hear(news)
-      if (news.click) video.own = undefined
       this.#show(video)
     }
   }
 
   /** Tells followers and waiters what has changed, and plans the video's next work. */
   #show(video: Video): void {
-    const { choice, likes, countError } = video
+    const { choice, count, likes, countError } = video
     const { liked, pending, delayed, clickError, readError } = choice
     const now = Date.now()
     this.#store(video)
-    if (clickError) video.own = undefined
-    if (video.own && likes) {
-      const until = pending || likes.stale || readError ? Infinity : Math.min(video.own.until, now + countedWithin)
-      video.own = now < until ? { shown: steady(video.own.shown, likes.total, !!liked), until } : undefined
-    }
-    this.#wake(Math.max(now + gather, Math.min(choice.due, video.own?.until ?? Infinity)))
+    count.update(likes?.total, pending, now)
+    this.#storeCount(video, now)
+    this.#wake(Math.max(now + gather, Math.min(choice.due, recountAt(video))))
     if (!pending) for (const done of video.waiters.splice(0)) done(clickError ?? !!liked)
     const signedOut = this.#session.who === null
-    const total = likes && Math.max(0, video.own?.shown ?? likes.total)
+    const total = count.shown(liked)
     const error = clickError ?? (signedOut ? undefined : readError) ?? countError
     const state: LikeState = { liked, total, stale: !!likes && (likes.stale || !!countError), pending, delayed, signedOut, error }
     for (const follower of [...video.followers]) {
@@ -322,9 +362,10 @@ export class Viewer {
         this.#videos.delete(id)
         continue
       }
+      if (now >= recountAt(video)) void this.#recount(video)
       const step = choice.next(now)
       if (step && 'write' in step) {
-        void this.#write(step.write.liked ? 'PUT' : 'DELETE', pathOf(id))
+        void this.#write(step.write.liked ? 'PUT' : 'DELETE', id)
           .catch((error: LikeError) => error)
           .then((result) => {
             if (video.choice !== choice) return // the viewer has changed
@@ -340,6 +381,18 @@ export class Viewer {
     for (const [after, steps] of reads) for (const ids of grouped([...steps.keys()], atOnce)) void this.#read(ids, steps, after)
   }
 
+  /** Lets the total speak for itself again. If it does not show the click, it may be old, and is read first. */
+  async #recount(video: Video): Promise<void> {
+    const { id, choice, count } = video
+    if (count.agrees(choice.liked)) return count.release()
+    count.hold(undefined) // for another turn, if this one fails
+    if (page?.hidden || choice.readError) return
+    const receipt = this.#receipt
+    const read = await (this.counter.refresh?.(id) ?? true)
+    if (read && !choice.pending && receipt === this.#receipt) count.release()
+    this.#show(video)
+  }
+
   async #read(ids: readonly string[], steps: ReadonlyMap<string, Read>, after: string | undefined): Promise<void> {
     const sent = Date.now()
     const answer = await this.#check(ids, after).catch((error: LikeError) => error)
@@ -352,8 +405,8 @@ export class Viewer {
     }
   }
 
-  async #write(method: 'PUT' | 'DELETE', path: string): Promise<string> {
-    const { receipt } = await this.#session.request<{ receipt: unknown }>(method, path)
+  async #write(method: 'PUT' | 'DELETE', id?: string): Promise<string> {
+    const { receipt } = await this.#session.request<{ receipt: unknown }>(method, id ? pathOf(id) : '', method === 'PUT' ? id : undefined)
     if (typeof receipt !== 'string') throw new LikeError('failed', 'the answer of the API has no receipt')
     return this.#keep(receipt)
   }

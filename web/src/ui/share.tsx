@@ -25,7 +25,6 @@ export function Share({ id }: { id: string }) {
       </Copyable>
       <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>
         for React, from web/client
-        {/* Give the hook the same LikeCounter as the <like-counter> element above, so that they share a stream. */}
         <LikeCounterContext value={counterOf(gateway)}>
           <Hooked id={id} />
         </LikeCounterContext>

@@ -1,0 +1,90 @@
+// Drives the browsers of Debian's packages. Playwright drives only its own builds of Firefox and WebKit.
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import puppeteer from 'puppeteer-core'
+import { freePorts } from '../program'
+import { eventually } from '../sight'
+import { launch, patience } from '../world'
+
+/** A browser with one tab. */
+export type Tab = {
+  goto(url: string): Promise<unknown>
+  /** Runs a script in the page, and returns the awaited value of its last statement. */
+  run<T>(script: string): Promise<T>
+  click(x: number, y: number): Promise<unknown>
+  resize(width: number, height: number): Promise<unknown>
+  /** Saves a picture. The path has no extension. */
+  shoot(path: string): Promise<unknown>
+  close(): Promise<void>
+}
+
+async function chromium(): Promise<Tab> {
+  const browser = await launch()
+  const page = await browser.newPage()
+  page.setDefaultTimeout(patience)
+  return {
+    goto: (url) => page.goto(url),
+    run: (script) => page.evaluate(script),
+    click: (x, y) => page.mouse.click(x, y),
+    resize: (width, height) => page.setViewportSize({ width, height }),
+    shoot: (path) => page.screenshot({ path: `${path}.png` }),
+    close: () => browser.close(),
+  }
+}
+
+async function firefox(extraPrefsFirefox = {}): Promise<Tab> {
+  const executablePath = process.env['FIREFOX'] ?? '/usr/bin/firefox-esr'
+  const browser = await puppeteer.launch({ browser: 'firefox', executablePath, extraPrefsFirefox, networkEnabled: false, timeout: patience })
+  const page = await browser.newPage()
+  return {
+    goto: (url) => page.goto(url, { timeout: patience }),
+    run: (script) => page.evaluate(script) as Promise<never>,
+    click: (x, y) => page.mouse.click(x, y),
+    resize: (width, height) => page.setViewport({ width, height }),
+    shoot: (path) => page.screenshot({ path: `${path}.png` }),
+    close: () => browser.close(),
+  }
+}
+
+async function webkit(): Promise<Tab> {
+  const [home, [port]] = [mkdtempSync(join(tmpdir(), 'like-counter-')), await freePorts(1)]
+  const screen = spawn('Xvfb', ['-displayfd', '1', '-screen', '0', '1024x768x24', '-nolisten', 'tcp', '-fbdir', home], { stdio: ['ignore', 'pipe', 'ignore'] })
+  const env = { PATH: process.env['PATH'], HOME: home, DISPLAY: `:${parseInt(String(await once(screen.stdout, 'data')))}`, WEBKIT_DISABLE_COMPOSITING_MODE: '1' }
+  const driver = spawn('WebKitWebDriver', [`--port=${port}`], { env, stdio: 'ignore', detached: true })
+  let session = ''
+  const send = async <T>(path: string, body?: object): Promise<T> => {
+    const answer = await fetch(`http://127.0.0.1:${port}${session}${path}`, body && { method: 'POST', body: JSON.stringify(body) })
+    const { value } = (await answer.json()) as { value: T }
+    if (!answer.ok) throw new Error(`WebKit: ${path}: ${JSON.stringify(value)}`)
+    return value
+  }
+  const close = async () => {
+    if (driver.pid) process.kill(-driver.pid, 'SIGKILL') // with the browser
+    if (screen.kill()) await once(screen, 'exit')
+    rmSync(home, { recursive: true, force: true, maxRetries: 5 })
+  }
+  try {
+    await once(driver, 'spawn')
+    await eventually(async () => (await send<{ ready: boolean }>('/status')).ready).toBe(true)
+    session = `/session/${(await send<{ sessionId: string }>('/session', { capabilities: { alwaysMatch: { timeouts: { script: patience } } } })).sessionId}`
+  } catch (error) {
+    await close()
+    throw error
+  }
+  return {
+    goto: (url) => send('/url', { url }),
+    // Outside a task of the page, WebKit would run microtasks in the middle of the script.
+    run: (script) => send('/execute/sync', { script: 'return new Promise((done) => setTimeout(done, 0, arguments[0])).then((text) => (0, eval)(text))', args: [script] }),
+    click: (x, y) => send('/actions', { actions: [{ type: 'pointer', id: 'mouse', actions: [
+      { type: 'pointerMove', x, y }, { type: 'pointerDown', button: 0 }, { type: 'pointerUp', button: 0 }] }] }),
+    resize: (width, height) => send('/window/rect', { width, height }),
+    shoot: async (path) => copyFileSync(join(home, 'Xvfb_screen0'), `${path}.xwd`), // the driver's own screenshots hang
+    close,
+  }
+}
+
+export const browsers = { chromium, firefox, webkit }

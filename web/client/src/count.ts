@@ -1,0 +1,62 @@
+// The number on a like button. It has no I/O or clock of its own. Times are in milliseconds.
+
+/** How long a confirmed click may be missing from a total, even from a cached one. */
+const countedWithin = 10_000
+
+export type Held = { others: number | undefined; until: number }
+
+/**
+ * A total does not say whether it includes the viewer's last clicks. So after a click, a Count holds on to the likes
+ * of the others, and adds the viewer's own. It lets go once a total must include the click.
+ */
+export class Count {
+  #total: number | undefined
+  #others: number | undefined
+  #until: number | undefined // undefined if nothing is held; Infinity while the click is in doubt
+
+  /** What another page needs to go on, while a click is held. */
+  get held(): Held | undefined {
+    return this.#until === undefined ? undefined : { others: this.#others, until: this.#until }
+  }
+
+  /** When a total from the gateway includes the last click. */
+  get due(): number {
+    return this.#until ?? Infinity
+  }
+
+  /** Takes in a click. `before` is whether the viewer liked the video until then, if that is known. */
+  hold(before: boolean | undefined): void {
+    if (this.#total !== undefined && before !== undefined) this.#others ??= this.#total - Number(before)
+    this.#until = Infinity
+  }
+
+  /** Goes on from what another page has held. */
+  resume({ others }: Held): void {
+    this.#others ??= others
+    this.#until = Infinity
+  }
+
+  release(): void {
+    this.#others = this.#until = undefined
+  }
+
+  /** Takes in the newest total, and whether the last click may still be on its way into it. */
+  update(total: number | undefined, inDoubt: boolean, now: number): void {
+    this.#total = total
+    if (this.#until !== undefined) this.#until = inDoubt ? Infinity : Math.min(this.#until, now + countedWithin)
+    // The viewer's share of the total is 0 or 1. Taking the nearer candidate keeps the number still when the own like
+    // arrives, and lets it follow the likes of others.
+    if (this.#others !== undefined && total !== undefined) this.#others = Math.max(total - 1, Math.min(this.#others, total))
+  }
+
+  /** Reports whether the total is what the click makes of the others' likes. */
+  agrees(liked: boolean | undefined): boolean {
+    return this.#others !== undefined && liked !== undefined && this.shown(liked) === this.#total
+  }
+
+  shown(liked: boolean | undefined): number | undefined {
+    if (this.#total === undefined) return undefined
+    const own = liked ? 1 : 0
+    return Math.max(own, this.#others === undefined || liked === undefined ? this.#total : this.#others + own)
+  }
+}

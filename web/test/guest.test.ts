@@ -1,0 +1,130 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { expect, test, vi } from 'vitest'
+import { away, leave, minutes, open, pass, problem, servers, storage, subOf, tokenOf } from './fakes'
+import type { ViewerOptions } from '../client/src/viewer'
+
+const ann = { token: () => tokenOf('ann') }
+const entries = () => [...storage.keys()].filter((key) => !key.includes(' count '))
+const pairs = () => [...servers.pairs].sort()
+
+/** Opens the next page of a site with guests, clicks on some videos, and returns what the button of 'cat' shows. */
+async function visit(clicks: string[] = [], options: ViewerOptions = {}) {
+  leave()
+  servers.guests ??= 0
+  const { viewer, shown } = open(options)
+  await pass()
+  for (const id of clicks) viewer.toggle(id).catch(() => undefined)
+  await pass()
+  return shown()
+}
+
+/** Fills the storage with what a version has recorded: a guest who likes 'cat', and an unsent like of 'dog'. */
+function restore(file: string): string {
+  const { at, entries } = JSON.parse(readFileSync(new URL(`storage/${file}`, import.meta.url), 'utf8')) as { at: number; entries: Record<string, string> }
+  vi.setSystemTime(at)
+  for (const [key, value] of Object.entries(entries)) storage.set(key.replace(/http\S+/, 'http://likes.example'), value)
+  const entry = (name: string) => JSON.parse(storage.get(`like-button http://likes.example guest ${name}`) ?? 'null')
+  const who = subOf(entry('pass').token)
+  servers.secrets.set(entry('secret'), who)
+  servers.pairs.add(`${who} cat`)
+  return who
+}
+
+test('a reader leaves no trace; each first click is one request, and the guest is renewed each day', async () => {
+  expect([await visit(), storage.size, servers.asked]).toMatchObject([{ liked: false, signedOut: false }, 0, []])
+  await visit(['cat', 'dog'])
+  await pass(25 * 60 * minutes)
+  expect([(await visit()).liked, (await visit()).liked]).toEqual([true, true])
+  expect(servers.asked.filter((request) => !request.startsWith('GET'))).toEqual(['POST guest1 cat', 'POST guest1 dog', 'POST guest1'])
+})
+
+test("a guest stays the same when the site's secret changes, and changes back", async () => {
+  await visit(['cat'])
+  for (servers.serial of [1, 0]) expect(await visit([`v${servers.serial}`])).toMatchObject({ liked: true, error: undefined })
+  expect(pairs()).toEqual(['guest1 cat', 'guest1 v0', 'guest1 v1'])
+})
+
+test.for(readdirSync(new URL('storage', import.meta.url)))('the guest and the unsent click in %s are kept', async (file) => {
+  const who = restore(file)
+  expect([(await visit()).liked, pairs()]).toEqual([true, [`${who} cat`, `${who} dog`]])
+  await pass(25 * 60 * minutes)
+  servers.serial = 1 // a wrong secret
+  await visit()
+  await visit([], ann)
+  servers.serial = 0
+  expect([(await visit([], ann)).liked, pairs()]).toEqual([true, ['ann cat', 'ann dog']])
+})
+
+test('a guest without a secret can like while its token is refused, and has each like once afterwards', async () => {
+  const who = restore('3b7bb7e1.json')
+  await visit()
+  servers.serial = 1
+  expect(await visit()).toMatchObject({ liked: undefined, error: { status: 401 } })
+  servers.serial = 0
+  expect([(await visit()).liked, pairs()]).toEqual([true, [`${who} cat`, `${who} dog`]])
+  servers.serial = 1
+  expect(await visit(['cat', 'owl'])).toMatchObject({ liked: true, error: undefined })
+  servers.serial = 0
+  expect([(await visit()).liked, pairs()]).toEqual([true, ['guest1 cat', 'guest1 dog', 'guest1 owl']])
+})
+
+test("an older API makes one guest, whose likes pass to the secret's guest after the upgrade", async () => {
+  servers.older = true
+  expect([(await visit(['cat', 'dog'])).liked, pairs()]).toEqual([true, ['guest1 cat', 'guest1 dog']])
+  servers.older = false
+  await pass(25 * 60 * minutes)
+  expect([(await visit()).liked, pairs()]).toEqual([true, ['guest3 cat', 'guest3 dog']])
+})
+
+test('without storage there is no guest, but a full storage keeps its guest', async () => {
+  await visit(['cat'])
+  storage.setItem = () => expect.fail('full')
+  expect([(await visit(['dog'])).liked, pairs()]).toEqual([true, ['guest1 cat', 'guest1 dog']])
+  vi.stubGlobal('localStorage', undefined)
+  expect((await visit()).signedOut).toBe(true)
+})
+
+test.for([[true, true], [false, 'signed-out']])('a click corrects an old /config.json; guests are on: %s', async ([on, result]) => {
+  if (on) servers.guests = 0
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => (init.cache ? Response.json({ api: 'http://api.example', guests: !on }) : servers.fetch(url, init)))
+  const { viewer } = open({})
+  await pass()
+  const click = viewer.toggle('cat').catch(({ kind }: { kind: string }) => kind)
+  await pass()
+  expect(await click).toBe(result)
+})
+
+test('likes that the user cannot take stay with the guest, and move later', async () => {
+  await visit(['ant', 'bee', 'cat', 'dog'])
+  servers.refuses = true
+  await visit([], ann)
+  expect(pairs()).toEqual(['guest1 ant', 'guest1 bee', 'guest1 cat', 'guest1 dog'])
+  servers.refuses = false
+  servers.answer = (request) => (/PUT ann (ant|bee)/.test(request) ? problem(404) : undefined)
+  await pass(11 * minutes)
+  expect(pairs()).toEqual(['ann cat', 'ann dog', 'guest1 ant', 'guest1 bee'])
+  servers.answer = () => undefined
+  await visit([], ann)
+  await pass(minutes)
+  expect([pairs(), storage.size]).toEqual([['ann ant', 'ann bee', 'ann cat', 'ann dog'], 0])
+})
+
+test.for(Array.from({ length: 16 }, (_, i) => i + 1))("at sign-in, the guest's likes move and count once, although request %d fails", async (failing) => {
+  servers.guests = 0
+  servers.pairs.add('ann dog')
+  const site: { user?: string } = {}
+  const { viewer, shown } = open({ token: () => site.user && tokenOf(site.user) })
+  await pass()
+  for (const id of ['cat', 'dog', 'owl']) void viewer.toggle(id)
+  await pass()
+  servers.answer = away
+  viewer.toggle('eel').catch(() => undefined)
+  await pass()
+  servers.asked.length = 0
+  servers.answer = () => (servers.asked.length === failing ? problem(429) : undefined)
+  site.user = 'ann'
+  viewer.reset()
+  await pass(minutes)
+  expect([[...servers.pairs].sort(), shown().liked, entries()]).toEqual([['ann cat', 'ann dog', 'ann eel', 'ann owl'], true, []])
+  expect(servers.asked).toContain('DELETE guest1')
+})
