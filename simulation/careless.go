@@ -28,6 +28,8 @@ type misconfiguration func(*pipeline.Config, *wire)
 // launch starts the processors of a world, and sends likes until the returned function is called.
 func (o *careless) launch(w *world) (stopLikes func()) {
 	w.cfg.CommitInterval, w.cfg.LiveInterval = 500*time.Millisecond, 500*time.Millisecond // to save CPU
+	// Late likes keep their panes only while the sums outlast an old folder, which takes the default of an hour.
+	w.cfg.KeepSums = 0
 	for _, h := range w.hosts {
 		h.swap(o.emptyFolder())
 	}
