@@ -2,8 +2,10 @@ package settings
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"strings"
 
 	"distributed-counter/internal/auth"
@@ -100,7 +102,29 @@ func accessRows() []setting {
 			integer(func(s *Settings) *int { return &s.APIRate }, 0, 1_000_000)),
 		row("COUNTER_API_ADDRESS_HEADER", "", api, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. COUNTER_API_CONNECTIONS_PER_ADDRESS then does not apply",
 			header(func(s *Settings) *string { return &s.APIAddressHeader })),
+		row("LIKES_TRUSTED_PROXIES", "", both,
+			"the addresses of a CDN that stands before your own proxy. In COUNTER_API_ADDRESS_HEADER and "+
+				"COUNTER_GATEWAY_ADDRESS_HEADER, the client is the last entry that is not one of these, "+
+				"so each proxy must append to that header",
+			kind{"a list of addresses and ranges, such as 192.0.2.0/24,2001:db8::/32", setTrustedProxies}),
 	}
+}
+
+func setTrustedProxies(s *Settings, v string) error {
+	for _, entry := range split(v, ", \t\n") {
+		if ip, err := netip.ParseAddr(entry); err == nil {
+			entry = netip.PrefixFrom(ip, ip.BitLen()).String()
+		}
+		proxies, err := netip.ParsePrefix(entry)
+		switch {
+		case err != nil || proxies.Addr().Is4In6():
+			return fmt.Errorf("%q is neither", clip(entry))
+		case proxies.Bits() == 0:
+			return errors.New("if every address were trusted, each visitor could choose their own")
+		}
+		s.TrustedProxies = append(s.TrustedProxies, proxies)
+	}
+	return nil
 }
 
 func serverKeys() kind {

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"log/slog"
+	"net/netip"
 	"time"
 
 	"distributed-counter/likes"
@@ -78,6 +79,8 @@ type Settings struct {
 
 	VideoIDs        string // a regular expression that liked ids must match; see VideoRule
 	PrivateListings bool   // the page, the list of videos and the rankings need a server key
+
+	TrustedProxies []netip.Prefix // proxies whose entries in an address header are skipped
 
 	Anonymous        string   // what callers without a server key may write: "open", "single" or "off"
 	APIKeys          []string // the keys of servers, each as name:hash

@@ -84,7 +84,7 @@ func another(row settings.Setting) string {
 		return "127.0.0.1:7777"
 	}
 	special := map[string]string{
-		"COUNTER_COMPRESSION": "lz4", "COUNTER_LISTINGS": "private",
+		"COUNTER_COMPRESSION": "lz4", "COUNTER_LISTINGS": "private", "LIKES_TRUSTED_PROXIES": "192.0.2.1, 2001:db8::/32",
 
 		"MODE": "dev", "LOG_LEVEL": "WARNING", "COUNTER_LOG_FORMAT": "json", "COUNTER_EVENT_TIME": "create", "COUNTER_STORE": "memory",
 		"KAFKA_BROKERS": "elsewhere:9092", "COUNTER_GATEWAY_PEERS": "gateways:8000", "COUNTER_API_ORIGINS": "https://example.com", "COUNTER_API_STAGES": "staging",

@@ -12,19 +12,20 @@ import (
 
 // access decides who may write, and how often.
 type access struct {
-	verifier      *auth.Verifier
-	anonymous     auth.Anonymous
-	limiter       *remote.Limiter // nil if there is no limit
-	tooFast       error
-	addressHeader string
-	guests        bool
-	newGuests     *remote.Limiter // nil if there is no limit
+	verifier  *auth.Verifier
+	anonymous auth.Anonymous
+	limiter   *remote.Limiter // nil if there is no limit
+	tooFast   error
+	address   func(*http.Request) string
+	guests    bool
+	newGuests *remote.Limiter // nil if there is no limit
 }
 
 func newAccess(cfg Config) (access, error) {
 	cfg.Auth.Restricted = cfg.Anonymous.Restricts()
 	verifier, err := auth.New(cfg.Auth)
-	a := access{verifier: verifier, anonymous: cfg.Anonymous, addressHeader: cfg.AddressHeader, guests: cfg.Auth.Guests}
+	a := access{verifier: verifier, anonymous: cfg.Anonymous, guests: cfg.Auth.Guests,
+		address: func(r *http.Request) string { return remote.Address(r, cfg.AddressHeader, cfg.TrustedProxies) }}
 	if cfg.Auth.GuestsPerHour > 0 {
 		a.newGuests = remote.NewQuota(cfg.Auth.GuestsPerHour, time.Hour)
 	}
@@ -43,8 +44,8 @@ func (a *API) writer(r *http.Request) (auth.Caller, error) {
 		return auth.Caller{}, err
 	}
 	caller, err := a.access.verifier.Identify(r)
-	if limiter := a.access.limiter; limiter != nil && caller.Server == "" &&
-		!limiter.Allow(remote.Address(r, a.access.addressHeader)) {
+	if limiter := a.access.limiter; limiter != nil && caller.Server == "" && !limiter.Allow(a.access.address(r)) {
+		a.metrics.limited.WithLabelValues("rate").Inc()
 		return auth.Caller{}, a.access.tooFast
 	}
 	return caller, err

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"net/netip"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -95,13 +96,17 @@ func TestRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, server, viewer := credentials(t)
 		const from = "X-Forwarded-For"
-		w := newWorld(t, func(c *api.Config) { c.Auth, c.Rate, c.AddressHeader = cfg, 3, from })
+		w := newWorld(t, func(c *api.Config) {
+			c.Auth, c.Rate, c.AddressHeader = cfg, 3, from
+			c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
+		})
 		w.start(topic)
 		w.expectWrites(each(200), "Authorization", server) // opens the connection
 		for range 10 {
 			w.expectWrites(each(200), from, "192.0.2.1")
 		}
 		w.expectWrites(each(429), from, "192.0.2.2, 192.0.2.1")
+		w.expectWrites(each(429), from, "192.0.2.2, 192.0.2.1, 10.0.0.1")
 		w.expectWrites(each(429), from, "192.0.2.1", "Authorization", viewer)
 		w.expectWrites(each(200), from, "192.0.2.1", "Authorization", server)
 		w.expectWrites(each(200), from, "192.0.2.2")

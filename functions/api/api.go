@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"strings"
 	"sync"
@@ -59,6 +60,8 @@ type Config struct {
 	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address. If it
 	// is set, all connections come from a proxy, so ConnectionsPerAddress does not apply.
 	AddressHeader string
+	// TrustedProxies has the addresses of further proxies, such as a CDN, whose entries in that header are skipped.
+	TrustedProxies []netip.Prefix
 	// Stages lists optional path prefixes; the default is dev and prod.
 	Stages []string
 	// Videos is the list of videos; the default is [DefaultVideos].

@@ -13,7 +13,6 @@ import (
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/problem"
-	"distributed-counter/internal/remote"
 	"distributed-counter/likes"
 )
 
@@ -56,7 +55,8 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if limiter := a.access.newGuests; limiter != nil && caller.Server == "" && caller.Viewer != guest {
-		if wait := limiter.Take(remote.Address(r, a.access.addressHeader)); wait > 0 {
+		if wait := limiter.Take(a.access.address(r)); wait > 0 {
+			a.metrics.limited.WithLabelValues("guests").Inc()
 			seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 			w.Header().Set("Retry-After", seconds)
 			return problem.New(http.StatusTooManyRequests,

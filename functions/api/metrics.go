@@ -20,6 +20,7 @@ type metrics struct {
 	replaced prometheus.Counter
 	refused  *prometheus.CounterVec // counts refused connections, not likes
 	unstored *prometheus.CounterVec
+	limited  *prometheus.CounterVec
 }
 
 // durationBuckets are in seconds. Most likes take less than 4 ms; the greatest bucket
@@ -53,12 +54,16 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		unstored: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_refused_total", Help: "Likes that are certainly or possibly not stored, by cause.",
 		}, []string{"cause"}),
+		limited: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "likes_api_limited_total",
+			Help: "Requests refused by a limit for each address: COUNTER_API_RATE or COUNTER_GUESTS_PER_HOUR.",
+		}, []string{"limit"}),
 	}
 	if r == nil {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{m.requests, m.duration, m.produce, m.inFlight, m.replaced, m.refused,
-		m.unstored} {
+		m.unstored, m.limited} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics of the API: %w", err)
 		}

@@ -24,6 +24,7 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
 		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
 		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), PrivateListings: s.PrivateListings,
+		TrustedProxies: s.TrustedProxies,
 	}
 	if err := cfg.Auth.Protects(cfg.Viewers); err != nil {
 		return api.Config{}, err

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"net"
+	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -82,6 +83,8 @@ type Config struct {
 	// set. The last entry of the header is taken as the client's address. If AddressHeader is
 	// empty, the address of the connection is used.
 	AddressHeader string
+	// TrustedProxies has the addresses of further proxies, such as a CDN, whose entries in that header are skipped.
+	TrustedProxies []netip.Prefix
 
 	// Peers lists the addresses of the gateways behind the same balancer, host:port each. It may
 	// contain this gateway. If a host name has several addresses, there is a gateway at each of them.

@@ -157,7 +157,9 @@ func (c *Config) engine() engineio.Config {
 }
 
 // address returns the client's address. Clients with the same address count together toward MaxPerAddress.
-func (c *Config) address(r *http.Request) string { return remote.Address(r, c.AddressHeader) }
+func (c *Config) address(r *http.Request) string {
+	return remote.Address(r, c.AddressHeader, c.TrustedProxies)
+}
 
 // serve answers requests until ctx is done, and then finishes those that have begun.
 func (g *gateway) serve(ctx context.Context) error {

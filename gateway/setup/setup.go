@@ -52,6 +52,8 @@ func Config(p *process.Process) server.Config {
 		AddressHeader: s.GatewayAddressHeader,
 		Peers:         s.GatewayPeers,
 
+		TrustedProxies: s.TrustedProxies,
+
 		Kafka:   p.Kafka,
 		Health:  p.Health.Check("gateway"),
 		Metrics: p.Registry,

@@ -1,11 +1,32 @@
 package remote
 
 import (
+	"net/http"
+	"net/netip"
 	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 )
+
+func TestOnlyTrustedProxiesNameTheClient(t *testing.T) {
+	trusted := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("fd00::/8")}
+	for lines, want := range map[string]string{
+		", 192.0.2.1":                         "192.0.2.1",
+		"192.0.2.9, 10.0.0.1, 192.0.2.1":      "192.0.2.1",
+		"192.0.2.9, 192.0.2.1, 10.0.0.1":      "192.0.2.1",
+		"192.0.2.1:80,10.0.0.2\n[fd00::1]:80": "192.0.2.1",
+		"2001:db8::1, ::ffff:10.0.0.1":        "2001:db8::/64",
+		"192.0.2.9, unknown, 10.0.0.1":        "10.0.0.1",
+		"10.0.0.1":                            "10.0.0.1",
+	} {
+		r := &http.Request{Header: http.Header{"X-Forwarded-For": strings.Split(lines, "\n")}}
+		if got := Address(r, "X-Forwarded-For", trusted); got != want {
+			t.Errorf("%q: got %s, want %s", lines, got, want)
+		}
+	}
+}
 
 func TestOrigins(t *testing.T) {
 	o := NewOrigins([]string{"https://Shop.example:443/", "https://*.example.com", "http://*.test:8080", "http://[::1]:80"})
