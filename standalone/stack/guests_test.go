@@ -21,7 +21,7 @@ var guests = []string{"COUNTER_GUESTS=on", "COUNTER_GUESTS_PER_HOUR=1"}
 func visitAsGuest(t *testing.T, s settings.Settings, at *stack.Place, api string) {
 	guest := &visitor{t: t, at: at, api: api}
 	first, err := http.Post("http://"+api+"/guests", "text/plain;charset=UTF-8",
-		strings.NewReader(`{"secret":"0123456789abcdef0123456789abcdef","like":"é/猫"}`))
+		strings.NewReader(`{"secret":"0123456789abcdef0123456789abcdef","like":"é猫"}`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,8 +33,8 @@ func visitAsGuest(t *testing.T, s settings.Settings, at *stack.Place, api string
 	guest.token, guest.receipt = answer.Token, answer.Receipt
 	guest.send("POST", api+"/guests", 200, &answer) // renews
 	guest.token = answer.Token
-	guest.likes("é/猫")
-	guest.write("DELETE", "/likes/"+url.PathEscape("é/猫"))
+	guest.lists("é猫")
+	guest.write("DELETE", "/likes/"+url.PathEscape("é猫"))
 	(&visitor{t: t}).send("POST", api+"/guests", 429, new(any))
 	var caller struct{ Viewer string }
 	if guest.send("GET", at.Page+"/whoami", 200, &caller); !strings.HasPrefix(caller.Viewer, "guest:") {
