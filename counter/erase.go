@@ -41,8 +41,8 @@ The command asks for a confirmation first, unless --yes is given.`,
 				return c.eraseViewers(cmd.Context(), videos, yes)
 			}
 			for _, v := range videos {
-				if err := likes.CheckVideoID([]byte(v)); err != nil {
-					return fmt.Errorf("%q is not the id of a video: %w", v, err)
+				if err := checkVideo(v); err != nil {
+					return err
 				}
 			}
 			f, err := c.fleet()
@@ -80,6 +80,13 @@ The command asks for a confirmation first, unless --yes is given.`,
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&viewer, "viewer", false, "erase viewers, not videos")
 	return cmd
+}
+
+func checkVideo(id string) error {
+	if err := likes.CheckVideoID([]byte(id)); err != nil {
+		return fmt.Errorf("%q is not the id of a video: %w", id, err)
+	}
+	return nil
 }
 
 // visibleIDs lists ids so that a reader can tell them from similar ones.

@@ -13,6 +13,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/totals"
@@ -187,6 +188,10 @@ func (c *console) abandonImports(ctx context.Context, f *cluster.Cluster, flags 
 	}
 	plan := fmt.Sprintf("This ends import %s for good. What it has added stays; counter import --set corrects totals.",
 		strings.Join(ids, " and "))
+	if slices.ContainsFunc(unfinished.Totals, merge.Owns) {
+		plan += "\nWarning: a merge is unfinished, so its likes may be lost or count twice. " +
+			"Run that counter merge again instead."
+	}
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return nil
 	} else if err != nil {

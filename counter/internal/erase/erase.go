@@ -3,16 +3,11 @@ package erase
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/notes"
 )
 
 // Erasure is what was erased in a repartition partition.
@@ -33,31 +28,14 @@ func Videos(ctx context.Context, c *cluster.Cluster, videos []string, done func(
 	if _, err := c.Owners(ctx); err != nil { // before any video is closed
 		return err
 	}
-	t, err := viewers.Find(ctx, c)
+	t, err := viewers.FindInUse(ctx, c)
 	if err != nil {
-		return err
-	}
-	if err := checkNoOtherPairs(ctx, c, t); err != nil {
 		return err
 	}
 	if t == nil {
 		return eraseCounts(ctx, c, videos, done)
 	}
 	return eraseWithPairs(ctx, c, t, videos, done)
-}
-
-// checkNoOtherPairs refuses if the processors keep pairs in a topic that this command does not see. Those pairs would
-// outlive their likes.
-func checkNoOtherPairs(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
-	offsets, err := c.Admin.FetchOffsets(ctx, c.CountGroup())
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return fmt.Errorf("fetch offsets of group %s: %w", c.CountGroup(), err)
-	}
-	fleet, _ := notes.FleetIn(offsets[c.Topics.Repartition][0].Metadata)
-	if topic := fleet[notes.Likes]; topic != "" && !slices.Contains(t.Names(), topic) {
-		return fmt.Errorf("the processors keep viewers' likes in topic %s, which this command does not see: give it the processors' settings, and this user the permissions for viewers", topic)
-	}
-	return nil
 }
 
 func eraseWithPairs(

@@ -42,7 +42,8 @@ func Pairs(
 	if err != nil {
 		return 0, err
 	}
-	removed := &removals{t: t, seen: make([]int64, len(before))}
+	// A pair that an operator has removed can return only with its like, which the total no longer has.
+	removed := &removals{t: t, seen: make([]int64, len(before)), undo: !keepTotals}
 	defer removed.close()
 	if err := removed.readEarlier(ctx); err != nil {
 		return 0, err

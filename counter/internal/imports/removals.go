@@ -19,6 +19,7 @@ type removals struct {
 	seen    []int64        // by partition, the first offset that is not read
 	earlier spool.Sorter   // those from before the import, by the key of their row; the value is the time
 	recent  pairs.Removals // those since
+	undo    bool           // leaves out the unlikes of counter unlike and counter merge
 }
 
 func (r *removals) close() { r.earlier.Close() }
@@ -50,7 +51,7 @@ func (r *removals) read(ctx context.Context, see func(pairs.Intent, int64) error
 			if done := rec.Offset - unread.From; done >= pairs.MaxParcel { // not for the few between two parcels
 				c.Progress("read", done, unread.To-unread.From, "clicks of a partition")
 			}
-			if len(rec.Key) == 0 {
+			if len(rec.Key) == 0 || r.undo && viewers.ByOperator(rec) {
 				return nil
 			}
 			if in, err := pairs.ParseIntent(rec.Key, rec.Value); err == nil && in.Op != pairs.Like {

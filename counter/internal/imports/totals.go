@@ -31,7 +31,7 @@ func Set(
 
 // Unfinished lists the imports that are running, or were killed.
 type Unfinished struct {
-	totals []window.ImportID
+	Totals []window.ImportID
 	pairs  []string // of release bbed283f
 	topics *viewers.Topics
 }
@@ -42,7 +42,7 @@ func FindUnfinished(ctx context.Context, c *cluster.Cluster) (*Unfinished, error
 	if err != nil {
 		return nil, err
 	}
-	u := &Unfinished{totals: window.UnfinishedImports(positions)}
+	u := &Unfinished{Totals: window.UnfinishedImports(positions)}
 	if u.topics, err = viewers.Find(ctx, c); u.topics == nil {
 		return u, err
 	}
@@ -57,7 +57,7 @@ func FindUnfinished(ctx context.Context, c *cluster.Cluster) (*Unfinished, error
 // IDs returns the ids of the imports, in hex.
 func (u *Unfinished) IDs() []string {
 	ids := slices.Clone(u.pairs)
-	for _, id := range u.totals {
+	for _, id := range u.Totals {
 		ids = append(ids, hex.EncodeToString(id[:]))
 	}
 	slices.Sort(ids)
@@ -66,7 +66,7 @@ func (u *Unfinished) IDs() []string {
 
 // Abandon ends the imports where they are.
 func (u *Unfinished) Abandon(ctx context.Context, c *cluster.Cluster) error {
-	for _, id := range u.totals {
+	for _, id := range u.Totals {
 		if err := parcels.Seal(ctx, c, id); err != nil {
 			return err
 		}

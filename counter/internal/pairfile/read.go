@@ -58,7 +58,8 @@ func (o *Options) columns() []table.Column {
 	}})
 }
 
-func (o *Options) clock() (table.Clock, error) {
+// Clock returns what the options say about times.
+func (o *Options) Clock() (table.Clock, error) {
 	clock := table.Clock{Order: o.DateOrder}
 	if o.DateOrder != "" && o.DateOrder != "dmy" && o.DateOrder != "mdy" {
 		return clock, fmt.Errorf("--date-order %q: choose dmy or mdy", o.DateOrder)
@@ -92,7 +93,7 @@ type File struct {
 
 // Read checks a whole file. The path "-" means stdin. An error names the line and the cause, but not the file.
 func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, error) {
-	clock, err := o.clock()
+	clock, err := o.Clock()
 	if err != nil {
 		return nil, err
 	}

@@ -58,9 +58,6 @@ func ReadBooks(
 	return audit.ReadBooks(ctx, cfg, onPair)
 }
 
-// attempts bounds how often a correction begins again because something else has come between.
-const attempts = 10
-
 // Correct makes totals follow a rule, while counting goes on. It reads the pairs unless t is nil. If anything is to
 // change, it first calls confirm, which may be nil.
 //
@@ -72,22 +69,30 @@ func Correct(
 	if err := parcels.CheckShares(ctx, c); err != nil {
 		return nil, err
 	}
-	for range attempts {
-		err = correctOnce(ctx, c, t, rule, func(p *Plan) error {
+	err = Retry(ctx, c, func() error {
+		return correctOnce(ctx, c, t, rule, func(p *Plan) error {
 			if first = cmp.Or(first, p); p != first || p.Videos == 0 || confirm == nil {
 				return nil
 			}
 			return confirm(p)
 		})
-		if !errors.Is(err, parcels.ErrOvertaken) {
-			return first, err
+	})
+	return first, err
+}
+
+// Retry calls try again, up to ten times in all, while it returns [parcels.ErrOvertaken].
+func Retry(ctx context.Context, c *cluster.Cluster, try func() error) (err error) {
+	const attempts = 10
+	for range attempts {
+		if err = try(); !errors.Is(err, parcels.ErrOvertaken) {
+			return err
 		}
 		c.Sayf("%v: reading the totals again", err)
 		if !wait.Sleep(ctx, rand.N(time.Second)) { // so that two commands do not keep overtaking each other
-			return first, ctx.Err()
+			return ctx.Err()
 		}
 	}
-	return first, fmt.Errorf("%w, %d times: run the command again when that has finished", err, attempts)
+	return fmt.Errorf("%w, %d times: run the command again when that has finished", err, attempts)
 }
 
 func correctOnce(

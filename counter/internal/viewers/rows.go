@@ -24,6 +24,9 @@ func (r *Rows) Take(rec *kgo.Record, keep func(pairs.Row) bool) error {
 	return nil
 }
 
+// Put takes a row, which replaces an earlier one with its key.
+func (r *Rows) Put(row pairs.Row) error { return r.Add(row.AppendKey(nil), row.AppendValue(nil)) }
+
 // Live calls see for every row whose last record is no tombstone, in the order of the keys.
 func (r *Rows) Live(see func(pairs.Row) error) error {
 	var key, value []byte

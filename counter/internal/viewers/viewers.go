@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -13,6 +14,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/record"
 )
@@ -48,6 +50,25 @@ func Find(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
 	}
 	if len(t.Intents.Partitions)+len(t.Likes.Partitions) == 0 {
 		return nil, nil
+	}
+	return t, nil
+}
+
+// FindInUse is like [Find], but fails if the processors keep pairs in a topic that this command does not see. Those
+// pairs would outlive their likes.
+func FindInUse(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
+	t, err := Find(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	offsets, err := c.Admin.FetchOffsets(ctx, c.CountGroup())
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, fmt.Errorf("fetch offsets of group %s: %w", c.CountGroup(), err)
+	}
+	fleet, _ := notes.FleetIn(offsets[c.Topics.Repartition][0].Metadata)
+	if topic := fleet[notes.Likes]; topic != "" && !slices.Contains(t.Names(), topic) {
+		return nil, fmt.Errorf("the processors keep viewers' likes in topic %s, which this command does not see: "+
+			"give it the processors' settings, and this user the permissions for viewers", topic)
 	}
 	return t, nil
 }
