@@ -84,6 +84,22 @@ func TestRecordedBackup(t *testing.T) {
 	}
 }
 
+// Each file is as that release's "counter backup" wrote it.
+func TestBackupsOfReleases(t *testing.T) {
+	for release, want := range map[string]string{
+		"3b7bb7e1": "2026-12-28T16:37:02Z [01ae9be436e8 c55da0a5d2d8] 3 2 993; " +
+			"007//héllo//1706745600000; ann/elk/1706745540000; cy/owl/0; owl=1000; yak=-7",
+	} {
+		text, err := os.ReadFile("testdata/" + release + ".backup")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := content(t.Context(), string(text)); err != nil || got != want {
+			t.Errorf("%s: got %s, %v; want %s", release, got, err, want)
+		}
+	}
+}
+
 func TestDamagedBackupIsRefused(t *testing.T) {
 	text := recorded(t)
 	for want, file := range map[string]string{
