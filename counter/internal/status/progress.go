@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/reader"
 	"distributed-counter/processor/window"
 )
@@ -170,6 +171,11 @@ func (s *sight) counts() []*window.Position {
 // importWarnings names the imports that are begun, but not finished.
 func (s *sight) importWarnings(warn adder) {
 	for _, id := range window.UnfinishedImports(s.counts()) {
+		if merge.Owns(id) { // abandoning it would lose or double likes
+			warn("if counter merge is no longer running, run it again with the same videos",
+				"a merge has moved only a part of its likes")
+			continue
+		}
 		warn("if counter import is no longer running, run it again with the same file, or end it with counter import --abandon",
 			"import %x has added only a part of its totals", id)
 	}
