@@ -23,6 +23,7 @@ func HasSums(pane time.Duration) bool { return history.HasSums(pane) }
 
 // History returns the final counts of a video in the windows that overlap [from, to). This time
 // range must not contain more than MaxHistory windows. History returns any error from the store.
+// Here and in the sums, the empty id stands for all videos together, whose counts have no Total.
 func (f *Feed) History(window int, id likes.VideoID, from, to time.Time) (History, error) {
 	return f.history.Windows(window, id, from, to)
 }

@@ -63,7 +63,7 @@ func TestHistoryIsCompleteSince(t *testing.T) {
 		least   int // the minimum number of counts in the history
 	}{
 		{"retention", 1 << 20, 100, 80},
-		{"memory", 1_500, 0, 60},
+		{"memory", 2_200, 0, 60},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			inWorld(t, func(w *world) {

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
+	"distributed-counter/gateway/internal/history"
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -68,15 +71,31 @@ func drawSums(t *rapid.T, pane time.Duration) *sumsModel {
 func sumOf(panes []likes.Final, id likes.VideoID, from, to time.Time) likes.Final {
 	s := likes.Final{Video: id, Start: from, End: to}
 	for _, f := range panes {
-		if f.Video == id && !f.Start.Before(from) && !f.End.After(to) {
+		if (f.Video == id || id == history.Site) && !f.Start.Before(from) && !f.End.After(to) {
 			s.Count, s.Late, s.Unlikes, s.Total = s.Count+f.Count, s.Late+f.Late, s.Unlikes+f.Unlikes, f.Total
 		}
+	}
+	if id == history.Site {
+		s.Total = 0
 	}
 	return s
 }
 
-// read makes a feed read all logs, each at its own pace, with rereads, saves and crashes. Like the reader of the
-// past, it reads the beginning of a log after its end.
+// earlierRelease is a store as a release writes it that keeps no rows of the site.
+type earlierRelease struct{ *disk }
+
+func (e earlierRelease) Write(rows []Row) error {
+	rows = slices.DeleteFunc(rows, func(r Row) bool { return r.Key[0] == kv.HistoryKey && r.Key[1] >= 0x80 })
+	for i, r := range rows {
+		if r.Key[0] == kv.StateKey {
+			rows[i].Value = bytes.Replace(r.Value, []byte(`,"site":true`), nil, 1)
+		}
+	}
+	return e.disk.Write(rows)
+}
+
+// read makes a feed read all logs, each at its own pace, with rereads, saves, crashes and changes of the release.
+// Like the reader of the past, it reads the beginning of a log after its end.
 func (m *sumsModel) read(t *rapid.T, bound int, pane time.Duration) *Feed {
 	var store Store
 	if rapid.Bool().Draw(t, "store") {
@@ -102,7 +121,7 @@ func (m *sumsModel) read(t *rapid.T, bound int, pane time.Duration) *Feed {
 	}
 	for range rapid.IntRange(0, 30).Draw(t, "steps") {
 		i := rapid.IntRange(0, len(logs)-1).Draw(t, "log")
-		switch rapid.IntRange(0, 7).Draw(t, "step") {
+		switch rapid.IntRange(0, 8).Draw(t, "step") {
 		case 5:
 			next[i] = rapid.IntRange(0, next[i]).Draw(t, "reread")
 		case 6:
@@ -111,6 +130,12 @@ func (m *sumsModel) read(t *rapid.T, bound int, pane time.Duration) *Feed {
 			}
 		case 7:
 			f, next = openFeed(t, store, bound, pane), saved
+		case 8:
+			if store != nil {
+				f.cfg.Store = earlierRelease{store.(*disk)}
+				f.save()
+				f, saved = openFeed(t, store, bound, pane), next
+			}
 		default:
 			advance(i, rapid.IntRange(1, 20).Draw(t, "records"))
 		}
@@ -147,34 +172,36 @@ func TestSumsAgainstAModel(t *testing.T) {
 		for range 10 {
 			bounds := rapid.SliceOfNDistinct(instant, 2, 4, time.Time.UnixMilli).Draw(t, "bounds")
 			slices.SortFunc(bounds, time.Time.Compare)
-			m.checkSum(t, f, bounds[0], bounds[1], now, roomy)
-			m.checkSums(t, f, bounds, now, roomy)
+			for _, id := range []likes.VideoID{"cat", history.Site} {
+				m.checkSum(t, f, id, bounds[0], bounds[1], now, roomy)
+				m.checkSums(t, f, id, bounds, now, roomy)
+			}
 			m.checkRanking(t, f, bounds[0], bounds[len(bounds)-1], now, roomy)
 		}
 	})
 }
 
-func (m *sumsModel) checkSum(t *rapid.T, f *Feed, from, to, now time.Time, roomy bool) {
-	got, err := f.Sum("cat", from, to, now)
+func (m *sumsModel) checkSum(t *rapid.T, f *Feed, id likes.VideoID, from, to, now time.Time, roomy bool) {
+	got, err := f.Sum(id, from, to, now)
 	if err != nil || got.From.After(from) || got.To.Before(to) ||
 		roomy && (!got.From.Equal(from) || !got.To.Equal(to) || got.CompleteSince.Unix() != 0) {
 		t.Fatalf("sum from %v to %v: got %+v, %v", from, to, got, err)
 	}
-	want := sumOf(m.panes, "cat", got.From, got.To)
-	if got.Likes > want.Count || got.Likes < sumOf(m.panes, "cat", slices.MaxFunc([]time.Time{got.From, got.CompleteSince}, time.Time.Compare).Add(24*time.Hour), got.To).Count ||
+	want := sumOf(m.panes, id, got.From, got.To)
+	if got.Likes > want.Count || got.Likes < sumOf(m.panes, id, slices.MaxFunc([]time.Time{got.From, got.CompleteSince}, time.Time.Compare).Add(24*time.Hour), got.To).Count ||
 		!got.CompleteSince.After(got.From) && (got.Likes != want.Count || got.Late != want.Late || got.Unlikes != want.Unlikes) {
 		t.Fatalf("sum from %v to %v: got %+v, want %+v", from, to, got, want)
 	}
 }
 
-func (m *sumsModel) checkSums(t *rapid.T, f *Feed, bounds []time.Time, now time.Time, roomy bool) {
-	got, err := f.Sums("cat", bounds, now)
+func (m *sumsModel) checkSums(t *rapid.T, f *Feed, id likes.VideoID, bounds []time.Time, now time.Time, roomy bool) {
+	got, err := f.Sums(id, bounds, now)
 	if err != nil || roomy && (!got.From.Equal(bounds[0]) || !got.To.Equal(bounds[len(bounds)-1]) || got.CompleteSince.Unix() != 0) {
 		t.Fatalf("sums between %v: got %+v, %v", bounds, got, err)
 	}
 	since, complete, end := slices.MaxFunc([]time.Time{got.From, got.CompleteSince}, time.Time.Compare), uint64(0), got.From
 	for _, c := range got.Counts {
-		want := sumOf(m.panes, "cat", c.Start, c.End)
+		want := sumOf(m.panes, id, c.Start, c.End)
 		if c.Start.Before(end) || c.Count > want.Count || !c.Start.Before(since) && c != want {
 			t.Fatalf("sums between %v: got %+v in %+v, want %+v", bounds, c, got, want)
 		}
@@ -182,7 +209,7 @@ func (m *sumsModel) checkSums(t *rapid.T, f *Feed, bounds []time.Time, now time.
 			complete += c.Count
 		}
 	}
-	if want := sumOf(m.panes, "cat", since, got.To).Count; complete != want {
+	if want := sumOf(m.panes, id, since, got.To).Count; complete != want {
 		t.Fatalf("sums between %v: got %+v, want %d likes in the complete part", bounds, got, want)
 	}
 }
@@ -242,11 +269,15 @@ func TestAllTimeIsTheSortedList(t *testing.T) {
 
 // The recorded rows of each format open whole, without Kafka, and again after the next save.
 func TestRecordedStores(t *testing.T) {
-	for format := 1; format <= storeFormat; format++ {
-		text, err := os.ReadFile(fmt.Sprintf("testdata/store-%d.json", format))
+	formats := []string{"2-site"} // format 2 with the rows of the site
+	for format := range storeFormat {
+		formats = append(formats, strconv.Itoa(format+1))
+	}
+	for _, format := range formats {
+		text, err := os.ReadFile(fmt.Sprintf("testdata/store-%s.json", format))
 		var rows map[string]string
 		if err != nil || json.Unmarshal(text, &rows) != nil {
-			t.Fatalf("format %d: %v: record it with -run TestRecordStore -record", format, err)
+			t.Fatalf("format %s: %v: record it with -run TestRecordStore -record", format, err)
 		}
 		d := &disk{rows: make(map[string][]byte)}
 		for key, value := range rows {
@@ -262,7 +293,10 @@ func TestRecordedStores(t *testing.T) {
 			if len(windows.Counts) != 24 || day.Likes != 24 || day.CompleteSince.Unix() != 0 ||
 				!slices.Equal(hour.Videos, []Ranked{{"dog", 12, 0, 36}, {"cat", 6, 0, 18}}) ||
 				!slices.Equal(f.AllTime(), []Ranked{{"dog", 48, 0, 48}, {"cat", 24, 0, 24}}) {
-				t.Errorf("format %d: got %d windows, %+v, %+v, %+v", format, len(windows.Counts), day, hour, f.AllTime())
+				t.Errorf("format %s: got %d windows, %+v, %+v, %+v", format, len(windows.Counts), day, hour, f.AllTime())
+			}
+			if site, err := f.Sum(history.Site, midnight.Add(-70*time.Minute), now, now); site.Likes != 57 {
+				t.Errorf("format %s: got %+v, %v for the site, want 57 likes", format, site, err)
 			}
 			f.save()
 		}

@@ -210,7 +210,7 @@ func (f *Feed) begin(p plan) error {
 	f.epochs = make(map[partition]int32)
 	if f.cfg.Store != nil {
 		if resumed, err := f.resume(p); resumed || err != nil {
-			return err
+			return errors.Join(err, f.history.SumSite())
 		}
 	}
 	f.next = p.from
@@ -228,7 +228,7 @@ func (f *Feed) begin(p plan) error {
 		f.values.written = newFilter(records)
 		f.saving.away = make(awayErasures)
 	}
-	return nil
+	return f.history.SumSite()
 }
 
 // startOffsets returns the offset of the next record to read in each partition, as a kgo.Offset. If

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"mime"
 	"net/http"
@@ -20,22 +21,64 @@ const defaultHistory = 60
 
 // history is the response to GET /videos/{id}/likes/history.
 type history struct {
-	ID     likes.VideoID `json:"id"`
-	Window string        `json:"window"`
-	From   time.Time     `json:"from"`
-	To     time.Time     `json:"to"` // exclusive
+	ID likes.VideoID `json:"id"`
+	series[closed]
+}
+
+// series is a history without an id. With counts of the site, it is the response to GET /likes/history.
+type series[C any] struct {
+	Window string    `json:"window"`
+	From   time.Time `json:"from"`
+	To     time.Time `json:"to"` // exclusive
 	// CompleteSince is the start of a window. From that window on, no count is missing.
 	CompleteSince time.Time `json:"complete_since"`
-	Counts        []closed  `json:"counts"` // windows with likes or unlikes, oldest first
+	Counts        []C       `json:"counts"` // windows with likes or unlikes, oldest first
 	freshness
 }
 
-// serveHistory answers with the final counts of a video in closed windows, as JSON or CSV.
-func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment string, q query) error {
-	id, err := pathID(segment)
-	if err != nil {
-		return err
+func seriesOf[C any](h feed.History, window string, fresh freshness, count func(likes.Final) C) series[C] {
+	s := series[C]{window, h.From, h.To, h.CompleteSince, make([]C, 0, len(h.Counts)), fresh}
+	for _, f := range h.Counts {
+		s.Counts = append(s.Counts, count(f))
 	}
+	return s
+}
+
+// siteCount is a final count of all videos together. It has no total, since windows know nothing of imported likes.
+type siteCount struct {
+	bounded
+	Late uint64 `json:"late"`
+}
+
+func siteCountOf(f likes.Final) siteCount { return siteCount{closedOf(f).bounded, f.Late} }
+
+// site is the id under which the feed has all videos together.
+const site likes.VideoID = ""
+
+// pastHandler answers with past counts of a video or of the site.
+type pastHandler func(g *gateway, w http.ResponseWriter, r *http.Request, id likes.VideoID, q query) error
+
+func ofVideo(serve pastHandler) handler {
+	return func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query) error {
+		id, err := pathID(segment)
+		if err != nil {
+			return err
+		}
+		return serve(g, w, r, id, q)
+	}
+}
+
+func ofSite(serve pastHandler) handler {
+	return func(g *gateway, w http.ResponseWriter, r *http.Request, _ string, q query) error {
+		if ids, err := parseQuery(r.URL.RawQuery, listParameters, refuse); err != nil || len(ids) > 0 {
+			return badRequest("this route adds up all videos, and takes no ids: use /videos/{id}%s", r.URL.Path)
+		}
+		return serve(g, w, r, site, q)
+	}
+}
+
+// serveHistory answers with the final counts in closed windows, as JSON or CSV.
+func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query) error {
 	window, err := windowOf(q, historyWindows)
 	if err != nil {
 		return err
@@ -73,15 +116,14 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	w.Header().Add("Vary", "Accept")
 	if asCSV {
 		w.Header().Set("Content-Disposition", attachment(id, window.name))
-		content.New("text/csv; charset=utf-8", "no-cache", csv(h.Counts)).ServeHTTP(w, r)
+		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set it
+		content.New("text/csv; charset=utf-8", cache, csv(id, h.Counts)).ServeHTTP(w, r)
 		return nil
 	}
-	answer := history{ID: id, Window: window.name, From: h.From, To: h.To,
-		CompleteSince: h.CompleteSince, Counts: make([]closed, 0, len(h.Counts)), freshness: fresh}
-	for _, f := range h.Counts {
-		answer.Counts = append(answer.Counts, closedOf(f))
+	if id == site {
+		return writeCounts(w, r, problem.Encode(seriesOf(h, window.name, fresh, siteCountOf)), fresh)
 	}
-	return writeCounts(w, r, problem.Encode(answer), fresh)
+	return writeCounts(w, r, problem.Encode(history{id, seriesOf(h, window.name, fresh, closedOf)}), fresh)
 }
 
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.
@@ -160,12 +202,19 @@ func wantsCSV(r *http.Request, q query) (bool, error) {
 }
 
 // csv encodes the counts as CSV, with a header line. No value needs quotes.
-func csv(counts []likes.Final) []byte {
+func csv(id likes.VideoID, counts []likes.Final) []byte {
 	text := []byte("start,end,count,late,total,unlikes\n")
+	if id == site {
+		text = []byte("start,end,count,late,unlikes\n")
+	}
 	for _, f := range counts {
 		text = f.Start.AppendFormat(text, time.RFC3339)
 		text = f.End.AppendFormat(append(text, ','), time.RFC3339)
-		text = fmt.Appendf(text, ",%d,%d,%d,%d\n", f.Count, f.Late, f.Total, f.Unlikes)
+		text = fmt.Appendf(text, ",%d,%d", f.Count, f.Late)
+		if id != site {
+			text = fmt.Appendf(text, ",%d", f.Total)
+		}
+		text = fmt.Appendf(text, ",%d\n", f.Unlikes)
 	}
 	return text
 }
@@ -178,6 +227,6 @@ func attachment(id likes.VideoID, window string) string {
 			return c
 		}
 		return '_'
-	}, string(id))
+	}, cmp.Or(string(id), "site"))
 	return mime.FormatMediaType("attachment", map[string]string{"filename": "likes-" + name + "-" + window + ".csv"})
 }

@@ -80,6 +80,9 @@ func fileOf(path string) string {
 	if path == "/" {
 		return "index.html"
 	}
+	if path == "/overview" {
+		return "overview.html"
+	}
 	if path == "/generate" {
 		return generatorFile
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/auth"
 )
 
 // The fake clock begins at 2000-01-01T00:00:00Z.
@@ -46,6 +47,7 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 			trending + "window=7d":                                                  `"start":"1999-12-26T00:00:00Z","end":"2000-01-02T00:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":12,"total":15}]`,
 			trending + "window=all":                                                 `"videos":[{"id":"imported","count":1000,"total":1000},{"id":"cat","count":15,"total":15}]`,
 			trending + "window=all&of=last":                                         "nothing comes before all time",
+			trending + "window=30d":                                                 `"start":"1999-12-03T00:00:00Z","end":"2000-01-02T00:00:00Z"`,
 		} {
 			resp, body := g.get("GET", path)
 			if got := resp.Header.Get("Warning") + body; !strings.Contains(got, want) {
@@ -63,6 +65,41 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 		defer odd.stop()
 		if resp, body := odd.get("GET", trending+"window=1d"); resp.StatusCode != 404 || !strings.Contains(body, "COUNTER_PANE") {
 			t.Errorf("with panes of 7s: got %d %s, want 404 with the setting's name", resp.StatusCode, body)
+		}
+	})
+}
+
+func TestSiteIsAListing(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.create()
+		end := time.Date(1999, 12, 31, 12, 0, 0, 0, time.UTC)
+		w.finalEnding(end, 2, "cat", 3, 30)
+		w.finalEnding(end, 2, "dog", 5, 50)
+		key, entry, _ := auth.NewReadOnlyKey("owner")
+		g := w.gateway(func(c *server.Config) {
+			c.HistoryBytes, c.PrivateListings, c.Auth.ServerKeys = 1<<20, true, []string{entry}
+		})
+		defer g.stop()
+		for path, want := range map[string]string{
+			"history?window=1d&tz=-01": `[{"count":8,"start":"1999-12-31T01:00:00Z",` +
+				`"end":"2000-01-01T01:00:00Z","late":2}]`,
+			"history?window=10min&from=1999-12-31&format=csv": "start,end,count,late,unlikes\n" +
+				"1999-12-31T11:50:00Z,1999-12-31T12:00:00Z,8,2,0\n",
+			"history?since=1999-12-31": "use 'from'",
+			"sum":                      `"likes":8,"unlikes":0,"late":2,`,
+			"sum?to=1999-12-31":        `"likes":0,`,
+			"sum?id=cat":               "use /videos/{id}/likes/sum",
+		} {
+			resp, body := g.get("GET", "/likes/"+path, "Authorization", "Bearer "+key)
+			if !strings.Contains(body, want) || !strings.Contains(resp.Header.Get("Cache-Control"), "no-store") {
+				t.Errorf("%s: got %v %s, want a private %s", path, resp.Header, body, want)
+			}
+			if resp, _ := g.get("GET", "/likes/"+path); resp.StatusCode != 401 {
+				t.Errorf("%s without a key: got %d, want 401", path, resp.StatusCode)
+			}
+		}
+		if resp, body := g.get("GET", "/videos//likes/sum"); resp.StatusCode != 400 {
+			t.Errorf("an empty id: got %d %s, want 400", resp.StatusCode, body)
 		}
 	})
 }

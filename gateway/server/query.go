@@ -164,7 +164,8 @@ var (
 	allTime        = window{name: "all"}
 	historyWindows = append(shortWindows(),
 		window{name: "1h", unit: calendar.Hour}, window{name: "1d", unit: calendar.Day})
-	trendingWindows = slices.Concat(historyWindows, []window{{name: "7d", unit: calendar.Week}, allTime})
+	trendingWindows = slices.Concat(historyWindows,
+		[]window{{name: "7d", unit: calendar.Week}, {name: "30d", unit: calendar.Month}, allTime})
 )
 
 func shortWindows() (all []window) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
@@ -22,10 +23,13 @@ type route struct {
 	other   string // a media type other than JSON; if example is nil, the route has only this media type
 	sample  string // an example response in that media type
 	stream  bool   // whether the response goes on until the client disconnects
-	listing bool   // whether the response names videos that the request did not name
+	listing bool   // whether the response covers videos that the request did not name
 	strict  bool   // whether a [doubt] gets 400; the other routes only warn, since a release has answered them with 200
-	serve   func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query) error
+	serve   handler
 }
+
+// handler answers a route, given the segment of its path that stands for {id}.
+type handler func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query) error
 
 // parameter is a parameter of a query.
 type parameter struct {
@@ -60,15 +64,32 @@ var (
 		Text: "The time zone of hours, days and dates: a name such as Europe/Berlin, or an offset such as +05:30. " +
 			"The default is UTC. The response states its bounds in UTC."}
 	trendingParameters = []parameter{
-		{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "all"},
+		{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
 			synonyms: windowSynonyms,
-			Text: "The length of the window. 1h is this hour, 1d is today, and 7d is today and the six days before; " +
+			Text: "The length of the window. 1h is this hour, 1d is today, and 7d and 30d end with today; " +
 				"they rank by final counts. 'all' ranks by total. The default is 1min."},
 		zoneParameter,
 		{Name: "of", example: "now", values: []any{"now", "last", "both"},
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
 		{Name: "limit", example: 10, synonyms: limitSynonyms,
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
+	historyParameters = []parameter{
+		{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d"},
+			synonyms: windowSynonyms,
+			Text: "The length of the windows. The unfinished hour or day has the counts that are final so far. " +
+				"The default is 1min."},
+		{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
+			Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
+				"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
+		toParameter, zoneParameter,
+		{Name: "format", example: "json", values: []any{"json", "csv"}, synonyms: []string{"fmt", "output"},
+			Text: "The form of the response. By default, the Accept header decides; " +
+				"if that header names neither JSON nor CSV, the response is JSON."}}
+	sumParameters = []parameter{
+		{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
+			Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
+				"The default is the beginning of 1970."},
+		toParameter, zoneParameter}
 	streamParameters = []parameter{{Name: "heartbeat", example: 1, values: []any{0, 1},
 		synonyms: []string{"heartbeats"},
 		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
@@ -114,38 +135,35 @@ var routes = []route{
 		sample: "event: totals\ndata: " + string(problem.Encode(exampleTotals)) + "\n\n",
 	},
 	{
-		path: "/videos/{id}/likes/history", name: "history", serve: (*gateway).serveHistory,
+		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory),
 		summary: "The final counts of a video in closed windows, oldest first. Windows without likes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
-		query: []parameter{
-			{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d"},
-				synonyms: windowSynonyms,
-				Text: "The length of the windows. The unfinished hour or day has the counts that are final so far. " +
-					"The default is 1min."},
-			{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
-				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
-					"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
-			toParameter, zoneParameter,
-			{Name: "format", example: "json", values: []any{"json", "csv"}, synonyms: []string{"fmt", "output"},
-				Text: "The form of the response. By default, the Accept header decides; " +
-					"if that header names neither JSON nor CSV, the response is JSON."}},
-		example: history{ID: "cat", Window: "1min", From: exampleTime.Add(-time.Hour), To: exampleTime,
-			CompleteSince: time.Unix(0, 0).UTC(), Counts: []closed{exampleClosed}, freshness: exampleFreshness},
-		other: "text/csv", sample: string(csv([]likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}})),
+		query:   historyParameters,
+		example: history{"cat", seriesOf(exampleHistory, "1min", exampleFreshness, closedOf)},
+		other:   "text/csv", sample: string(csv("cat", exampleHistory.Counts)),
 	},
 	{
-		path: "/videos/{id}/likes/sum", name: "sum", serve: (*gateway).serveSum, strict: true,
+		path: "/videos/{id}/likes/sum", name: "sum", serve: ofVideo((*gateway).serveSum), strict: true,
 		summary: "The sum of a video's final counts in a period. The period is widened to the shortest windows that " +
 			"the history still has; 'from' and 'to' in the response are the bounds used. " +
 			"Counts before complete_since may be missing.",
-		query: []parameter{
-			{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
-				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
-					"The default is the beginning of 1970."},
-			toParameter, zoneParameter},
-		example: sumAnswer{ID: "cat", From: exampleTime.Add(-12 * time.Hour), To: exampleTime,
-			CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, freshness: exampleFreshness},
+		query:   sumParameters,
+		example: sumAnswer{"cat", exampleSum},
+	},
+	{
+		path: "/likes/history", name: "site_history", serve: ofSite((*gateway).serveHistory),
+		listing: true, strict: true,
+		summary: "The history of all videos together. It is like that of a video, but has no id and no totals.",
+		query:   historyParameters,
+		example: seriesOf(exampleHistory, "1min", exampleFreshness, siteCountOf),
+		other:   "text/csv", sample: string(csv(site, exampleHistory.Counts)),
+	},
+	{
+		path: "/likes/sum", name: "site_sum", serve: ofSite((*gateway).serveSum), listing: true, strict: true,
+		summary: "The sum of the final counts of all videos in a period, which is widened as for a video.",
+		query:   sumParameters,
+		example: exampleSum,
 	},
 	{
 		path: "/videos/{id}/badge.svg", name: "badge", serve: (*gateway).serveBadge,
@@ -229,5 +247,10 @@ var (
 	exampleTotals    = totalsAnswer{map[string]int64{"cat": 3461, "dog": 0}, nil, exampleFreshness}
 	exampleRanking   = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
 		[]rankedVideo{{ID: "cat", Count: 5, Total: 3461}}}
+	exampleHistory = feed.History{From: exampleTime.Add(-time.Hour), To: exampleTime,
+		CompleteSince: time.Unix(0, 0).UTC(),
+		Counts:        []likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}}}
+	exampleSum = periodSum{From: exampleTime.Add(-12 * time.Hour), To: exampleTime,
+		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, freshness: exampleFreshness}
 	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, freshness: exampleFreshness}
 )

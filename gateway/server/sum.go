@@ -10,23 +10,24 @@ import (
 
 // sumAnswer is the response to GET /videos/{id}/likes/sum.
 type sumAnswer struct {
-	ID            likes.VideoID `json:"id"`
-	From          time.Time     `json:"from"`
-	To            time.Time     `json:"to"`             // exclusive
-	CompleteSince time.Time     `json:"complete_since"` // counts before it may be missing
-	Likes         uint64        `json:"likes"`
-	Unlikes       uint64        `json:"unlikes"`
-	Late          uint64        `json:"late"` // how many of the likes were late
+	ID likes.VideoID `json:"id"`
+	periodSum
+}
+
+// periodSum is the response to GET /likes/sum.
+type periodSum struct {
+	From          time.Time `json:"from"`
+	To            time.Time `json:"to"`             // exclusive
+	CompleteSince time.Time `json:"complete_since"` // counts before it may be missing
+	Likes         uint64    `json:"likes"`
+	Unlikes       uint64    `json:"unlikes"`
+	Late          uint64    `json:"late"` // how many of the likes were late
 	freshness
 }
 
-// serveSum answers with the sum of a video's final counts in a period.
-func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, segment string, q query) error {
+// serveSum answers with the sum of the final counts in a period.
+func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query) error {
 	if err := g.cfg.keeps(true); err != nil {
-		return err
-	}
-	id, err := pathID(segment)
-	if err != nil {
 		return err
 	}
 	zone, err := single(q, "tz", time.UTC, parseZone)
@@ -55,6 +56,9 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, segment strin
 	}
 	fresh := freshnessOf(state)
 	fresh.setHeaders(w.Header())
-	answer := sumAnswer{id, s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
-	return writeCounts(w, r, problem.Encode(answer), fresh)
+	sum := periodSum{s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
+	if id == site {
+		return writeCounts(w, r, problem.Encode(sum), fresh)
+	}
+	return writeCounts(w, r, problem.Encode(sumAnswer{id, sum}), fresh)
 }

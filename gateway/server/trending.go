@@ -38,7 +38,7 @@ type trendingAnswer struct {
 type ranking struct {
 	Start time.Time `json:"start"`
 	End   time.Time `json:"end"`
-	// CompleteSince is set for hours, days and weeks. Counts before it may be missing.
+	// CompleteSince is set for an hour and longer periods. Counts before it may be missing.
 	CompleteSince *time.Time    `json:"complete_since,omitempty"`
 	Videos        []rankedVideo `json:"videos"` // most likes first, then by id
 }

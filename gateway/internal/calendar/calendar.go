@@ -7,19 +7,20 @@ import "time"
 // Unit is a length of time on the wall clock of a zone.
 type Unit int
 
-// These are the units. A Week is any seven days in a row, so it begins on no fixed weekday.
+// These are the units. A Week is any seven days in a row, and a Month any thirty.
 const (
 	Hour Unit = iota + 1
 	Day
 	Week
+	Month
 )
 
 // Length returns how long the unit is while no clock is changed.
 func (u Unit) Length() time.Duration {
-	return [...]time.Duration{Hour: time.Hour, Day: 24 * time.Hour, Week: 7 * 24 * time.Hour}[u]
+	return [...]time.Duration{Hour: 1, Day: 24, Week: 7 * 24, Month: 30 * 24}[u] * time.Hour
 }
 
-// Around returns the bounds of the hour or day that contains t, or of the week whose last day contains t.
+// Around returns the bounds of the hour or day that contains t, or of the week or month whose last day contains t.
 func (u Unit) Around(t time.Time, zone *time.Location) (start, end time.Time) {
 	t = t.In(zone)
 	if u == Hour {
@@ -36,10 +37,7 @@ func (u Unit) Around(t time.Time, zone *time.Location) (start, end time.Time) {
 		return start.UTC(), end.UTC()
 	}
 	year, month, day := t.Date()
-	first := day
-	if u == Week {
-		first -= 6
-	}
+	first := day + 1 - int(u.Length()/Day.Length())
 	start, end = Midnight(year, month, first, zone), Midnight(year, month, day+1, zone)
 	if !end.After(t) { // the clock was set back across midnight
 		return u.Around(end, zone)

@@ -3,6 +3,7 @@
 package history
 
 import (
+	"bytes"
 	"log/slog"
 	"maps"
 	"math"
@@ -36,6 +37,8 @@ type History struct {
 	done    bool                                // no older counts will be read, so the field 'filled' is final
 	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
 	lost    [levels]int64                       // sums that begin before this instant may lack counts; in ms
+
+	unsummed bool // the rows of the Site are missing or outdated
 }
 
 // New returns an empty History that takes up to 'bound' bytes. Without a store, everything stays in memory.
@@ -95,9 +98,14 @@ func (h *History) change(p period, id likes.VideoID, by func(row []byte) []byte)
 	if err != nil {
 		return err
 	}
-	if after := by(before); len(before)+len(after) > 0 {
-		h.replace(p, id, before, after)
+	after := by(before)
+	if bytes.Equal(before, after) {
+		return nil
 	}
+	if err := h.changeSite(p, before, after); err != nil {
+		return err
+	}
+	h.replace(p, id, before, after)
 	return nil
 }
 
@@ -158,7 +166,11 @@ func (h *History) load(p period, id likes.VideoID) ([]byte, error) {
 func (h *History) lookUp(p period, id likes.VideoID) ([]byte, error) {
 	h.mu.Lock()
 	row, known := h.known(p, id)
+	unsummed := h.unsummed
 	h.mu.Unlock()
+	if id == Site && unsummed {
+		return nil, &kv.Error{Err: kv.ErrNoScan}
+	}
 	if known {
 		return row, nil
 	}
@@ -195,19 +207,19 @@ func (h *History) unsavedRows(p period) map[likes.VideoID][]byte {
 	return rows
 }
 
-// scan calls the function 'use' with each row of a period, given the result of [History.unsavedRows]. A row is valid
-// only during the call.
+// scan calls the function 'use' with each video's row in a period, given the result of [History.unsavedRows]. A row
+// is valid only during the call.
 func (h *History) scan(p period, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte)) error {
 	for id, row := range unsaved {
-		if len(row) > 0 {
+		if len(row) > 0 && id != Site {
 			use(id, row)
 		}
 	}
 	if unsaved == nil || h.store == nil {
 		return nil
 	}
-	prefix := p.key("")
-	return kv.Scan(h.store, prefix, period{p.window, p.number + 1}.key(""), func(key, row []byte) {
+	prefix := p.prefix()
+	return kv.Scan(h.store, prefix, period{p.window, p.number + 1}.prefix(), func(key, row []byte) {
 		id := likes.VideoID(key[len(prefix):])
 		if _, newer := unsaved[id]; !newer {
 			use(id, row)
@@ -265,7 +277,7 @@ func (h *History) SetFilled(since [len(likes.Windows)]time.Time, done bool) {
 func (h *History) Clear() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.periods, h.size, h.unsaved = make(map[period]*videoRows), 0, 0
+	h.periods, h.size, h.unsaved, h.unsummed = make(map[period]*videoRows), 0, 0, false
 	h.filled, h.done, h.dropped, h.lost = [len(likes.Windows)]int64{}, false, [levels]int64{}, [levels]int64{}
 	h.version.Add(1)
 }

@@ -107,6 +107,9 @@ func (h *History) halve(p period) error {
 	if len(rows) == 0 {
 		keep = perPeriod // the period's size is wrong; dropping it whole corrects that
 	}
+	if rows[Site], err = h.row(p, Site); err != nil {
+		return err
+	}
 	for id, row := range rows {
 		if after := keepFrom(row, p.window, keep); len(after) < len(row) {
 			h.replace(p, id, row, slices.Clone(after))

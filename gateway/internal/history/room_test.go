@@ -91,7 +91,7 @@ func TestMemoryOfHistory(t *testing.T) {
 // Minutes that overflow the history many times leave all days in place.
 func TestDaysOutliveMinutes(t *testing.T) {
 	start := time.Date(2026, 12, 20, 22, 0, 0, 0, time.UTC)
-	h, now := newHistory(20_000), start
+	h, now := newHistory(30_000), start
 	for ; now.Before(start.AddDate(0, 0, 90)); now = now.Add(time.Hour) {
 		for i, w := range likes.Windows {
 			c := likes.Final{Type: w.Name, Video: "cat", Start: now, End: now.Add(time.Duration(w.Panes) * time.Minute), Count: 1}

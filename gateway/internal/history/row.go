@@ -18,12 +18,20 @@ type period struct {
 	number int64
 }
 
-// key returns the key of a row in a store. The keys of one period share a prefix,
-// so that all its rows can be deleted as one range.
+// siteLevel is added to the level in a key of the [Site], so that earlier releases do not take its row for a video's.
+const siteLevel = 0x80
+
+// prefix returns what the keys of all videos in a period begin with, so that their rows can be deleted as one range.
+func (p period) prefix() []byte {
+	return binary.BigEndian.AppendUint64([]byte{kv.HistoryKey, byte(p.window)}, uint64(p.number))
+}
+
+// key returns the key of a row in a store.
 func (p period) key(id likes.VideoID) []byte {
-	key := append([]byte{kv.HistoryKey, byte(p.window)}, make([]byte, 8)...)
-	binary.BigEndian.PutUint64(key[2:], uint64(p.number))
-	return append(key, id...)
+	if id == Site {
+		p.window += siteLevel
+	}
+	return append(p.prefix(), id...)
 }
 
 // bytesPerRow is the measured memory that a row takes in addition to its counts. A test checks this number.

@@ -13,6 +13,8 @@ type State struct {
 	Dropped       [levels]int64             `json:"dropped"`
 	Lost          [levels]int64             `json:"lost"`
 	Periods       []savedPeriod             `json:"periods"`
+	// Site says that the rows of the [Site] are current. A release that does not keep them drops it when it saves.
+	Site bool `json:"site,omitempty"`
 }
 
 type savedPeriod struct {
@@ -25,7 +27,7 @@ type savedPeriod struct {
 // both, and then calls [History.Saved]. Meanwhile, the history may change.
 func (h *History) Changed() ([]kv.Row, State) {
 	h.mu.Lock()
-	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost}
+	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost, Site: !h.unsummed}
 	h.saving = make(map[period]map[likes.VideoID][]byte)
 	for p, r := range h.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.window, p.number, r.size})
@@ -73,7 +75,10 @@ func (h *History) ClearDropped(before, now *State) error {
 			continue
 		}
 		end := period{i, now.Dropped[i] / h.length(i) / perPeriod}
-		if err := h.store.Clear(period{i, 0}.key(""), end.key("")); err != nil {
+		if err := h.store.Clear(period{i, 0}.prefix(), end.prefix()); err != nil {
+			return err
+		}
+		if err := h.store.Clear(period{i, 0}.key(Site), end.key(Site)); err != nil {
 			return err
 		}
 	}
@@ -86,6 +91,7 @@ func (h *History) Resume(s *State) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.done, h.dropped, h.lost = s.Done, s.Dropped, s.Lost
+	h.unsummed = !s.Site && len(s.Periods) > 0
 	for i := range h.filled {
 		h.filled[i] = max(s.Filled, s.FilledByTopic[i])
 	}
