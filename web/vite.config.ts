@@ -24,7 +24,7 @@ const views: Plugin = {
   name: 'views',
   configureServer(server) {
     server.middlewares.use((request, _, next) => {
-      request.url = request.url!.replace(/^\/v\/[^/?]+/, '/v/index.html').replace(/^\/generate(?=$|\?)/, '/generate.html')
+      request.url = request.url!.replace(/^\/v\/[^/?]+/, '/v/index.html').replace(/^\/(generate|overview)(?=$|\?)/, '/$1.html')
       next()
     })
   },
@@ -38,7 +38,7 @@ export default defineConfig({
     target: 'es2022',
     // Keep the script in one file. Splitting it would take three more requests, and so be slower on a phone.
     modulePreload: false,
-    rollupOptions: { input: ['index.html', 'generate.html', 'v/index.html'] },
+    rollupOptions: { input: ['index.html', 'generate.html', 'overview.html', 'v/index.html'] },
     assetsInlineLimit: 0,
     reportCompressedSize: true,
   },
@@ -46,6 +46,8 @@ export default defineConfig({
   // except the API. The API's address is in config.json.
   server: {
     proxy: {
+      '/likes': gateway,
+      '/whoami': gateway,
       '/socket.io': { target: gateway, ws: true },
       '/config.json': gateway,
       '/totals': gateway,

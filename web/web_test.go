@@ -50,7 +50,7 @@ func TestScriptIsSmall(t *testing.T) {
 		t.Fatalf("found the scripts %v (error %v), want at least one script", scripts, err)
 	}
 	for _, name := range scripts {
-		if !strings.HasPrefix(name, "assets/generator-") { // loaded only by those who generate likes
+		if !strings.HasPrefix(name, "assets/generator-") && !strings.HasPrefix(name, "assets/overview-") { // on demand
 			_, _ = z.Write([]byte(read(t, name)))
 		}
 	}

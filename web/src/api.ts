@@ -120,7 +120,9 @@ export class Api {
   /** Requests the listed videos among these ids. Any 16 ids fit into a URL of 8 KB. */
   async lookUp(ids: readonly string[]): Promise<readonly Video[]> {
     const query = ids.filter(addressable).map((id) => ['ids', id])
-    return query.length > 0 ? (await this.#part(new URLSearchParams(query))).videos : []
+    const parts: Promise<Part>[] = []
+    while (query.length > 0) parts.push(this.#part(new URLSearchParams(query.splice(0, 16))))
+    return (await Promise.all(parts)).flatMap(({ videos }) => videos)
   }
 
   async #part(query: URLSearchParams): Promise<Part> {

@@ -6,20 +6,21 @@ import { Connections } from './ui/connections'
 import { KeyForm } from './ui/key-form'
 import { ListingControls } from './ui/listing-controls'
 import { Pager } from './ui/pager'
-import { GeneratorTitle, Title, Top } from './ui/shell'
+import { GeneratorTitle, OverviewTitle, Title, Top } from './ui/shell'
 import { Shown } from './ui/shown'
 import { Trending } from './ui/trending'
 import { VideoCard } from './ui/video-card'
 import { VideoPage } from './ui/video-page'
 import { VideoTable } from './ui/video-table'
-import { Back } from './ui/view-link'
+import { Back, ViewLink } from './ui/view-link'
 import { WindowsNow } from './ui/windows-now'
 
 export function Page() {
   const { route, address, key } = useServices()
   const view = useStore(route.view)
   const { needsKey } = useStore(address.config)
-  const locked = !useStore(key.value) && needsKey
+  const hasKey = Boolean(useStore(key.value))
+  const locked = !hasKey && needsKey
   const before = useRef(view)
   useEffect(() => {
     // A change of view removes the link that had the focus. So move the focus to the start of the new view, for users
@@ -45,14 +46,21 @@ export function Page() {
       </Top>
       <main>
         {view === 'list' && <List />}
+        {view === 'overview' && <OverviewPage />}
         {view === 'generator' && <GeneratorPage />}
         {typeof view === 'object' && <VideoPage key={view.video} id={view.video} />}
       </main>
       <footer className="foot">
         <p>
+          {view === 'overview' ? <ViewLink to="list">Live counts</ViewLink> : <ViewLink to="overview">Overview of the site</ViewLink>}.{' '}
           Programs can read these counts, too: <a href={address.of('docs')}>all requests, events and topics</a>.{' '}
           <a href={address.of('licences.txt')}>Licenses of fonts and libraries</a>
         </p>
+        {hasKey && (
+          <button type="button" className="link" onClick={() => key.forget()}>
+            Forget the key
+          </button>
+        )}
       </footer>
       <Announcer />
     </>
@@ -83,18 +91,32 @@ function List() {
 }
 
 // Without the catch, React would remove the whole page if the script failed to load.
-const Generator = lazy(() => import('./generator').catch(() => ({ default: NoGenerator })))
+const Generator = lazy(() => import('./generator').catch(() => ({ default: () => <NoScript name="like generator" /> })))
+const Overview = lazy(() => import('./overview').catch(() => ({ default: () => <NoScript name="overview" /> })))
 
 /**
- * Stands in for the generator if the generator's script does not load. For example, the gateway may have been upgraded
+ * Stands in for a view whose script does not load. For example, the gateway may have been upgraded
  * since it sent this page, and may no longer have the old script.
  */
-function NoGenerator() {
+function NoScript({ name }: { name: string }) {
   const { route } = useServices()
   return (
     <p className="empty">
-      The like generator has not loaded. <a href={route.of('generator')}>Load the page again</a>
+      The {name} has not loaded. <a href={route.of(route.view.get())}>Load the page again</a>
     </p>
+  )
+}
+
+/** The owner's view of the whole site. Its script is loaded only here. */
+function OverviewPage() {
+  useTitle('Overview')
+  return (
+    <>
+      <OverviewTitle />
+      <Suspense>
+        <Overview />
+      </Suspense>
+    </>
   )
 }
 

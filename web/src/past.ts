@@ -1,14 +1,17 @@
-import type { History as HistoryOf, HistoryWindow } from '../client/src/gateway'
-import { bounds, clock, day, length, part } from './format'
+import type { HistoryWindow, WindowCount } from '../client/src/gateway'
+import { bounds, clock, day, dayAndClock, length, part, zone } from './format'
 import { net } from './types'
 import { finished, running, windowAt, type Counts } from './windows'
 
-export type History = HistoryOf<HistoryWindow>
+/** What a chart needs of the history of a video or of the site. */
+export type History = { from: string; complete_since: string; counts: WindowCount[] }
 
 /** One window of a chart. `likes` is undefined if the window's count is not known. */
 export type Slot = { start: number; end: number; likes: number | undefined; is: 'final' | 'closing' | 'running' }
 
 /** What a chart can show: the last n windows of one length. `row` selects the pushed counts that complete them. */
+export type Span = { window: HistoryWindow; n: number; row: number }
+
 export const spans = [
   { window: '1min', n: 60, row: 0 },
   { window: '10min', n: 144, row: 2 },
@@ -16,7 +19,8 @@ export const spans = [
   { window: '1d', n: 30, row: 0 },
   { window: '1d', n: 90, row: 0 },
 ] as const
-export type Span = (typeof spans)[number]
+
+export const zoned = ({ window }: Span): boolean => window === '1h' || window === '1d'
 
 const hour = 3_600_000
 
@@ -36,13 +40,27 @@ export function edges({ window, n }: Span, now: number, ms: number): number[] {
 export function wording({ window, n }: Span, ms: number) {
   type Bar = { start: number; end: number }
   if (window === '1d') return { name: `${n} days`, each: 'day', when: ({ start }: Bar) => `on ${day(start)}`, tick: day }
-  if (window === '1h') return { name: `${n / 24} days`, each: 'hour', when: (bar: Bar) => `on ${day(bar.start)}, ${bounds(bar)}`, tick: day }
+  if (window === '1h') {
+    const when = (bar: Bar) => `on ${day(bar.start)}, ${bounds(bar)}`
+    return { each: 'hour', when, ...(n > 24 ? { name: `${n / 24} days`, tick: day } : { name: `${n} hours`, tick: clock }) }
+  }
   return {
     name: length(n * ms),
     each: part(ms) === 'minute' ? 'minute' : length(ms),
     when: (bar: Bar) => `at ${bounds(bar)}`,
     tick: (start: number) => (ms % 60_000 === 0 ? clock(start) : bounds({ start, end: start + ms }).split('–')[0]),
   }
+}
+
+/** Says what the bars of a chart are, and since when they are complete. */
+export function caption(span: Span, ms: number, history: History | undefined, shown: readonly Slot[]): string {
+  const [first, last] = [shown[0]!, shown.at(-1)!]
+  const starts = history?.counts.map(({ start }) => Date.parse(start)) ?? []
+  const moved = starts.some((at) => at > first.start && at < last.end && !shown.some(({ start }) => start === at))
+  const where = zoned(span) ? `, in your time zone (${zone()})${moved ? '; older bars follow UTC' : ''}` : ''
+  const since = history ? Date.parse(history.complete_since) : 0
+  const state = since > first.start ? `Counts are complete since ${dayAndClock(since)}.` : 'The last bar is still growing.'
+  return `One bar per ${wording(span, ms).each}${where}. ${state}`
 }
 
 /**
@@ -84,7 +102,13 @@ export function slots(n: number, history: History | undefined, { counts, row, ..
  */
 export function periods(limits: readonly number[], history: History | undefined, { counts, row, ...at }: Known): Slot[] {
   const before = finished(counts, row, at)
-  const open = [running(counts, row, at), ...(before.settled ? [] : [before])]
+  return bars(limits, history, at.now, [running(counts, row, at), ...(before.settled ? [] : [before])])
+}
+
+type Open = { start: number; count: number | undefined }
+
+/** Returns the hours or days between the given bounds, with the counts of a history and of any open windows. */
+export function bars(limits: readonly number[], history: History | undefined, now: number, open: readonly Open[] = []): Slot[] {
   // A period belongs to the bar that has its middle, because the gateway moves bounds whose details are gone.
   const past = history?.counts.map((final) => ({ start: (Date.parse(final.start) + Date.parse(final.end)) / 2, count: net(final) }))
   const since = history ? Date.parse(history.complete_since) : Infinity
@@ -92,7 +116,7 @@ export function periods(limits: readonly number[], history: History | undefined,
     const start = limits[i]!
     const parts = [...(past ?? []), ...open].filter((each) => each.count && each.start >= start && each.start < end)
     const known = past && (parts.length > 0 || start >= since)
-    return { start, end, likes: known ? parts.reduce((sum, { count = 0 }) => sum + count, 0) : undefined, is: end > at.now ? 'running' : 'final' }
+    return { start, end, likes: known ? parts.reduce((sum, { count = 0 }) => sum + count, 0) : undefined, is: end > now ? 'running' : 'final' }
   })
 }
 

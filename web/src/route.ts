@@ -1,7 +1,7 @@
 import { Store } from './store'
 
-/** What the page shows: the list (at {root}), a video (at {root}v/{id}), or the like generator (at {root}generate). */
-export type View = 'list' | 'generator' | { video: string }
+/** What the page shows: the list (at {root}), a video (at {root}v/{id}), {root}overview or {root}generate. */
+export type View = 'list' | 'overview' | 'generator' | { video: string }
 
 /** Keeps track of the view that belongs to the page's current address. */
 export class Route {
@@ -21,19 +21,25 @@ export class Route {
   /** Returns the address of a view. */
   of(view: View): string {
     if (view === 'list') return this.#root
+    if (view === 'overview') return this.#root + view
     return this.#root + (view === 'generator' ? 'generate' : `v/${encodeURIComponent(view.video)}`)
   }
 
   /** Shows another view. The browser's back button then returns to the previous view. */
   go(view: View): void {
-    history.pushState(null, '', this.of(view))
+    history.pushState(this.view.get(), '', this.of(view))
     this.view.set(view)
     scrollTo(0, 0)
+  }
+
+  cameFromOverview(): boolean {
+    return history.state === 'overview'
   }
 
   #named(): View {
     const address = location.href.split(/[?#]/)[0]!
     if (address === this.of('generator')) return 'generator'
+    if (address === this.of('overview')) return 'overview'
     const [, id] = address.split(`${this.#root}v/`)
     try {
       return id ? { video: decodeURIComponent(id) } : 'list'

@@ -64,6 +64,8 @@ export class Services {
   readonly statusText = new Store('')
   /** The videos whose counts the page needs even if they are not shown, namely those of the generator's run. */
   readonly followed = new Store<readonly string[]>([])
+  /** The videos in the overview's ranking, whose titles the page needs. */
+  readonly ranked = new Store<readonly string[]>([])
   #viewerApi: string | undefined
 
   constructor() {
@@ -91,7 +93,7 @@ export class Services {
     this.first.subscribe(() => void this.watch())
     this.followed.subscribe(() => void this.watch())
     for (const each of [this.videos, this.api.more]) each.subscribe(() => this.catalog.renew())
-    for (const each of [this.videos, this.api.more, this.trending.list, this.route.view]) each.subscribe(() => this.#lookUp())
+    for (const each of [this.videos, this.api.more, this.trending.list, this.ranked, this.route.view]) each.subscribe(() => this.#lookUp())
     this.#listed()
     void this.address.load()
     if (this.address.config.get().api !== '') this.api.start()
@@ -132,7 +134,7 @@ export class Services {
 
   #inView(): readonly string[] {
     const view = this.route.view.get()
-    if (view === 'generator') return []
+    if (view === 'generator' || view === 'overview') return []
     if (view !== 'list') return [view.video]
     const { from, n } = this.shown()
     return this.listing.slice(from, n)?.map(({ id }) => id) ?? []
@@ -156,7 +158,8 @@ export class Services {
 
   #lookUp(): void {
     const [view, held] = [this.route.view.get(), this.videos.get()]
-    const ids = typeof view === 'object' ? [view.video] : (this.trending.list.get()?.videos.map(({ id }) => id) ?? [])
+    const ranked = view === 'overview' ? this.ranked.get() : (this.trending.list.get()?.videos.map(({ id }) => id) ?? [])
+    const ids = typeof view === 'object' ? [view.video] : ranked
     this.catalog.want(held && this.api.more.get() > 0 ? ids.filter((id) => !held.some((video) => video.id === id)) : [])
   }
 

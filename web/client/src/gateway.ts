@@ -8,8 +8,8 @@ export type WindowName = '1min' | '5min' | '10min'
 /** The lengths of a history's entries: a window, an hour or a day. */
 export type HistoryWindow = WindowName | '1h' | '1d'
 
-/** What a ranking covers: a window, this hour, today, today and the six days before, or all time. */
-export type TrendingWindow = HistoryWindow | '7d' | 'all'
+/** What a ranking covers: a window, this hour, today, the last 7 or 30 days, or all time. */
+export type TrendingWindow = HistoryWindow | '7d' | '30d' | 'all'
 
 /** `tz` is the time zone of hours and days: a name such as Europe/Berlin, or an offset such as +05:30. By default, UTC. */
 export type Zoned = { tz?: string }
@@ -51,7 +51,7 @@ export type History<W extends HistoryWindow = WindowName> = Freshness & {
 /** The likes of a video's closed minutes between `from` and `to`, which are the bounds that the gateway used. */
 export type Sum = Freshness & { id: string; from: string; to: string; complete_since: string; likes: number; unlikes?: number; late: number }
 
-/** Only a ranking of an hour, a day or a week has `complete_since`. Likes from before it may be missing. */
+/** Only a ranking of an hour or of days has `complete_since`. Likes from before it may be missing. */
 export type Ranking = {
   start: string
   end: string

@@ -13,8 +13,11 @@ export function KeyForm() {
   return (
     <form className="key-form" onSubmit={submit}>
       <h1>This page is private</h1>
-      <p className="lead">Enter a server key to see the videos and their rankings. This tab keeps the key until you close it.</p>
-      <label htmlFor="key">Server key</label>
+      <p className="lead">
+        On your server, <code>sudo likes overview</code> or <code>counter key --read-only</code> makes a read-only key, which this
+        browser remembers. A server key is kept only until you close this tab.
+      </p>
+      <label htmlFor="key">Read-only key or server key</label>
       <div>
         <input id="key" type="password" required autoComplete="current-password" value={typed} onChange={(event) => setTyped(event.target.value)} />
         <button>Open</button>

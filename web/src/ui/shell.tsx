@@ -25,6 +25,10 @@ export function GeneratorTitle() {
   )
 }
 
+export function OverviewTitle() {
+  return <h1 tabIndex={-1}>Likes on your site</h1>
+}
+
 /** The page's title, and a short introduction. */
 export function Title() {
   return (

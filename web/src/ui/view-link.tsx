@@ -23,11 +23,12 @@ export function VideoLink({ id, children }: { id: string; children: ReactNode })
   return id === '.' || id === '..' ? children : <ViewLink to={{ video: id }}>{children}</ViewLink>
 }
 
-/** A link back to the list of videos. */
+/** A link back to the overview if the viewer came from there, and otherwise to the list of videos. */
 export function Back() {
+  const to = useServices().route.cameFromOverview() ? 'overview' : 'list'
   return (
-    <ViewLink to="list" className="back">
-      <span aria-hidden="true">←</span> All videos
+    <ViewLink to={to} className="back">
+      <span aria-hidden="true">←</span> {to === 'list' ? 'All videos' : 'Overview'}
     </ViewLink>
   )
 }

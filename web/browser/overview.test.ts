@@ -1,0 +1,36 @@
+import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { expect } from 'vitest'
+import { axeFindings } from './checks'
+import { eventually } from './sight'
+import { storiesWith } from './story'
+
+const key = 'counter_read_KEYOFTHISTEST'
+const settings = { COUNTER_LISTINGS: 'private', COUNTER_API_KEYS: `owner:${createHash('sha256').update(`\n${key}`).digest('hex')}` }
+const story = storiesWith(3, () => ({ api: settings, gateway: settings }))
+
+story('the owner sees the site with a read-only key, which the browser remembers', async ({ here }) => {
+  const write = await fetch(`${here.apiUrl}/videos/007/likes`, { method: 'POST', headers: { Authorization: `Bearer ${key}` } })
+  expect(write.status).toBe(403)
+  await here.like('007', 3)
+  await here.like(here.ids[1]!, 2)
+  const page = await here.visit({ timezoneId: 'Asia/Kolkata', viewport: { width: 320, height: 700 } }, 'overview')
+  await page.getByLabel('Read-only key').fill(key)
+  await page.keyboard.press('Enter')
+  await eventually(() => page.locator('.site dd b').allInnerTexts()).toEqual(['5', '0'])
+  await eventually(() => page.locator('.most-liked li > *').allInnerTexts()).toEqual(['007', '3', 'Faust rocks', '2'])
+  expect(await axeFindings(page)).toEqual([])
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320)
+
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('As CSV').last().click()])
+  expect(readFileSync(await download.path(), 'utf8')).toBe(`\ufeffid,likes\r\n"=""007""",3\r\n${here.ids[1]},2\r\n`)
+
+  const tab = await page.context().newPage()
+  await tab.goto(page.url())
+  await tab.getByRole('link', { name: '007' }).click()
+  expect(tab.url()).toBe(`${here.origin}/v/007`)
+  await tab.getByRole('link', { name: 'Overview', exact: true }).click()
+  await tab.getByRole('button', { name: 'Forget the key' }).click()
+  await page.getByLabel('Read-only key').waitFor()
+  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain(key)
+})

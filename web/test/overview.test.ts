@@ -1,0 +1,29 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { asText, csv } from '../src/overview/csv'
+import type { Get } from '../src/overview/hooks'
+import { change, loadPeriod } from '../src/overview/period'
+
+afterEach(() => void vi.unstubAllEnvs())
+
+test('ids stay text in a spreadsheet', () => {
+  for (const id of ['007', '12345678901234567890', '1e5', '3/4', '2026-12-01', 'MARCH1', '1-Dec', '9 pm', 'TRUE', '=A1', '@a', '-a', ' =a', "'tis"]) {
+    expect(asText(id)).toBe(`="${id}"`)
+  }
+  for (const id of ['cat', 'may', '/', '/2026/12/moss', '猫', '93f98662-8907-4f43-bb4c-280501481046']) expect(asText(id)).toBe(id)
+  expect(csv([[asText('="a"'), 1], ['a;=b', 2], ['a,b', 3]])).toBe('\ufeff"=""=""""a""""""",1\r\n"a;=b",2\r\n"a,b",3\r\n')
+})
+
+test('a week is compared with the week before up to the same time, across a change of the clock', async () => {
+  vi.stubEnv('TZ', 'Europe/Berlin')
+  const counts = [{ start: '2026-10-24T22:00Z', end: '2026-10-25T23:00Z', count: 9, unlikes: 2 }]
+  const load = (complete_since: string) => {
+    const get = (async (_, query) => ({ ...query, complete_since, counts, likes: 5, unlikes: 1 })) as Get
+    return loadPeriod(get, { window: '1d', n: 7, row: 0 }, Date.parse('2026-10-27T09:30+01:00'))
+  }
+  const week = await load('1970-01-01')
+  expect(week.shown.map(({ likes }) => likes)).toEqual([0, 0, 0, 0, 7, 0, 0])
+  expect(week.before).toEqual({ from: Date.parse('2026-10-14T00:00+02:00'), to: Date.parse('2026-10-20T09:30+02:00'), likes: 4 })
+  expect(await load('2026-10-15')).toMatchObject({ likes: 7, whole: true, before: undefined })
+  expect(await load('2026-10-23')).toMatchObject({ whole: false })
+  expect([change(7, 4), change(1, 4), change(4, 4), change(4, 0)]).toEqual(['+75%', '−75%', '±0%', undefined])
+})
