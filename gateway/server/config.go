@@ -44,7 +44,7 @@ type Config struct {
 	Origins []string
 	// Auth configures server keys and tokens. Counts are public, whatever it says.
 	Auth auth.Config
-	// PrivateListings serves the page and the rankings only to callers with a server key.
+	// PrivateListings serves the page, the rankings and the site's history only to callers with a key.
 	PrivateListings bool
 	// Anonymous, VideoIDs and ListedOnly repeat the API's rules, so that the page and the reference offer only what the
 	// API accepts.

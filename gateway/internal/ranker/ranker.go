@@ -1,4 +1,4 @@
-// Package ranker computes and keeps the rankings of hours, days and weeks. Each one reads all videos of its period,
+// Package ranker computes and keeps the rankings of hours, days, weeks and months. Each reads all videos of its period,
 // so the package computes one at a time, within one budget of time, and lets the clients take turns. No caller waits
 // for a computation unless it chooses to.
 package ranker
