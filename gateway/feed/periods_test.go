@@ -188,7 +188,8 @@ func (m *sumsModel) checkSum(t *rapid.T, f *Feed, id likes.VideoID, from, to, no
 		t.Fatalf("sum from %v to %v: got %+v, %v", from, to, got, err)
 	}
 	want := sumOf(m.panes, id, got.From, got.To)
-	if got.Likes > want.Count || got.Likes < sumOf(m.panes, id, slices.MaxFunc([]time.Time{got.From, got.CompleteSince}, time.Time.Compare).Add(24*time.Hour), got.To).Count ||
+	since := slices.MaxFunc([]time.Time{got.From, got.CompleteSince}, time.Time.Compare)
+	if got.Likes > want.Count || got.Likes < sumOf(m.panes, id, since.Add(24*time.Hour), got.To).Count ||
 		!got.CompleteSince.After(got.From) && (got.Likes != want.Count || got.Late != want.Late || got.Unlikes != want.Unlikes) {
 		t.Fatalf("sum from %v to %v: got %+v, want %+v", from, to, got, want)
 	}

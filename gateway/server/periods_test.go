@@ -47,7 +47,8 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 			trending + "window=7d":                                                  `"start":"1999-12-26T00:00:00Z","end":"2000-01-02T00:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":12,"total":15}]`,
 			trending + "window=all":                                                 `"videos":[{"id":"imported","count":1000,"total":1000},{"id":"cat","count":15,"total":15}]`,
 			trending + "window=all&of=last":                                         "nothing comes before all time",
-			trending + "window=30d":                                                 `"start":"1999-12-03T00:00:00Z","end":"2000-01-02T00:00:00Z"`,
+
+			trending + "window=30d": `"start":"1999-12-03T00:00:00Z","end":"2000-01-02T00:00:00Z"`,
 		} {
 			resp, body := g.get("GET", path)
 			if got := resp.Header.Get("Warning") + body; !strings.Contains(got, want) {

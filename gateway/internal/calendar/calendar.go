@@ -17,7 +17,8 @@ const (
 
 // Length returns how long the unit is while no clock is changed.
 func (u Unit) Length() time.Duration {
-	return [...]time.Duration{Hour: 1, Day: 24, Week: 7 * 24, Month: 30 * 24}[u] * time.Hour
+	const day = 24 * time.Hour
+	return [...]time.Duration{Hour: time.Hour, Day: day, Week: 7 * day, Month: 30 * day}[u]
 }
 
 // Around returns the bounds of the hour or day that contains t, or of the week or month whose last day contains t.
