@@ -57,7 +57,7 @@ func (w *world) chore(name string, rng random) {
 			w.crowd.send(p, pairs.Intent{Op: pairs.Open, Video: doomed}) // a repair leaves out a closed video
 		}
 		w.drift(rng)
-		time.Sleep(time.Second)
+		time.Sleep(resumed) // after the faults, a task of VIEWER may take this long to open the video
 		var both sync.WaitGroup
 		for i := range 2 {
 			both.Go(func() { w.finish(w.rand("repair", i), "repair", repairing) })
