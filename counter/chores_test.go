@@ -137,6 +137,7 @@ func TestMergeWithoutViewers(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			s.says(exitUnknown, "merge "+from+" eel", "unfinished")
 			s.says(exitGood, "import --abandon --dry-run", "counter merge")
+			s.says(exitGood, "status", "counter merge")
 			s.says(exitGood, command, "interrupted")
 			s.totalsAre(to + ",7")
 			from, to = to, from
