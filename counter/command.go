@@ -85,6 +85,7 @@ func newRoot(c *console) *cobra.Command {
 	root.SetVersionTemplate("counter {{.Version}}\n")
 	root.PersistentFlags().VarP(&c.output, "output", "o", "table for people, json for programs")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
+	root.AddCommand(serverCommand(c))
 	root.AddCommand(statusCommand(c), auditCommand(c), inspectCommand(c), transactionsCommand(c), watchCommand(c),
 		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
 		tokenCommand(c), importCommand(c), exportCommand(c), repairCommand(c), backupCommand(c), restoreCommand(c),

@@ -1,0 +1,103 @@
+// Package checkup finds what is wrong with an installation of deploy/one-server, for /health and "likes check".
+package checkup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+)
+
+// nearlyFull is the use of a disk, in percent, from which it is a problem.
+const nearlyFull = 90
+
+// Program is a program with the URL of its admin port.
+type Program struct{ Name, URL string }
+
+// Server says where the parts of an installation are.
+type Server struct {
+	Programs     []Program
+	Folders      []string // whose disks must have room
+	FailedBackup string   // the log that a failed backup leaves
+	DiskUse      func(folder string) (percent int, err error)
+}
+
+// Installed returns the server that setup.sh installs.
+func Installed() Server {
+	return Server{
+		Programs: []Program{
+			{"processor", "http://127.0.0.1:9310"}, {"API", "http://127.0.0.1:9311"},
+			{"gateway", "http://127.0.0.1:9312"},
+		},
+		Folders:      []string{"/var/lib/likes", "/var/lib/likes/kafka", "/var/backups/likes"},
+		FailedBackup: "/var/lib/likes/backup/failed",
+		DiskUse:      diskUse,
+	}
+}
+
+// Problem is something that the owner must mend.
+type Problem struct {
+	Public string // a fixed text, which anybody may read
+	Detail string
+}
+
+// Problems returns what is wrong now.
+func (s Server) Problems(ctx context.Context) []Problem {
+	var all []Problem
+	for _, p := range s.Programs {
+		if _, err := get(ctx, p.URL+"/readyz"); err != nil {
+			all = append(all, Problem{"the " + p.Name + " is not ready", err.Error()})
+		}
+	}
+	for _, folder := range s.Folders {
+		if percent, err := s.DiskUse(folder); err != nil {
+			all = append(all, Problem{"a disk cannot be measured", fmt.Sprintf("%s: %v", folder, err)})
+		} else if percent >= nearlyFull {
+			all = append(all, Problem{"a disk is nearly full", fmt.Sprintf("that of %s is at %d %%", folder, percent)})
+		}
+	}
+	if log, err := os.ReadFile(s.FailedBackup); !errors.Is(err, fs.ErrNotExist) {
+		all = append(all, Problem{"the last backup failed", "repeat it with \"sudo likes backup\"\n" + string(log)})
+	}
+	return all
+}
+
+// ServeHTTP answers an uptime monitor with "ok", or with 503 and the problems' public texts.
+func (s Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var texts []string
+	for _, p := range s.Problems(r.Context()) {
+		texts = append(texts, p.Public)
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	if len(texts) > 0 {
+		http.Error(w, strings.Join(slices.Compact(texts), "\n"), http.StatusServiceUnavailable)
+		return
+	}
+	_, _ = io.WriteString(w, "ok")
+}
+
+// client has few connections, so that a flood of /health does not become one of the programs.
+var client = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{MaxConnsPerHost: 2}}
+
+func get(ctx context.Context, url string) (string, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return "", err
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %s", response.Status, strings.TrimSpace(string(body)))
+	}
+	return string(body), err
+}

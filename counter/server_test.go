@@ -1,0 +1,66 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+// serverFile returns a settings file as the set-up of release 3b7bb7e1 wrote it. Its secrets begin with "hush".
+func serverFile(t *testing.T) string {
+	text, err := os.ReadFile("testdata/settings-3b7bb7e1.env")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func checkServerFile(t *testing.T, text string, flags ...string) (checked, messages string, exit int) {
+	var out, errs strings.Builder
+	c := &console{in: strings.NewReader(text), out: &out, err: &errs}
+	exit = run(t.Context(), append([]string{"server", "settings"}, flags...), c)
+	return out.String(), errs.String(), exit
+}
+
+func TestServerSettingsOfAReleaseKeepTheirValues(t *testing.T) {
+	checked, messages, exit := checkServerFile(t, serverFile(t))
+	if exit != exitGood || messages != "" {
+		t.Fatalf("exit status %d: %s", exit, messages)
+	}
+	for line := range strings.SplitSeq(serverFile(t)+"LIKES_PROXY=caddy", "\n") {
+		name, value, found := strings.Cut(line, "=")
+		if found && line[0] != '#' && !strings.Contains(checked, fmt.Sprintf("%s=%q\n", name, value)) {
+			t.Errorf("%s is missing in:\n%s", line, checked)
+		}
+	}
+}
+
+func TestServerSettingsKeepTheOwnersKeys(t *testing.T) {
+	own, added := "own:"+strings.Repeat("a", 64), "added:"+strings.Repeat("b", 64)
+	checked, messages, _ := checkServerFile(t, serverFile(t)+"COUNTER_API_KEYS="+own, "--add-key", added)
+	if !strings.Contains(checked, own+","+added) {
+		t.Errorf("got %s%s", messages, checked)
+	}
+}
+
+func TestServerSettingsNameTheLine(t *testing.T) {
+	text := serverFile(t)
+	place := fmt.Sprintf("settings.env, line %d: ", strings.Count(text, "\n")+1)
+	for want, lines := range map[int][]string{
+		exitGood: {"CONTER_ANONYMOUS=off", "LIKES_TRUSTED_PROXY=192.0.2.1", "hush="},
+		exitFinding: {"COUNTER_ANONYMOUS off", "COUNTER_ANONYMUS=off", "COUNTER_API_RATE=many",
+			"COUNTER_TOKEN_SECRET=hush", "COUNTER_API_KEYS=hush", "COUNTER_VIEWERS_SECRET=",
+			"COUNTER_VIDEOS_FILE=testdata/none", "COUNTER_TOKEN_KEYS=testdata/none", "COUNTER_ADMIN_ADDR=:9000",
+			"LIKES_HOST=", "LIKES_HOST=a.example,b.example", "LIKES_PROXY=nginx", "LIKES_BACKUP_DAYS=2 weeks",
+			"LIKES_TRUSTED_PROXIES=cdn.example", "LIKES_TRUSTED_PROXIES=0.0.0.0/0"},
+	} {
+		for _, line := range lines {
+			checked, messages, exit := checkServerFile(t, text+line)
+			named := strings.Contains("\n"+messages, "\n"+place) || exit == exitGood && strings.Contains(messages, place)
+			if exit != want || !named || strings.Contains(messages, "hush") || (checked != "") != (exit == exitGood) {
+				t.Errorf("%s: exit status %d, want %d: %s", line, exit, want, messages)
+			}
+		}
+	}
+}
