@@ -6,8 +6,8 @@ umask 077
 backups=/var/backups/likes state=/var/lib/likes/backup
 exec 9<$state
 flock 9
-# "failed" is renamed into place, which also works if the disk is full. Caddy notices only a file that it can open.
-trap '[ $? = 0 ] || { mv $state/log $state/failed || touch $state/failed; chmod 644 $state/failed; }' EXIT
+# "failed" is renamed into place, which also works if the disk is full.
+trap '[ $? = 0 ] || mv $state/log $state/failed || touch $state/failed' EXIT
 trap 'exit 1' TERM INT
 
 rm -rf $state/tmp $backups/unfinished.*
@@ -18,6 +18,6 @@ TMPDIR=$state/tmp /opt/likes/bin/counter backup --strict $backups/unfinished.gz 
 cp /etc/likes/settings.env "$name.env"
 mv $backups/unfinished.gz "$name.backup.gz"
 sync "$name.env" $backups
-find $backups -name 'likes-*' ! -path "$name.*" -mmin +$((${LIKES_BACKUP_DAYS:-14} * 24 * 60)) -delete
+find $backups -name 'likes-*' ! -path "$name.*" -mmin +$((10#${LIKES_BACKUP_DAYS:-14} * 24 * 60)) -delete
 rm -f $state/failed
 echo "The backup is $name.backup.gz"

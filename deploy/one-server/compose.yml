@@ -16,7 +16,7 @@ x-program: &program
   <<: *service
   image: debian:bookworm-slim
   user: ${LIKES_USER:?use the command likes}
-  env_file: /etc/likes/settings.env
+  env_file: /etc/likes/checked.env
   read_only: true
   depends_on: [kafka]
   stop_grace_period: 30s
@@ -57,8 +57,13 @@ services:
     command: /opt/likes/bin/gateway
     environment: {COUNTER_ADMIN_ADDR: "127.0.0.1:9312", GOMEMLIMIT: 256MiB}
 
+  health:
+    <<: *program
+    command: /opt/likes/bin/counter server health 127.0.0.1:9313
+
   caddy:
     <<: *service
+    profiles: [caddy] # the value of LIKES_PROXY
     image: caddy:2
     command: caddy run --config /opt/likes/Caddyfile
     cap_add: [NET_BIND_SERVICE]
@@ -66,7 +71,6 @@ services:
     volumes:
       - /opt/likes/Caddyfile:/opt/likes/Caddyfile:ro
       - /var/lib/likes/caddy:/var/lib/likes/caddy
-      - /var/lib/likes/backup:/var/lib/likes/backup:ro
 
   # Sleeps until 03:00 UTC, makes a backup, and begins again.
   backup:

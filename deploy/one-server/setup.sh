@@ -4,28 +4,39 @@
 set -euo pipefail
 umask 022
 
-usage='Usage: sudo setup.sh [--compose] HOST ORIGINS    the first time
-       sudo setup.sh                             to upgrade, or if /etc/likes/settings.env exists
+usage='Usage: sudo setup.sh [OPTIONS] HOST ORIGINS    the first time
+       sudo setup.sh                           to upgrade, or if /etc/likes/settings.env exists
 
-  HOST       the name of this server, such as likes.example.com
-  ORIGINS    the sites that show the button, such as https://example.com,https://www.example.com
-  --compose  run the programs with Docker Compose, instead of systemd'
+  HOST            the name of this server, such as likes.example.com
+  ORIGINS         the sites that show the button, such as https://example.com,https://www.example.com
+  --compose       run the programs with Docker Compose, instead of systemd
+  --behind-proxy  install no Caddy, and print a block for your nginx'
 
 die() { printf '%s\n' "$*" >&2; exit 1; }
 secret() { od -An -N32 -tx1 /dev/urandom | tr -d ' \n'; }
+save() { (umask 077 && printf '%s\n' "$2" >"$1.new") && sync "$1.new" && mv "$1.new" "$1"; }
 
-# new_settings HOST ORIGINS RUNNER prints the settings with new secrets.
+# new_settings HOST ORIGINS prints the settings with new secrets.
 new_settings() {
   local text
   text=$(<"$here/settings.env")
-  text=${text//@HOST@/$1} text=${text//@ORIGINS@/$2} text=${text//@RUNNER@/$3}
+  text=${text//@HOST@/$1} text=${text//@ORIGINS@/$2} text=${text//@RUNNER@/$runner} text=${text//@PROXY@/$proxy}
   text=${text//@TOKEN_SECRET@/$(secret)}
   printf '%s\n' "${text//@VIEWERS_SECRET@/$(secret)}"
+}
+
+# need_ports REMEDY PORT… ends the script if one of the ports is taken.
+need_ports() {
+  local port
+  for port in "${@:2}"; do
+    ! (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || die "Another program listens on port $port. $1"
+  done
 }
 
 install_packages() {
   local package missing=()
   for package in caddy default-jre-headless maven; do
+    [ "$package $LIKES_PROXY" != "caddy own" ] || continue
     [ "$(dpkg-query --show --showformat '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=("$package")
   done
   [ ${#missing[@]} != 0 ] || return 0
@@ -35,17 +46,37 @@ install_packages() {
   [ "${missing[0]}" != caddy ] || systemctl --quiet disable --now caddy.service
 }
 
+# Caddy's makers fix only their newest version, and Debian stays at 2.6.
+warn_of_old_caddy() {
+  local version
+  version=$(/usr/bin/caddy version | grep -Eo '^v?[0-9]+[.][0-9.]+' | tr -d v) || version=0
+  dpkg --compare-versions "$version" ge 2.11 || cat >&2 <<END
+
+Warning: Caddy $version faces the internet, but gets no security fixes from its makers. Install their own package for
+Debian, as https://caddyserver.com/docs/install describes, and then run:
+
+    sudo systemctl disable --now caddy && sudo likes restart
+END
+}
+
 here=$(cd "$(dirname "$0")" && pwd)
-settings=/etc/likes/settings.env
+settings=/etc/likes/settings.env checked=/etc/likes/checked.env
 programs=$here/../..
 [ -f "$programs/processor" ] || programs=$programs/dist
 
-runner=systemd
-[ "${1:-}" != --compose ] || { runner=compose && shift; }
-if [ $# = 2 ]; then
+runner=systemd proxy=caddy names=()
+for argument; do
+  case $argument in
+    --compose) runner=compose ;;
+    --behind-proxy) proxy=own ;;
+    *) names+=("$argument") ;;
+  esac
+done
+if [ ${#names[@]} = 2 ]; then
+  set -- "${names[@]}"
   [[ $1 =~ ^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+$ ]] || die "$1 is not a host name. $usage"
   [[ ,$2 =~ ^(,https?://[A-Za-z0-9.*:-]+/?)+$ ]] || die "$2 is not a list of origins. $usage"
-elif [ $# != 0 ] || [ $runner = compose ] || [ ! -e $settings ]; then
+elif [ $# != 0 ] || [ ! -e $settings ]; then
   die "$usage"
 fi
 [ "$(id -u)" = 0 ] || die "Only root can install the programs. $usage"
@@ -53,16 +84,19 @@ fi
 "$programs/processor" --version >/dev/null || die "The programs in $programs do not run on this server."
 
 # Check everything that can be checked, before anything changes.
-if [ -e $settings ]; then text=$(<$settings); else text=$(new_settings "$1" "$2" $runner); fi
-set -a
-eval "$text"
-set +a
-[ $# = 0 ] || [ "$1 $2 $runner" = "$LIKES_HOST $COUNTER_API_ORIGINS $LIKES_RUNNER" ] ||
-  die "$settings has another host, other origins or another runner. Edit it, and run setup.sh without arguments."
-report=$("$programs/counter" settings 2>&1) || die "$report"
-[ -e /opt/likes/likes ] || for port in 80 443 9093 9094 9300 9301 9310 9311 9312; do
-  ! (exec 3<>/dev/tcp/127.0.0.1/$port) 2>/dev/null || die "Another program listens on port $port, which the counter needs."
-done
+cd /
+[ -e $settings ] || text=$(new_settings "$1" "$2")
+values=$(if [ -e $settings ]; then cat $settings; else echo "$text"; fi | "$programs/counter" server settings) ||
+  die "Nothing was changed."
+eval "${values//\`/\\\`}" # each value is in double quotes, where only a backtick still needs an escape
+[ $# = 0 ] || [ "${1,,} $2 $runner $proxy" = "$LIKES_HOST ${COUNTER_API_ORIGINS:-} $LIKES_RUNNER $LIKES_PROXY" ] ||
+  die "$settings has another host, other origins, runner or proxy. Edit it, and run setup.sh without arguments."
+[ ! -e $checked ] || grep -qx "LIKES_RUNNER=\"$LIKES_RUNNER\"" $checked ||
+  die "The data of this server belongs to the other runner. Set $(grep ^LIKES_RUNNER= $checked)."
+[[ -e /opt/likes/likes || $LIKES_PROXY = own ]] ||
+  need_ports "Stop it, or keep it as the proxy: add --behind-proxy, or LIKES_PROXY=own to existing settings." 80 443
+[ -e /opt/likes/likes ] || need_ports "The counter needs that port." 9093 9094 9300 9301 9310 9311 9312
+[[ -e /opt/likes/likes && -e $checked ]] || need_ports "The counter needs that port." 9313
 case $LIKES_RUNNER in
   systemd)
     [ ! -e /opt/likes/compose.yml ] || die "This server was set up with Compose. Set LIKES_RUNNER=compose."
@@ -76,18 +110,18 @@ case $LIKES_RUNNER in
     ! ldd "$programs/processor" >/dev/null 2>&1 || die "This processor needs libraries that its container lacks." \
       "Use a release, or run on Debian 12: STORE=rocksdb scripts/build/compile.sh linux/amd64 dist ./processor"
     ;;
-  *) die "LIKES_RUNNER=$LIKES_RUNNER: expected systemd or compose." ;;
 esac
 
 id likes >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/likes --shell /usr/sbin/nologin likes
 install -d /etc/likes /opt/likes/bin
-[ -e $settings ] || { (umask 077 && printf '%s\n' "$text" >$settings.new) && sync $settings.new && mv $settings.new $settings; }
-chown root:likes $settings
-chmod 640 $settings
+[ -e $settings ] || save $settings "$text"
+[ -e $checked ] || save $checked "$values"
+chown root:likes $settings $checked
+chmod 640 $settings $checked
 install -d -o likes -g likes -m 700 /var/lib/likes /var/lib/likes/{processor,gateway,backup} /var/backups/likes
 install "$programs"/{processor,functions,gateway,counter} /opt/likes/bin
-install "$here"/{likes,backup.sh} /opt/likes
-install -m 644 "$here"/{Caddyfile,kafka.properties} /opt/likes
+install "$here"/{likes,backup.sh,uninstall.sh} /opt/likes
+install -m 644 "$here"/{Caddyfile,nginx.conf,kafka.properties} /opt/likes
 ln -sf /opt/likes/likes /usr/local/bin/likes
 
 if [ "$LIKES_RUNNER" = systemd ]; then
@@ -97,10 +131,9 @@ if [ "$LIKES_RUNNER" = systemd ]; then
   systemctl daemon-reload
   systemctl --quiet enable likes.target
 else
-  # In their images, Kafka is the user 1000, and Caddy is root, who may only look into the folder "backup".
+  # In their images, Kafka is the user 1000, and Caddy is root.
   install -d -o 1000 -m 700 /var/lib/likes/kafka
   install -d -m 700 /var/lib/likes/caddy
-  chmod 711 /var/lib/likes/backup
   install -m 644 "$here/compose.yml" /opt/likes
 fi
 
@@ -113,4 +146,11 @@ The counter runs. Its settings and secrets are in $settings. Add a button to you
     <like-button video="cat"></like-button>
 
 Let an uptime monitor watch https://$LIKES_HOST/health, and copy /var/backups/likes to another machine every day.
+"sudo likes overview" lets you see how your site is doing.
 END
+if [ "$LIKES_PROXY" = own ]; then
+  printf '\nYour nginx needs this block, and a certificate for it. "sudo likes nginx" prints it again.\n\n'
+  /opt/likes/likes nginx
+elif [ "$LIKES_RUNNER" = systemd ]; then
+  warn_of_old_caddy
+fi

@@ -111,10 +111,9 @@ check_one_server() {
     [ -x "$here/../../$program" ] || die "$program is not where deploy/one-server/setup.sh looks for it"
   done
   [[ $("$here/setup.sh" --help 2>&1) == Usage:* ]] || die "deploy/one-server/setup.sh does not run"
-  sed -e 's/@HOST@/likes.example/g; s|@ORIGINS@|https://site.example|g; s/@RUNNER@/systemd/' \
+  sed -e 's/@HOST@/likes.example/g; s|@ORIGINS@|https://site.example|g; s/@RUNNER@/systemd/; s/@PROXY@/own/' \
     -e "s/@\([A-Z_]*SECRET\)@/\1$commit/" "$here/settings.env" >"$RUN/settings.env"
-  # shellcheck disable=SC2016 # the inner shell expands its arguments
-  env -i "$BASH" -ac '. "$0" && "$@" settings' "$RUN/settings.env" "${emulator[@]}" "$folder/counter" >"$RUN/settings.log" 2>&1 ||
+  "${emulator[@]}" "$folder/counter" server settings <"$RUN/settings.env" >"$RUN/settings.log" 2>&1 ||
     die "counter refuses the settings of deploy/one-server: $(cat "$RUN/settings.log")"
   say "linux/$architecture: the archive has what deploy/one-server needs"
 }

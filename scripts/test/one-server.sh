@@ -3,6 +3,7 @@
 # A server is a container that boots systemd. It shares a network that has only loopback with the browser, and its name
 # ends in .localhost, so Caddy uses its own certificate authority. The test needs root, on Debian 12.
 # With "compose", Docker runs inside the server, with the images and the plugin for Compose of this machine's Docker.
+# STORIES chooses among the files in scripts/test/one-server/, each of which begins with a fresh server.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -11,8 +12,15 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 runner=${1:-systemd}
 kept=$PWD/dist/one-server # what is fetched or compiled; delete it to take newer packages
+release=3b7bb7e1 # from which a server is upgraded
 site=http://site.localhost:8080 counter=https://likes.localhost
 export CURL_CA_BUNDLE
+
+# compile SOURCE FOLDER builds the programs as for a release.
+compile() {
+  STORE=rocksdb "$1/scripts/build/compile.sh" "linux/$(go env GOARCH)" "$2" ./processor
+  STORE=memory "$1/scripts/build/compile.sh" "linux/$(go env GOARCH)" "$2" ./functions ./gateway ./counter
+}
 
 # prepare fetches all that the servers would fetch. It leaves Debian's packages for setup.sh to install.
 prepare() {
@@ -23,17 +31,21 @@ prepare() {
     { apt_update && apt_install mmdebstrap systemd-container maven chromium curl iproute2; }
   need_node
   (cd web && need_packages "the packages that test the page")
-  STORE=rocksdb scripts/build/compile.sh "linux/$(go env GOARCH)" "$kept/programs" ./processor
-  STORE=memory scripts/build/compile.sh "linux/$(go env GOARCH)" "$kept/programs" ./functions ./gateway ./counter
-  local packages=systemd-sysv,dbus,sudo,curl,ca-certificates fetch=(caddy default-jre-headless maven)
+  compile . "$kept/programs"
+  if [ ! -e "$kept/$release/programs/counter" ]; then
+    git archive --prefix $release/ $release | tar -x -C "$kept"
+    compile "$kept/$release" programs
+  fi
+  local packages=systemd-sysv,dbus,sudo,curl,ca-certificates fetch=(caddy default-jre-headless maven nginx)
   if [ "$runner" = compose ]; then
-    packages+=,docker.io fetch=()
-    mapfile -t images < <(sed -n 's/^ *image: //p' deploy/one-server/compose.yml)
+    packages+=,docker.io fetch=(nginx)
+    mapfile -t images < <(sed -n 's/^ *image: //p' {.,"$kept/$release"}/deploy/one-server/compose.yml)
     for image in "${images[@]}"; do docker image inspect "$image" >/dev/null || docker pull "$image"; done
     docker save --output "$kept/images.tar" "${images[@]}"
     cp "$(docker info --format '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}')" "$kept/"
   else
     deploy/one-server/fetch-kafka.sh "$kept/kafka"
+    "$kept/$release/deploy/one-server/fetch-kafka.sh" "$kept/$release/kafka"
   fi
   [ ! -e "$kept/$runner.tar" ] || return 0
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' | sed -n 1p)
@@ -100,17 +112,24 @@ power_off() {
   nspawn=""
 }
 
-# new_server NAME boots a fresh Debian, which has two releases in root's home.
+# give_jars FOLDER does what setup.sh would do with Maven, since the server has no network.
+give_jars() {
+  [ "$runner" = systemd ] || return 0
+  rm -rf "$server/opt/likes/kafka"
+  install -D -m 644 -t "$server/opt/likes/kafka" "$1"/*.jar
+}
+
+# new_server NAME boots a fresh Debian, in which root's home is like a clone after "make build".
 new_server() {
-  local name
+  power_off
   server=$work/$1 CURL_CA_BUNDLE=$work/$1/var/lib/likes/caddy/pki/authorities/local/root.crt
   mkdir "$server"
   tar -xf "$kept/$runner.tar" -C "$server" --exclude './dev/*'
   echo "$1" >"$server/etc/hostname"
   echo "127.0.0.1 localhost $1" >"$server/etc/hosts"
-  for name in distributed-counter-{v1.2.3,v1.3.0}-linux-amd64; do
-    tar -cf "$server/root/$name.tar.gz" --transform "s|^|$name/|" deploy/one-server -C "$kept/programs" .
-  done
+  cp -r --parents deploy/one-server "$server/root"
+  cp -r "$kept/programs" "$server/root/dist"
+  settings=$server/etc/likes/settings.env
   if [ "$runner" = compose ]; then
     install -D "$kept/docker-compose" "$server/usr/local/lib/docker/cli-plugins/docker-compose"
     mkdir -p "$server/etc/docker"
@@ -118,8 +137,7 @@ new_server() {
     boot
     on docker load --quiet <"$kept/images.tar"
   else
-    mkdir -p "$server/opt/likes"
-    cp -r "$kept/kafka" "$server/opt/likes"
+    give_jars "$kept/kafka"
     boot
   fi
 }
@@ -143,105 +161,62 @@ follow() {
 # visit ARGUMENT… lets the one guest of this test visit the site: see visit.mjs.
 visit() { "$node" web/browser/visit.mjs "$work/guest.json" $site "$(block "Set it up" html)" "$@"; }
 
-# like VIEWER VIDEO [ARGUMENT…] sends a user's like with the first server's secret, and prints the status.
+# like VIEWER VIDEO [ARGUMENT…] sends a user's like with a token of sign_in, and prints the status.
 like() { status --request PUT --oauth2-bearer "${tokens[$1]}" "${@:3}" "$counter/api/viewers/me/likes/$2"; }
 
 # state prints all pairs and totals.
 state() { on likes counter backup - 2>/dev/null | grep -E '^(pair|other)' | sort; }
 
-new_server first
-follow "Set it up"
-eventually "the server is healthy" healthy
-secrets=$(cat "$server/etc/likes/settings.env")
-[ "$runner" = compose ] || same "systemd-analyze verify" "$(on bash -c 'systemd-analyze verify /etc/systemd/system/likes*.{service,timer,target} 2>&1')" ""
-visit "false 0" "true 1"
-
-say "== Closed by default"
 declare -A tokens
-for viewer in ann bob; do tokens[$viewer]=$(on likes counter token $viewer); done
-same "public ports" "$(ss -Hltun | awk '$5 !~ /127\.0\.0\.1\]?:/ { print $1, $5 }' | sort | xargs)" "tcp *:443 tcp *:80 udp *:443"
-same "an anonymous like" "$(status --request POST $counter/api/videos/cat/likes)" 401
-same "an anonymous batch" "$(status --json '{"likes":[{"video":"cat","count":9}]}' $counter/api/likes)" 401
-for path in / /videos/trending /api/videos/metadata; do same "$path without a key" "$(status $counter$path)" 401; done
-same "another site's page" "$(like ann cat --header 'Origin: http://other.localhost')" 403
-same "a user's like" "$(like ann cat)" 202
-same "an id with slashes" "$(like ann a%2F..%2F..%2F..%2F..%2F..%2Fb)" 202
-# One client cannot pass for several, and does not use up the rate of another.
-flood=(--no-progress-meter --interface 127.0.0.2 --ipv4 --parallel --output "$work/answer#1" --request PUT --oauth2-bearer "${tokens[bob]}")
-curl --silent "${flood[@]}" --write-out '%{http_code}\n' "$counter/api/viewers/me/likes/v[1-300]" >"$work/flood"
-same "a flood" "$(sort -u "$work/flood" | xargs)" "202 429"
-for address in 1 2 3 4 5 6; do
-  curl --silent "${flood[@]}" --write-out '%{http_code}\n' --header "X-Forwarded-For: 127.0.1.$address" \
-    "$counter/api/viewers/me/likes/v[1-40]"
-done >"$work/disguised"
-grep -q 429 "$work/disguised" || die "a client's own X-Forwarded-For has lifted the rate limit"
-curl --silent "${flood[@]}" --write-out '%{http_code}\n' --interface 127.0.0.3 "$counter/api/viewers/me/likes/v[1-40]" >"$work/other"
-same "another client" "$(sort -u "$work/other")" 202
-same "a WebSocket" "$(status --http1.1 --max-time 5 --header 'Connection: Upgrade' --header 'Upgrade: websocket' \
-  --header 'Sec-WebSocket-Version: 13' --header 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==' \
-  "$counter/socket.io/?EIO=4&transport=websocket")" 101
-follow "Check it"
+sign_in() { for viewer in ann bob; do tokens[$viewer]=$(on likes counter token $viewer); done; }
 
-say "== A second set-up, and a wrong setting"
-refused "other origins" on sh -c "$(block "Set it up" sh),https://other.localhost"
-echo COUNTER_API_RATE=many >>"$server/etc/likes/settings.env"
-refused COUNTER_API_RATE on likes restart
-healthy
-sed -i '$d' "$server/etc/likes/settings.env"
-follow "Set it up"
-follow Upgrade
-same "the settings" "$(cat "$server/etc/likes/settings.env")" "$secrets"
+public_ports() { ss -Hltun | awk '$5 !~ /127\.0\.0\.1\]?:/ { print $1, $5 }' | sort | xargs; }
 
-say "== Kill everything"
-same "the last like" "$(like bob cat)" 202
-power_off
-boot
-eventually "the server is healthy again" healthy
-visit "true 3"
-before=$(state)
+websocket() {
+  status --http1.1 --max-time 5 --header 'Connection: Upgrade' --header 'Upgrade: websocket' \
+    --header 'Sec-WebSocket-Version: 13' --header 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==' \
+    "$counter/socket.io/?EIO=4&transport=websocket"
+}
 
-say "== Failed backups delete nothing, and a good one deletes the old ones"
-on sh -c 'touch --date "20 days ago" /var/backups/likes/*'
-old=$(ls "$server"/var/backups/likes/likes-*)
-on chmod 500 /var/backups/likes
-refused "permission denied" on likes backup
-refused "backup failed" on likes check
-same "/health after a failed backup" "$(status $counter/health)" 503
-on chmod 700 /var/backups/likes
-if [ "$runner" = compose ]; then on docker stop likes-processor-1; else on systemctl stop likes-processor; fi
-same "a like while the processor is down" "$(like ann cat)" 202
-refused Warning on likes backup
-same "the old backups" "$(ls "$server"/var/backups/likes/likes-*)" "$old"
-on likes start
-if [ "$runner" = compose ]; then
-  on docker exec likes-backup-1 /opt/likes/backup.sh
-else
-  on systemctl is-active likes-backup.timer
-  on systemctl start likes-backup.service
-fi
-healthy
-same "the files of backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 2
+# running NAME prints a variable of the API's process.
+running() {
+  sed -zn "s/^$1=//p" "/proc/$(ss -Hltnp 'sport = 9300' | grep -Po 'pid=\K\d+')/environ" | tr -d '\0'
+}
 
-say "== Copy the backups"
-ssh() { on "${@:2}"; }
-copy=$(block "Copy the backups" sh)
-(cd "$work" && eval "$copy")
+# guests ADDRESS HEADER… asks for a guest from an address, once with each X-Forwarded-For, and prints the statuses.
+guests() {
+  local header
+  for header in "${@:2}"; do
+    status --ipv4 --interface "$1" --header "X-Forwarded-For: $header" --request POST $counter/api/guests
+  done | xargs
+}
 
-say "== Put back an older folder of Kafka"
-on sh -ec 'likes stop; cp -a /var/lib/likes/kafka snapshot; likes start'
-same "a like after the snapshot" "$(like ann dog)" 202
-visit "true 3" "false 2"
-on sh -ec 'likes stop; rm -r /var/lib/likes/kafka; mv snapshot /var/lib/likes/kafka'
-follow "Go back to a snapshot"
-same "the likes of the snapshot" "$(state)" "$before"
-visit "true 3" "false 2"
-power_off
+# behind_a_cdn lets 127.0.9.1 play a CDN. It leaves the settings as they were, but does not apply them.
+behind_a_cdn() {
+  local visitor streams=()
+  say "== Behind a CDN"
+  cp "$settings" "$work/settings"
+  printf '%s\n' 'LIKES_TRUSTED_PROXIES=127.0.9.0/24, 2001:db8::/32' COUNTER_GUESTS_PER_HOUR=2 \
+    COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=1 COUNTER_GATEWAY_CLIENTS=2 >>"$settings"
+  on likes start
+  same "visitors of the CDN" "$(guests 127.0.9.1 192.0.2.{1,2,3})" "200 200 200"
+  same "a forged header through the CDN" "$(guests 127.0.9.1 192.0.2.{4,5,6}", 192.0.2.7")" "200 200 429"
+  same "a forged header past the CDN" "$(guests 127.0.8.1 192.0.2.{8,9,10}", 127.0.9.1")" "200 200 429"
+  for visitor in 1:200 1:429 2:200 3:503; do
+    curl --silent --no-buffer --include --ipv4 --interface 127.0.9.1 --header "X-Forwarded-For: 192.0.2.${visitor%:*}" \
+      "$counter/totals/stream?id=cat" >"$server/stream$visitor" &
+    streams+=($!)
+    eventually "stream $visitor is answered" grep "^HTTP.* ${visitor#*:}" "$server/stream$visitor"
+  done
+  kill "${streams[0]}" "${streams[2]}"
+  eventually "the check passes" on likes check
+  same "the limits that the check names" "$(grep -o '^COUNTER_[A-Z_]*' "$work/try" | xargs)" \
+    "COUNTER_GUESTS_PER_HOUR COUNTER_GATEWAY_CLIENTS COUNTER_GATEWAY_CLIENTS_PER_ADDRESS"
+  cat "$work/settings" >"$settings"
+}
 
-new_server second
-cp -r "$work/likes" "$server/root"
-follow "Restore on a new server"
-eventually "the new server is healthy" healthy
-same "the restored likes" "$(state)" "$before"
-same "a token of the old server" "$(like ann cat)" 202
-visit "true 3" "false 2"
+for story in ${STORIES:-caddy nginx upgrade}; do
+  # shellcheck source=/dev/null
+  . "scripts/test/one-server/$story.sh"
+done
 say "docs/one-server.md works with $runner"

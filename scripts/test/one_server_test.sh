@@ -11,11 +11,23 @@ files=deploy/one-server
 # found PATTERN FILE… prints the distinct texts that match a pattern.
 found() { grep -Eoh "$@" | sort -u | xargs; }
 
+CGO_ENABLED=0 go build -buildvcs=false -o "$tmp/" ./counter
+template=$(sed -E 's/@HOST@/likes.localhost/; s|@ORIGINS@|http://site.localhost|; s/@RUNNER@/systemd/; s/@PROXY@/own/
+  s/@([A-Z_]+SECRET)@/&0123456789abcdefghijklmnopq/' $files/settings.env)
+
 test_the_programs_accept_the_settings() {
-  CGO_ENABLED=0 go build -buildvcs=false -o "$tmp/" ./counter
-  sed -E 's/@HOST@/likes.localhost/; s|@ORIGINS@|http://site.localhost|; s/@([A-Z_]+SECRET)@/&0123456789abcdefghijklmnopq/' \
-    $files/settings.env >"$tmp/settings.env"
-  want "counter settings" "$(env -i sh -ac '. "$0/settings.env" && "$0/counter" settings' "$tmp" 2>&1 && say accepted)" '*accepted'
+  want "the messages" "$("$tmp/counter" server settings <<<"$template" 2>&1 >/dev/null || say refused)" ''
+}
+
+test_the_syntax_is_that_of_make() {
+  local line
+  machine syntax
+  mkdir "$dir/config"
+  of_make() { cat >"$dir/config/.env" && env -u A "$dir/scripts/run/env.sh" printenv A 2>/dev/null | od -An -tx1; }
+  for line in 'export A=b # c' ' A = b, c ' 'A: b#c' $'A="b\\"\\\\\\$c"\r' "A='\\d\$b\\'c'" $'A="b\n# c"' 'A=$b`c`'; do
+    want "$line" "$("$tmp/counter" server settings <<<"$template"$'\n'"$line" 2>/dev/null | of_make)" \
+      "$(of_make <<<"$line")"
+  done
 }
 
 test_both_runners_start_the_same_programs() {
@@ -25,9 +37,11 @@ test_both_runners_start_the_same_programs() {
   done
 }
 
-test_caddy_reaches_every_program() {
-  local address='127[.]0[.]0[.]1:93[0-9]+'
-  want "the Caddyfile" "$(found "$address" $files/Caddyfile)" "$(found "$address" $files/settings.env $files/systemd/*.service)"
+test_both_proxies_reach_the_programs() {
+  local proxy address='127[.]0[.]0[.]1:93[0-9]+'
+  for proxy in Caddyfile nginx.conf; do
+    want $proxy "$(found "$address" $files/$proxy)" "$(found "$address" $files/{settings.env,systemd/*health.service})"
+  done
 }
 
 test_both_runners_have_the_same_kafka() {

@@ -1,0 +1,38 @@
+# shellcheck shell=bash
+# A story of one-server.sh: a server of the last release, with settings of its owner, is upgraded.
+new_server old
+say "== Set up $release"
+cp -r "$kept/$release/programs" "$server/root/old"
+cp -r "$kept/$release/deploy" "$server/root/old"
+give_jars "$kept/$release/kafka"
+on sh -c "cd old && $(block "Set it up" sh)"
+
+# systemd and Compose read most of these differently.
+cat >>"$settings" <<'END'
+OWN_1=\\d+\.html
+OWN_2="a\tb \$c \"d\" \\"
+OWN_3='\d+ $a'
+OWN_4=https://${LIKES_HOST}/$LIKES_RUNNER
+OWN_5=a$$b#c
+END
+on likes restart
+values() { for name in $(grep -o '^[A-Z_0-9]*' "$settings"); do echo "$name=$(running "$name")"; done; }
+eventually "the server is healthy" healthy
+rm -f "$work/guest.json"
+visit "false 0" "true 1"
+sign_in
+file=$(cat "$settings") environment=$(values) before=$(state)
+
+give_jars "$kept/kafka"
+follow Upgrade
+same "the file of settings" "$(cat "$settings")" "$file"
+same "the settings that run" "$(values)" "$environment"
+same "the likes" "$(state)" "$before"
+same "an earlier token" "$(like ann cat)" 202
+visit "true 2" "false 1"
+on likes counter audit --viewers
+
+say "== Switch Caddy off"
+echo LIKES_PROXY=own >>"$settings"
+on likes restart
+same "public ports" "$(public_ports)" ""
