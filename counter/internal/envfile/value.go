@@ -121,7 +121,7 @@ func (p *parser) inDoubleQuotes() string {
 	} else if p.skip(`\$`) {
 		return "$"
 	} else if escape := p.take(escapedInCompose); escape != nil {
-		text, _ := strconv.Unquote(`"\` + strings.TrimPrefix(escape[1], "0") + `"`) // the pattern admits only valid ones
+		text, _ := strconv.Unquote(`"\` + strings.TrimPrefix(escape[1], "0") + `"`) // only valid escapes match
 		return text
 	}
 	return p.expanded()

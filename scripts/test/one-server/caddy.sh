@@ -11,6 +11,7 @@ if [ "$runner" = systemd ]; then
 fi
 same "the retention" "$(running COUNTER_INGESTION_RETENTION)" 7d
 on likes counter settings --check
+rm -f "$work/guest.json"
 visit "false 0" "true 1"
 
 say "== Closed by default"
