@@ -76,14 +76,14 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		settings, prepare string
 		examples          int
 	}{
-		"defaults": {"", "", 19},
-		"single":   {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 11},
-		"keys":     {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 19},
-		"tokens":   {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + built + "/counter token bob)", 16},
+		"defaults": {"", "", 23},
+		"single":   {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
+		"keys":     {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 23},
+		"tokens":   {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + built + "/counter token bob)", 20},
 		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
-			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 14},
+			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
 		"listed": {"COUNTER_ANONYMOUS=single COUNTER_LISTED_ONLY=on COUNTER_VIEWERS=off" + keys,
-			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 15},
+			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 19},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

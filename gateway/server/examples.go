@@ -67,12 +67,14 @@ func (g *gateway) credentialFor(r reference.Request, of route) (variable string,
 		if !keys {
 			return "$TOKEN", true
 		}
+	case of.needsHistory() && g.cfg.HistoryBytes <= 0:
+		return "", false
 	case of.listing, r.Path == "/videos/metadata":
 		if !g.cfg.PrivateListings {
 			return "", true
 		}
 	case r.Method == http.MethodGet:
-		return "", g.cfg.HistoryBytes > 0 || of.name != "history" && of.name != "sum"
+		return "", true
 	case g.cfg.Anonymous.Permit(auth.Caller{Anonymous: true}, r.Method == http.MethodPost && r.Body == "") == nil:
 		return "", true
 	}

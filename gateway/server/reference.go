@@ -52,7 +52,7 @@ func openAPI(base, api string) map[string]any {
 			responses["304"] = object{"description": "The client already has the newest counts: their entity tag is in If-None-Match.",
 				"headers": freshnessHeaders}
 		}
-		if route.name == "history" {
+		if route.needsHistory() {
 			responses["404"] = object{"description": "This gateway keeps no history.", "content": errorContent}
 		}
 		if route.stream {

@@ -223,6 +223,11 @@ var ownRoutes = []route{
 	},
 }
 
+// needsHistory reports whether the route answers 404 in a gateway that keeps no history.
+func (r *route) needsHistory() bool {
+	return strings.HasSuffix(r.path, "/likes/history") || strings.HasSuffix(r.path, "/likes/sum")
+}
+
 // routeOf returns the route of a path, and the segment that stands for the id. Both path and segment are still
 // percent-encoded.
 func routeOf(path string) (found *route, id string) {
