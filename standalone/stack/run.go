@@ -200,7 +200,13 @@ func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<
 			return nil
 		}
 	}
-	if err := likes.Warm(ctx); err != nil {
+	// On a busy machine, the broker may miss a short COUNTER_API_DEADLINE.
+	const patience = 10 * time.Second
+	err := likes.Warm(ctx)
+	for began := time.Now(); err != nil && time.Since(began) < patience; err = likes.Warm(ctx) {
+		<-tick.C
+	}
+	if err != nil {
 		return err
 	}
 	if ctx.Err() == nil {
