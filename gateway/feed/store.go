@@ -33,7 +33,6 @@ const (
 	// are made from its rows. A store with any other version is cleared.
 	storeFormat = 2
 	saveEvery   = time.Second
-	saveAtRest  = time.Minute            // while no record comes
 	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
 	pollEvery   = 250 * time.Millisecond // the longest poll, so that changes are saved even if no record comes
 )
@@ -79,7 +78,6 @@ type savedRanking struct {
 // saving is what a feed with a store remembers between two saves.
 type saving struct {
 	at     time.Time
-	next   offsets // as of the last save
 	failed bool
 	past   history.State // the history as of the last save
 	// resumed reports whether the feed has begun with saved counts and has not caught up yet.
@@ -95,8 +93,6 @@ func (f *Feed) saveIfDue() {
 	wait := saveEvery
 	if f.saving.failed {
 		wait = saveAgain
-	} else if maps.Equal(f.next, f.saving.next) && !f.history.HasUnsaved() {
-		wait = saveAtRest
 	}
 	full := f.values.unsaved >= kv.MaxUnsaved || f.history.IsFull()
 	if time.Since(f.saving.at) >= wait || full && !f.saving.failed {
@@ -109,7 +105,7 @@ func (f *Feed) save() {
 	if f.cfg.Store == nil || f.layout == nil {
 		return
 	}
-	f.saving.at, f.saving.next = time.Now(), maps.Clone(f.next)
+	f.saving.at = time.Now()
 	if f.caughtUp {
 		f.saving.away.forget(f.saving.at.Add(-keepErasures))
 	}

@@ -108,10 +108,3 @@ func (h *History) IsFull() bool {
 	defer h.mu.Unlock()
 	return h.store != nil && h.unsaved >= kv.MaxUnsaved
 }
-
-// HasUnsaved reports whether any row waits for the next save.
-func (h *History) HasUnsaved() bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.unsaved > 0
-}
