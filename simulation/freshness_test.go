@@ -112,7 +112,7 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 			if got, want := after.Windows["1min"].Running, before.Windows["1min"].Running; got != want {
 				t.Errorf("a minute later the running count is %+v, want %+v as before", got, want)
 			}
-			if after.AsOf.After(gone.Add(3*time.Second)) {
+			if after.AsOf.After(gone.Add(3 * time.Second)) {
 				t.Errorf("as_of is %v, want at most three seconds after the processor stopped at %v", after.AsOf, gone)
 			}
 			h.start()

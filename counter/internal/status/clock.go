@@ -36,7 +36,8 @@ func (f observer) compareClocks(ctx context.Context, s *sight) {
 	if len(s.Processors) == 0 || s.overdue() == 0 && !slices.ContainsFunc(s.Transactions, tooLong) {
 		return
 	}
-	if !s.positionAt.IsZero() && !slices.ContainsFunc(s.Processors, func(p Processor) bool { return p.Ready != IsReady }) {
+	unready := func(p Processor) bool { return p.Ready != IsReady }
+	if !s.positionAt.IsZero() && !slices.ContainsFunc(s.Processors, unready) {
 		s.skew = min(s.skew, s.positionAt.Add(positionEvery).Sub(s.At))
 	}
 	ctx, cancel := context.WithTimeout(ctx, positionWithin)

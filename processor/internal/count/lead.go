@@ -85,7 +85,7 @@ func (c *countRun) lead(ctx context.Context) error {
 			ready = nil // folding pauses until a pane is published or the transaction under way has ended
 		}
 		ticks := tick.C
-		if time.Since(c.txnBegan) > health.EndsInterval && time.Since(foldedAt) > health.EndsInterval && len(c.gaps) == 0 {
+		if min(time.Since(c.txnBegan), time.Since(foldedAt)) > health.EndsInterval && len(c.gaps) == 0 {
 			ticks = nil // the end offsets wake an idle task often enough
 		}
 		select {
