@@ -23,6 +23,7 @@ type judge struct {
 	calm    time.Time
 	now     time.Time
 	erased  map[string]int64 // for each erased video, the first pane in which its likes are counted again
+	cutTens []span           // the 10-minute windows that any erasure has cut, also one that was repeated later
 	purged  int64            // pairs of the doomed video that were removed without unlikes
 	verdict []string
 }
@@ -92,7 +93,11 @@ func (j *judge) finals() map[span]count {
 		name := []string{"1min", "5min", "10min"}[i]
 		for _, r := range j.snapshot.topic(topic) {
 			if until, ok := schema.ErasedUntil(r.Record); ok {
-				j.erased[string(r.Key)] = max(j.erased[string(r.Key)], paneOf(until.UnixMilli(), p.pane))
+				video, first := string(r.Key), paneOf(until.UnixMilli(), p.pane)
+				j.erased[video] = max(j.erased[video], first)
+				if into := modulo(first, 10); into > 0 {
+					j.cutTens = append(j.cutTens, span{video, 10, first - into})
+				}
 				continue
 			}
 			var f finalRecord
@@ -183,7 +188,7 @@ func (j *judge) sums(finals map[span]count) {
 		for i := range int64(2) {
 			fives.add(finals[span{win.video, 5, tens.first + 5*i}])
 		}
-		if until := j.erased[win.video]; tens.first < until && until < tens.first+10 {
+		if slices.Contains(j.cutTens, tens) {
 			continue // the sums differ, since 5- and 10-minute windows leave out likes from before the erasure
 		}
 		ten := finals[tens]

@@ -32,7 +32,11 @@ var viewerRefusals = []kfake.Fault{
 var viewerHoldUps = []holdUp{
 	{"open-intents", "transaction open in", sparesOthers(func(w *world) func() { return w.openTransaction(pairs.DefaultIntents) })},
 	{"no-leader-of-intents", "leader", sparesOthers(func(w *world) func() { return w.leaderless(pairs.DefaultIntents) })},
-	{"no-leader-of-pairs", "leader", sparesOthers(func(w *world) func() { return w.leaderless(pairs.DefaultLikes) })},
+	{"no-leader-of-pairs", "leader", sparesOthers(func(w *world) func() {
+		// The partition may own no liker, and a task notices only when it has to write.
+		defer w.crowd.send(0, pairs.Intent{Op: pairs.Open, Video: doomed})
+		return w.leaderless(pairs.DefaultLikes)
+	})},
 }
 
 // sparesOthers adds a check to a hold-up: before it ends, anonymous likes must be counted in time.
