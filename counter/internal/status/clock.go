@@ -16,8 +16,10 @@ const (
 	maxSkew = 5 * time.Second
 	// positionWithin is how long to wait for a new position.
 	positionWithin = 2 * time.Second
-	// positionEvery is the longest time between two positions of a processor that is ready.
+	// positionEvery is the longest time between two positions of a processor at work.
 	positionEvery = time.Minute + positionWithin
+	// readyFor is how long a stuck processor still says that it is ready.
+	readyFor = 20 * time.Second
 )
 
 func stampedByBroker(rec *kgo.Record) bool { return rec.Attrs.TimestampType() == 1 }
@@ -37,7 +39,8 @@ func (f observer) compareClocks(ctx context.Context, s *sight) {
 		return
 	}
 	unready := func(p Processor) bool { return p.Ready != IsReady }
-	if !s.positionAt.IsZero() && !slices.ContainsFunc(s.Processors, unready) {
+	seemsOld := !s.positionAt.IsZero() && s.At.Sub(s.positionAt) > positionEvery+readyFor
+	if seemsOld && !slices.ContainsFunc(s.Processors, unready) {
 		s.skew = min(s.skew, s.positionAt.Add(positionEvery).Sub(s.At))
 	}
 	ctx, cancel := context.WithTimeout(ctx, positionWithin)

@@ -58,7 +58,10 @@ func TestCompareClocks(t *testing.T) {
 				t.Errorf("with idle processors whose readiness is %q, windows are %v overdue", ready, s.overdue())
 			}
 		}
-		s.skew, s.positionAt = 0, time.Time{}
+		s.skew, s.positionAt = 0, s.At.Add(-75*time.Second)
+		if f.compareClocks(t.Context(), s); s.skew != 0 {
+			t.Errorf("with processors that may just have got stuck, the skew is %v, want 0", s.skew)
+		}
 		time.AfterFunc(time.Second, write)
 		if f.compareClocks(t.Context(), s); s.skew.Round(time.Minute) != -10*time.Minute || s.overdue() != 0 {
 			t.Errorf("the skew is %v, and windows are %v overdue; want -10m and 0", s.skew, s.overdue())
