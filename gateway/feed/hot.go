@@ -11,6 +11,7 @@ const hotPerShard = 16
 
 // hot holds copies of the rows that were last read from the store, including those that it lacks. A new one
 // replaces the oldest, which is soon back if its video is popular.
+// A change of a row drops its copy, so none is outdated.
 type hot struct {
 	tags   [hotPerShard]uint16 // a part of each id's hash, so that a search reads only the row that it finds
 	rows   [hotPerShard]*hotRow

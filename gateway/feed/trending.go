@@ -58,7 +58,7 @@ func (f *Feed) Trending(window int, now time.Time) (last, current Ranking) {
 // of each ranking. A video that was dropped can enter the ranking again when its next record is read.
 //
 // The newer window is ranked by running counts. When it closes, its final counts replace the last
-// running counts.
+// running counts. With final counts alone, the ranking of the last window would be empty until they arrive.
 type board struct {
 	mu             sync.Mutex // guards the rest
 	newest, before Ranking

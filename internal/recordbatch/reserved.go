@@ -26,6 +26,8 @@ func Reserved(batch []byte) bool {
 // batch with an unknown compression codec. So the options wrap each connection, and the wrapper gives an unknown
 // codec to each batch that has reserved attributes. When the new client fails at such a batch, the caller can fetch
 // the unchanged batch with cl.
+//
+// A consumer of our own would see the attributes too, but would have to implement fetch sessions and leader changes.
 func StopAtReserved(cl *kgo.Client) []kgo.Opt {
 	dial := cl.OptValue(kgo.Dialer).(func(context.Context, string, string) (net.Conn, error))
 	return []kgo.Opt{

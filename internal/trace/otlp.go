@@ -64,6 +64,7 @@ func (c *Config) resource() []slog.Attr {
 
 // encode returns spans as an ExportTraceServiceRequest. It marshals a TracesData instead,
 // because the two messages have the same encoding, and the package of TracesData does not import gRPC.
+// Spans are sent as uncompressed Protobuf, since some collectors refuse JSON.
 func encode(process []slog.Attr, spans []*Span) ([]byte, error) {
 	encoded := make([]*otlp.Span, len(spans))
 	for i, s := range spans {

@@ -51,7 +51,8 @@
 // The active task publishes videos in the order of their ids, and packs rows into blocks. A [Follower]
 // gets videos in the order of the changelog. It writes each row as a block of its own, and
 // skips the rows that an active task has already packed into this store. So blocks never
-// overlap: all ids in a block are less than the first id of the next block.
+// overlap: all ids in a block are less than the first id of the next block. Merging a Follower's rows into
+// existing blocks would cost a read per write, and having no blocks would double the active task's inserts.
 //
 // The version under the key 'c' covers the whole layout. Every batch writes the version
 // again, so every store that is not empty has a version.

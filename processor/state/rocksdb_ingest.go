@@ -14,7 +14,8 @@ import (
 )
 
 // A large write batch bypasses RocksDB's memtable: the store sorts the batch, writes it as a table, and
-// has RocksDB ingest that table. See "Stores and memory" in docs/design.md.
+// has RocksDB ingest that table. Insert hints and a vector memtable save little, and pausing compactions during a
+// restore only postpones them.
 //
 // Restoring 500,000 unsorted videos in batches of 3.7 MB takes 2.8 µs of CPU each, and 6.5 µs without ingestion
 // (medians of seven alternating runs of a [Follower], with RocksDB's threads and the last flush).

@@ -16,6 +16,9 @@ import (
 //
 // Each write to disk is atomic, and combines all batches that were applied since the previous write. So a crash takes
 // the store back to the state after one of the applied batches, just as it would without a writeBack.
+//
+// Larger write buffers in RocksDB would not make an insert cheaper, and keeping more videos with the open panes would
+// save only look-ups.
 type writeBack struct {
 	disk  Store       // a background goroutine may call disk.Apply while the task reads from this store
 	limit int         // size at which the recent publications are written to disk, in bytes

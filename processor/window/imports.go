@@ -147,6 +147,9 @@ func UnfinishedImports(positions []*Position) []ImportID {
 func ImportFinished(positions []*Position, id ImportID) bool {
 	// Partitions do not forget an import at the same moment. Where it is missing, its age elsewhere tells whether it
 	// was forgotten or has not arrived.
+	//
+	// Say partition 0 lists the import, and partition 1, whose list is full, does not. If partition 0 lists at least
+	// MaxImports/2 later imports, partition 1 is taken to have finished the import and forgotten it.
 	old := func(pos *Position) bool {
 		if pos == nil {
 			return false

@@ -11,6 +11,9 @@ import (
 // tally holds the unpublished likes of one video. A counter may have a million tallies, so a tally has room only
 // for the usual case: an id no longer than a UUID, and plain likes in at most two panes. Everything else is in
 // the tally's [details]. A tally takes 64 bytes, which is one cache line.
+//
+// A plain list of likes without an index would be smaller, but could give no running counts. An array for each field
+// could not shrink after a burst.
 type tally struct {
 	short  [shortID]byte // the id, if it fits
 	length uint8         // length of the id in the field short; 0 if the id is in the details

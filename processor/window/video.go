@@ -192,6 +192,7 @@ func (v *Video) TotalAt(p likes.Pane) int64 {
 }
 
 // PublishedTotal returns the total that was published with pane p: [Video.TotalAt] without later imports.
+// With it, a restore writes the same rows as the active task did, so an import never forces a store to be rebuilt.
 func (v *Video) PublishedTotal(p likes.Pane) int64 {
 	total := v.TotalAt(p)
 	for i := likes.Pane(0); v.rare != nil && i < likes.LongestWindow && v.Newest-i >= p; i++ {

@@ -11,10 +11,13 @@
 // it is turned off. Instead, this package deletes expired segments, compacts the topics
 // that are configured for compaction, and compresses other topics (clean.go). One round of this work is a
 // cleaning. A cleaning prepares new files while kfake runs, and then restarts kfake with these
-// files. Clients see their connections close, and repeat their requests.
+// files. Clients see their connections close, and repeat their requests. Cleaning only at the start would let a
+// long run fill the disk. Compacting through the Kafka protocol would change the records' offsets, and processors
+// would take the copies for another program's records.
 //
 // Third, what the broker has answered survives a power cut. Each answer waits until the changed files
-// are synced, and concurrent answers share their syncs (sync.go).
+// are synced, and concurrent answers share their syncs (sync.go). A failed sync ends the program. kfake's own
+// SyncWrites syncs two files for each batch while all other requests wait, and ignores a failure.
 //
 // Fourth, readers notice if the folder has lost its end, as when it is put back from a copy. Each
 // opening of the folder has a new leader epoch (epoch.go).
@@ -25,5 +28,5 @@
 // broker must therefore keep its data in memory (memory.go), and loses the data at each stop.
 //
 // Callers need not care about any of this. The package depends on the layout of kfake's files;
-// only files.go and state.go know that layout. See docs/design.md for the rejected options.
+// only files.go and state.go know that layout.
 package broker

@@ -49,7 +49,7 @@ func pack(r *replacement) (worth bool, err error) {
 }
 
 // packer joins successive batches that belong to no transaction, and compresses every
-// batch.
+// batch. The batches of VIEWER's transactions stay apart, because the audit needs their markers.
 type packer struct {
 	zstd       kgo.Compressor
 	out        func(*batch) error

@@ -10,6 +10,7 @@ import (
 
 // Site stands for all videos together. No video has this id. In each period, its row is the sum of all other rows,
 // without totals. It changes by what they change, so it follows repeated records, erasures and dropped windows.
+// Adding the rows up on request would read every video.
 const Site likes.VideoID = ""
 
 // tally is a decoded row of the [Site].

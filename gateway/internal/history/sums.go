@@ -23,6 +23,9 @@ func HasSums(pane time.Duration) bool { return time.Hour%(likes.LongestWindow*pa
 
 // sum is the count of an hour or a day. It knows which windows it includes, so it can take them in any order and
 // any number of times, and does not depend on how long the history keeps them.
+//
+// Recomputing an hour from its windows would be simpler. But a flood of videos can evict the short windows, and would
+// then damage the days too.
 type sum struct {
 	closedCount
 	skipped int    // the number of zero bytes that are left out before the field 'parts'

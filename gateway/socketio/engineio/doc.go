@@ -27,4 +27,8 @@
 //
 // The server reads the time only through package time, and gets all connections from the http.Server that calls
 // ServeHTTP. So tests can run the server under testing/synctest, on a net.Pipe.
+//
+// The WebSocket is gorilla/websocket, which frames and deflates a message once for many clients, holds little memory
+// for an idle client, and runs under fake time. coder/websocket has no such prepared messages, and lxzan/gws cannot
+// refuse a message while it grows.
 package engineio

@@ -22,6 +22,8 @@ import (
 //
 // On a link of 1 MB a second, a running count waits at most 0.2 s, and 2.2 s without turnSize. The last final count
 // comes 0.1 s later for it (TestBothKindsOfCountsComeInTime, under fake time).
+//
+// A small fixed size would starve the final counts if the broker is far away.
 type turnSize struct {
 	bytes     int           // the limit; 0 means firstTurn
 	roundTrip time.Duration // average duration of a small request

@@ -252,6 +252,8 @@ const (
 
 // pacer decides when the reader of likes rests. A second with 1,000 likes takes 224 fetches, and 1,000 without it
 // (TestLikesAreFetchedBeforeTheBeat, under fake time).
+//
+// Kafka's fetch.min.bytes would also save fetches, but it cannot change at run time, and would delay a single like.
 type pacer struct {
 	behindAt time.Time // when a poll last failed, or left committed records unread
 }

@@ -49,6 +49,8 @@ type runningTask struct {
 // handOver lets a working task go on until its successor fences it, for at most
 // health.HandOverTimeout, so that counting does not stand still meanwhile. A standby, or a
 // task that is still being restored, is stopped at once.
+//
+// The successor could tell the task to stop, but that would save only one request, and would need a new protocol.
 func (r *runningTask) handOver() {
 	r.task.Yields.Store(true)
 	if r.task.Working.Load() {
@@ -207,6 +209,9 @@ func (m *member) outside() bool {
 
 // ask checks by a heartbeat that this process is still a member of the group,
 // in its current generation. A nil error means that it is.
+//
+// Committing a group offset would answer the same question, but a task may not know its offset yet. A made-up offset
+// would overwrite one that a user has set as the place where a new fleet begins to count.
 func (m *member) ask(ctx context.Context) error {
 	id, generation := m.cl.GroupMetadata()
 	if id == "" || generation < 0 {

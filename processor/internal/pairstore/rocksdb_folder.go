@@ -120,6 +120,8 @@ func newShared(cacheBytes int) *shared {
 	return s
 }
 
+// tune adapts the options to pairs. Every level keeps its Bloom filters, because a new like looks for two rows that
+// usually do not exist, the pair and the tally.
 func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	// Indexes and filters are read in small parts, so that they need not fit into the cache.
 	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)

@@ -17,6 +17,7 @@ type Head struct {
 // when reads return an error. Each read sees an Apply whole or not at all.
 //
 // Errors wrap state.ErrDamaged if the store must be destroyed, and state.ErrNoSpace if the disk is full.
+// A store is too large to be checked in full after a crash, so a damaged block shows only when it is read.
 type Store interface {
 	// Head returns the head of the last Apply.
 	Head() Head

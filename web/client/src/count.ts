@@ -8,6 +8,9 @@ export type Held = { others: number | undefined; until: number }
 /**
  * A total does not say whether it includes the viewer's last clicks. So after a click, a Count holds on to the likes
  * of the others, and adds the viewer's own. It lets go once a total must include the click.
+ *
+ * Always adding one would show the like twice, and freezing the number would hide the likes of others. If a click takes
+ * the number from 10 to 11, a total of 10 or 11 shows as 11, and a total of 15 as 15.
  */
 export class Count {
   #total: number | undefined
