@@ -12,7 +12,8 @@
 // offset that the partition had when the feed started. After that, it passes on each change
 // at once. If one read has several changes of a video, the feed leaves out the outdated
 // ones. It passes on the newest running counts, every recent final count (see
-// [Feed.Recent]), and the newest of the older final counts for each window length.
+// [Feed.Recent]), and the newest of the older final counts for each window length. After an outage, a processor
+// publishes several windows at once, and clients need them all.
 //
 // # Memory
 //

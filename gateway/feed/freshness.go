@@ -88,6 +88,9 @@ func (s *sample) atRest() bool {
 // itself. Offsets alone do not always reveal a stopped processor: while no likes arrive, such a processor has
 // no lag. So if the gateway can see the repartition topic, and the topic has not grown, the processors' groups
 // must have members, and no watermark may be overdue.
+//
+// DescribeGroups alone would not do, because it also lists members that hang. The contents of watermarks and positions
+// are internal, and they lag. Confirming one stage after the other would take twice as long.
 type freshness struct {
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample

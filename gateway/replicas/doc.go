@@ -13,4 +13,8 @@
 //
 // Callers need not care about the names and addresses of other gateways, nor about the connections
 // to them. The package does not interpret what it forwards.
+//
+// Demanding a sticky balancer would fail with TCP balancers, which know only addresses. A signed address in the
+// session id would need another secret, and sessions in a shared store would cost a write per poll. Offering only
+// WebSocket would shut out clients that begin with polling.
 package replicas

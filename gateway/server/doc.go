@@ -70,4 +70,10 @@
 // The acknowledgement of the event get_feed_state has the same payload as
 // feed_state. A client can send get_feed_state every few seconds to detect a dead
 // connection. Socket.IO itself needs more than a minute to detect one.
+//
+// # Locks
+//
+// Locks are taken in this order: a shard of the feed's table, a socket in socketio, a session in engineio, the
+// session's wire. A namespace's lock is always held alone. The streams of totals take their lock "sending" before a
+// shard, and "mu" after it.
 package server

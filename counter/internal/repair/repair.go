@@ -104,6 +104,9 @@ func look(ctx context.Context, c *cluster.Cluster) (t *viewers.Topics, recorded 
 
 // Record moves the likes of an earlier release's pairs from the other likes to the viewers' shares, unless that is
 // done. It changes no total, and can be repeated after any failure.
+//
+// It first makes VIEWER's sums name their kind, then moves one like for each pair, and notes last in COUNT's positions
+// that the shares are recorded. A run that is killed thus leaves no note, and the next one changes no total either.
 func Record(ctx context.Context, c *cluster.Cluster) error {
 	t, recorded, err := look(ctx, c)
 	if err != nil || recorded {

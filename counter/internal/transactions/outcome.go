@@ -140,6 +140,7 @@ const commitMarker = "\x00\x00\x00\x01"
 
 // verdict returns the outcome, and false if another partition should be asked. If the partition is the task's own and
 // never got a record of the transaction, the task's position does not depend on it.
+// That counts as an abort only if no offset is missing, since compaction also removes committed positions.
 func (w *witness) verdict(own bool) (Outcome, bool) {
 	if own && !w.wrote && w.whole {
 		return Aborted, true

@@ -362,6 +362,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		finals += len(p.Finals)
 		values += len(p.Values)
 	}
+	// The epoch is the one that the producer knows: reading the position back would cost a request per publication.
 	c.batch.SetHead(state.Head{Position: chunk.Position, HasPosition: true, Changelog: c.last.Offset + 1,
 		Epoch: c.last.LeaderEpoch})
 	if err := c.store.Apply(&c.batch); err != nil {

@@ -61,6 +61,8 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 	return true, nil
 }
 
+// reusesEpochs looks for two signs of a copy. One is that the new barrier has no later epoch than the store's last
+// changelog record. The other is that an offset which the task has counted now holds a record newer than the store.
 func (t *Task) reusesEpochs(ctx context.Context, barrier *kgo.Record, epoch int32, inputs []Input) (bool, error) {
 	changelog := health.TopicPartition{Topic: barrier.Topic, Partition: barrier.Partition}
 	stored, err := t.recordAt(ctx, changelog, barrier.Offset) // the producer knows only a lower bound of its epoch
