@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/bench/internal/chart"
 	"distributed-counter/bench/internal/rig"
 )
 
@@ -27,17 +28,20 @@ func main() {
 	flag.IntVar(&b.rounds, "rounds", 5, "how often the installations take turns; the median round is shown")
 	flag.IntVar(&b.rate, "rate", 500, "page views per second")
 	flag.StringVar(&b.profile, "profile", "", "a folder for CPU profiles, which are taken in a round of their own")
+	flag.StringVar(&b.picture, "chart", "", "a file for a chart of the CPU times, as SVG")
 	b.Main("bench site", b.run)
 }
 
 // bench holds the command's flags, and the installations.
 type bench struct {
 	*rig.Rig
-	programs, peer, who, work, profile string
-	settle, quiet, span                time.Duration
-	rounds, rate                       int
+	programs, peer, who, work string
+	profile, picture          string
+	settle, quiet, span       time.Duration
+	rounds, rate              int
 
 	sites []*site
+	chart chart.Chart
 }
 
 func (b *bench) run(ctx context.Context) (err error) {
@@ -70,5 +74,5 @@ func (b *bench) run(ctx context.Context) (err error) {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return nil
+	return b.chart.Save(b.picture)
 }

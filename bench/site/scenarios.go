@@ -87,6 +87,7 @@ func (b *bench) together(l load) scenario {
 		for _, bill := range bills {
 			bill.printByTime(name)
 		}
+		b.draw(name, bills, func(x bill) float64 { return 100 * x.sum.cpu / x.took.Seconds() })
 		return nil
 	}
 }
@@ -107,10 +108,13 @@ func (b *bench) inTurn(l load) scenario {
 				bills[i] = append(bills[i], bill)
 			}
 		}
-		for _, rounds := range bills {
+		medians := make([]bill, len(bills))
+		for i, rounds := range bills {
 			slices.SortFunc(rounds, func(x, y bill) int { return cmp.Compare(x.cpuEach(), y.cpuEach()) })
-			rounds[len(rounds)/2].printByRequest(name)
+			medians[i] = rounds[len(rounds)/2]
+			medians[i].printByRequest(name)
 		}
+		b.draw(name, medians, func(x bill) float64 { return 1e6 * x.cpuEach() })
 		return b.takeProfiles(ctx, name, l)
 	}
 }

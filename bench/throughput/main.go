@@ -129,10 +129,7 @@ func measureAll(ctx context.Context, o options) error {
 		}
 		standings = append(standings, s)
 	}
-	if o.chart == "" {
-		return nil
-	}
-	return os.WriteFile(o.chart, []byte(chart(standings)), 0o644) //nolint:gosec // a picture for everyone to read
+	return draw(standings).Save(o.chart)
 }
 
 // measureWorkload lets the contestants take turns, and prints each run, the medians and their ratios.

@@ -1,10 +1,11 @@
 package main
 
 import (
-	"encoding/xml"
 	"slices"
 	"testing"
 	"time"
+
+	"distributed-counter/bench/internal/chart"
 )
 
 func TestSteady(t *testing.T) {
@@ -62,20 +63,8 @@ func TestFirstFifthIsTheBeginningOfTheWorkload(t *testing.T) {
 }
 
 func TestChartHasABarForEachCounter(t *testing.T) {
-	var svg struct {
-		Texts []string `xml:"text"`
-		Rects []struct {
-			Width int `xml:"width,attr"`
-		} `xml:"rect"`
-	}
-	if err := xml.Unmarshal([]byte(chart([]standing{example})), &svg); err != nil {
-		t.Fatal(err)
-	}
-	want := []string{"zipf: thousand likes a second", "this counter", "500", "Hazelcast Jet", "125"}
-	if !slices.Equal(svg.Texts, want) {
-		t.Errorf("got the texts %q, want %q", svg.Texts, want)
-	}
-	if bars := svg.Rects[1:]; len(bars) != 2 || bars[0].Width != longestBar || bars[1].Width != longestBar/4 {
-		t.Errorf("got the bars %v, want a full one and a quarter", bars)
+	want := []chart.Bar{{Label: "this counter", Ours: true, Value: 500}, {Label: "Hazelcast Jet", Value: 125}}
+	if got := draw([]standing{example}); len(got) != 1 || !slices.Equal(got[0].Bars, want) {
+		t.Errorf("got %v, want one panel with %v", got, want)
 	}
 }
