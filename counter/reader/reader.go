@@ -154,7 +154,7 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 	if !errors.As(err, &answer) && r.cl != nil && ctx.Err() == nil {
 		batch, findErr := unreadable.Find(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
 		if batch != nil {
-			skipped := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: r.next, To: batch.End}
+			skipped := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: batch.First, To: batch.End}
 			r.jump(batch.End)
 			return &UnreadableError{skipped, err, !batch.Intact}
 		}

@@ -2,10 +2,12 @@ package unreadable_test
 
 import (
 	"encoding/binary"
+	"errors"
 	"testing"
 	"testing/synctest"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafkatest"
@@ -68,6 +70,27 @@ func TestFindSkipsNoIntactBatch(t *testing.T) {
 					t.Errorf("got %+v, %v; want a damaged batch that ends at %d", got, err, tt.end)
 				}
 			})
+		})
+	}
+}
+
+// A reader cannot tell that its client has passed aborted records. Committed ones must never be skipped.
+func TestFindLooksPastAbortedRecords(t *testing.T) {
+	for _, end := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit} {
+		synctest.Test(t, func(t *testing.T) {
+			cluster := kafkatest.StartInMemory(t, kfake.SeedTopics(1, "counts"))
+			writer, cl := cluster.Client(kgo.TransactionalID("a")), cluster.Client(kgo.MaxDecompressBatchBytes(1<<10))
+			write := func(cl *kgo.Client, bytes int) error {
+				return cl.ProduceSync(t.Context(), &kgo.Record{Topic: "counts", Value: make([]byte, bytes)}).FirstErr()
+			}
+			if err := errors.Join(writer.BeginTransaction(), write(writer, 1), write(writer, 1),
+				write(cluster.Client(), 1<<16), writer.EndTransaction(t.Context(), end)); err != nil {
+				t.Fatal(err)
+			}
+			got, err := unreadable.Find(t.Context(), cl, "counts", 0, 0)
+			if err != nil || (got == nil) != (end == kgo.TryCommit) || got != nil && (got.First != 2 || got.End != 3) {
+				t.Errorf("commit %v: got %+v, %v; want the batch at 2 only after an abort", end, got, err)
+			}
 		})
 	}
 }
