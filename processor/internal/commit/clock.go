@@ -23,6 +23,7 @@ type Clock struct {
 	mu           sync.Mutex // guards the rest
 	ours, theirs time.Time  // what the two clocks showed at about the same instant; zero at first
 	jumped       time.Time  // when the brokers' clock jumped ahead of the accepted time; zero if it has not
+	behind       time.Duration
 }
 
 const (
@@ -45,6 +46,14 @@ func (c *Clock) At(t time.Time) (earliest, latest time.Time, known bool) {
 	defer c.mu.Unlock()
 	earliest, latest = c.between(t.Add(c.Wrong))
 	return earliest, latest, !c.ours.IsZero()
+}
+
+// Behind returns how far the times of [Clock.At] may be too early. A broker stamps its record at any moment of a
+// comparison, and the Clock assumes the last.
+func (c *Clock) Behind() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.behind
 }
 
 // between does the work of the method at, for a caller that holds mu.
@@ -104,7 +113,7 @@ func (c *Clock) Learn(stamp, before, after time.Time, jump time.Duration) (skew 
 	least, latest := c.between(after)
 	// The times differ if our clock was set, or this machine slept, since the last comparison.
 	uncertain := latest.Sub(least) > MaxSkew && after.After(c.ours)
-	if !c.ours.IsZero() && stamp.After(latest.Add(jump)) {
+	if !c.ours.IsZero() && stamp.After(latest.Add(c.behind+jump)) {
 		if c.jumped.IsZero() {
 			c.jumped = after
 		}
@@ -114,7 +123,7 @@ func (c *Clock) Learn(stamp, before, after time.Time, jump time.Duration) (skew 
 	}
 	c.jumped = time.Time{}
 	if c.ours.IsZero() || uncertain || stamp.Before(earliest) || stamp.After(latest) {
-		c.ours, c.theirs = after, stamp
+		c.ours, c.theirs, c.behind = after, stamp, after.Sub(before)
 	}
 	return skew
 }

@@ -94,3 +94,17 @@ func withWallClockSet(t *testing.T, at time.Time, step time.Duration) time.Time 
 	}
 	return set
 }
+
+// After a slow commit, the accepted time is too early. The next comparison must correct it at once.
+func TestSlowComparisonIsNoJump(t *testing.T) {
+	var c Clock
+	began := time.Now()
+	c.Learn(began, began, began.Add(30*time.Second), MinJump)
+	now := began.Add(time.Minute)
+	for _, stamp := range []time.Time{now, now.Add(2 * MinJump)} { // the second one is a jump
+		c.Learn(stamp, now, now, MinJump)
+		if got, _, _ := c.At(now); !got.Equal(now) {
+			t.Errorf("after a stamp that is %v ahead, the accepted time is off by %v", stamp.Sub(now), got.Sub(now))
+		}
+	}
+}

@@ -160,7 +160,7 @@ func (r *partitionRun) add() {
 	_, now, known := r.Clock.At(time.Now())
 	ms, most, n := now.UnixMilli(), int64(math.MaxInt64), 0
 	if known {
-		most = now.Add(r.MaxJump()).UnixMilli()
+		most = now.Add(r.Clock.Behind() + r.MaxJump()).UnixMilli()
 	}
 	epoch := r.combiner.Position().Epoch
 	for len(r.rest) > 0 && !r.full() {
