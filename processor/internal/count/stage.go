@@ -87,7 +87,6 @@ type stage struct {
 func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
 		Name: "count", ConsumerGroup: e.Group + "-count", Topic: e.Topics.Repartition, Positions: e.Topics.Changelog,
-		OnDisk: true,
 	}
 	return &stage{Info: info, Env: e, Options: o, scrubTurn: make(chan struct{}, 1)}
 }

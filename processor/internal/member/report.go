@@ -203,7 +203,7 @@ func rejoins(err error) bool {
 
 // checkSpace tells the group whether the stage's disk is full, so that other processors take the partitions over.
 func (m *member) checkSpace() {
-	if full := m.info.OnDisk && m.env.DiskFull(); m.group.SetUnable(full) && full {
+	if full := m.stage.DiskFull(); m.group.SetUnable(full) && full {
 		m.env.Log.Info("the disk is full: processors with space take over the counts; if there is none, counting waits")
 	}
 }

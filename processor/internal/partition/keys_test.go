@@ -205,14 +205,8 @@ func TestNoRoomForKeys(t *testing.T) {
 func TestKeysOnDisk(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		s, dir := pipelinetest.NewStorage(t), t.TempDir()
-		var free atomic.Uint64
-		guard, err := disk.New(disk.Config{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
-			Log: slog.New(slog.DiscardHandler), Free: func(string) (uint64, error) { return free.Load(), nil }})
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.Cfg.Keys.Most, s.Cfg.Keys.Disk = 2, disk.Keys(dir, guard)
+		s := pipelinetest.NewStorage(t)
+		free := fillKeyDisk(t, s)
 		s.Start()
 		s.ManyKeys()
 		time.Sleep(15 * time.Second)
@@ -228,4 +222,32 @@ func TestKeysOnDisk(t *testing.T) {
 		time.Sleep(time.Minute)
 		s.Want("cat", 4000)
 	})
+}
+
+func TestKeysOnAFullDiskMoveToAnotherProcessor(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		p := &pipelinetest.Pair{Storage: pipelinetest.NewStorage(t)}
+		p.Cfg.Standbys = 1
+		p.Begin(0)
+		fillKeyDisk(t, p.Storage)
+		p.Begin(1) // it leads the partition that gets the likes
+		p.ManyKeys()
+		time.Sleep(time.Minute)
+		p.WantLine("the disk is full", 1)
+		p.Want("cat", 4000)
+	})
+}
+
+// fillKeyDisk gives the next processor little memory for keys, and a full disk. It returns the disk's free bytes.
+func fillKeyDisk(t *testing.T, s *pipelinetest.Storage) *atomic.Uint64 {
+	t.Helper()
+	dir, free := t.TempDir(), new(atomic.Uint64)
+	guard, err := disk.New(disk.Config{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
+		Log: slog.New(slog.DiscardHandler), Free: func(string) (uint64, error) { return free.Load(), nil }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Cfg.Keys.Most, s.Cfg.Keys.Disk = 2, disk.Keys(dir, guard)
+	return free
 }

@@ -25,7 +25,7 @@ import (
 )
 
 // Stage is a kind of work that a consumer group spreads over the processors, one task for each partition.
-// A stage embeds [Info], which has a default for every method but NewWork. Several goroutines call the methods.
+// A stage embeds [Info] and [Env], which have a default for every method but NewWork. Several goroutines call them.
 type Stage interface {
 	Describe() *Info
 	// CheckCluster may forbid creating the missing topics. It gets the topics as the brokers list them.
@@ -38,6 +38,8 @@ type Stage interface {
 	NewWork(*Task) Work
 	// Kept returns the partitions whose state is on this processor's disk. It must not wait.
 	Kept() []int32
+	// DiskFull reports whether the tasks wait for space, so that other processors should take them over.
+	DiskFull() bool
 	// Hidden returns why readers cannot see what the tasks write, or nil.
 	Hidden() *health.HoldUp
 	// Watch does the stage's background work. It returns at the latest when ctx is done.
@@ -70,7 +72,6 @@ type Info struct {
 	Optional      bool   // the other stages count without this one, so a stuck task does not end the process
 	Reads         bool   // the admin server answers reads, so the group's offsets name its address
 	Same          string // notes of the settings that all processors must have alike, for "counter status"
-	OnDisk        bool   // the tasks have stores, so other processors take them over while the disk is full
 	// Readers is nil, unless Start creates readers of the stage's own. They run for as long as Env.Kafka does.
 	Readers *fetch.Cluster
 }
