@@ -23,13 +23,16 @@ func (p *plan) distance(r random) {
 	}
 }
 
-// farStart returns how much longer a start may take if the broker is far away. The first
-// start of a processor waits for some 130 responses, one after the other.
+// start returns how long a start may wait for the network. The first start of a processor waits for some 130
+// responses, one after the other.
+func (p *plan) start() time.Duration { return 180 * p.latency }
+
+// farStart returns how much longer a start may take if the broker is far away.
 func (p *plan) farStart() time.Duration {
 	if p.latency <= nearLatency {
 		return 0
 	}
-	return 180 * p.latency
+	return p.start()
 }
 
 // farRestore returns how much longer the restart of a task may take if the broker is far away.

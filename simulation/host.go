@@ -81,6 +81,9 @@ func (h *host) start() *life {
 	if h.w.mutate != nil {
 		l.wire.mutate = func(f *frame) { h.w.mutate(l, f) }
 	}
+	if !h.w.ownClock {
+		l.wire.clock = skewed{h.w.plan.skew}
+	}
 	if h.w.plan.hostileEvery > 0 {
 		l.wire.spoil = spoilBatches
 	}
@@ -89,9 +92,6 @@ func (h *host) start() *life {
 	cfg.ClockWrong = h.clockWrong
 	// The Kafka client's metrics are disabled, because they would take a tenth of a run's time.
 	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial), kgo.DisableClientMetrics()}
-	if !h.w.ownClock {
-		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
-	}
 	cfg.Stores = stores{l}
 	if h.pairs == nil {
 		h.pairs = pipeline.NewMemoryPairStores()

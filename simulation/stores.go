@@ -23,7 +23,7 @@ func (w *world) compareStores() {
 	w.newHosts(1)
 	fresh := w.hosts[len(w.hosts)-1]
 	fresh.start()
-	time.Sleep(12*time.Second + w.plan.farStart()) // let it join the groups of both stages and restore its stores
+	time.Sleep(12*time.Second + w.plan.start()) // let it join the groups of both stages and restore its stores
 	w.readAllPairs()
 	fresh.stop()
 	o := recountRepartition(w.observer.snapshot(), w.topics.Repartition, w.plan.pane)

@@ -24,6 +24,7 @@ type wire struct {
 	net       *kfake.VirtualNetwork
 	mutate    func(f *frame)               // changes requests in flight; for mutation tests
 	spoil     func(response []byte)        // changes responses in flight; may be nil
+	clock     skewed                       // changes the timestamps in responses
 	transfer  func(f *frame) time.Duration // returns how long it takes to send a frame of f's size
 	distance  func() time.Duration         // returns the travel time of bytes (see nearLatency); may be nil
 	throttled atomic.Bool                  // whether responses ask producers to pause
@@ -245,6 +246,7 @@ func (l *link) answer(f *frame) bool {
 	if version, ok := l.produces.LoadAndDelete(corr); ok && l.w.throttled.Load() {
 		throttle(f, version.(int16))
 	}
+	l.w.clock.shift(f.raw)
 	if l.w.spoil != nil {
 		l.w.spoil(f.raw)
 	}
