@@ -170,10 +170,10 @@ func topicKinds() []struct {
 		name    string
 		cleaned bool
 	}{
-		{t.Positions, true}, {t.Repartition, true}, {t.Changelog, true}, {t.Live, true},
+		{t.Positions, true}, {t.Repartition, true}, {t.Changelog, true}, {t.Live, true}, {t.Pairs, true},
 		{"__consumer_offsets", true}, {"__transaction_state", true},
 		{t.Ingestion, false}, {t.Dead, false}, {t.Finals[0], false}, {t.Finals[1], false}, {t.Finals[2], false},
-		{t.Intents, false}, {t.Pairs, false}, // the pairs are compacted, but keep their tombstones for a week
+		{t.Intents, false},
 	}
 }
 

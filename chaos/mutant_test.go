@@ -149,7 +149,7 @@ func TestMutationsFit(t *testing.T) {
 	if testing.Short() {
 		t.Skip("too slow for -short")
 	}
-	for _, m := range mutations() {
+	for _, m := range append(mutations(), soakSources...) {
 		cmd := exec.Command("go", "build", "-overlay", overlay(t, m.apply(t)), "./"+filepath.Dir(m.file))
 		cmd.Dir = root(t)
 		if out, err := cmd.CombinedOutput(); err != nil {

@@ -88,8 +88,7 @@ func (w *world) scrape(admin string) map[string]float64 {
 	return all
 }
 
-// topicBytes returns the size of each topic on disk as Kafka reports it, and
-// the total size of the topics that must not grow forever.
+// topicBytes returns the size of each topic on disk as Kafka reports it.
 func (w *world) topicBytes() (all []reading) {
 	w.Helper()
 	dirs, err := w.admin.DescribeAllLogDirs(w.Context(), nil)
@@ -104,14 +103,14 @@ func (w *world) topicBytes() (all []reading) {
 			}
 		}
 	}
-	sum := int64(0)
 	for _, t := range topicKinds() {
-		all = append(all, reading{"topic " + t.name + " MB", unjudged, mega(sizes[t.name])})
+		r := reading{"topic " + t.name + " MB", unjudged, mega(sizes[t.name])}
 		if t.cleaned {
-			sum += sizes[t.name]
+			r.kind = disk
 		}
+		all = append(all, r)
 	}
-	return append(all, reading{"topics that are cleaned MB", disk, mega(sum)})
+	return all
 }
 
 // folderBytes returns the size of all files below a folder. It tolerates files that

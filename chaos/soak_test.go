@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -10,8 +11,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-
-	"distributed-counter/chaos/judge"
 )
 
 // The load that a soak test sends.
@@ -27,11 +26,22 @@ const (
 // test runs for an hour, that is the first ten minutes.
 const settling = 1.0 / 6
 
-// soakSegment is the segment size that the soak test sets for the topics that Kafka cleans
-// (see [world.shortenSegments]). Kafka does not clean the newest segment. With segments of
-// 64 or 100 MiB, a soak of an hour would end before the first segment was cleaned, and would
-// show nothing about the disk.
-const soakSegment = 4 << 20
+// Much of what is bounded reaches its bound only after hours or days, and until then it looks like a leak. So the
+// soak lowers these bounds: soakTopics, soakStores and soakSources. What still grows has no bound.
+
+// soakTopics are settings for the topics that are cleaned. Kafka cleans only closed segments.
+var soakTopics = map[string]time.Duration{
+	"segment.ms": 30 * time.Second, "min.compaction.lag.ms": time.Minute, "delete.retention.ms": time.Minute,
+	"max.compaction.lag.ms": 2 * time.Minute,
+}
+
+// soakSources lower the bounds that have no setting.
+var soakSources = []mutation{
+	{name: "sums are kept for two minutes", file: "processor/internal/count/stage.go",
+		from: "keepSums = time.Hour", to: "keepSums = 2 * time.Minute"},
+	{name: "the stores of pairs have 4 MiB", file: "processor/setup/config.go",
+		from: "Memory: memory.pairs,", to: "Memory: 4 << 20,"},
+}
 
 // soakStores gives RocksDB little memory, so that its memory use levels off early in a
 // soak. With larger settings, memory use would seem to grow throughout an hour's test. A cache of
@@ -46,17 +56,21 @@ func TestSoak(t *testing.T) {
 		t.Skip("this test needs a duration in the flag -soak; run it with make soak DURATION=1h")
 	}
 	s := shortSetup(testSeed(t))
-	// Use the default settings, except for the pane length and the settings in soakStores. The machine
+	// Use the default settings, except for the pane length and the lower bounds above. The machine
 	// may be busy, so the judge tolerates a generous extra delay (s.slack) of final counts.
 	s.grace, s.deadline, s.slack = 5*time.Second, 4*time.Second, 10*time.Second
 	s.rate, s.videos, s.zipf, s.viewers = soakRate, soakVideos, soakZipf, soakViewers
 	s.judgeWithin, s.host, s.unobserved = 10*time.Minute, true, true
-	s.store, s.bin = soakStores, programs(t, nil)
+	sources := make(map[string]string)
+	for _, m := range soakSources {
+		maps.Copy(sources, m.apply(t))
+	}
+	s.store, s.bin = soakStores, programs(t, sources)
 	w := newWorld(t, s)
 	w.addProcessors(3)
-	w.shortenSegments()
 	w.startLoad()
 	w.calm()
+	w.cleanSooner()
 	h := &history{settled: time.Duration(settling * float64(*soakFor))}
 	defer func() { // log and save the samples even if the test fails midway
 		t.Logf("after %v:\n%s", h.last(), h.table(*soakFor))
@@ -77,21 +91,26 @@ func TestSoak(t *testing.T) {
 	}
 }
 
-// shortenSegments sets the segment size to soakSegment for topics that Kafka cleans,
-// including Kafka's own topics. It leaves out topics that already have smaller
-// segments, or that close their segments sooner.
-func (w *world) shortenSegments() {
+// cleanSooner gives the settings in soakTopics to the topics that are cleaned, including Kafka's own.
+func (w *world) cleanSooner() {
 	w.Helper()
-	names := judge.DefaultTopics()
-	size := strconv.Itoa(soakSegment)
-	changed, err := w.admin.AlterTopicConfigs(w.Context(), []kadm.AlterConfig{{Op: kadm.SetConfig, Name: "segment.bytes", Value: &size}},
-		names.Repartition, names.Changelog, "__consumer_offsets", "__transaction_state")
+	var settings []kadm.AlterConfig
+	for name, d := range soakTopics {
+		settings = append(settings, kadm.AlterConfig{Name: name, Value: new(strconv.FormatInt(d.Milliseconds(), 10))})
+	}
+	var topics []string
+	for _, t := range topicKinds() {
+		if t.cleaned {
+			topics = append(topics, t.name)
+		}
+	}
+	changed, err := w.admin.AlterTopicConfigs(w.Context(), settings, topics...)
 	if err != nil {
 		w.Fatal(err)
 	}
 	for _, c := range changed {
 		if c.Err != nil {
-			w.Fatalf("set the segment size of %s: %v %s", c.Name, c.Err, c.ErrMessage)
+			w.Fatalf("change the settings of %s: %v %s", c.Name, c.Err, c.ErrMessage)
 		}
 	}
 }
