@@ -15,6 +15,7 @@ case ${0##*/} in
   connect-mirror-maker.sh) profile=mirror version=4.1.1 jars=$root/dist/kafka/4.1.1-mirror ;; # works with newer brokers
   kafka-configs.sh) class=ConfigCommand ;;
   kafka-consumer-groups.sh) class=consumer.group.ConsumerGroupCommand ;;
+  kafka-delete-records.sh) class=DeleteRecordsCommand ;;
   kafka-features.sh) class=FeatureCommand ;;
   kafka-leader-election.sh) class=LeaderElectionCommand ;;
   kafka-reassign-partitions.sh) class=reassign.ReassignPartitionsCommand ;;
