@@ -93,6 +93,9 @@ func run(ctx context.Context, o options) (err error) {
 	if err := o.check(events); err != nil {
 		return err
 	}
+	if err := program.CheckEmpty(ctx, o.Admin); err != nil { // the counts of other videos would look like silence
+		return err
+	}
 	run, err := o.Begin(fmt.Sprint("COUNTER_REPLICATION=", len(o.Brokers())))
 	if err != nil {
 		return err
