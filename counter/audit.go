@@ -37,8 +37,8 @@ the boundaries of the longest windows. Records that Kafka's retention has delete
 are not audited. The first line of the result shows the period that was audited.
 
 With --viewers, the audit checks instead that the total of each video equals its
-pairs plus its anonymous likes. It sorts in temporary files in TMPDIR. If imported
-totals or expired likes can explain a difference, the video is listed as undecided.
+pairs plus its anonymous likes. It sorts in temporary files in TMPDIR. Until the
+viewers' shares are recorded, a video whose total differs is listed as undecided.
 
 The exit status is 1 if anything is not exact, such as a lost like or a wrong total.`,
 		Example: "  counter audit --since 2h\n  counter audit --viewers\n  counter audit --output json | jq .findings",
