@@ -74,8 +74,7 @@ func (p *producer) newClient() (*kgo.Client, error) {
 // the like's batch, which leaves a gap in the sequence numbers. Kafka may then refuse the later requests
 // (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
 //
-// With one request at a time, batches are also fuller, so a fast broker stores more likes per
-// second: see docs/performance.md.
+// With one request at a time, batches are also fuller, so a fast broker stores more likes per second.
 func oneInFlight() *kversion.Versions {
 	const produce, version = 0, 3 // the API key of Produce, and its oldest version that Kafka 4 accepts
 	v := kversion.Stable()

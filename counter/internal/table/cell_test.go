@@ -83,3 +83,20 @@ func TestID(t *testing.T) {
 		}
 	}
 }
+
+// A few UUIDs in a million have no letter but e. Whoever loads an export into a database would miss just those.
+func TestUUIDsAreWrittenAsTheyAre(t *testing.T) {
+	const id = "543e7460-7968-8025-3549-760311654037"
+	var out strings.Builder
+	w, err := table.Create("-", &out, "csv", "video")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.ID([]byte(id))
+	if err := w.EndRow(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.Finish(time.Now()); err != nil || out.String() != "video\n"+id+"\n" {
+		t.Errorf("got %q, %v", &out, err)
+	}
+}

@@ -199,6 +199,7 @@ const (
 
 var (
 	truth        = regexp.MustCompile(`^(?i) *(true|false|wahr|falsch|vrai|faux|verdadero|falso) *$`)
+	uuid         = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
 	numberOrDate = regexp.MustCompile(`^(?i)(` + numeral + `|[\d.][et]|[ap]m|` + months + `|` + days + `)+$`)
 )
 
@@ -213,7 +214,7 @@ func converted(id []byte) bool {
 	case len(trim(id)) == 0:
 		return true
 	case bytes.ContainsFunc(id, unicode.IsDigit):
-		return id[0] != '/' && numberOrDate.Match(id)
+		return id[0] != '/' && numberOrDate.Match(id) && !uuid.Match(id)
 	}
 	return truth.Match(id)
 }
