@@ -29,7 +29,8 @@ def resolved(file, **shell):
         command, folder = ["docker", "compose", "--profile", "*", "--file", file, "config"], ROOT
     else:
         command, folder = ["go", "run", LOADER, pathlib.Path(file).name], (ROOT / file).parent
-    env = {name: value for name, value in os.environ.items() if not name.startswith(("KAFKA_BROKER", "COUNTER_"))} | shell
+    ours = ("KAFKA_BROKER", "COUNTER_", "API_PORT")
+    env = {name: value for name, value in os.environ.items() if not name.startswith(ours)} | shell
     return yaml.safe_load(subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE, check=True).stdout)
 
 

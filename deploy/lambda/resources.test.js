@@ -243,7 +243,8 @@ test('IAM without a cluster is refused', () => refused(/mskCluster is ""/, () =>
 
 test('a function without brokers is refused', () => refused(/without brokers: --param kafkaBrokers=/, () => serverless()));
 
-test('a bootstrap that Lambda could not execute is refused', () => {
+test('a bootstrap that Lambda could not execute is refused', (t) => {
+  t.after(() => build(arm64));
   build(x86_64);
   assert.deepEqual(packaged('architecture=x86_64').VideosLambdaFunction.Properties.Architectures, ['x86_64']);
   refused(/for arm64: dist\/videos.zip has a bootstrap for x86_64: make build-lambda ARCH=arm64/, () => packaged());
