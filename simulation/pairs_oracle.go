@@ -72,7 +72,7 @@ func (o *pairOracle) advance(next int64) {
 
 func (o *pairOracle) apply(r *seen) {
 	who, op, video := string(r.Key), r.Value[0], string(r.Value[1:])
-	if isStrangers(r) {
+	if isStrangers(r) || op == '?' { // a malformed intent overtakes nothing
 		return
 	}
 	if who != "" && int32(likes.Partition(r.Key, o.plan.viewerPartitions)) != o.partition {

@@ -131,8 +131,8 @@ func (j *judge) shares() {
 	}
 	for _, r := range j.w.restored {
 		others := j.otherLikes(r.from, r.to)
-		if r.books[doomed] == (account{}) {
-			delete(others, doomed) // a backup leaves out a closed video
+		if a := r.books[doomed]; a.total == a.share {
+			delete(others, doomed) // a backup leaves out the other likes of a video that any partition has closed
 		}
 		for v := range union(r.books, others) {
 			if a := r.books[v]; a.share != a.pairs || !others[v].has(a.total-a.share) {
