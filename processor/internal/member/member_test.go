@@ -16,6 +16,8 @@ import (
 // idleStage is a stage whose tasks do nothing.
 type idleStage struct{ task.Info }
 
+func (*idleStage) DiskFull() bool { return false }
+
 func (s *idleStage) NewWork(*task.Task) task.Work { return s }
 func (*idleStage) Inherit(task.Work)              {}
 func (*idleStage) Started()                       {}

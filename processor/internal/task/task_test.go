@@ -22,6 +22,7 @@ type scripted struct {
 }
 
 func (s *scripted) NewWork(*Task) Work { return s }
+func (s *scripted) DiskFull() bool     { return false }
 func (s *scripted) Inherit(Work)       {}
 func (s *scripted) Started()           { s.calls = append(s.calls, "started") }
 func (s *scripted) Promoted()          { s.calls = append(s.calls, "promoted") }
