@@ -36,7 +36,13 @@ func (p *plan) farStart() time.Duration {
 }
 
 // farRestore returns how much longer the restart of a task may take if the broker is far away.
-func (p *plan) farRestore() time.Duration { return p.farStart() / 4 }
+func (p *plan) farRestore() time.Duration {
+	d := p.farStart() / 4
+	if d > 0 && p.hostileEvery > 0 { // each unreadable batch costs a request, also when keys are read again
+		d += time.Duration(int(p.chaos/p.hostileEvery)) * p.latency
+	}
+	return d
+}
 
 // cable is a connection whose incoming bytes are delayed. They stay in order.
 type cable struct {
