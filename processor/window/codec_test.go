@@ -259,7 +259,11 @@ func FuzzParseBatch(f *testing.F) {
 			t.Errorf("ParseBatch accepted %d likes and %d unlikes in %+v; want an error for a number out of range",
 				sum, unlikes, b)
 		}
-		c := window.NewCounter(window.Position{Identity: window.Identity{Pane: b.Pane, From: b.Topic}, Published: never, At: window.Progress{Frontier: never}})
+		// A counter folds only the batch that continues its chain.
+		at := window.Progress{Frontier: never, Ingestion: make([]window.IngestionProgress, b.IngestionPartitions)}
+		at.Ingestion[b.IngestionPartition].Next = b.From
+		identity := window.Identity{Pane: b.Pane, From: b.Topic}
+		c := window.NewCounter(window.Position{Identity: identity, Published: never, At: at})
 		sum, unlikes = inWindows.Likes, inWindows.Unlikes
 		if folded, err := c.Fold(0, value); err != nil || folded.Likes != sum || folded.Unlikes != unlikes {
 			t.Errorf("folded %+v, %v; want %d likes, %d unlikes", folded, err, sum, unlikes)
