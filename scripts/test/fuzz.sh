@@ -18,13 +18,22 @@ targets() {
   find "$1" -maxdepth 1 -name '*_test.go' -exec sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*testing\.F).*/\1/p' {} +
 }
 
+# fuzz TARGET FOLDER fails if the target does. Go sometimes reports the end of -fuzztime as a failure. That line,
+# unlike a message of the target, names no file.
+fuzz() {
+  # By default, Go may spend a minute on shortening each new input, and tries no others meanwhile.
+  go test -tags synctests -run '^$' -fuzz "^$1\$" -fuzztime "$time" -fuzzminimizetime 100x "$2" \
+    >"$log" 2>&1 </dev/null && return
+  grep -qx '    context deadline exceeded' "$log" && ! grep -q 'Failing input' "$log"
+}
+
 folders=$(go list -f '{{.Dir}}' "$@")
 passed=0 failed=()
 while IFS= read -r folder; do
   for target in $(targets "$folder"); do
     name="${folder#"$PWD"/}: $target"
     say "fuzzing $name for $time"
-    if go test -tags synctests -run '^$' -fuzz "^$target\$" -fuzztime "$time" "$folder" >"$log" 2>&1 </dev/null; then
+    if fuzz "$target" "$folder"; then
       grep '^fuzz: elapsed' "$log" | tail -n 1 || cat "$log"
       passed=$((passed + 1))
     else

@@ -50,4 +50,15 @@ GO
     '*go test fuzz v1*1 passed, 1 failed*p: FuzzBad?refused'
 }
 
+test_the_end_of_the_time_for_fuzzing_is_no_failure() {
+  machine deadline
+  echo 'func FuzzAny(f *testing.F) {}' >"$dir/p_test.go"
+  rm -f "$dir/bin/go"
+  printf '#!/bin/sh\n[ "$1" != list ] || exec pwd\necho "    $FAILURE"\nexit 1\n' >"$dir/bin/go"
+  chmod +x "$dir/bin/go"
+  fuzz() { FAILURE=$1 PATH=$dir/bin:$PATH "$dir/scripts/test/fuzz.sh" 1s . 2>&1 || say refused; }
+  want "Go's deadline" "$(fuzz 'context deadline exceeded')" '*1 passed, 0 failed'
+  want "the target's deadline" "$(fuzz 'p_test.go:1: context deadline exceeded')" '*0 passed, 1 failed*refused'
+}
+
 run_tests
