@@ -27,7 +27,7 @@ const (
 const settling = 1.0 / 6
 
 // Much of what is bounded reaches its bound only after hours or days, and until then it looks like a leak. So the
-// soak lowers these bounds: soakTopics, soakStores and soakSources. What still grows has no bound.
+// soak lowers these bounds: soakTopics, soakSources, soakStores and soakKeys. What still grows has no bound.
 
 // soakTopics are settings for the topics that are cleaned. Kafka cleans only closed segments.
 var soakTopics = map[string]time.Duration{
@@ -48,6 +48,10 @@ var soakSources = []mutation{
 // 64 MiB would never get full, and write buffers of 8 MiB would be flushed only three times.
 var soakStores = []string{"COUNTER_STORE_CACHE_MIB=4", "COUNTER_STORE_WRITE_BUFFER_MIB=1"}
 
+// soakKeys shortens the time for which idempotency keys are remembered. Their tables are swept once in that time, so
+// they take twice as long to reach their size.
+const soakKeys = "COUNTER_DEDUPE_WINDOW=3m"
+
 // TestSoak runs without any fault for the duration given by the flag -soak, and looks for
 // growth of memory, goroutines, open files and disk. [history.flat] defines
 // what counts as growth. The judge checks the counts and the pairs, as it does in TestKafka.
@@ -65,7 +69,7 @@ func TestSoak(t *testing.T) {
 	for _, m := range soakSources {
 		maps.Copy(sources, m.apply(t))
 	}
-	s.store, s.bin = soakStores, programs(t, sources)
+	s.store, s.bin = append([]string{soakKeys}, soakStores...), programs(t, sources)
 	w := newWorld(t, s)
 	w.addProcessors(3)
 	w.startLoad()
@@ -86,7 +90,7 @@ func TestSoak(t *testing.T) {
 	}
 	w.mustBeExact()
 	w.mustMatchPairs()
-	if *soakFor < time.Hour { // idempotency keys alone grow for ten minutes
+	if *soakFor < time.Hour { // the bounds take ten minutes to reach
 		t.Log("growth fails only a soak of an hour or more: in this one, it may be the filling of bounded memory")
 		return
 	}
