@@ -1,5 +1,4 @@
-// Package docs_test checks that the manual's links lead somewhere, and that its alerts work.
-package docs_test
+package manual_test
 
 import (
 	"io/fs"
@@ -14,7 +13,7 @@ import (
 	"testing/fstest"
 )
 
-const root = ".."
+const root = "../.."
 
 var (
 	fenced   = regexp.MustCompile("(?ms)^[ \t]*```.*?^[ \t]*```")
@@ -68,7 +67,7 @@ func brokenLinks(t *testing.T, files fs.FS) (broken []string) {
 			return err
 		case entry.IsDir() && slices.Contains(unwritten, entry.Name()):
 			return fs.SkipDir
-		case !entry.Type().IsRegular() || name == "docs/links_test.go":
+		case !entry.Type().IsRegular() || name == "internal/manual/links_test.go":
 			return nil
 		}
 		text, err := fs.ReadFile(files, name)
