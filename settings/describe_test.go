@@ -3,7 +3,6 @@ package settings_test
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,64 +10,6 @@ import (
 
 	"distributed-counter/settings"
 )
-
-var rewrite = flag.Bool("rewrite", false, "rewrite docs/settings.md")
-
-// introduction is the text above the table, with ´ in place of a backtick.
-const introduction = `# Settings
-
-Programs read them from the environment, once, at the start. An empty value counts as not set.
-A value that is not accepted, or an unknown ´COUNTER_…´, stops the start with an error. An ´OTEL_…´ value that is not accepted is ignored, with a warning.
-This page is written by ´go test ./settings -rewrite´.
-
-## Spellings
-
-| kind | examples | note |
-|---|---|---|
-| choice | ´prod´, ´Production´, ´development´, ´AWS_MSK_IAM´ | letter case does not matter |
-| duration | ´250ms´, ´5 s´, ´1min´, ´1h30m´, ´7d´, ´2 weeks´ | ´90´ and ´1M´ are ambiguous, and refused |
-| size | ´512´, ´512MB´, ´512Mi´, ´1.5GiB´ | all prefixes are powers of 1024, so ´512MB´ is 512 MiB |
-| number | ´20000´, ´20,000´, ´20_000´ | |
-
-## config/.env
-
-´make´ and Docker Compose read this file, in Compose's syntax. It is UTF-8; a BOM and CRLF are fine. ´make´ skips a line that it cannot read, and warns with its number; Compose refuses such a line.
-
-    # With make, the environment wins over the file.
-    MODE=prod                       # a comment follows a space
-    COUNTER_KAFKA_USER="a \"b\""    # escapes: \" \\ \$ \n \r \t
-    COUNTER_KAFKA_PASSWORD='pa$s'   # literal, except for \'
-
-A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. ´export NAME=value´, ´NAME = value´ and an indented line apply too, and the last value of a name wins; ´make´ warns of these as well, since [earlier releases read them differently](upgrading.md#from-5a45298a).
-
-## All settings
-
-`
-
-// docs/settings.md lists every setting; "go test ./settings -rewrite" writes it.
-func TestSettingsPageIsUpToDate(t *testing.T) {
-	var table strings.Builder
-	if err := settings.Markdown(&table); err != nil {
-		t.Fatal(err)
-	}
-	want := strings.ReplaceAll(introduction, "´", "`") + table.String()
-	path := filepath.Join("..", "docs", "settings.md")
-	if *rewrite {
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != want {
-		t.Errorf("%s is out of date: run go test ./settings -rewrite", path)
-	}
-}
 
 func TestHelpHasEverySetting(t *testing.T) {
 	var out bytes.Buffer

@@ -29,7 +29,7 @@ const (
 	standalone   = "standalone"
 	nobody       = "none, it is ignored"
 	servers      = "processor, gateway, api"
-	kafkaClients = "api, processor, gateway"
+	kafkaClients = "api, processor, gateway, counter, counter-sql"
 )
 
 // table returns all settings, in the order in which -h prints them.
@@ -110,7 +110,7 @@ func topicRows() []setting {
 			"how processors compress final counts, running counts and the likes of viewers; "+
 				"choose lz4 only if every program that reads these topics can decode it",
 			oneOf(func(s *Settings, v string) { s.Compression = v }, "none", "lz4")),
-		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", kafkaClients, "the ingestion topic; each record stands for one like, or for several likes of the same video; the topic <name>-positions stores how far the processors have read",
+		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", servers, "the ingestion topic; each record stands for one like, or for several likes of the same video; the topic <name>-positions stores how far the processors have read",
 			topic(func(s *Settings) *string { return &s.Topics.Ingestion }, longestSuffixed)),
 		row("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the ingestion topic; before you raise this number for an existing topic, add the partitions with kafka-topics.sh --alter",
 			integer(func(s *Settings) *int { return &s.Partitions.Ingestion }, 1, 1000)),

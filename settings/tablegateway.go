@@ -22,7 +22,7 @@ func gatewayRows() []setting {
 			byteSize(func(s *Settings) *int { return &s.GatewayMaxPayload }, 1024, 16<<20)),
 		row("COUNTER_GATEWAY_HISTORY_MIB", "64", gateway, "the size of the history, which has the final counts of past windows and their sums by hour and day, in memory or in COUNTER_GATEWAY_DIR; when it is full, the oldest counts are dropped, and each length of window keeps a share of its own; 64 MiB hold about 10 hours of minutes, 10 days of hours and 3 months of days for 3,000 videos that get likes every minute; with 0, there is no history",
 			mebibytes(func(s *Settings) *int { return &s.GatewayHistoryMiB }, 0, 64<<10)),
-		row("COUNTER_GATEWAY_DIR", "", gatewayAlone, "the folder for all counts that are not changing at the moment; each gateway needs a folder of its own; without a folder, these counts stay in memory, which takes 350 MB for a million videos; the folder only has copies of what is in Kafka, and can be deleted while the gateway is stopped",
+		row("COUNTER_GATEWAY_DIR", "", gatewayAlone, "the folder for all counts that are not changing at the moment; each gateway needs a folder of its own; without a folder, these counts stay in memory, which takes 350 MB for a million videos; the folder also has the history, and is the only copy of the part that is older than Kafka's retention (see reading.md)",
 			text(func(s *Settings) *string { return &s.GatewayDir }, 4096)),
 		row("COUNTER_GATEWAY_CACHE_MIB", "64", gatewayAlone, "the memory for counts that were recently read from COUNTER_GATEWAY_DIR or written there",
 			mebibytes(func(s *Settings) *int { return &s.GatewayCacheMiB }, 8, 64<<10)),

@@ -10,30 +10,30 @@ import (
 // traceRows returns the settings for tracing. Their names and values follow the OpenTelemetry standard.
 func traceRows() []setting {
 	return []setting{
-		row("OTEL_EXPORTER_OTLP_ENDPOINT", "", kafkaClients, "the OpenTelemetry collector that takes traces, by OTLP over HTTP; without it, no traces are recorded",
+		row("OTEL_EXPORTER_OTLP_ENDPOINT", "", servers, "the OpenTelemetry collector that takes traces, by OTLP over HTTP; without it, no traces are recorded",
 			collector(func(s *Settings) *string { return &s.Traces.Endpoint })),
-		row("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "", kafkaClients, "the whole URL to which traces are sent; it takes precedence over OTEL_EXPORTER_OTLP_ENDPOINT",
+		row("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "", servers, "the whole URL to which traces are sent; it takes precedence over OTEL_EXPORTER_OTLP_ENDPOINT",
 			collectorURL(func(s *Settings) *string { return &s.Traces.URL })),
-		row("OTEL_EXPORTER_OTLP_HEADERS", "", kafkaClients, "headers for the collector, such as an API key; they are never logged",
+		row("OTEL_EXPORTER_OTLP_HEADERS", "", servers, "headers for the collector, such as an API key; they are never logged",
 			headers(func(s *Settings) *map[string]string { return &s.Traces.Headers })).
 			hidden(),
-		row("OTEL_EXPORTER_OTLP_TRACES_HEADERS", "", kafkaClients, "headers that replace those of OTEL_EXPORTER_OTLP_HEADERS",
+		row("OTEL_EXPORTER_OTLP_TRACES_HEADERS", "", servers, "headers that replace those of OTEL_EXPORTER_OTLP_HEADERS",
 			headers(func(s *Settings) *map[string]string { return &s.Traces.Headers })).
 			hidden(),
-		row("OTEL_RESOURCE_ATTRIBUTES", "", kafkaClients, "attributes that describe the process in traces; they may replace host.name and service.instance.id, which is the host's name and the process id, or a Lambda's log stream",
+		row("OTEL_RESOURCE_ATTRIBUTES", "", servers, "attributes that describe the process in traces; they may replace host.name and service.instance.id, which is the host's name and the process id, or a Lambda's log stream",
 			resourceAttributes(func(s *Settings) *map[string]string { return &s.Traces.Resource })),
-		row("OTEL_SERVICE_NAME", "", kafkaClients, "the name of the program in traces",
+		row("OTEL_SERVICE_NAME", "", servers, "the name of the program in traces",
 			text(func(s *Settings) *string { return &s.Traces.Service }, 255)).
 			follows("service.name in OTEL_RESOURCE_ATTRIBUTES, or the name of the program's file, or of the function in AWS", later),
-		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", kafkaClients, "which traces are recorded: all, none, or the share OTEL_TRACES_SAMPLER_ARG; with a parentbased sampler, a client that sends a traceparent header decides whether its own likes are traced. All programs must use the same sampler",
+		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", servers, "which traces are recorded: all, none, or the share OTEL_TRACES_SAMPLER_ARG; with a parentbased sampler, a client that sends a traceparent header decides whether its own likes are traced. All programs must use the same sampler",
 			oneOf(func(s *Settings, v string) { s.Traces.Sampler = v },
 				"always_on", "always_off", "traceidratio", "parentbased_always_on", "parentbased_always_off",
 				"parentbased_traceidratio")),
-		row("OTEL_TRACES_SAMPLER_ARG", "0.01", kafkaClients, "the share of likes whose traces are recorded",
+		row("OTEL_TRACES_SAMPLER_ARG", "0.01", servers, "the share of likes whose traces are recorded",
 			share(func(s *Settings) *float64 { return &s.Traces.Share })),
-		row("OTEL_SDK_DISABLED", "false", kafkaClients, "with true, no traces are recorded",
+		row("OTEL_SDK_DISABLED", "false", servers, "with true, no traces are recorded",
 			boolean(func(s *Settings) *bool { return &s.Traces.Disabled })),
-		row("OTEL_TRACES_EXPORTER", "otlp", kafkaClients, "with none, no traces are recorded",
+		row("OTEL_TRACES_EXPORTER", "otlp", servers, "with none, no traces are recorded",
 			oneOf(func(s *Settings, v string) { s.Traces.Disabled = s.Traces.Disabled || v == "none" },
 				"otlp", "none")),
 	}

@@ -44,7 +44,7 @@ func viewerRows() []setting {
 		row("COUNTER_VIEWER_LIKES_PER_HOUR", "1000", processor,
 			"how many new likes one viewer can give in an hour of the clock; 0 sets no limit",
 			integer(func(s *Settings) *int { return &s.Viewers.PerHour }, 0, 1_000_000)),
-		row("VIEWER_INTENTS_TOPIC_NAME", pairs.DefaultIntents, kafkaClients,
+		row("VIEWER_INTENTS_TOPIC_NAME", pairs.DefaultIntents, servers,
 			"the topic of viewers' requests to like a video, or to like it no more",
 			topic(func(s *Settings) *string { return &s.Viewers.Intents }, longestTopic)),
 		row("VIEWER_INTENTS_TOPIC_PARTITIONS", "", processor,

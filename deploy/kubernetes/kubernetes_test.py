@@ -43,11 +43,11 @@ def rules():
 
 
 def permissions(viewers):
-    """Parses "Permissions" in docs/running.md, with or without the table for viewers.
+    """Parses "Permissions" in docs/permissions.md, with or without the table for viewers.
 
     Returns a set of (kind, name, operation) per program.
     """
-    page = (ROOT / "docs/running.md").read_text()
+    page = (ROOT / "docs/permissions.md").read_text()
     section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
     if not viewers:
         section = section.split("\nWith [viewers]")[0]

@@ -33,7 +33,7 @@ spec:
           readinessProbe: {httpGet: {path: /readyz, port: admin}, timeoutSeconds: 5, periodSeconds: 5}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: data, emptyDir: {}}] # holds only a copy of the counts; a new pod reads them from Kafka
+      volumes: [{name: data, emptyDir: {}}] # a new pod has only the history that Kafka still has
 ---
 apiVersion: v1
 kind: Service

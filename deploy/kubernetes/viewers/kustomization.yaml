@@ -10,7 +10,7 @@ patches:
   - target: {kind: Deployment|StatefulSet, name: processor|gateway}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/envFrom/-, value: {secretRef: {name: viewers}}}
-  # The second table under "Permissions" in docs/running.md. With brokers of your own, these patches find no target.
+  # The second table in docs/permissions.md. With brokers of your own, these patches find no target.
   - target: {kind: KafkaUser, name: api}
     patch: |-
       - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: topic, name: viewer_intents}, operations: [Write]}}

@@ -1,0 +1,159 @@
+package settings_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"distributed-counter/settings"
+)
+
+var rewrite = flag.Bool("rewrite", false, "rewrite docs/settings.md")
+
+const pageFile = "../docs/settings.md"
+
+// introduction is the text above the tables, with ´ in place of a backtick.
+const introduction = `# Settings
+
+This page lists [all settings](#all-settings), by subject. Programs read them from the environment, once, at the start. An empty value counts as not set.
+A value that is not accepted, or an unknown ´COUNTER_…´, stops the start with an error. An ´OTEL_…´ value that is not accepted is ignored, with a warning.
+This page is written by ´go test ./settings -rewrite´.
+
+## Spellings
+
+| kind | examples | note |
+|---|---|---|
+| choice | ´prod´, ´Production´, ´development´, ´AWS_MSK_IAM´ | letter case does not matter |
+| duration | ´250ms´, ´5 s´, ´1min´, ´1h30m´, ´7d´, ´2 weeks´ | ´90´ and ´1M´ are ambiguous, and refused |
+| size | ´512´, ´512MB´, ´512Mi´, ´1.5GiB´ | all prefixes are powers of 1024, so ´512MB´ is 512 MiB |
+| number | ´20000´, ´20,000´, ´20_000´ | |
+
+## config/.env
+
+´make´ and Docker Compose read this file, in Compose's syntax. It is UTF-8; a BOM and CRLF are fine. ´make´ skips a line that it cannot read, and warns with its number; Compose refuses such a line.
+
+    # With make, the environment wins over the file.
+    MODE=prod                       # a comment follows a space
+    COUNTER_KAFKA_USER="a \"b\""    # escapes: \" \\ \$ \n \r \t
+    COUNTER_KAFKA_PASSWORD='pa$s'   # literal, except for \'
+
+A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. ´export NAME=value´, ´NAME = value´ and an indented line apply too, and the last value of a name wins; ´make´ warns of these as well, since [earlier releases read them differently](upgrading-early.md#from-5a45298a).
+
+## All settings
+
+The column "read by" names the programs that a setting is for; ´standalone´ has the API, a processor and a gateway. Run ´counter´ and ´counter-sql´ with the fleet's settings, because they also find the topics by them. ´counter´ takes the group, the numbers of partitions, the times and the settings of viewers and tokens from them too.
+
+`
+
+// subject is a section of the page.
+type subject struct {
+	title string
+	names string // regular expressions for whole names, with spaces between them
+}
+
+// subjects are the sections of the page. Each setting belongs to exactly one. They are apart from the table of
+// settings, because the table's order decides which defaults can depend on which.
+var subjects = []subject{
+	{"Mode, logs and health", "MODE LOG_LEVEL COUNTER_(LOG_FORMAT|ADMIN_ADDR|DRAIN|DEV_INTERVAL)"},
+	{"Connecting to Kafka", "KAFKA_BROKERS COUNTER_LOCALHOST_BROKERS COUNTER_KAFKA_.*"},
+	{"Topics and groups", "(VIDEO|LIKES)_.*_TOPIC_.* KAFKA_GROUP_ID_FOR_WORKER " +
+		"COUNTER_(PREFIX|NEW_NAMES|REPLICATION|COMPRESSION|EVENT_TIME|INGESTION_RETENTION)"},
+	{"Windows and counting", "COUNTER_(PANE|GRACE|IDLE_AFTER|(COMMIT|LIVE|SHORT)_INTERVAL|LIVE_BUDGET|DEDUPE_WINDOW)"},
+	{"Processors", "COUNTER_(PEER_ADDR|STANDBYS|(SESSION|TRANSACTION)_TIMEOUT) " +
+		"COUNTER_(DATA_DIR|STORE.*|(MEMORY|DEDUPE|DISK_RESERVE)_MIB)"},
+	{"The API", "COUNTER_API_(ADDR|DEADLINE|STAGES|IN_FLIGHT|CONNECTIONS.*) COUNTER_VIDEOS_FILE"},
+	{"The gateway", "COUNTER_GATEWAY_(ADDR|ROOMS|CLIENTS.*|MAX_PAYLOAD|DIR|.*_MIB|PEERS) " +
+		"COUNTER_PAGE_API .*_EVENT_NAME"},
+	{"Access", "COUNTER_(ANONYMOUS|API_KEYS|API_RATE|VIDEO_IDS|LISTED_ONLY|LISTINGS) " +
+		".*_ORIGINS .*_ADDRESS_HEADER LIKES_TRUSTED_PROXIES"},
+	{"Viewers", "COUNTER_VIEWER.* VIEWER_.*"},
+	{"Tokens and guests", "COUNTER_(TOKEN|GUESTS).*"},
+	{"Traces", "OTEL_.*"},
+	{"Accepted and ignored", "KAFKA_GROUP_ID_FOR_CONSUMER AGGREGATION_TABLE_NAME_.*"},
+}
+
+// oneServer is the section for the settings that only the scripts of deploy/one-server read.
+const oneServer = `
+### One server
+
+Only the scripts of [one server](one-server.md#change-the-settings) read these, from ´/etc/likes/settings.env´. The set-up writes that file, with [values of its own](../deploy/one-server/settings.env) for many of the settings above. Behind a CDN, also set [´LIKES_TRUSTED_PROXIES´](#access).
+
+| setting | default | meaning | accepted |
+|---|---|---|---|
+| ´LIKES_HOST´ | the first argument of ´setup.sh´ | the server's public name, for which Caddy gets a certificate; ´COUNTER_PAGE_API´ has the name too | a host name, such as likes.example.com |
+| ´LIKES_RUNNER´ | ´systemd´, or ´compose´ with ´setup.sh --compose´ | what runs the programs; it cannot change once the server is set up | systemd or compose |
+| ´LIKES_PROXY´ | ´caddy´, or ´own´ with ´setup.sh --behind-proxy´ | what listens publicly: Caddy, or [a proxy of yours](one-server.md#beside-your-nginx) | caddy or own |
+| ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](one-server.md#copy-the-backups) are kept; older ones are deleted after a good backup | a number of days |
+`
+
+func (s subject) has(name string) bool {
+	return regexp.MustCompile("^(" + strings.ReplaceAll(s.names, " ", "|") + ")$").MatchString(name)
+}
+
+// page returns the text of docs/settings.md.
+func page(t *testing.T) string {
+	t.Helper()
+	var table strings.Builder
+	if err := settings.Markdown(&table); err != nil {
+		t.Fatal(err)
+	}
+	lines := slices.Collect(strings.Lines(table.String()))
+	head, rows := lines[0]+lines[1], lines[2:]
+
+	bySubject := make(map[string][]string)
+	for i, setting := range settings.Table() {
+		var titles []string
+		for _, s := range subjects {
+			if s.has(setting.Name) {
+				titles = append(titles, s.title)
+			}
+		}
+		if len(titles) != 1 {
+			t.Fatalf("%s has the subjects %q, want one: edit subjects in page_test.go", setting.Name, titles)
+		}
+		bySubject[titles[0]] = append(bySubject[titles[0]], rows[i])
+	}
+
+	var contents, sections strings.Builder
+	for _, s := range subjects {
+		anchor := strings.NewReplacer(" ", "-", ",", "").Replace(strings.ToLower(s.title))
+		fmt.Fprintf(&contents, "- [%s](#%s)\n", s.title, anchor)
+		fmt.Fprintf(&sections, "\n### %s\n\n%s%s", s.title, head, strings.Join(bySubject[s.title], ""))
+	}
+	contents.WriteString("- [One server](#one-server)\n")
+	return strings.ReplaceAll(introduction+contents.String()+sections.String()+oneServer, "´", "`")
+}
+
+// docs/settings.md lists every setting; "go test ./settings -rewrite" writes it.
+func TestSettingsPageIsUpToDate(t *testing.T) {
+	want := page(t)
+	if *rewrite {
+		if err := os.WriteFile(pageFile, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got, err := os.ReadFile(pageFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if string(got) != want {
+		t.Errorf("%s is out of date: run go test ./settings -rewrite", pageFile)
+	}
+}
+
+func TestSettingsPageHasThoseOfOneServer(t *testing.T) {
+	file, err := os.ReadFile("../deploy/one-server/settings.env")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := page(t)
+	for _, match := range regexp.MustCompile(`(?m)^(\w+)=`).FindAllStringSubmatch(string(file), -1) {
+		if !strings.Contains(text, "\n| `"+match[1]+"`") {
+			t.Errorf("%s has no row for %s: add one to oneServer in page_test.go", pageFile, match[1])
+		}
+	}
+}
