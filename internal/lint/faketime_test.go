@@ -11,7 +11,7 @@ import (
 )
 
 // inMemory matches the ways to start a Kafka on an in-memory network, as tests under fake time do.
-var inMemory = regexp.MustCompile(`kfake\.VirtualNetwork|kafkatest\.StartInMemory|/pipelinetest"`)
+var inMemory = regexp.MustCompile(`kfake\.VirtualNetwork|kafkatest\.StartInMemory|fleettest\.New\(|/pipelinetest"`)
 
 // A test that uses a Kafka client under fake time hangs now and then, unless
 // its package calls faketime.Main.

@@ -30,6 +30,9 @@ const (
 	thirdParty = "…" // every import path that begins with a domain name, that is, whose first element has a dot
 )
 
+// fleettest runs whole programs inside tests, so it may wire them as a main function does.
+const fleettest = "internal/fleettest"
+
 var rules = []rule{
 	{
 		text:    "Nothing but the standard library is imported by `likes`.",
@@ -92,13 +95,13 @@ var rules = []rule{
 	},
 	{
 		text:    "The embedded broker, kfake, is linked into `standalone` and `simulation` only; tests start it with `internal/kafkatest`.",
-		but:     []string{"standalone", "simulation", "internal/kafkatest", harness},
+		but:     []string{"standalone", "simulation", "internal/kafkatest", fleettest, harness},
 		never:   []string{"github.com/twmb/franz-go/pkg/kfake", ours + "/internal/kafkatest"},
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
-		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `standalone` and `simulation`; every other package gets a Config.",
-		but:     []string{"settings", "standalone", "simulation", "process", "functions/setup", "processor/setup", "gateway/setup"},
+		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `standalone`, `simulation` and `internal/fleettest`; every other package gets a Config.",
+		but:     []string{"settings", "standalone", "simulation", "process", "functions/setup", "processor/setup", "gateway/setup", fleettest},
 		mains:   true,
 		never:   []string{ours + "/settings"},
 		example: example{"functions/api", ours + "/settings"},
@@ -111,10 +114,10 @@ var rules = []rule{
 		example: example{"gateway/socketio/engineio", ours + "/likes"},
 	},
 	{
-		text:    "The judge must not share the mistakes of the programs that it checks: of our packages, `chaos` and `internal/record` import `internal/record` and `chaos` only, even in tests.",
+		text:    "The judge must not share the mistakes of the programs that it checks: of our packages, `chaos` and `internal/record` import `internal/record` and `chaos` only, even in tests. They may start programs with `internal/program`, which has none of their logic.",
 		in:      []string{"chaos", "internal/record"},
 		never:   []string{ours},
-		may:     []string{ours + "/chaos", ours + "/internal/record"},
+		may:     []string{ours + "/chaos", ours + "/internal/record", ours + "/internal/program"},
 		tests:   true,
 		example: example{"chaos/judge/cmd/judge", ours + "/likes"},
 	},
@@ -127,8 +130,8 @@ var rules = []rule{
 		example: example{"counter/internal/audit", ours + "/processor/window"},
 	},
 	{
-		text:    "Nothing is imported from `standalone`, `simulation` or `counter`: they are at the top.",
-		but:     []string{"standalone", "simulation", "counter"},
+		text:    "Nothing is imported from `standalone`, `simulation` or `counter`: they are at the top, below only `stacktest`, which runs a stack for their tests.",
+		but:     []string{"standalone", "simulation", "counter", fleettest + "/stacktest"},
 		never:   []string{ours + "/standalone", ours + "/simulation", ours + "/counter"},
 		tests:   true,
 		example: example{"processor/pipeline", ours + "/simulation"},
@@ -138,6 +141,18 @@ var rules = []rule{
 		in:      []string{"counter"},
 		never:   []string{ours + "/standalone", ours + "/simulation"},
 		example: example{"counter", ours + "/standalone/show"},
+	},
+	{
+		text:    "Only tests and their harnesses import `internal/fleettest`, since it links kfake.",
+		but:     []string{fleettest, harness, "processor/setup/counttest"},
+		never:   []string{ours + "/" + fleettest},
+		example: example{"processor/setup", ours + "/" + fleettest},
+	},
+	{
+		text:    "`internal/program` imports only the standard library, so that `chaos` and the benchmarks get no logic of the programs through it.",
+		in:      []string{"internal/program"},
+		never:   []string{ours, thirdParty},
+		example: example{"internal/program", ours + "/likes"},
 	},
 	{
 		text:    "No shipped program imports `chaos`.",
