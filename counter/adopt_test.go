@@ -13,7 +13,7 @@ func TestAdoptRefusesInexactCopies(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.copyTopics()
 		for _, age := range []time.Duration{0, time.Hour} {
-			s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog"), Timestamp: time.Now().Add(-age)})
+			s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog"), Timestamp: time.Now().Add(-age)})
 		}
 		s.prints("adopt", "add --accept-inexact")
 		s.refuses("run counter adopt")

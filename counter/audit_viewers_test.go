@@ -48,7 +48,7 @@ func (s pairSite) restartWithViewers(commitInterval time.Duration) {
 
 func (s pairSite) launchWithViewers(commitInterval time.Duration) {
 	v, _, err := settings.Load(s.environ)
-	s.check(err)
+	s.Must(err)
 	cfg := s.processor()
 	cfg.Viewers, cfg.CommitInterval = v.Pairs(), commitInterval
 	cfg.Viewers.On, cfg.Viewers.Trial = true, true
@@ -119,21 +119,21 @@ func (s pairSite) sumOf(video string) *kgo.Record {
 // importPair imports a total of 1 for a video, and then the pair that it stands for.
 func (s pairSite) importPair(viewer, video string) {
 	file := filepath.Join(s.TempDir(), "totals.csv")
-	s.check(os.WriteFile(file, []byte("video,total\n"+video+",1\n"), 0o600))
+	s.Must(os.WriteFile(file, []byte("video,total\n"+video+",1\n"), 0o600))
 	s.works("import --yes " + file)
 	s.proven()
 	parcel := pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{Last: true, Rows: []pairs.Row{{Viewer: viewer, Video: video}}}}
-	s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Partition: pairs.Owner(viewer, pairOwners), Value: parcel.AppendValue(nil)})
+	s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Partition: pairs.Owner(viewer, pairOwners), Value: parcel.AppendValue(nil)})
 	s.awaitPairs(1)
 }
 
 // expire deletes all records of a topic.
 func (s *site) expire(topic string) {
-	admin := kadm.NewClient(s.cl)
+	admin := kadm.NewClient(s.Client)
 	ends, err := admin.ListEndOffsets(s.Context(), topic)
-	s.check(err)
+	s.Must(err)
 	_, err = admin.DeleteRecords(s.Context(), ends.Offsets())
-	s.check(err)
+	s.Must(err)
 }
 
 // load sends intents, repeated anonymous likes and aborted sums, until the result is called.
@@ -154,7 +154,7 @@ func (s pairSite) load() (stop func()) {
 				rec = &kgo.Record{Topic: s.topics.Ingestion, Value: []byte(video),
 					Headers: []kgo.RecordHeader{{Key: likes.KeyHeader, Value: []byte(viewer)}}}
 			}
-			if err := s.cl.ProduceSync(s.Context(), rec).FirstErr(); err != nil {
+			if err := s.Client.ProduceSync(s.Context(), rec).FirstErr(); err != nil {
 				s.Error(err)
 			}
 		}
@@ -174,8 +174,8 @@ func TestAuditOfViewersUnderLoad(t *testing.T) {
 		s.importPair("ann", "fox")
 
 		s.restart() // without VIEWER, so that the sums of these intents come late
-		s.produce(intentRecord(pairs.Like, "ann", "cat"))
-		s.produce(intentRecord(pairs.Like, "bob", "eel"))
+		s.Produce(intentRecord(pairs.Like, "ann", "cat"))
+		s.Produce(intentRecord(pairs.Like, "bob", "eel"))
 		s.prints("status", "no processor handles viewers' likes, which have waited since")
 		s.restartWithViewers(100 * time.Millisecond)
 
@@ -203,10 +203,10 @@ func TestAuditOfViewersUnderLoad(t *testing.T) {
 
 func TestAuditOfViewersFindsFaults(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
-		s.produce(intentRecord(pairs.Like, "ann", "dog"))
-		s.produce(intentRecord(pairs.Unlike, "ann", "dog")) // so that she has a tally
-		s.produce(intentRecord(pairs.Like, "ann", "dog"))
-		s.produce(intentRecord(pairs.Like, "ann", "eel"))
+		s.Produce(intentRecord(pairs.Like, "ann", "dog"))
+		s.Produce(intentRecord(pairs.Unlike, "ann", "dog")) // so that she has a tally
+		s.Produce(intentRecord(pairs.Like, "ann", "dog"))
+		s.Produce(intentRecord(pairs.Like, "ann", "eel"))
 		s.awaitPairs(2)
 		if printed := s.works("audit --viewers"); !strings.HasPrefix(printed, "EXACT 3 videos") {
 			s.Errorf("printed %s", printed)
@@ -219,7 +219,7 @@ func TestAuditOfViewersFindsFaults(t *testing.T) {
 		s.prints("audit --viewers", "counter repair")
 
 		s.stop()
-		s.produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: pairs.Owner("ann", pairOwners), Key: []byte("ann\teel")})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: pairs.Owner("ann", pairOwners), Key: []byte("ann\teel")})
 		s.finds(
 			audit.Finding{What: audit.TallyOff, Viewer: "ann", By: 1}, doubled,
 			audit.Finding{What: audit.PairsOff, Video: "eel", By: 1},
@@ -233,7 +233,7 @@ func TestAuditOfViewersAfterRetention(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		unread := s.fault(kmsg.Fetch, kfake.Fault{Topic: s.topics.Ingestion, Err: kerr.NotLeaderForPartition})
 		time.Sleep(10 * time.Second) // for the fetch that is under way
-		s.produce(intentRecord(pairs.Like, "ann", "dog"))
+		s.Produce(intentRecord(pairs.Like, "ann", "dog"))
 		time.Sleep(3 * time.Second)
 		s.stop()
 		unread()
@@ -261,7 +261,7 @@ func TestStatusOfViewers(t *testing.T) {
 
 		s.set("VIEWER_INTENTS_TOPIC_PARTITIONS=" + strconv.Itoa(pairOwners))
 		s.restartWithViewers(time.Second)
-		s.produce(intentRecord(pairs.Like, "ann", "dog"))
+		s.Produce(intentRecord(pairs.Like, "ann", "dog"))
 		s.awaitPairs(1)
 		if printed := s.works("status"); !strings.Contains(printed, "COUNT VIEWER READY") || !strings.Contains(printed, "viewer 1 ") {
 			s.Errorf("printed %s", printed)
@@ -269,9 +269,9 @@ func TestStatusOfViewers(t *testing.T) {
 		s.works("settings --check")
 
 		parcel := pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: [16]byte{0xab}, Last: true}}
-		s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: parcel.AppendValue(nil)})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: parcel.AppendValue(nil)})
 		s.prints("status", "import ab000000000000000000000000000000 has added only a part of its pairs")
-		s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: pairs.Intent{Op: pairs.Close, Video: "dog"}.AppendValue(nil)})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: pairs.Intent{Op: pairs.Close, Video: "dog"}.AppendValue(nil)})
 		s.prints("status", `being erased: "dog"`)
 		if r := s.audited(); r.Changing != 1 || r.Findings > 0 {
 			s.Errorf("%+v, want the closed video left out", r)
@@ -279,19 +279,19 @@ func TestStatusOfViewers(t *testing.T) {
 
 		other := s.client(kgo.TransactionalID("importer"), kgo.TransactionTimeout(10*time.Minute))
 		defer other.Close()
-		s.check(other.BeginTransaction())
-		s.check(other.ProduceSync(s.Context(), intentRecord(pairs.Like, "bob", "cat")).FirstErr())
+		s.Must(other.BeginTransaction())
+		s.Must(other.ProduceSync(s.Context(), intentRecord(pairs.Like, "bob", "cat")).FirstErr())
 		s.prints("status", "counter transactions --abort")
 		s.works("transactions --abort --yes")
 		s.works("status")
 
 		s.stop()
-		admin := kadm.NewClient(s.cl)
+		admin := kadm.NewClient(s.Client)
 		_, err := admin.AlterTopicConfigs(s.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, pairs.DefaultLikes)
-		s.check(err)
+		s.Must(err)
 		s.prints("settings --check", "topic viewer_likes has cleanup.policy=delete")
 		_, err = admin.CreatePartitions(s.Context(), 1, pairs.DefaultIntents)
-		s.check(err)
+		s.Must(err)
 		for _, command := range []string{"status", "settings --check"} {
 			s.prints(command, "counter resize --viewers 3")
 		}

@@ -63,10 +63,10 @@ func TestOnlyOldBackupsOfTheFleetAreDeleted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inSite(t, func(s *site) {
 		const lost, part = "likes-19990101T000000Z.backup.gz", "likes-19990102T000000Z.backup.gz.X.part"
-		s.check(err)
-		s.check(os.WriteFile(lost, foreign, 0o600))
-		s.check(os.WriteFile(part, nil, 0o600))
-		s.check(os.Chtimes(part, time.Time{}, time.Now().AddDate(0, 0, -1)))
+		s.Must(err)
+		s.Must(os.WriteFile(lost, foreign, 0o600))
+		s.Must(os.WriteFile(part, nil, 0o600))
+		s.Must(os.Chtimes(part, time.Time{}, time.Now().AddDate(0, 0, -1)))
 		for _, args := range []string{"0 .", "-1 .", "1 -", "1 missing"} {
 			s.ends(exitUnknown, "backup --keep "+args)
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
@@ -57,10 +58,10 @@ func (s *site) killAfter(n int, kind func(request []byte) bool, command string) 
 			}
 		}}, err
 	}
-	var out siteLog
+	var out fleettest.Log
 	c := &console{out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(dial)}}
 	if run(ctx, strings.Fields(command+" --yes"), c) != exitGood && ctx.Err() == nil {
-		s.Fatalf("counter %s: %s", command, out.String())
+		s.Fatalf("counter %s: %s", command, out.All())
 	}
 	return ctx.Err() != nil
 }
@@ -75,7 +76,7 @@ func (s *site) says(want int, command, text string) {
 
 func (s pairSite) click(op pairs.Op, video string, viewers ...string) {
 	for _, viewer := range viewers {
-		s.produce(intentRecord(op, viewer, video))
+		s.Produce(intentRecord(op, viewer, video))
 	}
 }
 
@@ -100,7 +101,7 @@ func TestMergeSurvivesKills(t *testing.T) {
 		random, want := rand.New(rand.NewPCG(1, 1)), "cat,7"
 		for n, killed := 1, true; killed; n++ {
 			from, to := fmt.Sprintf("old%02d", n), fmt.Sprintf("new%02d", n)
-			anonymous := func() { s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte(from)}) }
+			anonymous := func() { s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte(from)}) }
 			s.click(pairs.Like, from, "ann", "bob", "eve", "joe")
 			s.click(pairs.Like, to, "ann", "kim")
 			anonymous()
@@ -200,7 +201,7 @@ func TestUnlikeSurvivesKills(t *testing.T) {
 		s.proven()
 
 		saved, err := filepath.Glob("*.csv")
-		s.check(err)
+		s.Must(err)
 		undo := "import --pairs " + strings.Join(saved, " ")
 		s.says(exitGood, undo+" --keep-totals -o json", `"added":0`)
 		s.ends(exitGood, "erase --viewer guest:3")
@@ -228,7 +229,7 @@ func TestUnlikeChoosesAndSaves(t *testing.T) {
 		} {
 			s.says(exitGood, "unlike --dry-run --video cat "+flags, want)
 		}
-		s.check(os.WriteFile("mine.csv", []byte("user,video,note\nann,cat,dear\n"), 0o600))
+		s.Must(os.WriteFile("mine.csv", []byte("user,video,note\nann,cat,dear\n"), 0o600))
 		for flags, want := range map[string]string{
 			"--from 1999-07-01T12:00":                           "--time-zone",
 			"--from 1999-10-31T02:30 --time-zone Europe/Berlin": "twice",

@@ -17,7 +17,7 @@ func TestForgottenKeys(t *testing.T) {
 		cfg.Keys.Most = 3
 		s.launch(cfg)
 		for _, key := range []int{1, 2, 3, 4, 5, 1, 5, 2, 3, 3} {
-			s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("eel"),
+			s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("eel"),
 				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: fmt.Append(nil, key)}}})
 			time.Sleep(time.Second)
 		}

@@ -21,7 +21,7 @@ func TestMistakesOfProducers(t *testing.T) {
 		cfg.Metrics = metrics
 		s.launch(cfg)
 		write := func(partition int32, id string, headers ...kgo.RecordHeader) {
-			s.produce(&kgo.Record{Topic: s.topics.Ingestion, Partition: partition, Value: []byte(id), Headers: headers})
+			s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Partition: partition, Value: []byte(id), Headers: headers})
 		}
 		key := kgo.RecordHeader{Key: "idempotency-key", Value: []byte("k")}
 		write(0, "eel", key)
@@ -51,14 +51,14 @@ func TestMistakesOfProducers(t *testing.T) {
 		time.Sleep(25 * time.Second)
 		for id, want := range map[string]int64{"dog": 1, "eel": 2, ids[0]: 2, ids[2]: 2, ids[3]: 2} {
 			var got audit.Inspection
-			s.check(json.Unmarshal([]byte(s.works("inspect -o json "+id)), &got))
+			s.Must(json.Unmarshal([]byte(s.works("inspect -o json "+id)), &got))
 			if got.Published != want {
 				t.Errorf("%+q has %d likes, want %d", id, got.Published, want)
 			}
 		}
 		s.prints("inspect "+ids[0], `"\ufeffdog"`)
 		families, err := metrics.Gather()
-		s.check(err)
+		s.Must(err)
 		counted := make(map[string]float64)
 		for _, f := range families {
 			for _, m := range f.Metric {
@@ -68,7 +68,7 @@ func TestMistakesOfProducers(t *testing.T) {
 			}
 		}
 		for kind, want := range map[string]float64{"invisible": 2, "space": 2, "json": 2, "quoted": 2, "header_name": 1} {
-			if n := strings.Count(s.log.String(), " kind="+kind+" "); n != 1 || counted[kind] != want {
+			if n := strings.Count(s.log.All(), " kind="+kind+" "); n != 1 || counted[kind] != want {
 				t.Errorf("kind %s: %d log lines and %v in the metric, want 1 and %v", kind, n, counted[kind], want)
 			}
 		}
@@ -77,7 +77,7 @@ func TestMistakesOfProducers(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		var st fleet.Status
 		_, printed = s.execute("status -o json")
-		if s.check(json.Unmarshal([]byte(printed), &st)); len(st.Problems) != 1 || len(st.Warnings) != 0 {
+		if s.Must(json.Unmarshal([]byte(printed), &st)); len(st.Problems) != 1 || len(st.Warnings) != 0 {
 			t.Errorf("after ten minutes, want only that no processor runs: %s", printed)
 		}
 	})

@@ -30,7 +30,7 @@ func (s *site) onlyProblem(text string) {
 	s.Helper()
 	var st fleet.Status
 	status, printed := s.execute("status -o json")
-	s.check(json.Unmarshal([]byte(printed), &st))
+	s.Must(json.Unmarshal([]byte(printed), &st))
 	if status != exitFinding || len(st.Problems) != 1 || !strings.Contains(st.Problems[0].What, text) {
 		s.Errorf("status %d with the problems %+v, want only %q", status, st.Problems, text)
 	}
@@ -47,7 +47,7 @@ func TestUnreadableStateIsNotOK(t *testing.T) {
 			inSite(t, func(s *site) {
 				s.stop()
 				for p := range int32(3) {
-					s.produce(&kgo.Record{Topic: topic(s), Partition: p, Key: []byte(window.PositionKey), Value: []byte{7, 0, 0}})
+					s.Produce(&kgo.Record{Topic: topic(s), Partition: p, Key: []byte(window.PositionKey), Value: []byte{7, 0, 0}})
 				}
 				s.start()
 				s.onlyProblem("version 7")
@@ -68,14 +68,14 @@ func TestCopyIsNotOK(t *testing.T) {
 func TestDeadLettersAreNotOK(t *testing.T) {
 	inSite(t, func(s *site) {
 		for range 5 {
-			s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat\r")})
+			s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat\r")})
 			time.Sleep(time.Second)
 		}
 		time.Sleep(2 * time.Second)
 		s.onlyProblem("U+000D")
 		s.finds("status", `partition 0, offset 11, begins with "cat\r"`)
 		s.finds("status", "remove the carriage returns")
-		if log := s.log.String(); strings.Count(log, "becomes a dead letter") != 1 || !strings.Contains(log, "U+000D") {
+		if log := s.log.All(); strings.Count(log, "becomes a dead letter") != 1 || !strings.Contains(log, "U+000D") {
 			t.Error("want one log line about dead letters, with the reason")
 		}
 		s.works("inspect cat")
@@ -101,7 +101,7 @@ func TestUnknownVideoIsNotOK(t *testing.T) {
 func TestKeyInTwoPartitionsIsNotExact(t *testing.T) {
 	inSite(t, func(s *site) {
 		for _, p := range []int32{0, 1, 1} {
-			s.produce(&kgo.Record{Topic: s.topics.Ingestion, Partition: p, Value: []byte("dog"),
+			s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Partition: p, Value: []byte("dog"),
 				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k")}}})
 			time.Sleep(3 * time.Second)
 		}
@@ -119,7 +119,7 @@ func TestFullDiskStopsNoCounting(t *testing.T) {
 			cfg := s.processor()
 			guard, err := disk.New(disk.Config{Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: cfg.Log,
 				Free: func(string) (uint64, error) { return free[i].Load(), nil }})
-			s.check(err)
+			s.Must(err)
 			cfg.Stores, cfg.Standbys, cfg.Member = guard.Stores(cfg.Stores), 1, strconv.Itoa(i)
 			s.launch(cfg)
 		}
@@ -127,7 +127,7 @@ func TestFullDiskStopsNoCounting(t *testing.T) {
 			t.Helper()
 			time.Sleep(20 * time.Second)
 			var st fleet.Status
-			s.check(json.Unmarshal([]byte(s.works("status -o json")), &st))
+			s.Must(json.Unmarshal([]byte(s.works("status -o json")), &st))
 			var got []int
 			for _, p := range st.Processors {
 				got = append(got, len(p.Count))

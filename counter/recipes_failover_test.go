@@ -27,14 +27,12 @@ import (
 	apisetup "distributed-counter/functions/setup"
 	gateway "distributed-counter/gateway/server"
 	gatewaysetup "distributed-counter/gateway/setup"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/process"
-	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/setup"
-	"distributed-counter/processor/state"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
@@ -203,23 +201,8 @@ func (r *running) runPrograms(ctx context.Context, more func(context.Context, *p
 	}
 	s.Viewers.Standalone, s.Viewers.Secret = true, strings.Repeat("s", 32) // anybody may name any viewer
 	s.Replication, s.ShortInterval = 1, 0
-	p, err := process.Start(s, slog.New(slog.NewTextHandler(r.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})))
-	if err != nil {
-		return err
-	}
-	return p.Run(ctx, func(ctx context.Context) error {
-		dir, err := state.OpenDir(s.DataDir, setup.Stores(s))
-		if err != nil {
-			return err
-		}
-		defer dir.Close()
-		parts, ctx := errgroup.WithContext(ctx)
-		cfg := setup.Config(p, dir, nil)
-		p.Opened()
-		parts.Go(func() error { return pipeline.Run(ctx, cfg) })
-		parts.Go(func() error { return more(ctx, p) })
-		return parts.Wait()
-	})
+	log := slog.New(slog.NewTextHandler(r.t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))
+	return fleettest.RunProcessor(ctx, s, log, more)
 }
 
 // askForAdoption starts a processor, which must refuse the copies.

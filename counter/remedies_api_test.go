@@ -42,7 +42,7 @@ func (s *site) serve(inFlight int) server {
 		return deafConn{conn, deafUntil}, err
 	}))
 	a, err := api.New(api.Config{Brokers: []string{"localhost:9092"}, Kafka: kafka, Deadline: 4 * time.Second, InFlight: inFlight})
-	s.check(err)
+	s.Must(err)
 	return server{s, a, deafUntil}
 }
 
@@ -185,7 +185,7 @@ func TestRemediesForUnstoredLikes(t *testing.T) {
 			like := func(i int) string { return fmt.Sprintf(`{"video":"cat","key":"k%d"}`, i) }
 			var got struct{ Unconfirmed []int }
 			answer := a.refuses(post("/likes", `{"likes":[`+like(0)+","+like(1)+`]}`), "send again those likes whose indexes are in the member 'unconfirmed'")
-			a.check(json.Unmarshal(answer, &got))
+			a.Must(json.Unmarshal(answer, &got))
 			end()
 			for _, i := range got.Unconfirmed {
 				a.accepts(post("/likes", `{"likes":[`+like(i)+`]}`), 0)

@@ -34,7 +34,7 @@ func (s *site) view(change func(*gateway.Config)) *viewer {
 	network := sockettest.Listen()
 	v := &viewer{site: s, http: network.HTTP()}
 	cfg := gateway.Config{Listener: network, Brokers: []string{"localhost:9092"}, Kafka: s.kafka(), Pane: 10 * time.Second,
-		Group: s.processor().Group, HistoryBytes: 1 << 20, Health: v.health.Check("gateway"), Log: s.log.logger()}
+		Group: s.processor().Group, HistoryBytes: 1 << 20, Health: v.health.Check("gateway"), Log: s.logger()}
 	if change != nil {
 		change(&cfg)
 	}
@@ -57,7 +57,7 @@ func (s *site) view(change func(*gateway.Config)) *viewer {
 func (v *viewer) gets(path string, status int, text string) (end func() error) {
 	v.Helper()
 	resp, err := v.http.Get("http://gateway" + path)
-	v.check(err)
+	v.Must(err)
 	timer := time.AfterFunc(time.Second, func() { resp.Body.Close() })
 	var body []byte
 	for buf := make([]byte, 4096); err == nil && !strings.Contains(string(body), text); {
@@ -83,7 +83,7 @@ func TestRemediesOfTheGateway(t *testing.T) {
 	unseen := func(s *site, follow func() *viewer) *viewer {
 		const remedy = "start a processor, or set KAFKA_GROUP_ID_FOR_WORKER to the group of the processors"
 		time.Sleep(time.Minute)
-		if !strings.Contains(s.log.String(), remedy) {
+		if !strings.Contains(s.log.All(), remedy) {
 			s.Errorf("the gateway has not logged %q", remedy)
 		}
 		v := follow()
@@ -127,9 +127,9 @@ func TestRemediesOfTheGateway(t *testing.T) {
 			v := s.view(func(c *gateway.Config) { c.MaxClients = 1 })
 			leave := v.gets(stream, 200, `"total":7`)
 			v.gets(stream, 503, "try again later")
-			s.check(leave())
+			s.Must(leave())
 			time.Sleep(time.Second)
-			s.check(v.gets(stream, 200, `"total":7`)())
+			s.Must(v.gets(stream, 200, `"total":7`)())
 			return v
 		},
 		"a disk that cannot be read": func(s *site) *viewer {
@@ -156,8 +156,8 @@ func TestRemediesOfTheGateway(t *testing.T) {
 		},
 		"the processors' group has no offsets": func(s *site) *viewer {
 			s.stop()
-			_, err := kadm.NewClient(s.cl).DeleteGroups(s.Context(), s.processor().Group)
-			s.check(err)
+			_, err := kadm.NewClient(s.Client).DeleteGroups(s.Context(), s.processor().Group)
+			s.Must(err)
 			v := s.view(nil)
 			return unseen(s, func() *viewer { s.start(); return v })
 		},

@@ -25,15 +25,15 @@ func (s *site) totalsAre(want string) {
 // likedBy lets the first n viewers like a video, and waits until that is published.
 func (s pairSite) likedBy(video string, n int) {
 	for i := range n {
-		s.produce(intentRecord(pairs.Like, fmt.Sprint("u", i), video))
+		s.Produce(intentRecord(pairs.Like, fmt.Sprint("u", i), video))
 	}
 	time.Sleep(20 * time.Second)
 }
 
 func (s *site) deleteGroup(group string) {
 	s.Helper()
-	_, err := kadm.NewClient(s.cl).DeleteGroup(s.Context(), group)
-	s.check(err)
+	_, err := kadm.NewClient(s.Client).DeleteGroup(s.Context(), group)
+	s.Must(err)
 }
 
 // losePairs leaves cat with 27 anonymous likes and 12 of viewers, dog with 3 of viewers, and no pair anywhere. It
@@ -49,7 +49,7 @@ func (s pairSite) losePairs() (backup string) {
 	s.deleteTopic(pairs.DefaultLikes)
 	s.expire(pairs.DefaultIntents)
 	v, _, err := settings.Load(s.environ)
-	s.check(err)
+	s.Must(err)
 	s.deleteGroup(v.Pairs().Group)
 	s.launchWithViewers(time.Second)
 	s.prints("audit --viewers", "NOT EXACT")
@@ -96,7 +96,7 @@ func TestForcedRepairIsUndone(t *testing.T) {
 func TestUnlikesAreNoLostPairs(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		s.likedBy("dog", 1)
-		s.produce(intentRecord(pairs.Unlike, "u0", "dog"))
+		s.Produce(intentRecord(pairs.Unlike, "u0", "dog"))
 		for range 8 {
 			time.Sleep(time.Second)
 			if status, printed := s.execute("status"); status != exitGood || strings.Contains(printed, "lost") {
@@ -122,18 +122,18 @@ func TestRemedyForPairsWithoutAStore(t *testing.T) {
 				} else { // to a task without a store, this looks like a lost end
 					s.expire(pairs.DefaultLikes)
 					for _, r := range early {
-						s.produce(&kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value})
+						s.Produce(&kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value})
 					}
 				}
 				s.expire(pairs.DefaultIntents)
-				s.produce(intentRecord(pairs.Like, "ann", "eel"))
+				s.Produce(intentRecord(pairs.Like, "ann", "eel"))
 				s.launchWithViewers(time.Second)
 				time.Sleep(20 * time.Second)
 
 				const advice = "delete the consumer group "
 				_, rest, _ := strings.Cut(s.prints("status", advice), advice)
 				group, _, _ := strings.Cut(rest, ",")
-				if !strings.Contains(s.log.String(), advice+group+",") {
+				if !strings.Contains(s.log.All(), advice+group+",") {
 					s.Errorf("the processor's remedy does not name the group %s", group)
 				}
 				s.stop()
@@ -153,7 +153,7 @@ func TestNothingTrustsHalfARefill(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		s.restart() // without VIEWER
 		pos := pairs.Position{Owners: pairOwners, Shares: pairs.Always, Refill: true}
-		s.produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte(pairs.PositionKey), Value: pos.Encode()})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte(pairs.PositionKey), Value: pos.Encode()})
 		for _, command := range []string{"status", "audit --viewers", "repair --force"} {
 			if status, printed := s.execute(command); status == exitGood || !strings.Contains(printed, "from its store") {
 				s.Errorf("%s: status %d, want a failure that names the refill: %s", command, status, printed)

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -40,7 +41,7 @@ func TestRemediesOfResize(t *testing.T) {
 		{resizeTo5, "stop them all first", func(s *site) func() { return func() { s.stop(); s.resize(resizeTo5) } }},
 		{resizeTo5, "is missing: " + settle, stopped(func(s *site) func() { s.deleteTopic(s.topics.Changelog); return settled(s) })},
 		{resizeTo5, "has replaced the records of 1 videos: " + settle, stopped(func(s *site) func() {
-			s.produce(&kgo.Record{Topic: s.topics.Changelog, Partition: s.partitionOf("cat"), Key: []byte("cat"), Value: []byte("hello")})
+			s.Produce(&kgo.Record{Topic: s.topics.Changelog, Partition: s.partitionOf("cat"), Key: []byte("cat"), Value: []byte("hello")})
 			return settled(s)
 		})},
 		{resizeTo5, "has not been read since: " + settle, stopped(func(s *site) func() {
@@ -132,7 +133,7 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 			s.markIncomplete(s.partitionOf("dog"))
 			return func() {
 				s.start()
-				if time.Sleep(10 * time.Second); !strings.Contains(s.log.String(), "the changelog is complete again") {
+				if time.Sleep(10 * time.Second); !strings.Contains(s.log.All(), "the changelog is complete again") {
 					s.Error("no processor has logged that the changelog is complete")
 				}
 			}
@@ -163,7 +164,7 @@ func TestAdoptedTotalsNeedAStore(t *testing.T) {
 		s.stop()
 		s.deleteTopic(s.topics.Changelog)
 		kept := s.stores
-		s.stores = new(siteStores)
+		s.stores = new(fleettest.Disks)
 		s.refuses("to keep all counts, start another processor that has the folder")
 		s.stores = kept
 		s.recount()
@@ -203,15 +204,15 @@ func (m meanwhile) Read([]byte) (int, error) { m(); return 0, io.EOF }
 // the next command is about to send a text to the given topic, which it has created. In a batch, "\x06cat" is the key "cat".
 func (s *site) writeDuringResize(topic, text string) {
 	write := sync.OnceFunc(func() {
-		s.cl.PurgeTopicsFromClient(s.topics.Live) // the resize may have created the topic again
-		s.produce(&kgo.Record{Topic: s.topics.Live, Partition: s.partitionOf("cat"), Key: []byte("stranger")})
+		s.Client.PurgeTopicsFromClient(s.topics.Live) // the resize may have created the topic again
+		s.Produce(&kgo.Record{Topic: s.topics.Live, Partition: s.partitionOf("cat"), Key: []byte("stranger")})
 	})
-	old := s.cluster.TopicInfo(topic)
+	old := s.Kafka.TopicInfo(topic)
 	s.sends = func(request []byte) {
 		if len(request) < 6 || int16(binary.BigEndian.Uint16(request[4:])) != kmsg.Produce.Int16() {
 			return
 		}
-		to := s.cluster.TopicInfo(topic) // requests name a topic by its id
+		to := s.Kafka.TopicInfo(topic) // requests name a topic by its id
 		created := to != nil && (old == nil || old.TopicID != to.TopicID)
 		if created && bytes.Contains(request, to.TopicID[:]) && bytes.Contains(request, []byte(text)) {
 			write()
@@ -264,7 +265,7 @@ func (s *site) markIncomplete(partition int32) {
 		}
 	}
 	last.To = window.TopicID{}
-	s.produce(&kgo.Record{Topic: s.topics.Changelog, Partition: partition, Key: []byte(window.PositionKey), Value: last.Append(nil)})
+	s.Produce(&kgo.Record{Topic: s.topics.Changelog, Partition: partition, Key: []byte(window.PositionKey), Value: last.Append(nil)})
 }
 
 // copyTopics moves the site to copies of its topics, as a fail-over to a mirrored cluster does.
@@ -275,17 +276,17 @@ func (s *site) copyTopics() {
 		s.deleteTopic(topic)
 	}
 	for _, topic := range append(s.topics.Aggregations[:], s.topics.Ingestion, s.topics.Changelog) {
-		records, partitions := s.read(topic), len(s.cluster.PartitionInfos(topic))
+		records, partitions := s.read(topic), len(s.Kafka.PartitionInfos(topic))
 		s.deleteTopic(topic)
 		policy := "delete"
 		if topic == s.topics.Changelog {
 			policy = "compact"
 		}
-		s.check(s.cluster.CreateTopic(topic, int32(partitions), map[string]string{"cleanup.policy": policy}))
+		s.Must(s.Kafka.CreateTopic(topic, int32(partitions), map[string]string{"cleanup.policy": policy}))
 		for _, r := range records {
-			s.produce(&kgo.Record{Topic: topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp})
+			s.Produce(&kgo.Record{Topic: topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp})
 		}
 	}
-	s.stores = new(siteStores)
+	s.stores = new(fleettest.Disks)
 	s.refuses("run counter adopt before you start the processors again")
 }

@@ -50,8 +50,8 @@ func TestRemediesOfStatus(t *testing.T) {
 		{"status", "start processors", func(s *site) func() { s.stop(); s.like(2); return s.start }},
 		{"status", "start a processor, which creates them", func(s *site) func() {
 			s.stop()
-			s.cl.Close()
-			s.cluster.Close()
+			s.Client.Close()
+			s.Kafka.Close()
 			s.startKafka()
 			return s.start
 		}},
@@ -83,7 +83,7 @@ func TestRemediesOfStatus(t *testing.T) {
 			s.like(2)
 			return func() {
 				time.Sleep(5 * time.Second)
-				if want := "end it with counter transactions --abort"; !strings.Contains(s.log.String(), want) {
+				if want := "end it with counter transactions --abort"; !strings.Contains(s.log.All(), want) {
 					s.Errorf("the processor has not logged %q", want)
 				}
 				s.prints("transactions", "stranger")
@@ -97,7 +97,7 @@ func TestRemediesOfStatus(t *testing.T) {
 				s.stop()
 				s.like(2)
 				time.Sleep(20 * time.Second)
-				s.cluster.ApplyRetention()
+				s.Kafka.ApplyRetention()
 			}
 			away("5000")
 			s.sent, s.partial = s.sent-2, true
@@ -132,7 +132,7 @@ func TestStatusShowsWhatHoldsUpAPartition(t *testing.T) {
 		grant := s.fault(kmsg.Produce, kfake.Fault{Topic: s.topics.Repartition, Err: kerr.TopicAuthorizationFailed})
 		s.like(2)
 		time.Sleep(40 * time.Second)
-		if want := "run counter status to see which processor sums that partition"; !strings.Contains(s.log.String(), want) {
+		if want := "run counter status to see which processor sums that partition"; !strings.Contains(s.log.All(), want) {
 			t.Errorf("the processor has not logged %q", want)
 		}
 		s.prints("status", "partition 0 "+cfg.AdminAddr)
@@ -174,8 +174,8 @@ func TestRemediesForSettings(t *testing.T) {
 			return func() {
 				acls := kadm.NewACLs().Topics(append(s.topics.Aggregations[:], s.topics.Live)...).Allow("User:guest").
 					ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpRead, kadm.OpDescribe)
-				_, err := kadm.NewClient(s.cl).CreateACLs(s.Context(), acls)
-				s.check(err)
+				_, err := kadm.NewClient(s.Client).CreateACLs(s.Context(), acls)
+				s.Must(err)
 				s.prints("watch", "total 7")
 				s.set("COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin") // for the recount
 			}
@@ -220,15 +220,15 @@ func TestRemediesOfAudit(t *testing.T) {
 
 func (s *site) alter(topic, key, value string) {
 	s.Helper()
-	_, err := kadm.NewClient(s.cl).AlterTopicConfigs(s.Context(), []kadm.AlterConfig{{Name: key, Value: &value}}, topic)
-	s.check(err)
+	_, err := kadm.NewClient(s.Client).AlterTopicConfigs(s.Context(), []kadm.AlterConfig{{Name: key, Value: &value}}, topic)
+	s.Must(err)
 }
 
 // grow gives a topic a fourth partition.
 func (s *site) grow(topic string) {
 	s.Helper()
-	_, err := kadm.NewClient(s.cl).UpdatePartitions(s.Context(), 4, topic)
-	s.check(err)
+	_, err := kadm.NewClient(s.Client).UpdatePartitions(s.Context(), 4, topic)
+	s.Must(err)
 }
 
 // leaveOpen acts as another program: it writes to a topic in a transaction, and leaves the transaction open.
@@ -236,8 +236,8 @@ func (s *site) leaveOpen(topic string) {
 	s.Helper()
 	stranger := s.client(kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))
 	defer stranger.Close()
-	s.check(stranger.BeginTransaction())
-	s.check(stranger.ProduceSync(s.Context(), &kgo.Record{Topic: topic, Value: []byte("cat")}).FirstErr())
+	s.Must(stranger.BeginTransaction())
+	s.Must(stranger.ProduceSync(s.Context(), &kgo.Record{Topic: topic, Value: []byte("cat")}).FirstErr())
 }
 
 // overload sends likes twice as fast as the connection of a processor can carry them. The returned
@@ -263,7 +263,7 @@ func overload(s *site) (follow func()) {
 			ballast := kgo.RecordHeader{Key: "ballast", Value: make([]byte, bytesPerLike)}
 			rand.Read(ballast.Value)
 			r := &kgo.Record{Topic: s.topics.Ingestion, Partition: int32(n % 3), Value: []byte("cat"), Headers: []kgo.RecordHeader{ballast}}
-			s.cl.Produce(context.Background(), r, nil)
+			s.Client.Produce(context.Background(), r, nil)
 			n++
 		}
 		sent <- n

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
@@ -35,14 +36,14 @@ func TestRemediesLoadTheSavedTotals(t *testing.T) {
 			inPairSite(t, func(s pairSite) {
 				s.stop()
 				old := s.stores
-				s.stores = new(siteStores)
+				s.stores = new(fleettest.Disks)
 				s.restartWithViewers(time.Second)
 				s.works("import " + writeFile(s.T, "dog,100\n"))
 				s.likedBy("cat", 3)
 				s.stop()
 				s.expire(s.topics.Ingestion)
 				s.expire(s.topics.Repartition)
-				s.stores = new(siteStores)
+				s.stores = new(fleettest.Disks)
 				switch text {
 				case "did not finish rewriting":
 					s.markIncomplete(s.partitionOf("cat"))
@@ -52,7 +53,7 @@ func TestRemediesLoadTheSavedTotals(t *testing.T) {
 				default:
 					s.deleteTopic(s.topics.Changelog)
 				}
-				s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("eel")})
+				s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("eel")})
 
 				remedy := s.refuses(text)
 				load := s.saveTotals(remedy)
@@ -80,7 +81,7 @@ func (s *site) deleteAsTold(remedy string) {
 	}
 	if list[3] != "" {
 		s.deleteGroup(list[3])
-		s.stores = new(siteStores)
+		s.stores = new(fleettest.Disks)
 	}
 }
 

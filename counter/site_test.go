@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"io"
@@ -9,7 +8,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -23,11 +21,11 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 	"distributed-counter/settings"
 )
@@ -36,16 +34,14 @@ import (
 // that the commands, the API and the gateway print. The tests are in this package because they run
 // commands such as "counter audit", and other packages cannot import package main.
 type site struct {
-	*testing.T
+	fleettest.Fleet
 	net     kfake.VirtualNetwork
-	cluster *kafkatest.Cluster
-	cl      *kgo.Client
 	topics  likes.Topics
-	environ []string    // the environment of the commands and the processors
-	log     siteLog     // the log of the processors and gateways
-	away    atomic.Bool // true while the broker cannot be reached
-	stores  *siteStores // the stores of the first processor
-	running []func()    // functions that stop the processors
+	environ []string         // the environment of the commands and the processors
+	log     fleettest.Log    // the log of the processors and gateways
+	away    atomic.Bool      // true while the broker cannot be reached
+	stores  *fleettest.Disks // the stores of the first processor
+	running []func()         // functions that stop the processors
 
 	hooks   []kgo.Hook           // hooks for the Kafka clients of the next command
 	sends   func(request []byte) // sees the requests of the next command
@@ -59,16 +55,16 @@ type site struct {
 func inSite(t *testing.T, test func(*site)) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		s := &site{T: t, topics: likes.DefaultTopics(), environ: []string{
+		s := &site{Fleet: fleettest.Fleet{T: t}, topics: likes.DefaultTopics(), environ: []string{
 			"KAFKA_BROKERS=localhost:9092", "COUNTER_PANE=10s", "COUNTER_ADMIN_ADDR=127.0.0.1:0",
 			"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin",
 		}}
 		s.startKafka()
 		defer func() {
 			s.stop()
-			s.cl.Close()
+			s.Client.Close()
 			if t.Failed() {
-				t.Logf("the log:\n%s", s.log.String())
+				t.Logf("the log:\n%s", s.log.All())
 			}
 		}()
 		s.start()
@@ -82,17 +78,10 @@ func inSite(t *testing.T, test func(*site)) {
 
 // startKafka starts a Kafka without topics. Its user "guest" has no permissions.
 func (s *site) startKafka() {
-	s.cluster = kafkatest.StartOn(s.T, &s.net, kfake.ListenFn(s.listen), kfake.EnableSASL(), kfake.EnableACLs(),
+	s.Kafka = kafkatest.StartOn(s.T, &s.net, kfake.ListenFn(s.listen), kfake.EnableSASL(), kfake.EnableACLs(),
 		kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "guest", "guest"))
-	s.cl = s.client(kgo.DisableIdempotentWrite())
-	s.stores, s.sent = new(siteStores), 0
-}
-
-func (s *site) check(err error) {
-	s.Helper()
-	if err != nil {
-		s.Fatal(err)
-	}
+	s.Client = s.client(kgo.DisableIdempotentWrite())
+	s.stores, s.sent = new(fleettest.Disks), 0
 }
 
 // kafka returns the options with which programs reach the broker.
@@ -104,7 +93,7 @@ func (s *site) kafka() []kgo.Opt {
 func (s *site) client(more ...kgo.Opt) *kgo.Client {
 	cl, err := kgo.NewClient(slices.Concat(s.kafka(), more, []kgo.Opt{kgo.SeedBrokers("localhost:9092"), kgo.Dialer(s.net.DialContext),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.MetadataMinAge(100 * time.Millisecond)})...)
-	s.check(err)
+	s.Must(err)
 	return cl
 }
 
@@ -165,10 +154,10 @@ func (s *site) set(settings ...string) { s.environ = append(s.environ, settings.
 // processor returns the configuration of a processor with the site's settings.
 func (s *site) processor() pipeline.Config {
 	v, _, err := settings.Load(s.environ)
-	s.check(err)
+	s.Must(err)
 	stores := s.stores
 	if len(s.running) > 0 {
-		stores = new(siteStores)
+		stores = new(fleettest.Disks)
 	}
 	return pipeline.Config{
 		Brokers: []string{"localhost:9092"}, Client: s.kafka(), Group: v.Group, Topics: v.Topics, Replication: 1,
@@ -176,9 +165,11 @@ func (s *site) processor() pipeline.Config {
 		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
 		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // rare commits save CPU
 		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
-		Stores: stores, Health: stores, Metrics: prometheus.NewRegistry(), Log: s.log.logger(),
+		Stores: stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
 	}
 }
+
+func (s *site) logger() *slog.Logger { return slog.New(slog.NewTextHandler(&s.log, nil)) }
 
 // start starts a processor, and gives it time to begin its work.
 func (s *site) start() {
@@ -186,17 +177,7 @@ func (s *site) start() {
 	time.Sleep(5 * time.Second)
 }
 
-func (s *site) launch(cfg pipeline.Config) {
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- pipeline.Run(ctx, cfg) }()
-	s.running = append(s.running, func() {
-		cancel()
-		if err := <-ended; err != nil {
-			s.Errorf("a processor ended: %v", err)
-		}
-	})
-}
+func (s *site) launch(cfg pipeline.Config) { s.running = append(s.running, fleettest.Start(s.T, cfg)) }
 
 // stop stops all processors.
 func (s *site) stop() {
@@ -215,44 +196,37 @@ func (s *site) restart() {
 // It returns the whole message.
 func (s *site) refuses(remedy string) string {
 	s.Helper()
-	ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
-	defer cancel()
-	err := pipeline.Run(ctx, s.processor())
+	err := fleettest.RunFor(s.T, s.processor(), time.Minute)
 	if err == nil || !strings.Contains(err.Error(), remedy) {
 		s.Fatalf("a processor ended with %v, want an error with %q", err, remedy)
 	}
 	return err.Error()
 }
 
-func (s *site) produce(r *kgo.Record) {
-	s.Helper()
-	s.check(s.cl.ProduceSync(context.Background(), r).FirstErr())
-}
-
 func (s *site) like(n int) {
 	s.Helper()
 	for range n {
-		s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat")})
+		s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat")})
 		s.sent++
 	}
 }
 
 // likeDog gives a second video a like, and waits until it is summed.
 func (s *site) likeDog() {
-	s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog")})
+	s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog")})
 	time.Sleep(2 * time.Second)
 }
 
 func (s *site) deleteTopic(topic string) {
 	s.Helper()
-	s.check(s.cluster.DeleteTopic(topic))
-	s.cl.PurgeTopicsFromClient(topic)
+	s.Must(s.Kafka.DeleteTopic(topic))
+	s.Client.PurgeTopicsFromClient(topic)
 }
 
 // fault makes Kafka refuse requests about a topic until the returned function is called.
 func (s *site) fault(key kmsg.Key, f kfake.Fault) (end func()) {
 	f.Keys, f.Count = []kmsg.Key{key}, -1
-	return s.cluster.Fault(f).Remove
+	return s.Kafka.Fault(f).Remove
 }
 
 // execute runs a command line, and returns its exit status and all that it printed, with
@@ -264,7 +238,7 @@ func (s *site) execute(command string) (status int, printed string) {
 	}
 	ctx, cancel := context.WithTimeout(s.Context(), limit)
 	defer cancel()
-	var out siteLog
+	var out fleettest.Log
 	sends := s.sends
 	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
 		conn, err := s.dial(ctx, network, addr)
@@ -278,7 +252,7 @@ func (s *site) execute(command string) (status int, printed string) {
 		c.in = strings.NewReader("yes\n")
 	}
 	status = run(ctx, strings.Fields(command), c)
-	return status, strings.Join(strings.Fields(out.String()), " ")
+	return status, strings.Join(strings.Fields(out.All()), " ")
 }
 
 // await repeats a command for up to five minutes, until the given function returns true.
@@ -328,32 +302,3 @@ func (s *site) recount() {
 		s.Errorf("counter audit: status %d: %s", status, printed)
 	}
 }
-
-// siteStores holds the stores of a processor in memory, and ignores its health.
-type siteStores [5]state.Disk
-
-func (d *siteStores) Open(p int) (state.Store, error) { return d[p].Open() }
-func (d *siteStores) Destroy(p int) error             { return d[p].Destroy() }
-func (d *siteStores) Partitions() ([]int, error)      { return nil, nil }
-func (d *siteStores) Set(string, error)               {}
-func (d *siteStores) Note(string, string)             {}
-
-// siteLog is a text buffer that is safe for concurrent use.
-type siteLog struct {
-	mu   sync.Mutex // guards text
-	text bytes.Buffer
-}
-
-func (l *siteLog) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
-
-func (l *siteLog) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}
-
-func (l *siteLog) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }

@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"io"
-	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,8 +15,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/fleettest/stacktest"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/process"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 
@@ -38,49 +40,14 @@ func startStack(t *testing.T) *running {
 func startStackWith(t *testing.T, kafka []kgo.Opt, more ...string) *running {
 	t.Helper()
 	times := []string{"COUNTER_PANE=1s", "COUNTER_GRACE=5s", "COUNTER_API_DEADLINE=4900ms", "COUNTER_IDLE_AFTER=100ms"}
-	s, _, err := settings.Load(append([]string{"COUNTER_DATA_DIR=" + t.TempDir(), "COUNTER_STORE=memory",
-		"COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0",
-	}, append(times, more...)...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := process.Start(s, slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})))
+	s := stacktest.Settings(t, t.TempDir(), slices.Concat([]string{"COUNTER_STORE=memory"}, times, more)...)
+	p, err := process.Start(s, fleettest.Warnings(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Observe = append(p.Observe, kafka...)
-	ctx, cancel := context.WithCancel(context.Background())
-	places, ended := make(chan stack.Place, 1), make(chan error, 1)
-	go func() {
-		ended <- p.Run(ctx, func(ctx context.Context) error {
-			return stack.Run(ctx, stack.Config{Process: p, Show: func(_ context.Context, at stack.Place) error {
-				places <- at
-				return nil
-			}})
-		})
-	}()
-	r := &running{t: t}
-	stopped := false
-	r.stop = func() {
-		if cancel(); !stopped {
-			stopped = true
-			if err := <-ended; err != nil {
-				t.Errorf("the system stopped with an error: %v", err)
-			}
-		}
-	}
-	t.Cleanup(r.stop)
-	for ready := (<-chan struct{})(nil); ; {
-		select {
-		case r.at = <-places:
-			ready = r.at.Ready
-		case <-ready:
-			r.environ = append(times, "KAFKA_BROKERS="+strings.Join(r.at.Kafka, ","))
-			return r
-		case err := <-ended:
-			t.Fatalf("the system stopped before it was ready: %v", err)
-		}
-	}
+	at, stop := stacktest.Start(t, s, p.Log, stack.Config{Process: p})
+	return &running{t: t, at: at, stop: stop, environ: append(times, "KAFKA_BROKERS="+strings.Join(at.Kafka, ","))}
 }
 
 // kafka returns the options of a client.
@@ -123,24 +90,16 @@ func (r *running) produce(topic, value string, headers ...kgo.RecordHeader) {
 // send writes a record into the partition that the record names.
 func (r *running) send(rec *kgo.Record) {
 	r.t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(r.at.Kafka...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	cl := kafkatest.NewClient(r.t, kgo.SeedBrokers(r.at.Kafka...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	defer cl.Close()
-	if err := cl.ProduceSync(r.t.Context(), rec).FirstErr(); err != nil {
-		r.t.Fatal(err)
-	}
+	kafkatest.Produce(r.t, cl, rec)
 }
 
 // poison writes an unreadable batch into partition 0 of a topic. The caller passes records that
 // either are not compressed with the given codec, or decompress to gigabytes.
 func (r *running) poison(topic string, codec int16, records string) {
 	r.t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(r.at.Kafka...))
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	cl := kafkatest.NewClient(r.t, kgo.SeedBrokers(r.at.Kafka...))
 	defer cl.Close()
 	now := time.Now().UnixMilli()
 	batch := kmsg.RecordBatch{
@@ -169,17 +128,10 @@ func (r *running) poison(topic string, codec int16, records string) {
 // newest returns the offset of the last record of each video in a topic.
 func (r *running) newest(topic string) map[string]int64 {
 	r.t.Helper()
-	cl, err := kgo.NewClient(r.kafka(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	cl := kafkatest.NewClient(r.t, r.kafka(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(r.t.Context(), 500*time.Millisecond)
-	defer cancel()
 	offsets := make(map[string]int64)
-	for ctx.Err() == nil {
-		cl.PollFetches(ctx).EachRecord(func(rec *kgo.Record) { offsets[string(rec.Key)] = rec.Offset })
-	}
+	kafkatest.Poll(r.t, cl, 500*time.Millisecond, func(rec *kgo.Record) { offsets[string(rec.Key)] = rec.Offset })
 	return offsets
 }
 
@@ -187,10 +139,7 @@ func (r *running) newest(topic string) map[string]int64 {
 // topic again. It returns false if the topic has no such record yet.
 func (r *running) copyFirst(topic string) bool {
 	r.t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(r.at.Kafka...), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	cl := kafkatest.NewClient(r.t, kgo.SeedBrokers(r.at.Kafka...), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(r.t.Context(), 500*time.Millisecond)
 	defer cancel()

@@ -13,8 +13,8 @@ func TestCommandsFollowTheBrokersTimeout(t *testing.T) {
 		s.likeDog()
 		s.stop()
 		bound := []kadm.AlterConfig{{Name: "transaction.max.timeout.ms", Value: kadm.StringPtr("4000")}}
-		_, err := kadm.NewClient(s.cl).AlterBrokerConfigs(s.Context(), bound)
-		s.check(err)
+		_, err := kadm.NewClient(s.Client).AlterBrokerConfigs(s.Context(), bound)
+		s.Must(err)
 		s.resize(resizeTo5)
 		s.start()
 		s.works("erase dog")

@@ -18,6 +18,7 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -40,8 +41,8 @@ const skewPane = 4 * time.Second
 
 func newSkewSite(t *testing.T) *site {
 	s := newSite(t)
-	s.cfg.Pane, s.cfg.Grace, s.cfg.OutputPartitions = skewPane, time.Second, [3]int{2, 1, 1}
-	s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second
+	s.Cfg.Pane, s.Cfg.Grace, s.Cfg.OutputPartitions = skewPane, time.Second, [3]int{2, 1, 1}
+	s.Cfg.CommitInterval, s.Cfg.LiveInterval = time.Second, time.Second
 	return s
 }
 
@@ -50,7 +51,7 @@ func inFailover(t *testing.T, name string, seed uint64, test func(*failover)) {
 		race.SkipSlow(t)
 		synctest.Test(t, func(t *testing.T) {
 			f := &failover{T: t, Rand: rand.New(rand.NewPCG(seed, 7)), from: newSkewSite(t), to: newSkewSite(t)}
-			f.Topics = f.from.cfg.Topics
+			f.Topics = f.from.Cfg.Topics
 			f.check(f.from.run(3 * time.Second))
 			stopped := make(chan error)
 			go func() { stopped <- f.from.run(13 * skewPane) }()
@@ -74,14 +75,14 @@ func (f *failover) check(err error) {
 }
 
 func (f *failover) like(s *site, key string) {
-	s.produce(&kgo.Record{
+	s.Produce(&kgo.Record{
 		Topic: f.Ingestion, Partition: f.Int32N(2), Value: fmt.Appendf(nil, "v%d", f.IntN(20)),
 		Headers: []kgo.RecordHeader{{Key: likes.KeyHeader, Value: []byte(key)}},
 	})
 }
 
 func (f *failover) read(s *site, topics ...string) logs {
-	admin, all := kadm.NewClient(s.cl), logs{}
+	admin, all := kadm.NewClient(s.Client), logs{}
 	starts, err := admin.ListStartOffsets(f.Context(), topics...)
 	f.check(err)
 	ends, err := admin.ListCommittedOffsets(f.Context(), topics...)
@@ -90,7 +91,7 @@ func (f *failover) read(s *site, topics ...string) logs {
 		all[topic] = make([][]*kgo.Record, len(ends[topic]))
 		for p, end := range ends[topic] {
 			r := reader.Range{Topic: topic, Partition: p, From: starts[topic][p].Offset, To: end.Offset}
-			f.check(reader.All(f.Context(), s.cfg.Client, s.cfg.Brokers, r, func(r *kgo.Record) error {
+			f.check(reader.All(f.Context(), s.Cfg.Client, s.Cfg.Brokers, r, func(r *kgo.Record) error {
 				all[topic][p] = append(all[topic][p], r)
 				return nil
 			}))
@@ -113,8 +114,8 @@ func (f *failover) send(records ...*kgo.Record) {
 	for _, r := range records {
 		all = append(all, &kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp})
 	}
-	f.to.cl.ForceMetadataRefresh()
-	f.check(f.to.cl.ProduceSync(f.Context(), all...).FirstErr())
+	f.to.Client.ForceMetadataRefresh()
+	f.check(f.to.Client.ProduceSync(f.Context(), all...).FirstErr())
 }
 
 // mirror writes the copies, and starts a processor, which must refuse them.
@@ -127,7 +128,7 @@ func (f *failover) mirror() {
 		case f.Ingestion:
 			config["retention.ms"] = new("3600000")
 		}
-		_, err := kadm.NewClient(f.to.cl).CreateTopic(f.Context(), int32(len(partitions)), 1, config, topic)
+		_, err := kadm.NewClient(f.to.Client).CreateTopic(f.Context(), int32(len(partitions)), 1, config, topic)
 		f.check(err)
 		f.send(slices.Concat(partitions...)...)
 	}
@@ -138,7 +139,7 @@ func (f *failover) mirror() {
 
 func (f *failover) plan() (*fleet.Fleet, *fleet.Adoption, error) {
 	time.Sleep(time.Minute) // the group forgets the processor
-	c := f.to.cfg
+	c := f.to.Cfg
 	fl, err := fleet.Open(fleet.Config{Brokers: c.Brokers, Kafka: c.Client, Topics: c.Topics, Group: c.Group, Grace: c.Grace})
 	f.check(err)
 	f.Cleanup(fl.Close)
@@ -249,7 +250,7 @@ func TestAdoptUnevenCopies(t *testing.T) {
 		inFailover(t, fmt.Sprint(seed), seed, func(f *failover) {
 			f.lag(0.3, 1, append(f.Aggregations[:], f.Changelog)...)
 			if seed%2 == 0 {
-				f.to.cfg.Stores = f.from // the folder is kept, and is ahead of the copy
+				f.to.Cfg.Stores = f.from.Cfg.Stores // the folder is kept, and is ahead of the copy
 			}
 			if seed%3 == 0 { // these need not be copied, but do no harm
 				for _, topic := range []string{f.Positions, f.Repartition, f.Live} {
@@ -286,7 +287,7 @@ func TestAdoptSkews(t *testing.T) {
 	inFailover(t, "a backup of the changelog is restored beside the original sums and a folder", 13, func(f *failover) {
 		f.lag(0.3, 0.5, f.Changelog)
 		f.restoreBackup()
-		f.to.cfg.Stores = f.from
+		f.to.Cfg.Stores = f.from.Cfg.Stores
 		f.mustBeExact(f.adopt())
 	})
 	inFailover(t, "the likes since a backup have expired", 4, func(f *failover) {
@@ -294,7 +295,7 @@ func TestAdoptSkews(t *testing.T) {
 		f.restoreBackup(f.Repartition)
 		var offsets kadm.Offsets
 		offsets.AddOffset(f.Ingestion, 0, f.original[f.Ingestion][0][70].Offset, -1)
-		_, err := kadm.NewClient(f.to.cl).DeleteRecords(f.Context(), offsets)
+		_, err := kadm.NewClient(f.to.Client).DeleteRecords(f.Context(), offsets)
 		f.check(err)
 		f.mustRisk("may have expired")
 	})
@@ -378,9 +379,10 @@ func TestAdoptSkews(t *testing.T) {
 // restoreBackup loses the changelog of the first site and the given topics, and restores the copy of the changelog.
 // The processor has an empty folder.
 func (f *failover) restoreBackup(lost ...string) {
-	f.to, f.copied = &site{T: f.T, cfg: f.from.cfg, cl: f.from.cl}, logs{f.Changelog: f.copied[f.Changelog]}
-	f.to.cfg.Stores = f.to
-	_, err := kadm.NewClient(f.to.cl).DeleteTopics(f.Context(), append(lost, f.Changelog)...)
+	same := *f.from.Fleet
+	same.Cfg.Stores = new(fleettest.Disks)
+	f.to, f.copied = &site{&same}, logs{f.Changelog: f.copied[f.Changelog]}
+	_, err := kadm.NewClient(f.to.Client).DeleteTopics(f.Context(), append(lost, f.Changelog)...)
 	f.check(err)
 	f.mirror()
 }
@@ -395,9 +397,9 @@ func (f *failover) sendStamped() {
 	}
 	raw := batch.AppendTo(nil)
 	batch.Length, batch.CRC = int32(len(raw)-12), int32(crc32.Checksum(raw[21:], crc32.MakeTable(crc32.Castagnoli)))
-	listed, err := kadm.NewClient(f.to.cl).ListTopics(f.Context(), f.Ingestion)
+	listed, err := kadm.NewClient(f.to.Client).ListTopics(f.Context(), f.Ingestion)
 	f.check(err)
-	resp, err := f.to.cl.SeedBrokers()[0].Request(f.Context(), &kmsg.ProduceRequest{Acks: -1, Topics: []kmsg.ProduceRequestTopic{{
+	resp, err := f.to.Client.SeedBrokers()[0].Request(f.Context(), &kmsg.ProduceRequest{Acks: -1, Topics: []kmsg.ProduceRequestTopic{{
 		Topic: f.Ingestion, TopicID: listed[f.Ingestion].ID, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch.AppendTo(nil)}},
 	}}})
 	f.check(err)

@@ -1,81 +1,52 @@
 package fleet_test
 
 import (
-	"context"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
-	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/state"
-	"distributed-counter/processor/window"
 )
 
 // site is a Kafka cluster, and a processor that has no store yet.
-type site struct {
-	*testing.T
-	cfg  pipeline.Config
-	cl   *kgo.Client
-	disk [3]state.Disk
-}
-
-func (s *site) Open(p int) (state.Store, error) { return s.disk[p].Open() }
-func (s *site) Destroy(p int) error             { return s.disk[p].Destroy() }
-func (s *site) Partitions() ([]int, error)      { return nil, nil }
-func (s *site) Set(string, error)               {}
-func (s *site) Note(string, string)             {}
+type site struct{ *fleettest.Fleet }
 
 func newSite(t *testing.T) *site {
-	t.Helper()
-	cluster := kafkatest.StartInMemory(t)
-	s := &site{T: t, cfg: pipeline.Config{
-		Brokers: cluster.ListenAddrs(), Client: []kgo.Opt{kgo.Dialer(cluster.Net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 2, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
-		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second, CommitInterval: 100 * time.Millisecond,
-		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000, Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
-		Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-	}}
-	s.cfg.Stores, s.cfg.Health = s, s
-	s.cl = cluster.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	s := &site{fleettest.New(t)}
+	s.Cfg.IngestionPartitions = 2
 	return s
 }
 
 // run lets the processor count for some time, and returns its error.
-func (s *site) run(d time.Duration) error {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
-	defer cancel()
-	cfg := s.cfg
-	cfg.Metrics = prometheus.NewRegistry()
-	return pipeline.Run(ctx, cfg)
+func (s *site) run(d time.Duration) error { return fleettest.RunFor(s.T, s.Next(), d) }
+
+// open opens the site as a command with the processor's settings does, until the test ends.
+func (s *site) open() *fleet.Fleet {
+	c := s.Cfg
+	f, err := fleet.Open(fleet.Config{Brokers: c.Brokers, Kafka: c.Client, Topics: c.Topics, Group: c.Group,
+		Pane: c.Pane, Grace: c.Grace, IdleAfter: c.IdleAfter, Viewers: c.Viewers})
+	s.Must(err)
+	s.Cleanup(f.Close)
+	return f
 }
 
 // audit returns the configuration for an audit of the site.
 func (s *site) audit() audit.Config {
-	t := s.cfg.Topics
+	t := s.Cfg.Topics
 	return audit.Config{
-		Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Keys: s.cfg.Keys.Window, Videos: 1000, Topics: audit.Topics{
+		Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Keys: s.Cfg.Keys.Window, Videos: 1000, Topics: audit.Topics{
 			Ingestion: t.Ingestion, Repartition: t.Repartition, Changelog: t.Changelog, Live: t.Live, Dead: t.Dead, Finals: t.Aggregations,
 		},
-	}
-}
-
-func (s *site) produce(r *kgo.Record) {
-	s.Helper()
-	if err := s.cl.ProduceSync(context.Background(), r).FirstErr(); err != nil {
-		s.Fatal(err)
 	}
 }
 
@@ -83,47 +54,28 @@ func (s *site) produce(r *kgo.Record) {
 // of records to leave out at the end. The copies do not keep their original offsets.
 func (s *site) copy(to *site, topic string, without int) {
 	s.Helper()
-	listed, err := kadm.NewClient(s.cl).ListTopics(s.Context(), topic)
-	if err != nil {
-		s.Fatal(err)
-	}
+	listed, err := kadm.NewClient(s.Client).ListTopics(s.Context(), topic)
+	s.Must(err)
 	policy := "delete"
-	if topic == s.cfg.Topics.Changelog || topic == s.cfg.Viewers.Likes {
+	if topic == s.Cfg.Topics.Changelog || topic == s.Cfg.Viewers.Likes {
 		policy = "compact"
 	}
 	config := map[string]*string{"cleanup.policy": &policy}
-	if _, err := kadm.NewClient(to.cl).CreateTopic(s.Context(), int32(len(listed[topic].Partitions)), 1, config, topic); err != nil {
-		s.Fatal(err)
-	}
-	other, err := kgo.NewClient(append(to.cfg.Client, kgo.SeedBrokers(to.cfg.Brokers...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.TransactionalID("shift"))...)
-	if err != nil {
-		s.Fatal(err)
-	}
+	_, err = kadm.NewClient(to.Client).CreateTopic(s.Context(), int32(len(listed[topic].Partitions)), 1, config, topic)
+	s.Must(err)
+	other := to.Kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.TransactionalID("shift"))
 	defer other.Close()
-	if err := other.BeginTransaction(); err != nil {
-		s.Fatal(err)
-	}
+	s.Must(other.BeginTransaction())
 	for range 5 { // these records are aborted, and only shift the offsets
-		if err := other.ProduceSync(s.Context(), &kgo.Record{Topic: topic}).FirstErr(); err != nil {
-			s.Fatal(err)
-		}
+		kafkatest.Produce(s, other, &kgo.Record{Topic: topic})
 	}
-	if err := other.EndTransaction(s.Context(), kgo.TryAbort); err != nil {
-		s.Fatal(err)
-	}
-	cl, err := kgo.NewClient(append(s.cfg.Client, kgo.SeedBrokers(s.cfg.Brokers...), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
-	if err != nil {
-		s.Fatal(err)
-	}
+	s.Must(other.EndTransaction(s.Context(), kgo.TryAbort))
+	cl := s.Kafka.Client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(s.Context(), 10*time.Second)
-	defer cancel()
 	var all []*kgo.Record
-	for ctx.Err() == nil {
-		all = append(all, cl.PollFetches(ctx).Records()...)
-	}
+	kafkatest.Poll(s, cl, 10*time.Second, func(r *kgo.Record) { all = append(all, r) })
 	for _, r := range all[:len(all)-without] {
-		to.produce(&kgo.Record{Topic: topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp})
+		to.Produce(&kgo.Record{Topic: topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp})
 	}
 }
 
@@ -140,22 +92,22 @@ func TestAdopt(t *testing.T) {
 		sent := int64(0)
 		like := func(s *site, n int) {
 			for range n {
-				s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Partition: random.Int32N(2), Value: fmt.Appendf(nil, "v%d", random.IntN(30))})
+				s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Partition: random.Int32N(2), Value: fmt.Appendf(nil, "v%d", random.IntN(30))})
 				time.Sleep(time.Duration(random.IntN(1000)) * time.Millisecond)
 				sent++
 			}
 		}
 		stopped := make(chan error)
 		go func() { stopped <- from.run(5 * time.Minute) }()
-		again := &kgo.Record{Topic: from.cfg.Topics.Ingestion, Partition: 1, Value: []byte("v1"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("a")}}}
+		again := &kgo.Record{Topic: from.Cfg.Topics.Ingestion, Partition: 1, Value: []byte("v1"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("a")}}}
 		like(from, 400)
-		from.produce(again)
+		from.Produce(again)
 		sent++
 		like(from, 300) // the last of these likes come after the processor has ended
 		if err := <-stopped; err != nil {
 			t.Fatal(err)
 		}
-		topics := from.cfg.Topics
+		topics := from.Cfg.Topics
 		for _, topic := range append(topics.Aggregations[:], topics.Ingestion) {
 			from.copy(to, topic, 0)
 		}
@@ -164,7 +116,7 @@ func TestAdopt(t *testing.T) {
 			t.Fatalf("a processor returned %v, want an error that refuses the copied topics", err)
 		}
 		f, err := fleet.Open(fleet.Config{ // Pane deliberately differs from the processors' pane
-			Brokers: to.cfg.Brokers, Kafka: to.cfg.Client, Topics: topics, Group: "g", Pane: time.Hour,
+			Brokers: to.Cfg.Brokers, Kafka: to.Cfg.Client, Topics: topics, Group: "g", Pane: time.Hour,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -183,7 +135,7 @@ func TestAdopt(t *testing.T) {
 		}
 		go func() { stopped <- to.run(20 * time.Minute) }()
 		again.Timestamp = time.Time{}
-		to.produce(again) // the viewer got no answer to this like, and sends it again
+		to.Produce(again) // the viewer got no answer to this like, and sends it again
 		like(to, 100)
 		if err := <-stopped; err != nil {
 			t.Fatal(err)

@@ -40,13 +40,13 @@ func testErase(t *testing.T, random *rand.Rand) {
 	send := func(d time.Duration) {
 		for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Duration(random.IntN(1000)) * time.Millisecond) {
 			l := like{random.IntN(6), time.Now()}
-			s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Partition: random.Int32N(2), Value: fmt.Appendf(nil, "v%d", l.video)})
+			s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Partition: random.Int32N(2), Value: fmt.Appendf(nil, "v%d", l.video)})
 			sent = append(sent, l)
 		}
 	}
 	send(2 * time.Minute)
 	f, err := fleet.Open(fleet.Config{ // Pane deliberately differs from the processors' pane
-		Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g", Pane: time.Hour, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter,
+		Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Topics: s.Cfg.Topics, Group: "g", Pane: time.Hour, Grace: s.Cfg.Grace, IdleAfter: s.Cfg.IdleAfter,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -103,19 +103,13 @@ func TestEraseLikeFromTheFuture(t *testing.T) {
 		go func() { stopped <- s.run(10 * time.Minute) }()
 		time.Sleep(10 * time.Second)
 		for _, ahead := range []time.Duration{0, time.Hour, 0} {
-			s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"), Timestamp: time.Now().Add(ahead)})
+			s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Value: []byte("cat"), Timestamp: time.Now().Add(ahead)})
 		}
-		f, err := fleet.Open(fleet.Config{
-			Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g", Pane: s.cfg.Pane, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter,
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer f.Close()
+		f := s.open()
 		if err := f.Erase(t.Context(), []string{"cat"}, func(fleet.Erasure) {}); err != nil {
 			t.Error(err)
 		}
-		s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat")})
+		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Value: []byte("cat")})
 		if err := <-stopped; err != nil {
 			t.Fatal(err)
 		}

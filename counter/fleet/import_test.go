@@ -12,7 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -21,11 +20,11 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/race"
 	"distributed-counter/internal/record"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -42,37 +41,20 @@ func inImportSite(t *testing.T, seed uint64, test func(*importSite)) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := &importSite{site: newSite(t), random: rand.New(rand.NewPCG(seed, 1)), want: map[string]int64{}}
-		s.cfg.Pane, s.cfg.Grace = 2*time.Second, time.Second
-		s.cfg.CommitInterval, s.cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
-		var err error
-		s.fleet, err = fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics,
-			Group: "g", Pane: s.cfg.Pane, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter})
-		s.must(err)
-		defer s.fleet.Close()
+		s.Cfg.Pane, s.Cfg.Grace = 2*time.Second, time.Second
+		s.Cfg.CommitInterval, s.Cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
+		s.fleet = s.open()
 		test(s)
 	})
 }
 
-func (s *importSite) must(err error) {
-	s.Helper()
-	if err != nil {
-		s.Fatal(err)
-	}
-}
+// start starts a processor on the site's stores, and waits until it counts.
+func (s *importSite) start() (stop func()) { return s.startOn(s.Cfg.Stores) }
 
-// start starts a processor on the stores of a site, and waits until it counts.
-func (s *importSite) start(stores *site) (stop func()) {
-	ctx, cancel := context.WithCancel(s.Context())
-	cfg, ended := s.cfg, make(chan error, 1)
-	cfg.Metrics, cfg.Stores = prometheus.NewRegistry(), stores
-	go func() { ended <- pipeline.Run(ctx, cfg) }()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		if err := <-ended; err != nil {
-			s.Error(err)
-		}
-	})
-	s.Cleanup(stop)
+func (s *importSite) startOn(stores pipeline.Stores) (stop func()) {
+	cfg := s.Next()
+	cfg.Stores = stores
+	stop = fleettest.Start(s.T, cfg)
 	time.Sleep(5 * time.Second)
 	return stop
 }
@@ -80,7 +62,7 @@ func (s *importSite) start(stores *site) (stop func()) {
 func (s *importSite) like(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Duration(s.random.IntN(300)) * time.Millisecond) {
 		video := fmt.Sprintf("v%02d", s.random.IntN(12)*3)
-		s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Partition: s.random.Int32N(2), Value: []byte(video)})
+		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Partition: s.random.Int32N(2), Value: []byte(video)})
 		s.want[video]++
 		s.likes++
 	}
@@ -115,23 +97,23 @@ func (s *importSite) send(ctx context.Context, id byte, file map[string]int64) e
 
 // sendPart leaves what a command leaves that is killed once one partition has got the totals up to a video.
 func (s *importSite) sendPart(id byte, file map[string]int64, partition int, through string) {
-	n := s.cfg.RepartitionPartitions
+	n := s.Cfg.RepartitionPartitions
 	p := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{0, id}, Partitions: n, Partition: partition, Through: through}}
 	for _, video := range slices.Sorted(maps.Keys(file)) {
 		if video <= through && likes.Partition([]byte(video), n) == partition {
 			p.Totals = append(p.Totals, window.ImportedTotal{ID: video, Total: file[video]})
 		}
 	}
-	s.produce(&kgo.Record{Topic: s.cfg.Topics.Repartition, Partition: int32(partition), Key: []byte(window.ParcelKey), Value: p.Append(nil)})
+	s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Repartition, Partition: int32(partition), Key: []byte(window.ParcelKey), Value: p.Append(nil)})
 }
 
 func (s *importSite) totals(topic string, total func([]byte) (int64, error)) map[string]int64 {
-	ends, err := kadm.NewClient(s.cl).ListCommittedOffsets(s.Context(), topic)
-	s.must(err)
+	ends, err := kadm.NewClient(s.Client).ListCommittedOffsets(s.Context(), topic)
+	s.Must(err)
 	got := map[string]int64{}
 	for p, end := range ends[topic] {
 		r := reader.Range{Topic: topic, Partition: p, To: end.Offset}
-		s.must(reader.All(s.Context(), s.cfg.Client, s.cfg.Brokers, r, func(rec *kgo.Record) (err error) {
+		s.Must(reader.All(s.Context(), s.Cfg.Client, s.Cfg.Brokers, r, func(rec *kgo.Record) (err error) {
 			if rec.Value == nil {
 				delete(got, string(rec.Key))
 			} else if record.IsLike(rec.Key) {
@@ -148,8 +130,8 @@ func (s *importSite) check() {
 	s.Helper()
 	time.Sleep(25 * time.Second)
 	delete(s.want, "zero")
-	running := s.totals(s.cfg.Topics.Live, func(b []byte) (int64, error) { r, err := record.ParseRunning(b); return r.Total, err })
-	stored := s.totals(s.cfg.Topics.Changelog, func(b []byte) (int64, error) {
+	running := s.totals(s.Cfg.Topics.Live, func(b []byte) (int64, error) { r, err := record.ParseRunning(b); return r.Total, err })
+	stored := s.totals(s.Cfg.Topics.Changelog, func(b []byte) (int64, error) {
 		p, err := record.ParsePublished(b)
 		return p.Ever.Net() + p.Imported, err
 	})
@@ -174,10 +156,10 @@ func TestImportInterrupted(t *testing.T) {
 }
 
 func testImportInterrupted(s *importSite) {
-	s.cfg.Standbys, s.cfg.Memory.Transaction = 1, 128<<s.random.IntN(6)
-	s.cfg.Memory.Videos = s.random.IntN(2) * 600 // so small that videos are counted in parts
-	stop := s.start(s.site)
-	stopOther := s.start(&site{})
+	s.Cfg.Standbys, s.Cfg.Memory.Transaction = 1, 128<<s.random.IntN(6)
+	s.Cfg.Memory.Videos = s.random.IntN(2) * 600 // so small that videos are counted in parts
+	stop := s.start()
+	stopOther := s.startOn(new(fleettest.Disks))
 	s.like(5 * time.Second)
 	var importing sync.WaitGroup
 	for id, file := range []map[string]int64{s.file(), s.file()} {
@@ -200,15 +182,15 @@ func testImportInterrupted(s *importSite) {
 	s.like(5 * time.Second)
 	importing.Wait()
 	stopOther()
-	defer s.start(&site{})() // restores from nothing, in the middle of the long windows
+	defer s.startOn(new(fleettest.Disks))() // restores from nothing, in the middle of the long windows
 	s.like(3 * time.Second)
 	s.check()
 }
 
 func TestImportBeforeTheFirstStart(t *testing.T) {
 	inImportSite(t, 0, func(s *importSite) {
-		names := s.cfg.Topics
-		admin, compact := kadm.NewClient(s.cl), map[string]*string{"cleanup.policy": new("compact")}
+		names := s.Cfg.Topics
+		admin, compact := kadm.NewClient(s.Client), map[string]*string{"cleanup.policy": new("compact")}
 		for _, topic := range []struct {
 			partitions int32
 			config     map[string]*string
@@ -220,13 +202,13 @@ func TestImportBeforeTheFirstStart(t *testing.T) {
 			{1, nil, append(names.Aggregations[:], names.Dead)},
 		} {
 			_, err := admin.CreateTopics(s.Context(), topic.partitions, 1, topic.config, topic.names...)
-			s.must(err)
+			s.Must(err)
 		}
 		s.like(5 * time.Second)
 		file := s.file()
-		s.must(s.send(s.Context(), 1, file))
-		s.must(s.send(s.Context(), 1, file))
-		defer s.start(s.site)()
+		s.Must(s.send(s.Context(), 1, file))
+		s.Must(s.send(s.Context(), 1, file))
+		defer s.start()()
 		s.check()
 	})
 }
@@ -234,39 +216,39 @@ func TestImportBeforeTheFirstStart(t *testing.T) {
 // Receipts survive an erasure, a resize, and the loss of the changelog.
 func TestImportIsRemembered(t *testing.T) {
 	inImportSite(t, 0, func(s *importSite) {
-		stop := s.start(s.site)
+		stop := s.start()
 		s.like(4 * time.Second)
 		finished, begun := s.file(), s.file()
-		s.must(s.send(s.Context(), 1, finished))
+		s.Must(s.send(s.Context(), 1, finished))
 		s.sendPart(2, begun, 0, window.AllVideos)
 		s.sendPart(2, begun, 1, "v15")
 		time.Sleep(time.Second)
 		status, err := s.fleet.Look(s.Context())
-		s.must(err)
+		s.Must(err)
 		if !slices.ContainsFunc(status.Warnings, func(p fleet.Problem) bool { return strings.Contains(p.What, "import") }) {
 			s.Errorf("warnings %v, want one of an unfinished import", status.Warnings)
 		}
 		erased := []string{"v01", "v02", "v04", "v05", "v25", "v26", "v28", "v29"}
-		s.must(s.fleet.Erase(s.Context(), erased, func(fleet.Erasure) {}))
+		s.Must(s.fleet.Erase(s.Context(), erased, func(fleet.Erasure) {}))
 		for _, video := range erased {
 			delete(s.want, video)
 		}
 		time.Sleep(10 * time.Second)
 		stop()
 
-		s.must(s.resize(2))
-		s.cfg.RepartitionPartitions, s.disk = 2, [3]state.Disk{}
-		s.start(s.site)()
-		_, err = kadm.NewClient(s.cl).DeleteTopic(s.Context(), s.cfg.Topics.Changelog)
-		s.must(err)
-		stop = s.start(s.site)
-		s.must(s.send(s.Context(), 2, begun))
-		s.must(s.send(s.Context(), 1, finished))
+		s.Must(s.resize(2))
+		s.Cfg.RepartitionPartitions, s.Cfg.Stores = 2, new(fleettest.Disks)
+		s.start()()
+		_, err = kadm.NewClient(s.Client).DeleteTopic(s.Context(), s.Cfg.Topics.Changelog)
+		s.Must(err)
+		stop = s.start()
+		s.Must(s.send(s.Context(), 2, begun))
+		s.Must(s.send(s.Context(), 1, finished))
 		s.like(3 * time.Second)
 		s.check()
 
 		stop()
-		s.must(s.send(s.Context(), 3, begun))
+		s.Must(s.send(s.Context(), 3, begun))
 		if err := s.resize(3); err == nil || !strings.Contains(err.Error(), "imported totals wait") {
 			s.Errorf("a resize that would drop queued totals: %v", err)
 		}
@@ -276,12 +258,12 @@ func TestImportIsRemembered(t *testing.T) {
 // The first partition has forgotten an old import, and the others have not yet. It is not added there again.
 func TestImportThatOnePartitionHasForgotten(t *testing.T) {
 	inImportSite(t, 0, func(s *importSite) {
-		s.start(s.site)()
-		c, err := cluster.Open(cluster.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics})
-		s.must(err)
+		s.start()()
+		c, err := cluster.Open(cluster.Config{Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Topics: s.Cfg.Topics})
+		s.Must(err)
 		defer c.Close()
 		positions, err := c.Positions(s.Context())
-		s.must(err)
+		s.Must(err)
 		for p, pos := range positions {
 			var receipts []window.Receipt
 			for n := range window.MaxImports + 1 - min(p, 1) {
@@ -289,12 +271,12 @@ func TestImportThatOnePartitionHasForgotten(t *testing.T) {
 				receipts = append(receipts, window.Receipt{Import: id, Partitions: 1, Through: window.AllVideos})
 			}
 			pos.Imports = pos.Imports.With(receipts...)
-			s.produce(&kgo.Record{
-				Topic: s.cfg.Topics.Changelog, Partition: int32(p), Key: []byte(window.PositionKey), Value: pos.Append(nil),
+			s.Produce(&kgo.Record{
+				Topic: s.Cfg.Topics.Changelog, Partition: int32(p), Key: []byte(window.PositionKey), Value: pos.Append(nil),
 			})
 		}
-		defer s.start(&site{})()
-		s.must(s.send(s.Context(), 0, s.file()))
+		defer s.startOn(new(fleettest.Disks))()
+		s.Must(s.send(s.Context(), 0, s.file()))
 		clear(s.want)
 		s.like(3 * time.Second)
 		s.check()
@@ -302,9 +284,9 @@ func TestImportThatOnePartitionHasForgotten(t *testing.T) {
 }
 
 func (s *importSite) resize(n int) error {
-	r, err := resize.Open(resize.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g",
+	r, err := resize.Open(resize.Config{Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Topics: s.Cfg.Topics, Group: "g",
 		Fence: func(context.Context, string) error { return nil }}) // the processors have stopped cleanly
-	s.must(err)
+	s.Must(err)
 	defer r.Close()
 	plan, err := r.Plan(s.Context(), n)
 	if err != nil {
@@ -316,10 +298,10 @@ func (s *importSite) resize(n int) error {
 // A member without the mark of this version would stop at the first imported total.
 func TestImportRefusesEarlierProcessors(t *testing.T) {
 	inImportSite(t, 0, func(s *importSite) {
-		s.start(s.site)()
-		old, err := kgo.NewClient(append(s.cfg.Client, kgo.SeedBrokers(s.cfg.Brokers...), kgo.ConsumerGroup("g-count"),
-			kgo.ConsumeTopics(s.cfg.Topics.Repartition))...)
-		s.must(err)
+		s.start()()
+		old, err := kgo.NewClient(append(s.Cfg.Client, kgo.SeedBrokers(s.Cfg.Brokers...), kgo.ConsumerGroup("g-count"),
+			kgo.ConsumeTopics(s.Cfg.Topics.Repartition))...)
+		s.Must(err)
 		defer old.Close()
 		time.Sleep(10 * time.Second)
 		if err := s.send(s.Context(), 1, s.file()); err == nil || !strings.Contains(err.Error(), "upgrade") {
@@ -332,39 +314,39 @@ func TestImportRefusesEarlierProcessors(t *testing.T) {
 func TestImportIntoATornCopy(t *testing.T) {
 	for without := 1; without <= 3; without++ {
 		inImportSite(t, uint64(without), func(s *importSite) {
-			stop := s.start(s.site)
+			stop := s.start()
 			s.like(3 * time.Second)
 			time.Sleep(30 * time.Second)
 			stop()
 			file := s.file()
-			s.must(s.send(s.Context(), 1, file))
-			s.cfg.Grace = time.Hour // the imports stay the last records of the changelog
-			s.start(s.site)()
-			s.cfg.Grace = time.Second
-			from, to, topics := s.site, newSite(s.T), s.cfg.Topics
+			s.Must(s.send(s.Context(), 1, file))
+			s.Cfg.Grace = time.Hour // the imports stay the last records of the changelog
+			s.start()()
+			s.Cfg.Grace = time.Second
+			from, to, topics := s.site, newSite(s.T), s.Cfg.Topics
 			for _, topic := range append(topics.Aggregations[:], topics.Ingestion) {
 				from.copy(to, topic, 0)
 			}
 			from.copy(to, topics.Changelog, without)
-			cfg := from.cfg
-			cfg.Brokers, cfg.Client = to.cfg.Brokers, to.cfg.Client
-			s.site, to.cfg = to, cfg
+			cfg := from.Cfg
+			cfg.Brokers, cfg.Client = to.Cfg.Brokers, to.Cfg.Client
+			s.site, to.Cfg = to, cfg
 			if s.run(time.Minute) == nil {
 				s.Fatal("a processor counts in topics that are not adopted")
 			}
 			var err error
 			s.fleet, err = fleet.Open(fleet.Config{Brokers: cfg.Brokers, Kafka: cfg.Client, Topics: topics, Group: "g"})
-			s.must(err)
+			s.Must(err)
 			defer s.fleet.Close()
 			time.Sleep(time.Minute) // the group forgets the processor
 			plan, err := s.fleet.PlanAdoption(s.Context())
-			s.must(err)
-			s.must(s.fleet.Adopt(s.Context(), plan))
-			defer s.start(s.site)()
+			s.Must(err)
+			s.Must(s.fleet.Adopt(s.Context(), plan))
+			defer s.startOn(new(fleettest.Disks))()
 			if again, err := s.fleet.PlanImport(s.Context(), window.ImportID{0, 1}); err != nil || again.Finished {
 				s.Fatalf("got %+v, %v; want a copy that lacks a receipt", again, err)
 			}
-			s.must(s.send(s.Context(), 1, file))
+			s.Must(s.send(s.Context(), 1, file))
 			s.like(3 * time.Second)
 			s.check()
 		})

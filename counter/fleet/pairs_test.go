@@ -20,6 +20,7 @@ import (
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
 	"distributed-counter/internal/record"
@@ -42,15 +43,11 @@ func inPairSite(t *testing.T, test func(*pairSite)) {
 
 func newPairSite(t *testing.T) *pairSite {
 	s := &pairSite{&importSite{site: newSite(t), want: map[string]int64{}}, map[[2]string]bool{}, map[[2]string]bool{}}
-	s.cfg.Pane, s.cfg.Grace = 2*time.Second, time.Second
-	s.cfg.CommitInterval, s.cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
-	s.cfg.Viewers = pairs.Config{On: true, Trial: true, Intents: "intents", Likes: "likes", Group: "g-viewer", Partitions: 2}
-	s.cfg.PairStores = pipeline.NewMemoryPairStores()
-	var err error
-	s.fleet, err = fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics,
-		Group: "g", Pane: s.cfg.Pane, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter, Viewers: s.cfg.Viewers})
-	s.must(err)
-	t.Cleanup(s.fleet.Close)
+	s.Cfg.Pane, s.Cfg.Grace = 2*time.Second, time.Second
+	s.Cfg.CommitInterval, s.Cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
+	s.Cfg.Viewers = pairs.Config{On: true, Trial: true, Intents: "intents", Likes: "likes", Group: "g-viewer", Partitions: 2}
+	s.Cfg.PairStores = pipeline.NewMemoryPairStores()
+	s.fleet = s.open()
 	return s
 }
 
@@ -58,7 +55,7 @@ func (s *pairSite) topics() *viewers.Topics {
 	s.Helper()
 	time.Sleep(time.Second) // the client caches metadata
 	t, err := s.fleet.NeedViewers(s.Context())
-	s.must(err)
+	s.Must(err)
 	return t
 }
 
@@ -66,7 +63,7 @@ func (s *pairSite) topics() *viewers.Topics {
 func (s *pairSite) click(op pairs.Op, video string, n, partitions int) {
 	for i := range n {
 		viewer := fmt.Sprint("u", i)
-		s.produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner(viewer, partitions), Key: []byte(viewer),
+		s.Produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner(viewer, partitions), Key: []byte(viewer),
 			Value: pairs.Intent{Op: op, Video: video}.AppendValue(nil)})
 		if s.pairs[[2]string{viewer, video}] = true; op == pairs.Unlike {
 			delete(s.pairs, [2]string{viewer, video})
@@ -84,19 +81,19 @@ func (s *pairSite) forget(id string) {
 // and other likes.
 func (s *pairSite) check() {
 	s.Helper()
-	s.must(s.fleet.AwaitFinal(s.Context()))
+	s.Must(s.fleet.AwaitFinal(s.Context()))
 	snapshot, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
-	s.must(err)
+	s.Must(err)
 	defer snapshot.Close()
 	got, want := map[[2]string]bool{}, maps.Clone(s.want)
-	s.must(snapshot.Each(func(r pairs.Row) error { got[[2]string{r.Viewer, r.Video}] = true; return nil }))
+	s.Must(snapshot.Each(func(r pairs.Row) error { got[[2]string{r.Viewer, r.Video}] = true; return nil }))
 	if !maps.Equal(got, s.pairs) || snapshot.State.Pairs() != int64(len(got)) || len(snapshot.State.Closed()) > 0 {
 		s.Errorf("%d pairs, and %d by the positions; want %d; closed: %v", len(got), snapshot.State.Pairs(), len(s.pairs), snapshot.State.Closed())
 	}
 	for k := range s.pairs {
 		want[k[1]]++
 	}
-	totals := s.totals(s.cfg.Topics.Live, func(b []byte) (int64, error) { r, err := record.ParseRunning(b); return r.Total, err })
+	totals := s.totals(s.Cfg.Topics.Live, func(b []byte) (int64, error) { r, err := record.ParseRunning(b); return r.Total, err })
 	maps.DeleteFunc(want, func(_ string, n int64) bool { return n == 0 })
 	if maps.DeleteFunc(totals, func(_ string, n int64) bool { return n == 0 }); !maps.Equal(totals, want) {
 		s.Errorf("the totals are %v, want %v", totals, want)
@@ -109,9 +106,9 @@ func (s *pairSite) check() {
 func (s *pairSite) auditPairs() *audit.ViewersReport {
 	s.Helper()
 	cfg := s.audit()
-	cfg.Topics.Intents, cfg.Topics.Pairs = s.cfg.Viewers.Intents, s.cfg.Viewers.Likes
+	cfg.Topics.Intents, cfg.Topics.Pairs = s.Cfg.Viewers.Intents, s.Cfg.Viewers.Likes
 	r, err := audit.Viewers(s.Context(), cfg)
-	s.must(err)
+	s.Must(err)
 	return r
 }
 
@@ -165,7 +162,7 @@ func (s *pairSite) killed(first time.Duration, command func(context.Context) err
 		ctx, cancel := context.WithTimeout(s.Context(), life)
 		err := command(ctx)
 		if cancel(); err == nil || life > time.Minute {
-			s.must(err)
+			s.Must(err)
 			return
 		}
 	}
@@ -178,9 +175,9 @@ func TestErasePairs(t *testing.T) {
 			unknown = nil
 			return s.fleet.Erase(ctx, videos, func(e fleet.Erasure) { unknown = append(unknown, e.Unknown...) })
 		}
-		stop := s.start(s.site)
+		stop := s.start()
 		s.imports("owl", 3, true, 3) // pairs without counts
-		s.must(eraseVideos(s.Context(), "owl", "typo"))
+		s.Must(eraseVideos(s.Context(), "owl", "typo"))
 		if s.forget("owl"); !slices.Equal(unknown, []string{"typo"}) {
 			s.Errorf("%v are unknown, want only the typo", unknown)
 		}
@@ -190,7 +187,7 @@ func TestErasePairs(t *testing.T) {
 		s.killed(200*time.Millisecond, func(ctx context.Context) error { return eraseVideos(ctx, "cat") })
 		s.click(pairs.Unlike, "cat", 9, 2)
 		s.click(pairs.Like, "cat", 2, 2)
-		s.must(erase.Viewers(s.Context(), s.topics(), []string{"u1", "nobody"}))
+		s.Must(erase.Viewers(s.Context(), s.topics(), []string{"u1", "nobody"}))
 		s.forget("u1")
 		s.check()
 
@@ -198,7 +195,7 @@ func TestErasePairs(t *testing.T) {
 		time.Sleep(time.Minute)
 		s.fails(eraseVideos(s.Context(), "dog"), "COUNTER_VIEWERS=on")
 		s.fails(erase.Viewers(s.Context(), s.topics(), []string{"u2"}), "COUNTER_VIEWERS=on")
-		defer s.start(s.site)()
+		defer s.start()()
 		s.check()
 	})
 }
@@ -208,7 +205,7 @@ func TestResizeViewers(t *testing.T) {
 		spread := func(ctx context.Context, n int, progress func()) error {
 			return resize.Viewers(ctx, s.topics(), n, 2, func(int64, int64) { progress() })
 		}
-		stop := s.start(s.site)
+		stop := s.start()
 		s.imports("owl", 30, false, 30)
 		s.click(pairs.Like, "cat", 30, 2)
 		s.click(pairs.Unlike, "cat", 5, 2)
@@ -222,18 +219,18 @@ func TestResizeViewers(t *testing.T) {
 		s.fails(spread(ctx, 3, kill), "canceled")
 		_, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
 		s.fails(err, "counter resize --viewers 3")
-		s.must(spread(s.Context(), 3, func() {}))
-		s.must(spread(s.Context(), 5, func() {}))
-		s.must(spread(s.Context(), 5, nil)) // nothing is read
+		s.Must(spread(s.Context(), 3, func() {}))
+		s.Must(spread(s.Context(), 5, func() {}))
+		s.Must(spread(s.Context(), 5, nil)) // nothing is read
 
-		s.cfg.Viewers.Partitions = 5
-		s.cl.ForceMetadataRefresh()
-		defer s.start(s.site)()
+		s.Cfg.Viewers.Partitions = 5
+		s.Client.ForceMetadataRefresh()
+		defer s.start()()
 		s.check()
 		s.imports("owl", 30, false, 0)    // the unlikes are in the partitions from before the resize
 		s.click(pairs.Like, "cat", 30, 5) // only five of these are new
 		s.click(pairs.Unlike, "owl", 20, 5)
-		s.must(erase.Viewers(s.Context(), s.topics(), []string{"u25", "u26", "u27"}))
+		s.Must(erase.Viewers(s.Context(), s.topics(), []string{"u25", "u26", "u27"}))
 		for _, id := range []string{"u25", "u26", "u27"} {
 			s.forget(id)
 		}
@@ -247,11 +244,11 @@ func TestResizeKeepsTheOrderOfClicks(t *testing.T) {
 		eraseViewers := func(from, to, partitions int) {
 			for i := from; i < to; i++ {
 				viewer := fmt.Sprint("u", i)
-				s.produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner(viewer, partitions), Key: []byte(viewer), Value: []byte{byte(pairs.Erase)}})
+				s.Produce(&kgo.Record{Topic: "intents", Partition: pairs.Owner(viewer, partitions), Key: []byte(viewer), Value: []byte{byte(pairs.Erase)}})
 				s.forget(viewer)
 			}
 		}
-		stop := s.start(s.site)
+		stop := s.start()
 		s.click(pairs.Like, "owl", 40, 2)
 		s.click(pairs.Like, "eel", 40, 2)
 		time.Sleep(time.Second)
@@ -260,15 +257,15 @@ func TestResizeKeepsTheOrderOfClicks(t *testing.T) {
 		eraseViewers(0, 10, 2)
 		s.click(pairs.Like, "cat", 40, 2)
 		s.click(pairs.Unlike, "eel", 20, 2)
-		s.must(resize.Viewers(s.Context(), s.topics(), 7, 2, func(int64, int64) {}))
-		s.cfg.Viewers.Partitions = 7
-		s.cl.ForceMetadataRefresh()
+		s.Must(resize.Viewers(s.Context(), s.topics(), 7, 2, func(int64, int64) {}))
+		s.Cfg.Viewers.Partitions = 7
+		s.Client.ForceMetadataRefresh()
 		time.Sleep(15 * time.Second)
 		s.click(pairs.Like, "owl", 5, 7)
 		s.click(pairs.Like, "eel", 15, 7)
 		s.click(pairs.Unlike, "cat", 20, 7)
 		eraseViewers(25, 40, 7)
-		defer s.start(s.site)()
+		defer s.start()()
 		s.check()
 	})
 }
@@ -276,10 +273,10 @@ func TestResizeKeepsTheOrderOfClicks(t *testing.T) {
 // The command has the settings of a fleet without viewers, or may not see their topics.
 func TestEraseRefusesToLeavePairs(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
+		defer s.start()()
 		s.click(pairs.Like, "cat", 3, 2)
-		blind, err := fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g"})
-		s.must(err)
+		blind, err := fleet.Open(fleet.Config{Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Topics: s.Cfg.Topics, Group: "g"})
+		s.Must(err)
 		defer blind.Close()
 		s.fails(blind.Erase(s.Context(), []string{"cat"}, func(fleet.Erasure) {}), "permissions for viewers")
 		s.check()
@@ -291,16 +288,16 @@ func TestStatusNamesOtherSecretsAndLimits(t *testing.T) {
 		problems := func() string {
 			time.Sleep(30 * time.Second)
 			status, err := s.fleet.Look(s.Context())
-			s.must(err)
+			s.Must(err)
 			return fmt.Sprint(status.Problems)
 		}
-		s.cfg.Member, s.cfg.Viewers.Secret = "a", "the first secret"
-		defer s.start(s.site)()
+		s.Cfg.Member, s.Cfg.Viewers.Secret = "a", "the first secret"
+		defer s.start()()
 		if got := problems(); got != "[]" {
 			s.Errorf("one processor has the problems %s", got)
 		}
-		s.cfg.Member, s.cfg.Viewers.Secret, s.cfg.Viewers.PerHour, s.cfg.PairStores = "b", "another secret", 7, nil
-		defer s.start(&site{})()
+		s.Cfg.Member, s.Cfg.Viewers.Secret, s.Cfg.Viewers.PerHour, s.Cfg.PairStores = "b", "another secret", 7, nil
+		defer s.startOn(new(fleettest.Disks))()
 		if got := problems(); !strings.Contains(got, "differ in COUNTER_VIEWERS_SECRET") || strings.Contains(got, " secret") ||
 			!regexp.MustCompile(`COUNTER_VIEWER_LIKES_PER_HOUR: 0 on \S+ a; 7 on \S+ b`).MatchString(got) {
 			s.Errorf("the problems are %s, want both settings, and no secret", got)

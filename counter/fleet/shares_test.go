@@ -30,7 +30,7 @@ import (
 // anonymous sends n anonymous likes.
 func (s *pairSite) anonymous(video string, n int) {
 	for range n {
-		s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte(video)})
+		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Value: []byte(video)})
 	}
 	s.want[video] += int64(n)
 }
@@ -47,20 +47,20 @@ func (s *pairSite) recount() (likes, unlikes int64) {
 
 func TestImportPairsIsRepeatable(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
+		defer s.start()()
 		const n = 53_000                 // more than a round
 		s.click(pairs.Like, "cat", 5, 2) // the file has these too
 		_, err := s.importPairs(s.Context(), "cat", n, n-1, false)
 		s.fails(err, "killed")
 		s.anonymous("dog", 1)
-		s.must(s.fleet.Erase(s.Context(), []string{"dog"}, func(fleet.Erasure) {})) // a killed import blocks nothing
+		s.Must(s.fleet.Erase(s.Context(), []string{"dog"}, func(fleet.Erasure) {})) // a killed import blocks nothing
 		delete(s.want, "dog")
 		state, err := s.topics().State(s.Context())
-		s.must(err)
+		s.Must(err)
 		s.imports("cat", n, false, n-state.Pairs())
 
 		s.click(pairs.Unlike, "cat", 3, 2)
-		s.must(erase.Viewers(s.Context(), s.topics(), []string{"u7"}))
+		s.Must(erase.Viewers(s.Context(), s.topics(), []string{"u7"}))
 		s.forget("u7")
 		s.imports("cat", n+1, false, 1)
 		s.imports("cat", n+2, true, 1)
@@ -75,12 +75,12 @@ func TestImportPairsIsRepeatable(t *testing.T) {
 // A viewer takes back a like at any moment of an import that has it.
 func TestImportPairsRacesWithUnlikes(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
+		defer s.start()()
 		_, err := s.fleet.ImportPairs(s.Context(), false, func(see func(string, string, int64) error) error {
 			s.click(pairs.Unlike, "cat", 1, 2) // the command has read the earlier intents
 			return errors.Join(see("u0", "cat", 0), see("u1", "cat", 0))
 		})
-		s.must(err)
+		s.Must(err)
 		s.pairs[[2]string{"u1", "cat"}] = true
 
 		// These come after the command's last look.
@@ -94,12 +94,12 @@ func TestImportPairsRacesWithUnlikes(t *testing.T) {
 		parcel := &pairs.Parcel{}
 		for i, in := range []pairs.Intent{{Op: pairs.Unlike, Video: "dog"}, {Op: pairs.Erase}, {Op: pairs.Unlike, Video: "eel"}} {
 			rec := &kgo.Record{Topic: "intents", Partition: p, Key: []byte(viewers[i]), Value: in.AppendValue(nil)}
-			if s.produce(rec); i == 0 {
+			if s.Produce(rec); i == 0 {
 				parcel.Seen = rec.Offset
 			}
 			parcel.Rows = append(parcel.Rows, pairs.Row{Viewer: viewers[i], Video: "dog"})
 		}
-		s.produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Add, Parcel: parcel}.AppendValue(nil)})
+		s.Produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Add, Parcel: parcel}.AppendValue(nil)})
 		s.pairs[[2]string{viewers[2], "dog"}] = true
 		s.check()
 	})
@@ -107,14 +107,14 @@ func TestImportPairsRacesWithUnlikes(t *testing.T) {
 
 // drift adds viewers' likes to a total, as if their pairs were lost.
 func (s *pairSite) drift(video string, n int) {
-	s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte(video), Headers: []kgo.RecordHeader{
+	s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Value: []byte(video), Headers: []kgo.RecordHeader{
 		{Key: likes.CountHeader, Value: []byte(strconv.Itoa(n))}, {Key: likes.KindHeader, Value: []byte(likes.Clicked.String())},
 	}})
 }
 
 func TestRepairAppliesOnce(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
+		defer s.start()()
 		drift := func() {
 			for i := range 12 {
 				s.drift(fmt.Sprint("v", i), 2*i-11)
@@ -148,7 +148,7 @@ func TestRepairAppliesOnce(t *testing.T) {
 			_ = s.fleet.Repair(ctx)
 			cancel()
 		}
-		s.must(s.fleet.Repair(s.Context()))
+		s.Must(s.fleet.Repair(s.Context()))
 		s.check()
 	})
 }
@@ -156,32 +156,32 @@ func TestRepairAppliesOnce(t *testing.T) {
 // A correction that an erasure has overtaken does not give the erased video a total.
 func TestErasureOvertakesCorrection(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
+		defer s.start()()
 		s.drift("cat", 5)
 		_, err := repair.Run(s.Context(), s.topics().Cluster, repair.Options{Force: true}, func(*repair.Plan) error {
 			return s.fleet.Erase(s.Context(), []string{"cat"}, func(fleet.Erasure) {})
 		})
-		s.must(err)
+		s.Must(err)
 		s.check()
 	})
 }
 
 // beginAsEarlierRelease starts a processor on topics whose sums name no kind.
 func (s *pairSite) beginAsEarlierRelease() (stop func()) {
-	s.start(s.site)()
+	s.start()()
 	time.Sleep(time.Minute)
 	state, err := s.topics().State(s.Context())
-	s.must(err)
+	s.Must(err)
 	for p, pos := range state {
 		pos.Shares, pos.Likes = "", ""
-		s.produce(&kgo.Record{Topic: "likes", Partition: int32(p), Key: []byte(pairs.PositionKey), Value: pos.Encode()})
+		s.Produce(&kgo.Record{Topic: "likes", Partition: int32(p), Key: []byte(pairs.PositionKey), Value: pos.Encode()})
 	}
-	return s.start(s.site)
+	return s.start()
 }
 
 func (s *pairSite) warns(of string) bool {
 	status, err := s.fleet.Look(s.Context())
-	s.must(err)
+	s.Must(err)
 	return strings.Contains(fmt.Sprint(status.Warnings), of)
 }
 
@@ -192,14 +192,14 @@ func TestFirstRepairChangesNoTotal(t *testing.T) {
 		s.click(pairs.Like, "cat", 6, 2)
 		s.click(pairs.Like, "dog", 3, 2)
 		var file bytes.Buffer
-		s.must(s.fleet.Backup(s.Context(), &file))
+		s.Must(s.fleet.Backup(s.Context(), &file))
 		if r := s.auditPairs(); r.Undecided != 1 || r.Equal != 1 || r.Findings > 0 || !s.warns("counter repair") {
 			s.Errorf("%+v, want cat undecided, and a warning that names the remedy", r)
 		}
 		to := newPairSite(s.T)
-		defer to.start(to.site)()
+		defer to.start()()
 		to.pairs, to.want = maps.Clone(s.pairs), maps.Clone(s.want)
-		to.must(to.fleet.Restore(s.Context(), &file))
+		to.Must(to.fleet.Restore(s.Context(), &file))
 		to.check()
 
 		i := 0
@@ -222,28 +222,28 @@ func TestImportOfEarlierRelease(t *testing.T) {
 		inPairSite(t, func(s *pairSite) {
 			defer s.beginAsEarlierRelease()()
 			file, err := pairfile.Read(s.Context(), "-", strings.NewReader("viewer,video\nu0,cat\nu1,cat\nu0,dog\n"), pairfile.Options{})
-			s.must(err)
+			s.Must(err)
 			defer file.Close()
 			id := [16]byte(file.Digest[:])
 			id[15] = 0
 			for p := range int32(2) {
-				s.produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: id}}.AppendValue(nil)})
+				s.Produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: id}}.AppendValue(nil)})
 			}
 			p := likes.Partition([]byte("cat"), 3)
 			part := window.Parcel{Receipt: window.Receipt{Import: id, Partitions: 3, Partition: p, Through: "cat"}, Totals: []window.ImportedTotal{{ID: "cat", Total: 2}}}
-			s.produce(&kgo.Record{Topic: s.cfg.Topics.Repartition, Partition: int32(p), Key: []byte(window.ParcelKey), Value: part.Append(nil)})
+			s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Repartition, Partition: int32(p), Key: []byte(window.ParcelKey), Value: part.Append(nil)})
 			s.click(pairs.Like, "cat", 1, 2)
 			topics := s.topics()
-			s.must(s.fleet.RecordShares(s.Context()))
+			s.Must(s.fleet.RecordShares(s.Context()))
 			if abandon {
 				unfinished, err := imports.FindUnfinished(s.Context(), topics.Cluster)
-				s.must(err)
-				s.must(unfinished.Abandon(s.Context(), topics.Cluster))
+				s.Must(err)
+				s.Must(unfinished.Abandon(s.Context(), topics.Cluster))
 				s.want["cat"] = 2
 			} else {
 				state, err := topics.State(s.Context())
-				s.must(err)
-				s.must(imports.FindEarlier(state, file).Finish(s.Context(), topics, file, func(int64) {}))
+				s.Must(err)
+				s.Must(imports.FindEarlier(state, file).Finish(s.Context(), topics, file, func(int64) {}))
 				s.pairs[[2]string{"u1", "cat"}], s.pairs[[2]string{"u0", "dog"}] = true, true
 			}
 			s.check()
@@ -256,36 +256,36 @@ func TestImportOfEarlierRelease(t *testing.T) {
 
 func TestRestore(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		stop := s.start(s.site)
+		stop := s.start()
 		s.anonymous("cat", 4)
 		s.imports("cat", 9, false, 9)
 		s.click(pairs.Like, "dog", 5, 2)
 		for id := range byte(2) {
-			s.must(s.send(s.Context(), id, map[string]int64{"huge": window.MaxImported}))
+			s.Must(s.send(s.Context(), id, map[string]int64{"huge": window.MaxImported}))
 		}
 		s.want["huge"] = 2 * window.MaxImported
 		backup := func(of *pairSite) func() io.Reader {
 			var file bytes.Buffer
-			s.must(of.fleet.Backup(s.Context(), &file))
+			s.Must(of.fleet.Backup(s.Context(), &file))
 			return func() io.Reader { return bytes.NewReader(file.Bytes()) }
 		}
 		monday := backup(s)
 		s.fails(s.fleet.Restore(s.Context(), monday()), "has the file's likes already")
 
 		to := newPairSite(s.T)
-		defer to.start(to.site)()
+		defer to.start()()
 		to.pairs, to.want = maps.Clone(s.pairs), maps.Clone(s.want)
 		to.click(pairs.Unlike, "cat", 2, 2)
 		to.click(pairs.Like, "dog", 7, 2)
 		to.anonymous("cat", 1)
 		to.killed(50*time.Millisecond, func(ctx context.Context) error { return to.fleet.Restore(ctx, monday()) })
-		to.must(to.fleet.Restore(s.Context(), monday()))
+		to.Must(to.fleet.Restore(s.Context(), monday()))
 		to.check()
 
 		stop()
 		time.Sleep(time.Minute)
 		s.click(pairs.Like, "eel", 1, 2) // it waits for good, and does not stop the backup
-		s.must(s.resize(2))
+		s.Must(s.resize(2))
 		tuesday := backup(s)
 		to.fails(to.fleet.Restore(s.Context(), tuesday()), "has the file's likes already")
 		s.fails(s.fleet.Restore(s.Context(), backup(to)()), "has the file's likes already")
@@ -295,11 +295,11 @@ func TestRestore(t *testing.T) {
 // A fleet has lost its pairs, and kept its totals.
 func TestKeepTotalsAfterLostPairs(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
+		defer s.start()()
 		s.drift("cat", 5)
 		s.imports("cat", 4, true, 4)
 		s.want["cat"] = 1
-		s.must(s.fleet.Repair(s.Context()))
+		s.Must(s.fleet.Repair(s.Context()))
 		s.check()
 	})
 }
@@ -309,7 +309,7 @@ func TestKeepTotalsAfterLostPairs(t *testing.T) {
 func TestFailoverKeepsPairs(t *testing.T) {
 	for _, lag := range []int{0, 2, 9} {
 		inPairSite(t, func(s *pairSite) {
-			stop := s.start(s.site)
+			stop := s.start()
 			s.anonymous("v1", 3)
 			s.imports("owl", 20, false, 20)
 			for i := range 12 {
@@ -317,12 +317,12 @@ func TestFailoverKeepsPairs(t *testing.T) {
 				s.click(pairs.Like, fmt.Sprint("v", i), 8, 2)
 			}
 			var file bytes.Buffer
-			s.must(s.fleet.Backup(s.Context(), &file))
+			s.Must(s.fleet.Backup(s.Context(), &file))
 			stop()
 
 			to := newPairSite(s.T)
-			to.want, to.cfg.PairStores = s.want, s.cfg.PairStores
-			names := s.cfg.Topics
+			to.want, to.Cfg.PairStores = s.want, s.Cfg.PairStores
+			names := s.Cfg.Topics
 			for _, topic := range append(names.Aggregations[:], names.Ingestion, names.Changelog) {
 				s.copy(to.site, topic, 0)
 			}
@@ -333,17 +333,17 @@ func TestFailoverKeepsPairs(t *testing.T) {
 			if err != nil || plan.WithoutPairs || len(plan.Risks)+len(plan.Missing) > 0 || (*plan.Pairs == 116) != (lag == 0) {
 				s.Fatalf("lag %d: got %+v, %v; want a plan with pairs and without risks", lag, plan, err)
 			}
-			s.must(to.fleet.Adopt(s.Context(), plan))
-			defer to.start(to.site)()
+			s.Must(to.fleet.Adopt(s.Context(), plan))
+			defer to.start()()
 			copied, err := export.ReadPairs(s.Context(), to.topics(), func(int64, int64) {})
-			s.must(err)
+			s.Must(err)
 			defer copied.Close()
-			s.must(copied.Each(func(r pairs.Row) error { to.pairs[[2]string{r.Viewer, r.Video}] = true; return nil }))
+			s.Must(copied.Each(func(r pairs.Row) error { to.pairs[[2]string{r.Viewer, r.Video}] = true; return nil }))
 			if int64(len(to.pairs)) != *plan.Pairs || len(to.pairs) < 116-2*lag {
 				s.Errorf("lag %d: %d pairs are left, and the plan had %d", lag, len(to.pairs), *plan.Pairs)
 			}
 			to.click(pairs.Unlike, "v0", 4, 2)
-			s.must(to.fleet.Repair(s.Context()))
+			s.Must(to.fleet.Repair(s.Context()))
 			to.check()
 			s.fails(to.fleet.Restore(s.Context(), &file), "has the file's likes already")
 		})

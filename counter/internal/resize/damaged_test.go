@@ -38,7 +38,7 @@ func TestDamagedChangelog(t *testing.T) {
 	for remedy, follow := range map[string]func(*counter){
 		"let another replica lead": func(*counter) {},
 		"follow the remedy in their log": func(c *counter) { // the processors' log advises deleting the changelog
-			if err := c.cluster.DeleteTopic(c.cfg.Topics.Changelog); err != nil {
+			if err := c.Kafka.DeleteTopic(c.Cfg.Topics.Changelog); err != nil {
 				c.Fatal(err)
 			}
 			c.start()()
@@ -47,11 +47,9 @@ func TestDamagedChangelog(t *testing.T) {
 		t.Run(remedy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCounter(t, 0)
-				c.cfg.CommitInterval, c.cfg.LiveInterval = time.Second, time.Second // fewer commits save CPU time
+				c.Cfg.CommitInterval, c.Cfg.LiveInterval = time.Second, time.Second // fewer commits save CPU time
 				like := func() {
-					if err := c.cl.ProduceSync(t.Context(), kgo.StringRecord("rotten")).FirstErr(); err != nil {
-						t.Fatal(err)
-					}
+					c.Produce(kgo.StringRecord("rotten"))
 					c.sent++
 				}
 				stop := c.start()
@@ -60,7 +58,7 @@ func TestDamagedChangelog(t *testing.T) {
 				stop()
 				var rots atomic.Bool
 				r := c.open(kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
-					conn, err := c.net.DialContext(ctx, network, addr)
+					conn, err := c.Kafka.Net.DialContext(ctx, network, addr)
 					return rottingConn{conn, &rots}, err
 				}))
 				plan, err := r.Plan(t.Context(), 2)
@@ -76,7 +74,7 @@ func TestDamagedChangelog(t *testing.T) {
 				if err := <-c.command(t.Context(), 2); err != nil {
 					t.Fatal(err)
 				}
-				c.partitions = 2
+				c.Cfg.RepartitionPartitions = 2
 				like()
 				c.finish()
 			})

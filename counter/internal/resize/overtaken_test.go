@@ -48,7 +48,7 @@ func TestInterruptedBesideAnother(t *testing.T) {
 		if err := <-second; err != nil {
 			t.Errorf("the second command: %v", err)
 		}
-		c.partitions = 2
+		c.Cfg.RepartitionPartitions = 2
 		c.finish()
 	})
 }
@@ -62,14 +62,14 @@ func TestInterruptedInACommit(t *testing.T) {
 		c.like(time.Minute)
 		stop()
 		ctx, interrupt := context.WithCancel(t.Context())
-		c.cluster.ControlKey(kmsg.EndTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
-			c.cluster.DropControl()
+		c.Kafka.ControlKey(kmsg.EndTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			c.Kafka.DropControl()
 			interrupt()
-			c.cluster.SleepControl(func() { time.Sleep(time.Second) })
+			c.Kafka.SleepControl(func() { time.Sleep(time.Second) })
 			return nil, nil, false
 		})
 		err := <-c.command(ctx, 5)
-		if left := c.cluster.TopicInfo(c.cfg.Topics.Resize) != nil; !errors.Is(err, context.Canceled) || left {
+		if left := c.Kafka.TopicInfo(c.Cfg.Topics.Resize) != nil; !errors.Is(err, context.Canceled) || left {
 			t.Errorf("got error %v, copy still exists = %t; want context.Canceled and false", err, left)
 		}
 		c.finish()
@@ -86,8 +86,8 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 		c.like(2 * time.Minute)
 		stop()
 		var written time.Time // when the command marked the copy as complete
-		c.cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			c.cluster.KeepControl()
+		c.Kafka.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			c.Kafka.KeepControl()
 			for _, topic := range r.(*kmsg.ProduceRequest).Topics {
 				if bytes.Contains(topic.Partitions[0].Records, []byte("complete")) {
 					written = time.Now()
@@ -95,10 +95,10 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 			}
 			return nil, nil, false
 		})
-		c.cluster.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			c.cluster.KeepControl()
+		c.Kafka.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			c.Kafka.KeepControl()
 			req := r.(*kmsg.ListOffsetsRequest)
-			if req.IsolationLevel == 0 || req.Topics[0].Topic != c.cfg.Topics.Resize || time.Since(written) > time.Second {
+			if req.IsolationLevel == 0 || req.Topics[0].Topic != c.Cfg.Topics.Resize || time.Since(written) > time.Second {
 				return nil, nil, false
 			}
 			answer := req.ResponseKind().(*kmsg.ListOffsetsResponse)
@@ -120,7 +120,7 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 		if written.IsZero() {
 			t.Error("the test never saw the record that marks the copy as complete")
 		}
-		c.partitions = 2
+		c.Cfg.RepartitionPartitions = 2
 		c.finish()
 	})
 }
@@ -144,7 +144,7 @@ func TestSuspendedWhileItDeletes(t *testing.T) {
 		if err := <-first; err == nil {
 			t.Error("the suspended command returned no error")
 		}
-		c.partitions = 2
+		c.Cfg.RepartitionPartitions = 2
 		c.finish()
 	})
 }
@@ -168,7 +168,7 @@ func TestSuspendedBeforeItWrites(t *testing.T) {
 				if err := <-c.command(t.Context(), 2); err != nil {
 					t.Fatalf("the second command: %v", err)
 				}
-				c.partitions = 2
+				c.Cfg.RepartitionPartitions = 2
 				stop = c.start()
 				c.like(5 * time.Second) // only briefly, so that the first command's requests do not time out meanwhile
 				close(s.resume)
@@ -186,19 +186,15 @@ func TestSuspendedBeforeItWrites(t *testing.T) {
 // checkPositions reads the positions of PARTITION's tasks. Each position holds the id of the repartition
 // topic, and each resize changes that id. The test fails if an old id appears again after a newer one.
 func (c *counter) checkPositions() {
-	admin, topic := kadm.NewClient(c.cl), c.cfg.Topics.Positions
+	admin, topic := kadm.NewClient(c.Client), c.Cfg.Topics.Positions
 	starts, err := admin.ListStartOffsets(c.Context(), topic)
-	if err != nil {
-		c.Fatal(err)
-	}
+	c.Must(err)
 	ends, err := admin.ListCommittedOffsets(c.Context(), topic)
-	if err != nil {
-		c.Fatal(err)
-	}
+	c.Must(err)
 	ends.Each(func(end kadm.ListedOffset) {
 		past, last := make(map[window.TopicID]bool), window.TopicID{}
 		all := reader.Range{Topic: topic, Partition: end.Partition, From: starts[topic][end.Partition].Offset, To: end.Offset}
-		err := reader.All(c.Context(), c.cfg.Client, c.cfg.Brokers, all, func(rec *kgo.Record) error {
+		err := reader.All(c.Context(), c.Cfg.Client, c.Cfg.Brokers, all, func(rec *kgo.Record) error {
 			if string(rec.Key) != window.PositionKey {
 				return nil
 			}
@@ -238,7 +234,7 @@ func TestOldPlan(t *testing.T) {
 		if err := r.Run(t.Context(), old); err == nil {
 			t.Error("Run accepted an outdated plan: the plan assumes 3 partitions, but there are now 6")
 		}
-		c.partitions = 6
+		c.Cfg.RepartitionPartitions = 6
 		c.finish()
 	})
 }
@@ -258,16 +254,12 @@ func (c *counter) command(ctx context.Context, n int, hooks ...kgo.Hook) <-chan 
 }
 
 func (c *counter) open(opts ...kgo.Opt) *resize.Resizer {
-	kafka := append([]kgo.Opt{kgo.Dialer(c.net.DialContext)}, opts...)
-	f, err := fleet.Open(fleet.Config{Brokers: c.cfg.Brokers, Kafka: c.cfg.Client, Topics: c.cfg.Topics, Group: c.cfg.Group})
-	if err != nil {
-		c.Fatal(err)
-	}
+	kafka := append([]kgo.Opt{kgo.Dialer(c.Kafka.Net.DialContext)}, opts...)
+	f, err := fleet.Open(fleet.Config{Brokers: c.Cfg.Brokers, Kafka: c.Cfg.Client, Topics: c.Cfg.Topics, Group: c.Cfg.Group})
+	c.Must(err)
 	c.Cleanup(f.Close)
-	r, err := resize.Open(resize.Config{Brokers: c.cfg.Brokers, Kafka: kafka, Topics: c.cfg.Topics, Group: c.cfg.Group, Fence: f.Fence})
-	if err != nil {
-		c.Fatal(err)
-	}
+	r, err := resize.Open(resize.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group, Fence: f.Fence})
+	c.Must(err)
 	c.Cleanup(r.Close)
 	return r
 }

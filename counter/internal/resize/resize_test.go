@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"net"
 	"sync/atomic"
@@ -12,18 +11,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/resize"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/race"
-	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -62,67 +56,29 @@ func TestResize(t *testing.T) {
 
 // counter is the system under test: a processor and its own Kafka cluster, connected by an in-memory network.
 type counter struct {
-	*testing.T
-	rng        *rand.Rand
-	net        *kfake.VirtualNetwork
-	cluster    *kafkatest.Cluster
-	cfg        pipeline.Config
-	stores     stores
-	partitions int
-	cl         *kgo.Client
-	sent       int64
+	*fleettest.Fleet
+	rng  *rand.Rand
+	sent int64
 }
 
-// stores are the stores of a processor, in memory.
-type stores struct{ disks []state.Disk }
-
-func (s *stores) Open(p int) (state.Store, error) { return s.disks[p].Open() }
-func (s *stores) Destroy(p int) error             { return s.disks[p].Destroy() }
-func (s *stores) Partitions() ([]int, error)      { return nil, nil }
-
-type health struct{}
-
-func (health) Set(string, error)   {}
-func (health) Note(string, string) {}
-
 func newCounter(t *testing.T, seed uint64) *counter {
-	t.Helper()
-	c := &counter{T: t, rng: rand.New(rand.NewPCG(seed, 0)), net: new(kfake.VirtualNetwork), partitions: 3, stores: stores{make([]state.Disk, 10)}}
-	c.cluster = kafkatest.StartOn(t, c.net)
-	c.cfg = pipeline.Config{
-		Brokers: c.cluster.ListenAddrs(), Client: []kgo.Opt{kgo.Dialer(c.net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 2, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
-		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second, CommitInterval: 100 * time.Millisecond,
-		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000, Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
-		Stores: &c.stores, Health: health{}, Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-	}
-	c.cl = c.cluster.Client(kgo.DefaultProduceTopic(c.cfg.Topics.Ingestion))
+	c := &counter{Fleet: fleettest.New(t), rng: rand.New(rand.NewPCG(seed, 0))}
+	c.Cfg.IngestionPartitions = 2
+	c.Client = c.Kafka.Client(kgo.DefaultProduceTopic(c.Cfg.Topics.Ingestion)) // it chooses the partitions
 	return c
 }
 
 // start starts a processor, and returns a function that stops it.
 func (c *counter) start() (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	cfg := c.cfg
-	cfg.RepartitionPartitions, cfg.Metrics = c.partitions, prometheus.NewRegistry()
-	go func() { done <- pipeline.Run(ctx, cfg) }()
+	stop = fleettest.Start(c.T, c.Next())
 	time.Sleep(10 * time.Second)
-	return func() {
-		cancel()
-		if err := <-done; err != nil {
-			c.Error(err)
-		}
-	}
+	return stop
 }
 
 // like sends likes for some time.
 func (c *counter) like(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Duration(c.rng.IntN(3000)) * time.Millisecond) {
-		r := &kgo.Record{Value: fmt.Appendf(nil, "v%d", c.rng.IntN(30))}
-		if err := c.cl.ProduceSync(c.Context(), r).FirstErr(); err != nil {
-			c.Fatal(err)
-		}
+		c.Produce(&kgo.Record{Value: fmt.Appendf(nil, "v%d", c.rng.IntN(30))})
 		c.sent++
 	}
 }
@@ -133,13 +89,13 @@ func (c *counter) like(d time.Duration) {
 func (c *counter) resize(n int) (cuts int) {
 	for ; ; cuts++ {
 		if c.rng.IntN(4) == 0 {
-			n = c.partitions
+			n = c.Cfg.RepartitionPartitions
 		}
-		line := &cable{dial: c.net.DialContext}
+		line := &cable{dial: c.Kafka.Net.DialContext}
 		line.left.Store(int64(5 + c.rng.IntN(200)))
 		err := c.try(n, line)
 		if err == nil {
-			c.partitions = n
+			c.Cfg.RepartitionPartitions = n
 			return cuts
 		}
 		if line.left.Load() > 0 {
@@ -156,15 +112,11 @@ func (c *counter) try(n int, line *cable) error {
 	defer cancel()
 	line.cut = cancel
 	kafka := []kgo.Opt{kgo.Dialer(line.connect)}
-	f, err := fleet.Open(fleet.Config{Brokers: c.cfg.Brokers, Kafka: kafka, Topics: c.cfg.Topics, Group: c.cfg.Group})
-	if err != nil {
-		c.Fatal(err)
-	}
+	f, err := fleet.Open(fleet.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group})
+	c.Must(err)
 	defer f.Close()
-	r, err := resize.Open(resize.Config{Brokers: c.cfg.Brokers, Kafka: kafka, Topics: c.cfg.Topics, Group: c.cfg.Group, Fence: f.Fence})
-	if err != nil {
-		c.Fatal(err)
-	}
+	r, err := resize.Open(resize.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group, Fence: f.Fence})
+	c.Must(err)
 	defer r.Close()
 	p, err := r.Plan(ctx, n)
 	if err != nil {
@@ -212,16 +164,14 @@ func (c *cutConn) Write(b []byte) (int, error) {
 
 // audit checks that every like is counted once, in its own window.
 func (c *counter) audit() {
-	t := c.cfg.Topics
+	t := c.Cfg.Topics
 	report, err := audit.Run(c.Context(), audit.Config{
-		Brokers: c.cfg.Brokers, Kafka: c.cfg.Client, Keys: c.cfg.Keys.Window, Videos: 1000,
+		Brokers: c.Cfg.Brokers, Kafka: c.Cfg.Client, Keys: c.Cfg.Keys.Window, Videos: 1000,
 		Topics: audit.Topics{Ingestion: t.Ingestion, Repartition: t.Repartition, Changelog: t.Changelog, Live: t.Live, Dead: t.Dead, Finals: t.Aggregations},
 	})
-	if err != nil {
-		c.Fatal(err)
-	}
+	c.Must(err)
 	if report.Findings > 0 || report.Late > 0 || report.Counted != c.sent {
 		c.Errorf("%d likes were sent; want each counted once, in its own window: %+v", c.sent, report)
 	}
-	c.Logf("%d partitions, %+v", c.partitions, report.Sums)
+	c.Logf("%d partitions, %+v", c.Cfg.RepartitionPartitions, report.Sums)
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -28,8 +27,8 @@ func NewPair(t *testing.T) *Pair {
 
 // Begin starts a processor, and waits until it follows all partitions that it does not lead.
 func (p *Pair) Begin(i int) {
-	cfg := p.Cfg
-	cfg.Metrics, cfg.Stores, cfg.Log = prometheus.NewRegistry(), new(Disks), cfg.Log.With("processor", i)
+	cfg := p.Next()
+	cfg.Stores, cfg.Log = new(Disks), cfg.Log.With("processor", i)
 	cfg.PeerNetwork, cfg.PeerAddr = p.Kafka.Net, fmt.Sprintf("localhost:%d", 9301+i)
 	p.stops[i] = Start(p.T, cfg)
 	time.Sleep(30 * time.Second)

@@ -1,26 +1,32 @@
-// Package pipelinetest runs whole processors on kfake under fake time, for the tests of package pipeline and of the
-// packages that it wires. Those packages import it from external test packages, and their TestMain calls faketime.Main.
+// Package pipelinetest adds faults and checks to the processors of package fleettest, for the tests of package pipeline
+// and of the packages that it wires. Those packages import it from external test packages, and their TestMain calls
+// faketime.Main.
 package pipelinetest
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/kafkatest"
-	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/state"
-	"distributed-counter/processor/window"
 )
+
+// These names come from package fleettest, so that the test of a stage needs only one of the two packages.
+type (
+	Disks  = fleettest.Disks
+	Health = fleettest.Health
+	Log    = fleettest.Log
+)
+
+// Start and RunFor run a processor; see [fleettest.Start] and [fleettest.RunFor].
+var Start, RunFor = fleettest.Start, fleettest.RunFor
 
 // New starts a Kafka on an in-memory network, and returns it with the configuration of a processor that uses it.
 func New(t *testing.T, opts ...kfake.Opt) (pipeline.Config, *kafkatest.Cluster) {
@@ -38,46 +44,8 @@ func Config(t *testing.T, kafka *kafkatest.Cluster) pipeline.Config {
 			t.Logf("the log of %s:\n%s", t.Name(), log.All())
 		}
 	})
-	return pipeline.Config{
-		Brokers: kafka.ListenAddrs(), Client: kafka.ClientOptions(), Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1,
-		IngestionRetention: 24 * time.Hour, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
-		Keys:   window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
-		Stores: new(Disks), Metrics: prometheus.NewRegistry(), Health: new(Health),
-		Log: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
-	}
+	return fleettest.Config(kafka, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})))
 }
-
-// Start runs a processor until stop is called or the test ends. The test fails if the processor ends by itself.
-func Start(t *testing.T, cfg pipeline.Config) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- pipeline.Run(ctx, cfg) }()
-	stop = sync.OnceFunc(func() {
-		early := len(done) > 0
-		cancel()
-		if err := <-done; early || err != nil {
-			t.Errorf("the processor ended with error %v; before it was stopped: %v", err, early)
-		}
-	})
-	t.Cleanup(stop)
-	return stop
-}
-
-// RunFor runs a processor until it ends by itself, or for at most the given time.
-func RunFor(t *testing.T, cfg pipeline.Config, d time.Duration) error {
-	ctx, cancel := context.WithTimeout(t.Context(), d)
-	defer cancel()
-	return pipeline.Run(ctx, cfg)
-}
-
-// Disks holds the stores of one process, in memory.
-type Disks [3]state.Disk
-
-func (d *Disks) Open(p int) (state.Store, error) { return d[p].Open() }
-func (d *Disks) Destroy(p int) error             { return d[p].Destroy() }
-func (d *Disks) Partitions() ([]int, error)      { return nil, nil }
 
 // Reader returns a client that reads topics from their start, and writes each record
 // to the partition in the record's field Partition.

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -22,13 +22,10 @@ import (
 // Storage is a test setup of three parts: a Kafka whose disk can lose records
 // and topics, a processor that can be stopped and started, and a client.
 type Storage struct {
-	T      *testing.T
-	Dir    string
-	Kafka  *kafkatest.Cluster
-	Cfg    pipeline.Config
-	Log    *Log
-	Client *kgo.Client
-	Login  []kgo.Opt // how the test's own clients log in
+	fleettest.Fleet
+	Dir   string
+	Log   *Log
+	Login []kgo.Opt // how the test's own clients log in
 
 	// If Twice is true, [Storage.Truncate] imitates two unclean leader elections in a row. The winner of the first
 	// election leads in epoch 1. The winner of the second election has no record of epoch 1, but it has more
@@ -45,7 +42,7 @@ func NewStorage(t *testing.T) *Storage { return NewStorageWith(t, nil) }
 // NewStorageWith is like [NewStorage], but also takes options for the cluster and a login for
 // the test's own clients.
 func NewStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *Storage {
-	s := &Storage{T: t, Dir: t.TempDir(), Log: new(Log), Login: login}
+	s := &Storage{Fleet: fleettest.Fleet{T: t}, Dir: t.TempDir(), Log: new(Log), Login: login}
 	s.Cfg, s.Kafka = New(t, append(kafka, kfake.DataDir(s.Dir))...)
 	// Delay each request by a millisecond. Kafka's client repeats its requests for a deleted topic without pausing.
 	// Without the delay, the client would always be busy, and synctest would never advance its fake clock.
@@ -90,9 +87,8 @@ func (s *Storage) Start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	s.Cancel, s.Ended = cancel, ended
-	cfg := s.Cfg
-	cfg.Metrics = prometheus.NewRegistry()
-	s.Cfg.Metrics = cfg.Metrics
+	cfg := s.Next()
+	s.Cfg = cfg
 	go func() { ended <- pipeline.Run(ctx, cfg) }()
 	time.Sleep(10 * time.Second)
 }
@@ -140,12 +136,6 @@ func (s *Storage) GoesOn() {
 func (s *Storage) NewClient(opts ...kgo.Opt) *kgo.Client {
 	s.T.Helper()
 	return s.Kafka.Client(slices.Concat(s.Login, opts, []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner())})...)
-}
-
-// Produce writes records with the test's client.
-func (s *Storage) Produce(records ...*kgo.Record) {
-	s.T.Helper()
-	kafkatest.Produce(s.T, s.Client, records...)
 }
 
 // Like sends likes of a video to ingestion partition 0, each in a request of its

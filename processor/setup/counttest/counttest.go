@@ -5,18 +5,15 @@ package counttest
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/likes"
 	"distributed-counter/process"
-	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/setup"
-	"distributed-counter/processor/state"
 	"distributed-counter/settings"
 )
 
@@ -32,32 +29,20 @@ func Recount(t *testing.T, s settings.Settings, brokers []string) {
 	t.Helper()
 	s.Brokers, s.Replication, s.Store, s.AdminAddr = brokers, 1, "memory", "127.0.0.1:0"
 	s.Pane, s.Grace, s.IdleAfter = 300*time.Millisecond, time.Second, 100*time.Millisecond
-	dir, err := state.OpenDir(t.TempDir(), setup.Stores(s))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = dir.Close() }() // the stores are in memory
-	p, err := process.Start(s, slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})))
-	if err != nil {
-		t.Fatal(err)
-	}
+	s.DataDir = t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	cfg, ended := setup.Config(p, dir, nil), make(chan error, 1)
-	go func() {
+	defer cancel()
+	err := fleettest.RunProcessor(ctx, s, fleettest.Warnings(t), func(ctx context.Context, p *process.Process) error {
 		defer cancel()
-		ended <- p.Run(ctx, func(ctx context.Context) error { p.Opened(); return pipeline.Run(ctx, cfg) })
-	}()
-	defer func() {
-		cancel()
-		if err := <-ended; err != nil {
-			t.Errorf("the processor ended with %v, want nil", err)
+		if err := like(ctx, p); err != nil {
+			t.Errorf("cannot send likes: %v", err)
+		} else if sum, total, err := finals(ctx, p); err != nil || sum != sent || total != sent {
+			t.Errorf("final counts add up to %d, the total is %d, and the error is %v; want %d", sum, total, err, sent)
 		}
-	}()
-	if err := like(ctx, p); err != nil {
-		t.Fatalf("cannot send likes: %v", err)
-	}
-	if sum, total, err := finals(ctx, p); err != nil || sum != sent || total != sent {
-		t.Errorf("final counts add up to %d, the total is %d, and the error is %v; want %d", sum, total, err, sent)
+		return nil
+	})
+	if err != nil {
+		t.Fatalf("the processor ended with %v, want nil", err)
 	}
 }
 
