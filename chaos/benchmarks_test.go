@@ -39,7 +39,7 @@ func TestRemediesOfBenchmarks(t *testing.T) {
 func remediesOfCompare(c *checkout) {
 	c.prints("make bench-compare", "name the commit to compare with, as in make bench-compare OLD=HEAD~1")
 	const compare = `make bench-compare OLD=HEAD~1 ROUNDS=1 BENCH="-work zipf -likes 3000 -videos 10 -span 1m -warm 0"`
-	p := start(c.T, program{
+	p := start(c.T, launch{
 		name: "compare", dir: c.TempDir(), path: "bash", env: c.environ(),
 		args: []string{"-c", `cd "$0" && ` + compare + " && echo compared", c.dir},
 	})
@@ -49,13 +49,13 @@ func remediesOfCompare(c *checkout) {
 		}
 		return listens("127.0.0.1:" + c.env["BENCH_KAFKA_PORT"])
 	})
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGSTOP) // so that the benchmark cannot end before clean-data runs
+	p.signal(syscall.SIGSTOP) // so that the benchmark cannot end before clean-data runs
 	out, _ := c.shell("make clean-data")
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGCONT)
+	p.signal(syscall.SIGCONT)
 	if !strings.Contains(out, "or wait until the measurement ends") {
 		c.Errorf("make clean-data printed:\n%s\nwant the advice to wait", out)
 	}
-	<-p.exited
+	<-p.Ended
 	if out := p.tail(100); !strings.Contains(out, "vs base") || !strings.Contains(out, "compared") {
 		c.Fatalf("the benchmark has not compared the commits:\n%s", out)
 	}

@@ -23,7 +23,7 @@ const maxMemory = 512 << 20
 // needs Linux.
 func (t *tenant) checkMemory() {
 	t.Helper()
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", t.processor.cmd.Process.Pid))
+	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", t.processor.Cmd.Process.Pid))
 	if err != nil {
 		t.Fatal(err)
 	}

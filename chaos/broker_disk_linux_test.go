@@ -59,7 +59,7 @@ func (b *broker) fillDisk() (free func()) {
 	b.process.exitExpected = true
 	free = fillDisk(b.t, b.data)
 	eventually(b.t, patience, b.name+" has ended", func() bool { return !b.process.running() })
-	log, err := os.ReadFile(b.process.log)
+	log, err := os.ReadFile(b.process.Log)
 	if err != nil {
 		b.t.Fatal(err)
 	}

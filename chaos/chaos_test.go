@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/chaos/judge"
+	"distributed-counter/internal/program"
 )
 
 var (
@@ -50,11 +51,10 @@ func testSeed(t *testing.T) uint64 {
 	return *seed
 }
 
-// programs builds the programs under test and the judge, and returns the folder that
-// holds them. The argument replace maps source files to the files that are compiled in their place.
-func programs(t *testing.T, replace map[string]string) string {
+// programs builds the programs under test and the judge with edited sources, and returns their folder.
+func programs(t *testing.T, edits []program.Edit) string {
 	t.Helper()
-	return build(t, replace, "./processor", "./functions", "./counter", "./chaos/judge/cmd/judge")
+	return build(t, edits, "./processor", "./functions", "./counter", "./chaos/judge/cmd/judge")
 }
 
 // pane is the length of a pane. It is short, so that many panes close in a run.

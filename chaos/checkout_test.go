@@ -94,7 +94,7 @@ func (c *checkout) prints(command, remedy string) {
 // at addr. Calling the returned function is like pressing Ctrl-C in that terminal.
 func (c *checkout) terminal(command, addr string) (stop func()) {
 	c.Helper()
-	p := start(c.T, program{
+	p := start(c.T, launch{
 		name: "terminal", dir: c.TempDir(), path: "bash", args: []string{"-c", `cd "$0" && ` + command, c.dir}, env: c.environ(),
 	})
 	eventually(c.T, patience, command+" listens at "+addr, func() bool {
@@ -105,8 +105,8 @@ func (c *checkout) terminal(command, addr string) (stop func()) {
 	})
 	stop = func() {
 		if p.running() {
-			_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGINT)
-			<-p.exited
+			p.signal(syscall.SIGINT)
+			<-p.Ended
 		}
 	}
 	c.Cleanup(stop)

@@ -69,7 +69,7 @@ func TestFailover(t *testing.T) {
 	p.w = standby
 	p.start()
 	p.exitExpected = true
-	if err := p.wait(kafkaWithin); err == nil || !strings.Contains(p.tail(20), "run counter adopt") {
+	if err := p.Wait(kafkaWithin); err == nil || !strings.Contains(p.tail(20), "run counter adopt") {
 		t.Fatalf("the processor ended with %v, want it to ask for counter adopt:\n%s", err, p.tail(20))
 	}
 	eventually(t, kafkaWithin, "the copies are adopted", func() bool {
@@ -127,7 +127,7 @@ func startMirror(from, to *world) *process {
 	if err := os.WriteFile(file, []byte(config), 0o644); err != nil {
 		from.Fatal(err)
 	}
-	return start(from.T, program{name: "mirror", dir: to.dir, path: filepath.Join(kafka, "bin", "connect-mirror-maker.sh"), args: []string{file}})
+	return start(from.T, launch{name: "mirror", dir: to.dir, path: filepath.Join(kafka, "bin", "connect-mirror-maker.sh"), args: []string{file}})
 }
 
 // abort writes a record again, in a transaction that is aborted.

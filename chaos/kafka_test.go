@@ -86,7 +86,7 @@ func (b *broker) start() {
 func (b *broker) launch() {
 	b.t.Helper()
 	env := append([]string{"KAFKA_VERSION=" + os.Getenv("KAFKA_VERSION")}, b.env...) // a KAFKA_VERSION in b.env wins
-	b.process = start(b.t, program{name: b.name, dir: b.dir, env: env, path: filepath.Join(root(b.t), "deploy", "kafka", "start.sh")})
+	b.process = start(b.t, launch{name: b.name, dir: b.dir, env: env, path: filepath.Join(root(b.t), "deploy", "kafka", "start.sh")})
 }
 
 // awaitAnswer waits until Kafka answers.
@@ -121,7 +121,7 @@ func (b *broker) kill() {
 			b.t.Fatalf("kill Kafka's container: %v\n%s", err, out)
 		}
 		b.process.exitExpected = true
-		if err := b.process.wait(20 * time.Second); err == nil {
+		if err := b.process.Wait(20 * time.Second); err == nil {
 			b.t.Fatal("Kafka's container ended by itself")
 		}
 		return

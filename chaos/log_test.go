@@ -44,7 +44,7 @@ func (t *tenant) awaitLine(since time.Time, words ...string) {
 // all the words, and returns that message.
 func (t *tenant) awaitRefusal(words ...string) string {
 	t.Helper()
-	if err := t.processor.wait(patience); err == nil || t.processor.running() {
+	if err := t.processor.Wait(patience); err == nil || t.processor.running() {
 		t.Fatalf("want the processor to end with an error, got: %v", err)
 	}
 	line := t.processor.tail(1)
@@ -97,7 +97,7 @@ func (t *tenant) startAgain() {
 // since the given time. It returns "" if there is none.
 func (p *processor) warning(since time.Time, words ...string) string {
 	p.w.Helper()
-	b, err := os.ReadFile(p.log)
+	b, err := os.ReadFile(p.Log)
 	if err != nil {
 		p.w.Fatal(err)
 	}

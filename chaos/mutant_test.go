@@ -3,13 +3,12 @@
 package chaos_test
 
 import (
-	"encoding/json"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/program"
 )
 
 // mutation is a deliberate mistake in a copy of the sources.
@@ -87,7 +86,7 @@ func TestMutants(t *testing.T) {
 	}
 	for _, m := range all {
 		t.Run(strings.ReplaceAll(m.name, " ", "-"), func(t *testing.T) {
-			bin := programs(t, m.apply(t))
+			bin := programs(t, []program.Edit{m.edit()})
 			for try := range maxTries {
 				if m.convicted(t, bin, s+uint64(try)) {
 					return
@@ -98,24 +97,7 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-// apply writes the changed source into a new file, and returns a map from the
-// path of the original file to that of the new one.
-func (m *mutation) apply(t *testing.T) map[string]string {
-	t.Helper()
-	path := filepath.Join(root(t), m.file)
-	source, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := strings.Count(string(source), m.from); n != 1 {
-		t.Fatalf("%s contains the following text %d times, want once: adapt the mutation\n%s", m.file, n, m.from)
-	}
-	changed := filepath.Join(t.TempDir(), filepath.Base(path))
-	if err := os.WriteFile(changed, []byte(strings.Replace(string(source), m.from, m.to, 1)), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	return map[string]string{path: changed}
-}
+func (m *mutation) edit() program.Edit { return program.Edit{File: m.file, From: m.from, To: m.to} }
 
 // convicted runs the mutant under the faults of m.chaos, and reports whether the judge found a
 // violation.
@@ -150,24 +132,6 @@ func TestMutationsFit(t *testing.T) {
 		t.Skip("too slow for -short")
 	}
 	for _, m := range append(mutations(), soakSources...) {
-		cmd := exec.Command("go", "build", "-overlay", overlay(t, m.apply(t)), "./"+filepath.Dir(m.file))
-		cmd.Dir = root(t)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("the mutant %q does not compile: adapt the mutation\n%s", m.name, out)
-		}
+		t.Run(m.name, func(t *testing.T) { program.Go(t, "build", program.Overlay(t, m.edit()), "./"+filepath.Dir(m.file)) })
 	}
-}
-
-// overlay writes a file that makes the go command replace sources.
-func overlay(t *testing.T, replace map[string]string) string {
-	t.Helper()
-	b, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		t.Fatal(err)
-	}
-	name := filepath.Join(t.TempDir(), "overlay.json")
-	if err := os.WriteFile(name, b, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	return name
 }

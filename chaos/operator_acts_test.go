@@ -24,7 +24,7 @@ var operatorsActs = []act{
 func (t *tenant) interrupted(args ...string) {
 	t.Helper()
 	args = append(args, "--yes")
-	first := start(t.T, program{name: "counter", path: filepath.Join(t.bin, "counter"), args: args, env: t.settings(), dir: t.dir})
+	first := start(t.T, launch{name: "counter", path: filepath.Join(t.bin, "counter"), args: args, env: t.settings(), dir: t.dir})
 	time.Sleep(time.Duration(t.random.Int64N(int64(time.Second))))
 	first.kill()
 	t.mustWork(args...)

@@ -34,7 +34,7 @@ func (w *world) addProcessor() *processor {
 
 func (p *processor) start() {
 	p.w.Helper()
-	p.process = start(p.w.T, program{
+	p.process = start(p.w.T, launch{
 		name: fmt.Sprintf("processor-%d", p.n), path: filepath.Join(p.w.bin, "processor"), dir: p.w.dir,
 		env: append(p.w.settings(), "COUNTER_DATA_DIR="+p.data, "COUNTER_ADMIN_ADDR="+p.admin,
 			"COUNTER_LOG_FORMAT=json", "LOG_LEVEL="+*logLevel,

@@ -18,7 +18,7 @@ func resize(t *tenant) {
 	t.like(20) // no processor reads these likes before the resize
 	interrupted := t.topics.Repartition + "-resize"
 	for n := tenantPartitions + 1; !t.exists(interrupted); n++ {
-		command := start(t.T, program{
+		command := start(t.T, launch{
 			name: "resize", path: filepath.Join(t.bin, "counter"), dir: t.dir, env: t.settings(),
 			args: []string{"resize", "--partitions", fmt.Sprint(n), "--yes"},
 		})

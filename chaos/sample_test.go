@@ -145,7 +145,7 @@ func ignoreGone(err error) error {
 // are first used, and the kernel may drop them at any time. memoryBytes needs Linux.
 func (w *world) memoryBytes(p *process) (resident, own float64) {
 	w.Helper()
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.cmd.Process.Pid))
+	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.Cmd.Process.Pid))
 	if err != nil {
 		w.Fatalf("memory of %s: %v", p.name, err)
 	}

@@ -3,7 +3,6 @@
 package chaos_test
 
 import (
-	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -11,6 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"distributed-counter/internal/program"
 )
 
 // The load that a soak test sends.
@@ -65,9 +66,9 @@ func TestSoak(t *testing.T) {
 	s.grace, s.deadline, s.slack = 5*time.Second, 4*time.Second, 10*time.Second
 	s.rate, s.videos, s.zipf, s.viewers = soakRate, soakVideos, soakZipf, soakViewers
 	s.judgeWithin, s.host, s.unobserved = 10*time.Minute, true, true
-	sources := make(map[string]string)
+	var sources []program.Edit
 	for _, m := range soakSources {
-		maps.Copy(sources, m.apply(t))
+		sources = append(sources, m.edit())
 	}
 	s.store, s.bin = append([]string{soakKeys}, soakStores...), programs(t, sources)
 	w := newWorld(t, s)

@@ -110,7 +110,7 @@ func (t *tenant) awaitReady() {
 func (t *tenant) checkRunning() {
 	t.Helper()
 	if p := t.processor; !p.running() {
-		t.Fatalf("the processor has ended: %v\n%s", p.err, p.tail(5))
+		t.Fatalf("the processor has ended: %v\n%s", p.Err, p.tail(5))
 	}
 }
 

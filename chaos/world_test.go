@@ -111,7 +111,7 @@ func (w *world) startJudge() {
 	if w.mutant {
 		wait = 10*w.pane + 10*time.Second
 	}
-	w.judgeProcess = start(w.T, program{
+	w.judgeProcess = start(w.T, launch{
 		name: "judge", path: filepath.Join(w.bin, "judge"), dir: w.dir,
 		args: []string{
 			"-brokers", w.broker.client, "-answers", w.answers(), "-wait", wait.String(), "-pane", w.pane.String(), "-grace", w.grace.String(),
@@ -126,7 +126,7 @@ func (w *world) startAPI() {
 	if w.apiAddr == "" { // choose the addresses only once, so that the load generator finds a restarted API
 		w.apiAddr, w.apiAdmin = freeAddr(w.T), freeAddr(w.T)
 	}
-	w.api = start(w.T, program{
+	w.api = start(w.T, launch{
 		name: "api", path: filepath.Join(w.bin, "functions"), dir: w.dir,
 		env: append(w.viewerSettings(),
 			"COUNTER_API_ADDR="+w.apiAddr, "COUNTER_ADMIN_ADDR="+w.apiAdmin, "KAFKA_BROKERS="+w.broker.client,
@@ -238,7 +238,7 @@ func (w *world) checkProcesses() {
 	}
 	for _, p := range all {
 		if !p.running() && !p.exitExpected && !w.mutant {
-			w.Fatalf("%s has ended: %v\n%s", p.name, p.err, p.tail(20))
+			w.Fatalf("%s has ended: %v\n%s", p.name, p.Err, p.tail(20))
 		}
 	}
 }
@@ -250,9 +250,9 @@ func (w *world) judge() (holds bool, verdict string) {
 	w.stopLoad()
 	w.judgeProcess.exitExpected = true
 	w.judgeProcess.stdin.Close()
-	err := w.judgeProcess.wait(10*w.pane + settleWithin + w.judgeWithin)
+	err := w.judgeProcess.Wait(10*w.pane + settleWithin + w.judgeWithin)
 	verdict = w.judgeProcess.tail(200)
-	if code := w.judgeProcess.cmd.ProcessState.ExitCode(); err != nil && code != 1 {
+	if code := w.judgeProcess.Cmd.ProcessState.ExitCode(); err != nil && code != 1 {
 		w.Fatalf("the judge could not decide: %v\n%s", err, verdict)
 	}
 	return err == nil, verdict

@@ -14,29 +14,34 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"distributed-counter/internal/program"
 	"distributed-counter/internal/race"
 	"distributed-counter/internal/tool"
 )
+
+// deployed runs the script of a checkout that builds the files for deployment: <folder>/bootstrap and <folder>.zip.
+func deployed(t *testing.T, checkout, architecture string) (folder string) {
+	t.Helper()
+	folder = filepath.Join(t.TempDir(), "videos")
+	script := filepath.Join(checkout, "scripts", "build", "lambda.sh")
+	if out, err := exec.Command(script, architecture, folder).CombinedOutput(); err != nil {
+		t.Fatalf("build for %s: %v\n%s", architecture, err, out)
+	}
+	return folder
+}
 
 // Building the same sources gives the same bytes, whatever folder the sources are in. The zip has
 // what Lambda expects: an executable bootstrap in its root.
 func TestBuildIsReproducible(t *testing.T) {
 	race.SkipShort(t)
-	here, err := filepath.Abs("..")
-	if err != nil {
+	elsewhere := filepath.Join(t.TempDir(), "elsewhere")
+	if err := os.Symlink(program.Root(t), elsewhere); err != nil {
 		t.Fatal(err)
 	}
-	dir := t.TempDir()
-	if err := os.Symlink(here, filepath.Join(dir, "elsewhere")); err != nil {
-		t.Fatal(err)
-	}
-	again := filepath.Join(dir, "videos")
-	if err := build(filepath.Join(dir, "elsewhere", "scripts", "build", "lambda.sh"), "own", again); err != nil {
-		t.Fatal(err)
-	}
+	once, again := deployed(t, "..", "own"), deployed(t, elsewhere, "own")
 	for _, pair := range [][2]string{
-		{binary, filepath.Join(again, "bootstrap")},
-		{filepath.Dir(binary) + ".zip", again + ".zip"},
+		{filepath.Join(once, "bootstrap"), filepath.Join(again, "bootstrap")},
+		{once + ".zip", again + ".zip"},
 	} {
 		first, err := os.ReadFile(pair[0])
 		if err != nil {
@@ -77,10 +82,7 @@ func TestLambdaOnArm64(t *testing.T) {
 		}
 		command = []string{qemu}
 	}
-	folder := filepath.Join(t.TempDir(), "videos")
-	if err := build("../scripts/build/lambda.sh", "arm64", folder); err != nil {
-		t.Fatal(err)
-	}
+	folder := deployed(t, "..", "arm64")
 	kafka, lambda := broker(t), newRuntime(t)
 	startAs(t, append(command, filepath.Join(folder, "bootstrap")),
 		lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)

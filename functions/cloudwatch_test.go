@@ -68,7 +68,7 @@ func TestLambdaMetrics(t *testing.T) {
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	first := event(t, "rest-api.json", nil)
 	lambda.invoke("first", first, time.Minute)
-	p.line(`"_aws"`)
+	p.Line(t, `"_aws"`)
 	lambda.invoke("second", first, time.Minute)
 	batch := event(t, "rest-api.json", batchEvent("/likes", `{"likes":[{"video":"a"},{"video":"b"}]}`))
 	lambda.invoke("batch", batch, time.Minute)
@@ -79,10 +79,10 @@ func TestLambdaMetrics(t *testing.T) {
 		"DistributedCounter likes KafkaMilliseconds": 3,
 		"DistributedCounter likes ColdStart":         1,
 	}
-	if diff := cmp.Diff(want, metrics(t, p.logged())); diff != "" {
+	if diff := cmp.Diff(want, metrics(t, p.Output())); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
-	if n := strings.Count(p.logged(), `"_aws"`); n != 2 {
+	if n := strings.Count(p.Output(), `"_aws"`); n != 2 {
 		t.Errorf("%d lines with metrics, want 2", n)
 	}
 }
@@ -106,7 +106,7 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 		"DistributedCounter likes unconfirmed Refused": 6,
 		"DistributedCounter likes outage Refused":      2,
 	}
-	if diff := cmp.Diff(want, metrics(t, p.logged())); diff != "" {
+	if diff := cmp.Diff(want, metrics(t, p.Output())); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
 }
@@ -118,7 +118,7 @@ func TestLambdaLog(t *testing.T) {
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_LOG_LEVEL=WARN", "COUNTER_ANONYMOUS=single", "AGGREGATION_TABLE_NAME_1_MIN=ignored",
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	lambda.invoke("the-invocation", event(t, "rest-api.json", nil), time.Second)
-	line := p.line(`"message":"likes are refused"`)
+	line := p.Line(t, `"message":"likes are refused"`)
 	for name, want := range map[string]string{
 		"level": "WARN", "message": "likes are refused", "requestId": "the-invocation", "xray_trace_id": "1-6b02bba0-0123456789abcdef01234567",
 	} {
@@ -129,7 +129,7 @@ func TestLambdaLog(t *testing.T) {
 	if _, err := time.Parse(time.RFC3339, field(t, line, "timestamp")); err != nil {
 		t.Errorf("the timestamp is not as in RFC 3339: %v", err)
 	}
-	if strings.Contains(p.logged(), "INFO") {
-		t.Errorf("the log has lines below the function's level:\n%s", p.logged())
+	if strings.Contains(p.Output(), "INFO") {
+		t.Errorf("the log has lines below the function's level:\n%s", p.Output())
 	}
 }

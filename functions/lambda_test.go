@@ -226,7 +226,7 @@ func TestLambdaWithoutKafka(t *testing.T) {
 	if took := time.Since(begun); took > 20*time.Second { // the invocation's deadline overrides COUNTER_API_DEADLINE
 		t.Errorf("the answer took %s, although the invocation had only 3s left", took)
 	}
-	if id := field(t, p.line(`"message":"likes are refused"`), "requestId"); id != "the-invocation" {
+	if id := field(t, p.Line(t, `"message":"likes are refused"`), "requestId"); id != "the-invocation" {
 		t.Errorf("request id in the log: %q, want that of the invocation", id)
 	}
 }

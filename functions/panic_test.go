@@ -1,9 +1,6 @@
 package main_test
 
 import (
-	"encoding/json"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"distributed-counter/internal/program"
 	"distributed-counter/internal/race"
 )
 
@@ -47,36 +45,8 @@ func TestLambdaThatPanics(t *testing.T) {
 // panicking builds the bootstrap with a panic for events that contain a certain text.
 func panicking(t *testing.T) string {
 	t.Helper()
-	original, err := filepath.Abs("lambda.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(original)
-	if err != nil {
-		t.Fatal(err)
-	}
 	const where = "(ctx context.Context, payload []byte) ([]byte, error) {\n"
-	changed := strings.Replace(string(text), where,
-		where+"\tif strings.Contains(string(payload), \"panic, please\") {\n\t\tpanic(\"as asked for\")\n\t}\n", 1)
-	if changed == string(text) {
-		t.Fatalf("lambda.go has no %q", where)
-	}
-	dir := t.TempDir()
-	write := func(name string, text []byte) string {
-		file := filepath.Join(dir, name)
-		if err := os.WriteFile(file, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return file
-	}
-	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{original: write("lambda.go", []byte(changed))}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	bootstrap := filepath.Join(dir, "bootstrap")
-	out, err := exec.Command("go", "build", "-tags", "lambda.norpc", "-overlay", write("overlay.json", overlay), "-o", bootstrap, ".").CombinedOutput()
-	if err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	return bootstrap
+	overlay := program.Overlay(t, program.Edit{File: "functions/lambda.go", From: where,
+		To: where + `if strings.Contains(string(payload), "panic, please") { panic("as asked for") }` + "\n"})
+	return filepath.Join(program.Build(t, "-tags", "lambda.norpc", overlay, "./functions"), "functions")
 }

@@ -1,15 +1,9 @@
 package main_test
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"fmt"
-	"os"
-	"os/exec"
+	"io"
 	"path/filepath"
-	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -18,124 +12,47 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/program"
+	"distributed-counter/internal/race"
 )
 
 const topic = "video_clicks_ingestion"
 
-var (
-	binary string // the bootstrap that is deployed, built for this machine
-	server string // the same program as a plain server
-)
+func TestMain(m *testing.M) { program.Main(m) }
 
-func TestMain(m *testing.M) {
-	os.Exit(testMain(m))
+// server returns the path of the program as a plain server. With -short, it skips the test.
+func server(t *testing.T) string {
+	t.Helper()
+	race.SkipShort(t)
+	return filepath.Join(program.Shared(t, "./functions"), "functions")
 }
 
-func testMain(m *testing.M) int {
-	dir, err := os.MkdirTemp("", "functions")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(dir)
-	if err := build("../scripts/build/lambda.sh", "own", filepath.Join(dir, "videos")); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	binary = filepath.Join(dir, "videos", "bootstrap")
-	server = filepath.Join(dir, "server")
-	if out, err := exec.Command("go", "build", "-o", server, ".").CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "build the server: %v\n%s", err, out)
-		return 1
-	}
-	return m.Run()
+// bootstrap is like server, for the program that runs in Lambda. It leaves out the flags of lambda.sh that would
+// recompile every package; the tests in bootstrap_test.go use that script.
+func bootstrap(t *testing.T) string {
+	t.Helper()
+	race.SkipShort(t)
+	return filepath.Join(program.SharedWith(t, "lambda.norpc", "./functions"), "functions")
 }
 
-// build runs the script that builds the files for deployment: <folder>/bootstrap and
-// <folder>.zip.
-func build(script, architecture, folder string) error {
-	if out, err := exec.Command(script, architecture, folder).CombinedOutput(); err != nil {
-		return fmt.Errorf("build for %s: %w\n%s", architecture, err, out)
-	}
-	return nil
-}
-
-// process is a running process of the program.
+// process is a running process of the program. Its output is only the standard error.
 type process struct {
-	t    *testing.T
-	cmd  *exec.Cmd
-	done chan error
-
-	mu  sync.Mutex // guards log
-	log bytes.Buffer
-	new chan struct{} // receives a value after a line was logged
+	*program.Process
+	t *testing.T
 }
 
-// start runs the bootstrap until the test ends. The bootstrap gets only the variables in environ.
+// start runs the bootstrap with the given variables until the test ends.
 func start(t *testing.T, environ ...string) *process {
 	t.Helper()
-	return startAs(t, []string{binary}, environ...)
+	return startAs(t, []string{bootstrap(t)}, environ...)
 }
 
 // startAs is like start, but runs the given command instead of the bootstrap.
 func startAs(t *testing.T, command []string, environ ...string) *process {
 	t.Helper()
-	p := &process{t: t, cmd: exec.Command(command[0], command[1:]...), done: make(chan error, 1), new: make(chan struct{}, 1)}
-	p.cmd.Env = environ
-	p.cmd.Dir = t.TempDir()
-	stderr, err := p.cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	go func() {
-		lines := bufio.NewScanner(stderr)
-		for lines.Scan() {
-			p.mu.Lock()
-			fmt.Fprintln(&p.log, lines.Text())
-			p.mu.Unlock()
-			select {
-			case p.new <- struct{}{}:
-			default:
-			}
-		}
-		p.done <- p.cmd.Wait()
-		close(p.done)
-	}()
-	t.Cleanup(func() {
-		_ = p.cmd.Process.Kill()
-		<-p.done
-		if t.Failed() {
-			t.Logf("log of the program:\n%s", p.logged())
-		}
-	})
-	return p
-}
-
-func (p *process) logged() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.log.String()
-}
-
-// line waits for a log line that contains text, and returns it.
-func (p *process) line(text string) string {
-	p.t.Helper()
-	timeout := time.After(30 * time.Second)
-	for {
-		for line := range strings.Lines(p.logged()) {
-			if strings.Contains(line, text) {
-				return line
-			}
-		}
-		select {
-		case <-p.new:
-		case <-timeout:
-			p.t.Fatalf("no line with %q in the log", text)
-		}
-	}
+	cmd := program.Command(t, command[0], environ...)
+	cmd.Args, cmd.Stdout = command, io.Discard
+	return &process{program.Start(t, cmd), t}
 }
 
 // exit sends the signal, waits for the end of the process, and returns its exit code.
@@ -143,17 +60,14 @@ func (p *process) line(text string) string {
 func (p *process) exit(signal syscall.Signal) int {
 	p.t.Helper()
 	if signal != 0 {
-		if err := p.cmd.Process.Signal(signal); err != nil {
+		if err := p.Cmd.Process.Signal(signal); err != nil {
 			p.t.Fatal(err)
 		}
 	}
-	select {
-	case <-p.done:
-		return p.cmd.ProcessState.ExitCode()
-	case <-time.After(30 * time.Second):
-		p.t.Fatal("the program does not end")
-		return -1
+	if err := p.Wait(30 * time.Second); p.Running() {
+		p.t.Fatal(err)
 	}
+	return p.Cmd.ProcessState.ExitCode()
 }
 
 func broker(t *testing.T, more ...kfake.Opt) *kafkatest.Cluster {

@@ -50,10 +50,10 @@ func TestReadinessOfTheServer(t *testing.T) {
 	kafka := broker(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "counter", "right"))
 	address := kafka.ListenAddrs()[0]
 	start := func(password string) (metrics string) {
-		p := startAs(t, []string{server}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "KAFKA_BROKERS="+address,
+		p := startAs(t, []string{server(t)}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "KAFKA_BROKERS="+address,
 			"COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s", "COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=counter", "COUNTER_KAFKA_PASSWORD="+password)
-		p.line("taking likes")
-		return field(t, p.line("serving health checks and metrics"), "url")
+		p.Line(t, "taking likes")
+		return field(t, p.Line(t, "serving health checks and metrics"), "url")
 	}
 	awaitReadiness(t, start("wrong"), `"not ready","reason":"cannot log in to Kafka`)
 	working := start("right")
@@ -67,11 +67,11 @@ func TestReadinessOfTheServer(t *testing.T) {
 // When it is stopped, it finishes the requests that have begun.
 func TestServer(t *testing.T) {
 	kafka := broker(t)
-	p := startAs(t, []string{server}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s",
+	p := startAs(t, []string{server(t)}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s",
 		"KAFKA_BROKER_URL=kafka://"+kafka.ListenAddrs()[0], "AGGREGATION_TABLE_NAME_1_MIN=x")
-	url := "http://" + field(t, p.line("taking likes"), "addr")
-	metrics := field(t, p.line("serving health checks and metrics"), "url")
-	p.line("AGGREGATION_TABLE_NAME_1_MIN") // the log must mention that this setting is ignored
+	url := "http://" + field(t, p.Line(t, "taking likes"), "addr")
+	metrics := field(t, p.Line(t, "serving health checks and metrics"), "url")
+	p.Line(t, "AGGREGATION_TABLE_NAME_1_MIN") // the log must mention that this setting is ignored
 
 	post := func(id string) int {
 		resp, err := http.Post(url+"/dev/videos/"+id+"/likes", "application/json", strings.NewReader("{}"))
@@ -117,7 +117,7 @@ func TestServer(t *testing.T) {
 		}
 	})
 	<-held
-	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
+	if err := p.Cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	for { // until the server does not accept connections any more
@@ -150,14 +150,14 @@ func TestFailedStart(t *testing.T) {
 		environ []string
 		want    []string // a part of each line
 	}{
-		{"the bootstrap outside of Lambda", binary, nil, []string{"AWS_LAMBDA_RUNTIME_API is not set"}},
-		{"a port in use", server, []string{"COUNTER_API_ADDR=" + taken.Addr().String()}, []string{"is in use: end the program that listens there, or set COUNTER_API_ADDR"}},
-		{"a bad setting, and an unknown one", server, []string{"COUNTER_API_DEADLINE=1h", "COUNTER_API_ADRR=:1"}, []string{"COUNTER_API_DEADLINE", "COUNTER_API_ADDR?"}},
-		{"no file with the list of videos", server, []string{"COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_VIDEOS_FILE=none.json"}, []string{"none.json"}},
+		{"the bootstrap outside of Lambda", bootstrap(t), nil, []string{"AWS_LAMBDA_RUNTIME_API is not set"}},
+		{"a port in use", server(t), []string{"COUNTER_API_ADDR=" + taken.Addr().String()}, []string{"is in use: end the program that listens there, or set COUNTER_API_ADDR"}},
+		{"a bad setting, and an unknown one", server(t), []string{"COUNTER_API_DEADLINE=1h", "COUNTER_API_ADRR=:1"}, []string{"COUNTER_API_DEADLINE", "COUNTER_API_ADDR?"}},
+		{"no file with the list of videos", server(t), []string{"COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_VIDEOS_FILE=none.json"}, []string{"none.json"}},
 	} {
 		p := startAs(t, []string{tc.program}, tc.environ...)
 		code := p.exit(0)
-		lines := strings.Split(strings.TrimSpace(p.logged()), "\n")
+		lines := strings.Split(strings.TrimSpace(p.Output()), "\n")
 		if code != 1 || len(lines) != len(tc.want) {
 			t.Errorf("%s: exit code %d, log %q; want 1 and %d lines", tc.name, code, lines, len(tc.want))
 			continue

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"distributed-counter/internal/program"
 )
 
 // Config describes the program to run.
@@ -29,11 +31,8 @@ type Config struct {
 // and Profile; only one goroutine may call the other methods.
 type Program struct {
 	Began time.Time // the time just before the process was started
-	cmd   *exec.Cmd
+	proc  *program.Process
 	admin string
-	log   string
-	ended chan struct{} // closed when the process has ended
-	err   error         // how it ended
 }
 
 // These constants set how long the package waits for a program, and how often it asks whether the program is ready.
@@ -50,35 +49,27 @@ func Start(ctx context.Context, cfg Config) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	log, err := os.Create(cfg.Log)
-	if err != nil {
+	if err := os.WriteFile(cfg.Log, nil, 0o666); err != nil {
 		return nil, fmt.Errorf("create log: %w", err)
 	}
-	defer log.Close()
 	command := []string{cfg.Path}
 	if cfg.Namespace != "" {
 		command = []string{"ip", "netns", "exec", cfg.Namespace, cfg.Path}
 		admin = strings.Replace(admin, "127.0.0.1", cfg.Host, 1)
 	}
-	p := &Program{cmd: exec.CommandContext(ctx, command[0], command[1:]...), admin: admin, log: cfg.Log,
-		ended: make(chan struct{})}
-	p.cmd.Cancel = func() error { return p.cmd.Process.Signal(syscall.SIGTERM) }
-	p.cmd.WaitDelay = stopWithin
-	p.cmd.Env = append(append(os.Environ(), cfg.Env...), "COUNTER_ADMIN_ADDR="+admin)
-	p.cmd.Stdout, p.cmd.Stderr = log, log
-	p.Began = time.Now()
-	if err := p.cmd.Start(); err != nil {
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = stopWithin
+	cmd.Env = append(append(os.Environ(), cfg.Env...), "COUNTER_ADMIN_ADDR="+admin)
+	p := &Program{Began: time.Now(), admin: admin}
+	if p.proc, err = program.Launch(cmd, cfg.Log); err != nil {
 		return nil, fmt.Errorf("start %s: %w (make build creates it)", cfg.Path, err)
 	}
-	go func() {
-		defer close(p.ended)
-		p.err = p.cmd.Wait()
-	}()
 	return p, nil
 }
 
 // PID returns the process's id.
-func (p *Program) PID() int { return p.cmd.Process.Pid }
+func (p *Program) PID() int { return p.proc.Cmd.Process.Pid }
 
 // Ready waits until the program reports that it is ready, and returns the time of that report.
 // If Ready fails, the error contains the end of the program's log.
@@ -95,12 +86,12 @@ func (p *Program) Ready(ctx context.Context) (time.Time, error) {
 		}
 		select {
 		case <-time.After(readyPoll):
-		case <-p.ended:
-			return time.Time{}, fmt.Errorf("%s ended before it was ready: %v\n%s", p.cmd.Path, p.cmd.ProcessState,
-				p.tail())
+		case <-p.proc.Ended:
+			return time.Time{}, fmt.Errorf("%s ended before it was ready: %v\n%s", p.proc.Cmd.Path,
+				p.proc.Cmd.ProcessState, p.proc.Tail(tailLines))
 		case <-ctx.Done():
-			return time.Time{}, fmt.Errorf("wait at most %v until %s is ready: %w\n%s", readyWithin, p.cmd.Path,
-				ctx.Err(), p.tail())
+			return time.Time{}, fmt.Errorf("wait at most %v until %s is ready: %w\n%s", readyWithin,
+				p.proc.Cmd.Path, ctx.Err(), p.proc.Tail(tailLines))
 		}
 	}
 }
@@ -144,18 +135,18 @@ type Usage struct {
 // once for each program. If the program exits with a status other than 0, Stop returns an
 // error with the end of the program's log.
 func (p *Program) Stop() (Usage, error) {
-	u := Usage{Peak: Peak(p.cmd.Process.Pid)}
-	err := p.cmd.Process.Signal(syscall.SIGTERM)
+	u := Usage{Peak: Peak(p.proc.Cmd.Process.Pid)}
+	err := p.proc.Cmd.Process.Signal(syscall.SIGTERM)
 	if errors.Is(err, os.ErrProcessDone) {
-		err = nil // p.err reports how the process ended
+		err = nil // p.proc.Err reports how the process ended
 	}
-	kill := time.AfterFunc(stopWithin, func() { _ = p.cmd.Process.Kill() }) // fails if the process has ended
+	kill := time.AfterFunc(stopWithin, func() { _ = p.proc.Cmd.Process.Kill() }) // fails if the process has ended
 	defer kill.Stop()
-	<-p.ended
-	if err = errors.Join(err, p.err); err != nil {
-		return Usage{}, fmt.Errorf("%s: %w\n%s", p.cmd.Path, err, p.tail())
+	<-p.proc.Ended
+	if err = errors.Join(err, p.proc.Err); err != nil {
+		return Usage{}, fmt.Errorf("%s: %w\n%s", p.proc.Cmd.Path, err, p.proc.Tail(tailLines))
 	}
-	u.CPU = p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()
+	u.CPU = p.proc.Cmd.ProcessState.UserTime() + p.proc.Cmd.ProcessState.SystemTime()
 	return u, nil
 }
 
@@ -164,36 +155,28 @@ func (p *Program) Kill() error {
 	if err := p.Signal(syscall.SIGKILL); err != nil {
 		return err
 	}
-	<-p.ended
+	<-p.proc.Ended
 	return nil
 }
 
 // Signal sends a signal to the program.
 func (p *Program) Signal(s syscall.Signal) error {
-	if err := p.cmd.Process.Signal(s); err != nil {
-		return fmt.Errorf("send %v to %s: %w", s, p.cmd.Path, err)
+	if err := p.proc.Cmd.Process.Signal(s); err != nil {
+		return fmt.Errorf("send %v to %s: %w", s, p.proc.Cmd.Path, err)
 	}
 	return nil
 }
 
 // Log returns the program's output so far.
 func (p *Program) Log() ([]byte, error) {
-	b, err := os.ReadFile(p.log)
+	b, err := os.ReadFile(p.proc.Log)
 	if err != nil {
 		return nil, fmt.Errorf("read log: %w", err)
 	}
 	return b, nil
 }
 
-const tailBytes = 4000
-
-func (p *Program) tail() string {
-	b, err := p.Log()
-	if err != nil {
-		return err.Error()
-	}
-	return string(b[max(0, len(b)-tailBytes):])
-}
+const tailLines = 30
 
 // Get sends a GET request, which is canceled when ctx ends.
 func Get(ctx context.Context, url string) (*http.Response, error) {
