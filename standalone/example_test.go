@@ -1,10 +1,9 @@
 package main_test
 
 import (
-	"bufio"
 	"encoding/json"
 	"html"
-	"os"
+	"io"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"distributed-counter/internal/auth"
+	"distributed-counter/internal/program"
 	"distributed-counter/internal/race"
 )
 
@@ -23,35 +23,21 @@ type logLine struct {
 }
 
 // startUntilReady starts standalone, and returns its log up to the line "ready".
-func startUntilReady(t *testing.T, cmd *exec.Cmd) (log []logLine, stop func()) {
-	t.Helper()
-	stderr, err := cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	stop = func() {
-		_ = cmd.Process.Signal(os.Interrupt)
-		_ = cmd.Wait()
-	}
-	t.Cleanup(stop)
-	for lines := bufio.NewScanner(stderr); lines.Scan(); {
+func (f *fleet) startUntilReady(cmd *exec.Cmd) (log []logLine, p *program.Process) {
+	f.Helper()
+	cmd.Stdout = io.Discard
+	p = f.start(cmd)
+	p.Line(f.T, `"msg":"ready"`)
+	for text := range strings.Lines(p.Output()) {
 		var line logLine
-		if json.Unmarshal(lines.Bytes(), &line) != nil {
-			line.Msg = lines.Text()
+		if json.Unmarshal([]byte(text), &line) != nil {
+			line.Msg = text
 		}
 		if log = append(log, line); line.Msg == "ready" {
-			go func() {
-				for lines.Scan() { // a full pipe would block the program
-				}
-			}()
-			return log, stop
+			break
 		}
 	}
-	t.Fatalf("standalone ended before it was ready: %v", log)
-	return nil, nil
+	return log, p
 }
 
 // The commands in the line "ready" and at /docs succeed in a shell that has the settings.
@@ -59,9 +45,6 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 	race.SkipShort(t)
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("the examples need curl")
-	}
-	if out, err := exec.Command("go", "build", "-o", built+"/", "../counter").CombinedOutput(); err != nil {
-		t.Fatalf("build counter: %v\n%s", err, out)
 	}
 	key, entry, err := auth.NewServerKey("shop")
 	if err != nil {
@@ -79,7 +62,7 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		"defaults": {"", "", 23},
 		"single":   {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
 		"keys":     {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 23},
-		"tokens":   {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + built + "/counter token bob)", 20},
+		"tokens":   {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 20},
 		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
 			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
 		"listed": {"COUNTER_ANONYMOUS=single COUNTER_LISTED_ONLY=on COUNTER_VIEWERS=off" + keys,
@@ -89,7 +72,7 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 			t.Parallel()
 			f := newFleet(t)
 			cmd := f.command("standalone", strings.Fields(c.settings)...)
-			log, _ := startUntilReady(t, cmd)
+			log, _ := f.startUntilReady(cmd)
 			f.ask(f.gateway, "GET /videos/cat/likes", "", `"total"`)
 			page := string(await(t, "http://"+f.gateway+"/docs", "</html>"))
 			commands := []string{log[len(log)-1].Curl}
@@ -123,10 +106,11 @@ func TestAStartOnANewFolderSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, first := range []bool{true, false} {
-		cmd := newFleet(t).command("standalone", "COUNTER_GATEWAY_DIR=history")
+		f := newFleet(t)
+		cmd := f.command("standalone", "COUNTER_GATEWAY_DIR=history")
 		cmd.Dir = dir
-		log, stop := startUntilReady(t, cmd)
-		stop()
+		log, p := f.startUntilReady(cmd)
+		f.stop(p)
 		says := slices.ContainsFunc(log, func(l logLine) bool {
 			return strings.Contains(l.Msg, "empty") && l.Data == filepath.Join(dir, "data")
 		})

@@ -10,20 +10,22 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/program"
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
 
 // The manual's recipe counts each old like in its own minute. Only the day of its example is changed, to a recent one.
 func TestFillingInOldLikes(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
-	_, section, _ := strings.Cut(read(t, "../docs/running.md"), "### Filling in old likes\n")
+	section := read(t, "../docs/backfill.md")
 	block := func(language string) string {
 		found := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section)
 		if found == nil {
@@ -42,22 +44,15 @@ func TestFillingInOldLikes(t *testing.T) {
 		}
 	}
 
-	cluster := kafkatest.Start(t)
+	cluster, dist := kafkatest.Start(t), program.Shared(t, "./processor", "./counter")
 	shell := func(script string) *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", script)
-		cmd.Dir, cmd.Stdout, cmd.Stderr = clone.dir, t.Output(), t.Output()
-		cmd.Env = append(os.Environ(), "PATH="+built+":"+os.Getenv("PATH"), "LOG_LEVEL=warn", "COUNTER_STORE=memory",
+		cmd.Dir = clone.dir
+		cmd.Env = append(os.Environ(), "PATH="+dist+":"+os.Getenv("PATH"), "LOG_LEVEL=warn", "COUNTER_STORE=memory",
 			"KAFKA_BROKERS="+strings.Join(cluster.ListenAddrs(), ","))
-		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 		return cmd
 	}
-	recipe, ended := shell(block("sh")), make(chan struct{})
-	go func() {
-		defer close(ended)
-		_ = recipe.Run() // the processor runs until the test ends
-	}()
-	t.Cleanup(func() { <-ended })
+	recipe := program.Start(t, shell(block("sh"))) // the processor runs until the test ends
 
 	minutes := cluster.Client(kgo.ConsumeTopics(likes.DefaultTopics().Aggregations[0]),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.MetadataMinAge(100*time.Millisecond),
@@ -66,10 +61,8 @@ func TestFillingInOldLikes(t *testing.T) {
 		"dog " + day + " 08:00:00": "1, late 0", "cat " + day + " 09:15:00": "2, late 0",
 	}
 	for end := time.Now().Add(3 * time.Minute); len(got) < len(want) && time.Now().Before(end); {
-		select {
-		case <-ended:
-			t.Fatalf("the recipe has ended: %v", recipe.ProcessState)
-		default:
+		if !recipe.Running() {
+			t.Fatalf("the recipe has ended: %v", recipe.Cmd.ProcessState)
 		}
 		kafkatest.Poll(t, minutes, 100*time.Millisecond, func(r *kgo.Record) {
 			var f likes.Final
@@ -83,7 +76,7 @@ func TestFillingInOldLikes(t *testing.T) {
 		t.Errorf("the final counts of minutes are %v, want %v", got, want)
 	}
 	exports, _, _ := strings.Cut(block("sh"), "\n")
-	if err := shell(exports + "\ncounter settings --check").Run(); err != nil {
-		t.Errorf("the topic is not as a processor would create it: %v", err)
+	if out, err := shell(exports + "\ncounter settings --check").CombinedOutput(); err != nil {
+		t.Errorf("the topic is not as a processor would create it: %v\n%s", err, out)
 	}
 }

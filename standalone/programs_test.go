@@ -1,7 +1,6 @@
 package main_test
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"fmt"
@@ -17,6 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
 	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/program"
+	"distributed-counter/internal/race"
 	"distributed-counter/internal/tool"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
@@ -25,45 +26,26 @@ import (
 // programs lists the programs that run until they are stopped.
 var programs = []string{"functions", "gateway", "processor", "standalone"}
 
-var built string // the folder with the programs
+func TestMain(m *testing.M) { program.Main(m) }
 
-func TestMain(m *testing.M) { os.Exit(testMain(m)) }
-
-func testMain(m *testing.M) int {
-	var err error
-	if built, err = os.MkdirTemp("", "programs"); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(built)
-	build := []string{"build", "-o", built + "/", "../counter"}
-	for _, p := range programs {
-		build = append(build, "../"+p)
-	}
-	if out, err := exec.Command("go", build...).CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "build the programs: %v\n%s", err, out)
-		return 1
-	}
-	return m.Run()
-}
-
-// program returns a command that runs a program in a folder of its own, with only the settings in environ.
-func program(t *testing.T, name string, environ ...string) *exec.Cmd {
+// command returns a command that runs a program in a folder of its own, with only the settings in environ. The name is
+// that of one of the module's programs, or a path.
+func command(t *testing.T, name string, environ ...string) *exec.Cmd {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), filepath.Join(built, filepath.Base(name)))
-	cmd.Dir = t.TempDir()
-	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH")}, environ...)
-	cmd.WaitDelay = 5 * time.Second
-	return cmd
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(program.Shared(t, "./"+name), name)
+	}
+	return program.Command(t, name, environ...)
 }
 
 // The flag -h prints the settings, and a mistyped argument is an error. In both cases,
 // the program exits without starting its work.
 func TestArgumentsStartNothing(t *testing.T) {
+	race.SkipShort(t)
 	for _, name := range programs {
 		for argument, want := range map[string]string{"-h": "COUNTER_DATA_DIR", "--help": "COUNTER_DATA_DIR", "strat": `unknown argument "strat"`} {
 			t.Run(name+" "+argument, func(t *testing.T) {
-				cmd := program(t, name)
+				cmd := command(t, name)
 				cmd.Args = append(cmd.Args, argument)
 				out, err := cmd.CombinedOutput()
 				if helped := err == nil; helped != strings.HasPrefix(argument, "-") || !strings.Contains(string(out), want) {
@@ -78,35 +60,16 @@ func TestArgumentsStartNothing(t *testing.T) {
 }
 
 // run starts a program that listens on free ports and uses the brokers of the given cluster. It
-// returns the program's command and the URL of its metrics. The program is killed when the test ends.
-func run(t *testing.T, name string, cluster *kafkatest.Cluster, environ ...string) (cmd *exec.Cmd, url string) {
+// returns the process and the URL of its metrics.
+func run(t *testing.T, name string, cluster *kafkatest.Cluster, environ ...string) (p *program.Process, url string) {
 	t.Helper()
-	cmd = program(t, name, append([]string{"COUNTER_LOG_FORMAT=json", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_API_ADDR=127.0.0.1:0",
-		"COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0", "KAFKA_BROKERS=" + strings.Join(cluster.ListenAddrs(), ",")}, environ...)...)
-	stderr, err := cmd.StderrPipe()
-	if err != nil {
+	p = program.Start(t, command(t, name, append([]string{"COUNTER_LOG_FORMAT=json", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_API_ADDR=127.0.0.1:0",
+		"COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0", "KAFKA_BROKERS=" + strings.Join(cluster.ListenAddrs(), ",")}, environ...)...))
+	var line struct{ URL string }
+	if err := json.Unmarshal([]byte(p.Line(t, `"serving health checks and metrics"`)), &line); err != nil {
 		t.Fatal(err)
 	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	})
-	lines := bufio.NewScanner(stderr)
-	for lines.Scan() {
-		line := struct{ Msg, URL string }{}
-		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Msg == "serving health checks and metrics" {
-			go func() {
-				for lines.Scan() { // a full pipe would block the program
-				}
-			}()
-			return cmd, line.URL
-		}
-	}
-	t.Fatalf("%s ended before it logged its address", name)
-	return nil, ""
+	return p, line.URL
 }
 
 // await requests url until the answer contains the wanted text, and returns the answer.
@@ -134,6 +97,7 @@ func await(t *testing.T, url, want string) []byte {
 // not restart it again and again. A processor that keeps its state in memory works even on a full
 // disk. The program standalone, in contrast, prints one line and exits.
 func TestStartOnFullDisk(t *testing.T) {
+	race.SkipShort(t)
 	const reserve = 1 << 20 // MiB that must stay free; the disk has less, so it counts as full
 	if free, err := disk.Free(t.TempDir()); err != nil {
 		t.Skip("the disk of temporary files cannot be measured:", err)
@@ -143,18 +107,18 @@ func TestStartOnFullDisk(t *testing.T) {
 	cluster := kafkatest.Start(t)
 	setting := fmt.Sprint("COUNTER_DISK_RESERVE_MIB=", reserve)
 	if keepsStateOnDisk(t) {
-		cmd, url := run(t, "processor", cluster, setting)
+		p, url := run(t, "processor", cluster, setting)
 		ready := strings.Replace(url, "metrics", "readyz", 1)
 		await(t, ready, `partition 0 waits: open store: the disk of data is full`)
 		await(t, ready, `{"name":"disk","state":"not ready","reason":"the disk of data is full`)
-		if left, err := os.ReadDir(filepath.Join(cmd.Dir, "data")); err != nil || len(left) != 2 {
+		if left, err := os.ReadDir(filepath.Join(p.Cmd.Dir, "data")); err != nil || len(left) != 2 {
 			t.Errorf("the data folder has %v, %v, want only the lock file and the file \"member\"", left, err)
 		}
-		_ = cmd.Process.Kill() // so that the next processor gets its partitions
+		p.Kill(t) // so that the next processor gets its partitions
 	}
 	_, url := run(t, "processor", cluster, setting, "COUNTER_STORE=memory") // writes nothing to the disk
 	await(t, strings.Replace(url, "metrics", "readyz", 1), `{"ok":true`)
-	standalone := program(t, "standalone", setting)
+	standalone := command(t, "standalone", setting)
 	out, err := standalone.CombinedOutput()
 	want := "standalone: the disk of " + filepath.Join(standalone.Dir, "data") + " is full"
 	if err == nil || strings.Count(string(out), "\n") != 1 || !strings.HasPrefix(string(out), want) {
@@ -177,6 +141,7 @@ func keepsStateOnDisk(t *testing.T) bool {
 // Prometheus's conventions. If promtool is installed, or the variable PROMTOOL holds its
 // path, promtool checks the metrics, too.
 func TestMetricsFollowConventions(t *testing.T) {
+	race.SkipShort(t)
 	cluster := kafkatest.Start(t)
 	for name, last := range map[string]string{ // the metric that is registered last
 		"functions": "likes_api_in_flight", "gateway": "likes_kafka_connects_total",

@@ -6,13 +6,18 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"distributed-counter/internal/program"
+	"distributed-counter/internal/race"
 )
 
 // A program without privileges cannot listen on a port below 1024, and its error advises a port of
 // 1024 or higher. On port 1024, the program starts and accepts likes.
 func TestRemedyForALowPort(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
-	runtime.LockOSThread() // the thread ends with the test, so changes to the thread affect no other test
+	program.Shared(t, "./standalone") // the compiler keeps its network and its privileges
+	runtime.LockOSThread()            // the thread ends with the test, so changes to the thread affect no other test
 	// The thread gets a new network namespace. There, no port is in use, and ports below 1024 need a privilege.
 	if err := unix.Unshare(unix.CLONE_NEWNET); errors.Is(err, unix.EPERM) {
 		t.Skip("only root may create a network namespace")
@@ -34,7 +39,12 @@ func TestRemedyForALowPort(t *testing.T) {
 	f.refuses(f.command("standalone", "COUNTER_API_ADDR=127.0.0.1:1023"),
 		"set COUNTER_API_ADDR to an address with a port of 1024 or higher")
 	f.api = "127.0.0.1:1024"
-	f.start(f.command("standalone", "COUNTER_API_ADDR="+f.api))
+	cmd := f.command("standalone", "COUNTER_API_ADDR="+f.api)
+	cmd.Stderr = t.Output()
+	if err := cmd.Start(); err != nil { // program.Start would use another thread, outside the namespace
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() }) // the test's context has ended, which kills the program
 	f.like(1)
 	f.recount(1)
 }

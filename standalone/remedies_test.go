@@ -2,21 +2,21 @@ package main_test
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/program"
 	"distributed-counter/internal/race"
 )
 
@@ -29,12 +29,10 @@ type fleet struct {
 
 // newFleet returns a fleet with free ports, short panes and the given brokers. No program runs yet.
 func newFleet(t *testing.T, brokers ...string) *fleet {
-	f := &fleet{T: t, api: freeAddr(t), gateway: freeAddr(t)}
-	f.environ = []string{
-		"COUNTER_API_ADDR=" + f.api, "COUNTER_GATEWAY_ADDR=" + f.gateway, "KAFKA_BROKERS=" + strings.Join(brokers, ","),
-		"COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0", "COUNTER_STORE=memory",
-		"COUNTER_PANE=300ms", "COUNTER_GRACE=2s", "COUNTER_API_DEADLINE=1900ms", "COUNTER_IDLE_AFTER=100ms",
-	}
+	at := program.FreeAddrs(t, 2)
+	f := &fleet{T: t, api: at[0], gateway: at[1]}
+	f.environ = stacktest.Environ("COUNTER_API_ADDR="+f.api, "COUNTER_GATEWAY_ADDR="+f.gateway,
+		"KAFKA_BROKERS="+strings.Join(brokers, ","), "COUNTER_STORE=memory")
 	return f
 }
 
@@ -43,34 +41,17 @@ func newFleetWithKafka(t *testing.T) *fleet {
 	return newFleet(t, kafkatest.Start(t).ListenAddrs()...)
 }
 
-func freeAddr(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
-}
-
 func (f *fleet) command(name string, environ ...string) *exec.Cmd {
-	return program(f.T, name, slices.Concat(f.environ, environ)...)
+	return command(f.T, name, slices.Concat(f.environ, environ)...)
 }
 
-// start starts a command, which runs until the returned function is called or the test ends.
-func (f *fleet) start(cmd *exec.Cmd) (stop func()) {
-	f.Helper()
-	cmd.Stderr = f.Output()
-	if err := cmd.Start(); err != nil {
-		f.Fatal(err)
-	}
-	stop = func() {
-		if cmd.ProcessState == nil {
-			_ = cmd.Process.Signal(os.Interrupt)
-			_ = cmd.Wait()
-		}
-	}
-	f.Cleanup(stop)
-	return stop
+// start starts a command, which runs until the test ends.
+func (f *fleet) start(cmd *exec.Cmd) *program.Process { return program.Start(f.T, cmd) }
+
+// stop interrupts a process, and waits until it has ended.
+func (f *fleet) stop(p *program.Process) {
+	p.Signal(f.T, syscall.SIGINT)
+	<-p.Ended
 }
 
 // refuses checks that a command fails and that its output contains the given remedy.
@@ -126,14 +107,10 @@ func (f *fleet) recount(n int) {
 	f.ask(f.gateway, "GET /videos/cat/likes", "none", fmt.Sprintf(`"total":%d,`, n))
 }
 
-// build builds a program with further flags, and returns its name for [fleet.command].
-func (f *fleet) build(name, source string, flags ...string) string {
+// build builds a program with further flags, and returns its path for [fleet.command].
+func (f *fleet) build(name string, flags ...string) string {
 	f.Helper()
-	args := slices.Concat([]string{"build", "-o", filepath.Join(built, name)}, flags, []string{source})
-	if out, err := exec.CommandContext(f.Context(), "go", args...).CombinedOutput(); err != nil {
-		f.Fatalf("build %s: %v\n%s", name, err, out)
-	}
-	return name
+	return filepath.Join(program.Build(f.T, append(flags, "./"+name)...), name)
 }
 
 // The API cannot run as a server if it is built for Lambda, with the tag lambda.norpc. Built
@@ -142,8 +119,8 @@ func TestRemedyForTheLambdaBuild(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	f := newFleetWithKafka(t)
-	f.refuses(f.command(f.build("lambda", "../functions", "-tags", "lambda.norpc")), "build without the tag lambda.norpc")
-	for _, name := range []string{"functions", "processor", "gateway"} { // TestMain has built them without tags
+	f.refuses(f.command(f.build("functions", "-tags", "lambda.norpc")), "build without the tag lambda.norpc")
+	for _, name := range []string{"functions", "processor", "gateway"} {
 		f.start(f.command(name))
 	}
 	f.like(1)
@@ -152,6 +129,8 @@ func TestRemedyForTheLambdaBuild(t *testing.T) {
 
 // The command "healthcheck" cannot find a running program if COUNTER_ADMIN_ADDR has port 0, which stands for
 // any free port. The command succeeds when it is given the address on which the program listens.
+//
+// This test stays in the quick tier, so that "make test" sees a real program count a like on the embedded broker.
 func TestRemedyForAHealthcheck(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t)
@@ -160,7 +139,7 @@ func TestRemedyForAHealthcheck(t *testing.T) {
 		cmd.Args = append(cmd.Args, "healthcheck")
 		return cmd
 	}
-	admin := freeAddr(t)
+	admin := program.FreeAddr(t)
 	f.start(f.command("standalone", "COUNTER_ADMIN_ADDR="+admin))
 	f.ask(admin, "GET /readyz", "none", `{"ok":true`)
 	f.refuses(check(), "set COUNTER_ADMIN_ADDR to the address at which the program serves health")
@@ -177,41 +156,22 @@ func TestRemedyForALaterVersion(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	f := newFleetWithKafka(t)
-	later := f.build("later", "../processor", "-overlay", laterFormat(t))
+	later := f.build("processor", program.Overlay(t, laterFormat))
 	f.start(f.command("functions"))
 	f.start(f.command("gateway"))
-	stop := f.start(f.command(later))
+	processor := f.start(f.command(later))
 	f.like(1)
 	f.recount(1)
-	stop()
-	admin := freeAddr(t)
-	stop = f.start(f.command("processor", "COUNTER_ADMIN_ADDR="+admin))
+	f.stop(processor)
+	admin := program.FreeAddr(t)
+	processor = f.start(f.command("processor", "COUNTER_ADMIN_ADDR="+admin))
 	f.like(2)
 	f.ask(admin, "GET /readyz", "none", "start the version that wrote it")
-	stop()
+	f.stop(processor)
 	f.start(f.command(later))
 	f.like(3)
 	f.recount(3)
 }
 
-// laterFormat returns a file for "go build -overlay". The overlay raises the format version of a
-// video's record beyond all that are in use.
-func laterFormat(t *testing.T) (overlay string) {
-	const source = "../processor/window/video.go"
-	constant := regexp.MustCompile(`\bvideoVersion += `)
-	code, err := os.ReadFile(source)
-	if err != nil || !constant.Match(code) {
-		t.Fatalf("%s: %v, want a file with %q", source, err, constant)
-	}
-	dir := t.TempDir()
-	changed, overlay := filepath.Join(dir, "video.go"), filepath.Join(dir, "overlay.json")
-	replace, _ := json.Marshal(map[string]any{"Replace": map[string]string{source: changed}})
-	for name, text := range map[string]string{
-		changed: constant.ReplaceAllString(string(code), "${0}4 + "), overlay: string(replace),
-	} {
-		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return overlay
-}
+// laterFormat raises the format version of a video's record beyond all that are in use.
+var laterFormat = program.Edit{File: "processor/window/video.go", From: "videoVersion         = ", To: "videoVersion = 4 + "}

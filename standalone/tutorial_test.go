@@ -5,17 +5,16 @@ package main_test
 import (
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"distributed-counter/internal/program"
 	"distributed-counter/internal/race"
 )
 
@@ -34,9 +33,6 @@ func TestTutorial(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("the tutorial needs curl")
 	}
-	if out, err := exec.Command("go", "build", "-o", built+"/", "../counter").CombinedOutput(); err != nil {
-		t.Fatalf("build counter: %v\n%s", err, out)
-	}
 	page, err := os.ReadFile("../docs/tutorial.md")
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +41,7 @@ func TestTutorial(t *testing.T) {
 	if len(steps) == 0 || strings.Contains(tutorialStep.ReplaceAllString(string(page), ""), "```") {
 		t.Fatal("the page must have blocks of commands, and no other fenced blocks than their outputs")
 	}
-	at := freeAddresses(t, 5)
+	at := program.FreeAddrs(t, 5)
 	ports := strings.NewReplacer("localhost:3000", at[0], "localhost:8000", at[1],
 		"127.0.0.1:9101", at[2], "127.0.0.1:9102", at[3])
 	sh := openShell(t, "COUNTER_API_ADDR="+at[0], "COUNTER_GATEWAY_ADDR="+at[1], "COUNTER_KAFKA_ADDR="+at[4])
@@ -99,19 +95,6 @@ func shows(shown, printed string) bool {
 	return more || len(rest) == 0
 }
 
-func freeAddresses(t *testing.T, n int) (addresses []string) {
-	t.Helper()
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() // only at the end, so that the ports differ
-		addresses = append(addresses, l.Addr().String())
-	}
-	return addresses
-}
-
 // readerShell is a shell that keeps its variables and background jobs from one command to the next.
 type readerShell struct {
 	t     *testing.T
@@ -123,23 +106,18 @@ type readerShell struct {
 // openShell starts a shell in a folder whose dist has the programs. The shell and its jobs end with the test.
 func openShell(t *testing.T, environ ...string) *readerShell {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "sh")
-	cmd.Dir, cmd.Env = t.TempDir(), append(environ, "PATH="+os.Getenv("PATH"))
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	if err := os.Symlink(built, filepath.Join(cmd.Dir, "dist")); err != nil {
+	cmd := program.Command(t, "sh", environ...)
+	dist := program.Shared(t, "./standalone", "./processor", "./counter")
+	if err := os.Symlink(dist, filepath.Join(cmd.Dir, "dist")); err != nil {
 		t.Fatal(err)
 	}
 	input, err := cmd.StdinPipe()
-	if err == nil {
-		err = cmd.Start()
-	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	program.Start(t, cmd)
 	sh := &readerShell{t: t, dir: cmd.Dir, input: input}
 	t.Cleanup(func() {
-		_ = cmd.Wait()
 		if t.Failed() {
 			for _, name := range []string{"errors", "data/tutorial/first.log", "data/tutorial/second.log"} {
 				t.Logf("%s:\n%s", name, sh.read(name))

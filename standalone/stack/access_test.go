@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/race"
 	"distributed-counter/standalone/stack"
 )
@@ -46,7 +47,7 @@ func TestRestrictingAnonymousLikesClosesViewers(t *testing.T) {
 	cases := map[string]int{"COUNTER_ANONYMOUS=single": 200, "COUNTER_ANONYMOUS=off MODE=dev": 401}
 	for environ, anonymous := range cases {
 		var log bytes.Buffer
-		place, stop = startConfig(t, small(t, dir, strings.Fields(environ)...),
+		place, stop = stacktest.Start(t, small(t, dir, strings.Fields(environ)...),
 			slog.New(slog.NewTextHandler(&log, nil)), stack.Config{})
 		for _, r := range [][2]string{
 			{"GET", place.Page + "/viewers/ann/likes"}, {"GET", place.Page + "/viewers/ann/likes?ids=cat"},

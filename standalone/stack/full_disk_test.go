@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/settings"
@@ -76,7 +77,7 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 	log := new(lines)
 	handler := slog.NewTextHandler(io.MultiWriter(log, t.Output()), &slog.HandlerOptions{Level: slog.LevelWarn})
 	cfg := stack.Config{Free: free}
-	place, stop := startConfig(t, s, slog.New(handler), cfg)
+	place, stop := stacktest.Start(t, s, slog.New(handler), cfg)
 	var accepted uint64
 	for range 2 {
 		for range 5 {
@@ -123,12 +124,12 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 	}
 	stop()
 	setFull(true)
-	err := run(context.Background(), s, slog.New(handler), cfg)
+	err := stacktest.Run(context.Background(), s, slog.New(handler), cfg)
 	if !errors.Is(err, state.ErrNoSpace) || strings.Contains(err.Error(), "\n") {
 		t.Errorf("starting on a full disk returned %v, want state.ErrNoSpace with a message of one line", err)
 	}
 	setFull(false)
-	place, _ = startConfig(t, s, slog.New(handler), cfg)
+	place, _ = stacktest.Start(t, s, slog.New(handler), cfg)
 	like(t, place, "cat")
 	if c := read(t, place, all("cat", accepted+1)); c.totals["cat"] != int64(accepted+1) {
 		t.Errorf("counted %d likes after a start, want %d", c.totals["cat"], accepted+1)

@@ -1,8 +1,6 @@
 package stack_test
 
 import (
-	"bufio"
-	"bytes"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -11,11 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"distributed-counter/internal/fleettest/stacktest"
+	"distributed-counter/internal/program"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/stack"
 )
@@ -67,17 +68,18 @@ func TestKill(t *testing.T) {
 	for range *kills {
 		// The process is killed after the broker has cleaned its data. If the flag -kills is
 		// above 3, the process is sometimes killed while it starts.
-		lines, kill := startVictim(t, dir)
+		child := startVictim(t, dir)
 		if random := rand.N(time.Second); *kills > 3 && random < 100*time.Millisecond {
 			time.Sleep(random)
 		} else {
-			addr := await(t, lines, "api=")
+			const ready = "msg=ready api="
+			_, addr, _ := strings.Cut(child.Line(t, ready), ready)
 			api.Store(&addr)
-			await(t, lines, "pause=")
+			child.Line(t, ready, "cleaned the embedded")
 			time.Sleep(random)
 		}
 		api.Store(nil)
-		kill()
+		child.Kill(t)
 	}
 	if err := os.RemoveAll(filepath.Join(dir, "viewers")); err != nil { // pairs come back from the compacted topic
 		t.Fatal(err)
@@ -131,70 +133,20 @@ func acknowledged(req *http.Request) bool {
 	return resp.StatusCode == 200 || resp.StatusCode == 202
 }
 
-// startVictim starts the test binary again, as a child process that only runs a stack. It returns a
-// channel that gets a log line when the stack is ready, and another line after each cleaning. The
-// child's warnings go to the test's log.
-func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
+// startVictim starts the test binary again, as a child process that only runs a stack.
+func startVictim(t *testing.T, dir string) *program.Process {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestKill$", "-victim", dir)
-	out, err := cmd.StdoutPipe()
-	cmd.Stderr = cmd.Stdout
-	if err == nil {
-		// The child process runs until this pipe is closed, so it cannot outlive the test's process.
-		_, err = cmd.StdinPipe()
-	}
-	if err == nil {
-		err = cmd.Start()
-	}
-	if err != nil {
+	cmd := exec.Command(os.Args[0], "-test.run", "^TestKill$", "-victim", dir)
+	// The child process runs until this pipe is closed, so it cannot outlive the test's process.
+	if _, err := cmd.StdinPipe(); err != nil {
 		t.Fatal(err)
 	}
-	lines := make(chan []byte, 100)
-	var reading sync.WaitGroup
-	reading.Go(func() {
-		defer close(lines)
-		for s := bufio.NewScanner(out); s.Scan(); {
-			switch line := s.Bytes(); {
-			case bytes.Contains(line, []byte("msg=ready api=")), bytes.Contains(line, []byte("cleaned the embedded")):
-				select {
-				case lines <- bytes.Clone(line):
-				default:
-				}
-			case !bytes.Contains(line, []byte("level=DEBUG")) && !bytes.Contains(line, []byte("level=INFO")):
-				t.Logf("%s", line)
-			}
-		}
-	})
-	kill = sync.OnceFunc(func() {
-		cmd.Process.Kill()
-		reading.Wait()
-		cmd.Wait()
-	})
-	t.Cleanup(kill)
-	return lines, kill
-}
-
-// await waits for a line that contains text, and returns the rest of that line.
-func await(t *testing.T, lines <-chan []byte, text string) string {
-	t.Helper()
-	for timeout := time.After(2 * time.Minute); ; {
-		select {
-		case line, running := <-lines:
-			if !running {
-				t.Fatal("the stack has ended by itself")
-			}
-			if _, rest, found := bytes.Cut(line, []byte(text)); found {
-				return string(rest)
-			}
-		case <-timeout:
-			t.Fatalf("the stack has not logged %q", text)
-		}
-	}
+	return program.Start(t, cmd)
 }
 
 func runVictim(t *testing.T) {
 	log := slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	place, _ := startConfig(t, small(t, *victim), log, stack.Config{SegmentBytes: smallSegments})
+	place, _ := stacktest.Start(t, small(t, *victim), log, stack.Config{SegmentBytes: smallSegments})
 	log.Info("ready", "api", place.API)
 	os.Stdin.Read(make([]byte, 1))
 }

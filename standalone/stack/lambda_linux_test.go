@@ -1,7 +1,6 @@
 package stack_test
 
 import (
-	"bytes"
 	"flag"
 	"net"
 	"net/http"
@@ -12,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/program"
 )
 
 var emulator = flag.String("emulator", "", "the `path` of SAM's Lambda emulator")
@@ -60,13 +61,8 @@ func TestViewersThroughTheLambda(t *testing.T) {
 }
 
 func freePorts(t *testing.T, n int) (ports []string) {
-	for range n {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer listener.Close()
-		_, port, _ := net.SplitHostPort(listener.Addr().String())
+	for _, addr := range program.FreeAddrs(t, n) {
+		_, port, _ := net.SplitHostPort(addr)
 		ports = append(ports, port)
 	}
 	return ports
@@ -74,19 +70,12 @@ func freePorts(t *testing.T, n int) (ports []string) {
 
 // serve runs a command in the repository's root until the test ends, and waits until the URL answers 200.
 func serve(t *testing.T, url, variable string, command []string) {
-	var log bytes.Buffer
 	cmd := exec.Command(command[0], command[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = "../..", &log, &log, 10*time.Second
-	cmd.Env = append(os.Environ(), variable, "AWS_EC2_METADATA_DISABLED=true")
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM)
-		if cmd.Wait(); t.Failed() {
-			t.Log(&log)
-		}
+	cmd.Dir, cmd.Env = "../..", append(os.Environ(), variable, "AWS_EC2_METADATA_DISABLED=true")
+	p := program.Start(t, cmd)
+	t.Cleanup(func() { // lets the command end the emulator
+		p.Signal(t, syscall.SIGTERM)
+		p.Wait(time.Minute)
 	})
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		if answer, err := http.Get(url); err == nil {

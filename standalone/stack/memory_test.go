@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/race"
 	"distributed-counter/standalone/stack"
 )
@@ -23,7 +25,7 @@ func TestBrokerInMemory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for range 2 {
-		place, stop := startConfig(t, small(t, dir), testLog(t), stack.Config{MemoryBytes: 64 << 20})
+		place, stop := stacktest.Start(t, small(t, dir), fleettest.Warnings(t), stack.Config{MemoryBytes: 64 << 20})
 		like(t, place, "cat")
 		if c := read(t, place, all("cat", 1)); c.totals["cat"] != 1 {
 			t.Errorf("the total is %d, want 1", c.totals["cat"])
@@ -59,11 +61,11 @@ func TestBrokerWithFullMemory(t *testing.T) {
 		}
 		return nil
 	}
-	err := run(ctx, s, testLog(t), stack.Config{MemoryBytes: 1 << 20, Show: fill})
+	err := stacktest.Run(ctx, s, fleettest.Warnings(t), stack.Config{MemoryBytes: 1 << 20, Show: fill})
 	if want := "has filled its 1 MiB of memory: start again"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("the stack ended with %v, want an error with %q", err, want)
 	}
-	place, _ := startConfig(t, s, testLog(t), stack.Config{MemoryBytes: 64 << 20})
+	place, _ := stacktest.Start(t, s, fleettest.Warnings(t), stack.Config{MemoryBytes: 64 << 20})
 	like(t, place, "cat")
 	if c := read(t, place, all("cat", 1)); c.totals["cat"] != 1 {
 		t.Errorf("after the next start, the total is %d, want 1", c.totals["cat"])

@@ -15,6 +15,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/tool"
 	"distributed-counter/process"
 	"distributed-counter/standalone/stack"
@@ -31,11 +33,11 @@ const deploy = "../../deploy"
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	s := small(t, t.TempDir())
-	p, err := process.Start(s, testLog(t))
+	p, err := process.Start(s, fleettest.Warnings(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	place, _ := startConfig(t, s, testLog(t), stack.Config{Process: p})
+	place, _ := stacktest.Start(t, s, fleettest.Warnings(t), stack.Config{Process: p})
 	like(t, place, "cat")
 
 	queries := panels(t)

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/stack"
@@ -114,7 +116,7 @@ func (a *attempt) refuses(remedy string) string {
 	a.Helper()
 	ctx, cancel := context.WithTimeout(a.Context(), time.Minute)
 	defer cancel()
-	err := run(ctx, small(a.T, a.dir, a.settings...), slog.New(slog.DiscardHandler), stack.Config{})
+	err := stacktest.Run(ctx, small(a.T, a.dir, a.settings...), slog.New(slog.DiscardHandler), stack.Config{})
 	if err == nil || !strings.Contains(err.Error(), remedy) {
 		a.Fatalf("the start ended with %v, want an error with %q", err, remedy)
 	}
@@ -161,7 +163,7 @@ func TestRemedyForAFailedRestart(t *testing.T) {
 	defer cancel()
 	s := small(t, a.dir)
 	go func() {
-		ended <- run(ctx, s, testLog(t), stack.Config{SegmentBytes: 1024, Show: func(context.Context, stack.Place) error {
+		ended <- stacktest.Run(ctx, s, fleettest.Warnings(t), stack.Config{SegmentBytes: 1024, Show: func(context.Context, stack.Place) error {
 			// By now the broker has read meta.json. No cleaning has run yet, because cleanings begin only
 			// when the stack is ready. Replace the file with a folder, so that reading and writing it fail.
 			return errors.Join(os.Rename(meta, saved), os.Mkdir(meta, 0o755))

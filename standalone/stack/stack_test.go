@@ -10,82 +10,27 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/fleettest/stacktest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
-	"distributed-counter/process"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/show"
 	"distributed-counter/standalone/stack"
 )
 
-// small returns settings with free ports and panes of 300 ms, so that several
-// stacks can run at the same time and publish final counts soon.
-func small(t *testing.T, dir string, more ...string) settings.Settings {
-	t.Helper()
-	s, _, err := settings.Load(append([]string{"COUNTER_DATA_DIR=" + dir,
-		"COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0",
-		"COUNTER_PANE=300ms", "COUNTER_GRACE=2s", "COUNTER_API_DEADLINE=1900ms", "COUNTER_IDLE_AFTER=100ms"}, more...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
+// small returns settings with free ports and short panes.
+var small = stacktest.Settings
 
 // start starts a stack. The returned function stops the stack, and waits until it has ended.
 func start(t *testing.T, s settings.Settings) (place stack.Place, stop func()) {
 	t.Helper()
-	return startConfig(t, s, testLog(t), stack.Config{})
-}
-
-// run runs a stack as the main function does. If cfg.Process is nil, run starts a process.
-func run(ctx context.Context, s settings.Settings, log *slog.Logger, cfg stack.Config) (err error) {
-	if cfg.Process == nil {
-		if cfg.Process, err = process.Start(s, log); err != nil {
-			return err
-		}
-	}
-	return cfg.Process.Run(ctx, func(ctx context.Context) error { return stack.Run(ctx, cfg) })
-}
-
-// startConfig is like [start], but also takes a logger and a Config.
-func startConfig(t *testing.T, s settings.Settings, log *slog.Logger, cfg stack.Config) (place stack.Place, stop func()) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	places, ended := make(chan stack.Place, 1), make(chan error, 1)
-	go func() {
-		cfg.Show = func(_ context.Context, p stack.Place) error {
-			places <- p
-			return nil
-		}
-		ended <- run(ctx, s, log, cfg)
-	}()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		if err := <-ended; err != nil {
-			t.Errorf("the stack ended with %v, want nil", err)
-		}
-	})
-	t.Cleanup(stop)
-	for {
-		select {
-		case place = <-places:
-		case <-place.Ready:
-			return place, stop
-		case err := <-ended:
-			ended <- nil // the cleanup calls stop, which also receives from this channel
-			t.Fatalf("the stack has ended: %v", err)
-		}
-	}
-}
-
-func testLog(t *testing.T) *slog.Logger {
-	return slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	return stacktest.Start(t, s, fleettest.Warnings(t), stack.Config{})
 }
 
 func like(t *testing.T, at stack.Place, id string) {
@@ -294,7 +239,7 @@ func TestErrorsOfTheStart(t *testing.T) {
 		{"no list of videos", small(t, t.TempDir(), "COUNTER_VIDEOS_FILE=/nowhere"), []string{"COUNTER_VIDEOS_FILE", "/nowhere"}},
 	} {
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-		err := run(ctx, tc.settings, slog.New(slog.DiscardHandler), stack.Config{})
+		err := stacktest.Run(ctx, tc.settings, slog.New(slog.DiscardHandler), stack.Config{})
 		cancel()
 		for _, want := range tc.want {
 			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
