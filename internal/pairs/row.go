@@ -43,9 +43,6 @@ func (r Row) AppendValue(b []byte) []byte {
 	return b
 }
 
-// IsRow reports whether a key of the topic of likes belongs to a row, and not to a position or a barrier.
-func IsRow(key []byte) bool { return len(key) > 0 && key[0] != 0 }
-
 var errRow = errors.New("not a row of viewers' likes")
 
 // ParseRow parses a record. The row shares no memory with it.

@@ -84,13 +84,3 @@ func IsErasure(r *kgo.Record) bool {
 	return r.Value == nil && slices.ContainsFunc(r.Headers,
 		func(h kgo.RecordHeader) bool { return h.Key == "erased-until" })
 }
-
-// ErasedUntil returns the instant up to which a record erases its video, in milliseconds, or 0 if it erases nothing.
-func ErasedUntil(r *kgo.Record) int64 {
-	for _, h := range r.Headers {
-		if ms, ok := decimal(string(h.Value)); h.Key == "erased-until" && ok && r.Value == nil {
-			return ms
-		}
-	}
-	return 0
-}
