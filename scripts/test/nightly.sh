@@ -33,7 +33,10 @@ run() {
       ;;
     fuzz) make fuzz ;;
     kafka-long) make test-kafka-long ;;
-    soak) make soak ;;
+    soak) # The embedded broker's test simulates nine days, after which its data must have stopped growing.
+      scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
+        make soak
+      ;;
   esac
 }
 
