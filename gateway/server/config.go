@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/netip"
 	"time"
 
@@ -14,9 +15,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/socketio/engineio"
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/idrule"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/remote"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -132,4 +135,39 @@ func (c Config) withDefaults() (Config, error) {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	return c, nil
+}
+
+// engine returns the configuration of the Engine.IO server. A client can register for many rooms in one burst, and
+// its queue is made large enough for the current counts of all these rooms. So such a burst cannot overflow the queue,
+// and a client is dropped only if it does not read for a long time.
+func (c *Config) engine() engineio.Config {
+	const (
+		spare      = 256 // messages without counts
+		countBytes = 512 // the average size of a message with counts, if the video id has the maximum length
+	)
+	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the largest burst that [pace] lets through
+	messages := rooms*(1+len(c.EventNames)) + spare
+	return engineio.Config{
+		PingInterval:  pingInterval,
+		MaxPayload:    c.MaxPayload,
+		MaxSessions:   c.MaxClients,
+		MaxPerAddress: c.MaxPerAddress,
+		MaxQueue:      messages,
+		MaxQueueBytes: messages * countBytes,
+		Origins:       []string{"*"}, // cors.admitsSocket has checked the origin
+		ClientAddress: c.address,
+	}
+}
+
+// address returns the client's address. Clients with the same address count together toward MaxPerAddress.
+func (c *Config) address(r *http.Request) string {
+	return remote.Address(r, c.AddressHeader, c.TrustedProxies)
+}
+
+// longestList returns the most videos that a request may list.
+func (c *Config) longestList() int {
+	if c.Viewers.On {
+		return max(c.MaxRooms, pairs.MaxCheck)
+	}
+	return c.MaxRooms
 }

@@ -2,74 +2,32 @@ package server
 
 import (
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/response"
+	"distributed-counter/internal/content"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
-// likesAnswer is the response to GET /videos/{id}/likes.
-type likesAnswer struct {
-	videoCounts
-	Counted *bool `json:"counted,omitempty"` // see [gateway.includes]
-	freshness
-}
-
-// manyAnswer is the response to GET /videos/likes.
-type manyAnswer struct {
-	Videos  []videoCounts `json:"videos"`
-	Counted *bool         `json:"counted,omitempty"` // see [gateway.includes]
-	freshness
-}
-
-// videoCounts holds the counts of one video in a response.
-type videoCounts struct {
-	ID    likes.VideoID `json:"id"`
-	Total int64         `json:"total"`
-	// Windows holds the counts of each window length, keyed by the window's name in likes.Windows.
-	Windows map[string]windowCounts `json:"windows"`
-}
-
-// windowCounts holds two counts for one window length: the running count of the
-// current window, and the final count of the last closed window that had likes.
-type windowCounts struct {
-	Running bounded `json:"running"`
-	Final   *closed `json:"final"` // null: no such window is known
-}
-
-type bounded struct {
-	Count   uint64    `json:"count"`
-	Unlikes uint64    `json:"unlikes,omitempty"`
-	Start   time.Time `json:"start"`
-	End     time.Time `json:"end"` // exclusive
-}
-
-type closed struct {
-	bounded
-	Late  uint64 `json:"late"`
-	Total int64  `json:"total"`
-}
-
-func closedOf(f likes.Final) closed {
-	return closed{bounded{f.Count, f.Unlikes, f.Start, f.End}, f.Late, f.Total}
-}
-
 // countsOf returns the counts of a video in the windows that contain the given time.
-func (g *gateway) countsOf(id likes.VideoID, now time.Time) (videoCounts, error) {
+func (g *gateway) countsOf(id likes.VideoID, now time.Time) (response.VideoCounts, error) {
 	v, err := g.video(id)
 	if err != nil {
-		return videoCounts{}, err
+		return response.VideoCounts{}, err
 	}
-	counts := videoCounts{ID: id, Total: v.Total(), Windows: make(map[string]windowCounts, len(likes.Windows))}
+	counts := response.VideoCounts{ID: id, Total: v.Total(),
+		Windows: make(map[string]response.WindowCounts, len(likes.Windows))}
 	for i, window := range likes.Windows {
 		run := v.Current(i, now, g.cfg.Pane)
-		c := windowCounts{Running: bounded{run.Count, run.Unlikes, run.Start, run.End}}
+		c := response.WindowCounts{Running: response.Bounded{
+			Count: run.Count, Unlikes: run.Unlikes, Start: run.Start, End: run.End}}
 		if f := v.Finals[i]; f.Type != "" {
-			final := closedOf(f)
+			final := response.ClosedOf(f)
 			c.Final = &final
 		}
 		counts.Windows[window.Name] = c
@@ -90,8 +48,8 @@ func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
 var unreadable = problem.New(http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again")
 
 // serveLikes answers GET /videos/{id}/likes.
-func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string, q query) error {
-	id, err := pathID(segment)
+func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
+	id, err := query.PathID(segment)
 	if err != nil {
 		return err
 	}
@@ -103,37 +61,39 @@ func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment str
 	if err != nil {
 		return err
 	}
-	fresh := freshnessOf(state)
-	fresh.setHeaders(w.Header())
-	return writeCounts(w, r, problem.Encode(likesAnswer{counts, counted, fresh}), fresh)
+	fresh := response.FreshnessOf(state)
+	fresh.SetHeaders(w.Header())
+	answer := response.Likes{VideoCounts: counts, Counted: counted, Freshness: fresh}
+	return response.WriteCounts(w, r, problem.Encode(answer), fresh)
 }
 
 // serveManyLikes answers GET /videos/likes?ids=…: the counts of several videos, in the order
 // of the ids, all as of the same instant.
-func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ string, q query) error {
-	list, err := q.ids(g.cfg.MaxRooms)
+func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
+	list, err := q.IDs(g.cfg.MaxRooms)
 	if err != nil {
 		return err
 	}
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	answer, err := g.manyCounts(list.resolve(g.counted), q)
+	answer, err := g.manyCounts(list.Resolve(g.counted), q)
 	if err != nil {
 		return err
 	}
-	answer.setHeaders(w.Header())
-	return writeCounts(w, r, answer.encode(), answer.freshness)
+	answer.SetHeaders(w.Header())
+	return response.WriteCounts(w, r, answer.Encode(), answer.Freshness)
 }
 
 // manyCounts returns the counts of several videos. The feed must have caught up.
-func (g *gateway) manyCounts(ids []likes.VideoID, q query) (answer manyAnswer, err error) {
+func (g *gateway) manyCounts(ids []likes.VideoID, q query.Args) (answer response.Many, err error) {
 	state := g.feed.State()
 	now := moment(state)
-	answer = manyAnswer{make([]videoCounts, len(ids)), g.includes(q), freshnessOf(state)}
+	answer = response.Many{
+		Videos: make([]response.VideoCounts, len(ids)), Counted: g.includes(q), Freshness: response.FreshnessOf(state)}
 	for i, id := range ids {
 		if answer.Videos[i], err = g.countsOf(id, now); err != nil {
-			return manyAnswer{}, err
+			return response.Many{}, err
 		}
 	}
 	return answer, nil
@@ -142,12 +102,12 @@ func (g *gateway) manyCounts(ids []likes.VideoID, q query) (answer manyAnswer, e
 // includes reports whether counts that are read from now on are known to include the writes of all receipts in the
 // parameter "after". It returns nil if there is none. A text that is no receipt gives false and no error,
 // since a client may send such a parameter only to bypass caches.
-func (g *gateway) includes(q query) (all *bool) {
+func (g *gateway) includes(q query.Args) (all *bool) {
 	for _, a := range q {
-		if a.name != "after" || a.value == "" {
+		if a.Name != "after" || a.Value == "" {
 			continue
 		}
-		receipt, err := pairs.ParseReceipt(strings.TrimSpace(a.value))
+		receipt, err := pairs.ParseReceipt(strings.TrimSpace(a.Value))
 		if all = new(err == nil && g.feed.Includes(receipt)); !*all {
 			break
 		}
@@ -155,15 +115,83 @@ func (g *gateway) includes(q query) (all *bool) {
 	return all
 }
 
-// pathID returns the id in a segment of a path.
-func pathID(segment string) (likes.VideoID, error) {
-	text, err := url.PathUnescape(segment)
-	if err != nil {
-		return "", problem.New(http.StatusBadRequest, "the id in the path is not correctly percent-encoded")
+// counted reports whether a video is known to have counts.
+func (g *gateway) counted(id likes.VideoID) bool {
+	if caughtUp(g.feed) != nil {
+		return false
 	}
-	id, err := likes.ParseAddressableID([]byte(text))
-	if err != nil {
-		return "", problem.New(http.StatusBadRequest, err.Error())
+	v, err := g.feed.Video(id)
+	return err == nil && v != feed.Video{}
+}
+
+// moment returns the instant that decides which windows are current. Normally that instant is the
+// present time, but while counts are stale it is AsOf. If a stale response used the present time,
+// it would show 0 likes for a new window whose likes the gateway has not seen yet.
+func moment(s feed.State) time.Time {
+	if s.Stale && !s.AsOf.IsZero() {
+		return s.AsOf
 	}
-	return id, nil
+	return time.Now()
+}
+
+// briefly is the header Cache-Control of answers that every visitor needs, and that are the same for all.
+const briefly = "public, max-age=2"
+
+// serveTotals answers GET /totals?ids=…. The answer is hardly longer than the request, so neither an entity tag nor
+// compression would pay.
+func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
+	ids, err := g.distinctIDs(q)
+	if err != nil {
+		return err
+	}
+	if err := caughtUp(g.feed); err != nil {
+		return err
+	}
+	fresh, counted := response.FreshnessOf(g.feed.State()), g.includes(q)
+	body := make(response.TotalsJSON, 0, len(r.URL.RawQuery)+8*len(ids)+80)
+	for _, id := range ids {
+		total, err := g.feed.Total(id)
+		if err != nil {
+			return unreadable
+		}
+		body = body.Add(id, total)
+	}
+	caching := briefly
+	if counted != nil {
+		caching = "no-store" // an old answer would take back the like of the receipt
+	}
+	w.Header().Set("Cache-Control", caching)
+	fresh.SetHeaders(w.Header())
+	problem.WriteBody(w, r, http.StatusOK, response.JSONType, body.End(counted, fresh))
+	return nil
+}
+
+// distinctIDs returns the videos of a query, each once.
+func (g *gateway) distinctIDs(q query.Args) ([]likes.VideoID, error) {
+	list, err := q.IDs(g.cfg.MaxRooms)
+	return query.Distinct(list.Resolve(g.counted)), err
+}
+
+// badgeCache lets browsers and proxies show a badge for some seconds without asking the
+// gateway again, because a badge may be on a page with many readers.
+const badgeCache = "public, max-age=10"
+
+// serveBadge answers GET /videos/{id}/badge.svg with a picture of the total. The picture
+// contains no text from the request, so a video id cannot inject markup into it.
+func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string, _ query.Args) error {
+	id, err := query.PathID(segment)
+	if err != nil {
+		return err
+	}
+	if err := caughtUp(g.feed); err != nil {
+		return err
+	}
+	video, err := g.video(id)
+	if err != nil {
+		return err
+	}
+	fresh := response.FreshnessOf(g.feed.State())
+	fresh.SetHeaders(w.Header())
+	content.New("image/svg+xml", badgeCache, response.Badge(video.Total(), fresh)).ServeHTTP(w, r)
+	return nil
 }

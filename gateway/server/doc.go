@@ -22,6 +22,10 @@
 // Callers need not care how the feed of counts, the Socket.IO server and HTTP work
 // together, nor how clients are limited.
 //
+// This package has the routes, their handlers and the streams. It leaves the jobs that need no running gateway to
+// packages in gateway/internal: query parses requests, response encodes counts and errors, page serves the page and
+// the reference, and limits bounds connections and bodies.
+//
 // A client sends register_room with the list of all videos that it watches, and sends the event again
 // whenever the list changes. The client receives the current counts of each video at once, and then every
 // change. If it requested an acknowledgement, the current counts arrive before the acknowledgement. The event

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/likes"
 )
@@ -60,4 +61,36 @@ func (r *rooms) message(key, event string, payload any) socketio.Message {
 		panic("server: " + event + ": " + err.Error()) // texts, numbers and times can always be encoded
 	}
 	return m
+}
+
+// stateEvent is the name of the event that carries a feedState.
+const stateEvent = "feed_state"
+
+// feedState is the payload of feed_state.
+type feedState struct {
+	Stale  bool              `json:"stale"`
+	AsOf   *response.Instant `json:"as_of"`
+	Reason feed.Reason       `json:"reason,omitempty"`
+}
+
+// stateChanged sends the state of the feed to all clients. Without the lock, a client that is just connecting could
+// get the new state from stateChanged, and then an older state from greet.
+func (r *rooms) stateChanged() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.metrics.sent.Add(float64(r.all.Broadcast(r.stateMessage())))
+}
+
+// greet sends the state of the feed to a client that connects.
+func (r *rooms) greet(s *socketio.Socket) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s.Send(r.stateMessage())
+}
+
+func (r *rooms) stateMessage() socketio.Message { return r.message("", stateEvent, r.state()) }
+
+func (r *rooms) state() feedState {
+	s := r.feed.State()
+	return feedState{s.Stale, response.FreshnessOf(s).AsOf, s.Reason}
 }

@@ -11,6 +11,8 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/content"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
@@ -22,7 +24,7 @@ const defaultHistory = 60
 // history is the response to GET /videos/{id}/likes/history.
 type history struct {
 	ID likes.VideoID `json:"id"`
-	series[closed]
+	series[response.Closed]
 }
 
 // series is a history without an id. With counts of the site, it is the response to GET /likes/history.
@@ -33,10 +35,10 @@ type series[C any] struct {
 	// CompleteSince is the start of a window. From that window on, no count is missing.
 	CompleteSince time.Time `json:"complete_since"`
 	Counts        []C       `json:"counts"` // windows with likes or unlikes, oldest first
-	freshness
+	response.Freshness
 }
 
-func seriesOf[C any](h feed.History, window string, fresh freshness, count func(likes.Final) C) series[C] {
+func seriesOf[C any](h feed.History, window string, fresh response.Freshness, count func(likes.Final) C) series[C] {
 	s := series[C]{window, h.From, h.To, h.CompleteSince, make([]C, 0, len(h.Counts)), fresh}
 	for _, f := range h.Counts {
 		s.Counts = append(s.Counts, count(f))
@@ -46,21 +48,21 @@ func seriesOf[C any](h feed.History, window string, fresh freshness, count func(
 
 // siteCount is a final count of all videos together. It has no total, since windows know nothing of imported likes.
 type siteCount struct {
-	bounded
+	response.Bounded
 	Late uint64 `json:"late"`
 }
 
-func siteCountOf(f likes.Final) siteCount { return siteCount{closedOf(f).bounded, f.Late} }
+func siteCountOf(f likes.Final) siteCount { return siteCount{response.ClosedOf(f).Bounded, f.Late} }
 
 // site is the id under which the feed has all videos together.
 const site likes.VideoID = ""
 
 // pastHandler answers with past counts of a video or of the site.
-type pastHandler func(g *gateway, w http.ResponseWriter, r *http.Request, id likes.VideoID, q query) error
+type pastHandler func(g *gateway, w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error
 
 func ofVideo(serve pastHandler) handler {
-	return func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query) error {
-		id, err := pathID(segment)
+	return func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
+		id, err := query.PathID(segment)
 		if err != nil {
 			return err
 		}
@@ -69,24 +71,24 @@ func ofVideo(serve pastHandler) handler {
 }
 
 func ofSite(serve pastHandler) handler {
-	return func(g *gateway, w http.ResponseWriter, r *http.Request, _ string, q query) error {
-		if ids, err := parseQuery(r.URL.RawQuery, listParameters, refuse); err != nil || len(ids) > 0 {
-			return badRequest("this route adds up all videos, and takes no ids: use /videos/{id}%s", r.URL.Path)
+	return func(g *gateway, w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
+		if ids, err := query.Parse(r.URL.RawQuery, listParameters, query.Refuse); err != nil || len(ids) > 0 {
+			return query.BadRequest("this route adds up all videos, and takes no ids: use /videos/{id}%s", r.URL.Path)
 		}
 		return serve(g, w, r, site, q)
 	}
 }
 
 // serveHistory answers with the final counts in closed windows, as JSON or CSV.
-func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query) error {
-	window, err := windowOf(q, historyWindows)
+func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error {
+	window, err := query.WindowOf(q, query.HistoryWindows)
 	if err != nil {
 		return err
 	}
-	if err := g.cfg.keeps(window.unit != 0); err != nil {
+	if err := g.cfg.keeps(window.Unit != 0); err != nil {
 		return err
 	}
-	zone, err := single(q, "tz", time.UTC, parseZone)
+	zone, err := query.Single(q, "tz", time.UTC, query.ParseZone)
 	if err != nil {
 		return err
 	}
@@ -103,27 +105,28 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 		return err
 	}
 	var h feed.History
-	if window.unit == 0 {
-		h, err = g.feed.History(window.index, id, from, to)
+	if window.Unit == 0 {
+		h, err = g.feed.History(window.Index, id, from, to)
 	} else {
-		h, err = g.feed.Sums(id, boundsOf(window.unit, from, to, zone), moment(state))
+		h, err = g.feed.Sums(id, boundsOf(window.Unit, from, to, zone), moment(state))
 	}
 	if err != nil {
 		return unreadable
 	}
-	fresh := freshnessOf(state)
-	fresh.setHeaders(w.Header())
+	fresh := response.FreshnessOf(state)
+	fresh.SetHeaders(w.Header())
 	w.Header().Add("Vary", "Accept")
 	if asCSV {
-		w.Header().Set("Content-Disposition", attachment(id, window.name))
+		w.Header().Set("Content-Disposition", attachment(id, window.Name))
 		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set it
 		content.New("text/csv; charset=utf-8", cache, csv(id, h.Counts)).ServeHTTP(w, r)
 		return nil
 	}
 	if id == site {
-		return writeCounts(w, r, problem.Encode(seriesOf(h, window.name, fresh, siteCountOf)), fresh)
+		return response.WriteCounts(w, r, problem.Encode(seriesOf(h, window.Name, fresh, siteCountOf)), fresh)
 	}
-	return writeCounts(w, r, problem.Encode(history{id, seriesOf(h, window.name, fresh, closedOf)}), fresh)
+	answer := history{id, seriesOf(h, window.Name, fresh, response.ClosedOf)}
+	return response.WriteCounts(w, r, problem.Encode(answer), fresh)
 }
 
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.
@@ -140,8 +143,8 @@ func (c *Config) keeps(sums bool) error {
 
 // boundsOf returns the bounds of the hours or days that overlap [from, to).
 func boundsOf(unit calendar.Unit, from, to time.Time, zone *time.Location) []time.Time {
-	start, end := unit.Around(notBefore1970(from), zone)
-	bounds := []time.Time{notBefore1970(start), end}
+	start, end := unit.Around(query.NotBefore1970(from), zone)
+	bounds := []time.Time{query.NotBefore1970(start), end}
 	for end.Before(to) {
 		_, end = unit.Around(end, zone)
 		bounds = append(bounds, end)
@@ -150,20 +153,22 @@ func boundsOf(unit calendar.Unit, from, to time.Time, zone *time.Location) []tim
 }
 
 // errBackward refuses a period that does not end after it begins.
-var errBackward = badRequest("the parameter 'from' must be before the parameter 'to', which is now by default; " +
+var errBackward = query.BadRequest("the parameter 'from' must be before the parameter 'to', which is now by default; " +
 	"a date alone means the beginning of that day in UTC, or in the zone 'tz'")
 
 // period returns the period that a query asks for. Without the parameter "to", the period ends at the given time.
 // Without the parameter "from", the period begins defaultHistory windows before its end.
-func (g *gateway) period(q query, w window, zone *time.Location, now time.Time) (from, to time.Time, err error) {
-	length := time.Duration(likes.Windows[w.index].Panes) * g.cfg.Pane
-	if w.unit != 0 {
-		length = w.unit.Length()
+func (g *gateway) period(
+	q query.Args, w query.Window, zone *time.Location, now time.Time,
+) (from, to time.Time, err error) {
+	length := time.Duration(likes.Windows[w.Index].Panes) * g.cfg.Pane
+	if w.Unit != 0 {
+		length = w.Unit.Length()
 	}
-	if to, err = single(q, "to", now, instantIn(zone)); err != nil {
+	if to, err = query.Single(q, "to", now, query.InstantIn(zone)); err != nil {
 		return from, to, err
 	}
-	if from, err = single(q, "from", to.Add(-defaultHistory*length), instantIn(zone)); err != nil {
+	if from, err = query.Single(q, "from", to.Add(-defaultHistory*length), query.InstantIn(zone)); err != nil {
 		return from, to, err
 	}
 	if !from.Before(to) {
@@ -179,12 +184,12 @@ func (g *gateway) period(q query, w window, zone *time.Location, now time.Time) 
 
 // wantsCSV reports whether a request asks for CSV. The query parameter "format"
 // decides; without that parameter, the Accept header decides.
-func wantsCSV(r *http.Request, q query) (bool, error) {
-	format, err := single(q, "format", "", func(text string) (string, error) {
+func wantsCSV(r *http.Request, q query.Args) (bool, error) {
+	format, err := query.Single(q, "format", "", func(text string) (string, error) {
 		if text == "" {
 			return "", nil
 		}
-		return oneOf("json", "csv")(text)
+		return query.OneOf("json", "csv")(text)
 	})
 	if format != "" || err != nil {
 		return format == "csv", err
@@ -229,4 +234,59 @@ func attachment(id likes.VideoID, window string) string {
 		return '_'
 	}, cmp.Or(string(id), "site"))
 	return mime.FormatMediaType("attachment", map[string]string{"filename": "likes-" + name + "-" + window + ".csv"})
+}
+
+// sumAnswer is the response to GET /videos/{id}/likes/sum.
+type sumAnswer struct {
+	ID likes.VideoID `json:"id"`
+	periodSum
+}
+
+// periodSum is the response to GET /likes/sum.
+type periodSum struct {
+	From          time.Time `json:"from"`
+	To            time.Time `json:"to"`             // exclusive
+	CompleteSince time.Time `json:"complete_since"` // counts before it may be missing
+	Likes         uint64    `json:"likes"`
+	Unlikes       uint64    `json:"unlikes"`
+	Late          uint64    `json:"late"` // how many of the likes were late
+	response.Freshness
+}
+
+// serveSum answers with the sum of the final counts in a period.
+func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error {
+	if err := g.cfg.keeps(true); err != nil {
+		return err
+	}
+	zone, err := query.Single(q, "tz", time.UTC, query.ParseZone)
+	if err != nil {
+		return err
+	}
+	state := g.feed.State()
+	now := moment(state)
+	from, err := query.Single(q, "from", time.Unix(0, 0), query.InstantIn(zone))
+	if err != nil {
+		return err
+	}
+	to, err := query.Single(q, "to", now, query.InstantIn(zone))
+	if err != nil {
+		return err
+	}
+	if !from.Before(to) {
+		return errBackward
+	}
+	if err := caughtUp(g.feed); err != nil {
+		return err
+	}
+	s, err := g.feed.Sum(id, query.NotBefore1970(from), query.NotBefore1970(to), now)
+	if err != nil {
+		return unreadable
+	}
+	fresh := response.FreshnessOf(state)
+	fresh.SetHeaders(w.Header())
+	sum := periodSum{s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
+	if id == site {
+		return response.WriteCounts(w, r, problem.Encode(sum), fresh)
+	}
+	return response.WriteCounts(w, r, problem.Encode(sumAnswer{id, sum}), fresh)
 }

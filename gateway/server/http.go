@@ -2,10 +2,14 @@ package server
 
 import (
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/limits"
+	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/problem"
 )
 
@@ -15,11 +19,9 @@ const answerTimeout = 10 * time.Second
 // ServeHTTP answers one request. It splits the path before decoding it, so that an id may contain an
 // encoded slash.
 func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if k, is := r.Context().Value(connectionKey{}).(*connection); is {
-		g.conns.serve(k)
-	}
+	g.conns.Serve(r)
 	g.replicas.Notice(r)
-	limitBody(w, r)
+	limits.Body(w, r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	// Counts are public. Without this header, a page with Cross-Origin-Embedder-Policy could not embed it.
 	w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
@@ -41,16 +43,16 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	found := g.resource(r)
 	g.cors.allow(w.Header(), r)
 	if found.private {
-		w.Header().Set("Cache-Control", private)
+		w.Header().Set("Cache-Control", response.Private)
 		w.Header().Add("Vary", "Authorization")
 	}
 	if err == nil {
 		err = g.dispatch(answer, r, found)
 	}
 	if err != nil {
-		writeProblem(answer, r, err)
+		response.WriteProblem(answer, r, err)
 	}
-	g.metrics.requests.WithLabelValues(found.name, codeLabel(answer.Code)).Inc()
+	g.metrics.requests.WithLabelValues(found.name, strconv.Itoa(answer.Code)).Inc()
 	if !found.stream {
 		g.metrics.duration.WithLabelValues(found.name).Observe(time.Since(begin).Seconds())
 	}
@@ -94,7 +96,7 @@ func (g *gateway) resource(r *http.Request) resource {
 		return resource{name: "whoami", serve: g.serveCaller}
 	case strings.HasPrefix(path, "/viewers/"):
 		return g.viewerResource(r)
-	case g.page.has(path):
+	case g.page.Has(path):
 		return resource{name: "page", serve: g.servePage, private: g.isPrivatePage(path)}
 	case path == "/docs":
 		return resource{name: "docs", serve: g.serveReference}
@@ -111,11 +113,11 @@ func (g *gateway) resource(r *http.Request) resource {
 					return err
 				}
 			}
-			doubt := warnIn(w.Header())
+			doubt := query.WarnIn(w.Header())
 			if route.strict {
-				doubt = refuse
+				doubt = query.Refuse
 			}
-			q, err := parseQuery(r.URL.RawQuery, route.query, doubt)
+			q, err := query.Parse(r.URL.RawQuery, route.query, doubt)
 			if err != nil {
 				return err
 			}
@@ -159,6 +161,17 @@ func serveNoClient(http.ResponseWriter, *http.Request) error {
 
 func (g *gateway) serveReplica(w http.ResponseWriter, r *http.Request) error {
 	g.replicas.ServeHTTP(w, r)
+	return nil
+}
+
+// serveCaller answers GET /whoami.
+func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Cache-Control", response.Private)
+	caller, err := g.verifier.Recognize(r)
+	if err != nil {
+		return err
+	}
+	problem.WriteJSON(w, r, http.StatusOK, caller)
 	return nil
 }
 

@@ -2,7 +2,6 @@ package server
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -51,16 +50,14 @@ func newMetrics(r prometheus.Registerer, g *gateway) (*metrics, error) {
 		return m, nil
 	}
 	rooms := g.rooms.metrics
-	for _, c := range []prometheus.Collector{m.requests, m.duration, rooms.events, rooms.malformed, rooms.sent,
-		g.conns.unserved, g.conns.refused, g.conns.evicted, sessions{g}} {
+	for _, c := range append(g.conns.Metrics(),
+		m.requests, m.duration, rooms.events, rooms.malformed, rooms.sent, sessions{g}) {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics of the gateway: %w", err)
 		}
 	}
 	return m, nil
 }
-
-func codeLabel(code int) string { return strconv.Itoa(code) }
 
 // sessions collects the metrics of the Socket.IO server, and those of requests forwarded to other gateways.
 type sessions struct{ g *gateway }

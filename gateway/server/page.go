@@ -1,116 +1,52 @@
 package server
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
-	"mime"
 	"net/http"
-	"path"
 	"regexp"
 	"strings"
 
-	"distributed-counter/internal/content"
+	"distributed-counter/gateway/internal/page"
+	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
-// maxPage bounds the total size of the page's files, which are kept in memory.
-const maxPage = 32 << 20
-
-// page serves files that do not change while the process runs.
-type page struct {
-	files map[string]*content.Content // by path, without the leading slash
-}
-
-// generatorFile is the page of the like generator.
-const generatorFile = "generate.html"
-
-// newPage reads the files of a page, with or without the like generator.
-func newPage(from fs.FS, generator bool) (*page, error) {
-	p := &page{files: make(map[string]*content.Content)}
-	if from == nil {
-		return p, nil
-	}
-	left := int64(maxPage)
-	err := fs.WalkDir(from, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+// servePage answers with a file of the page, and sets the Content-Security-Policy header. The page can send
+// thousands of likes, so the policy forbids other sites to show the page in a frame. With a frame, such a site could
+// trick a visitor into clicking the page's buttons.
+func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
+	if id, is := page.VideoOf(sentPath(r)); is {
+		if _, err := query.PathID(id); err != nil {
 			return err
 		}
-		body, err := fs.ReadFile(from, name)
-		if err != nil {
-			return err
+	}
+	h := w.Header()
+	h.Set("Content-Security-Policy", page.Policy(r.Host, g.apiURL(r)))
+	h.Set("Referrer-Policy", "same-origin")
+	if g.isPrivatePage(sentPath(r)) {
+		if err := g.verifier.PermitListing(r); err != nil {
+			return g.askForKey(w, r, err)
 		}
-		if left -= int64(len(body)); left < 0 {
-			return fmt.Errorf("the files of the page together exceed %d bytes", maxPage)
-		}
-		if name != generatorFile || generator {
-			p.files[name] = newFile(name, body)
-		}
-		return nil
-	})
-	if _, is := p.files["index.html"]; err == nil && !is {
-		err = errors.New("there is no index.html")
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read the page: %w", err)
-	}
-	return p, nil
+	g.page.Serve(w, r, sentPath(r))
+	return nil
 }
 
-func newFile(name string, body []byte) *content.Content {
-	contentType, cache := mime.TypeByExtension(path.Ext(name)), "no-cache"
-	if contentType == "" {
-		contentType = http.DetectContentType(body)
-	}
-	if strings.HasPrefix(name, "assets/") {
-		cache = "public, max-age=31536000, immutable" // these files get a new name when their content changes
-	} else if path.Ext(name) == ".js" {
-		cache = "public, max-age=3600, stale-while-revalidate=86400" // other sites load these with every page
-	}
-	return content.New(contentType, cache, body)
+// isPrivatePage reports whether a path of the page needs a server key. Scripts, styles and fonts never do.
+func (g *gateway) isPrivatePage(path string) bool {
+	return g.cfg.PrivateListings && page.IsHTML(path)
 }
 
-// noPage is served if there is no page.
-const noPage = "This is the gateway of a like counter; it has no page built in.\n" +
-	"Counts: /videos/{id}/likes and /videos/trending; pushed over Socket.IO at /socket.io/.\n"
-
-// fileOf returns the name of the file at an escaped path.
-func fileOf(path string) string {
-	if path == "/" {
-		return "index.html"
+// askForKey refuses a request for a private page. A browser cannot send a key when it opens an address, so its 401
+// carries the page's HTML. That has no data, and its script asks for the key.
+func (g *gateway) askForKey(w http.ResponseWriter, r *http.Request, refusal error) error {
+	body, found := g.page.Body(sentPath(r))
+	if !found || !strings.Contains(r.Header.Get("Accept"), "text/html") {
+		return refusal
 	}
-	if path == "/overview" {
-		return "overview.html"
-	}
-	if path == "/generate" {
-		return generatorFile
-	}
-	if _, is := videoOf(path); is {
-		return "v/index.html" // the page takes the video's id from its address
-	}
-	return strings.TrimPrefix(path, "/")
-}
-
-// videoOf returns the {id} segment of an escaped path, and reports whether the path has the form /v/{id}.
-func videoOf(path string) (segment string, is bool) {
-	segment, is = strings.CutPrefix(path, "/v/")
-	return segment, is && segment != "" && !strings.Contains(segment, "/")
-}
-
-// has reports whether something is served at an escaped path. There always is something at /.
-func (p *page) has(path string) bool {
-	return path == "/" || p.files[fileOf(path)] != nil
-}
-
-// serve answers with a file, or with a short text if there is no page.
-func (p *page) serve(w http.ResponseWriter, r *http.Request) error {
-	if f := p.files[fileOf(sentPath(r))]; f != nil {
-		f.ServeHTTP(w, r)
-		return nil
-	}
-	w.Header().Set("Cache-Control", "no-cache")
-	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte(noPage))
+	w.Header().Set("WWW-Authenticate", "Bearer")
+	problem.WriteBody(w, r, http.StatusUnauthorized, "text/html; charset=utf-8", body)
 	return nil
 }
 
@@ -149,7 +85,7 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	}
 	body := problem.Encode(config)
 	w.Header().Set("Cache-Control", briefly)
-	writeTagged(w, r, body, body)
+	response.WriteTagged(w, r, body, body)
 	return nil
 }
 

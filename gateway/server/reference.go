@@ -1,222 +1,142 @@
 package server
 
 import (
-	"maps"
+	"encoding/json"
 	"net/http"
-	"reflect"
+	"net/url"
+	"slices"
 	"strings"
-	"time"
 
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
+	"distributed-counter/gateway/internal/page"
+	"distributed-counter/internal/auth"
 	"distributed-counter/internal/reference"
 )
 
-// freshnessHeaders describes the headers of responses with counts.
-var freshnessHeaders = map[string]any{
-	asOfHeader: map[string]any{
-		"description": "The instant up to which the counts are complete; left out if it is not known yet.",
-		"schema":      map[string]any{"type": "string", "format": "date-time"}},
-	staleHeader: map[string]any{
-		"description": "True while Kafka or the processors are down or lag behind, or the gateway lags behind.",
-		"required":    true,
-		"schema":      map[string]any{"type": "string", "enum": []string{"true", "false"}}},
+// serveReference answers GET /docs with the reference page.
+func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
+	reading, err := g.readingRequests(baseURL(r))
+	if err != nil {
+		return err
+	}
+	g.page.ServeReference(w, r, g.writingRequests(g.apiURL(r)), reading)
+	return nil
 }
 
-// openAPI returns a description of all requests in the form of OpenAPI 3.1. The requests that are listed in routes,
-// viewerRoute and ownRoutes go to the gateway; all others go to the API. The arguments are the URLs of the gateway
-// and of the API.
-func openAPI(base, api string) map[string]any {
-	type object = map[string]any
-	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problem.Details]())}}
-	paths := make(object)
-	for _, route := range routes {
-		parameters := []any{}
-		if strings.Contains(route.path, "{id}") {
-			parameters = append(parameters, object{"name": "id", "in": "path", "required": true, "example": "cat",
-				"description": "The video id, percent-encoded; a slash within it is %2F.",
-				"schema":      object{"type": "string", "minLength": 1}})
+// writingRequests returns the requests that the API accepts. The argument is the API's URL.
+func (g *gateway) writingRequests(api string) []page.Request {
+	var all []page.Request
+	for _, r := range reference.Requests() {
+		if curl := g.example(api, r, route{}); curl != "" {
+			all = append(all, page.Request{Method: r.Method, Path: r.Path, Summary: r.Summary,
+				Parameters: r.Parameters, Curl: curl, Example: r.Answer})
 		}
-		parameters = append(parameters, route.queryParameters()...)
-		counts := object{"description": "The counts.", "content": route.content()}
-		responses := object{
-			"200": counts,
-			"400": object{"description": "The request is wrong; 'detail' explains why.", "content": errorContent},
-			"503": object{"description": "Not all counts have been read yet, the gateway cannot read its disk, " +
-				"or there are too many clients: try again later.", "content": errorContent},
-		}
-		if !route.stream {
-			counts["headers"] = freshnessHeaders
-		}
-		if !route.stream && route.name != "totals" {
-			responses["304"] = object{"description": "The client already has the newest counts: their entity tag is in If-None-Match.",
-				"headers": freshnessHeaders}
-		}
-		if route.needsHistory() {
-			responses["404"] = object{"description": "This gateway keeps no history.", "content": errorContent}
-		}
-		if route.stream {
-			responses["429"] = object{"description": "There are too many clients with this address: try again later.",
-				"content": errorContent}
-		}
-		get := object{"operationId": route.name, "summary": route.summary,
-			"parameters": parameters, "responses": responses}
-		if route.listing {
-			get["security"] = []object{{}, {"serverKey": []string{}}}
-			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
-			responses["403"] = object{"description": "COUNTER_LISTINGS is private, and a viewer's token is no server key.",
-				"content": errorContent}
-		}
-		paths[route.path] = object{"get": get}
-	}
-	paths[viewerRoute.path] = object{"get": viewerOperation(errorContent)}
-	for _, route := range ownRoutes {
-		responses := object{"200": object{"description": "The answer.", "content": route.content()}}
-		get := object{"operationId": route.name, "summary": route.summary, "responses": responses}
-		if route.name == "whoami" {
-			get["security"] = []object{{}, {"serverKey": []string{}}, {"viewerToken": []string{}}}
-			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
-			responses["503"] = object{"description": "The token's signing key cannot be fetched: try again later.",
-				"content": errorContent}
-		} else if route.example != nil {
-			responses["304"] = object{"description": "The client already has this answer: its entity tag is in If-None-Match."}
-		}
-		paths[route.path] = object{"get": get}
-	}
-	writing := reference.API()
-	for path, item := range writing["paths"].(object) {
-		both, is := paths[path].(object)
-		if !is {
-			both = make(object)
-			paths[path] = both
-		}
-		for method, operation := range item.(object) {
-			operation.(object)["servers"] = []any{object{"url": api}}
-			both[method] = operation
-		}
-	}
-	return object{
-		"openapi": "3.1.0",
-		"info": object{"title": "Like counter", "version": "1",
-			"description": "Likes are sent to the API, and counts are read from the gateway. as_of in a response is the instant up " +
-				"to which its counts are complete; stale is true while Kafka or the processors are down " +
-				"or lag behind. The headers " +
-				asOfHeader + " and " + staleHeader + " carry the values of as_of and stale, too. " +
-				"For CSV and pictures, only the headers carry them."},
-		"servers":    []any{object{"url": base}},
-		"paths":      paths,
-		"components": writing["components"],
-	}
-}
-
-// viewerOperation describes viewerRoute. The argument describes the body of an error.
-func viewerOperation(errorContent map[string]any) map[string]any {
-	type object = map[string]any
-	failure := func(text string) object { return object{"description": text, "content": errorContent} }
-	forms := []any{schemaOf(reflect.TypeFor[checkAnswer]()), schemaOf(reflect.TypeFor[pageAnswer]())}
-	answer := object{"schema": object{"anyOf": forms}, "example": viewerRoute.example}
-	return object{
-		"operationId": viewerRoute.name, "summary": viewerRoute.summary,
-		"security":   []object{{"serverKey": []string{}}, {"viewerToken": []string{}}, {}},
-		"parameters": append([]any{object{"$ref": "#/components/parameters/viewer"}}, viewerRoute.queryParameters()...),
-		"responses": object{
-			"200": object{"description": "The viewer's likes. They include all writes from before as_of.",
-				"content": object{"application/json": answer}},
-			"400": failure("The request is wrong, or Kafka has lost the receipt's write; 'detail' explains which."),
-			"401": object{"$ref": "#/components/responses/unauthorized"},
-			"403": failure("The token is that of another viewer."),
-			"404": object{"$ref": "#/components/responses/off"},
-			"409": failure("The receipt is from another Kafka cluster, or from a topic that was deleted. " +
-				"A read without it works, but may lack that write."),
-			"503": failure("The viewer's processor is away, or has not applied the receipt's write yet, " +
-				"or the gateway cannot read the counts that were asked for: try again later."),
-		},
-	}
-}
-
-// queryParameters describes the parameters of the route's query.
-func (r route) queryParameters() (all []any) {
-	for _, p := range r.query {
-		schema := schemaOf(reflect.TypeOf(p.example))
-		if p.values != nil {
-			schema["enum"] = p.values
-		}
-		all = append(all, map[string]any{"name": p.Name, "in": "query", "style": "form", "explode": true,
-			"example": p.example, "description": p.Text, "schema": schema})
 	}
 	return all
 }
 
-// content describes the body of the route's 200 response, for each media type.
-func (r route) content() map[string]any {
-	type object = map[string]any
-	forms := make(object)
-	if r.example != nil {
-		forms["application/json"] = object{"schema": schemaOf(reflect.TypeOf(r.example)), "example": r.example}
-	}
-	if r.other != "" {
-		forms[r.other] = object{"schema": object{"type": "string"}, "example": r.sample}
-	}
-	return forms
-}
-
-// schemaOf returns the JSON Schema of what package encoding/json writes for a value of type t.
-func schemaOf(t reflect.Type) map[string]any {
-	type object = map[string]any
-	switch {
-	case t == reflect.TypeFor[time.Time](), t == reflect.TypeFor[instant]():
-		return object{"type": "string", "format": "date-time"}
-	case t.Kind() == reflect.Pointer:
-		return object{"anyOf": []any{schemaOf(t.Elem()), object{"type": "null"}}}
-	case t.Kind() == reflect.Slice:
-		return object{"type": "array", "items": schemaOf(t.Elem())}
-	case t.Kind() == reflect.Map:
-		return object{"type": "object", "additionalProperties": schemaOf(t.Elem())}
-	case t.Kind() == reflect.Bool:
-		return object{"type": "boolean"}
-	case t.Kind() == reflect.String:
-		return object{"type": "string"}
-	case t.Kind() == reflect.Struct:
-		properties, required := make(object), []string{}
-		for _, f := range reflect.VisibleFields(t) {
-			name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-			if f.Anonymous || name == "" {
-				continue // VisibleFields also lists each field of an embedded struct
-			}
-			switch {
-			case options == "omitempty" && f.Type.Kind() == reflect.Pointer:
-				properties[name] = schemaOf(f.Type.Elem()) // a missing value is left out, not null
-			case options == "omitempty", len(f.Index) > 1 && t.Field(f.Index[0]).Type.Kind() == reflect.Pointer:
-				properties[name] = schemaOf(f.Type)
-			default:
-				properties[name] = schemaOf(f.Type)
-				required = append(required, name)
-			}
+// readingRequests returns the requests that the gateway accepts. The argument is the gateway's URL.
+func (g *gateway) readingRequests(base string) ([]page.Request, error) {
+	var all []page.Request
+	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
+		shown := page.Request{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
+			Curl: g.example(base, reference.Request{Method: http.MethodGet, Path: route.path}, route)}
+		if shown.Curl == "" {
+			continue
 		}
-		// The schema allows members that it does not list, because later versions may add members.
-		return object{"type": "object", "properties": properties, "required": required}
-	case t.Kind() == reflect.Uint64:
-		return object{"type": "integer", "minimum": 0}
+		for _, p := range route.query {
+			shown.Parameters = append(shown.Parameters, reference.Parameter{Name: p.Name, Text: p.Text})
+		}
+		if route.example != nil {
+			text, err := json.MarshalIndent(route.example, "", "  ")
+			if err != nil {
+				return nil, err
+			}
+			shown.Example = string(text)
+		}
+		all = append(all, shown)
 	}
-	return object{"type": "integer"}
+	return all, nil
 }
 
-// serveOpenAPI answers GET /docs/openapi.json.
-func (g *gateway) serveOpenAPI(w http.ResponseWriter, r *http.Request) error {
-	document := openAPI(baseURL(r), g.apiURL(r))
-	paths, _ := document["paths"].(map[string]any)
-	maps.DeleteFunc(paths, func(path string, _ any) bool { return g.isClosed(path) })
-	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(document)).ServeHTTP(w, r)
-	return nil
+// example returns the curl command for a request of the reference, with the credentials and the video that the
+// settings demand. It returns "" if they let nobody send the request. What the gateway cannot know is a variable of
+// the shell, which the reference page explains.
+func (g *gateway) example(base string, r reference.Request, of route) string {
+	credential, possible := g.credentialFor(r, of)
+	if !possible {
+		return ""
+	}
+	words := []string{"curl"}
+	if of.stream {
+		words = append(words, "-N") // turns off curl's output buffer
+	}
+	if r.Method != http.MethodGet && r.Body == "" {
+		words = append(words, "-X", r.Method)
+	}
+	if credential != "" {
+		words = append(words, `-H "Authorization: Bearer `+credential+`"`)
+	}
+	segment, text := g.exampleVideo()
+	viewer := "ann"
+	if credential == "$TOKEN" {
+		viewer = "me"
+	}
+	address := base + strings.NewReplacer("{id}", segment, "{video}", segment, "{viewer}", viewer).Replace(r.Path)
+	for _, p := range of.query {
+		if p.Shown != "" {
+			address += "?" + p.Name + "=" + strings.Replace(p.Shown, "cat", segment, 1)
+		}
+	}
+	switch {
+	case segment == videoVariable:
+		address = `"` + address + `"`
+	case of.path != "":
+		address = "'" + address + "'"
+	}
+	words = append(words, address)
+	if r.Body != "" {
+		if segment != "cat" || !g.cfg.VideoIDs.Allows([]byte("dog")) {
+			r.Body = strings.NewReplacer("cat", text, "dog", text).Replace(r.Body)
+		}
+		words = append(words, "-d", "'"+r.Body+"'")
+	}
+	return strings.Join(words, " ")
 }
 
-// isClosed reports whether nobody may use a path of the reference, which then leaves it out.
-func (g *gateway) isClosed(path string) bool {
-	return strings.HasPrefix(path, "/viewers/") && g.cfg.Auth.ClosesViewers()
+// credentialFor returns the variable with the key or token that a request needs, if any.
+func (g *gateway) credentialFor(r reference.Request, of route) (variable string, possible bool) {
+	keys := len(g.cfg.Auth.ServerKeys) > 0
+	switch {
+	case r.Path == "/guests":
+		return "", g.cfg.Auth.Guests
+	case strings.HasPrefix(r.Path, "/viewers/"):
+		if mode := g.viewersMode(); mode != "token" {
+			return "", mode == "open"
+		}
+		if !keys {
+			return "$TOKEN", true
+		}
+	case of.needsHistory() && g.cfg.HistoryBytes <= 0:
+		return "", false
+	case of.listing, r.Path == "/videos/metadata":
+		if !g.cfg.PrivateListings {
+			return "", true
+		}
+	case r.Method == http.MethodGet:
+		return "", true
+	case g.cfg.Anonymous.Permit(auth.Caller{Anonymous: true}, r.Method == http.MethodPost && r.Body == "") == nil:
+		return "", true
+	}
+	return "$KEY", keys
 }
 
-// serveAsyncAPI answers GET /docs/events.json.
-func (g *gateway) serveAsyncAPI(w http.ResponseWriter, r *http.Request) error {
-	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(reference.Events())).ServeHTTP(w, r)
-	return nil
+const videoVariable = "$VIDEO"
+
+// exampleVideo returns an id that the API accepts, as written in a URL, and within JSON in single quotes.
+func (g *gateway) exampleVideo() (segment, text string) {
+	id := g.cfg.VideoIDs.Example()
+	if g.cfg.ListedOnly || id == "" || strings.ContainsAny(id, `'"\`) { // only the API has the list
+		return videoVariable, `'"` + videoVariable + `"'`
+	}
+	return strings.ReplaceAll(url.QueryEscape(id), "+", "%20"), id
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
@@ -18,80 +20,71 @@ type route struct {
 	path    string // with {id} for a video id
 	name    string // the value of the label "resource" in metrics
 	summary string
-	query   []parameter
+	query   []query.Parameter
 	example any    // an example response; the reference derives the schema from its type
 	other   string // a media type other than JSON; if example is nil, the route has only this media type
 	sample  string // an example response in that media type
 	stream  bool   // whether the response goes on until the client disconnects
 	listing bool   // whether the response covers videos that the request did not name
-	strict  bool   // whether a [doubt] gets 400; the other routes only warn, since a release has answered them with 200
+	strict  bool   // whether a [query.Doubt] gets 400; other routes only warn, since a release has answered 200
 	serve   handler
 }
 
 // handler answers a route, given the segment of its path that stands for {id}.
-type handler func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query) error
-
-// parameter is a parameter of a query.
-type parameter struct {
-	Name, Text string
-	example    any
-	values     []any    // the documented values; nil if they are too many to list
-	synonyms   []string // names that people guess; they are doubted, since the answer is not the one that was meant
-	shown      string   // the value in the example on the reference page; "" leaves the parameter out
-}
+type handler func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query.Args) error
 
 // These parameters are shared by several routes.
 var (
-	listParameters = []parameter{
-		{Name: "ids", example: []string{"cat", "dog"}, shown: "cat,dog",
-			synonyms: []string{"video", "videos", "video_id", "video_ids", "videoid", "videoids", "rooms"},
+	listParameters = []query.Parameter{
+		{Name: "ids", Example: []string{"cat", "dog"}, Shown: "cat,dog",
+			Synonyms: []string{"video", "videos", "video_id", "video_ids", "videoid", "videoids", "rooms"},
 			Text: "Video ids, each percent-encoded: ids=cat,dog or ids=cat&ids=dog. If an encoded comma or a space " +
 				"around an id allows two readings, the response may cover both. 'ids' and 'id' together " +
 				"must name at least one video, and at most COUNTER_GATEWAY_ROOMS, 200 by default."},
-		{Name: "id", example: []string{"Paris, Texas"},
+		{Name: "id", Example: []string{"Paris, Texas"},
 			Text: "One video id, exactly as it is, even with commas. Repeat the parameter for each video."}}
-	afterParameter = parameter{Name: "after", example: "3.1207.5f0c9a1e",
+	afterParameter = query.Parameter{Name: "after", Example: "3.1207.5f0c9a1e",
 		Text: "The receipt of a viewer's write. The response then has the member 'counted': true if the counts " +
 			"include that write, and false if they may lack it. The request does not wait for it."}
 	windowSynonyms = []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"}
 	limitSynonyms  = []string{"top", "count", "size", "max", "per_page", "page_size"}
 	fromSynonyms   = []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"}
-	toParameter    = parameter{Name: "to", example: "2026-12-17T12:00:00Z",
-		synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
+	toParameter    = query.Parameter{Name: "to", Example: "2026-12-17T12:00:00Z",
+		Synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
 		Text:     "The end of the period, exclusive, written like 'from'. The default is now."}
-	zoneParameter = parameter{Name: "tz", example: "Europe/Berlin",
-		synonyms: []string{"timezone", "time_zone", "zone", "utc_offset"},
+	zoneParameter = query.Parameter{Name: "tz", Example: "Europe/Berlin",
+		Synonyms: []string{"timezone", "time_zone", "zone", "utc_offset"},
 		Text: "The time zone of hours, days and dates: a name such as Europe/Berlin, or an offset such as +05:30. " +
 			"The default is UTC. The response states its bounds in UTC."}
-	trendingParameters = []parameter{
-		{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
-			synonyms: windowSynonyms,
+	trendingParameters = []query.Parameter{
+		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
+			Synonyms: windowSynonyms,
 			Text: "The length of the window. 1h is this hour, 1d is today, and 7d and 30d end with today; " +
 				"they rank by final counts. 'all' ranks by total. The default is 1min."},
 		zoneParameter,
-		{Name: "of", example: "now", values: []any{"now", "last", "both"},
+		{Name: "of", Example: "now", Values: []any{"now", "last", "both"},
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
-		{Name: "limit", example: 10, synonyms: limitSynonyms,
+		{Name: "limit", Example: 10, Synonyms: limitSynonyms,
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
-	historyParameters = []parameter{
-		{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d"},
-			synonyms: windowSynonyms,
+	historyParameters = []query.Parameter{
+		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d"},
+			Synonyms: windowSynonyms,
 			Text: "The length of the windows. The unfinished hour or day has the counts that are final so far. " +
 				"The default is 1min."},
-		{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
+		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
 			Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
 				"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
 		toParameter, zoneParameter,
-		{Name: "format", example: "json", values: []any{"json", "csv"}, synonyms: []string{"fmt", "output"},
+		{Name: "format", Example: "json", Values: []any{"json", "csv"}, Synonyms: []string{"fmt", "output"},
 			Text: "The form of the response. By default, the Accept header decides; " +
 				"if that header names neither JSON nor CSV, the response is JSON."}}
-	sumParameters = []parameter{
-		{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
+	sumParameters = []query.Parameter{
+		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
 			Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
 				"The default is the beginning of 1970."},
 		toParameter, zoneParameter}
-	streamParameters = []parameter{{Name: "heartbeat", example: 1, values: []any{0, 1},
-		synonyms: []string{"heartbeats"},
+	streamParameters = []query.Parameter{{Name: "heartbeat", Example: 1, Values: []any{0, 1},
+		Synonyms: []string{"heartbeats"},
 		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
 			`at the interval that its data states in milliseconds, {"every":25000}. The default is 0.`}}
 )
@@ -101,14 +94,14 @@ var routes = []route{
 	{
 		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes,
 		summary: "The total of a video, and its counts in the current and the last closed window of each length.",
-		query:   []parameter{afterParameter},
-		example: likesAnswer{exampleCounts, nil, exampleFreshness},
+		query:   []query.Parameter{afterParameter},
+		example: response.Likes{VideoCounts: exampleCounts, Freshness: exampleFreshness},
 	},
 	{
 		path: "/videos/likes", name: "many_likes", serve: (*gateway).serveManyLikes,
 		summary: "The totals and the counts of several videos, in the order of the ids, all as of the same instant.",
-		query:   slices.Concat(listParameters, []parameter{afterParameter}),
-		example: manyAnswer{[]videoCounts{exampleCounts}, nil, exampleFreshness},
+		query:   slices.Concat(listParameters, []query.Parameter{afterParameter}),
+		example: response.Many{Videos: []response.VideoCounts{exampleCounts}, Freshness: exampleFreshness},
 	},
 	{
 		path: "/videos/likes/stream", name: "stream", serve: (*gateway).serveStream, stream: true,
@@ -122,7 +115,7 @@ var routes = []route{
 		path: "/totals", name: "totals", serve: (*gateway).serveTotals,
 		summary: "The totals of several videos, by id. Any cache may keep the response for two seconds, " +
 			"unless the request has 'after'.",
-		query:   slices.Concat(listParameters, []parameter{afterParameter}),
+		query:   slices.Concat(listParameters, []query.Parameter{afterParameter}),
 		example: exampleTotals,
 	},
 	{
@@ -140,7 +133,7 @@ var routes = []route{
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query:   historyParameters,
-		example: history{"cat", seriesOf(exampleHistory, "1min", exampleFreshness, closedOf)},
+		example: history{"cat", seriesOf(exampleHistory, "1min", exampleFreshness, response.ClosedOf)},
 		other:   "text/csv", sample: string(csv("cat", exampleHistory.Counts)),
 	},
 	{
@@ -169,7 +162,7 @@ var routes = []route{
 		path: "/videos/{id}/badge.svg", name: "badge", serve: (*gateway).serveBadge,
 		summary: "The total of a video as a small picture, for web pages and READMEs. It may be up to ten seconds old. " +
 			"While counts are stale, it is gray, and its text states how old the total is.",
-		other: "image/svg+xml", sample: string(badge(3461, exampleFreshness)),
+		other: "image/svg+xml", sample: string(response.Badge(3461, exampleFreshness)),
 	},
 	{
 		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true,
@@ -245,17 +238,19 @@ func routeOf(path string) (found *route, id string) {
 // The example responses are built from these values.
 var (
 	exampleTime      = time.Date(2026, 12, 17, 12, 0, 0, 0, time.UTC)
-	exampleFreshness = freshness{AsOf: (*instant)(&exampleTime)}
-	exampleRunning   = bounded{Count: 5, Start: exampleTime, End: exampleTime.Add(time.Minute)}
-	exampleClosed    = closed{bounded{Count: 12, Start: exampleTime.Add(-time.Minute), End: exampleTime}, 0, 3456}
-	exampleCounts    = videoCounts{"cat", 3461, map[string]windowCounts{"1min": {exampleRunning, &exampleClosed}}}
-	exampleTotals    = totalsAnswer{map[string]int64{"cat": 3461, "dog": 0}, nil, exampleFreshness}
-	exampleRanking   = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
+	exampleFreshness = response.Freshness{AsOf: (*response.Instant)(&exampleTime)}
+	exampleRunning   = response.Bounded{Count: 5, Start: exampleTime, End: exampleTime.Add(time.Minute)}
+	exampleClosed    = response.Closed{Total: 3456,
+		Bounded: response.Bounded{Count: 12, Start: exampleTime.Add(-time.Minute), End: exampleTime}}
+	exampleCounts = response.VideoCounts{ID: "cat", Total: 3461,
+		Windows: map[string]response.WindowCounts{"1min": {Running: exampleRunning, Final: &exampleClosed}}}
+	exampleTotals  = response.Totals{Totals: map[string]int64{"cat": 3461, "dog": 0}, Freshness: exampleFreshness}
+	exampleRanking = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
 		[]rankedVideo{{ID: "cat", Count: 5, Total: 3461}}}
 	exampleHistory = feed.History{From: exampleTime.Add(-time.Hour), To: exampleTime,
 		CompleteSince: time.Unix(0, 0).UTC(),
 		Counts:        []likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}}}
 	exampleSum = periodSum{From: exampleTime.Add(-12 * time.Hour), To: exampleTime,
-		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, freshness: exampleFreshness}
-	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, freshness: exampleFreshness}
+		CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, Freshness: exampleFreshness}
+	exampleTrending = trendingAnswer{Window: "1min", ranking: &exampleRanking, Freshness: exampleFreshness}
 )

@@ -12,11 +12,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/owners"
+	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
-	"distributed-counter/gateway/socketio/engineio"
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/remote"
 )
@@ -34,9 +35,9 @@ type gateway struct {
 	ranker   *ranker.Ranker
 	replicas *replicas.Replicas
 	owners   *owners.Client // nil if viewers are off
-	conns    *connections
+	conns    *limits.Connections
 	metrics  *metrics
-	page     *page
+	page     *page.Files
 	cors     cors
 	verifier *auth.Verifier
 	ready    *readiness // nil if cfg.Health is nil
@@ -79,7 +80,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	if g.verifier, err = auth.New(cfg.Auth); err != nil {
 		return nil, err
 	}
-	if g.page, err = newPage(cfg.Page, cfg.Generator); err != nil {
+	if g.page, err = page.New(cfg.Page, cfg.Generator); err != nil {
 		return nil, err
 	}
 	g.replicas, err = replicas.New(replicas.Config{Peers: cfg.Peers, MaxForwards: cfg.MaxClients, Log: cfg.Log})
@@ -91,7 +92,11 @@ func newGateway(cfg Config) (*gateway, error) {
 			Viewers: cfg.Viewers, Brokers: cfg.Brokers, Kafka: cfg.Kafka, Dial: cfg.DialProcessor, Log: cfg.Log,
 		})
 	}
-	g.conns = newConnections(cfg, g.replicas.IsPeer)
+	perAddress := cfg.MaxPerAddress
+	if cfg.AddressHeader != "" {
+		perAddress = 0 // all connections come from a proxy, which itself must bound those of each client
+	}
+	g.conns = limits.NewConnections(cfg.MaxClients, perAddress, g.replicas.IsPeer)
 	g.rooms = newRooms(cfg)
 	g.trends = newTrends(g.rooms, g.trending)
 	engine := cfg.engine()
@@ -134,43 +139,16 @@ func (g *gateway) stateChanged() {
 	}
 }
 
-// engine returns the configuration of the Engine.IO server. A client can register for many rooms in one burst, and
-// its queue is made large enough for the current counts of all these rooms. So such a burst cannot overflow the queue,
-// and a client is dropped only if it does not read for a long time.
-func (c *Config) engine() engineio.Config {
-	const (
-		spare      = 256 // messages without counts
-		countBytes = 512 // the average size of a message with counts, if the video id has the maximum length
-	)
-	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the largest burst that [pace] lets through
-	messages := rooms*(1+len(c.EventNames)) + spare
-	return engineio.Config{
-		PingInterval:  pingInterval,
-		MaxPayload:    c.MaxPayload,
-		MaxSessions:   c.MaxClients,
-		MaxPerAddress: c.MaxPerAddress,
-		MaxQueue:      messages,
-		MaxQueueBytes: messages * countBytes,
-		Origins:       []string{"*"}, // cors.admitsSocket has checked the origin
-		ClientAddress: c.address,
-	}
-}
-
-// address returns the client's address. Clients with the same address count together toward MaxPerAddress.
-func (c *Config) address(r *http.Request) string {
-	return remote.Address(r, c.AddressHeader, c.TrustedProxies)
-}
-
 // serve answers requests until ctx is done, and then finishes those that have begun.
 func (g *gateway) serve(ctx context.Context) error {
 	server := &http.Server{
 		Handler:           g,
-		ReadHeaderTimeout: 5 * time.Second, // no ReadTimeout: it would cut off long polls; see limitBody
+		ReadHeaderTimeout: 5 * time.Second, // no ReadTimeout: it would cut off long polls; see limits.Body
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    maxRequest(g.cfg.longestList()),
 		ErrorLog:          slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelDebug),
-		ConnContext:       g.conns.accept,
-		ConnState:         g.conns.change,
+		ConnContext:       g.conns.Accept,
+		ConnState:         g.conns.Change,
 	}
 	g.cfg.Log.Info("gateway is listening", "addr", g.cfg.Listener.Addr().String())
 	failed := make(chan error, 1)

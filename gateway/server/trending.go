@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
@@ -30,7 +29,7 @@ type trendingAnswer struct {
 	*ranking
 	Last *ranking `json:"last,omitempty"`
 	Now  *ranking `json:"now,omitempty"`
-	freshness
+	response.Freshness
 	pending []<-chan struct{} // each is closed when an outdated ranking has been computed
 }
 
@@ -62,7 +61,7 @@ func newRanking(r feed.Ranking, limit int) ranking {
 
 // trendingQuery describes which rankings a client requests.
 type trendingQuery struct {
-	window window
+	window query.Window
 	zone   *time.Location
 	// The field "of" selects the window that is ranked. The value "now" selects the current window, whose ranking
 	// is empty at first; "last" selects the previous window; "both" selects both windows.
@@ -70,35 +69,32 @@ type trendingQuery struct {
 	limit int // the length of a ranking
 }
 
-func (g *gateway) trendingQueryOf(q query) (t trendingQuery, err error) {
-	if t.window, err = windowOf(q, trendingWindows); err != nil {
+func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
+	if t.window, err = query.WindowOf(q, query.TrendingWindows); err != nil {
 		return t, err
 	}
-	if t.zone, err = single(q, "tz", time.UTC, parseZone); err != nil {
+	if t.zone, err = query.Single(q, "tz", time.UTC, query.ParseZone); err != nil {
 		return t, err
 	}
-	if t.limit, err = single(q, "limit", defaultLimit, parseLimit); err != nil {
+	if t.limit, err = query.Single(q, "limit", defaultLimit, parseLimit); err != nil {
 		return t, err
 	}
-	t.of, err = single(q, "of", "now", oneOf("last", "now", "both"))
+	t.of, err = query.Single(q, "of", "now", parseOf)
 	switch {
 	case err != nil:
-	case t.window == allTime && t.of == "last":
-		err = badRequest("of: nothing comes before all time: expected now or both")
-	case t.window.unit != 0:
+	case t.window == query.AllTime && t.of == "last":
+		err = query.BadRequest("of: nothing comes before all time: expected now or both")
+	case t.window.Unit != 0:
 		err = g.cfg.keeps(true)
 	}
 	return t, err
 }
 
-// parseLimit parses the length of a ranking.
-func parseLimit(text string) (int, error) {
-	limit, err := strconv.Atoi(strings.TrimSpace(text))
-	if err != nil || limit < 1 || limit > feed.MaxTrending {
-		return 0, fmt.Errorf("expected a number from 1 to %d", feed.MaxTrending)
-	}
-	return limit, nil
-}
+// These parsers are made once, so that no request allocates them.
+var (
+	parseLimit = query.UpTo(feed.MaxTrending)
+	parseOf    = query.OneOf("last", "now", "both")
+)
 
 // rankingLag is how far a ranking may lag behind the counts before it is stale.
 const rankingLag = time.Minute
@@ -114,26 +110,26 @@ var errNotRanked = problem.New(http.StatusServiceUnavailable,
 // outdated are computed in the turns of the clients with the given addresses.
 func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingAnswer, error) {
 	state := g.feed.State()
-	answer, at := trendingAnswer{Window: q.window.name, freshness: freshnessOf(state)}, moment(state)
+	answer, at := trendingAnswer{Window: q.window.Name, Freshness: response.FreshnessOf(state)}, moment(state)
 	var last, now ranking
 	var err error
 	switch {
-	case q.window == allTime:
+	case q.window == query.AllTime:
 		epoch := time.Unix(0, 0).UTC()
 		_, end := calendar.Day.Around(at, q.zone) // an end that moved with the clock would change every answer
 		last = newRanking(feed.Ranking{Start: epoch, End: epoch}, q.limit)
 		now = newRanking(feed.Ranking{Start: epoch, End: end, Videos: g.feed.AllTime()}, q.limit)
-	case q.window.unit == 0:
-		before, current := g.feed.Trending(q.window.index, at)
+	case q.window.Unit == 0:
+		before, current := g.feed.Trending(q.window.Index, at)
 		last, now = newRanking(before, q.limit), newRanking(current, q.limit)
 	default:
-		start, end := q.window.unit.Around(at, q.zone)
+		start, end := q.window.Unit.Around(at, q.zone)
 		var errLast error
 		if q.of != "last" {
 			now, err = answer.include(g.ranker.Get(start, end, clients), state, q.limit)
 		}
 		if q.of != "now" {
-			start, end = q.window.unit.Around(start.Add(-time.Millisecond), q.zone)
+			start, end = q.window.Unit.Around(start.Add(-time.Millisecond), q.zone)
 			last, errLast = answer.include(g.ranker.Get(start, end, clients), state, q.limit)
 		}
 		err = cmp.Or(err, errLast)
@@ -160,7 +156,8 @@ func (a *trendingAnswer) include(r ranker.Result, state feed.State, limit int) (
 	case r.Err != nil:
 		return ranking{}, unreadable
 	case a.AsOf != nil && r.AsOf.Before(time.Time(*a.AsOf)):
-		a.freshness = freshnessOf(feed.State{AsOf: r.AsOf, Stale: a.Stale || state.AsOf.Sub(r.AsOf) > rankingLag})
+		stale := a.Stale || state.AsOf.Sub(r.AsOf) > rankingLag
+		a.Freshness = response.FreshnessOf(feed.State{AsOf: r.AsOf, Stale: stale})
 	}
 	ranked := newRanking(r.Ranking, limit)
 	ranked.CompleteSince = &r.CompleteSince
@@ -195,12 +192,12 @@ func (g *gateway) client(r *http.Request) iter.Seq[string] {
 // lasting returns the answer for comparison with earlier answers. If the answer is fresh, lasting leaves out as_of,
 // which keeps moving even if the rankings do not change. A stale answer keeps its as_of.
 func (a trendingAnswer) lasting() trendingAnswer {
-	a.freshness = a.freshness.lasting()
+	a.Freshness = a.Freshness.Lasting()
 	return a
 }
 
 // serveTrending answers GET /videos/trending.
-func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string, q query) error {
+func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
 	asked, err := g.trendingQueryOf(q)
 	if err != nil {
 		return err
@@ -212,6 +209,6 @@ func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string
 	if err != nil {
 		return err
 	}
-	answer.setHeaders(w.Header())
-	return writeCounts(w, r, problem.Encode(answer), answer.freshness)
+	answer.SetHeaders(w.Header())
+	return response.WriteCounts(w, r, problem.Encode(answer), answer.Freshness)
 }

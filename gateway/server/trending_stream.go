@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/internal/problem"
 )
@@ -48,7 +49,7 @@ func newTrends(r *rooms, answer func(trendingQuery, iter.Seq[string]) (trendingA
 }
 
 // serveTrendingStream answers GET /videos/trending/stream with server-sent events.
-func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ string, q query) error {
+func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
 	asked, err := g.trendingQueryOf(q)
 	if err != nil {
 		return err
@@ -67,7 +68,7 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 }
 
 func (q trendingQuery) room() string {
-	return fmt.Sprint(notVideo, trendingEvent, " ", q.window.name, " ", q.zone, " ", q.of, " ", q.limit)
+	return fmt.Sprint(notVideo, trendingEvent, " ", q.window.Name, " ", q.zone, " ", q.of, " ", q.limit)
 }
 
 // run sends the rankings that have changed, twice a second, until ctx is done.
@@ -88,10 +89,10 @@ func (t *trends) update() {
 	t.mu.Lock()
 	queries := slices.Collect(maps.Keys(t.followed))
 	t.mu.Unlock()
-	for _, query := range queries {
+	for _, asked := range queries {
 		t.mu.Lock()
-		if ranking := t.followed[query]; ranking != nil {
-			t.renew(query, ranking)
+		if ranking := t.followed[asked]; ranking != nil {
+			t.renew(asked, ranking)
 		}
 		t.mu.Unlock()
 	}
@@ -99,18 +100,18 @@ func (t *trends) update() {
 
 // enter moves a client into the room of a query, and sends it the known rankings. If there are none yet, or the feed
 // is still reading old counts, [trends.update] sends them later. Call the result when the stream has ended.
-func (t *trends) enter(s *socketio.Socket, query trendingQuery, address string) (leave func()) {
+func (t *trends) enter(s *socketio.Socket, asked trendingQuery, address string) (leave func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	ranking := t.followed[query]
+	ranking := t.followed[asked]
 	if ranking == nil {
 		ranking = &followedRanking{clients: make(map[string]int)}
-		t.followed[query] = ranking
+		t.followed[asked] = ranking
 	}
 	if ranking.clients[address]++; ranking.lasting == nil {
-		t.renew(query, ranking)
+		t.renew(asked, ranking)
 	}
-	s.SetRooms([]string{query.room()})
+	s.SetRooms([]string{asked.room()})
 	if ranking.lasting != nil {
 		s.Send(t.message(ranking))
 	}
@@ -121,18 +122,18 @@ func (t *trends) enter(s *socketio.Socket, query trendingQuery, address string) 
 			delete(ranking.clients, address)
 		}
 		if len(ranking.clients) == 0 {
-			delete(t.followed, query)
+			delete(t.followed, asked)
 		}
 	}
 }
 
 // renew looks up the response to a query, and sends it to the room if the rankings have changed. The caller
 // holds mu.
-func (t *trends) renew(query trendingQuery, ranking *followedRanking) {
+func (t *trends) renew(asked trendingQuery, ranking *followedRanking) {
 	if caughtUp(t.rooms.feed) != nil {
 		return
 	}
-	answer, err := t.answer(query, maps.Keys(ranking.clients))
+	answer, err := t.answer(asked, maps.Keys(ranking.clients))
 	if err != nil {
 		return // the next update tries again; the store logs its errors
 	}
@@ -142,7 +143,7 @@ func (t *trends) renew(query trendingQuery, ranking *followedRanking) {
 		return
 	}
 	ranking.lasting = lasting
-	t.rooms.metrics.sent.Add(float64(t.rooms.all.Send(query.room(), t.message(ranking))))
+	t.rooms.metrics.sent.Add(float64(t.rooms.all.Send(asked.room(), t.message(ranking))))
 }
 
 // message returns the event that carries a ranking. In the queue of a slow client, a newer event replaces an older

@@ -5,15 +5,15 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"distributed-counter/gateway/internal/owners"
+	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
@@ -28,41 +28,41 @@ var viewerRoute = route{
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
-	query: []parameter{
-		{Name: "ids", example: listParameters[0].example, shown: "cat,dog", synonyms: listParameters[0].synonyms,
+	query: []query.Parameter{
+		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog", Synonyms: listParameters[0].Synonyms,
 			Text: "Up to 200 video ids, written as for /videos/likes. The list may be empty."},
 		listParameters[1],
-		{Name: "after", example: "3.1207.5f0c9a1e", synonyms: []string{"receipt"},
+		{Name: "after", Example: "3.1207.5f0c9a1e", Synonyms: []string{"receipt"},
 			Text: "The receipt of this viewer's last write. The response then includes that write. " +
 				"Its counts may lag: 'counts.counted' is true if they include the write, and false if they may lack it."},
-		{Name: "counts", example: 1, values: []any{0, 1},
+		{Name: "counts", Example: 1, Values: []any{0, 1},
 			Text: "With 1, the member 'counts' has the response of /videos/likes for the given videos, or for those " +
 				"of the page. The default is 0."},
-		{Name: "limit", example: defaultPage, synonyms: limitSynonyms,
+		{Name: "limit", Example: defaultPage, Synonyms: limitSynonyms,
 			Text: "The length of a page, from 1 to 200. The default is 50."},
-		{Name: "cursor", example: "", synonyms: []string{"page", "offset", "next", "before", "page_token"},
+		{Name: "cursor", Example: "", Synonyms: []string{"page", "offset", "next", "before", "page_token"},
 			Text: "The member 'cursor' of the previous page."}},
 	example: checkAnswer{[]string{"cat"}, nil, exampleFreshness},
 }
 
 // checkAnswer says which of some videos a viewer likes.
 type checkAnswer struct {
-	Liked  []string    `json:"liked"`
-	Counts *manyAnswer `json:"counts,omitempty"`
-	freshness
+	Liked  []string       `json:"liked"`
+	Counts *response.Many `json:"counts,omitempty"`
+	response.Freshness
 }
 
 // pageAnswer is a page of a viewer's likes.
 type pageAnswer struct {
-	Likes  []likedVideo `json:"likes"`
-	Cursor string       `json:"cursor,omitempty"`
-	Counts *manyAnswer  `json:"counts,omitempty"`
-	freshness
+	Likes  []likedVideo   `json:"likes"`
+	Cursor string         `json:"cursor,omitempty"`
+	Counts *response.Many `json:"counts,omitempty"`
+	response.Freshness
 }
 
 type likedVideo struct {
-	ID string  `json:"id"`
-	At instant `json:"at"`
+	ID string           `json:"id"`
+	At response.Instant `json:"at"`
 }
 
 // viewerOf returns the {viewer} segment of an escaped path, and reports whether the path is that of viewerRoute.
@@ -93,16 +93,16 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q, err := parseQuery(r.URL.RawQuery, viewerRoute.query, refuse)
+	q, err := query.Parse(r.URL.RawQuery, viewerRoute.query, query.Refuse)
 	if err != nil {
 		return err
 	}
-	after, err := optional(q, "after", pairs.ParseReceipt)
+	after, err := query.Optional(q, "after", pairs.ParseReceipt)
 	if err != nil {
 		return err
 	}
 	var answer any
-	if q.has("ids", "id") {
+	if q.Has("ids", "id") {
 		answer, err = g.checkLikes(r.Context(), viewer, q, after)
 	} else {
 		answer, err = g.listLikes(r.Context(), viewer, q, after)
@@ -123,7 +123,7 @@ func (g *gateway) viewer(r *http.Request) (string, error) {
 	segment, _ := viewerOf(sentPath(r))
 	named, err := url.PathUnescape(segment)
 	if err != nil {
-		return "", badRequest("the viewer in the path is not correctly percent-encoded")
+		return "", query.BadRequest("the viewer in the path is not correctly percent-encoded")
 	}
 	return g.verifier.Viewer(caller, named)
 }
@@ -134,7 +134,7 @@ func readProblem(err error) error {
 		return problem.New(http.StatusServiceUnavailable, u.Reason+": try again in a second")
 	}
 	if errors.Is(err, owners.ErrReceipt) || errors.Is(err, owners.ErrLost) {
-		return badRequest("after: %v", err)
+		return query.BadRequest("after: %v", err)
 	}
 	if errors.Is(err, owners.ErrOtherTopic) { // not 400, after which clients take a read without the receipt as proof
 		return problem.New(http.StatusConflict, "after: "+err.Error())
@@ -142,7 +142,9 @@ func readProblem(err error) error {
 	return err
 }
 
-func (g *gateway) checkLikes(ctx context.Context, viewer string, q query, after *pairs.Receipt) (checkAnswer, error) {
+func (g *gateway) checkLikes(
+	ctx context.Context, viewer string, q query.Args, after *pairs.Receipt,
+) (checkAnswer, error) {
 	videos, err := videosToCheck(q)
 	if err != nil {
 		return checkAnswer{}, err
@@ -153,7 +155,7 @@ func (g *gateway) checkLikes(ctx context.Context, viewer string, q query, after 
 		if err != nil {
 			return checkAnswer{}, err
 		}
-		answer.freshness = freshnessOfRead(read)
+		answer.Freshness = freshnessOfRead(read)
 	}
 	for part := range slices.Chunk(videos, pairs.MaxCheck) { // second readings can double a list
 		read, err := g.owners.Read(ctx, pairs.Query{Viewer: viewer, Videos: part}, after)
@@ -163,8 +165,8 @@ func (g *gateway) checkLikes(ctx context.Context, viewer string, q query, after 
 		for _, l := range read.Likes {
 			answer.Liked = append(answer.Liked, l.Video)
 		}
-		if answer.freshness == (freshness{}) { // the first read is the oldest
-			answer.freshness = freshnessOfRead(read)
+		if answer.Freshness == (response.Freshness{}) { // the first read is the oldest
+			answer.Freshness = freshnessOfRead(read)
 		}
 	}
 	answer.Counts, err = g.countsIfAsked(videos, q)
@@ -172,8 +174,9 @@ func (g *gateway) checkLikes(ctx context.Context, viewer string, q query, after 
 }
 
 // countsIfAsked returns the counts of videos if the parameter "counts" is on, and otherwise nil.
-func (g *gateway) countsIfAsked(videos []string, q query) (*manyAnswer, error) {
-	if on, _ := single(q, "counts", false, parseSwitch); !on { // another value is skipped, as an unknown name is
+func (g *gateway) countsIfAsked(videos []string, q query.Args) (*response.Many, error) {
+	// Another value is skipped, as an unknown name is.
+	if on, _ := query.Single(q, "counts", false, query.ParseSwitch); !on {
 		return nil, nil
 	}
 	if err := caughtUp(g.feed); err != nil {
@@ -188,31 +191,33 @@ func (g *gateway) countsIfAsked(videos []string, q query) (*manyAnswer, error) {
 }
 
 // videosToCheck returns each video of a query once, with both readings of an entry that has two.
-func videosToCheck(q query) (videos []string, err error) {
-	if q.has("limit", "cursor") {
-		return nil, badRequest("'limit' and 'cursor' are for the list of all likes: send them without 'ids' and 'id'")
+func videosToCheck(q query.Args) (videos []string, err error) {
+	if q.Has("limit", "cursor") {
+		return nil, query.BadRequest("'limit' and 'cursor' are for the list of all likes: send them without 'ids' and 'id'")
 	}
-	q = slices.DeleteFunc(slices.Clone(q), func(a argument) bool { return a.name == "ids" && a.value == "" })
-	if !q.has("ids", "id") {
+	q = slices.DeleteFunc(slices.Clone(q), func(a query.Arg) bool { return a.Name == "ids" && a.Value == "" })
+	if !q.Has("ids", "id") {
 		return nil, nil
 	}
-	list, err := q.ids(pairs.MaxCheck)
+	list, err := q.IDs(pairs.MaxCheck)
 	videos = make([]string, 0, len(list))
 	for _, entry := range list {
-		videos = append(videos, string(entry.whole))
-		for _, id := range entry.parts {
+		videos = append(videos, string(entry.Whole))
+		for _, id := range entry.Parts {
 			videos = append(videos, string(id))
 		}
 	}
-	return distinct(videos), err
+	return query.Distinct(videos), err
 }
 
-func (g *gateway) listLikes(ctx context.Context, viewer string, q query, after *pairs.Receipt) (pageAnswer, error) {
-	limit, err := single(q, "limit", defaultPage, parsePageLength)
+func (g *gateway) listLikes(
+	ctx context.Context, viewer string, q query.Args, after *pairs.Receipt,
+) (pageAnswer, error) {
+	limit, err := query.Single(q, "limit", defaultPage, parsePageLength)
 	if err != nil {
 		return pageAnswer{}, err
 	}
-	cursor, err := optional(q, "cursor", parseCursor)
+	cursor, err := query.Optional(q, "cursor", parseCursor)
 	if err != nil {
 		return pageAnswer{}, err
 	}
@@ -221,9 +226,9 @@ func (g *gateway) listLikes(ctx context.Context, viewer string, q query, after *
 		return pageAnswer{}, err
 	}
 	videos := make([]string, len(read.Likes))
-	answer := pageAnswer{Likes: make([]likedVideo, len(read.Likes)), freshness: freshnessOfRead(read)}
+	answer := pageAnswer{Likes: make([]likedVideo, len(read.Likes)), Freshness: freshnessOfRead(read)}
 	for i, l := range read.Likes {
-		answer.Likes[i], videos[i] = likedVideo{l.Video, instant(time.UnixMilli(l.At))}, l.Video
+		answer.Likes[i], videos[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At))}, l.Video
 	}
 	if n := len(read.Likes); read.More && n > 0 {
 		answer.Cursor = base64.RawURLEncoding.EncodeToString(problem.Encode(read.Likes[n-1]))
@@ -232,13 +237,7 @@ func (g *gateway) listLikes(ctx context.Context, viewer string, q query, after *
 	return answer, err
 }
 
-func parsePageLength(text string) (int, error) {
-	n, err := strconv.Atoi(strings.TrimSpace(text))
-	if err != nil || n < 1 || n > pairs.MaxCheck {
-		return 0, fmt.Errorf("expected a number from 1 to %d", pairs.MaxCheck)
-	}
-	return n, nil
-}
+var parsePageLength = query.UpTo(pairs.MaxCheck)
 
 // parseCursor returns the last entry of the previous page. It is JSON, so a cursor that was cut off is refused.
 func parseCursor(text string) (last pairs.Liked, err error) {
@@ -249,10 +248,10 @@ func parseCursor(text string) (last pairs.Liked, err error) {
 	return last, nil
 }
 
-func freshnessOfRead(a pairs.Answer) freshness {
-	f := freshness{Stale: a.Stale}
+func freshnessOfRead(a pairs.Answer) response.Freshness {
+	f := response.Freshness{Stale: a.Stale}
 	if a.AsOf > 0 {
-		f.AsOf = new(instant(time.UnixMilli(a.AsOf)))
+		f.AsOf = new(response.Instant(time.UnixMilli(a.AsOf)))
 	}
 	return f
 }

@@ -397,7 +397,7 @@ test('the quiet stream of a gateway without heartbeats is kept', async () => {
 })
 
 test('the gateway’s badge has the same heart as the page and the element', () => {
-  const badge = readFileSync(new URL('../../gateway/server/badge.go', import.meta.url), 'utf8')
+  const badge = readFileSync(new URL('../../gateway/internal/response/badge.go', import.meta.url), 'utf8')
   const [, path] = /const heart = "([^]*?)"\n\n/.exec(badge)!
   expect(path!.replace(/" \+\s*"/g, '')).toBe(heart)
 })

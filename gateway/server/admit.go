@@ -1,13 +1,48 @@
 package server
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
+	"distributed-counter/likes"
 )
+
+// maxHeaders bounds the bytes of a request's URL and headers, without a list of videos.
+const maxHeaders = 20 << 10
+
+// maxRequest returns how many bytes of a request's URL and headers the gateway reads. They hold the longest list of
+// videos with every byte percent-encoded. There is room to spare, so that a request somewhat beyond a limit learns
+// which one it is; to a still larger request, net/http answers with a bare 431.
+func maxRequest(rooms int) int {
+	const perID = len("&ids%5B9999%5D=") + 3*likes.MaxVideoID
+	return rooms*perID + 2*maxHeaders
+}
+
+// checkSize refuses a request that exceeds maxHeaders. A stream or a poll keeps its request in memory, so the room
+// for lists of videos must not be available for anything else.
+func checkSize(r *http.Request) error {
+	size := len(r.Host) + len(r.RequestURI)
+	path := strings.TrimSuffix(r.URL.Path, "/stream")
+	if _, is := viewerOf(sentPath(r)); is || path == "/videos/likes" || path == "/totals" {
+		size -= len(r.URL.RawQuery)
+	}
+	for name, values := range r.Header {
+		for _, value := range values {
+			size += len(name) + len(":\n") + len(value)
+		}
+	}
+	if size > maxHeaders {
+		return problem.New(http.StatusRequestHeaderFieldsTooLarge, fmt.Sprintf(
+			"the URL and the headers have %d bytes, not counting a list of videos: at most %d are allowed", size, maxHeaders))
+	}
+	return nil
+}
 
 // cors decides which pages may read the counts from a browser.
 type cors struct{ origins remote.Origins }
@@ -20,7 +55,7 @@ func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	w.Header().Add("Vary", "Origin")
-	if page, err := url.Parse(origin); err == nil && page.Host != "" && page.Host == r.Host {
+	if u, err := url.Parse(origin); err == nil && u.Host != "" && u.Host == r.Host {
 		r.Header.Del("Origin") // the gateway's own page needs no headers of CORS
 		return true
 	}
@@ -41,7 +76,8 @@ func (c cors) allow(h http.Header, r *http.Request) {
 	}
 	h.Set("Access-Control-Allow-Origin", origin)
 	h.Set("Access-Control-Allow-Credentials", "true")
-	h.Set("Access-Control-Expose-Headers", "ETag, Retry-After, "+asOfHeader+", "+staleHeader+", Warning")
+	h.Set("Access-Control-Expose-Headers",
+		"ETag, Retry-After, "+response.AsOfHeader+", "+response.StaleHeader+", Warning")
 }
 
 // preflight sets the headers of the answer to a preflight request, which a browser sends before a

@@ -1,4 +1,4 @@
-package server
+package response
 
 import (
 	"maps"
@@ -19,25 +19,25 @@ func TestAppendedJSONIsThatOfTheTypes(t *testing.T) {
 		count := func() uint64 { return rapid.Uint64().Draw(t, "count") }
 		ids := rapid.StringOfN(rapid.RuneFrom([]rune("a /\"\\<&é猫…\u2028\u2029\ufffd")), 1, 4, -1)
 		sums := rapid.MapOf(ids, rapid.Int64()).Draw(t, "totals")
-		many := manyAnswer{Videos: []videoCounts{}, Counted: rapid.Ptr(rapid.Bool(), true).Draw(t, "counted")}
+		many := Many{Videos: []VideoCounts{}, Counted: rapid.Ptr(rapid.Bool(), true).Draw(t, "counted")}
 		if many.Stale = rapid.Bool().Draw(t, "stale"); rapid.Bool().Draw(t, "known") {
-			many.AsOf = new(instant(at()))
+			many.AsOf = new(Instant(at()))
 		}
-		var short totalsJSON
+		var short TotalsJSON
 		for _, id := range slices.Sorted(maps.Keys(sums)) {
-			v := videoCounts{likes.VideoID(id), sums[id], make(map[string]windowCounts)}
+			v := VideoCounts{likes.VideoID(id), sums[id], make(map[string]WindowCounts)}
 			for _, w := range likes.Windows {
-				c := windowCounts{Running: bounded{count(), count(), at(), at()}}
+				c := WindowCounts{Running: Bounded{count(), count(), at(), at()}}
 				if rapid.Bool().Draw(t, "final") {
-					c.Final = &closed{bounded{count(), count(), at(), at()}, count(), -v.Total}
+					c.Final = &Closed{Bounded{count(), count(), at(), at()}, count(), -v.Total}
 				}
 				v.Windows[w.Name] = c
 			}
-			many.Videos, short = append(many.Videos, v), short.add(v.ID, v.Total)
+			many.Videos, short = append(many.Videos, v), short.Add(v.ID, v.Total)
 		}
 		for got, value := range map[string]any{
-			string(many.encode()):                           many,
-			string(short.end(many.Counted, many.freshness)): totalsAnswer{sums, many.Counted, many.freshness},
+			string(many.Encode()):                           many,
+			string(short.End(many.Counted, many.Freshness)): Totals{sums, many.Counted, many.Freshness},
 		} {
 			if want := string(problem.Encode(value)); got != want {
 				t.Errorf("got  %s\nwant %s", got, want)

@@ -1,48 +1,21 @@
-package server
+package response
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strconv"
 	"time"
-
-	"distributed-counter/internal/content"
 )
-
-// badgeCache lets browsers and proxies show a badge for some seconds without asking the
-// gateway again, because a badge may be on a page with many readers.
-const badgeCache = "public, max-age=10"
-
-// serveBadge answers GET /videos/{id}/badge.svg with a picture of the total. The picture
-// contains no text from the request, so a video id cannot inject markup into it.
-func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string, _ query) error {
-	id, err := pathID(segment)
-	if err != nil {
-		return err
-	}
-	if err := caughtUp(g.feed); err != nil {
-		return err
-	}
-	video, err := g.video(id)
-	if err != nil {
-		return err
-	}
-	fresh := freshnessOf(g.feed.State())
-	fresh.setHeaders(w.Header())
-	content.New("image/svg+xml", badgeCache, badge(video.Total(), fresh)).ServeHTTP(w, r)
-	return nil
-}
 
 // heart is the SVG path of the heart icon that the page uses, in a square of 24 pixels.
 const heart = "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 " +
 	"2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z"
 
-// badge returns a heart and a number as SVG. The picture is 20 pixels high, the usual height
+// Badge returns a heart and a number as SVG. The picture is 20 pixels high, the usual height
 // of badges. The total is negative if the video has more unlikes than likes;
 // the badge then shows 0. While counts are stale, the badge is gray,
 // its heart is hollow, and its text states how old the total is.
-func badge(total int64, fresh freshness) []byte {
+func Badge(total int64, fresh Freshness) []byte {
 	const digit, comma = 7, 4 // widths in pixels, in Verdana; textLength makes other fonts equally wide
 	number := grouped(max(0, total))
 	width := 0

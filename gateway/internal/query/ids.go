@@ -1,33 +1,35 @@
-package server
+package query
 
 import (
 	"hash/maphash"
+	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
-// listed is an entry in a query's list of videos. An id may contain commas and begin with a space, so an entry of
+// Entry is an entry in a query's list of videos. An id may contain commas and begin with a space, so an entry of
 // the parameter "ids" can have two readings: cat%2Cdog is how URL libraries encode a list of two ids, and how the
 // client package encodes the one id "cat,dog".
-type listed struct {
-	whole likes.VideoID
-	parts []likes.VideoID // the other reading: split at commas, without spaces around ids; nil if there is none
+type Entry struct {
+	Whole likes.VideoID
+	Parts []likes.VideoID // the other reading: split at commas, without spaces around ids; nil if there is none
 }
 
-// idList is the list of videos in a query.
-type idList []listed
+// IDList is the list of videos in a query.
+type IDList []Entry
 
-// ids returns the list in the parameters "id" and "ids". It fails if the list is empty, or has more than the given
+// IDs returns the list in the parameters "id" and "ids". It fails if the list is empty, or has more than the given
 // number of entries.
-func (q query) ids(most int) (idList, error) {
+func (q Args) IDs(most int) (IDList, error) {
 	const form = "ids: expected 1 to %d video ids, as ids=cat,dog or id=cat&id=dog"
-	var list idList
+	var list IDList
 	entries, parts := 0, 0
 	for _, a := range q {
-		if a.name != "id" && a.name != "ids" {
+		if a.Name != "id" && a.Name != "ids" {
 			continue
 		}
 		list = slices.Grow(list, min(strings.Count(a.raw, ",")+1, most))
@@ -36,47 +38,47 @@ func (q query) ids(most int) (idList, error) {
 				continue // only counted, for the error
 			}
 			if err := likes.CheckAddressableID([]byte(text)); err != nil {
-				return nil, badRequest("%s[%d]: %v", a.name, len(list), err)
+				return nil, BadRequest("%s[%d]: %v", a.Name, len(list), err)
 			}
-			entry := listed{whole: likes.VideoID(text)}
-			if a.name == "ids" {
-				entry.parts = partsOf(text, mayBeList)
+			entry := Entry{Whole: likes.VideoID(text)}
+			if a.Name == "ids" {
+				entry.Parts = partsOf(text, mayBeList)
 			}
-			list, parts = append(list, entry), parts+len(entry.parts)
+			list, parts = append(list, entry), parts+len(entry.Parts)
 		}
 	}
 	switch {
 	case entries == 0:
-		return nil, badRequest(form, most)
+		return nil, BadRequest(form, most)
 	case entries > most:
-		return nil, badRequest(form+"; there are %d", most, entries)
+		return nil, BadRequest(form+"; there are %d", most, entries)
 	case parts > max(most, likes.MaxVideoID/2): // the parts of a single id always fit
-		return nil, badRequest(form+"; there are %d if encoded commas separate ids", most, parts)
+		return nil, BadRequest(form+"; there are %d if encoded commas separate ids", most, parts)
 	}
 	return list, nil
 }
 
 // entries yields the decoded entries of an argument of "id" or "ids", and whether the commas in an entry may
 // separate ids.
-func (a argument) entries(yield func(text string, mayBeList bool) bool) {
+func (a Arg) entries(yield func(text string, mayBeList bool) bool) {
 	switch {
-	case a.name == "id":
-		yield(a.value, false)
+	case a.Name == "id":
+		yield(a.Value, false)
 	case strings.Contains(a.raw, ","): // whoever sends plain commas encodes only those within ids
 		for raw := range strings.SplitSeq(a.raw, ",") {
-			text, _ := unescape(raw) // cannot fail: parseQuery has decoded the whole value
+			text, _ := unescape(raw) // cannot fail: Parse has decoded the whole value
 			if !yield(fitted(text), false) {
 				return
 			}
 		}
-	case len(a.value) > likes.MaxVideoID: // too long for one id
-		for text := range strings.SplitSeq(a.value, ",") {
+	case len(a.Value) > likes.MaxVideoID: // too long for one id
+		for text := range strings.SplitSeq(a.Value, ",") {
 			if !yield(strings.TrimSpace(text), false) {
 				return
 			}
 		}
 	default:
-		yield(a.value, true)
+		yield(a.Value, true)
 	}
 }
 
@@ -107,28 +109,28 @@ func partsOf(entry string, split bool) []likes.VideoID {
 	return parts
 }
 
-// resolve returns the videos to answer for. An entry with two readings is replaced by its parts if only they have
+// Resolve returns the videos to answer for. An entry with two readings is replaced by its parts if only they have
 // counts. The other reading follows at the end, so that a client finds every id that it may have meant. The parts
 // are left out only if the whole id has counts and none of them has.
-func (l idList) resolve(counted func(likes.VideoID) bool) []likes.VideoID {
+func (l IDList) Resolve(counted func(likes.VideoID) bool) []likes.VideoID {
 	ids, others := make([]likes.VideoID, 0, len(l)), []likes.VideoID(nil)
 	for _, entry := range l {
-		whole := entry.parts == nil || counted(entry.whole)
-		parts := slices.ContainsFunc(entry.parts, counted)
+		whole := entry.Parts == nil || counted(entry.Whole)
+		parts := slices.ContainsFunc(entry.Parts, counted)
 		switch {
 		case whole && !parts:
-			ids = append(ids, entry.whole)
+			ids = append(ids, entry.Whole)
 		case parts && !whole:
-			ids, others = append(ids, entry.parts...), append(others, entry.whole)
+			ids, others = append(ids, entry.Parts...), append(others, entry.Whole)
 		default:
-			ids, others = append(ids, entry.whole), append(others, entry.parts...)
+			ids, others = append(ids, entry.Whole), append(others, entry.Parts...)
 		}
 	}
 	return append(ids, others...)
 }
 
-// distinct removes repeated ids, and keeps the order. A bit for each hash spares most ids the search.
-func distinct[ID ~string](ids []ID) []ID {
+// Distinct removes repeated ids, and keeps the order. A bit for each hash spares most ids the search.
+func Distinct[ID ~string](ids []ID) []ID {
 	seed, seen, kept := maphash.MakeSeed(), make([]uint64, len(ids)), ids[:0]
 	for _, id := range ids {
 		hash := maphash.String(seed, string(id))
@@ -140,11 +142,15 @@ func distinct[ID ~string](ids []ID) []ID {
 	return kept
 }
 
-// counted reports whether a video is known to have counts.
-func (g *gateway) counted(id likes.VideoID) bool {
-	if caughtUp(g.feed) != nil {
-		return false
+// PathID returns the id in a segment of a path.
+func PathID(segment string) (likes.VideoID, error) {
+	text, err := url.PathUnescape(segment)
+	if err != nil {
+		return "", problem.New(http.StatusBadRequest, "the id in the path is not correctly percent-encoded")
 	}
-	v, err := g.feed.Video(id)
-	return err == nil && v != feed.Video{}
+	id, err := likes.ParseAddressableID([]byte(text))
+	if err != nil {
+		return "", problem.New(http.StatusBadRequest, err.Error())
+	}
+	return id, nil
 }

@@ -1,4 +1,4 @@
-package server
+package limits
 
 import (
 	"errors"
@@ -23,9 +23,9 @@ type body struct {
 	left    int // how many bytes may be read before a new deadline is set
 }
 
-// limitBody sets deadlines for the body of a request. If the handler does not read
+// Body sets deadlines for the body of a request. If the handler does not read
 // the body, one deadline applies to the whole body.
-func limitBody(w http.ResponseWriter, r *http.Request) {
+func Body(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength == 0 {
 		return
 	}

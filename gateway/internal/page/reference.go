@@ -1,9 +1,8 @@
-package server
+package page
 
 import (
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"html"
 	"net/http"
@@ -11,73 +10,34 @@ import (
 	"slices"
 	"strings"
 
+	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/content"
 	"distributed-counter/internal/reference"
 )
 
-// shownRequest is a request as the reference page shows it.
-type shownRequest struct {
+// Request is a request as the reference page shows it.
+type Request struct {
 	Method, Path, Summary string
 	Parameters            []reference.Parameter
 	Curl, Example         string
 }
 
-// serveReference answers GET /docs with the reference page.
-func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
-	reading, err := g.readingRequests(baseURL(r))
-	if err != nil {
-		return err
-	}
-	style := g.page.fontFaces() + referenceStyle
+// ServeReference answers with the reference page for the requests to the API and to the gateway.
+func (p *Files) ServeReference(w http.ResponseWriter, r *http.Request, writing, reading []Request) {
+	style := p.fontFaces() + referenceStyle
 	hash := sha256.Sum256([]byte(style))
 	w.Header().Set("Content-Security-Policy",
 		"default-src 'none'; style-src 'sha256-"+base64.StdEncoding.EncodeToString(hash[:])+
 			"'; font-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'")
-	page := referencePage(g.page.referenceTop(style), g.writingRequests(g.apiURL(r)), reading, reference.Channels())
+	page := referencePage(p.referenceTop(style), writing, reading, reference.Channels())
 	content.New("text/html; charset=utf-8", "no-cache", page).ServeHTTP(w, r)
-	return nil
-}
-
-// writingRequests returns the requests that the API accepts. The argument is the API's URL.
-func (g *gateway) writingRequests(api string) []shownRequest {
-	var all []shownRequest
-	for _, r := range reference.Requests() {
-		if curl := g.example(api, r, route{}); curl != "" {
-			all = append(all, shownRequest{r.Method, r.Path, r.Summary, r.Parameters, curl, r.Answer})
-		}
-	}
-	return all
-}
-
-// readingRequests returns the requests that the gateway accepts. The argument is the gateway's URL.
-func (g *gateway) readingRequests(base string) ([]shownRequest, error) {
-	var all []shownRequest
-	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
-		shown := shownRequest{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
-			Curl: g.example(base, reference.Request{Method: http.MethodGet, Path: route.path}, route)}
-		if shown.Curl == "" {
-			continue
-		}
-		for _, p := range route.query {
-			shown.Parameters = append(shown.Parameters, reference.Parameter{Name: p.Name, Text: p.Text})
-		}
-		if route.example != nil {
-			text, err := json.MarshalIndent(route.example, "", "  ")
-			if err != nil {
-				return nil, err
-			}
-			shown.Example = string(text)
-		}
-		all = append(all, shown)
-	}
-	return all, nil
 }
 
 // fontFile matches the files of the page's two fonts. Their names change with their content.
 var fontFile = regexp.MustCompile(`^assets/(fraunces|instrument-sans)-latin-wght-[\w-]+\.woff2$`)
 
 // fontFaces returns the CSS that declares the page's fonts. Without a page, the reference uses the system's fonts.
-func (p *page) fontFaces() string {
+func (p *Files) fontFaces() string {
 	var faces []string
 	for name := range p.files {
 		if m := fontFile.FindStringSubmatch(name); m != nil {
@@ -90,9 +50,9 @@ func (p *page) fontFaces() string {
 }
 
 // referenceTop returns the beginning of the reference, up to the end of a header like that of the page.
-func (p *page) referenceTop(style string) string {
+func (p *Files) referenceTop(style string) string {
 	var icon, logo string
-	if p.has("/icon.svg") {
+	if p.Has("/icon.svg") {
 		icon, logo = `<link rel="icon" href="icon.svg">`, `<img src="icon.svg" alt="" width="28" height="28">`
 	}
 	return `<!doctype html>
@@ -154,7 +114,8 @@ const referenceWriting = `<h2 id="write">Send likes</h2>
 
 const referenceReading = `<h2 id="read">Read counts</h2>
 <p><code>as_of</code> is the instant up to which the counts are complete; <code>stale</code> is true while Kafka or the
-processors are down or lag behind. The headers <code>` + asOfHeader + `</code> and <code>` + staleHeader + `</code>
+processors are down or lag behind. The headers <code>` + response.AsOfHeader + `</code> and <code>` +
+	response.StaleHeader + `</code>
 carry these two values, too. For CSV and pictures, only the headers carry them.</p>
 `
 
@@ -163,7 +124,7 @@ const referenceFollowing = `<h2 id="follow">Follow and consume</h2>
 `
 
 // referencePage returns the page in HTML.
-func referencePage(top string, writing, reading []shownRequest, channels []reference.Channel) []byte {
+func referencePage(top string, writing, reading []Request, channels []reference.Channel) []byte {
 	p := markup(top + referenceHead + variablesNote(slices.Concat(writing, reading)))
 	p.add(`<nav aria-label="Index"><ul>`)
 	for _, r := range slices.Concat(writing, reading) {
@@ -187,7 +148,7 @@ func referencePage(top string, writing, reading []shownRequest, channels []refer
 	return append(p, "</main></body></html>\n"...)
 }
 
-func (r shownRequest) title() string { return r.Method + " " + r.Path }
+func (r Request) title() string { return r.Method + " " + r.Path }
 
 var notWord = regexp.MustCompile(`\W+`)
 
@@ -210,7 +171,7 @@ func (m *markup) add(format string, texts ...string) {
 	*m = fmt.Appendf(*m, format, escaped...)
 }
 
-func (m *markup) request(r shownRequest) {
+func (m *markup) request(r Request) {
 	m.add("<section id=\"%s\"><h3><b>%s</b> %s</h3>\n<p>%s</p>\n", anchor(r.title()), r.Method, r.Path, r.Summary)
 	if len(r.Parameters) > 0 {
 		m.add("<dl>")
@@ -233,4 +194,25 @@ func (m *markup) channel(c reference.Channel) {
 		m.add("</dd>")
 	}
 	m.add("</dl></section>\n")
+}
+
+// variablesNote returns a paragraph of HTML that explains the variables in the examples, or "" if there are none.
+func variablesNote(requests []Request) string {
+	var meanings []string
+	for _, v := range [][2]string{
+		{"KEY", "a server key"},
+		{"TOKEN", "a viewer's token"},
+		{"VIDEO", "the id of one of this site's videos"},
+	} {
+		for _, r := range requests {
+			if strings.Contains(r.Curl, "$"+v[0]) {
+				meanings = append(meanings, "<code>"+v[0]+"</code> to "+v[1])
+				break
+			}
+		}
+	}
+	if meanings == nil {
+		return ""
+	}
+	return "<p>Before you run the examples, set the shell variable " + strings.Join(meanings, ", and ") + ".</p>\n"
 }

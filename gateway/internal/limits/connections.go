@@ -1,4 +1,6 @@
-package server
+// Package limits keeps slow or numerous clients from using up the connections of an HTTP server. It bounds how many
+// are open, how long a request's body may take, and how much the kernel buffers for a stream.
+package limits
 
 import (
 	"container/list"
@@ -12,17 +14,17 @@ import (
 	"distributed-counter/internal/remote"
 )
 
-// connectionsPerClient is the factor by which MaxClients and MaxPerAddress are multiplied to
+// connectionsPerClient is the factor by which the bounds for clients are multiplied to
 // get the bounds for connections that are not WebSockets. A polling client uses two
 // connections, one for a GET and one for a POST.
 const connectionsPerClient = 2
 
-// connections bounds the number of accepted connections, in total and per address.
+// Connections bounds the number of accepted connections, in total and per address.
 // Once a connection becomes a WebSocket, it no longer counts toward these bounds; the
 // Socket.IO server has its own bounds for WebSockets. When a bound is reached, the
 // connection that has been idle for the longest time is closed. If none is idle, the new connection is
 // closed.
-type connections struct {
+type Connections struct {
 	most       int // in total
 	perAddress int // from one address; 0: no bound
 	isPeer     func(host string) bool
@@ -40,7 +42,7 @@ type connections struct {
 type host struct {
 	address string
 	open    int
-	idle    list.List // like connections.idle, but only for this address
+	idle    list.List // like Connections.idle, but only for this address
 }
 
 // connection is an open connection.
@@ -48,7 +50,7 @@ type connection struct {
 	conn   net.Conn
 	host   *host // nil if the bound per address does not apply to the connection
 	served bool  // the headers of a request have arrived
-	// place and placeOfHost are this connection's elements in connections.idle and
+	// place and placeOfHost are this connection's elements in Connections.idle and
 	// host.idle. Both are nil while the connection is not idle.
 	place, placeOfHost *list.Element
 }
@@ -56,12 +58,10 @@ type connection struct {
 // connectionKey is the key of a request's connection in the context of the request.
 type connectionKey struct{}
 
-// newConnections returns connections that are bounded as cfg describes. Connections from a peer carry the
-// requests of many clients, so the bound per address does not apply to them. If cfg.AddressHeader is set, all
-// connections come from a proxy. The bound per address is then turned off, and the proxy itself must bound the
-// connections of each client.
-func newConnections(cfg Config, isPeer func(host string) bool) *connections {
-	c := &connections{most: connectionsPerClient * cfg.MaxClients, perAddress: connectionsPerClient * cfg.MaxPerAddress,
+// NewConnections returns the bounds for a number of clients, in total and per address. A perAddress of 0 is no bound.
+// Connections from a peer carry the requests of many clients, so the bound per address does not apply to them.
+func NewConnections(clients, perAddress int, isPeer func(host string) bool) *Connections {
+	return &Connections{most: connectionsPerClient * clients, perAddress: connectionsPerClient * perAddress,
 		isPeer: isPeer,
 		open:   make(map[net.Conn]*connection), hosts: make(map[string]*host),
 		unserved: prometheus.NewCounter(prometheus.CounterOpts{
@@ -75,15 +75,16 @@ func newConnections(cfg Config, isPeer func(host string) bool) *connections {
 			Name: "likes_gateway_connections_evicted_total", Help: "Idle connections that were closed to make room for new ones.",
 		}),
 	}
-	if cfg.AddressHeader != "" {
-		c.perAddress = 0
-	}
-	return c
 }
 
-// accept handles a new connection. If a bound is reached and no idle connection can be evicted,
-// accept closes the new connection before anything is read from it. The http.Server calls accept.
-func (c *connections) accept(ctx context.Context, conn net.Conn) context.Context {
+// Metrics returns the collectors that count refused, evicted and unserved connections.
+func (c *Connections) Metrics() []prometheus.Collector {
+	return []prometheus.Collector{c.unserved, c.refused, c.evicted}
+}
+
+// Accept handles a new connection. If a bound is reached and no idle connection can be evicted,
+// Accept closes the new connection before anything is read from it. The http.Server calls Accept.
+func (c *Connections) Accept(ctx context.Context, conn net.Conn) context.Context {
 	from := conn.RemoteAddr().String()
 	address, bounded := remote.Client(from), c.perAddress > 0
 	if host, _, err := net.SplitHostPort(from); err == nil && bounded {
@@ -111,7 +112,7 @@ func (c *connections) accept(ctx context.Context, conn net.Conn) context.Context
 // refuse closes a new connection that has not been added to c.open. The
 // http.Server notices the closed connection at its first read.
 // The caller holds mu.
-func (c *connections) refuse(conn net.Conn, bound string) {
+func (c *Connections) refuse(conn net.Conn, bound string) {
 	c.refused.WithLabelValues(bound).Inc()
 	_ = conn.Close()
 }
@@ -119,7 +120,7 @@ func (c *connections) refuse(conn net.Conn, bound string) {
 // evict closes the connection that has been idle for the longest time, and reports whether there was one.
 // HTTP allows a server to close an idle connection at any time. If a browser is sending a request at that moment,
 // it repeats the request on another connection. The caller holds mu.
-func (c *connections) evict(idle *list.List) bool {
+func (c *Connections) evict(idle *list.List) bool {
 	oldest := idle.Front()
 	if oldest == nil {
 		return false
@@ -131,8 +132,8 @@ func (c *connections) evict(idle *list.List) bool {
 	return true
 }
 
-// change handles the change of a connection's state. It is called by the http.Server.
-func (c *connections) change(conn net.Conn, state http.ConnState) {
+// Change handles the change of a connection's state. It is called by the http.Server.
+func (c *Connections) Change(conn net.Conn, state http.ConnState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.open[conn]
@@ -154,15 +155,29 @@ func (c *connections) change(conn net.Conn, state http.ConnState) {
 	}
 }
 
-// serve notes that the headers of a request have arrived on the connection.
-func (c *connections) serve(k *connection) {
+// Serve notes that the headers of a request have arrived on its connection.
+func (c *Connections) Serve(r *http.Request) {
+	k, is := r.Context().Value(connectionKey{}).(*connection)
+	if !is {
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k.served = true
 }
 
+// WriteBuffer bounds the bytes that the kernel holds for a request's connection. Without a bound, it may buffer
+// megabytes for a slow client.
+func WriteBuffer(r *http.Request, bytes int) {
+	if k, is := r.Context().Value(connectionKey{}).(*connection); is {
+		if tcp, is := k.conn.(*net.TCPConn); is {
+			_ = tcp.SetWriteBuffer(bytes)
+		}
+	}
+}
+
 // stir removes k from the lists of idle connections. The caller holds mu.
-func (c *connections) stir(k *connection) {
+func (c *Connections) stir(k *connection) {
 	if k.place != nil {
 		c.idle.Remove(k.place)
 		k.place = nil
@@ -174,14 +189,14 @@ func (c *connections) stir(k *connection) {
 }
 
 // forget removes a connection. The caller holds mu.
-func (c *connections) forget(k *connection) {
+func (c *Connections) forget(k *connection) {
 	c.stir(k)
 	c.leave(k)
 	delete(c.open, k.conn)
 }
 
 // enter adds a connection to the count of its address. The caller holds mu.
-func (c *connections) enter(k *connection, address string) {
+func (c *Connections) enter(k *connection, address string) {
 	h := c.hosts[address]
 	if h == nil {
 		h = &host{address: address}
@@ -192,7 +207,7 @@ func (c *connections) enter(k *connection, address string) {
 }
 
 // leave removes a connection from the count of its address. The caller holds mu.
-func (c *connections) leave(k *connection) {
+func (c *Connections) leave(k *connection) {
 	if k.host == nil {
 		return
 	}

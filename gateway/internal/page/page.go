@@ -1,0 +1,170 @@
+// Package page serves what people open in a browser: the files of the page, with their Content-Security-Policy, and
+// the reference at /docs. It does not decide who may see them.
+package page
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"mime"
+	"net/http"
+	"net/url"
+	"path"
+	"regexp"
+	"strings"
+
+	"distributed-counter/internal/content"
+	"distributed-counter/internal/problem"
+)
+
+// maxPage bounds the total size of the page's files, which are kept in memory.
+const maxPage = 32 << 20
+
+// Files serves files that do not change while the process runs.
+type Files struct {
+	files map[string]*content.Content // by path, without the leading slash
+}
+
+// generatorFile is the page of the like generator.
+const generatorFile = "generate.html"
+
+// New reads the files of a page, with or without the like generator.
+func New(from fs.FS, generator bool) (*Files, error) {
+	p := &Files{files: make(map[string]*content.Content)}
+	if from == nil {
+		return p, nil
+	}
+	left := int64(maxPage)
+	err := fs.WalkDir(from, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		body, err := fs.ReadFile(from, name)
+		if err != nil {
+			return err
+		}
+		if left -= int64(len(body)); left < 0 {
+			return fmt.Errorf("the files of the page together exceed %d bytes", maxPage)
+		}
+		if name != generatorFile || generator {
+			p.files[name] = newFile(name, body)
+		}
+		return nil
+	})
+	if _, is := p.files["index.html"]; err == nil && !is {
+		err = errors.New("there is no index.html")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the page: %w", err)
+	}
+	return p, nil
+}
+
+func newFile(name string, body []byte) *content.Content {
+	contentType, cache := mime.TypeByExtension(path.Ext(name)), "no-cache"
+	if contentType == "" {
+		contentType = http.DetectContentType(body)
+	}
+	if strings.HasPrefix(name, "assets/") {
+		cache = "public, max-age=31536000, immutable" // these files get a new name when their content changes
+	} else if path.Ext(name) == ".js" {
+		cache = "public, max-age=3600, stale-while-revalidate=86400" // other sites load these with every page
+	}
+	return content.New(contentType, cache, body)
+}
+
+// noPage is served if there is no page.
+const noPage = "This is the gateway of a like counter; it has no page built in.\n" +
+	"Counts: /videos/{id}/likes and /videos/trending; pushed over Socket.IO at /socket.io/.\n"
+
+// fileOf returns the name of the file at an escaped path.
+func fileOf(path string) string {
+	if path == "/" {
+		return "index.html"
+	}
+	if path == "/overview" {
+		return "overview.html"
+	}
+	if path == "/generate" {
+		return generatorFile
+	}
+	if _, is := VideoOf(path); is {
+		return "v/index.html" // the page takes the video's id from its address
+	}
+	return strings.TrimPrefix(path, "/")
+}
+
+// VideoOf returns the {id} segment of an escaped path, and reports whether the path has the form /v/{id}.
+func VideoOf(path string) (segment string, is bool) {
+	segment, is = strings.CutPrefix(path, "/v/")
+	return segment, is && segment != "" && !strings.Contains(segment, "/")
+}
+
+// Has reports whether something is served at an escaped path. There always is something at /.
+func (p *Files) Has(path string) bool {
+	return path == "/" || p.files[fileOf(path)] != nil
+}
+
+// Serve answers with the file at an escaped path, or with a short text if there is no page.
+func (p *Files) Serve(w http.ResponseWriter, r *http.Request, path string) {
+	if f := p.files[fileOf(path)]; f != nil {
+		f.ServeHTTP(w, r)
+		return
+	}
+	w.Header().Set("Cache-Control", "no-cache")
+	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte(noPage))
+}
+
+// Body returns the content of the file at an escaped path, and reports whether there is such a file.
+func (p *Files) Body(path string) (body []byte, found bool) {
+	if f := p.files[fileOf(path)]; f != nil {
+		return f.Body(), true
+	}
+	return nil, false
+}
+
+// IsHTML reports whether an escaped path names a document, as opposed to a script, a style or a font.
+func IsHTML(path string) bool { return strings.HasSuffix(fileOf(path), ".html") }
+
+// plainHost matches a Host header that may be written into a Content-Security-Policy: a name or an IPv4 address,
+// with or without a port. Any other value could inject directives into the policy.
+var plainHost = regexp.MustCompile(`^[A-Za-z0-9._\-]+(:[0-9]+)?$`)
+
+// ipv6Host matches a Host header with an IPv6 address. Browsers ignore such addresses in a policy.
+var ipv6Host = regexp.MustCompile(`^\[[0-9A-Fa-f:.]+\](:[0-9]+)?$`)
+
+// Policy returns the Content-Security-Policy of the page. The policy lets the page use its own files, the
+// gateway at the host over HTTP and WebSocket, and the API.
+func Policy(host, apiURL string) string {
+	// In some browsers 'self' does not include WebSockets.
+	connect := "'self'" + source("ws", host) + source("wss", host)
+	if api, err := url.Parse(apiURL); err == nil && api.Scheme != "" {
+		connect += source(api.Scheme, api.Host)
+	}
+	return strings.Join([]string{
+		"default-src 'none'",
+		"script-src 'self'",
+		"worker-src 'self'", // the like generator's timer is in a worker, so that it runs while the page is hidden
+		"style-src 'self'",
+		"font-src 'self'",
+		"img-src 'self' http: https:", // the list of videos may have thumbnails at any address
+		"manifest-src 'self'",
+		"connect-src " + connect,
+		"base-uri 'none'",
+		"form-action 'none'",
+		"frame-ancestors 'self'",
+	}, "; ")
+}
+
+// source returns a source expression for a policy, with a leading space: a scheme with a
+// host, or the scheme alone if the host is an IPv6 address. If the host is neither a name
+// nor an address, source returns "" to keep it out of the policy.
+func source(scheme, host string) string {
+	switch {
+	case plainHost.MatchString(host):
+		return " " + scheme + "://" + host
+	case ipv6Host.MatchString(host):
+		return " " + scheme + ":"
+	}
+	return ""
+}

@@ -1,0 +1,223 @@
+package server
+
+import (
+	"maps"
+	"net/http"
+	"reflect"
+	"strings"
+	"time"
+
+	"distributed-counter/gateway/internal/response"
+	"distributed-counter/internal/content"
+	"distributed-counter/internal/problem"
+	"distributed-counter/internal/reference"
+)
+
+// freshnessHeaders describes the headers of responses with counts.
+var freshnessHeaders = map[string]any{
+	response.AsOfHeader: map[string]any{
+		"description": "The instant up to which the counts are complete; left out if it is not known yet.",
+		"schema":      map[string]any{"type": "string", "format": "date-time"}},
+	response.StaleHeader: map[string]any{
+		"description": "True while Kafka or the processors are down or lag behind, or the gateway lags behind.",
+		"required":    true,
+		"schema":      map[string]any{"type": "string", "enum": []string{"true", "false"}}},
+}
+
+// openAPI returns a description of all requests in the form of OpenAPI 3.1. The requests that are listed in routes,
+// viewerRoute and ownRoutes go to the gateway; all others go to the API. The arguments are the URLs of the gateway
+// and of the API.
+func openAPI(base, api string) map[string]any {
+	type object = map[string]any
+	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problem.Details]())}}
+	paths := make(object)
+	for _, route := range routes {
+		parameters := []any{}
+		if strings.Contains(route.path, "{id}") {
+			parameters = append(parameters, object{"name": "id", "in": "path", "required": true, "example": "cat",
+				"description": "The video id, percent-encoded; a slash within it is %2F.",
+				"schema":      object{"type": "string", "minLength": 1}})
+		}
+		parameters = append(parameters, route.queryParameters()...)
+		counts := object{"description": "The counts.", "content": route.content()}
+		responses := object{
+			"200": counts,
+			"400": object{"description": "The request is wrong; 'detail' explains why.", "content": errorContent},
+			"503": object{"description": "Not all counts have been read yet, the gateway cannot read its disk, " +
+				"or there are too many clients: try again later.", "content": errorContent},
+		}
+		if !route.stream {
+			counts["headers"] = freshnessHeaders
+		}
+		if !route.stream && route.name != "totals" {
+			responses["304"] = object{"description": "The client already has the newest counts: their entity tag is in If-None-Match.",
+				"headers": freshnessHeaders}
+		}
+		if route.needsHistory() {
+			responses["404"] = object{"description": "This gateway keeps no history.", "content": errorContent}
+		}
+		if route.stream {
+			responses["429"] = object{"description": "There are too many clients with this address: try again later.",
+				"content": errorContent}
+		}
+		get := object{"operationId": route.name, "summary": route.summary,
+			"parameters": parameters, "responses": responses}
+		if route.listing {
+			get["security"] = []object{{}, {"serverKey": []string{}}}
+			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
+			responses["403"] = object{"description": "COUNTER_LISTINGS is private, and a viewer's token is no server key.",
+				"content": errorContent}
+		}
+		paths[route.path] = object{"get": get}
+	}
+	paths[viewerRoute.path] = object{"get": viewerOperation(errorContent)}
+	for _, route := range ownRoutes {
+		responses := object{"200": object{"description": "The answer.", "content": route.content()}}
+		get := object{"operationId": route.name, "summary": route.summary, "responses": responses}
+		if route.name == "whoami" {
+			get["security"] = []object{{}, {"serverKey": []string{}}, {"viewerToken": []string{}}}
+			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
+			responses["503"] = object{"description": "The token's signing key cannot be fetched: try again later.",
+				"content": errorContent}
+		} else if route.example != nil {
+			responses["304"] = object{"description": "The client already has this answer: its entity tag is in If-None-Match."}
+		}
+		paths[route.path] = object{"get": get}
+	}
+	writing := reference.API()
+	for path, item := range writing["paths"].(object) {
+		both, is := paths[path].(object)
+		if !is {
+			both = make(object)
+			paths[path] = both
+		}
+		for method, operation := range item.(object) {
+			operation.(object)["servers"] = []any{object{"url": api}}
+			both[method] = operation
+		}
+	}
+	return object{
+		"openapi": "3.1.0",
+		"info": object{"title": "Like counter", "version": "1",
+			"description": "Likes are sent to the API, and counts are read from the gateway. as_of in a response is the instant up " +
+				"to which its counts are complete; stale is true while Kafka or the processors are down " +
+				"or lag behind. The headers " +
+				response.AsOfHeader + " and " + response.StaleHeader + " carry the values of as_of and stale, too. " +
+				"For CSV and pictures, only the headers carry them."},
+		"servers":    []any{object{"url": base}},
+		"paths":      paths,
+		"components": writing["components"],
+	}
+}
+
+// viewerOperation describes viewerRoute. The argument describes the body of an error.
+func viewerOperation(errorContent map[string]any) map[string]any {
+	type object = map[string]any
+	failure := func(text string) object { return object{"description": text, "content": errorContent} }
+	forms := []any{schemaOf(reflect.TypeFor[checkAnswer]()), schemaOf(reflect.TypeFor[pageAnswer]())}
+	answer := object{"schema": object{"anyOf": forms}, "example": viewerRoute.example}
+	return object{
+		"operationId": viewerRoute.name, "summary": viewerRoute.summary,
+		"security":   []object{{"serverKey": []string{}}, {"viewerToken": []string{}}, {}},
+		"parameters": append([]any{object{"$ref": "#/components/parameters/viewer"}}, viewerRoute.queryParameters()...),
+		"responses": object{
+			"200": object{"description": "The viewer's likes. They include all writes from before as_of.",
+				"content": object{"application/json": answer}},
+			"400": failure("The request is wrong, or Kafka has lost the receipt's write; 'detail' explains which."),
+			"401": object{"$ref": "#/components/responses/unauthorized"},
+			"403": failure("The token is that of another viewer."),
+			"404": object{"$ref": "#/components/responses/off"},
+			"409": failure("The receipt is from another Kafka cluster, or from a topic that was deleted. " +
+				"A read without it works, but may lack that write."),
+			"503": failure("The viewer's processor is away, or has not applied the receipt's write yet, " +
+				"or the gateway cannot read the counts that were asked for: try again later."),
+		},
+	}
+}
+
+// queryParameters describes the parameters of the route's query.
+func (r route) queryParameters() (all []any) {
+	for _, p := range r.query {
+		schema := schemaOf(reflect.TypeOf(p.Example))
+		if p.Values != nil {
+			schema["enum"] = p.Values
+		}
+		all = append(all, map[string]any{"name": p.Name, "in": "query", "style": "form", "explode": true,
+			"example": p.Example, "description": p.Text, "schema": schema})
+	}
+	return all
+}
+
+// content describes the body of the route's 200 response, for each media type.
+func (r route) content() map[string]any {
+	type object = map[string]any
+	forms := make(object)
+	if r.example != nil {
+		forms["application/json"] = object{"schema": schemaOf(reflect.TypeOf(r.example)), "example": r.example}
+	}
+	if r.other != "" {
+		forms[r.other] = object{"schema": object{"type": "string"}, "example": r.sample}
+	}
+	return forms
+}
+
+// schemaOf returns the JSON Schema of what package encoding/json writes for a value of type t.
+func schemaOf(t reflect.Type) map[string]any {
+	type object = map[string]any
+	switch {
+	case t == reflect.TypeFor[time.Time](), t == reflect.TypeFor[response.Instant]():
+		return object{"type": "string", "format": "date-time"}
+	case t.Kind() == reflect.Pointer:
+		return object{"anyOf": []any{schemaOf(t.Elem()), object{"type": "null"}}}
+	case t.Kind() == reflect.Slice:
+		return object{"type": "array", "items": schemaOf(t.Elem())}
+	case t.Kind() == reflect.Map:
+		return object{"type": "object", "additionalProperties": schemaOf(t.Elem())}
+	case t.Kind() == reflect.Bool:
+		return object{"type": "boolean"}
+	case t.Kind() == reflect.String:
+		return object{"type": "string"}
+	case t.Kind() == reflect.Struct:
+		properties, required := make(object), []string{}
+		for _, f := range reflect.VisibleFields(t) {
+			name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+			if f.Anonymous || name == "" {
+				continue // VisibleFields also lists each field of an embedded struct
+			}
+			switch {
+			case options == "omitempty" && f.Type.Kind() == reflect.Pointer:
+				properties[name] = schemaOf(f.Type.Elem()) // a missing value is left out, not null
+			case options == "omitempty", len(f.Index) > 1 && t.Field(f.Index[0]).Type.Kind() == reflect.Pointer:
+				properties[name] = schemaOf(f.Type)
+			default:
+				properties[name] = schemaOf(f.Type)
+				required = append(required, name)
+			}
+		}
+		// The schema allows members that it does not list, because later versions may add members.
+		return object{"type": "object", "properties": properties, "required": required}
+	case t.Kind() == reflect.Uint64:
+		return object{"type": "integer", "minimum": 0}
+	}
+	return object{"type": "integer"}
+}
+
+// serveOpenAPI answers GET /docs/openapi.json.
+func (g *gateway) serveOpenAPI(w http.ResponseWriter, r *http.Request) error {
+	document := openAPI(baseURL(r), g.apiURL(r))
+	paths, _ := document["paths"].(map[string]any)
+	maps.DeleteFunc(paths, func(path string, _ any) bool { return g.isClosed(path) })
+	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(document)).ServeHTTP(w, r)
+	return nil
+}
+
+// isClosed reports whether nobody may use a path of the reference, which then leaves it out.
+func (g *gateway) isClosed(path string) bool {
+	return strings.HasPrefix(path, "/viewers/") && g.cfg.Auth.ClosesViewers()
+}
+
+// serveAsyncAPI answers GET /docs/events.json.
+func (g *gateway) serveAsyncAPI(w http.ResponseWriter, r *http.Request) error {
+	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(reference.Events())).ServeHTTP(w, r)
+	return nil
+}
