@@ -13,7 +13,6 @@ import (
 
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
-	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -22,14 +21,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-const (
-	// purgeRows is how many rows a purge looks at before intents get their turn.
-	purgeRows = 4096
-	// backlogDelay is how long a task goes on with fetched intents after a commit. Larger transactions cost less.
-	backlogDelay = 200 * time.Millisecond
-	// mostRecords bounds a transaction, apart from an erasure or a parcel at its end.
-	mostRecords = mostRows / 4
-)
+// purgeRows is how many rows a purge looks at before intents get their turn.
+const purgeRows = 4096
 
 // leader is a task that handles intents. While it commits, the reader fetches the next ones.
 type leader struct {
@@ -152,22 +145,6 @@ func (r *leader) read(ctx context.Context) error {
 	}
 }
 
-func (r *leader) limit() int { return min(r.Size.Records(), mostRecords) }
-
-// untilCommit returns how long the changes should wait. VIEWER commits between two beats of PARTITION, so that its
-// sums are in time for the next one.
-func (r *leader) untilCommit(more bool) time.Duration {
-	if r.ledger.Full(r.limit()) {
-		return 0
-	}
-	interval := r.Tempo.Interval(r.stage.CommitInterval)
-	due := commit.NextBeat(r.began.Add(interval/2), interval).Add(-interval / 2)
-	if more {
-		return max(time.Until(due), backlogDelay-time.Since(r.storedAt))
-	}
-	return time.Until(due)
-}
-
 // step does a bounded amount of work, and reports whether more intents can be applied at once.
 func (r *leader) step(ctx context.Context) (more bool, err error) {
 	if r.ledger.Purging() {
@@ -187,69 +164,6 @@ func (r *leader) step(ctx context.Context) (more bool, err error) {
 	r.newest, r.entries = r.entries[n-1].At, r.entries[n:]
 	f := &r.fetched
 	return len(r.entries)+len(f.Records)+len(r.sub.Ready) > 0 || f.Unreadable != nil || f.Err != nil, err
-}
-
-// parse turns the next fetched records into entries.
-func (r *leader) parse(ctx context.Context) error {
-	f := &r.fetched
-	if len(f.Records) == 0 && f.Unreadable == nil && f.Err == nil {
-		select {
-		case <-r.sub.Ready: // Take signals again if more fetches wait
-		default:
-		}
-		*f = r.sub.Take()
-	}
-	forwarded := false
-	entries, n := r.buffer[:0], min(len(f.Records), ledger.MaxEntries)
-	for _, rec := range f.Records[:n] {
-		e := ledger.Entry{Offset: rec.Offset, Epoch: rec.LeaderEpoch, At: rec.Timestamp.UnixMilli()}
-		if !rec.Attrs.IsControl() {
-			e.Intent = r.intentOf(rec)
-			if at, ok := forwardedAt(rec); ok && e.Viewer != "" {
-				e.Sent, forwarded = at, true
-			}
-		}
-		if e.Op == pairs.Add {
-			if err := r.leaveOutRemoved(ctx, &e); err != nil {
-				return err
-			}
-		}
-		entries = append(entries, e)
-	}
-	if forwarded {
-		if err := r.dropOvertaken(ctx, entries); err != nil {
-			return err
-		}
-	}
-	if b := f.Unreadable; n == 0 && b != nil {
-		r.malformed(b.First, len(b.Bytes), b.Reason)
-		entries, f.Unreadable = append(entries, ledger.Entry{Offset: b.Next - 1, Epoch: b.Epoch}), nil
-	}
-	if len(entries) == 0 {
-		return r.sub.Failed(*f)
-	}
-	r.buffer, r.entries = entries, entries
-	if f.Records = f.Records[n:]; len(f.Records) == 0 {
-		f.Records = nil
-		r.sub.Processed()
-	}
-	return nil
-}
-
-var errIntent = errors.New("not an intent: the record key is a viewer's id, and the value is + or - and a video's id")
-
-func (r *leader) intentOf(rec *kgo.Record) pairs.Intent {
-	in, err := pairs.ParseIntent(rec.Key, rec.Value)
-	if err != nil {
-		r.malformed(rec.Offset, len(rec.Value), errIntent) // err may quote the record, which may name a viewer
-		return pairs.Intent{}
-	}
-	return in
-}
-
-func (r *leader) malformed(offset int64, size int, why error) {
-	r.stage.Service.intents.WithLabelValues(malformed).Inc()
-	r.PassOver(r.Log, r.intents, offset, size, why)
 }
 
 // tick is called once a second, with the end of the intents.
@@ -299,110 +213,4 @@ func (r *leader) show(pos *pairs.Position) {
 		losses: r.Losses.All(),
 	}
 	r.stage.Service.pairs.WithLabelValues(strconv.Itoa(int(r.Partition))).Set(float64(pos.Pairs))
-}
-
-// commit commits the ledger's changes.
-func (r *leader) commit(ctx context.Context) error {
-	c := r.ledger.Changes()
-	if err := r.write(ctx, c); err != nil {
-		return err
-	}
-	r.stage.Service.count(c)
-	r.Stall.Advance(c.Position.Next)
-	r.Stall.NoteResult()
-	if at := r.Clock.ToOurs(time.UnixMilli(r.newest)); at.After(r.asOf) && !at.After(time.Now()) {
-		r.asOf, r.handled = at, at
-	}
-	r.noteProgress()
-	r.ledger.Committed()
-	return nil
-}
-
-// write writes changes in one transaction, and then to the store.
-func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
-	position, err := r.send(ctx, c)
-	if err != nil {
-		return err
-	}
-	r.reach(position, position.Value)
-	if err := r.apply(c.Rows); err != nil {
-		return err
-	}
-	r.storedAt = time.Now()
-	r.show(&c.Position)
-	return nil
-}
-
-// send writes changes in one transaction, and returns the record of their position. Sums and forwarded intents are
-// never compressed, because a backlog of plain batches is read faster.
-func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, error) {
-	if err := r.CheckHold(); err != nil {
-		return nil, err
-	}
-	r.began = time.Now()
-	txn := r.producer.Begin()
-	changelog := r.ToPublic(txn, r.likes, r.Partition)
-	// A position after a hole would hide the lost rows for good.
-	changelog.After(r.written)
-	var rec kgo.Record
-	value := make([]byte, 0, 64)
-	for _, row := range c.Rows {
-		rec.Key, rec.Value = row.AppendKey(rec.Key[:0]), row.AppendValue(value)
-		changelog.AddRecord(&rec)
-	}
-	r.addSums(txn, c)
-	for _, in := range c.Forwards {
-		txn.To(r.intents, pairs.Owner(in.Viewer, c.Position.Owners)).AddRecord(&kgo.Record{
-			Key: []byte(in.Viewer), Value: in.AppendValue(value),
-			Headers: []kgo.RecordHeader{{Key: sentHeader, Value: strconv.AppendInt(nil, in.Sent, 10)}},
-		})
-	}
-	position := &kgo.Record{
-		Topic: r.likes, Partition: r.Partition, Key: []byte(pairs.PositionKey), Value: c.Position.Encode(),
-	}
-	changelog.AddRecord(position)
-	records, size := txn.Len(), txn.Size()
-	err := r.producer.End(ctx)
-	took := time.Since(r.began)
-	if r.Size.Done(records, size, took, err != nil); err != nil {
-		return nil, err
-	}
-	r.Metrics.Committed(r.stage.Name, took) // not for the tempo: a backlog of intents must not slow other likes down
-	r.producer.Locate(position)
-	r.written, r.writtenAt = position.Offset, time.Now()
-	return position, nil
-}
-
-// kinds holds the values of [likes.KindHeader].
-var kinds = func() (all [likes.Moved + 1][]byte) {
-	for k := range all {
-		all[k] = []byte(likes.Kind(k).String())
-	}
-	return all
-}()
-
-func (r *leader) addSums(txn *transaction.Records, c *ledger.Changes) {
-	if len(c.Sums) == 0 {
-		return
-	}
-	ingestion := txn.To(r.Topics.Ingestion, c.Position.Ingestion)
-	var rec kgo.Record
-	var pane, count []byte
-	for i, s := range c.Sums {
-		pane = strconv.AppendInt(pane[:0], s.Pane.Start(r.Pane).UnixMilli(), 10)
-		rec.Value = append(rec.Value[:0], s.Video...)
-		rec.Headers = append(rec.Headers[:0], kgo.RecordHeader{Key: pairs.TimeHeader, Value: pane})
-		if s.Count != 1 {
-			count = strconv.AppendInt(count[:0], s.Count, 10)
-			rec.Headers = append(rec.Headers, kgo.RecordHeader{Key: likes.CountHeader, Value: count})
-		}
-		if s.Kind != likes.Other {
-			rec.Headers = append(rec.Headers, kgo.RecordHeader{Key: likes.KindHeader, Value: kinds[s.Kind]})
-		}
-		if i == len(c.Sums)-1 {
-			mark := kgo.RecordHeader{Key: pairs.MarkHeader, Value: []byte(c.Position.Mark.String())}
-			rec.Headers = append(rec.Headers, mark)
-		}
-		ingestion.AddRecord(&rec)
-	}
 }
