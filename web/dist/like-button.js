@@ -1166,57 +1166,98 @@ function K(e = "pass") {
 	return m(W, this).get(e);
 }
 var tg = () => Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (e) => e.toString(16).padStart(2, "0")).join(""), 
+// client/src/pairs.ts
+ng = 36e5, rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = class {
+	constructor(e) {
+		v(this, "receipt", void 0), f(this, rg, void 0), f(this, ig, /* @__PURE__ */ new Map()), h(rg, this, e);
+	}
+	forget() {
+		this.receipt = void 0, m(ig, this).clear();
+	}
+	abandoned(e, t) {
+		return t - (m(ig, this).get(e) ?? t) >= ng;
+	}
+	async write(e, t) {
+		let { receipt: n } = await m(rg, this).request(e, t ? dm(t) : "", e === "PUT" ? t : void 0);
+		if (typeof n != "string") throw new M("failed", "the answer of the API has no receipt");
+		return this.keep(n);
+	}
+	keep(e) {
+		return m(ig, this).set(e, Date.now()), this.receipt = e;
+	}
+	async check(e, t) {
+		let { liked: n, stale: r } = await this.get(ut(e), t);
+		if (!Array.isArray(n)) throw new M("failed", "the answer of the gateway has no list of videos");
+		return {
+			liked: n,
+			stale: r
+		};
+	}
+	async get(e, t) {
+		if (!t) return m(rg, this).request("GET", `/likes?${e}`);
+		let n = Date.now();
+		try {
+			let n = await m(rg, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return m(ig, this).delete(t), n;
+		} catch (r) {
+			let { status: i, message: a } = r;
+			if (i !== 400 && i !== 409) throw r;
+			if (i === 409 && n - (m(ig, this).get(t) ?? -1e400) < ng) throw new M("failed", a, 0, i);
+			return this.get(e, void 0);
+		}
+	}
+}, 
 // client/src/site.ts
-ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakSet(), sg = class {
+og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakSet(), dg = class {
 	constructor(e = "", t) {
-		_(this, og), v(this, "gateway", void 0), f(this, ng, void 0), f(this, rg, void 0), f(this, ig, void 0), f(this, ag, void 0), this.gateway = um(e), h(ng, this, t);
+		_(this, ug), v(this, "gateway", void 0), f(this, og, void 0), f(this, sg, void 0), f(this, cg, void 0), f(this, lg, void 0), this.gateway = um(e), h(og, this, t);
 	}
 	prepare() {
-		m(ng, this) === void 0 && p(og, this, cg).call(this).catch(() => void 0);
+		m(og, this) === void 0 && p(ug, this, e_).call(this).catch(() => void 0);
 	}
 	async guests(e) {
-		if (!e) return !!(await p(og, this, cg).call(this).catch((e) => m(ag, this) ?? g(e))).guests;
-		m(rg, this) ?? h(rg, this, lm(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await m(rg, this).catch(() => p(og, this, cg).call(this));
-		return !!(m(ag, this) ?? h(ag, this, t)).guests;
+		if (!e) return !!(await p(ug, this, e_).call(this).catch((e) => m(lg, this) ?? g(e))).guests;
+		m(sg, this) ?? h(sg, this, lm(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await m(sg, this).catch(() => p(ug, this, e_).call(this));
+		return !!(m(lg, this) ?? h(lg, this, t)).guests;
 	}
 	async send(e, t, n, r) {
-		return e === "GET" ? lm(this.gateway + t, { method: e }, n) : (this.prepare(), lm(um(m(ng, this) ?? (m(ag, this) ?? await p(og, this, cg).call(this)).api) + t, {
+		return e === "GET" ? lm(this.gateway + t, { method: e }, n) : (this.prepare(), lm(um(m(og, this) ?? (m(lg, this) ?? await p(ug, this, e_).call(this)).api) + t, {
 			method: e,
 			keepalive: !0,
 			...r && { body: JSON.stringify(r) }
 		}, n));
 	}
 };
-function cg() {
-	return m(ig, this) ?? h(ig, this, lm(`${this.gateway}/config.json`, {}).then((e) => h(ag, this, e), (e) => (h(ig, this, void 0), g(e))));
+function e_() {
+	return m(cg, this) ?? h(cg, this, lm(`${this.gateway}/config.json`, {}).then((e) => h(lg, this, e), (e) => (h(cg, this, void 0), g(e))));
 }
 // client/src/session.ts
-var lg = typeof document > "u" ? void 0 : document, ug = 1e4, dg = /* @__PURE__ */ new WeakMap(), e_ = /* @__PURE__ */ new WeakMap(), t_ = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), n_ = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), r_ = /* @__PURE__ */ new WeakMap(), i_ = /* @__PURE__ */ new WeakMap(), a_ = /* @__PURE__ */ new WeakMap(), o_ = /* @__PURE__ */ new WeakMap(), s_ = /* @__PURE__ */ new WeakSet(), c_ = class {
+var t_ = typeof document > "u" ? void 0 : document, n_ = 1e4, r_ = /* @__PURE__ */ new WeakMap(), i_ = /* @__PURE__ */ new WeakMap(), a_ = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), o_ = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), s_ = /* @__PURE__ */ new WeakMap(), c_ = /* @__PURE__ */ new WeakMap(), l_ = /* @__PURE__ */ new WeakMap(), u_ = /* @__PURE__ */ new WeakMap(), d_ = /* @__PURE__ */ new WeakSet(), e1 = class {
 	constructor(e, t, n) {
-		_(this, s_), v(this, "gateway", void 0), v(this, "who", void 0), f(this, dg, void 0), f(this, e_, void 0), f(this, t_, void 0), f(this, q, void 0), f(this, n_, void 0), f(this, J, void 0), f(this, r_, void 0), f(this, i_, !1), f(this, a_, !0), f(this, o_, 0), h(n_, this, new sg(e.gateway, e.api)), this.gateway = m(n_, this).gateway, h(dg, this, e), h(e_, this, t), h(t_, this, n), h(q, this, new ch(m(n_, this)));
+		_(this, d_), v(this, "gateway", void 0), v(this, "who", void 0), f(this, r_, void 0), f(this, i_, void 0), f(this, a_, void 0), f(this, q, void 0), f(this, o_, void 0), f(this, J, void 0), f(this, s_, void 0), f(this, c_, !1), f(this, l_, !0), f(this, u_, 0), h(o_, this, new dg(e.gateway, e.api)), this.gateway = m(o_, this).gateway, h(r_, this, e), h(i_, this, t), h(a_, this, n), h(q, this, new ch(m(o_, this)));
 	}
 	async insist() {
-		if (h(a_, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+		if (h(l_, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		h(J, this, void 0), clearTimeout(m(r_, this));
+		h(J, this, void 0), clearTimeout(m(s_, this));
 	}
 	reset() {
-		this.expire(), p(s_, this, d_).call(this, void 0);
+		this.expire(), p(d_, this, r1).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = m(J, this) ?? h(J, this, p(s_, this, u_).call(this, p(s_, this, l_).call(this))), t = await e.catch((e) => new M("failed", `no token: ${String(e)}`, 0));
+			let e = m(J, this) ?? h(J, this, p(d_, this, n1).call(this, p(d_, this, t1).call(this))), t = await e.catch((e) => new M("failed", `no token: ${String(e)}`, 0));
 			if (e === m(J, this) || m(J, this) === void 0 && t instanceof M) {
 				if (t instanceof M) throw this.expire(), t;
-				return p(s_, this, d_).call(this, m(dg, this).name ?? (t === "\0guest" ? "\0guest" : t ? nh(t) : null)), t;
+				return p(d_, this, r1).call(this, m(r_, this).name ?? (t === "\0guest" ? "\0guest" : t ? nh(t) : null)), t;
 			}
 		}
 	}
 	async request(e, t, n) {
-		let r = m(o_, this), i = () => {
-			if (this.who === null || r !== m(o_, this)) throw this.gone();
+		let r = m(u_, this), i = () => {
+			if (this.who === null || r !== m(u_, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
 			let a = await this.identify(), [o, s] = [m(J, this), this.who === ih];
@@ -1226,11 +1267,11 @@ var lg = typeof document > "u" ? void 0 : document, ug = 1e4, dg = /* @__PURE__ 
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			m(t_, this).call(this) && m(n_, this).prepare();
-			let c = `/viewers/${encodeURIComponent(m(dg, this).name ?? "me")}`, l = await (s ? m(q, this).request(e, t, n) : m(n_, this).send(e, c + t, a)).catch((e) => e);
+			m(a_, this).call(this) && m(o_, this).prepare();
+			let c = `/viewers/${encodeURIComponent(m(r_, this).name ?? "me")}`, l = await (s ? m(q, this).request(e, t, n) : m(o_, this).send(e, c + t, a)).catch((e) => e);
 			if (i(), !(l instanceof M)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === m(J, this) && (h(i_, this, !0), this.expire());
+			o === m(J, this) && (h(c_, this, !0), this.expire());
 		}
 	}
 	async adoptGuest(e) {
@@ -1241,26 +1282,26 @@ var lg = typeof document > "u" ? void 0 : document, ug = 1e4, dg = /* @__PURE__ 
 		return this.who === null ? new M("signed-out", "nobody is signed in") : new M("failed", "the viewer has changed");
 	}
 };
-async function l_() {
-	let e = m(i_, this);
-	h(i_, this, !1);
+async function t1() {
+	let e = m(c_, this);
+	h(c_, this, !1);
 	let t = await new Promise((t, n) => {
 		let r = setTimeout(n, cm, "the function did not answer in time");
-		(async () => m(dg, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
+		(async () => m(r_, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
 	});
-	if (t || m(dg, this).name !== void 0 || !m(q, this).possible) return t;
+	if (t || m(r_, this).name !== void 0 || !m(q, this).possible) return t;
 	let { exists: n } = m(q, this);
-	return await m(n_, this).guests(m(a_, this) && !n).catch((e) => n || e.status !== 404 && g(e)) ? ih : t;
+	return await m(o_, this).guests(m(l_, this) && !n).catch((e) => n || e.status !== 404 && g(e)) ? ih : t;
 }
-function u_(e) {
+function n1(e) {
 	let t = () => {
-		if (lg?.hidden || !m(t_, this).call(this)) return this.expire();
-		let t = p(s_, this, l_).call(this);
+		if (t_?.hidden || !m(a_, this).call(this)) return this.expire();
+		let t = p(d_, this, t1).call(this);
 		t.then(() => {
-			e === m(J, this) && (h(J, this, p(s_, this, u_).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(ug));
+			e === m(J, this) && (h(J, this, p(d_, this, n1).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(n_));
 	}, n = (n) => {
-		lg && e === m(J, this) && h(r_, this, setTimeout(t, n));
+		t_ && e === m(J, this) && h(s_, this, setTimeout(t, n));
 	};
 	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
 		let { exp: n, iat: r } = eh(e) ?? {};
@@ -1269,38 +1310,51 @@ function u_(e) {
 		return Math.min(rh, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
 	}(e, Date.now())), () => void 0), e;
 }
-function d_(e) {
+function r1(e) {
 	var t;
 	if (e === this.who && e !== void 0) return;
 	let n = this.who !== void 0 || !e;
-	n && h(o_, this, (t = m(o_, this), ++t)), this.who = e, m(e_, this).call(this, n);
+	n && h(u_, this, (t = m(u_, this), ++t)), this.who = e, m(i_, this).call(this, n);
+}
+// client/src/video.ts
+var i1 = 36e5, a1 = (e) => ({
+	id: e,
+	choice: new np(Math.random),
+	count: new up(),
+	since: Date.now(),
+	followers: /* @__PURE__ */ new Set(),
+	waiters: []
+}), o1 = ({ count: e, followers: t }) => [...t].some(({ counts: e }) => e) ? e.due : 1e400;
+function s1(e, t, n) {
+	let r = t.get(e.id);
+	r && r.who === n && e.since < r.until && e.count.resume(r);
 }
 // client/src/viewer.ts
-var e1 = 20, t1 = 200, n1 = 36e5, r1 = 36e5, i1 = 5e3, a1 = 6e5, o1 = typeof document > "u" ? void 0 : document, s1 = ({ count: e, followers: t }) => [...t].some(({ counts: e }) => e) ? e.due : 1e400, Y = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), u1 = /* @__PURE__ */ new WeakMap(), d1 = /* @__PURE__ */ new WeakMap(), e0 = /* @__PURE__ */ new WeakMap(), t0 = /* @__PURE__ */ new WeakMap(), n0 = /* @__PURE__ */ new WeakMap(), r0 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), i0 = class {
+var c1 = 20, l1 = 200, u1 = 5e3, d1 = 6e5, e0 = typeof document > "u" ? void 0 : document, Y = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), t0 = /* @__PURE__ */ new WeakMap(), n0 = /* @__PURE__ */ new WeakMap(), r0 = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), i0 = /* @__PURE__ */ new WeakMap(), a0 = /* @__PURE__ */ new WeakMap(), o0 = /* @__PURE__ */ new WeakMap(), s0 = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), c0 = class {
 	constructor(e = {}) {
-		_(this, Q), v(this, "counter", void 0), f(this, Y, void 0), f(this, c1, void 0), f(this, X, void 0), f(this, l1, void 0), f(this, Z, /* @__PURE__ */ new Map()), f(this, u1, !1), f(this, d1, void 0), f(this, e0, void 0), f(this, t0, /* @__PURE__ */ new Map()), f(this, n0, void 0), f(this, r0, 1e400), h(Y, this, new c_(e, (e) => p(Q, this, u0).call(this, e), () => m(Z, this).size > 0)), h(c1, this, !!e.token || e.name !== void 0), h(X, this, new am(m(Y, this).gateway)), h(l1, this, new em(m(Y, this).gateway, "count")), m(l1, this).sift(({ until: e }) => Date.now() < e), this.counter = e.counter ?? nc(m(Y, this).gateway), m(X, this).all(Date.now()).length !== 0 && queueMicrotask(() => {
-			m(c1, this) && p(Q, this, d0).call(this, void 0), p(Q, this, l0).call(this);
+		_(this, Q), v(this, "counter", void 0), f(this, Y, void 0), f(this, X, void 0), f(this, t0, void 0), f(this, n0, void 0), f(this, r0, void 0), f(this, Z, /* @__PURE__ */ new Map()), f(this, i0, !1), f(this, a0, void 0), f(this, o0, void 0), f(this, s0, 1e400), h(Y, this, new e1(e, (e) => p(Q, this, tv).call(this, e), () => m(Z, this).size > 0)), h(X, this, new ag(m(Y, this))), h(t0, this, !!e.token || e.name !== void 0), h(n0, this, new am(m(Y, this).gateway)), h(r0, this, new em(m(Y, this).gateway, "count")), m(r0, this).sift(({ until: e }) => Date.now() < e), this.counter = e.counter ?? nc(m(Y, this).gateway), m(n0, this).all(Date.now()).length !== 0 && queueMicrotask(() => {
+			m(t0, this) && p(Q, this, nv).call(this, void 0), p(Q, this, ev).call(this);
 		});
 	}
 	like(e) {
-		return p(Q, this, a0).call(this, e, !0);
+		return p(Q, this, l0).call(this, e, !0);
 	}
 	unlike(e) {
-		return p(Q, this, a0).call(this, e, !1);
+		return p(Q, this, l0).call(this, e, !1);
 	}
 	toggle(e) {
-		return p(Q, this, a0).call(this, e, !m(Z, this).get(String(e))?.choice.liked, Date.now() + r1);
+		return p(Q, this, l0).call(this, e, !m(Z, this).get(String(e))?.choice.liked, Date.now() + i1);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of ct(at(e, g), t1)) t.push(...(await p(Q, this, dv).call(this, n, m(e0, this))).liked);
+		for (let n of ct(at(e, g), l1)) t.push(...(await m(X, this).check(n, m(X, this).receipt)).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return p(Q, this, ey).call(this, `${new URLSearchParams({
+		return m(X, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, m(e0, this));
+		})}`, m(X, this).receipt);
 	}
 	async erase() {
 		let { who: e } = m(Y, this);
@@ -1311,12 +1365,12 @@ var e1 = 20, t1 = 200, n1 = 36e5, r1 = 36e5, i1 = 5e3, a1 = 6e5, o1 = typeof doc
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await p(Q, this, lv).call(this, "DELETE")
+			receipt: await m(X, this).write("DELETE")
 		};
-		p(Q, this, rv).call(this, void 0, t), p(Q, this, iv).call(this, void 0, t);
+		p(Q, this, iv).call(this, void 0, t), p(Q, this, av).call(this, void 0, t);
 	}
 	reset() {
-		m(Y, this).reset(), p(Q, this, l0).call(this);
+		m(Y, this).reset(), p(Q, this, ev).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
 		let [a] = at([e], (e) => t({
@@ -1328,13 +1382,13 @@ var e1 = 20, t1 = 200, n1 = 36e5, r1 = 36e5, i1 = 5e3, a1 = 6e5, o1 = typeof doc
 			error: e
 		}));
 		if (a === void 0) return () => void 0;
-		let [o, s] = [p(Q, this, o0).call(this, a), {
+		let [o, s] = [p(Q, this, u0).call(this, a), {
 			changed: t,
 			counts: n
 		}], c = (e) => {
 			Object.assign(o, e), p(Q, this, $).call(this, o);
 		};
-		o.followers.add(s), m(c1, this) && m(Y, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
+		o.followers.add(s), m(t0, this) && m(Y, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
 			total: i.total,
 			stale: !1
 		});
@@ -1343,44 +1397,33 @@ var e1 = 20, t1 = 200, n1 = 36e5, r1 = 36e5, i1 = 5e3, a1 = 6e5, o1 = typeof doc
 			countError: void 0
 		}), (e) => c({ countError: e }), { live: r });
 		return p(Q, this, $).call(this, o), () => {
-			l(), o.followers.delete(s), p(Q, this, av).call(this, Date.now() + e1);
+			l(), o.followers.delete(s), p(Q, this, ov).call(this, Date.now() + c1);
 		};
 	}
 };
-async function a0(e, t, n) {
+async function l0(e, t, n) {
 	let r = at([e], g)[0];
 	m(Y, this).who === null && await m(Y, this).insist();
-	let { choice: i, count: a, waiters: o } = p(Q, this, o0).call(this, r);
+	let { choice: i, count: a, waiters: o } = p(Q, this, u0).call(this, r);
 	a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	p(Q, this, ov).call(this);
+	p(Q, this, sv).call(this);
 	let c = await s;
 	return c instanceof M ? g(c) : c;
 }
-function o0(e) {
-	o1 && !m(u1, this) && p(Q, this, c0).call(this, o1);
+function u0(e) {
+	e0 && !m(i0, this) && p(Q, this, d0).call(this, e0);
 	let t = m(Z, this).get(e);
-	return t || (t = {
-		id: e,
-		choice: new np(Math.random),
-		count: new up(),
-		since: Date.now(),
-		followers: /* @__PURE__ */ new Set(),
-		waiters: []
-	}, m(Z, this).set(e, t), p(Q, this, s0).call(this, t)), t;
+	return t || (t = a1(e), m(Z, this).set(e, t), s1(t, m(r0, this), m(Y, this).who)), t;
 }
-function s0({ id: e, count: t, since: n }) {
-	let r = m(l1, this).get(e);
-	r && r.who === m(Y, this).who && n < r.until && t.resume(r);
-}
-function c0(e) {
-	h(u1, this, !0), uc(() => {
-		h(d1, this, new BroadcastChannel(`like-button ${m(Y, this).gateway}`)), m(d1, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === m(Y, this).who) return n && p(Q, this, iv).call(this, t, n);
-			n || p(Q, this, l0).call(this);
+function d0(e) {
+	h(i0, this, !0), uc(() => {
+		h(a0, this, new BroadcastChannel(`like-button ${m(Y, this).gateway}`)), m(a0, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === m(Y, this).who) return n && p(Q, this, av).call(this, t, n);
+			n || p(Q, this, ev).call(this);
 		};
 	}), addEventListener("pagehide", () => {
-		for (let { unsent: e } of m(Z, this).values()) e && !e.who && m(X, this).put({
+		for (let { unsent: e } of m(Z, this).values()) e && !e.who && m(n0, this).put({
 			...e,
 			left: Date.now()
 		});
@@ -1389,93 +1432,98 @@ function c0(e) {
 		if (!e.hidden) {
 			m(Y, this).expire();
 			for (let { choice: e } of m(Z, this).values()) e.hurry();
-			p(Q, this, iv).call(this, void 0, {});
+			p(Q, this, av).call(this, void 0, {});
 		}
 	};
 	e.addEventListener("visibilitychange", t), addEventListener("online", t);
 }
-function l0() {
+function ev() {
 	m(Y, this).expire(), m(Y, this).identify().catch(() => void 0);
 }
-function u0(e) {
+function tv(e) {
 	let { who: t } = m(Y, this);
-	if (t !== void 0 && p(Q, this, rv).call(this), e) {
-		h(e0, this, void 0), m(t0, this).clear();
+	if (t !== void 0 && p(Q, this, iv).call(this), e) {
+		m(X, this).forget();
 		for (let e of m(Z, this).values()) {
 			for (let t of e.waiters.splice(0)) t(m(Y, this).gone());
 			let { liked: t, pending: n } = e.choice;
-			e.choice = new np(Math.random), !m(c1, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new up();
+			e.choice = new np(Math.random), !m(t0, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new up();
 		}
 	}
-	for (let e of m(Z, this).values()) p(Q, this, s0).call(this, e), p(Q, this, $).call(this, e);
-	t && (m(c1, this) && p(Q, this, d0).call(this, void 0), p(Q, this, d0).call(this, t), p(Q, this, ev).call(this, t));
+	for (let e of m(Z, this).values()) s1(e, m(r0, this), m(Y, this).who), p(Q, this, $).call(this, e);
+	t && (m(t0, this) && p(Q, this, nv).call(this, void 0), p(Q, this, nv).call(this, t), p(Q, this, rv).call(this, t));
 }
-function d0(e) {
+function nv(e) {
 	let t = Date.now();
-	for (let n of m(X, this).all(t).filter(({ who: t }) => t === e)) {
-		let e = p(Q, this, o0).call(this, n.id);
-		n.who !== m(Y, this).who && m(X, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t), p(Q, this, $).call(this, e);
+	for (let n of m(n0, this).all(t).filter(({ who: t }) => t === e)) {
+		let e = p(Q, this, u0).call(this, n.id);
+		n.who !== m(Y, this).who && m(n0, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t), p(Q, this, $).call(this, e);
 	}
 }
-async function ev(e, t = i1) {
+async function rv(e, t = u1) {
 	let n = await m(Y, this).adoptGuest(async (t) => {
 		if (e !== m(Y, this).who) throw m(Y, this).gone();
-		let n = await p(Q, this, lv).call(this, "PUT", t).catch((e) => e.status === 404 ? void 0 : g(e));
+		let n = await m(X, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : g(e));
 		if (!n) return !1;
-		p(Q, this, rv).call(this, t, { receipt: n }), p(Q, this, iv).call(this, t, { receipt: n });
-		let { liked: r } = await p(Q, this, dv).call(this, [t], n);
-		return r.includes(t) || g(new M("refused", "the viewer may be at a limit", a1));
+		p(Q, this, iv).call(this, t, { receipt: n }), p(Q, this, av).call(this, t, { receipt: n });
+		let { liked: r } = await m(X, this).check([t], n);
+		return r.includes(t) || g(new M("refused", "the viewer may be at a limit", d1));
 	}).catch((e) => e);
-	e === m(Y, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(Q, this, d0).call(this, ih) : setTimeout(() => void p(Q, this, ev).call(this, e, Math.min(2 * t, a1)), Math.max(n.retryAfter, t)));
+	e === m(Y, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(Q, this, nv).call(this, ih) : setTimeout(() => void p(Q, this, rv).call(this, e, Math.min(2 * t, d1)), Math.max(n.retryAfter, t)));
 }
-function tv(e) {
-	let [t, n] = [e.choice.unsent, m(c1, this) ? m(Y, this).who ?? void 0 : ih];
-	(t !== e.unsent?.click || t && n !== e.unsent?.who) && (e.unsent && m(X, this).remove(e.unsent), e.unsent = t && {
-		who: n,
-		id: e.id,
-		click: t
-	}, e.unsent && m(X, this).put(e.unsent));
-}
-function nv(e, t) {
-	let [{ id: n, count: { held: r } }, { who: i }] = [e, m(Y, this)], a = i && r ? {
-		who: i,
-		...r
-	} : void 0;
-	e.held !== JSON.stringify(a) && (e.held = JSON.stringify(a), m(l1, this).set(n, a && {
-		...a,
-		until: Math.min(a.until, t + r1)
-	}));
-}
-function rv(e, t) {
-	m(d1, this)?.postMessage({
+function iv(e, t) {
+	m(a0, this)?.postMessage({
 		who: m(Y, this).who,
 		id: e,
 		news: t
 	});
 }
-function iv(e, t) {
-	t.receipt && p(Q, this, uv).call(this, t.receipt);
-	for (let [n, r] of m(Z, this)) (e === void 0 || e === n) && (t.click && p(Q, this, s0).call(this, r), t.receipt && (e !== void 0 || r.choice.liked) && r.count.hold(void 0), r.choice.hear(t), p(Q, this, $).call(this, r));
+function av(e, t) {
+	t.receipt && m(X, this).keep(t.receipt);
+	for (let [n, r] of m(Z, this)) (e === void 0 || e === n) && (t.click && s1(r, m(r0, this), m(Y, this).who), t.receipt && (e !== void 0 || r.choice.liked) && r.count.hold(void 0), r.choice.hear(t), p(Q, this, $).call(this, r));
 }
 function $(e) {
-	let { choice: t, count: n, likes: r, countError: i } = e, { liked: a, pending: o, delayed: s, clickError: c, readError: l } = t, ee = Date.now();
-	if (p(Q, this, tv).call(this, e), n.update(r?.total, o, ee), p(Q, this, nv).call(this, e, ee), p(Q, this, av).call(this, Math.max(ee + e1, Math.min(t.due, s1(e)))), !o) for (let t of e.waiters.splice(0)) t(c ?? !!a);
-	let te = m(Y, this).who === null, ne = n.shown(a), u = c ?? (te ? void 0 : l) ?? i, d = {
-		liked: a,
-		total: ne,
-		stale: !!r && (r.stale || !!i),
-		pending: o,
-		delayed: s,
-		signedOut: te,
-		error: u
-	};
-	for (let t of [...e.followers]) Object.entries(d).every(([e, n]) => t.last?.[e] === n) || (t.last = d, queueMicrotask(() => e.followers.has(t) && t.changed(d)));
+	let [{ choice: t, count: n }, { who: r }, i] = [
+		e,
+		m(Y, this),
+		Date.now()
+	];
+	(function(e, t, n) {
+		let r = e.choice.unsent;
+		(r !== e.unsent?.click || r && n !== e.unsent?.who) && (e.unsent && t.remove(e.unsent), e.unsent = r && {
+			who: n,
+			id: e.id,
+			click: r
+		}, e.unsent && t.put(e.unsent));
+	})(e, m(n0, this), m(t0, this) ? r ?? void 0 : ih), n.update(e.likes?.total, t.pending, i), function(e, t, n, r) {
+		let { held: i } = e.count, a = n && i ? {
+			who: n,
+			...i
+		} : void 0;
+		e.held !== JSON.stringify(a) && (e.held = JSON.stringify(a), t.set(e.id, a && {
+			...a,
+			until: Math.min(a.until, r + 36e5)
+		}));
+	}(e, m(r0, this), r, i), p(Q, this, ov).call(this, Math.max(i + c1, Math.min(t.due, o1(e)))), function(e, t) {
+		let { choice: n, count: r, likes: i, countError: a, followers: o } = e, { liked: s, pending: c, delayed: l, clickError: ee, readError: te } = n;
+		if (!c) for (let t of e.waiters.splice(0)) t(ee ?? !!s);
+		let ne = r.shown(s), u = ee ?? (t ? void 0 : te) ?? a, d = {
+			liked: s,
+			total: ne,
+			stale: !!i && (i.stale || !!a),
+			pending: c,
+			delayed: l,
+			signedOut: t,
+			error: u
+		};
+		for (let e of [...o]) Object.entries(d).every(([t, n]) => e.last?.[t] === n) || (e.last = d, queueMicrotask(() => o.has(e) && e.changed(d)));
+	}(e, r === null);
 }
-function av(e) {
-	e >= m(r0, this) || (h(r0, this, e), clearTimeout(m(n0, this)), h(n0, this, setTimeout(() => p(Q, this, ov).call(this), e - Date.now())));
+function ov(e) {
+	e >= m(s0, this) || (h(s0, this, e), clearTimeout(m(o0, this)), h(o0, this, setTimeout(() => p(Q, this, sv).call(this), e - Date.now())));
 }
-function ov() {
-	clearTimeout(m(n0, this)), h(r0, this, 1e400);
+function sv() {
+	clearTimeout(m(o0, this)), h(s0, this, 1e400);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
 	for (let [n, r] of m(Z, this)) {
 		let { choice: i, followers: a } = r;
@@ -1483,25 +1531,25 @@ function ov() {
 			m(Z, this).delete(n);
 			continue;
 		}
-		e >= s1(r) && p(Q, this, sv).call(this, r);
+		e >= o1(r) && p(Q, this, cv).call(this, r);
 		let o = i.next(e);
-		o && "write" in o ? p(Q, this, lv).call(this, o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
+		o && "write" in o ? m(X, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && p(Q, this, rv).call(this, n, t), p(Q, this, $).call(this, r);
+			t && p(Q, this, iv).call(this, n, t), p(Q, this, $).call(this, r);
 		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), p(Q, this, $).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of ct([...n.keys()], t1)) p(Q, this, cv).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of ct([...n.keys()], l1)) p(Q, this, lv).call(this, t, n, e);
 }
-async function sv(e) {
+async function cv(e) {
 	let { id: t, choice: n, count: r } = e;
 	if (r.agrees(n.liked)) return r.release();
-	if (r.hold(void 0), o1?.hidden || n.readError) return;
-	let i = m(e0, this);
-	await (this.counter.refresh?.(t) ?? !0) && !n.pending && i === m(e0, this) && r.release(), p(Q, this, $).call(this, e);
+	if (r.hold(void 0), e0?.hidden || n.readError) return;
+	let i = m(X, this).receipt;
+	await (this.counter.refresh?.(t) ?? !0) && !n.pending && i === m(X, this).receipt && r.release(), p(Q, this, $).call(this, e);
 }
-async function cv(e, t, n) {
-	let r = Date.now(), i = await p(Q, this, dv).call(this, e, n).catch((e) => e), a = !!n && r - (m(t0, this).get(n) ?? r) >= n1;
+async function lv(e, t, n) {
+	let r = Date.now(), i = await m(X, this).check(e, n).catch((e) => e), a = !!n && m(X, this).abandoned(n, r);
 	for (let n of e) {
 		let e = i instanceof M ? i : {
 			liked: i.liked.includes(n),
@@ -1511,38 +1559,9 @@ async function cv(e, t, n) {
 		o?.choice.read(t.get(n), e, r, Date.now()), o && p(Q, this, $).call(this, o);
 	}
 }
-async function lv(e, t) {
-	let { receipt: n } = await m(Y, this).request(e, t ? dm(t) : "", e === "PUT" ? t : void 0);
-	if (typeof n != "string") throw new M("failed", "the answer of the API has no receipt");
-	return p(Q, this, uv).call(this, n);
-}
-function uv(e) {
-	return m(t0, this).set(e, Date.now()), h(e0, this, e);
-}
-async function dv(e, t) {
-	let { liked: n, stale: r } = await p(Q, this, ey).call(this, ut(e), t);
-	if (!Array.isArray(n)) throw new M("failed", "the answer of the gateway has no list of videos");
-	return {
-		liked: n,
-		stale: r
-	};
-}
-async function ey(e, t) {
-	if (!t) return m(Y, this).request("GET", `/likes?${e}`);
-	let n = Date.now();
-	try {
-		let n = await m(Y, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-		return m(t0, this).delete(t), n;
-	} catch (r) {
-		let { status: i, message: a } = r;
-		if (i !== 400 && i !== 409) throw r;
-		if (i === 409 && n - (m(t0, this).get(t) ?? -1e400) < n1) throw new M("failed", a, 0, i);
-		return p(Q, this, ey).call(this, e, void 0);
-	}
-}
 // client/src/button.ts
-var ty = e("like-button", r), 
+var uv = e("like-button", r), 
 // client/src/embed-button.ts
-ny = import.meta.url;
-ty.viewer ??= new i0({ gateway: new URL(".", ny) });
-export { ty as LikeButtonElement, M as LikeError, i0 as Viewer };
+dv = import.meta.url;
+uv.viewer ??= new c0({ gateway: new URL(".", dv) });
+export { uv as LikeButtonElement, M as LikeError, c0 as Viewer };

@@ -4,36 +4,20 @@ import { attempt } from './attempt.js'
 import { Choice, type News, type Read } from './choice.js'
 import { Count, type Held } from './count.js'
 import { counterOf } from './counters.js'
-import type { Total } from './follow.js'
 import type { Freshness } from './gateway.js'
 import { guest } from './guest.js'
-import { grouped, listed, raise, validIds, type VideoId, type VideoIds } from './ids.js'
+import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
-import { Outbox, Shelf, type Unsent } from './kept.js'
+import { Outbox, Shelf } from './kept.js'
 import { LikeError } from './like-error.js'
-import { pathOf } from './requests.js'
+import { Pairs } from './pairs.js'
 import { Session, type ViewerOptions } from './session.js'
+import { announce, keptFor, newVideo, recall, recountAt, storeClick, storeCount, type LikeState, type Video } from './video.js'
 
 export { LikeError }
 export type { LikeErrorKind } from './like-error.js'
 export type { TokenSource, ViewerOptions } from './session.js'
-
-/** What a like button shows. */
-export type LikeState = {
-  /** Whether the viewer likes the video; undefined until that is known, and while signed out. */
-  liked: boolean | undefined
-  /** The video's likes, with the viewer's last click; undefined until they are known. */
-  total: number | undefined
-  /** True if `total` may be out of date. */
-  stale: boolean
-  /** True while a click is not confirmed. */
-  pending: boolean
-  /** True while a click could not be sent, and is tried again. */
-  delayed?: boolean
-  signedOut: boolean
-  /** Why the last click was taken back, or why `liked` or `total` cannot be read. */
-  error: Error | undefined
-}
+export type { LikeState }
 
 /** What the server rendered into the page. It is shown until the counter answers. */
 export type InitialState = { liked?: boolean | undefined; total?: number | undefined }
@@ -43,51 +27,34 @@ type FollowOptions = { count?: boolean; live?: boolean; initial?: InitialState }
 /** A page of a viewer's likes, newest first. `cursor` is there if more follow. */
 export type LikedPage = Freshness & { likes: { id: string; at: string }[]; cursor?: string }
 
-type Video = {
-  id: string
-  choice: Choice
-  followers: Set<{ changed: (state: LikeState) => void; counts: boolean; last?: LikeState }>
-  waiters: ((result: boolean | LikeError) => void)[] // the calls of `like` and `unlike` that have not ended
-  likes?: Pick<Total, 'total' | 'stale'>
-  unsent?: Unsent | undefined // what this tab has put into the outbox
-  countError?: Error | undefined
-  count: Count
-  since: number // when the video appeared, and its total was requested
-  held?: string // what this tab has kept of the count, as JSON
-}
-
 /** What tabs tell each other. Without `news`, only who is signed in. Without `id`, the news concern all videos. */
 type Message = { who: string | null; id?: string | undefined; news?: News }
 
 const gather = 20 // milliseconds that reads wait, so that buttons that appear together share a request
 const atOnce = 200 // videos in one read
-const longestMove = 3_600_000 // milliseconds for which a gateway may still come to the Kafka cluster of a receipt
-const keptFor = 3_600_000 // milliseconds for which a button's click is tried
 const moveAgain = 5000 // milliseconds after which the move of a guest's likes goes on, at least
 const limitedFor = 600_000 // the same, if the user could not take a like
 const page = typeof document === 'undefined' ? undefined : document
-
-const recountAt = ({ count, followers }: Video): number => ([...followers].some(({ counts }) => counts) ? count.due : Infinity)
 
 /** Likes videos on behalf of whoever is signed in. A page needs one Viewer, for all of its buttons. */
 export class Viewer {
   /** Where the counts come from. */
   readonly counter: LikeCounter
   readonly #session: Session
+  readonly #pairs: Pairs
   readonly #signsIn: boolean // false if the viewer can only be a guest
   readonly #outbox: Outbox
   readonly #held: Shelf
   readonly #videos = new Map<string, Video>()
   #listens = false
   #tabs: BroadcastChannel | undefined
-  #receipt: string | undefined // of the last write
-  readonly #unseen = new Map<string, number>() // when each receipt came that no gateway has accepted yet
   #timer: ReturnType<typeof setTimeout> | undefined
   #wakeAt = Infinity
 
   /** The counts come from `counter`; by default, from the one that the elements of this gateway share. */
   constructor(options: ViewerOptions & { counter?: LikeCounter } = {}) {
     this.#session = new Session(options, (anew) => this.#changed(anew), () => this.#videos.size > 0)
+    this.#pairs = new Pairs(this.#session)
     this.#signsIn = !!options.token || options.name !== undefined
     this.#outbox = new Outbox(this.#session.gateway)
     this.#held = new Shelf(this.#session.gateway, 'count')
@@ -122,13 +89,13 @@ export class Viewer {
   /** Returns those of any number of videos that the viewer likes. */
   async check(ids: VideoIds): Promise<string[]> {
     const liked: string[] = []
-    for (const group of grouped(validIds(ids, raise), atOnce)) liked.push(...(await this.#check(group, this.#receipt)).liked)
+    for (const group of grouped(validIds(ids, raise), atOnce)) liked.push(...(await this.#pairs.check(group, this.#pairs.receipt)).liked)
     return liked
   }
 
   /** Returns a page of the viewer's likes. For the next page, pass this one's `cursor`. */
   list({ limit, cursor }: { limit?: number; cursor?: string | undefined } = {}): Promise<LikedPage> {
-    return this.#get(`${new URLSearchParams({ ...(limit && { limit: String(limit) }), ...(cursor && { cursor }) })}`, this.#receipt)
+    return this.#pairs.get(`${new URLSearchParams({ ...(limit && { limit: String(limit) }), ...(cursor && { cursor }) })}`, this.#pairs.receipt)
   }
 
   /** Takes back all of the viewer's likes, and removes the viewer's data. */
@@ -142,7 +109,7 @@ export class Viewer {
     await Promise.all([...this.#videos.values()].map(({ choice, waiters }) => choice.pending && new Promise((done) => waiters.push(done))))
     if (who !== undefined && who !== this.#session.who) throw this.#session.gone()
     const click = { liked: false, at: Date.now() }
-    const news = { click, receipt: await this.#write('DELETE') }
+    const news = { click, receipt: await this.#pairs.write('DELETE') }
     this.#tell(undefined, news)
     this.#hear(undefined, news)
   }
@@ -194,17 +161,11 @@ export class Viewer {
     if (page && !this.#listens) this.#listen(page)
     let video = this.#videos.get(id)
     if (!video) {
-      video = { id, choice: new Choice(Math.random), count: new Count(), since: Date.now(), followers: new Set(), waiters: [] }
+      video = newVideo(id)
       this.#videos.set(id, video)
-      this.#recall(video)
+      recall(video, this.#held, this.#session.who)
     }
     return video
-  }
-
-  /** Takes over the count that another page or tab has kept. */
-  #recall({ id, count, since }: Video): void {
-    const held = this.#held.get<Held & { who: string }>(id)
-    if (held && held.who === this.#session.who && since < held.until) count.resume(held)
   }
 
   #listen(page: Document): void {
@@ -238,8 +199,7 @@ export class Viewer {
     const { who } = this.#session
     if (who !== undefined) this.#tell()
     if (anew) {
-      this.#receipt = undefined
-      this.#unseen.clear()
+      this.#pairs.forget()
       for (const video of this.#videos.values()) {
         for (const done of video.waiters.splice(0)) done(this.#session.gone())
         const { liked, pending } = video.choice
@@ -250,7 +210,7 @@ export class Viewer {
       }
     }
     for (const video of this.#videos.values()) {
-      this.#recall(video)
+      recall(video, this.#held, this.#session.who)
       this.#show(video)
     }
     if (!who) return
@@ -275,11 +235,11 @@ export class Viewer {
   async #adoptGuest(who: string, pause = moveAgain): Promise<void> {
     const take = async (id: string) => {
       if (who !== this.#session.who) throw this.#session.gone()
-      const receipt = await this.#write('PUT', id).catch((error: LikeError) => (error.status === 404 ? undefined : raise(error)))
+      const receipt = await this.#pairs.write('PUT', id).catch((error: LikeError) => (error.status === 404 ? undefined : raise(error)))
       if (!receipt) return false // the site no longer has that video
       this.#tell(id, { receipt })
       this.#hear(id, { receipt })
-      const { liked } = await this.#check([id], receipt)
+      const { liked } = await this.#pairs.check([id], receipt)
       return liked.includes(id) || raise(new LikeError('refused', 'the viewer may be at a limit', limitedFor))
     }
     const error = await this.#session.adoptGuest(take).catch((error: LikeError) => error)
@@ -288,33 +248,15 @@ export class Viewer {
     else if (who !== guest) this.#resume(guest)
   }
 
-  /** Makes the outbox agree with a video's click. */
-  #store(video: Video): void {
-    const [click, who] = [video.choice.unsent, this.#signsIn ? (this.#session.who ?? undefined) : guest]
-    if (click === video.unsent?.click && (!click || who === video.unsent?.who)) return
-    if (video.unsent) this.#outbox.remove(video.unsent)
-    video.unsent = click && { who, id: video.id, click }
-    if (video.unsent) this.#outbox.put(video.unsent)
-  }
-
-  /** Keeps a video's count for the next page, for as long as it is held. */
-  #storeCount(video: Video, now: number): void {
-    const [{ id, count: { held } }, { who }] = [video, this.#session]
-    const kept = who && held ? { who, ...held } : undefined
-    if (video.held === JSON.stringify(kept)) return
-    video.held = JSON.stringify(kept)
-    this.#held.set(id, kept && { ...kept, until: Math.min(kept.until, now + keptFor) })
-  }
-
   #tell(id?: string, news?: News): void {
     this.#tabs?.postMessage({ who: this.#session.who, id, news })
   }
 
   #hear(id: string | undefined, news: News): void {
-    if (news.receipt) this.#keep(news.receipt)
+    if (news.receipt) this.#pairs.keep(news.receipt)
     for (const [each, video] of this.#videos) {
       if (id !== undefined && id !== each) continue
-      if (news.click) this.#recall(video)
+      if (news.click) recall(video, this.#held, this.#session.who)
       if (news.receipt && (id !== undefined || video.choice.liked)) video.count.hold(undefined)
       video.choice.hear(news)
       this.#show(video)
@@ -323,24 +265,12 @@ export class Viewer {
 
   /** Tells followers and waiters what has changed, and plans the video's next work. */
   #show(video: Video): void {
-    const { choice, count, likes, countError } = video
-    const { liked, pending, delayed, clickError, readError } = choice
-    const now = Date.now()
-    this.#store(video)
-    count.update(likes?.total, pending, now)
-    this.#storeCount(video, now)
+    const [{ choice, count }, { who }, now] = [video, this.#session, Date.now()]
+    storeClick(video, this.#outbox, this.#signsIn ? (who ?? undefined) : guest)
+    count.update(video.likes?.total, choice.pending, now)
+    storeCount(video, this.#held, who, now)
     this.#wake(Math.max(now + gather, Math.min(choice.due, recountAt(video))))
-    if (!pending) for (const done of video.waiters.splice(0)) done(clickError ?? !!liked)
-    const signedOut = this.#session.who === null
-    const total = count.shown(liked)
-    const error = clickError ?? (signedOut ? undefined : readError) ?? countError
-    const state: LikeState = { liked, total, stale: !!likes && (likes.stale || !!countError), pending, delayed, signedOut, error }
-    for (const follower of [...video.followers]) {
-      if (Object.entries(state).every(([name, value]) => follower.last?.[name as keyof LikeState] === value)) continue
-      follower.last = state
-      // A listener may throw, or call this Viewer, so it runs only after this work.
-      queueMicrotask(() => video.followers.has(follower) && follower.changed(state))
-    }
+    announce(video, who === null)
   }
 
   #wake(at: number): void {
@@ -365,7 +295,7 @@ export class Viewer {
       if (now >= recountAt(video)) void this.#recount(video)
       const step = choice.next(now)
       if (step && 'write' in step) {
-        void this.#write(step.write.liked ? 'PUT' : 'DELETE', id)
+        void this.#pairs.write(step.write.liked ? 'PUT' : 'DELETE', id)
           .catch((error: LikeError) => error)
           .then((result) => {
             if (video.choice !== choice) return // the viewer has changed
@@ -387,55 +317,21 @@ export class Viewer {
     if (count.agrees(choice.liked)) return count.release()
     count.hold(undefined) // for another turn, if this one fails
     if (page?.hidden || choice.readError) return
-    const receipt = this.#receipt
+    const receipt = this.#pairs.receipt
     const read = await (this.counter.refresh?.(id) ?? true)
-    if (read && !choice.pending && receipt === this.#receipt) count.release()
+    if (read && !choice.pending && receipt === this.#pairs.receipt) count.release()
     this.#show(video)
   }
 
   async #read(ids: readonly string[], steps: ReadonlyMap<string, Read>, after: string | undefined): Promise<void> {
     const sent = Date.now()
-    const answer = await this.#check(ids, after).catch((error: LikeError) => error)
-    const abandoned = !!after && sent - (this.#unseen.get(after) ?? sent) >= longestMove
+    const answer = await this.#pairs.check(ids, after).catch((error: LikeError) => error)
+    const abandoned = !!after && this.#pairs.abandoned(after, sent)
     for (const id of ids) {
       const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id), stale: answer.stale, abandoned }
       const video = this.#videos.get(id)
       video?.choice.read(steps.get(id)!, result, sent, Date.now())
       if (video) this.#show(video)
-    }
-  }
-
-  async #write(method: 'PUT' | 'DELETE', id?: string): Promise<string> {
-    const { receipt } = await this.#session.request<{ receipt: unknown }>(method, id ? pathOf(id) : '', method === 'PUT' ? id : undefined)
-    if (typeof receipt !== 'string') throw new LikeError('failed', 'the answer of the API has no receipt')
-    return this.#keep(receipt)
-  }
-
-  #keep(receipt: string): string {
-    this.#unseen.set(receipt, Date.now())
-    return (this.#receipt = receipt)
-  }
-
-  async #check(ids: readonly string[], after: string | undefined): Promise<{ liked: string[]; stale: boolean }> {
-    const { liked, stale } = await this.#get<{ liked: unknown; stale: boolean }>(listed(ids), after)
-    if (!Array.isArray(liked)) throw new LikeError('failed', 'the answer of the gateway has no list of videos')
-    return { liked, stale }
-  }
-
-  async #get<T>(query: string, after: string | undefined): Promise<T> {
-    if (!after) return this.#session.request('GET', `/likes?${query}`)
-    const sent = Date.now()
-    try {
-      const answer = await this.#session.request<T>('GET', `/likes?${query}&after=${encodeURIComponent(after)}`)
-      this.#unseen.delete(after)
-      return answer
-    } catch (error) {
-      const { status, message } = error as LikeError
-      // With 400, a resize has made the receipt invalid. With 409, it is of another cluster: the site has left that
-      // one if a gateway has accepted the receipt before, and otherwise the gateways may be about to move there.
-      if (status !== 400 && status !== 409) throw error
-      if (status === 409 && sent - (this.#unseen.get(after) ?? -Infinity) < longestMove) throw new LikeError('failed', message, 0, status)
-      return this.#get(query, undefined)
     }
   }
 }
