@@ -18,7 +18,7 @@ import (
 )
 
 // beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.
-const beforeReleases = "3b7bb7e170c03ab261a09b9de59cc5431c01bc5e"
+const beforeReleases = "82bfbe3920820a5b4908c56843c1d3d8e1108afe"
 
 // lastRelease returns the tag of the newest release before the present commit. If there
 // is no such tag, it returns beforeReleases.

@@ -16,6 +16,7 @@ import (
 func TestRecordedGuests(t *testing.T) {
 	for file, want := range map[string]string{
 		"3b7bb7e1.json":    "guest:c5eb77efca2f816bd26a5422d4e39f25",
+		"82bfbe39.json":    "guest:8a223cee8c33a355f330a07b2543d263",
 		"with-secret.json": "guest:e0359f4a25a0a19e0a3d48f3c31f8e5b",
 	} {
 		var storage struct {

@@ -57,7 +57,11 @@ func TestDataOfEveryRelease(t *testing.T) {
 // withoutPairs lists the recordings of releases that had neither viewers nor imports.
 var withoutPairs = []string{"e56359cd", "e56359cd-killed", "5a45298a", "5a45298a-killed", "before-v1.0.0", "v1.0.0"}
 
-// The pairs and imports of [recordPairs] are all there, in a release's stores and in its topics.
+// withoutMerge lists those of later releases that could not merge videos.
+var withoutMerge = []string{"bbed283f", "3b7bb7e1"}
+
+// The pairs and imports of [recordPairs], and the merge of [recordMerge], are all there, in a release's stores and in
+// its topics.
 func TestPairsOfEveryRelease(t *testing.T) {
 	race.SkipShort(t)
 	files, _ := filepath.Glob("testdata/*.zip")
@@ -74,6 +78,9 @@ func TestPairsOfEveryRelease(t *testing.T) {
 				s := small(t, unpack(t, file), append(store, tokens...)...)
 				place, _ := start(t, s)
 				checkPairs(t, s, &place)
+				if !slices.Contains(withoutMerge, strings.TrimSuffix(filepath.Base(file), ".zip")) {
+					checkMerge(t, s, &place)
+				}
 			})
 		}
 	}
@@ -122,16 +129,51 @@ func checkPairs(t *testing.T, s settings.Settings, place *stack.Place) {
 	ann.totals("owl,elk,yak", "[{1004} {1} {71}]")
 }
 
+// recordMerge merges a video with two anonymous likes and two viewers' likes into one with one of each. Eve likes both.
+func recordMerge(t *testing.T, s settings.Settings, place *stack.Place) {
+	for _, id := range []string{"old", "old", "new"} {
+		like(t, *place, id)
+	}
+	dee, eve := signIn(t, s, place, "dee"), signIn(t, s, place, "eve")
+	dee.write("PUT", "/likes/old")
+	eve.write("PUT", "/likes/old")
+	eve.write("PUT", "/likes/new")
+	dee.totals("old,new", "[{4} {2}]")
+	runCounter(t, place, "merged", "", "merge", "old", "new")
+	dee.totals("old,new", "[{0} {5}]")
+}
+
+func checkMerge(t *testing.T, s settings.Settings, place *stack.Place) {
+	dee, eve := signIn(t, s, place, "dee"), signIn(t, s, place, "eve")
+	dee.totals("old,new", "[{0} {5}]")
+	dee.lists("new")
+	eve.lists("new")
+
+	// The merge is known to be finished, a moved like can be taken back, and a second merge moves only what is new.
+	runCounter(t, place, "unchanged", "", "merge", "old", "new")
+	dee.write("DELETE", "/likes/new")
+	like(t, *place, "old")
+	dee.totals("old,new", "[{1} {4}]")
+	runCounter(t, place, "merged", "", "merge", "old", "new")
+	dee.totals("old,new", "[{0} {5}]")
+}
+
 // importFiles runs "counter import" for the totals and for the pairs, and expects the given result of both.
 func importFiles(t *testing.T, at *stack.Place, result string) {
 	t.Helper()
 	for file, flag := range map[string]string{importedTotals: "--pairs=false", importedPairs: "--pairs"} {
-		cmd := exec.CommandContext(t.Context(), "go", "run", "../../counter", "import", "--yes", "--output=json", flag, "-")
-		cmd.Env = append(os.Environ(), "KAFKA_BROKERS="+at.Kafka[0], "COUNTER_PANE=300ms", "COUNTER_VIEWERS=on")
-		cmd.Stdin, cmd.Stderr = strings.NewReader(file), t.Output()
-		if out, err := cmd.Output(); err != nil || !strings.Contains(string(out), `"`+result+`"`) {
-			t.Fatalf("counter import %s: %s, %v, want the result %s", flag, out, err, result)
-		}
+		runCounter(t, at, result, file, "import", flag, "-")
+	}
+}
+
+// runCounter runs a command of counter that changes the fleet, and expects the given result.
+func runCounter(t *testing.T, at *stack.Place, result, input string, args ...string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "go", slices.Concat([]string{"run", "../../counter"}, args, []string{"--yes", "--output=json"})...)
+	cmd.Env = append(os.Environ(), "KAFKA_BROKERS="+at.Kafka[0], "COUNTER_PANE=300ms", "COUNTER_VIEWERS=on")
+	cmd.Stdin, cmd.Stderr = strings.NewReader(input), t.Output()
+	if out, err := cmd.Output(); err != nil || !strings.Contains(string(out), `"`+result+`"`) {
+		t.Fatalf("counter %q: %s, %v, want the result %s", args, out, err, result)
 	}
 }
 
@@ -150,13 +192,14 @@ func unpack(t *testing.T, file string) (dir string) {
 	return dir
 }
 
-// recordData fills a stack, stops it, and writes its data folder to a zip file. After [recordPairs], it sends six
-// likes. Three of them are in final counts, and the other three are in open windows.
+// recordData fills a stack, stops it, and writes its data folder to a zip file. After [recordPairs] and
+// [recordMerge], it sends six likes. Three of them are in final counts, and the other three are in open windows.
 func recordData(t *testing.T, file string) {
 	dir := t.TempDir()
 	s := small(t, dir, tokens...)
 	place, stop := start(t, s)
 	recordPairs(t, s, &place)
+	recordMerge(t, s, &place)
 	for range 3 {
 		like(t, place, "cat")
 	}

@@ -89,6 +89,9 @@ func TestBackupsOfReleases(t *testing.T) {
 	for release, want := range map[string]string{
 		"3b7bb7e1": "2026-12-28T16:37:02Z [01ae9be436e8 c55da0a5d2d8] 3 2 993; " +
 			"007//héllo//1706745600000; ann/elk/1706745540000; cy/owl/0; owl=1000; yak=-7",
+		"82bfbe39": "2026-12-29T10:13:21Z [7791df76cf5f 866cf5b4dabd] 4 2 1005; " + // after a merge into /héllo/
+			"007//héllo//1706745600000; ann//héllo//1709251200000; cy/owl/0; " +
+			"guest:8a223cee8c33a355f330a07b2543d263/cat/1798539199214; /héllo/=5; owl=1000",
 	} {
 		text, err := os.ReadFile("testdata/" + release + ".backup")
 		if err != nil {

@@ -81,9 +81,10 @@ inBrowsers({ main: true }, (browser) => {
   })
 
   // These need the repository's history.
-  test.runIf(nightly).for(['button', 'counter', 'button counter'])('a guest stays the same with the scripts of 3b7bb7e1 for: %s', async (names) => {
+  const earlier = ['3b7bb7e1', '82bfbe39'].flatMap((release) => ['button', 'counter', 'button counter'].map((names) => [release, names] as const))
+  test.runIf(nightly).for(earlier)('a guest stays the same with the scripts of %s for: %s', async ([release, names]) => {
     const faults = names.split(' ').map((name) =>
-      answering(new RegExp(`like-${name}.js`), 200, execFileSync('git', ['show', `3b7bb7e1:web/dist/like-${name}.js`], { encoding: 'utf8' }), 'text/javascript'))
+      answering(new RegExp(`like-${name}.js`), 200, execFileSync('git', ['show', `${release}:web/dist/like-${name}.js`], { encoding: 'utf8' }), 'text/javascript'))
     site.fault = (request, answer) => faults.some((fault) => fault(request, answer))
     const elements = `${site.button}<like-counter video="${site.id}"></like-counter>`
     await site.open('guest', `<script type="module" src="${site.gateway}/like-counter.js"></script>${elements}`)
