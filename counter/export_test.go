@@ -64,11 +64,7 @@ func TestExport(t *testing.T) {
 		t.Errorf("after an erasure: status %d, %s%s", status, out, errOut)
 	}
 
-	cl, err := kgo.NewClient(s.kafka(kgo.TransactionalID("open"), kgo.DefaultProduceTopic(likes.DefaultTopics().Changelog))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cl := s.client(kgo.TransactionalID("open"), kgo.DefaultProduceTopic(likes.DefaultTopics().Changelog))
 	if err := errors.Join(cl.BeginTransaction(), cl.ProduceSync(t.Context(), kgo.KeyStringRecord("cat", "x")).FirstErr()); err != nil {
 		t.Fatal(err)
 	}

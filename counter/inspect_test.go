@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 )
 
@@ -26,15 +27,9 @@ func TestInspect(t *testing.T) {
 	if status, out, _ := execute(t, s.environ, "inspect", "nobody"); status != exitFinding || !strings.HasPrefix(out, "UNKNOWN") {
 		t.Errorf("a video without likes: status %d: %s", status, out)
 	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(s.at.Kafka...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cl := s.client()
 	wrong := `{"video_uid":"cat","total":4,"windows":{"1min":{},"5min":{},"10min":{}}}`
-	if err := cl.ProduceSync(t.Context(), &kgo.Record{Topic: "video_likes_live", Key: []byte("cat"), Value: []byte(wrong)}).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, &kgo.Record{Topic: "video_likes_live", Key: []byte("cat"), Value: []byte(wrong)})
 	const want = "the running total is 4, but 3 likes are published and 0 open"
 	if status, out, _ := execute(t, s.environ, "inspect", "cat"); status != exitFinding || !strings.Contains(out, want) {
 		t.Errorf("status %d, want %q in %s", status, want, out)

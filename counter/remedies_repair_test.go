@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"io"
 	"net"
@@ -19,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -247,11 +247,7 @@ func (h *afterAnswers) OnBrokerRead(_ kgo.BrokerMetadata, key int16, _ int, _, _
 func (s *site) read(topic string) (all []*kgo.Record) {
 	cl := s.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(s.Context(), time.Second)
-	defer cancel()
-	for ctx.Err() == nil {
-		all = append(all, cl.PollFetches(ctx).Records()...)
-	}
+	kafkatest.Poll(s, cl, time.Second, func(r *kgo.Record) { all = append(all, r) })
 	return all
 }
 

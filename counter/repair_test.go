@@ -57,11 +57,7 @@ func TestKilledImportBlocksNothing(t *testing.T) {
 	race.SkipShort(t)
 	s := startStack(t)
 	s.like("cat", 1)
-	cl, err := kgo.NewClient(s.kafka()...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cl := s.client()
 	topic := likes.DefaultTopics().Repartition
 	details, err := kadm.NewClient(cl).ListTopics(t.Context(), topic)
 	if err != nil {

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/binary"
-	"hash/crc32"
 	"io"
 	"net/http"
 	"slices"
@@ -11,9 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/fleettest/stacktest"
@@ -55,6 +51,11 @@ func (r *running) kafka(more ...kgo.Opt) []kgo.Opt {
 	return append([]kgo.Opt{kgo.SeedBrokers(r.at.Kafka...)}, more...)
 }
 
+// client returns a client, which is closed when the test ends.
+func (r *running) client(more ...kgo.Opt) *kgo.Client {
+	return kafkatest.NewClient(r.t, r.kafka(more...)...)
+}
+
 // like sends n likes for a video to the API.
 func (r *running) like(video string, n int) {
 	r.t.Helper()
@@ -90,7 +91,7 @@ func (r *running) produce(topic, value string, headers ...kgo.RecordHeader) {
 // send writes a record into the partition that the record names.
 func (r *running) send(rec *kgo.Record) {
 	r.t.Helper()
-	cl := kafkatest.NewClient(r.t, kgo.SeedBrokers(r.at.Kafka...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	cl := r.client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	defer cl.Close()
 	kafkatest.Produce(r.t, cl, rec)
 }
@@ -99,36 +100,13 @@ func (r *running) send(rec *kgo.Record) {
 // either are not compressed with the given codec, or decompress to gigabytes.
 func (r *running) poison(topic string, codec int16, records string) {
 	r.t.Helper()
-	cl := kafkatest.NewClient(r.t, kgo.SeedBrokers(r.at.Kafka...))
-	defer cl.Close()
-	now := time.Now().UnixMilli()
-	batch := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, Attributes: codec, LastOffsetDelta: 2, NumRecords: 3, Records: []byte(records),
-		FirstTimestamp: now, MaxTimestamp: now, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
-	}
-	const beforeLength, beforeChecksum = 12, 21
-	batch.Length = int32(len(batch.AppendTo(nil)) - beforeLength)
-	raw := batch.AppendTo(nil)
-	binary.BigEndian.PutUint32(raw[beforeChecksum-4:], crc32.Checksum(raw[beforeChecksum:], crc32.MakeTable(crc32.Castagnoli)))
-	partition := kmsg.NewProduceRequestTopicPartition()
-	partition.Records = raw
-	known, err := kadm.NewClient(cl).ListTopics(r.t.Context(), topic)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	req := kmsg.NewPtrProduceRequest()
-	req.Acks, req.TimeoutMillis = -1, 1000
-	req.Topics = []kmsg.ProduceRequestTopic{{Topic: topic, TopicID: known[topic].ID, Partitions: []kmsg.ProduceRequestTopicPartition{partition}}}
-	resp, err := req.RequestWith(r.t.Context(), cl)
-	if err != nil || resp.Topics[0].Partitions[0].ErrorCode != 0 {
-		r.t.Fatalf("produce a batch that cannot be read: %v, %+v", err, resp)
-	}
+	kafkatest.Poison{Codec: codec, Claimed: 3, Records: []byte(records)}.Produce(r.t, r.client(), topic, 0)
 }
 
 // newest returns the offset of the last record of each video in a topic.
 func (r *running) newest(topic string) map[string]int64 {
 	r.t.Helper()
-	cl := kafkatest.NewClient(r.t, r.kafka(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
+	cl := r.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	defer cl.Close()
 	offsets := make(map[string]int64)
 	kafkatest.Poll(r.t, cl, 500*time.Millisecond, func(rec *kgo.Record) { offsets[string(rec.Key)] = rec.Offset })
@@ -139,7 +117,7 @@ func (r *running) newest(topic string) map[string]int64 {
 // topic again. It returns false if the topic has no such record yet.
 func (r *running) copyFirst(topic string) bool {
 	r.t.Helper()
-	cl := kafkatest.NewClient(r.t, kgo.SeedBrokers(r.at.Kafka...), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	cl := r.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(r.t.Context(), 500*time.Millisecond)
 	defer cancel()

@@ -5,23 +5,19 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 // Another program's open transaction is listed, and is aborted only after the user confirms.
 func TestAbortTransaction(t *testing.T) {
 	s := startStack(t)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(s.at.Kafka...), kgo.TransactionalID("stranger"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cl := s.client(kgo.TransactionalID("stranger"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err := cl.BeginTransaction(); err != nil {
 		t.Fatal(err)
 	}
 	r := &kgo.Record{Topic: "video_clicks_ingestion", Partition: 1, Value: []byte("cat")}
-	if err := cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, r)
 	for _, tc := range []struct {
 		args         string
 		status       int

@@ -9,11 +9,12 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/program"
 )
 
 func field(t *testing.T, line, name string) string {
@@ -29,20 +30,7 @@ func field(t *testing.T, line, name string) string {
 // awaitReadiness waits until the answer of /readyz contains a text. It takes the URL of the metrics.
 func awaitReadiness(t *testing.T, metrics, want string) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		resp, err := http.Get(strings.Replace(metrics, "metrics", "readyz", 1))
-		if err != nil {
-			t.Fatal(err)
-		}
-		text, _ := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if strings.Contains(string(text), want) {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("/readyz answers %s, want %q", text, want)
-		}
-	}
+	program.Await(t, strings.Replace(metrics, "metrics", "readyz", 1), want)
 }
 
 // A server is ready from its first login on, even if Kafka goes away later.

@@ -57,12 +57,7 @@ func TestLambdaTakesIntents(t *testing.T) {
 			}
 		}
 	}
-	reader, err := kgo.NewClient(kgo.SeedBrokers(kafka.ListenAddrs()...), kgo.ConsumeTopics(pairs.DefaultIntents),
-		kgo.FetchMaxWait(50*time.Millisecond))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer reader.Close()
+	reader := kafka.Client(kgo.ConsumeTopics(pairs.DefaultIntents), kgo.FetchMaxWait(50*time.Millisecond))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	got := map[string]int{}

@@ -74,7 +74,7 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 			cmd := f.command("standalone", strings.Fields(c.settings)...)
 			log, _ := f.startUntilReady(cmd)
 			f.ask(f.gateway, "GET /videos/cat/likes", "", `"total"`)
-			page := string(await(t, "http://"+f.gateway+"/docs", "</html>"))
+			page := program.Await(t, "http://"+f.gateway+"/docs", "</html>")
 			commands := []string{log[len(log)-1].Curl}
 			for _, m := range regexp.MustCompile(`>(curl [^<]*)</pre>`).FindAllStringSubmatch(page, -1) {
 				commands = append(commands, html.UnescapeString(m[1]))

@@ -1,17 +1,13 @@
 package main_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
@@ -72,27 +68,6 @@ func run(t *testing.T, name string, cluster *kafkatest.Cluster, environ ...strin
 	return p, line.URL
 }
 
-// await requests url until the answer contains the wanted text, and returns the answer.
-func await(t *testing.T, url, want string) []byte {
-	t.Helper()
-	var text []byte
-	for end := time.Now().Add(20 * time.Second); !bytes.Contains(text, []byte(want)); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("after 20 s, the answer from %s does not contain %q: %.300q", url, want, text)
-		}
-		answer, err := http.Get(url)
-		if err != nil {
-			t.Fatal(err)
-		}
-		text, err = io.ReadAll(answer.Body)
-		answer.Body.Close()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	return text
-}
-
 // If the disk is full, a processor starts and waits instead of exiting, so that a supervisor does
 // not restart it again and again. A processor that keeps its state in memory works even on a full
 // disk. The program standalone, in contrast, prints one line and exits.
@@ -109,15 +84,15 @@ func TestStartOnFullDisk(t *testing.T) {
 	if keepsStateOnDisk(t) {
 		p, url := run(t, "processor", cluster, setting)
 		ready := strings.Replace(url, "metrics", "readyz", 1)
-		await(t, ready, `partition 0 waits: open store: the disk of data is full`)
-		await(t, ready, `{"name":"disk","state":"not ready","reason":"the disk of data is full`)
+		program.Await(t, ready, `partition 0 waits: open store: the disk of data is full`)
+		program.Await(t, ready, `{"name":"disk","state":"not ready","reason":"the disk of data is full`)
 		if left, err := os.ReadDir(filepath.Join(p.Cmd.Dir, "data")); err != nil || len(left) != 2 {
 			t.Errorf("the data folder has %v, %v, want only the lock file and the file \"member\"", left, err)
 		}
 		p.Kill(t) // so that the next processor gets its partitions
 	}
 	_, url := run(t, "processor", cluster, setting, "COUNTER_STORE=memory") // writes nothing to the disk
-	await(t, strings.Replace(url, "metrics", "readyz", 1), `{"ok":true`)
+	program.Await(t, strings.Replace(url, "metrics", "readyz", 1), `{"ok":true`)
 	standalone := command(t, "standalone", setting)
 	out, err := standalone.CombinedOutput()
 	want := "standalone: the disk of " + filepath.Join(standalone.Dir, "data") + " is full"
@@ -149,8 +124,8 @@ func TestMetricsFollowConventions(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, url := run(t, name, cluster)
-			text := await(t, url, "\n"+last)
-			problems, err := promlint.New(bytes.NewReader(text)).Lint()
+			text := program.Await(t, url, "\n"+last)
+			problems, err := promlint.New(strings.NewReader(text)).Lint()
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -159,7 +134,7 @@ func TestMetricsFollowConventions(t *testing.T) {
 			}
 			t.Run("promtool", func(t *testing.T) {
 				check := exec.CommandContext(t.Context(), tool.Promtool(t), "check", "metrics")
-				check.Stdin = bytes.NewReader(text)
+				check.Stdin = strings.NewReader(text)
 				if out, err := check.CombinedOutput(); err != nil || len(out) > 0 {
 					t.Errorf("promtool check metrics: %v\n%s", err, out)
 				}

@@ -2,7 +2,6 @@ package fleet_test
 
 import (
 	"fmt"
-	"hash/crc32"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -12,13 +11,13 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -391,17 +390,6 @@ func (f *failover) restoreBackup(lost ...string) {
 func (f *failover) sendStamped() {
 	record := kmsg.Record{Value: []byte("v1")}
 	record.Length = int32(len(record.AppendTo(nil)) - 1)
-	batch := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, Attributes: 8, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
-		NumRecords: 1, Records: record.AppendTo(nil), FirstTimestamp: time.Now().UnixMilli(), MaxTimestamp: time.Now().UnixMilli(),
-	}
-	raw := batch.AppendTo(nil)
-	batch.Length, batch.CRC = int32(len(raw)-12), int32(crc32.Checksum(raw[21:], crc32.MakeTable(crc32.Castagnoli)))
-	listed, err := kadm.NewClient(f.to.Client).ListTopics(f.Context(), f.Ingestion)
-	f.check(err)
-	resp, err := f.to.Client.SeedBrokers()[0].Request(f.Context(), &kmsg.ProduceRequest{Acks: -1, Topics: []kmsg.ProduceRequestTopic{{
-		Topic: f.Ingestion, TopicID: listed[f.Ingestion].ID, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch.AppendTo(nil)}},
-	}}})
-	f.check(err)
-	f.check(kerr.ErrorForCode(resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode))
+	const logAppendTime = 8
+	kafkatest.Poison{Codec: logAppendTime, Claimed: 1, Records: record.AppendTo(nil)}.Produce(f.T, f.to.Client, f.Ingestion, 0)
 }

@@ -2,7 +2,9 @@ package program
 
 import (
 	"fmt"
+	"io"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -152,6 +154,29 @@ func (p *Process) Line(t testing.TB, texts ...string) string {
 		}
 		if !running || time.Now().After(end) {
 			t.Fatalf("%s has printed no line with %q; still running: %t", p.Cmd.Path, missing[0], running)
+		}
+	}
+}
+
+// Await requests a URL until the answer contains a text, and returns that answer. The server must be listening.
+func Await(t testing.TB, url, want string) string {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if err == nil && strings.Contains(string(text), want) {
+			return string(text)
+		}
+		if err != nil || time.Now().After(end) {
+			t.Fatalf("%s answers %.1000q, %v; want %q in it", url, text, err, want)
 		}
 	}
 }

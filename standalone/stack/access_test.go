@@ -2,9 +2,7 @@ package stack_test
 
 import (
 	"bytes"
-	"io"
 	"log/slog"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -16,20 +14,8 @@ import (
 // ask sends a request without credentials, and returns the answer's status and body.
 func ask(t *testing.T, method, url string) (int, string) {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+url, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return resp.StatusCode, string(body)
+	resp, body := request(t, method, url, "")
+	return resp.StatusCode, body
 }
 
 // With COUNTER_ANONYMOUS at single or off, and neither keys nor tokens, the routes of viewers are closed and not

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/standalone/stack"
 )
 
@@ -88,12 +89,7 @@ func adminOf(t *testing.T, at stack.Place) *kadm.Client {
 
 func producerOf(t *testing.T, at stack.Place) *kgo.Client {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(at.Kafka...), kgo.TransactionalID("facts"), kgo.DefaultProduceTopic("facts"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
-	return cl
+	return kafkatest.NewClient(t, kgo.SeedBrokers(at.Kafka...), kgo.TransactionalID("facts"), kgo.DefaultProduceTopic("facts"))
 }
 
 // transact writes a value in a transaction. It aborts the transaction if the value
@@ -104,9 +100,7 @@ func transact(t *testing.T, cl *kgo.Client, value string) {
 	if err := cl.BeginTransaction(); err != nil {
 		t.Fatal(err)
 	}
-	if err := cl.ProduceSync(ctx, kgo.StringRecord(value)).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, kgo.StringRecord(value))
 	if err := cl.EndTransaction(ctx, kgo.TransactionEndTry(value[0] != '-')); err != nil {
 		t.Fatal(err)
 	}
@@ -137,11 +131,8 @@ func look(t *testing.T, at stack.Place) kept {
 	}
 	o, _ := group.Lookup("facts", 0)
 	k.GroupOffset = o.At
-	cl, err := kgo.NewClient(kgo.SeedBrokers(at.Kafka...), kgo.ConsumeTopics("facts"), kgo.KeepControlRecords(),
+	cl := kafkatest.NewClient(t, kgo.SeedBrokers(at.Kafka...), kgo.ConsumeTopics("facts"), kgo.KeepControlRecords(),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	if err != nil {
-		t.Fatal(err)
-	}
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

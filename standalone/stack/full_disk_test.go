@@ -1,80 +1,43 @@
 package stack_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/fleettest/stacktest"
+	"distributed-counter/internal/program"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 
-// lines collects log lines. It is safe for concurrent use.
-type lines struct {
-	mu   sync.Mutex // guards text
-	text bytes.Buffer
-}
-
-func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *lines) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}
-
 // try sends a like and returns the status.
 func try(t *testing.T, at stack.Place, id string) int {
 	t.Helper()
-	resp, err := http.Post("http://"+at.API+"/videos/"+id+"/likes", "application/json", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	_, _ = io.Copy(io.Discard, resp.Body)
+	resp, _ := request(t, "POST", at.API+"/videos/"+id+"/likes", "", "Content-Type: application/json")
 	return resp.StatusCode
 }
 
 // readyz waits until the answer of /readyz contains the wanted text.
 func readyz(t *testing.T, at stack.Place, want string) {
 	t.Helper()
-	var text []byte
-	for end := time.Now().Add(20 * time.Second); !strings.Contains(string(text), want); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("/readyz: %s, want %q in it", text, want)
-		}
-		resp, err := http.Get("http://" + at.Admin + "/readyz")
-		if err != nil {
-			t.Fatal(err)
-		}
-		text, err = io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	program.Await(t, "http://"+at.Admin+"/readyz", want)
 }
 
 // surviveFullDisk runs a stack and fills and frees its disk, twice. While the disk
 // is full, the stack must log the cause in a few lines and refuse likes. Once there
 // is space, the stack must resume by itself and count every like that it has accepted.
 func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint64, error), setFull func(bool)) {
-	log := new(lines)
+	log := new(fleettest.Log)
 	handler := slog.NewTextHandler(io.MultiWriter(log, t.Output()), &slog.HandlerOptions{Level: slog.LevelWarn})
 	cfg := stack.Config{Free: free}
 	place, stop := stacktest.Start(t, s, slog.New(handler), cfg)
@@ -116,11 +79,11 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 	if c := read(t, place, all("cat", accepted)); c.totals["cat"] != int64(accepted) {
 		t.Errorf("counted %d likes, want the %d that were accepted", c.totals["cat"], accepted)
 	}
-	if n := strings.Count(log.String(), "counting waits for disk space"); n < 2 || n > 10 {
-		t.Errorf("%d lines about the full disk, want 2 to 10:\n%s", n, log)
+	if n := strings.Count(log.All(), "counting waits for disk space"); n < 2 || n > 10 {
+		t.Errorf("%d lines about the full disk, want 2 to 10:\n%s", n, log.All())
 	}
-	if n := strings.Count(log.String(), "\n"); n > 20 {
-		t.Errorf("%d lines in all, want at most 20:\n%s", n, log)
+	if n := strings.Count(log.All(), "\n"); n > 20 {
+		t.Errorf("%d lines in all, want at most 20:\n%s", n, log.All())
 	}
 	stop()
 	setFull(true)

@@ -3,7 +3,6 @@ package stack_test
 import (
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -35,14 +34,9 @@ func start(t *testing.T, s settings.Settings) (place stack.Place, stop func()) {
 
 func like(t *testing.T, at stack.Place, id string) {
 	t.Helper()
-	resp, err := http.Post("http://"+at.API+"/dev/videos/"+id+"/likes", "application/json", strings.NewReader("{}"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if want := fmt.Sprintf(`{"new video":%q}`, id); err != nil || resp.StatusCode != 200 || string(body) != want {
-		t.Fatalf("like %s: %d %s %v, want 200 %s", id, resp.StatusCode, body, err, want)
+	resp, body := request(t, "POST", at.API+"/dev/videos/"+id+"/likes", "{}", "Content-Type: application/json")
+	if want := fmt.Sprintf(`{"new video":%q}`, id); resp.StatusCode != 200 || body != want {
+		t.Fatalf("like %s: %d %s, want 200 %s", id, resp.StatusCode, body, want)
 	}
 }
 
@@ -186,16 +180,11 @@ func TestStateInMemoryIsRebuilt(t *testing.T) {
 
 func readiness(t *testing.T, at stack.Place) string {
 	t.Helper()
-	resp, err := http.Get("http://" + at.Admin + "/readyz")
-	if err != nil {
-		t.Fatal(err)
+	status, body := ask(t, "GET", at.Admin+"/readyz")
+	if status != http.StatusOK {
+		t.Fatalf("/readyz: %d %s", status, body)
 	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		t.Fatalf("/readyz: %d %s %v", resp.StatusCode, body, err)
-	}
-	return string(body)
+	return body
 }
 
 // The error of a failed start is one line that states what to do.

@@ -7,12 +7,10 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafkatest"
@@ -152,46 +150,10 @@ func AppendTimes(cluster *kafkatest.Cluster) {
 }
 
 // Poison is a malformed batch.
-type Poison struct {
-	Codec   int16
-	Claimed int32 // the number of records, according to the header
-	Records []byte
-}
+type Poison = kafkatest.Poison
 
-// NoGzip is marked as gzip, but is not compressed.
-var NoGzip = Poison{Codec: 1, Claimed: 3, Records: []byte("no gzip")}
-
-// Bomb claims to decompress to 2 GiB.
-var Bomb = Poison{Codec: 2, Claimed: 1, Records: append(binary.AppendUvarint(nil, 2<<30), 0)}
-
-// Produce sends the batch in a request of its own, as a faulty or malicious client can.
-func (p Poison) Produce(t *testing.T, cl *kgo.Client, topic string, partition int32) (batch []byte) {
-	t.Helper()
-	b := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, Attributes: p.Codec,
-		LastOffsetDelta: p.Claimed - 1, NumRecords: p.Claimed, Records: p.Records,
-		FirstTimestamp: time.Now().UnixMilli(), MaxTimestamp: time.Now().UnixMilli(),
-		ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
-	}
-	b.Length = int32(len(b.AppendTo(nil)) - 12)
-	raw := b.AppendTo(nil)
-	recordbatch.Seal(raw)
-	part := kmsg.NewProduceRequestTopicPartition()
-	part.Partition, part.Records = partition, raw
-	req := kmsg.NewPtrProduceRequest()
-	req.Acks, req.TimeoutMillis = -1, 1000
-	known, err := kadm.NewClient(cl).ListTopics(t.Context(), topic)
-	if err != nil {
-		t.Fatal(err)
-	}
-	req.Topics = []kmsg.ProduceRequestTopic{{Topic: topic, TopicID: known[topic].ID,
-		Partitions: []kmsg.ProduceRequestTopicPartition{part}}}
-	resp, err := req.RequestWith(t.Context(), cl)
-	if err != nil || resp.Topics[0].Partitions[0].ErrorCode != 0 {
-		t.Fatalf("produce: %v, %+v", err, resp)
-	}
-	return raw
-}
+// NoGzip and Bomb are batches that cannot be decompressed.
+var NoGzip, Bomb = kafkatest.NoGzip, kafkatest.Bomb
 
 // ExpireOffsets deletes the groups of a stopped fleet, as Kafka does after a week. The record of the fleet's names goes
 // with them, so that only the guards of each stage are left.
