@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"distributed-counter/internal/problem"
+	"distributed-counter/internal/program"
+	"distributed-counter/internal/race"
 )
 
 var release = flag.String("record", "", "record how the release in `FOLDER` answers testdata/replay/script.txt; "+
@@ -38,6 +40,7 @@ type step struct {
 // Today's programs answer the requests, settings files and commands of each release as that release did: with the
 // same status or exit code, and the same values. JSON may gain members.
 func TestReplayOfEveryRelease(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	files, err := filepath.Glob(replays + "releases/*.txt")
 	if err != nil || len(files) == 0 {
@@ -72,7 +75,7 @@ func hourEnded(since time.Time) bool { return time.Now().Truncate(time.Hour).Aft
 
 // replay runs a chapter with today's programs, and returns the differences.
 func replay(t *testing.T, c chapter) (faults []string) {
-	s := newSession(t, "..", built)
+	s := newSession(t, "..", program.Shared(t, "./standalone", "./counter"))
 	for _, step := range c.steps {
 		began := time.Now()
 		fault := differ("", step.result, s.do(step.text))

@@ -101,7 +101,7 @@ const ruleComment = "Every package has a package comment."
 
 func TestComments(t *testing.T) {
 	for _, p := range packages(t) {
-		if p.Doc == "" && p.Dir != "docs" {
+		if p.Doc == "" {
 			t.Errorf("package %s has no comment\n%s", p.Dir, ruleComment)
 		}
 	}

@@ -43,6 +43,6 @@ step starting scripts/run/start_test.sh
 step settings scripts/run/env_test.sh
 step installing scripts/build/install_test.sh
 step "one server" scripts/test/one_server_test.sh
-step architecture go test ./internal/lint ./docs/...
+step architecture go test ./internal/lint ./internal/manual
 [ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
 say "all checks passed"

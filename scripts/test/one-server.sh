@@ -12,7 +12,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 runner=${1:-systemd}
 kept=$PWD/dist/one-server # what is fetched or compiled; delete it to take newer packages
-release=3b7bb7e1 # from which a server is upgraded
+release=82bfbe39 # from which a server is upgraded
 site=http://site.localhost:8080 counter=https://likes.localhost
 export CURL_CA_BUNDLE
 
