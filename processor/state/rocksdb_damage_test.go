@@ -25,7 +25,7 @@ import (
 
 var (
 	damages    = flag.Int("damages", 80, "how many stores TestDamageIsDetected damages")
-	damageSeed = flag.Uint64("damageseed", 0, "the seed of the first damaged store; 0 chooses one at random")
+	damageSeed = flag.Uint64("damageseed", 1, "the seed of the first damaged store")
 )
 
 // These environment variables are set in the process in which TestDamageIsDetected
@@ -45,9 +45,6 @@ func TestDamageIsDetected(t *testing.T) {
 		return
 	}
 	dir, seed := written(t), *damageSeed
-	if seed == 0 {
-		seed = rand.Uint64() >> 1
-	}
 	for end := seed + uint64(*damages); seed < end; {
 		c := exec.Command(os.Args[0], "-test.run=^TestDamageIsDetected$")
 		c.Env = append(os.Environ(), damagedDir+"="+dir,

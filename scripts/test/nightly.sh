@@ -14,7 +14,10 @@ run() {
   local first
   first=$(date +%s)
   case $1 in
-    tests) RAPID_SEED=0 make test-all ;; # with the slow tests, and with new cases for the property tests
+    tests) # with new cases for the property tests, and new kinds of damage to stores
+      RAPID_SEED=0 make test-all &&
+        scripts/build/go.sh go test ./processor/state -run '^TestDamageIsDetected$' -args -damageseed "$first"
+      ;;
     nocgo) scripts/test/check-nocgo.sh ;;
     clients) make test-clients ;;
     browsers) make build && scripts/build/web.sh browsers ;;

@@ -65,11 +65,12 @@ func TestKill(t *testing.T) {
 		})
 	}
 	t.Cleanup(sending.Wait)
+	pauses := rand.New(rand.NewPCG(uint64(*kills), 0))
 	for range *kills {
 		// The process is killed after the broker has cleaned its data. If the flag -kills is
 		// above 3, the process is sometimes killed while it starts.
 		child := startVictim(t, dir)
-		if random := rand.N(time.Second); *kills > 3 && random < 100*time.Millisecond {
+		if random := time.Duration(pauses.Int64N(int64(time.Second))); *kills > 3 && random < 100*time.Millisecond {
 			time.Sleep(random)
 		} else {
 			const ready = "msg=ready api="

@@ -10,7 +10,7 @@ const atOnce = 16
 
 /** Sends the given number of likes to every video, as fast as the API accepts them. */
 async function likeAll(here: Place, each: number): Promise<void> {
-  const left = here.ids.flatMap((id) => Array<string>(each).fill(id)).sort(() => Math.random() - 0.5)
+  const left = Array.from({ length: each }, () => here.ids).flat()
   const next = async () => {
     for (let id = left.pop(); id !== undefined; id = left.pop()) await here.like(id, 1)
   }
