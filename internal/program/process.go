@@ -1,6 +1,7 @@
 package program
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -196,7 +197,25 @@ func FreeAddrs(t testing.TB, n int) (addrs []string) {
 			t.Fatal(err)
 		}
 		defer l.Close() // only at the end, so that the ports differ
+		if err := reserve(l); err != nil {
+			t.Fatal(err)
+		}
 		addrs = append(addrs, l.Addr().String())
 	}
 	return addrs
+}
+
+// reserve leaves a closed connection at a listener's port. For a minute, the system then gives that port to nobody who
+// asks for any free one, such as a test in another process. A server that asks for this port still gets it.
+func reserve(l net.Listener) error {
+	client, err := new(net.Dialer).DialContext(context.Background(), "tcp", l.Addr().String())
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	server, err := l.Accept()
+	if err != nil {
+		return err
+	}
+	return server.Close() // the side that closes first keeps its port
 }
