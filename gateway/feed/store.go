@@ -17,8 +17,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// Store keeps rows outside of memory, with the methods Get, Write and Clear. Its content is only a copy of what is
-// in Kafka.
+// Store keeps rows outside of memory, with the methods Get, Write and Clear. Its counts are a copy of what is
+// in Kafka, but its history outlasts the retention of the topics.
 type Store = kv.Store
 
 // Scanner is a Store that can list its rows. With any other Store, [Feed.MostLiked] fails, [Feed.AllTime] may be

@@ -1,7 +1,7 @@
 // Package store keeps the counts of a gateway's videos on disk, so that they need not fit into memory.
 //
 // The store is built on the database Pebble, which it hides from callers. It needs no write-ahead log, because
-// everything in it can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
+// its newest changes can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
 // them again. The database is deleted if it is damaged, or if another version wrote it in an unreadable format.
 package store
 
