@@ -4,15 +4,13 @@ package race
 
 import "testing"
 
-// TooSlow is the message with which [SkipSlow] skips a test. "make test-all" finds the slow tests by it.
-const TooSlow = `too slow for -short and for the race detector: "make test-all" runs this test`
-
 // SkipSlow skips a test with -short or under the race detector. It is for tests that the detector
 // makes five to ten times slower: those in which hours of fake time pass, and those that run many cases.
 func SkipSlow(t *testing.T) {
 	t.Helper()
 	if Enabled || testing.Short() {
-		t.Skip(TooSlow)
+		// scripts/test/test.sh finds the slow tests by this message.
+		t.Skip(`too slow for -short and for the race detector: "make test-all" runs this test`)
 	}
 }
 

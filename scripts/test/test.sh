@@ -1,18 +1,68 @@
 #!/usr/bin/env bash
 # Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|race|all] PACKAGE…
+#   quick  the tests that -short leaves in
+#   race   the tests that are not too slow for the race detector, with the detector
+#   all    the tier "race", and then the tests that it has left out
+# The events of each pass, with the time of each test, go to dist/tests/. Package internal/faketime explains the tag.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/gotool.sh
 
 export RAPID_SEED=${RAPID_SEED:-1} # the same cases in every run; 0 draws new ones
-if [ "$RAPID_SEED" != 1 ]; then # Go's cache of test results does not notice this variable
+# Go's cache of test results notices neither that variable, nor a change of a program that a test builds.
+if [ "$RAPID_SEED" != 1 ] || [ -n "${CI:-}" ]; then
   GOFLAGS="$(go env GOFLAGS) -count=1"
   export GOFLAGS
 fi
+export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
+export GORACE=${GORACE:-atexit_sleep_ms=0}
 tier=all
 case ${1:-} in quick | race | all) tier=$1 && shift ;; esac
-programs=$(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@") # go build refuses packages that have only tests
-race=""
-[ "$tier" = quick ] || [ "$(go env CGO_ENABLED)" != 1 ] || race=-race
-# shellcheck disable=SC2086 # $race may be empty, and $programs must be split into words
-scripts/build/progress.sh "compiling, before the first test can run" go build -v -tags synctests $race ./scripts/test/gotest ./internal/race $programs
-exec go run ./scripts/test/gotest "$tier" "$@"
+go_tool gotest.tools/gotestsum v1.13.0 "ten seconds"
+mkdir -p dist/tests
+cores=$(getconf _NPROCESSORS_ONLN)
+status=0
+
+# pass NAME ARGUMENT… runs go test. Many tests wait for real time to pass, so more of them run at once than there are
+# cores. make check vets the packages.
+pass() {
+  "$tool" --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "dist/tests/$1.json" -- \
+    -tags synctests -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
+}
+
+# compile FLAG… shows the progress of compiling what the tests import.
+compile() {
+  # shellcheck disable=SC2046 # one word for each package; go build refuses those that have only tests
+  scripts/build/progress.sh "compiling, before the first test can run" \
+    go build -v -tags synctests "$@" ./internal/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
+}
+
+# The packages that take longest start first, so that the others run beside them.
+longest='^distributed-counter/(simulation|counter|counter/fleet|standalone|standalone/stack|functions|processor/pipeline)$'
+listed=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@")
+[ -n "$listed" ] || { say "there are no tests in $*"; exit 0; }
+# shellcheck disable=SC2207 # import paths have no spaces
+packages=($(grep -E "$longest" <<<"$listed" || true) $(grep -vE "$longest" <<<"$listed" || true))
+
+if [ "$tier" = quick ]; then
+  compile
+  pass quick -short "${packages[@]}"
+elif [ "$tier" = all ] && [ "$(go env CGO_ENABLED)" != 1 ]; then
+  say "testing without the race detector, which needs cgo"
+  compile
+  pass all "${packages[@]}"
+else
+  say "testing with the race detector"
+  compile -race
+  pass race -race "${packages[@]}"
+  # This is the message of race.SkipSlow.
+  slow=$(sed -n '/too slow for -short and for the race detector/s/.*"Package":"\([^"]*\)","Test":"\([^"/]*\).*/\1 \2/p' dist/tests/race.json)
+  if [ "$tier" = all ] && [ -n "$slow" ]; then
+    say "testing what is too slow for the race detector"
+    # shellcheck disable=SC2046 # one word for each package
+    pass slow -run "^($(cut -d ' ' -f 2 <<<"$slow" | sort -u | paste -s -d '|' -))\$" \
+      $(printf '%s\n' "${packages[@]}" | grep -Fx "$(cut -d ' ' -f 1 <<<"$slow")")
+  fi
+fi
+exit $status
