@@ -2,6 +2,9 @@
 # and the comment beside each rule gives its reason. scripts/test/lint-go.sh runs a pinned version of golangci-lint.
 version: "2"
 
+run:
+  build-tags: [synctests] # as the tests, so that both share what Go has compiled
+
 linters:
   default: none
   enable:

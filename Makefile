@@ -68,7 +68,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: about four minutes
+test: deps ## the quick tests, end to end on the embedded broker included: about two minutes
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install
@@ -150,6 +150,10 @@ start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docke
 	@PORT=$(call arg,PORT) $(ENV) scripts/run/sam.sh
 
 ##@ Is it right?
+
+.PHONY: check-changed
+check-changed: deps ## format, lint and test what differs from main, and the packages that import it: about five minutes
+	@scripts/build/go.sh scripts/test/check.sh changed
 
 .PHONY: test-race
 test-race: deps ## the tests that are fast enough for the race detector, with the detector

@@ -4,7 +4,8 @@
 #
 #   scripts/build/web.sh start    starts the development server, which expects a gateway at http://localhost:8000
 #   scripts/build/web.sh build    rebuilds web/dist, which is committed
-#   scripts/build/web.sh check    fails if web/dist differs from a fresh build
+#   scripts/build/web.sh check    fails if the types are wrong, or web/dist differs from a fresh build
+#   scripts/build/web.sh unit     runs the unit tests
 #   scripts/build/web.sh test     runs the unit tests, then tests the page in browsers against the programs in dist/
 #   scripts/build/web.sh browsers runs every test of the elements in all three browsers; it needs the git history
 set -euo pipefail
@@ -55,9 +56,9 @@ case ${1:-} in
   start) tool vite ;;
   build) build dist ;;
   check) check ;;
+  unit) tool vitest run ;;
   test)
     need_browsers
-    tool tsc --noEmit
     tool vitest run
     tool vitest run --config vitest.browser.config.ts
     ;;
@@ -66,5 +67,5 @@ case ${1:-} in
     need_browsers
     tool vitest run --config vitest.browser.config.ts browser/elements
     ;;
-  *) die "usage: scripts/build/web.sh start | build | check | test | browsers" ;;
+  *) die "usage: scripts/build/web.sh start | build | check | unit | test | browsers" ;;
 esac

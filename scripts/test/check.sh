@@ -1,22 +1,38 @@
 #!/usr/bin/env bash
 # Checks everything that can be checked without running the programs:  scripts/build/go.sh scripts/test/check.sh
+# With the argument "changed", it checks only what differs from main, formats it, and also runs its quick tests.
 # All steps run, even if one fails. The last line and the exit status show whether any step failed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-failed=()
-# step NAME COMMAND…
+export GOGC=${GOGC:-400} # the compiler and the linter trade memory for time
+target=check packages=(./...) failed=()
+if [ "${1:-}" = changed ]; then
+  target=check-changed
+  changed=$(scripts/test/changed.sh files) || exit 1
+  [ -n "$changed" ] || { say "nothing differs from main"; exit 0; }
+  affected=$(scripts/test/changed.sh packages) || exit 1
+  # shellcheck disable=SC2206 # the paths of packages have no spaces
+  packages=($affected)
+fi
+
+# step NAME PATTERN COMMAND… runs a command, unless only changes are checked and no changed file matches the pattern.
 step() {
-  local name=$1
-  shift
-  say "$name"
-  "$@" || failed+=("$name")
+  local begin=$SECONDS
+  [ $target = check ] || grep -qE "$2" <<<"$changed" || return 0
+  say "$1"
+  "${@:3}" || failed+=("$1")
+  ((SECONDS - begin < 10)) || say "  $((SECONDS - begin)) s"
 }
+
+# go_files COMMAND… runs a command on all Go files.
+go_files() { find . \( -name node_modules -o -path ./dist -o -path ./data \) -prune -o -name '*.go' -exec "$@" {} +; }
 
 formatted() {
   local files
-  files=$(find . \( -name node_modules -o -path ./dist -o -path ./data \) -prune -o -name '*.go' -exec gofmt -l {} +) || return 1
+  [ $target = check ] || { go_files gofmt -l -w; return; }
+  files=$(go_files gofmt -l) || return 1
   [ -z "$files" ] || { say "gofmt -w is needed for:" "$files"; return 1; }
 }
 
@@ -26,23 +42,32 @@ in_module() {
   (cd "$1" && GOFLAGS=$(GOFLAGS='' go env GOFLAGS) "${@:2}")
 }
 
-step format formatted
-step vet go vet ./...
-step lint scripts/test/lint-go.sh
-step tidy in_module . go mod tidy -diff
-step "image: tidy" in_module scripts/release/image go mod tidy -diff
-step "image: tests" in_module scripts/release/image go test -count 1 .
-step shell scripts/test/lint.sh shell
-step python scripts/test/lint.sh python
-step javascript scripts/test/lint.sh javascript
-step linters scripts/test/lint_test.sh
-step paths scripts/test/paths_test.sh
-step tiers scripts/test/tiers_test.sh
-step building scripts/build/build_test.sh
-step starting scripts/run/start_test.sh
-step settings scripts/run/env_test.sh
-step installing scripts/build/install_test.sh
-step "one server" scripts/test/one_server_test.sh
-step architecture go test ./internal/lint ./internal/manual
-[ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
+go='[.]go$|go[.](mod|sum)$' scripts='^(scripts|deploy|config|[.]ci|[.]git[a-z]+)[/-]|^Makefile$|[.]yml$'
+step format "$go" formatted
+if [ ${#packages[@]} != 0 ]; then
+  step vet "$go" go vet -tags synctests "${packages[@]}"
+  step lint "$go|golangci" scripts/test/lint-go.sh "${packages[@]}"
+fi
+step tidy "$go" in_module . go mod tidy -diff
+step "image: lint" ^scripts/release/image/ in_module scripts/release/image ../../test/lint-go.sh ./...
+step "image: tidy" ^scripts/release/image/ in_module scripts/release/image go mod tidy -diff
+step "image: tests" ^scripts/release/image/ in_module scripts/release/image go test -count 1 .
+step shell "[.]sh$|$scripts" scripts/test/lint.sh shell
+step python '[.]py$' scripts/test/lint.sh python
+step javascript '[.][cm]?[jt]sx?$' scripts/test/lint.sh javascript
+step linters ^scripts/test/ scripts/test/lint_test.sh
+step paths "$scripts" scripts/test/paths_test.sh
+step tiers "$scripts" scripts/test/tiers_test.sh
+step building "$scripts" scripts/build/build_test.sh
+step starting "$scripts" scripts/run/start_test.sh
+step settings "$scripts" scripts/run/env_test.sh
+step installing "$scripts" scripts/build/install_test.sh
+step "one server" "$scripts" scripts/test/one_server_test.sh
+step "import rules and manual" . go test -tags synctests -vet=off ./internal/lint ./internal/manual
+if [ $target = check-changed ]; then
+  [ ${#packages[@]} = 0 ] || step tests . scripts/test/test.sh quick "${packages[@]}"
+  step "the committed page" ^web/ scripts/build/web.sh check
+  step "the page's tests" ^web/ scripts/build/web.sh unit
+fi
+[ ${#failed[@]} = 0 ] || die "make $target: failed: ${failed[*]}"
 say "all checks passed"

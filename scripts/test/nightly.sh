@@ -30,16 +30,14 @@ run() {
     one-server) make test-one-server ;;
     containers) make test-platform ;;
     kubernetes) scripts/test/kubernetes-kind.sh ;;
-    simulate)
-      scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
+    simulate) # After nine simulated days, the embedded broker's data must have stopped growing.
+      scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
+        scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
         make simulate FIRST="$first"
       ;;
     fuzz) make fuzz ;;
     kafka-long) make test-kafka-long ;;
-    soak) # The embedded broker's test simulates nine days, after which its data must have stopped growing.
-      scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
-        make soak
-      ;;
+    soak) make soak ;;
   esac
 }
 

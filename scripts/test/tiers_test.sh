@@ -16,6 +16,29 @@ test_both_forges_run_every_target_and_step() {
   done
 }
 
+test_a_change_affects_its_package_and_those_that_import_it() {
+  local p
+  machine changed
+  cd "$dir"
+  rm -r go.sum deploy scripts/release
+  printf 'module example\n\ngo 1.21\n' >go.mod
+  for p in low middle high tested apart; do mkdir -p $p/testdata && say "package $p" >$p/$p.go; done
+  say 'import _ "example/low"' >>middle/middle.go
+  say 'import _ "example/middle"' >>high/high.go
+  say 'package tested_test;' 'import _ "example/middle"' >tested/tested_test.go
+  commit() { git add . && git -c user.name=test -c user.email=test@example.com commit -qm "$1"; }
+  affected() { GOFLAGS=-buildvcs=false scripts/test/changed.sh packages | xargs; }
+  git init -q -b main . && commit first
+  want "no change" "$(affected)" ""
+  say data >"middle/testdata/a new file"
+  want "new test data" "$(affected)" "./middle"
+  git checkout -q -b topic
+  say '// changed' >>low/low.go && commit second
+  want "a committed change" "$(affected)" "./high ./low ./middle ./tested"
+  say '// changed' >>go.mod
+  want "the module" "$(affected)" "./..."
+}
+
 test_a_failed_step_fails_the_night_but_does_not_end_it() {
   machine nightly
   printf '#!/bin/sh\necho "made $1"\n[ "$1" != fuzz ]\n' >"$dir/bin/make"
