@@ -12,7 +12,17 @@ stages: [check, build, release]
 
 variables: {GIT_DEPTH: 0} # the steps fresh, upgrade and kafka-long need the history
 
+# GitLab caches only what is in the project's folder. Go skips folders that begin with a dot.
+.cached:
+  variables:
+    XDG_CACHE_HOME: $CI_PROJECT_DIR/dist/.cache
+    GOMODCACHE: $CI_PROJECT_DIR/dist/.cache/modules
+    npm_config_cache: $CI_PROJECT_DIR/dist/.cache/npm
+    MAVEN_OPTS: -Dmaven.repo.local=$CI_PROJECT_DIR/dist/.cache/maven
+  cache: {key: $CI_JOB_NAME_SLUG, paths: [dist/.cache], when: always}
+
 check:
+  extends: .cached
   stage: check
   timeout: 1h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
@@ -27,6 +37,7 @@ vulnerabilities:
   script: [make check-security]
 
 nightly:
+  extends: .cached
   stage: check
   timeout: 90m
   rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}, {if: $CI_COMMIT_TAG =~ /^v\d/}]

@@ -24,6 +24,15 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache
+            ~/.m2
+            ~/.npm
+          key: check/${{ matrix.TARGET }}/${{ hashFiles('go.sum', '**/package-lock.json', 'scripts/test/*.sh') }}
+          restore-keys: check/${{ matrix.TARGET }}/
       - run: .ci/run ${{ matrix.TARGET }}
 
   # Also runs at night, to find vulnerabilities that have become known since the last push.
@@ -49,6 +58,15 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0} # the steps browsers, fresh and upgrade need the history
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache
+            ~/.m2
+            ~/.npm
+          key: nightly/${{ matrix.STEP }}/${{ hashFiles('go.sum', '**/package-lock.json', 'scripts/test/*.sh') }}
+          restore-keys: nightly/${{ matrix.STEP }}/
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
 
   # These steps need Docker, so they run on the machine itself, which also has kind, kubectl, Go, Node.js and conda.
