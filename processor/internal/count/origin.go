@@ -134,9 +134,14 @@ func (s *stage) checkFolder() error {
 
 // otherOrigin returns the error for stores that would fill an empty changelog of another origin. Only
 // an operator knows whether their own changelog is lost, or whether a setting is wrong.
+// scripts/run/start.sh recognizes the error by its first words.
 func (s *stage) otherOrigin(o origin) error {
-	return health.Stopf("the stores in %s were filled from %v, but this processor is set to %v, which has no counts: correct KAFKA_BROKERS and the names of the topics, or give this processor a COUNTER_DATA_DIR of its own; if the counts should move for good, and no likes were copied to the new topics, delete the files changelog-*%s in that folder, and the stores will fill the new changelog",
-		s.DataDir, o, s.origin, originSuffix)
+	kind, was, is, setting := "cluster", o.Cluster, s.origin.Cluster, "KAFKA_BROKERS"
+	if was == is {
+		kind, was, is, setting = "topic", o.Changelog, s.origin.Changelog, "the names of the topics"
+	}
+	return health.Stopf("the stores in %s were filled from %s %q, not %q: correct %s, or start without the old counts in an empty COUNTER_DATA_DIR (in a container, a new volume); to keep them, see docs/running.md#on-your-own-kafka",
+		s.DataDir, kind, was, is, setting)
 }
 
 // A store that was filled from another topic than the present changelog may be the last copy of the

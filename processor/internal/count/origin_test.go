@@ -76,7 +76,7 @@ func TestWrongClusterIsRefused(t *testing.T) {
 		count(right, "cat", 7)
 		wrong, _ := newCluster(t, "wrong")
 		use(wrong, f)
-		const both = `on cluster "right", but this processor is set to topic video_clicks_partitioned-changelog of group "g" on cluster "wrong"`
+		const both = `were filled from cluster "right", not "wrong": correct KAFKA_BROKERS`
 		wrong.Refuses(both)
 		if topics, err := kadm.NewClient(wrong.Client).ListTopics(t.Context()); err != nil || len(topics) > 0 {
 			t.Errorf("the wrong cluster has the topics %v (%v), want none", topics.Names(), err)
@@ -92,12 +92,45 @@ func TestWrongClusterIsRefused(t *testing.T) {
 		right.Want("cat", 10)
 		right.WantLine("set aside", 0)
 
-		// The right cluster is lost, and the operator follows the remedy.
+		// The right cluster is lost, and the operator follows the manual.
 		f.forgetOrigins(t)
 		count(wrong, "cat", 1)
 		if sum, total := wrong.Finals("cat"); sum != 1 || total != 11 {
 			t.Errorf("on the new cluster, final counts add up to %d, and the total is %d; want 1 and 11", sum, total)
 		}
+	})
+}
+
+func TestEmptyFolderStartsWithoutTheOldCounts(t *testing.T) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		old, f := newCluster(t, "old")
+		count(old, "cat", 7)
+		own, _ := newCluster(t, "own")
+		use(own, f)
+		own.Refuses("an empty COUNTER_DATA_DIR")
+		use(own, newFolder(t))
+		count(own, "cat", 1)
+		own.Want("cat", 1)
+
+		// The way back needs none of the old stores.
+		use(old, newFolder(t))
+		count(old, "cat", 3)
+		old.Want("cat", 10)
+	})
+}
+
+func TestStoresOfOtherTopicsAreRefused(t *testing.T) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newCluster(t, "one")
+		count(s, "cat", 7)
+		right := s.Cfg
+		s.Cfg.Group, s.Cfg.Topics = "staging", topicsOf("staging-")
+		s.Refuses(`not "staging-sums-changelog": correct the names of the topics`)
+		s.Cfg = right
+		count(s, "cat", 3)
+		s.Want("cat", 10)
 	})
 }
 
