@@ -15,7 +15,8 @@
 #
 # Settings come from the environment (make runs this under scripts/run/env.sh). If make start-kafka has started three
 # brokers, or BROKERS is 3, programs use all three and create topics with three copies. If KAFKA_BROKERS is set, the
-# script changes neither the brokers nor the number of copies.
+# script changes neither the brokers nor the number of copies. If programs or stores belong to another Kafka, it prints
+# the commands that move them.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -49,21 +50,97 @@ brokers_of_three() {
   export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=3
 }
 
-# setting_of SERVICE NAME prints a setting of the service's newest container. It fails if there is no container.
+# containers_of SERVICE prints the ids of a service's containers, running or not, in both projects.
+containers_of() {
+  local fleet
+  for fleet in "${fleets[@]}"; do fleet_containers "$fleet" "$1" --all; done
+}
+
+# setting_of SERVICE NAME prints a setting of one of the service's containers. It fails if there is no container.
 setting_of() {
   local id
-  id=$(fleet_containers "$project" "$1" --all | sed -n 1p)
+  id=$(containers_of "$1" | sed -n 1p)
   [ -n "$id" ] && docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$id" | sed -n "s/^$2=//p"
 }
 
-# check_brokers SERVICE exits if the service has containers on another Kafka, and warns of brokers that containers skip.
-check_brokers() {
-  local used
-  if used=$(setting_of "$1" KAFKA_BROKERS); then
+# kafka_of PROGRAM prints the Kafka that a program was started on. It fails if the program is not started.
+kafka_of() {
+  local used file
+  if [ "$runner" = docker ]; then
+    used=$(setting_of "$1" KAFKA_BROKERS) || return
     used=$(outside_brokers "$used")
-    [ "$used" = "$outside" ] ||
-      die "the containers of $1 use ${used:-the bundled Kafka}, not ${outside:-the bundled Kafka}: change KAFKA_BROKERS, or run make stop-${1%-1} first"
+    say "${used:-the bundled Kafka}"
+    return
   fi
+  for file in "$RUN/$1"*.kafka; do
+    file=${file##*/}
+    ! process_pid "${file%.kafka}" >/dev/null || { cat "$RUN/$file"; return; }
+  done
+  return 1
+}
+
+# check_kafka PROGRAM exits if the program is started on another Kafka than $kafka.
+check_kafka() {
+  local used
+  used=$(kafka_of "$1") && [ "$used" != "$kafka" ] || return 0
+  say "$1 was started on $used, not on $kafka." >&2
+  if [ "$1" != processor ] && [ "$(kafka_of processor)" = "$kafka" ]; then
+    die "The processors have moved already. To follow them, run:"$'\n\n'"    make stop-$1 $(start_again "$1")"$'\n'
+  fi
+  refuse_move "To stay, set KAFKA_BROKERS back. If both are the same cluster, leave out the command that deletes the stores."
+}
+
+# check_refusal LOG exits if a processor has refused its stores. otherOrigin in origin.go words that refusal.
+check_refusal() {
+  grep -m 1 'the stores in .* were filled from' <<<"$1" >&2 || return 0
+  say "The processors' stores belong to another Kafka, or to other topics." >&2
+  refuse_move "To stay, run make stop-processor, and set KAFKA_BROKERS and the topics back."
+}
+
+# start_again PROGRAM… prints the arguments for make that start the programs on $kafka. They repeat the settings that
+# may have been arguments themselves.
+start_again() {
+  local page
+  printf 'start-%s ' "$@"
+  printf RUNNER=%s "$runner"
+  ((count == 1)) || printf ' N=%d' "$count"
+  [ -z "$given_brokers" ] || printf " KAFKA_BROKERS='%s'" "$given_brokers"
+  [ "$runner" = docker ] || return 0
+  [[ -n $outside || $project = "${fleets[0]}" ]] || printf ' BROKERS=3'
+  if [[ $* == *gateway* ]] && page=$(setting_of gateway COUNTER_PAGE_API); then printf " COUNTER_PAGE_API='%s'" "$page"; fi
+}
+
+# refuse_move HOW-TO-STAY prints the commands that move all programs to $kafka, and exits. It does not run them,
+# because KAFKA_BROKERS may be a mistake, and the stores may be the last copy of the counts.
+refuse_move() {
+  local each programs=(processor) stop="make stop-gateway stop-api stop-processor" delete="" back=""
+  for each in api gateway; do
+    if [ "$each" = "$asked" ] || kafka_of $each >/dev/null; then programs+=("$each"); fi
+  done
+  if [ "$runner" = host ]; then
+    delete="rm -rf $(printf %q "$state")/processor-*"
+  else
+    # Once the bundled brokers are stopped, make uses the project for one broker, which may have old stores too.
+    for each in "${fleets[@]/%/_processors}"; do
+      ! docker volume inspect "$each" >/dev/null 2>&1 || delete="${delete:-docker volume rm} $each"
+    done
+    [ -z "$outside" ] || stop+=" stop-kafka"
+    [[ -z $outside ]] || ! docker volume inspect "${fleets[1]}_kafka" >/dev/null 2>&1 || back=" BROKERS=3"
+  fi
+  {
+    printf 'To move to %s, run:\n\n' "$kafka"
+    printf '    %s\n' "$stop" ${delete:+"$delete"} "make $(start_again "${programs[@]}")"
+    say
+    say "The old counts stay in the old Kafka, and gateways drop their history. To take the counts along, first make a backup:"
+    say "see \"On your own Kafka\" in docs/running.md. If the old Kafka has lost its data, keep the stores: they are the last copy."
+    say "$1"
+    say "To return later, set KAFKA_BROKERS back, and make start-processor RUNNER=$runner$back prints the commands."
+  } >&2
+  exit 1
+}
+
+# note_skipped_brokers warns of brokers that containers skip.
+note_skipped_brokers() {
   [ -z "$outside" ] || return 0
   if [ -n "${KAFKA_BROKERS:-}" ]; then
     say "in containers, KAFKA_BROKERS=$KAFKA_BROKERS means the bundled Kafka; for another one on this machine, add RUNNER=host"
@@ -75,20 +152,20 @@ check_brokers() {
 # in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
 # Running containers stay as they are, even if there are more than N.
 in_fleet() {
-  local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) outside running count=${2:-1}
-  outside=$(outside_brokers "${KAFKA_BROKERS:-}")
-  check_brokers "$1"
+  local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) running count=${2:-1}
+  note_skipped_brokers
   running=$(fleet_containers "$project" "$1" | wc -l)
   if ((running < count)); then
     say "building the image of $1: several minutes the first time"
     scripts/run/compose.sh build "$1" || die "the image of $1 could not be built: see above"
-    say "starting $1 on ${outside:-the bundled Kafka}"
+    say "starting $1 on $kafka"
   else
     count=$running
   fi
   # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
   [ -z "$outside$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
   if ! scripts/run/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1"; then
+    check_refusal "$(scripts/run/compose.sh logs --tail 50 "$1")"
     scripts/run/compose.sh logs --tail 5 "$1" >&2
     die "the containers of $1 did not start: see above and make logs; after changing a setting, run make stop-${1%-1} first"
   fi
@@ -121,6 +198,7 @@ start() {
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
   [ "${FOREGROUND:-}" != 1 ] || exec "${program[@]}"
   process_start "$name" "${program[@]}"
+  say "$kafka" >"$RUN/$name.kafka"
   await "$name" "$admin"
 }
 
@@ -129,8 +207,9 @@ await() {
   local begin=$SECONDS host=${2%:*}
   until [ "$(http_status /${goal}z "${host:-localhost}" "${2##*:}")" = 200 ]; do
     if ! process_pid "$1" >/dev/null; then
-      tail -10 "$RUN/$1.log" >&2
       rm -f "$RUN/$1.pid"
+      check_refusal "$(tail -10 "$RUN/$1.log")"
+      tail -10 "$RUN/$1.log" >&2
       die "$1 exited during startup: see above"
     fi
     if ((SECONDS - begin >= wait)); then
@@ -180,7 +259,15 @@ case ${1:-} in
   *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
 esac
 choose_runner
-[ "$runner" = docker ] || brokers_of_three
+asked=$1 count=${2:-1} given_brokers=${KAFKA_BROKERS:-}
+if [ "$runner" = docker ]; then
+  outside=$(outside_brokers "$given_brokers")
+  kafka=${outside:-the bundled Kafka}
+else
+  read -r kafka _ <<<"$(brokers)" # the first broker stands for its cluster
+  brokers_of_three
+fi
+check_kafka "$1"
 case $1-$runner in
   api-host)
     kafka_answers || goal=live # the API may start before Kafka, but is not ready without it

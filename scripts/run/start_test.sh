@@ -89,6 +89,75 @@ test_one_admin_address_is_for_one_program() {
   kill $!
 }
 
+refusal='the stores in /data/1 were filled from cluster "a", not "b"'
+
+# fake_docker NAME makes a machine whose docker knows the containers in $dir/containers, as lines of PROJECT SERVICE
+# BROKERS, and the volumes in $dir/volumes. No container starts, and each has logged $dir/log.
+fake_docker() {
+  machine "$1"
+  ln -s "$(command -v wc)" "$dir/bin/wc"
+  touch "$dir"/{containers,volumes,log}
+  cat >"$dir/bin/docker" <<'END'
+#!/usr/bin/env bash
+case $* in
+  ps*) awk -v all="$*" 'index(all, "project=" $1 " ") { print NR, $2 }' containers ;;
+  inspect*) awk -v id="${*: -1}" 'NR == id { print "KAFKA_BROKERS=" $3 "\nCOUNTER_PAGE_API=:3001" }' containers ;;
+  "volume inspect"*) grep -qx "$3" volumes ;;
+  compose*" logs "*) cat log ;;
+  compose*" up "* | run* | network*) exit 1 ;;
+esac
+END
+  chmod +x "$dir/bin/docker"
+}
+
+# in_docker BROKERS ARGUMENT… runs start.sh on the machine of fake_docker.
+in_docker() { script env -u BROKERS FLEET=f RUNNER=docker "KAFKA_BROKERS=$1" scripts/run/start.sh "${@:2}"; }
+
+test_the_first_refusal_has_the_whole_move() {
+  fake_docker move
+  printf 'f %s\n' kafka processor gateway-1 >"$dir/containers"
+  say f_processors >"$dir/volumes"
+  local move="*:      make stop-gateway stop-api stop-processor stop-kafka     docker volume rm f_processors     make"
+  local own="KAFKA_BROKERS='own:9092' COUNTER_PAGE_API=':3001'  The old counts stay*"
+  want "processors" "$(in_docker own:9092 processor 2)" "$move start-processor start-gateway RUNNER=docker N=2 $own"
+  want "the gateway first" "$(in_docker own:9092 gateway)" "$move start-processor start-gateway RUNNER=docker $own"
+  printf 'f %s\n' "processor own:9092" api >"$dir/containers"
+  want "the API last" "$(in_docker own:9092 api)" "*run:      make stop-api start-api RUNNER=docker KAFKA_BROKERS='own:9092'  "
+}
+
+test_three_brokers_are_left_and_found_again() {
+  fake_docker three
+  say "f-three processor" >"$dir/containers" # its brokers are stopped
+  printf '%s\n' f-three_{kafka,processors} >"$dir/volumes"
+  want "away" "$(in_docker own:9092 processor)" "* docker volume rm f-three_processors  *To return*RUNNER=docker BROKERS=3 prints*"
+  printf '%s\n' "f processor own:9092" "f-three kafka" >"$dir/containers"
+  printf '%s\n' f-three_kafka f_processors >"$dir/volumes"
+  want "back" "$(in_docker "" processor)" \
+    "* stop-processor     docker volume rm f_processors     make start-processor RUNNER=docker BROKERS=3  *"
+}
+
+test_refused_stores_have_the_whole_move() {
+  fake_docker stopped
+  say f_processors >"$dir/volumes"
+  want "another failure" "$(in_docker own:9092 processor)" "*the containers of processor did not start*"
+  say "$refusal" >"$dir/log"
+  want "containers" "$(in_docker own:9092 processor)" "*$refusal* docker volume rm f_processors     make start-processor RUNNER=docker *"
+  rm "$dir/bin/docker"
+  printf '#!/bin/sh\necho %q\n' "$refusal" >"$dir/dist/processor"
+  chmod +x "$dir/dist/processor"
+  ln -s "$(command -v nohup)" "$dir/bin/nohup"
+  want "the host" "$(script scripts/run/start.sh processor)" "$refusal* rm -rf data/processor-\*     make start-processor RUNNER=host *"
+}
+
+test_a_process_on_another_kafka_is_not_taken_for_started() {
+  machine elsewhere
+  running processor-1
+  say localhost:9094 >"$dir/data/run/processor-1.kafka"
+  want "another Kafka" "$(script scripts/run/start.sh processor)" "processor was started on localhost:9094, not on 127.0.0.1:1. To move*"
+  want "more brokers" "$(script env KAFKA_BROKERS=localhost:9094,localhost:9095 scripts/run/start.sh processor)" "processor-1 is already running*"
+  ended processor-1
+}
+
 # kafka_on LEVEL [VARIABLE…] prints the command that starts Kafka on data with this metadata.version, in octal. The
 # second record is a broker's registration, which names the range of levels that it supports.
 kafka_on() {

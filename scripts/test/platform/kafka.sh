@@ -88,9 +88,14 @@ counter resize --yes --viewers 13
 say "== A move to another Kafka, which demands a certificate"
 export KAFKA_BROKERS=$name:9094 COUNTER_KAFKA_TLS=on COUNTER_KAFKA_TLS_CA=$dir/broker.pem
 export COUNTER_KAFKA_TLS_CERT=$dir/client.pem COUNTER_KAFKA_TLS_KEY=$dir/client.key
-! scripts/run/start.sh processor || die "a processor on the bundled Kafka passed for one on $KAFKA_BROKERS"
-compose down --volumes
+! scripts/run/start.sh processor 2>"$dir/refusal" || die "a processor on the bundled Kafka passed for one on $KAFKA_BROKERS"
+compose down # the printed make targets would also stop this machine's own processes
 start_own_kafka
+! scripts/run/start.sh processor 2>"$dir/later" || die "a processor took the bundled Kafka's stores to $KAFKA_BROKERS"
+remedy=$(grep '^ *docker volume rm ' "$dir/refusal")
+grep -qxF "$remedy" "$dir/later" || die "the refusal of the stores lacks $remedy: $(cat "$dir/later")"
+compose down
+bash -c "$remedy"
 for program in processor api gateway; do scripts/run/start.sh $program; done
 [ -z "$(fleet_containers "$name" kafka --all)" ] || die "the bundled Kafka was started too"
 counter restore --yes - <"$dir/likes.backup"
