@@ -1,0 +1,187 @@
+package reach_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/faketime"
+	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/reach"
+)
+
+func TestMain(m *testing.M) { faketime.Main(m) }
+
+// network delays the answers of each address.
+type network struct {
+	*kafkatest.Cluster
+	links  *reach.Links
+	delays sync.Map // by address
+}
+
+const never = 1000 * time.Hour
+
+func newNetwork(t *testing.T, ports ...int) *network {
+	n := &network{Cluster: kafkatest.StartInMemory(t, kfake.NumBrokers(len(ports)), kfake.Ports(ports...))}
+	links, err := reach.Watch(n.options()...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(links.Close)
+	n.links = links
+	if missed := links.Check(t.Context()); len(missed) > 0 {
+		t.Fatalf("missed at the start: %v", missed)
+	}
+	return n
+}
+
+func (n *network) options() []kgo.Opt {
+	return n.ClientOptions(kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
+		c, err := n.Net.DialContext(ctx, network, addr)
+		return &slowConn{Conn: c, n: n, addr: addr, closed: make(chan struct{})}, err
+	}))
+}
+
+func (n *network) delay(broker int, d time.Duration) { n.delays.Store(n.ListenAddrs()[broker], d) }
+
+func (n *network) state() reach.State {
+	s, _ := n.links.State()
+	return s
+}
+
+type slowConn struct {
+	net.Conn
+	n      *network
+	addr   string
+	once   sync.Once
+	closed chan struct{}
+}
+
+func (c *slowConn) Write(b []byte) (int, error) {
+	d, _ := c.n.delays.LoadOrStore(c.addr, time.Duration(0))
+	request := append([]byte(nil), b...)
+	go func() {
+		select {
+		case <-time.After(d.(time.Duration)):
+			c.Conn.Write(request)
+		case <-c.closed:
+		}
+	}()
+	return len(b), nil
+}
+
+// Read fails as it does on a closed socket. Clients know that error, but not that of a closed pipe.
+func (c *slowConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if errors.Is(err, io.ErrClosedPipe) {
+		err = net.ErrClosed
+	}
+	return n, err
+}
+
+func (c *slowConn) Close() error {
+	c.once.Do(func() { close(c.closed) })
+	return c.Conn.Close()
+}
+
+// A silent broker is first doubted, then missed. Requests that any broker can answer then stop waiting for it.
+func TestSilentBroker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork(t, 9092, 9093, 9094)
+		var said reach.Brokers
+		n.links.OnMiss(func(b reach.Broker) { said = append(said, b) })
+		cl := kafkatest.NewClient(t, append(n.options(), n.links.Options()...)...)
+		askAll := func() time.Duration {
+			began := time.Now()
+			for range 8 {
+				if _, err := kmsg.NewPtrApiVersionsRequest().RequestWith(t.Context(), cl); err != nil {
+					t.Errorf("a request that any broker can answer: %v", err)
+				}
+			}
+			return time.Since(began)
+		}
+		askAll()
+		n.delay(1, never)
+		go func() {
+			time.Sleep(2100 * time.Millisecond)
+			if s := n.state(); !s.Doubt || len(s.Missed) > 0 {
+				t.Errorf("after two seconds: %+v, want only doubt", s)
+			}
+		}()
+		if took := askAll(); took > 7*time.Second {
+			t.Errorf("the requests took %v, want them to stop waiting once the broker is missed", took)
+		}
+		synctest.Wait()
+		want := "broker 1 at " + n.ListenAddrs()[1]
+		if s := n.state(); s.Missed.String() != want || !s.Heard || said.String() != want || n.links.Check(t.Context()).String() != want {
+			t.Errorf("got %+v, and %v was reported; want %s", s, said, want)
+		}
+		n.delay(1, 0)
+		time.Sleep(12 * time.Second)
+		if _, err := cl.Broker(1).Request(t.Context(), kmsg.NewPtrMetadataRequest()); err != nil || n.state().Doubt {
+			t.Errorf("after the link has healed: %v, %+v", err, n.state())
+		}
+	})
+}
+
+// A broker that always takes long is not missed for good.
+func TestSlowBroker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork(t, 9092, 9093, 9094)
+		n.delay(2, 4*time.Second)
+		time.Sleep(30 * time.Second)
+		for range 60 {
+			if time.Sleep(time.Second); n.state().Doubt {
+				t.Fatalf("got %+v, want no doubt", n.state())
+			}
+		}
+	})
+}
+
+// If no broker answers, none is singled out, and clients get the true errors.
+func TestNobodyAnswers(t *testing.T) {
+	for _, ports := range [][]int{{9092}, {9092, 9093}} {
+		t.Run(fmt.Sprint(len(ports), " brokers"), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newNetwork(t, ports...)
+				for i := range ports {
+					n.delay(i, never)
+				}
+				time.Sleep(time.Minute)
+				if s := n.state(); s.Heard || len(ports) == 1 && s.Doubt || len(ports) > 1 && len(s.Missed) != len(ports) {
+					t.Errorf("got %+v", s)
+				}
+				n.delay(0, 0)
+				if err := kafkatest.NewClient(t, append(n.options(), n.links.Options()...)...).Ping(t.Context()); err != nil {
+					t.Errorf("a broker is back: %v", err)
+				}
+			})
+		})
+	}
+}
+
+// A broker that the cluster no longer lists is not missed.
+func TestBrokerLeaves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork(t, 9092, 9093, 9094)
+		n.delay(2, never)
+		time.Sleep(5 * time.Second)
+		if err := n.RemoveNode(2); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * time.Second)
+		if s := n.state(); s.Doubt || len(s.Missed) > 0 {
+			t.Errorf("got %+v, want no doubt", s)
+		}
+	})
+}
