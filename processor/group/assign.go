@@ -45,6 +45,7 @@ type candidate struct {
 	follows    bool  // whether the member can follow partitions
 	copies     map[int32]Copy
 	unable     bool // the member cannot work at present
+	wary       bool // the member could not work a moment ago
 }
 
 // duties holds the partitions that a member has to lead and to follow. Both lists are ordered by partition.
@@ -67,19 +68,23 @@ type duties struct {
 //   - The parameter standbys is the number of followers of each partition; a partition gets
 //     fewer followers if too few members can follow. If a partition has to move and its next
 //     leader can follow partitions, that member is an additional follower.
-//   - A member that is unable to work gets no duties, unless all members are unable.
+//   - A member that is unable to work gets no duties. Nor does a wary member that leads nothing.
+//   - That last rule applies only if some member is neither unable nor wary. So nothing moves if a broker
+//     fails for all members, in whichever order they notice its failure and its return.
 func assign(members []candidate, partitions, standbys int) []duties {
+	if !slices.ContainsFunc(members, func(c candidate) bool { return !c.unable && !c.wary }) {
+		return divide(members, partitions, standbys)
+	}
+	members, owner := slices.Clone(members), owners(members, partitions)
 	var able []candidate
 	var held []int32 // partitions that unable members have to give up first
-	for _, c := range members {
-		if c.unable {
+	for m := range members {
+		members[m].unable = members[m].unable || members[m].wary && !slices.Contains(owner, m)
+		if c := members[m]; c.unable {
 			held = append(held, c.owned...)
 		} else {
 			able = append(able, c)
 		}
-	}
-	if len(able) == 0 {
-		return divide(members, partitions, standbys)
 	}
 	all, divided := make([]duties, len(members)), divide(able, partitions, standbys)
 	for m, c := range members {
@@ -108,7 +113,8 @@ func (d *duties) postpone(held []int32, c *candidate, standbys int) {
 func divide(members []candidate, partitions, standbys int) []duties {
 	a := &assignment{
 		members: members, standbys: standbys, duties: make([]duties, len(members)),
-		owner: make([]int, partitions), leader: make([]int, partitions), heir: make([]int, partitions),
+		owner: owners(members, partitions), leader: make([]int, partitions),
+		heir:  slices.Repeat([]int{nobody}, partitions),
 		leads: make([]int, len(members)), followed: make([]int, len(members)),
 	}
 	able := 0
@@ -149,21 +155,23 @@ type assignment struct {
 	most     int   // how many partitions each member should follow, at most
 }
 
-// keep leaves each partition to the member that owns it. If several members claim
-// to own a partition, the member with the newest generation keeps it, because the
+// owners returns the member that owns each partition. If several members claim
+// to own a partition, it is the one with the newest generation, because the
 // others have missed an assignment.
-func (a *assignment) keep() {
-	for p := range a.owner {
-		a.owner[p], a.heir[p] = nobody, nobody
-	}
-	for m, c := range a.members {
+func owners(members []candidate, partitions int) []int {
+	owner := slices.Repeat([]int{nobody}, partitions)
+	for m, c := range members {
 		for _, p := range c.owned {
-			if p >= 0 && int(p) < len(a.owner) &&
-				(a.owner[p] == nobody || c.generation > a.members[a.owner[p]].generation) {
-				a.owner[p] = m
+			if p >= 0 && int(p) < partitions && (owner[p] == nobody || c.generation > members[owner[p]].generation) {
+				owner[p] = m
 			}
 		}
 	}
+	return owner
+}
+
+// keep leaves each partition to the member that owns it.
+func (a *assignment) keep() {
 	copy(a.leader, a.owner)
 	for _, m := range a.leader {
 		if m != nobody {

@@ -2,6 +2,7 @@ package group
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -18,13 +19,19 @@ const protocol = "cooperative-sticky-peers"
 type balancer struct {
 	kgo.GroupBalancer
 	m *Membership
+
+	// Only the client's goroutine that manages the group uses these fields.
+	assigned   map[string][]int32 // by the last assignment
+	generation int32              // of that assignment
+	claimed    bool               // the member has joined with partitions that its client had given up
 }
 
 func (*balancer) ProtocolName() string { return protocol }
 
 // JoinGroupMetadata is called whenever the member is about to join.
 func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, generation int32) []byte {
-	unable := b.m.joins(generation)
+	s := b.m.joins(generation)
+	owned, generation = b.claim(owned, generation)
 	raw := b.GroupBalancer.JoinGroupMetadata(topics, owned, generation)
 	var meta kmsg.ConsumerMemberMetadata
 	if err := meta.ReadFrom(raw); err != nil {
@@ -34,8 +41,25 @@ func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, 
 	if b.m.copies != nil {
 		meta.UserData = appendCopies(meta.UserData, b.m.copies())
 	}
-	meta.UserData = append(appendUnable(meta.UserData, unable), readsShares+readsImports...)
+	meta.UserData = append(appendStanding(meta.UserData, s), readsShares+readsImports...)
 	return meta.AppendTo(nil)
+}
+
+// claim returns the partitions with which the member joins. A client gives all partitions up when it loses touch with
+// the coordinator. If that broker has failed, so do all members, and each task would move for nothing. So the
+// member claims what it had. Whoever has been given one of these partitions since then has a newer generation.
+func (b *balancer) claim(owned map[string][]int32, generation int32) (map[string][]int32, int32) {
+	if b.claimed = count(owned) == 0 && count(b.assigned) > 0; b.claimed {
+		return b.assigned, b.generation
+	}
+	return owned, generation
+}
+
+func count(partitions map[string][]int32) (n int) {
+	for _, some := range partitions {
+		n += len(some)
+	}
+	return n
 }
 
 func (b *balancer) ParseSyncAssignment(raw []byte) (map[string][]int32, error) {
@@ -52,6 +76,15 @@ func (b *balancer) ParseSyncAssignment(raw []byte) (map[string][]int32, error) {
 		b.m.peers.log.Debug("cannot read the addresses of other processors", "group", b.m.group, "err", err)
 	}
 	b.m.joined(members, parseFollowed(rest))
+	// A partition that is taken from a member has no leader until that member joins again. The client does so only if
+	// it knows that it had the partition.
+	if b.claimed && !maps.EqualFunc(partitions, b.assigned, slices.Equal) {
+		go b.m.Rejoin()
+	}
+	b.assigned, b.generation = make(map[string][]int32), b.m.generation()
+	for topic, some := range partitions {
+		b.assigned[topic] = slices.Clone(some) // the client changes its own
+	}
 	return partitions, nil
 }
 
@@ -75,7 +108,7 @@ func (b *balancer) MemberBalancer(
 			f.known = append(f.known, Member{MemberID: m.memberID, ID: id, Addr: addr})
 		}
 		m.copies, m.follows = parseCopies(rest)
-		m.unable = parseUnable(rest)
+		m.unable, m.wary = parseStanding(rest)
 		f.members = append(f.members, m)
 	}
 	slices.SortFunc(f.known, byID)
@@ -97,6 +130,7 @@ type joined struct {
 	follows  bool
 	copies   map[int32]Copy
 	unable   bool
+	wary     bool
 }
 
 // Balance assigns the partitions of each topic to the members that subscribe to
@@ -128,7 +162,7 @@ func (f *roster) Balance(topics map[string]int32) kgo.IntoSyncAssignment {
 }
 
 func (m *joined) candidate(topic string) candidate {
-	c := candidate{generation: m.meta.Generation, follows: m.follows, copies: m.copies, unable: m.unable}
+	c := candidate{generation: m.meta.Generation, follows: m.follows, copies: m.copies, unable: m.unable, wary: m.wary}
 	for _, owned := range m.meta.OwnedPartitions {
 		if owned.Topic == topic {
 			c.owned = append(c.owned, owned.Partitions...)

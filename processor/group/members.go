@@ -7,6 +7,8 @@ import (
 	"errors"
 	"maps"
 	"slices"
+
+	"distributed-counter/internal/standing"
 )
 
 // ID identifies one run of a process. A process that restarts gets a new ID.
@@ -59,7 +61,8 @@ func neighbors(sorted []Member, of ID) []Member {
 //
 //	join        version (1) | id (16) | address |
 //	            number of copies (2) | for each: partition (4), Copy (1) |
-//	            only if the member is unable to work: 1 (1)
+//	            0 if the member can work, 1 if it is unable, 2 if it is wary (1) |
+//	            the text of a [standing.Standing] | what the member can read, as text
 //	assignment  version (1) | number of members (2) | for each: member id, id (16), address |
 //	            number of followed partitions (2) | for each: partition (4), 1 if the member gets it next (1)
 //
@@ -103,11 +106,23 @@ func parseCopies(b []byte) (copies map[int32]Copy, follows bool) {
 	return copies, follows
 }
 
-func appendUnable(b []byte, unable bool) []byte {
-	if unable {
-		return append(b, 1)
+// The values of the byte that follows a member's copies.
+const (
+	isAble byte = iota
+	isUnable
+	isWary
+)
+
+func appendStanding(b []byte, s standing.Standing) []byte {
+	switch {
+	case s.Unable:
+		b = append(b, isUnable)
+	case s.Wary:
+		b = append(b, isWary)
+	default:
+		b = append(b, isAble)
 	}
-	return append(b, 0)
+	return s.AppendNotes(b)
 }
 
 // readsImports ends the data of a member. Together with the byte before it, it is no valid list of copies.
@@ -124,13 +139,14 @@ func ReadsShares(userData []byte) bool {
 	return bytes.HasSuffix(userData, []byte(readsShares+readsImports))
 }
 
-// parseUnable takes the same bytes as parseCopies. A single byte is too short for a list of copies.
-func parseUnable(b []byte) bool {
+// parseStanding takes the same bytes as parseCopies. Without a list of copies, they are too short for the one that
+// their first two bytes would announce.
+func parseStanding(b []byte) (unable, wary bool) {
 	listed := 0
 	if eachPartition(b, func(int32, byte) { listed += entrySize }) {
 		b = b[2+listed:]
 	}
-	return len(b) > 0 && b[0] == 1
+	return len(b) > 0 && b[0] == isUnable, len(b) > 0 && b[0] == isWary
 }
 
 func appendFollowed(b []byte, followed []Followed) []byte {

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/standing"
 )
 
 const (
@@ -28,6 +30,7 @@ type Membership struct {
 	group    string
 	standbys int                   // how many other members should follow each partition
 	copies   func() map[int32]Copy // nil if this member cannot follow partitions
+	standing func() standing.Standing
 
 	mu       sync.Mutex  // guards the rest
 	cl       *kgo.Client // nil until [Membership.Use] is called
@@ -48,6 +51,10 @@ type Membership struct {
 func (m *Membership) Follow(standbys int, copies func() map[int32]Copy) {
 	m.standbys, m.copies = standbys, copies
 }
+
+// Declare sets a function that is called whenever the member joins the group, and must not block. Its result goes to
+// the member that assigns the partitions, and to operators. Declare must be called before Balancers.
+func (m *Membership) Declare(f func() standing.Standing) { m.standing = f }
 
 // SetUnable notes whether this member is unable to work, and reports whether that is a change. The group gives the
 // partitions of an unable member to the others, unless these are unable too. Call SetUnable regularly: the group
@@ -74,7 +81,7 @@ func (m *Membership) Followed() []Followed {
 // Balancers returns the balancers for the group's client.
 func (m *Membership) Balancers() []kgo.GroupBalancer {
 	return []kgo.GroupBalancer{
-		&balancer{kgo.CooperativeStickyBalancer(), m},
+		&balancer{GroupBalancer: kgo.CooperativeStickyBalancer(), m: m},
 		&fallback{kgo.CooperativeStickyBalancer(), m},
 	}
 }
@@ -88,14 +95,29 @@ func (m *Membership) Use(cl *kgo.Client) {
 
 // joins notes that the member is about to join the group again, and informs
 // the other members. Kafka would inform them only at their next heartbeat, which would delay
-// the move of partitions by up to a second. It returns whether the member has to declare itself unable to work.
-func (m *Membership) joins(generation int32) (unable bool) {
+// the move of partitions by up to a second. It returns what the member has to declare.
+func (m *Membership) joins(generation int32) (s standing.Standing) {
+	if m.standing != nil {
+		s = m.standing()
+	}
 	m.mu.Lock()
-	unable = m.unable
-	m.joining, m.declared = true, unable
+	s.Unable = s.Unable || m.unable
+	m.joining, m.declared = true, m.unable
 	m.mu.Unlock()
 	m.peers.announce(notice{m.group, generation})
-	return unable
+	return s
+}
+
+// generation returns the generation of the group that the member has last joined.
+func (m *Membership) generation() int32 {
+	m.mu.Lock()
+	cl := m.cl
+	m.mu.Unlock()
+	if cl == nil {
+		return -1
+	}
+	_, generation := cl.GroupMetadata()
+	return generation
 }
 
 // joined notes that the group has made an assignment. The arguments are the members

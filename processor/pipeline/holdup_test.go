@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -104,4 +105,33 @@ func (r *trial) hold() error {
 		return fmt.Errorf("no space: %w", state.ErrNoSpace)
 	}
 	return nil
+}
+
+// A restore that waits behind a transaction blames that transaction, and not the brokers.
+func TestRestoreBehindATransaction(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		r := newTrial(t)
+		r.like()
+		time.Sleep(80 * time.Second)
+		r.stop()
+		stranger := r.cluster.Client(append(r.cl.Opts(), kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))...)
+		if err := stranger.BeginTransaction(); err != nil {
+			t.Fatal(err)
+		}
+		kafkatest.Produce(t, stranger, &kgo.Record{Topic: r.cfg.Topics.Aggregations[0], Value: []byte("cat")})
+		if _, err := kadm.NewClient(r.cl).DeleteTopic(t.Context(), r.cfg.Topics.Changelog); err != nil {
+			t.Fatal(err) // without it, tasks must look up their last final counts
+		}
+		r.cfg.Metrics = prometheus.NewRegistry()
+		r.stop = pipelinetest.Start(t, r.cfg)
+		time.Sleep(time.Minute)
+		if why := r.health.Of("count"); !strings.Contains(why, "open transaction") || strings.Contains(why+r.log.All(), "look at the brokers") {
+			t.Errorf("/readyz has %q, want the open transaction as the only cause; the log:\n%s", why, r.log.All())
+		}
+		if err := stranger.EndTransaction(t.Context(), kgo.TryAbort); err != nil {
+			t.Fatal(err)
+		}
+		r.recovers()
+	})
 }

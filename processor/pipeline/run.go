@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/reach"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/count"
@@ -114,9 +115,15 @@ func (p *processor) run(ctx context.Context) error {
 	clients, abandon := context.WithCancel(context.WithoutCancel(ctx)) // abandon makes all requests fail at once
 	defer abandon()
 	quota := &health.Throttle{Seconds: p.metrics.Throttled}
-	options := func(part string) []kgo.Opt {
+	links, err := reach.Watch(p.clientOptions("links")...)
+	if err != nil {
+		return fmt.Errorf("create admin client: %w", err)
+	}
+	defer links.Close()
+	plain := func(part string) []kgo.Opt {
 		return p.clientOptions(part, kgo.WithHooks(quota), kgo.WithContext(clients))
 	}
+	options := func(part string) []kgo.Opt { return append(plain(part), links.Options()...) }
 	var host group.Host // the host at which other processors reach this machine
 	cl, err := kgo.NewClient(append(options("admin"), kgo.WithHooks(&host))...)
 	if err != nil {
@@ -138,8 +145,8 @@ func (p *processor) run(ctx context.Context) error {
 	}
 	g := &member.Groups{
 		Env: e, Stages: stages, Standbys: p.Standbys, AdminAddr: p.AdminAddr,
-		SessionTimeout: p.SessionTimeout, Adopted: &p.adoptedSession, ClientOptions: options, Health: p.Health,
-		Peers: group.Config{
+		SessionTimeout: p.SessionTimeout, Adopted: &p.adoptedSession, ClientOptions: plain, Health: p.Health,
+		Links: links, Peers: group.Config{
 			Addr: p.PeerAddr, Host: host.String(), Network: p.PeerNetwork, Log: p.Log, Metrics: p.metrics.Peers,
 		},
 	}

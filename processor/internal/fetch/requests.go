@@ -224,12 +224,16 @@ func (r *CommittedReader) Await(ctx context.Context) ([]*kgo.Record, error) {
 			return nil, err
 		case err != nil && ctx.Err() == nil:
 			last, r.size = err, 0
+		case err == nil:
+			last = errHeldBack
 		}
 		if !wait.Sleep(ctx, readPause) {
 			return nil, cmp.Or(last, ctx.Err())
 		}
 	}
 }
+
+var errHeldBack = fmt.Errorf("%w: %w", context.DeadlineExceeded, health.ErrOpenTransaction)
 
 // read sends one request for records. Each request asks for twice as many bytes as the one before, up to
 // maxStretch.

@@ -27,6 +27,7 @@ type HoldUp struct {
 const (
 	CauseTransaction = "open transaction"
 	causeLeader      = "no leader"
+	CauseLink        = "broker unreachable"
 	causeTopic       = "topic missing"
 	causePermission  = "permission"
 	causeThrottle    = "throttled"
@@ -39,7 +40,7 @@ const (
 )
 
 var Causes = []string{
-	CauseTransaction, causeLeader, causeTopic, causePermission, causeThrottle,
+	CauseTransaction, causeLeader, CauseLink, causeTopic, causePermission, causeThrottle,
 	causeDisk, causeData, CauseKeys, CauseMemory, CauseUpstream, CauseOther,
 }
 
@@ -71,14 +72,19 @@ func HoldUpOf(err error) HoldUp {
 		return HoldUp{causeTopic, "a topic was deleted: the processors create it again within half a minute"}
 	case is(kerr.LeaderNotAvailable, kerr.NotLeaderForPartition):
 		return HoldUp{causeLeader, remedyLeader}
+	case is(ErrOpenTransaction):
+		return HoldUp{CauseTransaction, "run counter status, which names the transaction, and says how to end it"}
 	case is(context.DeadlineExceeded):
 		return HoldUp{CauseOther, RemedyBrokers}
 	}
 	return HoldUp{CauseOther, ""}
 }
 
+// ErrOpenTransaction is the error of a read to which the broker keeps answering without records.
+var ErrOpenTransaction = errors.New("an open transaction holds the records back")
+
 // RemedyBrokers is the remedy if requests get no useful answer.
-const RemedyBrokers = "look at the brokers: start those that are down, and check that enough copies are in sync"
+const RemedyBrokers = "look at the brokers: start those that are down, and check that this machine reaches them and that enough copies are in sync"
 
 // openFor is the delay before an open transaction is reported. The report is made only if the partition's last stable
 // offset has stood still for this long, and lies below the end offset. The delay exceeds the default transaction

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
@@ -48,8 +49,10 @@ type Groups struct {
 	Adopted        *atomic.Int64 // the session timeout that replaces a refused default, in nanoseconds, or 0
 	ClientOptions  func(part string) []kgo.Opt
 	Health         health.Reporter
+	Links          *reach.Links
 
 	peers          *group.Peers
+	probation      probation
 	holdUps        health.HoldUps
 	away           atomic.Bool // true while no broker answers; [Groups.watch] logs the outage
 	logged         health.LastValues
@@ -86,6 +89,7 @@ func (g *Groups) Run(ctx context.Context, abandon func()) error {
 	defer stopWatching()
 	if err == nil {
 		watching.Go(func() { g.watch(watched, members, fatal) })
+		watching.Go(func() { g.watchLinks(watched, members) })
 		for _, s := range g.Stages {
 			watching.Go(func() { s.Watch(watched) })
 		}
@@ -171,7 +175,7 @@ func (g *Groups) watch(ctx context.Context, members []*member, fatal chan<- erro
 		if err == nil {
 			answered = time.Now()
 			g.Env.Kafka.LastSnapshot.Store(&l)
-			g.Health.Set("kafka", nil)
+			g.Health.Set("kafka", g.cutOff())
 			if outage.Over() {
 				g.Env.Log.Info("Kafka answers again")
 			}
@@ -190,6 +194,7 @@ func (g *Groups) watch(ctx context.Context, members []*member, fatal chan<- erro
 			}
 		}
 		g.Env.Metrics.Memory.WithLabelValues("fetches").Set(float64(g.Env.Kafka.Held()))
+		g.probation.idle.Store(!slices.ContainsFunc(members, (*member).leads))
 		joined := !slices.ContainsFunc(members, (*member).outside)
 		for _, m := range members {
 			m.stage.Tick(ctx, joined)

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/standing"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -26,6 +28,8 @@ type member struct {
 	cl     *kgo.Client
 	group  *group.Membership
 	fatal  chan<- error
+
+	declared atomic.Pointer[standing.Standing] // with which the member last joined; nil before its first join
 
 	mu      sync.Mutex       // guards the fields below, except tasks; also guards [runningTask.revoked]
 	joined  bool             // the group has made an assignment to us, possibly an empty one
@@ -85,11 +89,12 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 	if g.Standbys > 0 {
 		m.group.Follow(g.Standbys, m.copies)
 	}
+	m.group.Declare(m.declare)
 	m.checkSpace()
 	m.mu.Lock() // callbacks wait until m.cl is set
 	defer m.mu.Unlock()
 	session := g.sessionTimeout()
-	cl, err := kgo.NewClient(append(g.ClientOptions(s.Name),
+	cl, err := kgo.NewClient(append(append(g.ClientOptions(s.Name), g.Links.PatientOptions()...),
 		kgo.ConsumerGroup(s.ConsumerGroup),
 		kgo.ConsumeTopics(s.Topic),
 		kgo.Balancers(m.group.Balancers()...),

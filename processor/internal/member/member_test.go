@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/reach"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -45,7 +46,7 @@ func TestNoTaskStartsWhileLeaving(t *testing.T) {
 	defer peers.Close()
 	idle := &idleStage{task.Info{Name: "idle"}}
 	leaving := &member{
-		groups: &Groups{Health: noHealth{}}, env: &task.Env{Log: slog.New(slog.DiscardHandler), Metrics: m},
+		groups: &Groups{Health: noHealth{}, Links: new(reach.Links)}, env: &task.Env{Log: slog.New(slog.DiscardHandler), Metrics: m},
 		stage: idle, info: idle.Describe(), cl: cl, group: peers.Join("g"), running: make(map[int32]*runningTask),
 	}
 	leaving.group.Use(cl)

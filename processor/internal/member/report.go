@@ -27,8 +27,11 @@ func (m *member) report() {
 		}
 	}
 	held := make(map[string]int, len(health.Causes)) // tasks by cause
-	if !m.joined {
-		held[health.HoldUpOf(m.refused).Cause]++ // a stage outside its group counts as one held-up task
+	// A stage that misses a broker, or is outside its group, counts as one held-up task.
+	if m.groups.cutOff() != nil {
+		held[health.CauseLink]++
+	} else if !m.joined {
+		held[health.HoldUpOf(m.refused).Cause]++
 	}
 	m.warnIfOutside(unready)
 	for _, t := range m.tasksOf() {
@@ -70,8 +73,8 @@ func (m *member) report() {
 // But these errors do not always show the cause, and a task that waits for the group logs nothing.
 func (m *member) explained(t *task.Task, h health.HoldUp) bool {
 	err := t.Stall.Failure()
-	if err == nil {
-		return false
+	if err == nil || h.Cause == health.CauseLink {
+		return h.Cause == health.CauseLink
 	}
 	recent := time.Since(time.UnixMilli(t.InterruptedAt.Load())) < health.LogAgain
 	return m.groups.away.Load() || recent && h.Cause == m.env.Throttle.CauseOf(err).Cause
@@ -83,7 +86,8 @@ func (m *member) warnIfOutside(why error) {
 	if m.joined || m.leaving || m.outsideAt.IsZero() {
 		m.outsideAt = time.Now()
 	}
-	if time.Since(m.outsideAt) >= health.LateAfter && !m.groups.away.Load() && !lasting(m.refused) &&
+	cut := m.groups.cutOff() != nil
+	if time.Since(m.outsideAt) >= health.LateAfter && !m.groups.away.Load() && !cut && !lasting(m.refused) &&
 		m.logged.Due("group") {
 		h := health.HoldUpOf(m.refused)
 		m.env.Log.Warn("counting is held up: this processor is not in its consumer group", "stage", m.info.Name, "cause", h.Cause,
@@ -93,6 +97,9 @@ func (m *member) warnIfOutside(why error) {
 
 // holdUpOf returns the reason why the task t is not ready.
 func (m *member) holdUpOf(t *task.Task) health.HoldUp {
+	if err := m.groups.cutOff(); err != nil {
+		return health.HoldUp{Cause: health.CauseLink, Text: err.Error()}
+	}
 	if h, ok := m.groups.holdUps.Of(t.Partition, m.info.Topic, m.info.Positions); ok {
 		return h
 	}
@@ -137,6 +144,7 @@ func (m *member) watch(l *health.OffsetSnapshot) error {
 	defer m.report()
 	defer m.askForPartitions()
 	m.checkSpace()
+	m.checkLinks()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.watchStandbys(l)
