@@ -60,6 +60,11 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 			if viewers {
 				return c.auditViewers(cmd.Context(), cfg)
 			}
+			f, err := c.fleet()
+			if err != nil {
+				return err
+			}
+			defer f.Close()
 			return c.audit(cmd.Context(), cfg)
 		},
 	}

@@ -8,11 +8,13 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/process"
 	"distributed-counter/settings"
@@ -37,7 +39,9 @@ type console struct {
 	network  []kgo.Opt // replaces TCP, in tests; may be nil
 
 	settings settings.Settings
-	kafka    []kgo.Opt // how to reach the brokers
+	kafka    []kgo.Opt    // how to reach the brokers
+	links    *reach.Links // nil until the command has opened the fleet
+	saying   sync.Mutex
 }
 
 // run runs a command line, and returns the exit status.
@@ -55,6 +59,12 @@ func run(ctx context.Context, args []string, c *console) int {
 		return exitFinding
 	}
 	fmt.Fprintf(c.err, "counter: %v\n", err)
+	if c.links != nil {
+		// The error of a request seldom says where the request went.
+		if missed := c.links.Check(ctx); len(missed) > 0 {
+			fmt.Fprintf(c.err, "counter: this machine cannot reach %v: %s\n", missed, reach.Remedy)
+		}
+	}
 	return exitUnknown
 }
 

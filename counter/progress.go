@@ -32,7 +32,11 @@ func (c *console) progressOrLines(verb, things string) (show func(done, all int6
 }
 
 // say prints a line of progress.
-func (c *console) say(line string) { fmt.Fprintln(c.err, line) }
+func (c *console) say(line string) {
+	c.saying.Lock()
+	defer c.saying.Unlock()
+	fmt.Fprintln(c.err, line)
+}
 
 // progressBar returns a line such as
 //

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/status"
+	"distributed-counter/internal/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
 )
@@ -24,9 +25,10 @@ func statusCommand(c *console) *cobra.Command {
 counts are final, which processor works on which partitions, and how many records
 still wait to be counted. It changes nothing.
 
-It asks Kafka, and requests /readyz from each processor that it can reach.
-The exit status is 0 if all is well, 1 if something is wrong, and 2 if Kafka
-does not answer. A warning, such as one about a past loss, does not change it.`,
+It asks Kafka, and requests /readyz from each processor that it can reach. Within
+15 seconds, it reports what it has learned, and shows a ? for the rest.
+The exit status is 0 if all is well, 1 if something is wrong, and 2 if no broker
+answers. A warning, such as one about a past loss, does not change it.`,
 		Example: "  counter status --watch\n  counter status --output json | jq .problems",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -35,6 +37,7 @@ does not answer. A warning, such as one about a past loss, does not change it.`,
 				return err
 			}
 			defer f.Close()
+			f.Links.OnMiss(nil) // the status names them
 			if watch {
 				return c.watchStatus(cmd.Context(), f)
 			}
@@ -55,7 +58,7 @@ does not answer. A warning, such as one about a past loss, does not change it.`,
 	return cmd
 }
 
-// fleet returns the fleet that the settings name.
+// fleet returns the fleet that the settings name. From now on, the command names the brokers that it misses.
 func (c *console) fleet() (*cluster.Cluster, error) {
 	s := c.settings
 	port := ""
@@ -68,10 +71,12 @@ func (c *console) fleet() (*cluster.Cluster, error) {
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
 		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
 	})
-	if err == nil {
-		f.Say = c.say
+	if err != nil {
+		return nil, err
 	}
-	return f, err
+	f.Say, c.links, c.kafka = c.say, f.Links, f.Kafka
+	f.Links.OnMiss(func(b reach.Broker) { f.Sayf("%v does not answer", b) })
+	return f, nil
 }
 
 // statusEvery is the time between two updates with --watch.
@@ -163,6 +168,9 @@ func headline(st *status.Status, s terminal.Screen) string {
 		state += ", " + s.Paint(terminal.Yellow, fmt.Sprintf("%d warnings", n))
 	}
 	final := "no count is final yet"
+	if st.Incomplete {
+		final = "this status is incomplete"
+	}
 	if !st.FinalUntil.IsZero() {
 		final = fmt.Sprintf("counts are final up to %s, %s ago", st.FinalUntil.Local().Format(time.TimeOnly), age(st.At.Sub(st.FinalUntil)))
 	}

@@ -2,12 +2,16 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/terminal"
 )
+
+// unknown stands for what the status could not learn.
+var unknown = terminal.Cell{Text: "?", Color: terminal.Yellow}
 
 func processorGrid(st *status.Status) *terminal.Grid {
 	g := &terminal.Grid{Columns: []terminal.Column{
@@ -17,6 +21,13 @@ func processorGrid(st *status.Status) *terminal.Grid {
 		g.Columns = append(g.Columns, terminal.Column{Name: "VIEWER"})
 	}
 	g.Columns = append(g.Columns, terminal.Column{Name: "READY"})
+	leads := func(stage string, known []int32) terminal.Cell {
+		open := func(t status.Task) bool { return t.Stage == stage && t.Unknown && t.Processor == "" }
+		if len(known) == 0 && slices.ContainsFunc(st.Tasks, open) {
+			return unknown
+		}
+		return terminal.Cell{Text: partitions(known)}
+	}
 	for _, p := range st.Processors {
 		color := terminal.NoColor
 		switch p.Ready {
@@ -25,9 +36,10 @@ func processorGrid(st *status.Status) *terminal.Grid {
 		case status.NotReady, status.Gone:
 			color = terminal.Red
 		}
-		row := []terminal.Cell{{Text: p.Name}, {Text: partitions(p.Partition)}, {Text: partitions(p.Count)}}
+		row := []terminal.Cell{{Text: p.Name}}
+		row = append(row, leads(status.StagePartition, p.Partition), leads(status.StageCount, p.Count))
 		if st.Viewers != nil {
-			row = append(row, terminal.Cell{Text: partitions(p.Viewer)})
+			row = append(row, leads(status.StageViewer, p.Viewer))
 		}
 		g.Rows = append(g.Rows, append(row, terminal.Cell{Text: string(p.Ready), Color: color}))
 	}
@@ -89,17 +101,20 @@ const manyWaiting = 10_000
 
 func taskRow(st *status.Status, t status.Task) []terminal.Cell {
 	processor := terminal.Cell{Text: t.Processor}
+	waiting, heldBack := count(t.Waiting, manyWaiting), count(t.HeldBack, manyWaiting)
+	if t.Unknown {
+		waiting, heldBack = unknown, unknown
+	}
 	if t.Processor == "" {
-		processor = terminal.Cell{Text: "none", Color: terminal.Red}
+		if processor = (terminal.Cell{Text: "none", Color: terminal.Red}); t.Unknown {
+			processor = unknown
+		}
 	}
 	until := terminal.Cell{Text: "-"}
 	if !t.Until.IsZero() {
 		until.Text = fmt.Sprintf("%s, %s ago", t.Until.Local().Format(time.TimeOnly), age(st.At.Sub(t.Until)))
 	}
-	return []terminal.Cell{
-		{Text: t.Stage}, {Text: fmt.Sprint(t.Partition)}, processor,
-		count(t.Waiting, manyWaiting), count(t.HeldBack, manyWaiting), until,
-	}
+	return []terminal.Cell{{Text: t.Stage}, {Text: fmt.Sprint(t.Partition)}, processor, waiting, heldBack, until}
 }
 
 // count returns a cell with the number n, in color if n >= many.

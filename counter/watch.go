@@ -25,6 +25,11 @@ records as they are in Kafka. If no broker answers yet, it waits for one.`,
 }
 
 func (c *console) watch(ctx context.Context, videos []string) error {
+	f, err := c.fleet()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
 	topics := append([]string{c.settings.Topics.Live}, c.settings.Topics.Aggregations[:]...)
 	from := follow.Source{Brokers: c.settings.Brokers, Topics: topics, From: follow.Recent(recent), Client: c.kafka}
 	if !follow.Await(ctx, from, c.err) {

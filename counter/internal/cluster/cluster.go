@@ -18,6 +18,7 @@ import (
 
 	"distributed-counter/internal/login"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/reach"
 	"distributed-counter/likes"
 )
 
@@ -26,6 +27,7 @@ type Cluster struct {
 	Config
 	Client *kgo.Client
 	Admin  *kadm.Client
+	Links  *reach.Links
 	// Say gets a line for people now and then, while a verb waits. It may be nil.
 	Say func(line string)
 
@@ -43,8 +45,14 @@ const (
 func Open(cfg Config) (*Cluster, error) {
 	c := &Cluster{Config: cfg}
 	c.shown.Store(time.Now().UnixMilli())
+	var err error
+	if c.Links, err = reach.Watch(c.Options()...); err != nil {
+		return nil, fmt.Errorf("create client: %w", err)
+	}
+	c.Kafka = slices.Concat(c.Kafka, c.Links.Options())
 	cl, err := kgo.NewClient(c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))...)
 	if err != nil {
+		c.Links.Close()
 		return nil, fmt.Errorf("create client: %w", err)
 	}
 	c.Client, c.Admin = cl, kadm.NewClient(cl)
@@ -52,7 +60,10 @@ func Open(cfg Config) (*Cluster, error) {
 }
 
 // Close closes the connections to Kafka.
-func (c *Cluster) Close() { c.Client.Close() }
+func (c *Cluster) Close() {
+	c.Client.Close()
+	c.Links.Close()
+}
 
 // Options returns the options of another client.
 func (c *Cluster) Options(more ...kgo.Opt) []kgo.Opt {

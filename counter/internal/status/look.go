@@ -8,88 +8,92 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/internal/expiry"
+	"distributed-counter/internal/reach"
 	"distributed-counter/processor/window"
 )
 
 // observer asks Kafka and the processors.
 type observer struct{ *cluster.Cluster }
 
-// Look returns the status of the whole fleet. An error means that Kafka does not
-// answer, or refuses this user.
+// lookWithin bounds a look: the time to find out which brokers answer, and then that for the questions.
+const lookWithin = 14 * time.Second
+
+// Look returns the status of the fleet, as far as Kafka answers. An error means that no broker answers, or that Kafka
+// refuses this user.
 func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	f := observer{c}
-	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lookWithin)
+	defer cancel()
+	s := &sight{cfg: &f.Config, missed: f.Links.Check(ctx)}
+	ctx, cancel = context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
 	if err := f.Ping(ctx); err != nil {
 		return nil, err
 	}
-	s := &sight{Status: &Status{At: time.Now()}, cfg: &f.Config}
+	s.Status = &Status{At: time.Now()}
 	if err := f.topics(ctx, s); err != nil {
 		return nil, err
 	}
-	if s.Topics == 0 { // without topics, there are no groups and no offsets to look at
-		s.Problems = s.diagnose()
-		return s.Status, nil
+	if s.Topics > 0 { // without topics, there are no groups and no offsets to look at
+		if err := f.ask(ctx, s); err != nil {
+			return nil, err
+		}
 	}
+	if len(s.gaps) > 0 && len(s.missed) == 0 {
+		s.missed = f.Links.Check(ctx) // a broker may have failed during the look
+	}
+	s.Problems = s.diagnose()
+	return s.Status, nil
+}
+
+// ask puts the questions about a fleet that has topics. Each may fail alone.
+func (f observer) ask(ctx context.Context, s *sight) error {
 	if err := f.findViewers(ctx, s); err != nil {
-		return nil, err
+		return err
 	}
-	if err := f.groups(ctx, s); err != nil {
-		return nil, err
+	// Read the end offsets after the groups' offsets, so that no committed offset is beyond its partition's end.
+	f.groups(ctx, s)
+	f.offsets(ctx, s)
+	if s.refused != nil {
+		return s.refused
 	}
-	// Read the end offsets after the groups' offsets, so that no committed offset is beyond
-	// its partition's end.
-	if err := f.offsets(ctx, s); err != nil {
-		return nil, err
-	}
-	f.health(ctx, s)
-	var looking errgroup.Group
-	looking.Go(func() error { return f.progress(ctx, s) })
-	looking.Go(func() error { return f.viewerProgress(ctx, s) })
-	// The status is of use without these two parts, above all while Kafka is overloaded.
-	var noLetters, noTransactions error
-	looking.Go(func() error {
-		noLetters = f.deadLetters(ctx, s)
-		return nil
+	var looking sync.WaitGroup
+	looking.Go(func() { f.health(ctx, s) })
+	var noProgress bool
+	looking.Go(func() { noProgress = s.failed("how far counting has come", f.progress(ctx, s)) })
+	looking.Go(func() { s.failed("the dead letters", optional(f.deadLetters(ctx, s))) })
+	looking.Go(func() { f.sampleLikes(ctx, s) })
+	looking.Go(func() {
+		var err error
+		s.Transactions, err = transactions.In(ctx, f.Cluster, s.details.Names())
+		s.failed("the open transactions", optional(err))
 	})
-	looking.Go(func() error {
-		f.sampleLikes(ctx, s)
-		return nil
-	})
-	looking.Go(func() error {
-		s.Transactions, noTransactions = transactions.In(ctx, f.Cluster, s.details.Names())
-		return nil
-	})
-	if err := looking.Wait(); err != nil {
-		return nil, err
-	}
+	noViewers := s.failed("how far viewers' likes have come", f.viewerProgress(ctx, s))
+	looking.Wait()
+	s.partial = s.partial || noProgress || noViewers
 	s.build()
 	f.compareClocks(ctx, s)
 	f.findExpiries(ctx, s)
-	s.Problems = s.diagnose()
-	if err := cmp.Or(noTransactions, noLetters); err != nil {
-		s.Problems = append(s.Problems, Problem{
-			"this status is incomplete: " + err.Error(),
-			"run it again; if this stays, check the brokers' load and this user's permissions",
-		})
-	}
-	return s.Status, nil
+	return s.refused
 }
 
 // sight is a Status while it is being collected.
 type sight struct {
 	*Status
+	unanswered
 	cfg     *cluster.Config
+	listed  kadm.BrokerDetails
+	missed  reach.Brokers // those that this machine cannot reach
 	details kadm.TopicDetails
 	// resizing is true while the temporary topic of "counter resize" exists.
 	resizing bool
@@ -125,6 +129,7 @@ type stage struct {
 	name, topic, group string
 	state              string // of the group; "Empty" if it has no members
 	members            int
+	unknown            bool // the group did not answer
 	committed          map[int32]kadm.OffsetResponse
 	oldest             expiry.Oldest // zero unless records wait
 }
@@ -139,7 +144,7 @@ func (f observer) topics(ctx context.Context, s *sight) error {
 		s.resizing = detail.Err == nil
 	}
 	delete(meta.Topics, resize)
-	s.details, s.Brokers = meta.Topics, len(meta.Brokers)
+	s.details, s.listed, s.Brokers = meta.Topics, meta.Brokers, len(meta.Brokers)
 	for _, t := range s.details {
 		if t.Err == nil {
 			s.Topics++
@@ -155,33 +160,46 @@ func (s *sight) present(names ...string) []string {
 	})
 }
 
-func (f observer) offsets(ctx context.Context, s *sight) error {
+// questionWithin bounds a question on which later ones wait.
+const questionWithin = 4 * time.Second
+
+func (f observer) offsets(ctx context.Context, s *sight) {
 	names := s.present(s.details.Names()...)
 	if len(names) == 0 {
-		return nil
+		return
 	}
-	var asking errgroup.Group
-	for _, ask := range []struct {
-		to  *kadm.ListedOffsets
-		ask func(context.Context, ...string) (kadm.ListedOffsets, error)
-	}{
-		{&s.start, f.Admin.ListStartOffsets}, {&s.end, f.Admin.ListEndOffsets},
-		{&s.stable, f.Admin.ListCommittedOffsets},
-	} {
-		asking.Go(func() error {
-			listed, err := ask.ask(ctx, names...)
-			*ask.to = listed // keep a partial result: a partition without a leader must not make Look fail
-			if refused := (*kadm.AuthError)(nil); errors.As(err, &refused) || len(listed) == 0 && err != nil {
-				return fmt.Errorf("list offsets: %w", err)
-			}
-			return nil
-		})
+	ctx, cancel := context.WithTimeout(ctx, questionWithin)
+	defer cancel()
+	var asking sync.WaitGroup
+	var errs [3]error
+	asking.Go(func() { s.start, errs[0] = f.Admin.ListStartOffsets(ctx, names...) })
+	asking.Go(func() { s.end, errs[1] = f.Admin.ListEndOffsets(ctx, names...) })
+	s.stable, errs[2] = f.Admin.ListCommittedOffsets(ctx, names...)
+	asking.Wait()
+	silent := 0 // a partition without a leader is a problem of its own
+	s.details.EachPartition(func(p kadm.PartitionDetail) {
+		if p.Leader >= 0 && p.Err == nil && !s.answered(p.Topic, p.Partition) {
+			silent++
+		}
+	})
+	if err := cmp.Or(errs[:]...); silent > 0 || isRefusal(err) {
+		err = cmp.Or(err, s.start.Error(), s.end.Error(), s.stable.Error(), errors.New("no answer"))
+		s.partial = s.failed(fmt.Sprintf("the offsets of %d partitions", silent), fmt.Errorf("list offsets: %w", err))
 	}
-	return asking.Wait()
+}
+
+// answered reports whether the offsets of a partition are known.
+func (s *sight) answered(topic string, partition int32) bool {
+	for _, listed := range []kadm.ListedOffsets{s.start, s.end, s.stable} {
+		if o, ok := listed.Lookup(topic, partition); !ok || o.Err != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // groups fetches the members and the committed offsets of each stage's group.
-func (f observer) groups(ctx context.Context, s *sight) error {
+func (f observer) groups(ctx context.Context, s *sight) {
 	s.stages = []stage{
 		{name: StagePartition, topic: f.Topics.Ingestion, group: f.Group},
 		{name: StageCount, topic: f.Topics.Repartition, group: f.CountGroup()},
@@ -189,22 +207,34 @@ func (f observer) groups(ctx context.Context, s *sight) error {
 	if v := s.viewers; v != nil {
 		s.stages = append(s.stages, stage{name: StageViewer, topic: v.Pairs.Intents, group: v.Pairs.Group})
 	}
+	ctx, cancel := context.WithTimeout(ctx, questionWithin)
+	defer cancel()
+	members := make([][]kadm.DescribedGroupMember, len(s.stages))
+	var asking sync.WaitGroup
 	for i := range s.stages {
-		stage := &s.stages[i]
-		described, err := f.Admin.DescribeGroups(ctx, stage.group)
-		group := described[stage.group]
-		if err = errors.Join(err, group.Err); err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-			return fmt.Errorf("describe group %s: %w", stage.group, err)
-		}
-		stage.state, stage.members = group.State, len(group.Members)
-		committed, err := f.Admin.FetchOffsets(ctx, stage.group)
-		if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-			return fmt.Errorf("fetch offsets of group %s: %w", stage.group, err)
-		}
-		stage.committed = committed[stage.topic]
-		for _, m := range group.Members {
-			s.member(stage, m)
+		asking.Go(func() {
+			var err error
+			members[i], err = f.group(ctx, &s.stages[i])
+			s.stages[i].unknown = s.failed("group "+s.stages[i].group, err)
+		})
+	}
+	asking.Wait()
+	for i := range s.stages {
+		for _, m := range members[i] {
+			s.member(&s.stages[i], m)
 		}
 	}
-	return nil
+}
+
+func (f observer) group(ctx context.Context, stage *stage) ([]kadm.DescribedGroupMember, error) {
+	group, err := f.DescribeGroup(ctx, stage.group)
+	if err != nil {
+		return nil, err
+	}
+	committed, err := f.Admin.FetchOffsets(ctx, stage.group)
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, fmt.Errorf("fetch offsets of group %s: %w", stage.group, err)
+	}
+	stage.state, stage.members, stage.committed = group.State, len(group.Members), committed[stage.topic]
+	return group.Members, nil
 }

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"distributed-counter/internal/standing"
 )
 
 // member adds a member of a consumer group to s.Processors. Each processor is a member of one
@@ -32,6 +34,9 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 			Ready: Unknown})
 	}
 	p := &s.Processors[i]
+	if joined, ok := m.Join.AsConsumer(); ok {
+		p.note(standing.In(joined.UserData))
+	}
 	assigned, ok := m.Assigned.AsConsumer()
 	if !ok {
 		return
@@ -46,11 +51,41 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	for _, partition := range *leads {
 		// The process that works on a partition puts its admin address into the metadata
 		// of the partition's committed offset.
-		if addr, ok := strings.CutPrefix(stage.committed[partition].Metadata, "admin="); ok {
+		if addr, ok := strings.CutPrefix(stage.committed[partition].Metadata, "admin="); ok && p.stated.Admin == "" {
 			addr, _, _ = strings.Cut(addr, " ") // the rest of the metadata identifies the topic
-			if at := adminAddr(addr, host); at.addr != "" && !slices.Contains(p.admin, at) {
-				p.admin = append(p.admin, at)
-			}
+			p.addAdmin(addr)
+		}
+	}
+}
+
+// note takes in what a processor has stated in one of its groups.
+func (p *Processor) note(s standing.Standing) {
+	s.Missed = append(s.Missed, p.stated.Missed...)
+	if s.Admin != "" {
+		p.stated = s
+		p.addAdmin(s.Admin)
+	}
+}
+
+// addAdmin adds the places that a processor's admin address stands for. Its host may be empty, a wildcard or a loopback
+// address. The processor's own address then takes its place, and so does the one that the brokers see, which differs
+// behind NAT.
+func (p *Processor) addAdmin(addr string) {
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return
+	}
+	local := host == "localhost" || isIP(host, net.IP.IsLoopback)
+	hosts := []string{host}
+	if local || host == "" || isIP(host, net.IP.IsUnspecified) {
+		hosts = []string{cmp.Or(p.stated.Host, p.Host), p.Host}
+	}
+	// There is no NAT if the brokers see the address that the processor has. Loopback is rarely translated.
+	own := net.ParseIP(cmp.Or(p.stated.Host, host))
+	direct := isIP(p.Host, own.Equal) || p.stated.Host == "" && isIP(p.Host, net.IP.IsLoopback)
+	for _, host := range hosts {
+		if at := (adminPlace{net.JoinHostPort(host, port), local, !direct}); !slices.Contains(p.admin, at) {
+			p.admin = append(p.admin, at)
 		}
 	}
 }
@@ -64,25 +99,6 @@ func (p *Processor) leads(stage string) *[]int32 {
 		return &p.Viewer
 	}
 	return &p.Partition
-}
-
-// adminAddr returns the address at which a processor serves its health. Normally that is addr.
-// But the host part of addr may be empty, a wildcard or a loopback address. adminAddr then replaces
-// that part with the argument host, which is the processor's host as the brokers report it.
-func adminAddr(addr, host string) adminPlace {
-	own, port, err := net.SplitHostPort(addr)
-	if err != nil {
-		return adminPlace{}
-	}
-	local := false
-	switch {
-	case own == "" || isIP(own, net.IP.IsUnspecified):
-	case own == "localhost" || isIP(own, net.IP.IsLoopback):
-		local = true
-	default:
-		host = own
-	}
-	return adminPlace{net.JoinHostPort(host, port), local}
 }
 
 func isIP(host string, is func(net.IP) bool) bool {
@@ -103,7 +119,7 @@ func (f observer) health(ctx context.Context, s *sight) {
 	for i := range s.Processors {
 		p := &s.Processors[i]
 		if len(p.admin) == 0 && f.AdminPort != "" {
-			p.admin = []adminPlace{{addr: net.JoinHostPort(p.Host, f.AdminPort)}}
+			p.admin = []adminPlace{{addr: net.JoinHostPort(p.Host, f.AdminPort), vague: true}}
 		}
 		p.Name = p.hostAndID()
 		asking.Go(func() { p.askHealth(ctx) })
@@ -126,23 +142,33 @@ func (p *Processor) hostAndID() string {
 	return p.Host + " " + strings.TrimPrefix(p.id, "distributed-counter-")
 }
 
-// askHealth tries the addresses of a process in turn, until it gets the health of the process.
-// It marks the process as gone if every address refuses the connection.
+// askHealth asks all addresses of a process, and takes the first of them that has its health.
+// It marks the process as gone if every address is the process's own, and refuses the connection.
 func (p *Processor) askHealth(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	gone := 0
-	for _, at := range p.admin {
-		p.Name, p.Ready = at.addr, Unknown
+	answers := make([]chan Processor, len(p.admin))
+	for i, at := range p.admin {
+		answers[i] = make(chan Processor, 1)
 		if at.local && !isIP(p.Host, net.IP.IsLoopback) {
+			answers[i] <- Processor{Ready: Unknown}
 			continue
 		}
-		switch p.Ready, p.Reasons = requestHealth(ctx, at.addr); p.Ready {
-		case IsReady, NotReady:
+		go func() {
+			ready, reasons := requestHealth(ctx, at.addr)
+			answers[i] <- Processor{Ready: ready, Reasons: reasons}
+		}()
+	}
+	gone := 0
+	for i, at := range p.admin {
+		switch answer := <-answers[i]; {
+		case answer.Ready == IsReady || answer.Ready == NotReady:
+			p.Name, p.Ready, p.Reasons = at.addr, answer.Ready, answer.Reasons
 			return
-		case Gone:
+		case answer.Ready == Gone && !at.vague:
 			gone++
 		}
+		p.Name = p.admin[0].addr
 	}
 	if p.Ready = Unknown; gone > 0 && gone == len(p.admin) {
 		p.Ready = Gone

@@ -19,6 +19,9 @@ func (s *sight) build() {
 			s.Tasks = append(s.Tasks, s.task(&s.stages[i], p.Partition))
 		}
 	}
+	if s.partial {
+		return // the sum of some partitions would mislead, and so would their earliest time
+	}
 	if s.viewers != nil {
 		s.Viewers = s.viewers.summary()
 	}
@@ -41,6 +44,10 @@ func (s *sight) task(stage *stage, p int32) Task {
 	if stable := s.stable[stage.topic][p]; stable.Err == nil {
 		t.HeldBack = max(t.end-stable.Offset, 0)
 	}
+	led := s.details[stage.topic].Partitions[p].Leader >= 0
+	if t.Unknown = stage.unknown || led && !s.answered(stage.topic, p); t.Unknown {
+		t.committed, t.Waiting, t.HeldBack = false, 0, 0
+	}
 	switch stage.name {
 	case StagePartition:
 		t.Until = s.watermarks[p]
@@ -50,7 +57,9 @@ func (s *sight) task(stage *stage, p int32) Task {
 	case StageCount:
 		t.Until = s.published[p]
 	case StageViewer:
-		t.Until = s.viewers.until(&t, s.At)
+		if !t.Unknown {
+			t.Until = s.viewers.until(&t, s.At)
+		}
 	}
 	return t
 }
@@ -73,8 +82,10 @@ func (s *sight) diagnose() []Problem {
 	s.expiryWarnings(warn)
 	s.lossWarnings(warn)
 	s.importWarnings(warn)
+	s.gapProblems(add)
 	s.replicaProblems(add, block)
 	before := len(problems) // replicas that are only behind explain no delay
+	s.linkProblems(add)
 	switch {
 	case s.resizing:
 		block("wait until it has finished; if it was interrupted, run it again to finish, "+
@@ -163,6 +174,9 @@ func (s *sight) topicProblems(add adder) {
 // reasons of the stages if a blocking problem explains them.
 func (s *sight) processorProblems(add adder) {
 	for _, p := range s.Processors {
+		if s.cutOff(&p) != "" {
+			continue // that explains its other reasons
+		}
 		if p.Ready == Gone {
 			add("start it again, unless a supervisor does; other processors take over its partitions within ten seconds",
 				"processor %s has ended without leaving its group", p.Name)
@@ -182,13 +196,13 @@ func (s *sight) memberProblems(add, block adder) {
 	if s.Topics == 0 {
 		return
 	}
-	if len(s.Processors) == 0 {
+	if len(s.Processors) == 0 && (!s.stages[0].unknown || !s.stages[1].unknown) {
 		block("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes wait in Kafka, and nothing is counted")
 		return
 	}
 	for _, stage := range s.stages {
-		if stage.name == StageViewer && stage.members == 0 {
-			continue // see viewerProblems
+		if stage.unknown || stage.name == StageViewer && stage.members == 0 {
+			continue // see gapProblems and viewerProblems
 		}
 		if stage.state != "Stable" {
 			add("wait some seconds; if it lasts, read the logs of the processors",
@@ -253,7 +267,7 @@ func (s *sight) delayProblem(add adder) {
 // or 0 if it is not overdue.
 func (s *sight) overdue() time.Duration {
 	open := cmp.Or(s.FinalUntil, s.firstLike)
-	if open.IsZero() {
+	if open.IsZero() || s.partial {
 		return 0
 	}
 	due := open.Add(cmp.Or(s.pane, s.cfg.Pane) + s.cfg.Grace + s.cfg.IdleAfter)

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,8 @@ import (
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/reach"
+	"distributed-counter/internal/standing"
 	"distributed-counter/likes"
 )
 
@@ -67,6 +70,21 @@ func TestProblems(t *testing.T) {
 			"no processor is running → start processors"}},
 		"a resize that was interrupted": {func(s *sight) { s.resizing, s.Processors = true, nil }, []string{
 			"counter resize is moving the counts → wait until it has finished; if it was interrupted, run it again"}},
+		"a broker and its group do not answer": {func(s *sight) {
+			s.missed, s.partial = reach.Brokers{{ID: 2, Addr: "two:9092"}}, true
+			s.stages[1] = stage{name: StageCount, topic: s.stages[1].topic, unknown: s.failed("group g-count", errors.New("no answer"))}
+			s.Processors[0].Count, s.Processors[1].Count = nil, nil
+			late(s)
+		}, []string{"this machine cannot reach broker 2 at two:9092, so this status lacks group g-count → if the broker runs"}},
+		"a processor misses a broker": {func(s *sight) {
+			s.Processors[0].Ready = NotReady
+			s.Processors[0].Reasons = []string{"count: joining the group", "kafka: " + standing.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
+		}, []string{"processor a:9100 cannot reach broker 2 at two:9092 → if the broker runs"}},
+		"a processor behind NAT misses a broker": {func(s *sight) {
+			s.listed = kadm.BrokerDetails{{NodeID: 2, Host: "two", Port: 9092}}
+			s.Processors[0].Ready, s.Processors[0].stated.Missed = Unknown, []int32{2, 3} // the cluster has given up broker 3
+			s.Processors[1].stated.Missed = []int32{2}                                    // its /readyz knows better
+		}, []string{"processor a:9100 cannot reach broker 2 at two:9092, or could not → if the broker runs"}},
 		"a partition without a processor": {func(s *sight) { s.Processors[1].Count = nil }, []string{
 			"no processor works on partition 0 of video_clicks_partitioned → wait ten seconds"}},
 		"a rebalance":    {func(s *sight) { s.stages[1].state = "PreparingRebalance" }, []string{"dividing the partitions → wait some seconds"}},
@@ -146,23 +164,6 @@ func TestBlocking(t *testing.T) {
 		s.build()
 		if got := s.diagnose(); len(got) != 1 || len(s.Blocking) != want {
 			t.Errorf("%v behind: problems %+v, of which %d block; want one, and %d", behind, got, len(s.Blocking), want)
-		}
-	}
-}
-
-func TestAdminAddr(t *testing.T) {
-	for _, tc := range []struct {
-		addr, host, want string
-		local            bool
-	}{
-		{"[::]:9100", "172.30.0.5", "172.30.0.5:9100", false},
-		{"0.0.0.0:9100", "10.0.0.1", "10.0.0.1:9100", false},
-		{"10.1.1.1:9100", "10.0.0.1", "10.1.1.1:9100", false},
-		{"127.0.0.1:33000", "10.0.0.1", "10.0.0.1:33000", true},
-		{"", "10.0.0.1", "", false},
-	} {
-		if got := adminAddr(tc.addr, tc.host); got.addr != tc.want || got.local != tc.local {
-			t.Errorf("adminAddr(%q, %q): got %+v, want %s, %v", tc.addr, tc.host, got, tc.want, tc.local)
 		}
 	}
 }

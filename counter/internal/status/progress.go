@@ -170,6 +170,9 @@ func (s *sight) counts() []*window.Position {
 
 // importWarnings names the imports that are begun, but not finished.
 func (s *sight) importWarnings(warn adder) {
+	if s.partial {
+		return // a position that is not known would look like one that lacks the import
+	}
 	for _, id := range window.UnfinishedImports(s.counts()) {
 		if merge.Owns(id) { // abandoning it would lose or double likes
 			warn("if counter merge is no longer running, run it again with the same videos",

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"distributed-counter/counter/internal/transactions"
+	"distributed-counter/internal/standing"
 )
 
 // Status is the state of the fleet.
@@ -12,8 +13,10 @@ type Status struct {
 	Brokers int       `json:"brokers"` // how many brokers the cluster has now
 	Topics  int       `json:"topics"`  // how many of the counter's topics exist
 	// FinalUntil is the time up to which the counts of all videos are final;
-	// zero if no window has closed yet.
+	// zero if no window has closed yet, or if that is not known.
 	FinalUntil time.Time `json:"final_until,omitzero"`
+	// Incomplete means that some questions got no answer. One of the Problems says which.
+	Incomplete bool `json:"incomplete,omitempty"`
 	// Problems lists what is wrong, one for each cause.
 	Problems []Problem `json:"problems"`
 	// Warnings lists what may be wrong, but may also be meant, as well as past losses and the expiry of waiting likes.
@@ -50,10 +53,11 @@ type Processor struct {
 	// Reasons explains why the processor is not ready.
 	Reasons []string `json:"reasons,omitempty"`
 
-	id string
-	// admin lists the addresses at which the process may serve its health. The addresses come from the
-	// metadata of committed offsets; if there are none, [cluster.Config.AdminPort] on the process's host is tried.
-	// Some addresses may be outdated: after a takeover, a partition's committed offset carries the
+	id     string
+	stated standing.Standing // when it last joined a group
+	// admin lists the addresses at which the process may serve its health. A process states them when it joins. Those of
+	// earlier releases come from the metadata of committed offsets; if there are none, [cluster.Config.AdminPort] on the
+	// process's host is tried. They may be outdated: after a takeover, a partition's committed offset carries the
 	// previous owner's address until this process commits an offset of its own.
 	admin []adminPlace
 }
@@ -62,6 +66,7 @@ type Processor struct {
 type adminPlace struct {
 	addr  string
 	local bool // the address can be reached only from the host on which the process runs
+	vague bool // NAT may have changed the address, so a refused connection says nothing about the process
 }
 
 // Ready is the health of a process, as far as it can be seen from here.
@@ -98,6 +103,9 @@ type Task struct {
 	// in VIEWER, all intents up to then are handled.
 	// Until is zero if the time is not known.
 	Until time.Time `json:"until,omitzero"`
+	// Unknown means that the task's group or partition did not answer. Waiting and HeldBack are then 0, and an empty
+	// Processor says nothing.
+	Unknown bool `json:"unknown,omitempty"`
 
 	topic      string
 	committed  bool // true if the group has committed an offset for this partition

@@ -73,6 +73,8 @@ func (f observer) viewerProgress(ctx context.Context, s *sight) error {
 			waiting := s.readable(v.Pairs.Intents, p)
 			if next, known := v.next(p); known {
 				waiting.From = max(waiting.From, next)
+			} else if s.partial {
+				return nil // the position may only be out of reach
 			}
 			t.oldest, err = f.firstTime(ctx, waiting)
 			return err
@@ -190,13 +192,15 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 	if v == nil {
 		return
 	}
-	v.unfinished(warn)
+	if !s.partial {
+		v.unfinished(warn)
+	}
 	v.lost.report(add, warn)
 	var state viewers.State
 	for _, t := range v.tasks {
 		state = append(state, t.position)
 	}
-	if !slices.Contains(state, nil) && !state.Recorded(s.counts()) {
+	if !s.partial && !slices.Contains(state, nil) && !state.Recorded(s.counts()) {
 		warn("once all processors are upgraded, run counter repair, which then changes no total",
 			"the totals do not record yet which of their likes belong to viewers, so the audit cannot compare them with the pairs")
 	}
@@ -208,7 +212,8 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 		}
 	}
 	overdue := !oldest.IsZero() && s.now().Sub(oldest) > intentsWithin
-	nobody := len(s.Processors) > 0 && s.stages[len(s.stages)-1].members == 0
+	stage := s.stages[len(s.stages)-1]
+	nobody := len(s.Processors) > 0 && stage.members == 0 && !stage.unknown
 	const switchOn = "start processors with COUNTER_VIEWERS=on"
 	switch misfit := cmp.Or(v.misfit(), s.lostEnd()); {
 	case misfit != nil:

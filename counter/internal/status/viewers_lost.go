@@ -29,7 +29,7 @@ type lostPairs struct {
 func (f observer) findLostPairs(ctx context.Context, s *sight) *lostPairs {
 	v := s.viewers
 	unstarted := slices.ContainsFunc(v.tasks, func(t viewerTask) bool { return t.position == nil })
-	if unstarted || v.misfit() != nil || s.lostEnd() != nil {
+	if s.partial || unstarted || v.misfit() != nil || s.lostEnd() != nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout/3)
@@ -101,7 +101,8 @@ func (s *sight) lostEnd() *Problem {
 		end, listed := s.end[v.Pairs.Likes][p]
 		seen := listed && end.Err == nil && s.readable(v.Pairs.Likes, p).To >= end.Offset
 		handled := s.stages[len(s.stages)-1].committed[p]
-		if next, _ := v.next(p); seen && handled.At > next && strings.Contains(handled.Metadata, v.IntentsID()) {
+		if next, known := v.next(p); seen && (known || !s.partial) &&
+			handled.At > next && strings.Contains(handled.Metadata, v.IntentsID()) {
 			return &Problem{
 				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Pairs.Likes, p),
 				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+
