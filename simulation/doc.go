@@ -62,7 +62,7 @@
 //     another producer fences their owner (the fault "intrude")
 //   - the broker is unreachable, or it returns an error, either before or after it has
 //     handled the request
-//   - the leaders of partitions move among three brokers
+//   - the leaders of partitions move among three brokers; the link from a processor to one of them is cut
 //   - ingestion partitions are added; a processor reads slowly
 //   - gateways are stopped, killed or cut off; they also hang or read slowly
 //   - viewers change their rooms, disconnect without notice, or stop reading for a while

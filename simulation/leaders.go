@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// mischief adds hostile batches to every second plan, and changes of partition leaders to every third plan.
+// mischief adds hostile batches to every second plan, and changes of leaders and cut links to every third plan.
 // A plan in which the broker's clock is wrong gets no hostile batches. Processors fetch the records near a hostile
 // batch with raw Fetch requests, which bypass [skewed], the hook that simulates the wrong clock. These records would
 // keep their true timestamps while all others are shifted, so the simulated clock would be inconsistent.
@@ -20,15 +20,16 @@ func (p *plan) mischief(r random) {
 	}
 	if p.seed%3 == 0 {
 		p.moveEvery = pick(r, []time.Duration{time.Second, 5 * time.Second})
+		p.cutEvery = 10 * time.Second
 		// Clients look for a new leader without a pause, but fake time moves only while all goroutines wait.
 		// Unless each request takes some time, fake time would stand still.
 		p.latency = max(p.latency, time.Millisecond)
 	}
 }
 
-// brokers returns the number of brokers: three if leaders change, and otherwise one.
+// brokers returns the number of brokers: three if leaders change or links are cut, and otherwise one.
 func (p *plan) brokers() int {
-	if p.moveEvery > 0 || slices.Contains(p.interferences, "elect-unclean") {
+	if p.moveEvery > 0 || p.cutEvery > 0 || slices.Contains(p.interferences, "elect-unclean") {
 		return 3
 	}
 	return 1
@@ -69,6 +70,30 @@ func (w *world) moveLeaders() {
 			}
 		}
 	})
+}
+
+// cutLinks cuts the link between a processor and one broker now and then, while faults strike.
+func (w *world) cutLinks() {
+	if w.plan.cutEvery == 0 {
+		return
+	}
+	rng, end := w.rand("links", 0), time.Now().Add(w.plan.chaos)
+	var cuts sync.WaitGroup
+	defer cuts.Wait()
+	w.whileFaultsStrike(rng, w.plan.cutEvery, func() {
+		broker, d := rng.IntN(w.plan.brokers()), rng.around(pick(rng, []time.Duration{2 * time.Second, 12 * time.Second}))
+		if l := w.randomLife(rng); l != nil {
+			cuts.Go(func() { w.cutLink(l, broker, min(d, time.Until(end))) })
+		}
+	})
+}
+
+// cutLink lets nothing pass between a processor and a broker, and returns when the link has healed.
+func (w *world) cutLink(l *life, broker int, d time.Duration) {
+	w.note("%s is cut off from broker %d for %v", l.h.name, broker, d)
+	w.counters.add("cut links")
+	defer l.wire.silence(w.cluster.ListenAddrs()[broker])()
+	time.Sleep(d)
 }
 
 // elect begins a new leader epoch of a partition. If there are several brokers, another one

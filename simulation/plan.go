@@ -28,7 +28,7 @@ type plan struct {
 	memory, bandwidth, flood                          int
 	diskDelay                                         time.Duration
 	gateways, viewers                                 int
-	moveEvery, hostileEvery                           time.Duration
+	moveEvery, cutEvery, hostileEvery                 time.Duration
 	interferences                                     []string // what an administrator does after the faults
 	holdUps                                           []string // what holds up counting after the interferences
 
@@ -75,6 +75,7 @@ func (p *plan) fields() []planField {
 		{"gateways", &p.gateways, "gateways g1, g2, …, which have faults of their own"},
 		{"viewers", &p.viewers, "viewers that watch through the gateways"},
 		{"move-every", &p.moveEvery, "average time between moves of partition leaders; 0s means no moves"},
+		{"cut-every", &p.cutEvery, "average time between cuts of the link from a processor to one broker; 0s means no cuts"},
 		{"hostile-every", &p.hostileEvery, "time between two batches that cannot be read, on average; with 0s, there are none"},
 		{"interferences", &p.interferences, "what an administrator does after the faults, one by one: " + strings.Join(interferenceNames(), " ")},
 		{"hold-ups", &p.holdUps, "what holds up counting after the faults, one by one: " + strings.Join(holdUpNames(slices.Concat(holdUps, viewerHoldUps)), " ")},

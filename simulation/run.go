@@ -30,6 +30,7 @@ func (w *world) runChaos() []string {
 	var others sync.WaitGroup
 	others.Go(func() { w.injectGatewayFaults(w.plan.chaos) })
 	others.Go(w.moveLeaders)
+	others.Go(w.cutLinks)
 	others.Go(w.sendHostileBatches)
 	others.Go(w.fillDisk)
 	others.Go(w.floodLikes)

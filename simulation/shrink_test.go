@@ -60,6 +60,7 @@ func (s *shrinker) shrinkSizes() (changed bool) {
 		func(p *plan) { p.pairLosses = p.pairLosses[:max(0, len(p.pairLosses)-1)] },
 		func(p *plan) { p.viewerPartitions = min(p.viewerPartitions, 1) },
 		func(p *plan) { p.moveEvery = 0 },
+		func(p *plan) { p.cutEvery = 0 },
 		func(p *plan) { p.hostileEvery = 0 },
 		func(p *plan) { p.chaos = max(leastChaos, p.chaos/2).Truncate(time.Second) },
 		func(p *plan) { p.hosts = 2 },

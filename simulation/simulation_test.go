@@ -163,7 +163,7 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"clean stops", "members that joined or left", "members taken for dead", "dead letters", "likes without a response", "repeated likes that were not counted again", "likes taken back", "fences by another producer",
 		"partitions added", "slow readers", "strangers", "hold-ups", "worlds with a wrong clock", "likes in a running count in time", "interferences of an administrator", "likes that Kafka has lost", "gateways that were stopped",
 		"gateways that were killed", "faults of gateways", "values that viewers got in time", "windows that viewers did not miss", "times that the broker was away", "errors that the broker returned",
-		"hostile batches", "dead letters of whole batches", "leaders that moved", "unclean elections",
+		"hostile batches", "dead letters of whole batches", "leaders that moved", "cut links", "unclean elections",
 		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
 		"frames on a narrow link", "waits for a slow disk", "floods", "tasks that began again",
 		"likes right after a hold-up", "worlds with a far broker",

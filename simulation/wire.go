@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -29,9 +30,10 @@ type wire struct {
 	distance  func() time.Duration         // returns the travel time of bytes (see nearLatency); may be nil
 	throttled atomic.Bool                  // whether responses ask producers to pause
 
-	mu       sync.Mutex    // guards the rest
-	down     error         // the error that dial returns; nil while new connections are possible
-	resumed  chan struct{} // closed when the wire stops hanging; nil while it does not hang
+	mu       sync.Mutex               // guards the rest
+	down     error                    // the error that dial returns; nil while new connections are possible
+	resumed  chan struct{}            // closed when the wire stops hanging; nil while it does not hang
+	silenced map[string]chan struct{} // like resumed, for the way to a single address
 	delay    func(f *frame) time.Duration
 	usual    func(f *frame) time.Duration // the normal value of the field delay; see [wire.slow]
 	links    map[*link]bool
@@ -87,6 +89,7 @@ type trigger struct {
 // link is one connection.
 type link struct {
 	w         *wire
+	address   string
 	near, far net.Conn // the connection to the process, and the connection to the broker
 	once      sync.Once
 	produces  sync.Map // the version of each unanswered Produce request, by correlation id
@@ -111,7 +114,7 @@ const dialTimeout = 10 * time.Second
 // dial connects the process to the broker.
 func (w *wire) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	w.mu.Lock()
-	down, resumed := w.down, w.resumed
+	down, resumed := w.down, cmp.Or(w.resumed, w.silenced[address])
 	w.mu.Unlock()
 	if down != nil {
 		// Pause before failing, as settings.LoopbackDialer does. Fake time advances only while all
@@ -137,7 +140,7 @@ func (w *wire) dial(ctx context.Context, network, address string) (net.Conn, err
 	}
 	ours, near := net.Pipe()
 	near, far = w.overCable(near), w.overCable(far)
-	l := &link{w: w, near: near, far: far, fired: make(map[int32]*trigger)}
+	l := &link{w: w, address: address, near: near, far: far, fired: make(map[int32]*trigger)}
 	w.mu.Lock()
 	if w.down != nil {
 		w.mu.Unlock()
@@ -199,7 +202,7 @@ func (l *link) wait(f *frame) bool {
 	time.Sleep(l.w.transfer(f))
 	for {
 		l.w.mu.Lock()
-		resumed := l.w.resumed
+		resumed := cmp.Or(l.w.resumed, l.w.silenced[l.address])
 		l.w.mu.Unlock()
 		if resumed == nil {
 			return true
@@ -316,6 +319,23 @@ func (w *wire) resume() {
 	if w.resumed != nil {
 		close(w.resumed)
 		w.resumed = nil
+	}
+}
+
+// silence makes only the way to one address hang, until the returned function is called.
+func (w *wire) silence(address string) (mend func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.silenced[address] != nil {
+		return func() {}
+	}
+	resumed := make(chan struct{})
+	w.silenced[address] = resumed
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		delete(w.silenced, address)
+		close(resumed)
 	}
 }
 

@@ -148,7 +148,7 @@ func (w *world) newWire() *wire { return w.newWireWith(w.plan.latency) }
 
 // newWireWith returns a wire that delays each message by a random time, up to the given latency.
 func (w *world) newWireWith(latency time.Duration) *wire {
-	wire := &wire{net: &w.net, transfer: w.transferTime, links: make(map[*link]bool)}
+	wire := &wire{net: &w.net, transfer: w.transferTime, links: make(map[*link]bool), silenced: make(map[string]chan struct{})}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if latency > 0 {
