@@ -12,6 +12,7 @@ ARCH   ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of 
 PORT   ?= ## the port that serves the Lambda:  make start-serverless PORT=3005
 KILLS  ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
 SEED   ?= 0 ## the seed of the faults on Kafka; 0 takes a new one:  make test-kafka SEED=7
+CUTS   ?= . ## a pattern for the faults of the network, by default all:  make test-network CUTS=loss
 SEEDS  ?= 1000 ## the number of random runs:  make simulate SEEDS=20
 FIRST  ?= 1 ## the seed of the first random run:  make simulate FIRST=5000
 FUZZTIME ?= 1m ## how long each fuzz target runs:  make fuzz PKG=./likes FUZZTIME=10s
@@ -174,6 +175,12 @@ test-kafka-quick: deps ## the part of test-kafka that each change must pass, wit
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about twenty minutes
 	$(GO) test ./chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
+
+.PHONY: test-network test-network-quick
+test-network: build ## cut the links between ten hosts, and measure how long counts stand still: about ten minutes; needs root
+	@scripts/build/go.sh scripts/test/network.sh -seed $(SEED) -cuts $(call text,CUTS)
+test-network-quick: build ## the part of test-network that each change must pass: one cut link
+	@scripts/build/go.sh scripts/test/network.sh -seed 1 -cuts '^link to a coordinator$$'
 
 .PHONY: test-kafka-kills
 test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still

@@ -147,6 +147,9 @@ func (w *world) mustHold() {
 	if w.load != nil && w.load.Unanswered() > 0 {
 		w.Errorf("%d likes were never acknowledged: the counts are not known to be exact", w.load.Unanswered())
 	}
+	if w.broker.network == nil {
+		return
+	}
 	late := w.broker.network.Late()
 	w.Logf("%d writes by fenced owners, %d accepted", late.Sent, len(late.Accepted))
 	for _, l := range late.Accepted {

@@ -34,6 +34,9 @@
 // also be in the checks. Package judge checks the counts, package load sends the likes,
 // package proxy simulates network faults, and package record decodes the records.
 //
+// TestNetwork (make test-network) gives three brokers, three processors, two APIs and two gateways a host each, and
+// cuts the links between these hosts.
+//
 // The soak test (make soak) breaks nothing. It runs for a long time, and
 // measures everything that could grow.
 //

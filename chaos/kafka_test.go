@@ -28,6 +28,7 @@ type broker struct {
 	addr    string // the broker's own address
 	env     []string
 	docker  string // name of its container; empty if it runs from its jars
+	on      host
 	process *process
 	network *proxy.Proxy
 	client  string // what clients connect to: the proxy's address, or all brokers' addresses, separated by commas
@@ -86,7 +87,7 @@ func (b *broker) start() {
 func (b *broker) launch() {
 	b.t.Helper()
 	env := append([]string{"KAFKA_VERSION=" + os.Getenv("KAFKA_VERSION")}, b.env...) // a KAFKA_VERSION in b.env wins
-	b.process = start(b.t, launch{name: b.name, dir: b.dir, env: env, path: filepath.Join(root(b.t), "deploy", "kafka", "start.sh")})
+	b.process = start(b.t, launch{name: b.name, on: b.on, dir: b.dir, env: env, path: filepath.Join(root(b.t), "deploy", "kafka", "start.sh")})
 }
 
 // awaitAnswer waits until Kafka answers.

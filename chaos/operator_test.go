@@ -22,7 +22,12 @@ const (
 // The program gets the same settings as the processors.
 func (w *world) counter(args ...string) (status int, out, errOut string) {
 	w.Helper()
-	cmd := exec.CommandContext(w.Context(), filepath.Join(w.bin, "counter"), args...)
+	return w.counterOn(here, args...)
+}
+
+func (w *world) counterOn(h host, args ...string) (status int, out, errOut string) {
+	w.Helper()
+	cmd := h.command(w.Context(), filepath.Join(w.bin, "counter"), args...)
 	cmd.Env = append(w.settings(), "USER=chaos")
 	var o, e strings.Builder
 	cmd.Stdout, cmd.Stderr = &o, &e

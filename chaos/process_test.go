@@ -6,7 +6,6 @@ import (
 	"context"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"syscall"
 	"testing"
@@ -40,12 +39,13 @@ type launch struct {
 	args []string
 	env  []string
 	dir  string // folder for its log
+	on   host
 }
 
 // start starts a program, which is killed when the test ends.
 func start(t *testing.T, l launch) *process {
 	t.Helper()
-	cmd := exec.Command(l.path, l.args...)
+	cmd := l.on.command(context.Background(), l.path, l.args...)
 	cmd.Env = l.env
 	for _, name := range []string{"PATH", "HOME", "TMPDIR", "JAVA_HOME", "DOCKER_HOST"} {
 		if v, set := os.LookupEnv(name); set {

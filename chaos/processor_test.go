@@ -20,6 +20,7 @@ type processor struct {
 	n     int
 	data  string
 	admin string // host:port
+	on    host
 }
 
 // addProcessor starts one more processor.
@@ -35,7 +36,7 @@ func (w *world) addProcessor() *processor {
 func (p *processor) start() {
 	p.w.Helper()
 	p.process = start(p.w.T, launch{
-		name: fmt.Sprintf("processor-%d", p.n), path: filepath.Join(p.w.bin, "processor"), dir: p.w.dir,
+		name: fmt.Sprintf("processor-%d", p.n), path: filepath.Join(p.w.bin, "processor"), dir: p.w.dir, on: p.on,
 		env: append(p.w.settings(), "COUNTER_DATA_DIR="+p.data, "COUNTER_ADMIN_ADDR="+p.admin,
 			"COUNTER_LOG_FORMAT=json", "LOG_LEVEL="+*logLevel,
 			fmt.Sprintf("COUNTER_KAFKA_RACK=zone-%d", 1+p.n%3)), // if there are three brokers, each has a zone of its own

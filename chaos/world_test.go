@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -186,7 +187,7 @@ func (w *world) startLoad() {
 	var sending sync.WaitGroup
 	sending.Go(func() { l.Run(ctx) })
 	sending.Go(func() {
-		if err := l.SendBad(ctx, []string{w.broker.client}, judge.DefaultTopics().Ingestion, badEvery); err != nil {
+		if err := l.SendBad(ctx, strings.Split(w.broker.client, ","), judge.DefaultTopics().Ingestion, badEvery); err != nil {
 			w.Errorf("load: %v", err)
 		}
 	})

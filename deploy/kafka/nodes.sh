@@ -101,17 +101,18 @@ settings_of() {
 
 # prepare N BROKERS formats the folder of broker N if the folder is new, and sets $command to the broker's command line.
 prepare() {
-  local i folder own control voters id
+  local i folder own control voters="" id host=$host controllers
+  read -ra controllers <<<"${KAFKA_HOSTS:-127.0.0.1 127.0.0.1 127.0.0.1}"
+  [ -z "${KAFKA_HOSTS:-}" ] || host=${controllers[$1 - 1]}
   folder=$(folder "$1") own=$((port + $1 - 1)) control=$((controller_port - $1 + 1))
-  voters=1@127.0.0.1:$controller_port
-  for ((i = 2; i <= $2; i++)); do voters+=,$i@127.0.0.1:$((controller_port - i + 1)); done
+  for ((i = 1; i <= $2; i++)); do voters+=${voters:+,}$i@${controllers[i - 1]}:$((controller_port - i + 1)); done
   settings_of "$1" "$2"
   [ -z "${KAFKA_SETTINGS:-}" ] || settings+=("$(<"$KAFKA_SETTINGS")") # of two values, Kafka takes the later one
   settings+=(
     "log.dirs=$folder/topics"
     inter.broker.listener.name=OUTSIDE
     "controller.quorum.voters=$voters"
-    "listeners=OUTSIDE://$host:$own,CONTROLLER://127.0.0.1:$control"
+    "listeners=OUTSIDE://$host:$own,CONTROLLER://${controllers[$1 - 1]}:$control"
     "advertised.listeners=OUTSIDE://$host:$((${KAFKA_ADVERTISED_PORT:-$port} + $1 - 1))"
   )
   mkdir -p "$folder"

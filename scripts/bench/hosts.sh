@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates hosts, so that a benchmark can cut a host off from the network:  scripts/bench/hosts.sh up COUNT | down
+# Creates hosts, so that a benchmark or a test can cut a host off from the network:  scripts/bench/hosts.sh up COUNT | down
 # Each host is a network namespace of Linux with an address of its own, behind a bridge of this machine. The script
 # needs root and iproute2. For host number I:
 #   ip netns exec likes-I COMMAND            runs a command there, at 198.18.77.I

@@ -9,6 +9,7 @@
 #   scripts/build/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
 #   scripts/build/deps.sh python   Python with venv and pip
 #   scripts/build/deps.sh shellcheck
+#   scripts/build/deps.sh network  ip and nft, for hosts whose links can be cut
 #
 #   STORE  auto (default): RocksDB, or memory if it is unavailable
 #          rocksdb: RocksDB, or fail
@@ -156,6 +157,7 @@ case ${1:-} in
   clients) need_clients; exit 0 ;;
   python) need_package python3-venv python3 -c 'import ensurepip, venv'; exit 0 ;;
   shellcheck) need_package shellcheck shellcheck --version; exit 0 ;;
+  network) need_package iproute2 ip -V; need_package nftables nft --version; exit 0 ;;
   anew) rm -f $stamp ;;
 esac
 store=${STORE:-auto} no_cgo=""
