@@ -84,8 +84,8 @@ var networkFaults = []struct {
 		s.cut(100, p.on, processorHosts...)
 		s.goesOn(10 * time.Second)
 	}},
-	{"broker from everything", func(s *split, _ *processor, b *broker) {
-		s.nothingMoves(func() { s.cut(100, b.on, allHosts...) })
+	{"coordinator from everything", func(s *split, _ *processor, _ *broker) {
+		s.nothingMoves(func() { s.cut(100, s.coordinator().on, allHosts...) })
 	}},
 	{"kill of a coordinator", func(s *split, _ *processor, _ *broker) { s.nothingMoves(s.coordinator().kill) }},
 	{"broker from the other brokers", func(s *split, _ *processor, b *broker) {

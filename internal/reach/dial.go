@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -17,8 +18,9 @@ const refusalPause = 20 * time.Millisecond
 // Options returns the options of a client that does not wait for a silent broker. They come after all other options.
 func (l *Links) Options() []kgo.Opt { return l.options(false) }
 
-// PatientOptions is like Options, but the client keeps the connections that it has. That suits a member of a group,
-// which would give up its partitions over a failed heartbeat, although the broker may only have paused.
+// PatientOptions is like Options, but the client keeps its connections until the cluster has given the broker up.
+// That suits a member of a group, which would lose its partitions over a failed heartbeat, although the broker may
+// only have paused.
 func (l *Links) PatientOptions() []kgo.Opt { return l.options(true) }
 
 func (l *Links) options(patient bool) []kgo.Opt {
@@ -42,7 +44,8 @@ type conn struct {
 	net.Conn
 	links *Links
 	addr  string
-	abort context.CancelFunc // ends the dialing, or closes the connection
+	kept  atomic.Bool        // it stays open while the cluster lists the broker
+	abort context.CancelFunc // ends the dialing, or closes the connection; it does not wait
 }
 
 func (l *Links) connect(ctx context.Context, network, addr string, patient bool) (net.Conn, error) {
@@ -56,10 +59,8 @@ func (l *Links) connect(ctx context.Context, network, addr string, patient bool)
 	if !refused {
 		stop := context.AfterFunc(ctx, abort)
 		c.Conn, err = l.dial(life, network, addr)
-		if stop(); err == nil && patient {
-			c.forget()
-			return c.Conn, nil
-		} else if err == nil {
+		if stop(); err == nil {
+			c.kept.Store(patient)
 			context.AfterFunc(life, func() { c.Conn.Close() })
 			return c, nil
 		}

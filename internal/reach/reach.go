@@ -171,6 +171,11 @@ func (l *Links) list(brokers []kmsg.MetadataResponseBroker, from *link) {
 		if _, listed := ids[addr]; listed {
 			continue
 		}
+		for c := range l.conns {
+			if c.addr == addr && k.missed() {
+				c.abort()
+			}
+		}
 		if k.ID = unlisted; !slices.Contains(l.seeds, addr) {
 			k.stop()
 			delete(l.links, addr)
@@ -189,21 +194,17 @@ func (l *Links) update(k *link, change func()) {
 	wasMissed := k.missed()
 	before, listed := k.verdict(), l.brokers(func(*link) bool { return true })
 	change()
-	var shut []*conn
 	if k.verdict() != before || !slices.Equal(listed, l.brokers(func(*link) bool { return true })) {
 		close(l.changed)
 		l.changed = make(chan struct{})
 		for c := range l.conns {
-			if l.refuses(c.addr) {
-				shut = append(shut, c)
+			if !c.kept.Load() && l.refuses(c.addr) {
+				c.abort()
 			}
 		}
 	}
 	say, broker, missed := l.say, k.Broker, k.missed() && !wasMissed
 	l.mu.Unlock()
-	for _, c := range shut {
-		c.abort()
-	}
 	if say != nil && missed && broker.ID != unlisted {
 		say(broker)
 	}

@@ -170,18 +170,30 @@ func TestNobodyAnswers(t *testing.T) {
 	}
 }
 
-// A broker that the cluster no longer lists is not missed.
+// A broker that the cluster no longer lists is not missed. A patient client waits for it until then.
 func TestBrokerLeaves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, 9092, 9093, 9094)
+		patient := kafkatest.NewClient(t, append(n.options(), n.links.PatientOptions()...)...).Broker(2)
+		ask := func() error {
+			_, err := patient.Request(t.Context(), kmsg.NewPtrMetadataRequest())
+			return err
+		}
+		if err := ask(); err != nil {
+			t.Fatal(err)
+		}
 		n.delay(2, never)
-		time.Sleep(5 * time.Second)
+		ended := make(chan error, 1)
+		go func() { ended <- ask() }()
+		if time.Sleep(5 * time.Second); len(ended) > 0 {
+			t.Errorf("the request has ended while the broker is listed: %v", <-ended)
+		}
 		if err := n.RemoveNode(2); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Second)
-		if s := n.state(); s.Doubt || len(s.Missed) > 0 {
-			t.Errorf("got %+v, want no doubt", s)
+		if s := n.state(); s.Doubt || len(s.Missed) > 0 || len(ended) == 0 {
+			t.Errorf("got %+v and %d ended requests, want no doubt and one", s, len(ended))
 		}
 	})
 }
