@@ -2,12 +2,14 @@ package reach
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"net"
 	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/wait"
 )
@@ -16,20 +18,8 @@ import (
 const refusalPause = 20 * time.Millisecond
 
 // Options returns the options of a client that does not wait for a silent broker. They come after all other options.
-func (l *Links) Options() []kgo.Opt { return l.options(false) }
-
-// PatientOptions is like Options, but the client keeps its connections until the cluster has given the broker up.
-// That suits a member of a group, which would lose its partitions over a failed heartbeat, although the broker may
-// only have paused.
-func (l *Links) PatientOptions() []kgo.Opt { return l.options(true) }
-
-func (l *Links) options(patient bool) []kgo.Opt {
-	return []kgo.Opt{
-		kgo.DialTLSConfig(nil), // l.dial does TLS, and kgo refuses to get both
-		kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
-			return l.connect(ctx, network, addr, patient)
-		}),
-	}
+func (l *Links) Options() []kgo.Opt {
+	return []kgo.Opt{kgo.DialTLSConfig(nil), kgo.Dialer(l.connect)} // l.dial does TLS, and kgo refuses to get both
 }
 
 // refuses reports whether clients are kept from an address. If no broker answers, none is singled out, so that
@@ -48,7 +38,7 @@ type conn struct {
 	abort context.CancelFunc // ends the dialing, or closes the connection; it does not wait
 }
 
-func (l *Links) connect(ctx context.Context, network, addr string, patient bool) (net.Conn, error) {
+func (l *Links) connect(ctx context.Context, network, addr string) (net.Conn, error) {
 	life, abort := context.WithCancel(context.Background())
 	c := &conn{links: l, addr: addr, abort: abort}
 	l.mu.Lock()
@@ -60,7 +50,6 @@ func (l *Links) connect(ctx context.Context, network, addr string, patient bool)
 		stop := context.AfterFunc(ctx, abort)
 		c.Conn, err = l.dial(life, network, addr)
 		if stop(); err == nil {
-			c.kept.Store(patient)
 			context.AfterFunc(life, func() { c.Conn.Close() })
 			return c, nil
 		}
@@ -75,6 +64,16 @@ func (l *Links) connect(ctx context.Context, network, addr string, patient bool)
 	}
 	// A client takes this type of error as the sign to ask another broker.
 	return nil, &net.OpError{Op: "dial", Net: network, Err: fmt.Errorf("the broker at %s does not answer", addr)}
+}
+
+// Write writes one whole request. A connection that carries a member's heartbeats is kept. The member would lose its
+// partitions over a failed heartbeat, although the broker may only have paused.
+func (c *conn) Write(request []byte) (int, error) {
+	const keyAt = 4 // after the size
+	if len(request) >= keyAt+2 && kmsg.Key(binary.BigEndian.Uint16(request[keyAt:])) == kmsg.Heartbeat {
+		c.kept.Store(true)
+	}
+	return c.Conn.Write(request)
 }
 
 func (c *conn) Close() error {

@@ -170,13 +170,13 @@ func TestNobodyAnswers(t *testing.T) {
 	}
 }
 
-// A broker that the cluster no longer lists is not missed. A patient client waits for it until then.
+// A broker that the cluster no longer lists is not missed. A heartbeat waits for it until then.
 func TestBrokerLeaves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, 9092, 9093, 9094)
-		patient := kafkatest.NewClient(t, append(n.options(), n.links.PatientOptions()...)...).Broker(2)
+		coordinator := kafkatest.NewClient(t, append(n.options(), n.links.Options()...)...).Broker(2)
 		ask := func() error {
-			_, err := patient.Request(t.Context(), kmsg.NewPtrMetadataRequest())
+			_, err := coordinator.Request(t.Context(), kmsg.NewPtrHeartbeatRequest())
 			return err
 		}
 		if err := ask(); err != nil {

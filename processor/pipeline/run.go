@@ -120,10 +120,9 @@ func (p *processor) run(ctx context.Context) error {
 		return fmt.Errorf("create admin client: %w", err)
 	}
 	defer links.Close()
-	plain := func(part string) []kgo.Opt {
-		return p.clientOptions(part, kgo.WithHooks(quota), kgo.WithContext(clients))
+	options := func(part string) []kgo.Opt {
+		return append(p.clientOptions(part, kgo.WithHooks(quota), kgo.WithContext(clients)), links.Options()...)
 	}
-	options := func(part string) []kgo.Opt { return append(plain(part), links.Options()...) }
 	var host group.Host // the host at which other processors reach this machine
 	cl, err := kgo.NewClient(append(options("admin"), kgo.WithHooks(&host))...)
 	if err != nil {
@@ -145,7 +144,7 @@ func (p *processor) run(ctx context.Context) error {
 	}
 	g := &member.Groups{
 		Env: e, Stages: stages, Standbys: p.Standbys, AdminAddr: p.AdminAddr,
-		SessionTimeout: p.SessionTimeout, Adopted: &p.adoptedSession, ClientOptions: plain, Health: p.Health,
+		SessionTimeout: p.SessionTimeout, Adopted: &p.adoptedSession, ClientOptions: options, Health: p.Health,
 		Links: links, Peers: group.Config{
 			Addr: p.PeerAddr, Host: host.String(), Network: p.PeerNetwork, Log: p.Log, Metrics: p.metrics.Peers,
 		},

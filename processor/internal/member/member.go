@@ -94,13 +94,17 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 	m.mu.Lock() // callbacks wait until m.cl is set
 	defer m.mu.Unlock()
 	session := g.sessionTimeout()
-	cl, err := kgo.NewClient(append(append(g.ClientOptions(s.Name), g.Links.PatientOptions()...),
+	cl, err := kgo.NewClient(append(g.ClientOptions(s.Name),
 		kgo.ConsumerGroup(s.ConsumerGroup),
 		kgo.ConsumeTopics(s.Topic),
 		kgo.Balancers(m.group.Balancers()...),
 		kgo.SessionTimeout(session),
 		kgo.HeartbeatInterval(min(heartbeatInterval, session/3)),
 		kgo.RebalanceTimeout(rebalanceTimeout),
+		// While a follower is down, a heartbeat fails only after five seconds. The next one has a second to arrive.
+		kgo.RetryBackoffFn(func(tries int) time.Duration {
+			return min(time.Duration(tries*tries)*health.MinBackoff, health.MaxBackoff)
+		}),
 		kgo.DisableAutoCommit(),
 		kgo.WithHooks(m),
 		kgo.OnPartitionsAssigned(func(_ context.Context, _ *kgo.Client, got map[string][]int32) {
