@@ -27,7 +27,7 @@ check:
   timeout: 1h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
   parallel:
-    matrix: [{TARGET: [test, check, check-web, test-all, test-web, test-kafka-quick]}]
+    matrix: [{TARGET: [test, check, check-web, test-all, test-web, test-kafka-quick, test-network-quick]}] # the last needs a privileged runner
   script: [.ci/run "$TARGET"]
 
 # Also runs on a schedule, to find vulnerabilities that have become known since the last push.
@@ -42,7 +42,7 @@ nightly:
   timeout: 90m
   rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}, {if: $CI_COMMIT_TAG =~ /^v\d/}]
   parallel:
-    matrix: [{STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, upgrade, release, one-server]}] # one-server needs a privileged runner
+    matrix: [{STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, network, upgrade, release, one-server]}] # network and one-server need a privileged runner
   script: [.ci/run test-nightly "STEPS=$STEP"]
 
 # These steps need a runner with the shell executor, Docker, kind, kubectl, Go, Node.js and micromamba. They run only if

@@ -16,11 +16,13 @@ jobs:
   check:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
-    container: golang:1.26-bookworm
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged=${{ matrix.TARGET == 'test-network-quick' }} # that target creates namespaces
     timeout-minutes: 60
     strategy:
       fail-fast: false
-      matrix: {TARGET: [test, check, check-web, test-all, test-web, test-kafka-quick]}
+      matrix: {TARGET: [test, check, check-web, test-all, test-web, test-kafka-quick, test-network-quick]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}
@@ -50,11 +52,11 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26-bookworm
-      options: ${{ matrix.STEP == 'one-server' && '--privileged' || '--privileged=false' }} # that step boots containers
+      options: --privileged=${{ matrix.STEP == 'one-server' || matrix.STEP == 'network' }} # these steps create namespaces
     timeout-minutes: 90
     strategy:
       fail-fast: false
-      matrix: {STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, upgrade, release, one-server]}
+      matrix: {STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, network, upgrade, release, one-server]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0} # the steps browsers, fresh and upgrade need the history

@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-steps=(tests nocgo clients browsers platform fresh kafka upgrade release one-server containers kubernetes simulate fuzz kafka-long soak)
+steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes simulate fuzz kafka-long soak)
 
 # run STEP
 run() {
@@ -25,6 +25,7 @@ run() {
     fresh) # All of these packages except ./likes use other code if cgo is off.
       STORE=auto PKG="./likes ./processor/state ./standalone/stack" scripts/test/try-fresh.sh pure ;;
     kafka) make test-kafka ;;
+    network) make test-network ;;
     upgrade) make test-upgrade ;;
     release) make release VERSION=v0.0.0-nightly && make test-release VERSION=v0.0.0-nightly ;;
     one-server) make test-one-server ;;
