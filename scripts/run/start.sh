@@ -267,7 +267,8 @@ else
   read -r kafka _ <<<"$(brokers)" # the first broker stands for its cluster
   brokers_of_three
 fi
-check_kafka "$1"
+# On the host, the other address may only be another name of the same cluster, so the commands are just advice.
+(check_kafka "$1") || [ "$runner" = host ]
 case $1-$runner in
   api-host)
     kafka_answers || goal=live # the API may start before Kafka, but is not ready without it
