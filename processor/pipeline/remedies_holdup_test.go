@@ -1,10 +1,14 @@
 package pipeline_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -20,6 +24,7 @@ import (
 	"distributed-counter/admin"
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/disk"
 	holdups "distributed-counter/processor/internal/health"
@@ -43,6 +48,22 @@ var holdUps = []struct {
 	}},
 	{"no leader", "start the brokers that hold the partition", func(r *repair) func() {
 		return r.fault(kmsg.ListOffsets, kfake.Fault{Topic: r.Cfg.Topics.Ingestion, Partitions: []int32{0}, Err: kerr.LeaderNotAvailable})
+	}},
+	{"broker unreachable", "check the network and the firewall", func(r *repair) func() {
+		r.Stop()
+		if _, _, err := r.Kafka.AddNode(1, 9093); err != nil {
+			r.T.Fatal(err)
+		}
+		var open atomic.Bool
+		r.Cfg.Client = []kgo.Opt{kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
+			if strings.HasSuffix(addr, ":9093") && !open.Load() {
+				wait.Sleep(ctx, 50*time.Millisecond)
+				return nil, &net.OpError{Op: "dial", Err: errors.New("refused by a firewall")}
+			}
+			return r.Kafka.Net.DialContext(ctx, network, addr)
+		})}
+		r.Start()
+		return func() { open.Store(true) }
 	}},
 	{"topic missing", "the processors create it again", func(r *repair) func() {
 		r.DeleteTopic(r.Cfg.Topics.Live)

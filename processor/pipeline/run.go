@@ -133,6 +133,7 @@ func (p *processor) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	e.TopicSet.Links = links
 	stages := p.stages(e)
 
 	if err := p.open(ctx, e.TopicSet, stages); err != nil || ctx.Err() != nil {

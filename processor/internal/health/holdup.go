@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/reach"
+	"distributed-counter/internal/standing"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -61,6 +63,8 @@ func HoldUpOf(err error) HoldUp {
 	switch {
 	case errors.As(err, &held):
 		return HoldUp{causeData, ""}
+	case is(errCutOff):
+		return HoldUp{CauseLink, ""}
 	case is(state.ErrNoSpace):
 		return HoldUp{causeDisk, ""}
 	case is(window.ErrKeysFull):
@@ -78,6 +82,16 @@ func HoldUpOf(err error) HoldUp {
 		return HoldUp{CauseOther, RemedyBrokers}
 	}
 	return HoldUp{CauseOther, ""}
+}
+
+var errCutOff = errors.New(standing.CannotReach)
+
+// CutOff returns an error if the processor misses some brokers, while others answer.
+func CutOff(links *reach.Links) error {
+	if s, _ := links.State(); len(s.Missed) > 0 && s.Heard {
+		return fmt.Errorf("%w%v: %s", errCutOff, s.Missed, reach.Remedy)
+	}
+	return nil
 }
 
 // ErrOpenTransaction is the error of a read to which the broker keeps answering without records.

@@ -175,7 +175,7 @@ func (g *Groups) watch(ctx context.Context, members []*member, fatal chan<- erro
 		if err == nil {
 			answered = time.Now()
 			g.Env.Kafka.LastSnapshot.Store(&l)
-			g.Health.Set("kafka", g.cutOff())
+			g.Health.Set("kafka", health.CutOff(g.Links))
 			if outage.Over() {
 				g.Env.Log.Info("Kafka answers again")
 			}

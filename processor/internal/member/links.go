@@ -2,13 +2,13 @@ package member
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"distributed-counter/internal/reach"
 	"distributed-counter/internal/standing"
+	"distributed-counter/processor/internal/health"
 )
 
 // A processor that misses a broker declares itself unable, and the others take its tasks. If the broker has failed for
@@ -74,14 +74,6 @@ func (g *Groups) standing() standing.Standing {
 	return s
 }
 
-// cutOff returns an error if the processor misses some brokers, while others answer.
-func (g *Groups) cutOff() error {
-	if links, _ := g.Links.State(); len(links.Missed) > 0 && links.Heard {
-		return fmt.Errorf("%s%v: %s", standing.CannotReach, links.Missed, reach.Remedy)
-	}
-	return nil
-}
-
 // declare returns the standing with which the member joins its group.
 func (m *member) declare() standing.Standing {
 	s := m.groups.standing()
@@ -108,7 +100,7 @@ func (m *member) checkLinks() {
 func (g *Groups) watchLinks(ctx context.Context, members []*member) {
 	for wasCut := false; ; {
 		links, changed := g.Links.State()
-		left, err := g.probation.observe(time.Now(), links), g.cutOff()
+		left, err := g.probation.observe(time.Now(), links), health.CutOff(g.Links)
 		if err != nil && !wasCut {
 			g.Health.Set("kafka", err)
 			g.Env.Log.Warn("a broker does not answer: processors that reach it take over; if there is none, counting waits",

@@ -28,7 +28,7 @@ func (m *member) report() {
 	}
 	held := make(map[string]int, len(health.Causes)) // tasks by cause
 	// A stage that misses a broker, or is outside its group, counts as one held-up task.
-	if m.groups.cutOff() != nil {
+	if health.CutOff(m.groups.Links) != nil {
 		held[health.CauseLink]++
 	} else if !m.joined {
 		held[health.HoldUpOf(m.refused).Cause]++
@@ -86,7 +86,7 @@ func (m *member) warnIfOutside(why error) {
 	if m.joined || m.leaving || m.outsideAt.IsZero() {
 		m.outsideAt = time.Now()
 	}
-	cut := m.groups.cutOff() != nil
+	cut := health.CutOff(m.groups.Links) != nil
 	if time.Since(m.outsideAt) >= health.LateAfter && !m.groups.away.Load() && !cut && !lasting(m.refused) &&
 		m.logged.Due("group") {
 		h := health.HoldUpOf(m.refused)
@@ -97,7 +97,7 @@ func (m *member) warnIfOutside(why error) {
 
 // holdUpOf returns the reason why the task t is not ready.
 func (m *member) holdUpOf(t *task.Task) health.HoldUp {
-	if err := m.groups.cutOff(); err != nil {
+	if err := health.CutOff(m.groups.Links); err != nil {
 		return health.HoldUp{Cause: health.CauseLink, Text: err.Error()}
 	}
 	if h, ok := m.groups.holdUps.Of(t.Partition, m.info.Topic, m.info.Positions); ok {

@@ -17,6 +17,7 @@ import (
 
 	"distributed-counter/internal/login"
 	"distributed-counter/internal/notes"
+	"distributed-counter/internal/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/schema"
@@ -31,6 +32,7 @@ type Set struct {
 	Brokers  []string // for the commands in remedies
 	Client   *kgo.Client
 	Admin    *kadm.Client
+	Links    *reach.Links
 	Log      *slog.Logger
 	Health   health.Reporter
 	IDs      map[string]window.TopicID // by topic; empty until [Set.Open] fills it
@@ -72,6 +74,8 @@ func (t *Set) Open(ctx context.Context) error {
 		answer := ""
 		if refused := (*kerr.Error)(nil); errors.As(err, &refused) {
 			answer = refused.Message
+		} else if cut := health.CutOff(t.Links); cut != nil {
+			err, answer = fmt.Errorf("%w (%w)", cut, err), health.CauseLink
 		}
 		quiet := patience
 		if errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.LeaderNotAvailable) {

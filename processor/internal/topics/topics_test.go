@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/reach"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -28,6 +29,7 @@ func newSet(t *testing.T) *Set {
 	cluster := kafkatest.StartInMemory(t)
 	cl := cluster.Client()
 	return &Set{
+		Links: new(reach.Links),
 		Config: schema.Config{
 			Topics: likes.DefaultTopics(), IngestionPartitions: 2, RepartitionPartitions: 1,
 			OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: time.Hour,
