@@ -129,9 +129,8 @@ func TestRemedyForTheLambdaBuild(t *testing.T) {
 
 // The command "healthcheck" cannot find a running program if COUNTER_ADMIN_ADDR has port 0, which stands for
 // any free port. The command succeeds when it is given the address on which the program listens.
-//
-// This test stays in the quick tier, so that "make test" sees a real program count a like on the embedded broker.
 func TestRemedyForAHealthcheck(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	f := newFleet(t)
 	check := func(environ ...string) *exec.Cmd {
