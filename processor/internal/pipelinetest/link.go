@@ -66,7 +66,9 @@ func (c *linkConn) deliver() {
 	for {
 		select {
 		case b := <-c.sent:
-			time.Sleep(c.link.Request + c.link.replicate(b) + c.link.queue(len(b)))
+			if !c.sleep(c.link.Request + c.link.replicate(b) + c.link.queue(len(b))) {
+				return
+			}
 			if c.link.Hangs.Load() {
 				continue
 			}
@@ -74,10 +76,21 @@ func (c *linkConn) deliver() {
 				_ = c.Close()
 				return
 			}
-			time.Sleep(c.link.throttle(len(b)))
+			c.sleep(c.link.throttle(len(b)))
 		case <-c.closed:
 			return
 		}
+	}
+}
+
+// sleep reports whether the connection is still open after d. It must not outlast the connection, since fake time
+// stops when the test ends.
+func (c *linkConn) sleep(d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-c.closed:
+		return false
 	}
 }
 

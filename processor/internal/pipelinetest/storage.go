@@ -88,7 +88,7 @@ func (s *Storage) Start() {
 	ended := make(chan error, 1)
 	s.Cancel, s.Ended = cancel, ended
 	cfg := s.Next()
-	s.Cfg = cfg
+	s.Cfg.Metrics = cfg.Metrics // other goroutines read the other fields
 	go func() { ended <- pipeline.Run(ctx, cfg) }()
 	time.Sleep(10 * time.Second)
 }
