@@ -55,7 +55,7 @@ func TestScan(t *testing.T) {
 // After a crash, a store is in one of its earlier states: the state in which it was last opened, or the state after
 // one of the writes since then. This holds no matter which files had reached the disk.
 func TestCrashesAgainstAMap(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	const keys = 50
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

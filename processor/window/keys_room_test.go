@@ -182,7 +182,7 @@ func TestKeysAreForgottenByTheRule(t *testing.T) {
 }
 
 func TestKeysOnDiskAreExact(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	rapid.Check(t, func(t *rapid.T) {
 		w := roomWorld{T: t, disk: new(fakeDisk)}
 		w.cfg = window.KeyConfig{

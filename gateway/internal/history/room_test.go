@@ -66,7 +66,7 @@ func TestMemoryOfHistoryWithLongIDs(t *testing.T) {
 
 // A full history takes about as much memory as its bound allows.
 func TestMemoryOfHistory(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	for _, videos := range []int{2, 1000} {
 		const bound = 2 << 20
 		h := newHistory(bound)
