@@ -272,6 +272,17 @@ test('a ledger that is created while the connection is already live marks a wind
   expect(ledger.book.get().lines[0]![0]).toMatchObject({ counted: 0, settled: true })
 })
 
+test('a window without likes is settled even if the page connected after it began', async () => {
+  const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: true }, new Clock())
+  const ledger = new Ledger(live, () => windows.map((w) => w.ms), Date.now)
+  await vi.advanceTimersByTimeAsync(minute / 3)
+  live.connection.set({ is: 'live' })
+  await vi.advanceTimersByTimeAsync(minute / 3)
+  ledger.planned(1, Date.now())
+  await vi.advanceTimersByTimeAsync(minute)
+  expect(ledger.book.get().lines[0]![0]).toMatchObject({ counted: 0, settled: true })
+})
+
 test('a window whose final count did not come shows the last known count as a lower bound', async () => {
   const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: false }, new Clock())
   const listens = vi.spyOn(live, 'listen')

@@ -195,8 +195,10 @@ export class Ledger {
     const end = start + this.#lengths()[row]!
     const closed = this.#now() > end + closingTime
     // If no count has come for a closed window, and the page has missed no count, then the window had no likes.
+    // Only the likes since the run's first one matter, even if the page connected after the window began.
     const live = this.#live.connection.get().is === 'live'
-    const none = counted.size === 0 && live && !this.#tooMany() && this.#completeSince <= start && closed
+    const complete = this.#completeSince <= Math.max(start, Math.min(this.#sums.from, end))
+    const none = counted.size === 0 && live && !this.#tooMany() && complete && closed
     const final = counted.size > 0 && counted.size === settled.size
     return {
       start,
