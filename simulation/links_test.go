@@ -139,8 +139,8 @@ func TestCutLink(t *testing.T) {
 func TestFlappingLink(t *testing.T) {
 	runLinkStory(t, 10*time.Second, func(s *linkStory) {
 		s.cutLink(s.hosts[0].life(), 0, 12*time.Second)
-		for _, held := range []time.Duration{2, 8, 12} {
-			time.Sleep(held * time.Second)
+		for _, held := range []time.Duration{2 * time.Second, 8 * time.Second, 12 * time.Second} {
+			time.Sleep(held)
 			s.cutLink(s.hosts[0].life(), 0, 4*time.Second)
 		}
 		s.expect("while the link flaps", 0, 2)

@@ -74,7 +74,8 @@ func (s *sight) gapProblems(add adder) {
 func (s *sight) linkProblems(add adder) {
 	for _, p := range s.Processors {
 		if brokers := s.cutOff(&p); brokers != "" {
-			add(reach.Remedy+"; processors that reach it take over meanwhile", "processor %s cannot reach %s", p.Name, brokers)
+			add(reach.Remedy+"; processors that reach it take over meanwhile",
+				"processor %s cannot reach %s", p.Name, brokers)
 		}
 	}
 }
