@@ -171,19 +171,18 @@ func (s *sight) topicProblems(add adder) {
 }
 
 // processorProblems reports one problem for each processor that is gone or not ready. It leaves out the
-// reasons of the stages if a blocking problem explains them.
+// reasons of the stages if a blocking problem or a cut link explains them.
 func (s *sight) processorProblems(add adder) {
 	for _, p := range s.Processors {
-		if s.cutOff(&p) != "" {
-			continue // that explains its other reasons
-		}
+		cut := s.cutOff(&p) != ""
 		if p.Ready == Gone {
 			add("start it again, unless a supervisor does; other processors take over its partitions within ten seconds",
 				"processor %s has ended without leaving its group", p.Name)
 		}
 		reasons := slices.DeleteFunc(slices.Clone(p.Reasons), func(reason string) bool {
 			check, _, _ := strings.Cut(reason, ":")
-			return len(s.Blocking) > 0 && (check == StagePartition || check == StageCount || check == StageViewer)
+			ofStage := check == StagePartition || check == StageCount || check == StageViewer
+			return ofStage && (cut || len(s.Blocking) > 0) || cut && check == "kafka"
 		})
 		if len(reasons) > 0 {
 			add("read the log of that process, unless the message above names a remedy",

@@ -80,6 +80,10 @@ func TestProblems(t *testing.T) {
 			s.Processors[0].Ready = NotReady
 			s.Processors[0].Reasons = []string{"count: joining the group", "kafka: " + standing.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
 		}, []string{"processor a:9100 cannot reach broker 2 at two:9092 → if the broker runs"}},
+		"a cut link hides no full disk": {func(s *sight) {
+			s.Processors[0].Ready = NotReady
+			s.Processors[0].Reasons = []string{"disk: full", "kafka: " + standing.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
+		}, []string{"processor a:9100 cannot reach broker 2 → if the broker runs", "a:9100 is not ready: disk: full → read the log"}},
 		"a processor behind NAT misses a broker": {func(s *sight) {
 			s.listed = kadm.BrokerDetails{{NodeID: 2, Host: "two", Port: 9092}}
 			s.Processors[0].Ready, s.Processors[0].stated.Missed = Unknown, []int32{2, 3} // the cluster has given up broker 3
