@@ -3,7 +3,8 @@
 // A cut link answers nothing, so a request over it waits for its whole timeout. That also hits requests that any
 // broker could answer, since a client asks the brokers in turn. So [Links] probes each broker. While one is silent and
 // another answers, it closes the connections to the silent one and refuses new ones. Clients then behave as they do
-// when a broker's process has ended: they ask another broker at once.
+// when a broker's process has ended: they ask another broker at once. Only the connection of a group member to its
+// coordinator stays open, until the cluster gives that broker up.
 package reach
 
 import (

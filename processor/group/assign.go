@@ -69,7 +69,7 @@ type duties struct {
 //     fewer followers if too few members can follow. If a partition has to move and its next
 //     leader can follow partitions, that member is an additional follower.
 //   - A member that is unable to work gets no duties. Nor does a wary member that leads nothing.
-//   - That last rule applies only if some member is neither unable nor wary. So nothing moves if a broker
+//   - Both apply only if some member is neither unable nor wary. So nothing moves if a broker
 //     fails for all members, in whichever order they notice its failure and its return.
 func assign(members []candidate, partitions, standbys int) []duties {
 	if !slices.ContainsFunc(members, func(c candidate) bool { return !c.unable && !c.wary }) {
