@@ -22,6 +22,8 @@
 // Fourth, readers notice if the folder has lost its end, as when it is put back from a copy. Each
 // opening of the folder has a new leader epoch (epoch.go).
 //
+// Kafka's own commands work on this broker, because it corrects the answers on which they would fail (lists.go).
+//
 // Each data folder has a cluster id of its own, by which processors tell folders apart.
 //
 // kfake renames files while it has them open, and Windows does not allow that. On Windows, the

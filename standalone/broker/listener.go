@@ -89,7 +89,7 @@ func (l *instanceListener) Accept() (net.Conn, error) {
 		if l.flush != nil {
 			conn = heldConn{conn, l.flush}
 		}
-		return conn, nil
+		return withEmptyLists(conn), nil
 	case <-l.closed:
 		return nil, net.ErrClosed
 	}

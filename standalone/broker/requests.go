@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -19,8 +20,13 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	if in.stopping.Load() {
 		return nil, errStopping
 	}
-	if fetch, ok := req.(*kmsg.FetchRequest); ok {
-		limitByPartition(fetch)
+	switch req := req.(type) {
+	case *kmsg.FetchRequest:
+		limitByPartition(req)
+	case *kmsg.ListGroupsRequest: // Kafka's commands ask for "Classic", and kfake knows only "classic"
+		for i, kind := range req.TypesFilter {
+			req.TypesFilter[i] = strings.ToLower(kind)
+		}
 	}
 	if b.memory != nil {
 		return b.memory.inspect(req), nil
