@@ -5,7 +5,7 @@ VIDEO  ?= 93f98662-8907-4f43-bb4c-280501481046 ## the video that is liked:  make
 PKG    ?= ./... ## the packages to test:  make test PKG=./likes
 PREFIX ?= ~/.local ## where the programs are installed, below DESTDIR if that is set:  make install PREFIX=/usr/local
 N      ?= 1 ## start processors 1 to N:  make start-processor N=3
-KAFKA_VERSION ?= ## the version of Apache Kafka; by default 4.2.1, or 4.4.0 if the existing data needs it:  make start-kafka KAFKA_VERSION=4.1.1
+KAFKA_VERSION ?= ## the version of Apache Kafka; by default 4.2.2, or 4.4.0 if the existing data needs it:  make start-kafka KAFKA_VERSION=4.1.1
 BROKERS ?= ## 1 or 3 Kafka brokers:  make start-kafka BROKERS=3
 RUNNER ?= auto ## where programs run, docker or host:  make start-kafka RUNNER=host
 ARCH   ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of this machine:  make build-lambda ARCH=arm64
@@ -187,8 +187,9 @@ test-kafka-kills: deps ## kill a random processor or its machine KILLS times, an
 	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
-test-kafka-long: deps ## test-kafka in full, on the oldest supported Kafka, the default and the newest; run it overnight
+test-kafka-long: deps ## test-kafka in full, on Kafka 3.9, on 4.1, on the default and on the newest; run it overnight
 	$(GO) test ./processor -count 1 -v -args -long
+	KAFKA_VERSION=3.9.2 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 	KAFKA_VERSION=4.1.1 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 	KAFKA_VERSION=4.4.0 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long

@@ -75,13 +75,13 @@ x-monitoring: &monitoring
 services:
   kafka:
     <<: *service
-    image: apache/kafka:${KAFKA_VERSION:-4.2.1} # not the newest: see "Kafka versions" in docs/running.md
+    image: apache/kafka:${KAFKA_VERSION:-4.2.2} # not the newest: see docs/brokers.md
     # Keep an older Kafka away from the data of 4.3 or newer. is_newer in deploy/kafka/nodes.sh explains the check.
     command:
       - bash
       - -c
       - |
-        case ${KAFKA_VERSION:-4.2.1} in 3.* | 4.[012].*)
+        case ${KAFKA_VERSION:-4.2.2} in 3.* | 4.[012].*)
           if cat "$$KAFKA_LOG_DIRS"/__cluster_metadata-0/*.{checkpoint,log} 2>/dev/null |
             LC_ALL=C tr -d '\000\200-\377' | LC_ALL=C grep -q $$'\021metadata.version[\036-\177]'; then
             echo "A newer Kafka wrote this volume, which is unchanged. Start it with: KAFKA_VERSION=4.4.0 docker compose up"

@@ -4,7 +4,7 @@
 #
 #   RUNNER            docker, host (Kafka's own jars, fetched by Maven, on this machine's Java), or auto (default):
 #                     auto chooses docker if Docker and compose work and the image is available, and host otherwise
-#   KAFKA_VERSION     by default 4.2.1, or 4.4.0 if the existing data needs it
+#   KAFKA_VERSION     by default 4.2.2, or 4.4.0 if the existing data needs it
 #   BROKERS           1, or 3 to survive the loss of a broker; by default as many as last time, or 1 at the first start
 #   KAFKA_PORT        the port on 127.0.0.1 (9094); three brokers also use the next two ports
 #   KAFKA_HEAP        limit of each broker's Java heap (1g)
@@ -63,8 +63,10 @@ choose_runner() {
 # announce VERSION DETAILS says which Kafka starts, and warns if that version can lose the markers of transactions.
 announce() {
   say "starting Kafka $1 ($2)"
-  [[ $1 != 4.[34].* ]] ||
-    say "warning: a crash of Kafka $1 can stop counting, or double likes: see \"Kafka versions\" in docs/running.md" >&2
+  case $1 in 4.3.[012] | 4.4.0)
+    say "warning: Kafka $1 can skip the marker that ends a transaction in a partition without a leader." \
+      "Processors then end that transaction, or stop until you do; no count changes. See docs/brokers.md." >&2
+  esac
 }
 
 # in_fleet starts the brokers of the compose project. Other containers in the Docker network main-net reach the

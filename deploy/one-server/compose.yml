@@ -30,8 +30,8 @@ x-program: &program
 services:
   kafka:
     <<: *service
-    # Not the newest: see "Kafka versions" in docs/running.md.
-    image: apache/kafka:4.2.1
+    # Not the newest: see docs/brokers.md.
+    image: apache/kafka:4.2.2
     stop_grace_period: 60s
     environment:
       KAFKA_HEAP_OPTS: -Xms128m -Xmx384m -XX:+ExitOnOutOfMemoryError

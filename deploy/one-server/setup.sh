@@ -109,6 +109,9 @@ case $LIKES_RUNNER in
     { docker compose version && docker ps; } >/dev/null || die "Install and start Docker, with Compose 2 or newer."
     ! ldd "$programs/processor" >/dev/null 2>&1 || die "This processor needs libraries that its container lacks." \
       "Use a release, or run on Debian 12: STORE=rocksdb scripts/build/compile.sh linux/amd64 dist ./processor"
+    # Compose would fetch a new version of Kafka only after the running one has stopped.
+    image=$(grep -o 'apache/kafka:.*' "$here/compose.yml")
+    docker image inspect "$image" >/dev/null 2>&1 || docker pull "$image" || die "Docker cannot fetch $image."
     ;;
 esac
 

@@ -170,15 +170,29 @@ kafka_on() {
 
 test_kafka_has_the_version_that_its_data_needs() {
   machine versions
-  mkdir -p "$dir"/dist/kafka/{4.2.1,4.3.1,4.4.0}
+  mkdir -p "$dir"/dist/kafka/{4.2.2,4.3.1,4.4.0}
   printf '#!/bin/sh\necho version \\"17\\" "$@"\n' >"$dir/bin/java"
   chmod +x "$dir/bin/java"
-  want "data of 4.1" "$(kafka_on 33)" "*/kafka/4.2.1/*"
-  want "data of 4.2" "$(kafka_on 35)" "*/kafka/4.2.1/*"
+  want "data of 4.1" "$(kafka_on 33)" "*/kafka/4.2.2/*"
+  want "data of 4.2" "$(kafka_on 35)" "*/kafka/4.2.2/*"
   want "data of 4.3" "$(kafka_on 36)" "*/kafka/4.4.0/*"
   want "data of 4.4" "$(kafka_on 41)" "*/kafka/4.4.0/*"
   want "a chosen version" "$(kafka_on 36 KAFKA_VERSION=4.3.1)" "*/kafka/4.3.1/*"
-  want "a version that is too old" "$(kafka_on 41 KAFKA_VERSION=4.2.1)" "*set KAFKA_VERSION=4.4.0*"
+  want "a version that is too old" "$(kafka_on 41 KAFKA_VERSION=4.2.2)" "*set KAFKA_VERSION=4.4.0*"
+}
+
+test_only_faulty_releases_of_kafka_get_a_warning() {
+  local version output warned=""
+  machine faulty
+  printf '#!/bin/sh\necho version \\"17\\"\n[ "$1" = -version ]\n' >"$dir/bin/java" # it cannot format a folder
+  chmod +x "$dir/bin/java"
+  for version in 4.2.2 4.3.0 4.3.2 4.3.3 4.4.0 4.4.1; do
+    mkdir -p "$dir/dist/kafka/$version"
+    output=$(script env -u KAFKA_DATA KAFKA_VERSION=$version KAFKA_PORT=1 deploy/kafka/start.sh)
+    want "Kafka $version" "$output" "starting Kafka $version *"
+    [[ $output != *warning:* ]] || warned+=" $version"
+  done
+  want "the versions with a warning" "$warned" " 4.3.0 4.3.2 4.4.0"
 }
 
 test_localhost_means_the_bundled_kafka() {

@@ -52,16 +52,31 @@ test_both_runners_have_the_same_kafka() {
   want kafka.sha256 "$(found 'kafka_2.*' $files/kafka.sha256)" "kafka_2.13-$version.jar"
 }
 
-test_other_jars_are_refused_and_replace_nothing() {
-  mkdir -p "$tmp/bin" "$tmp/kafka"
-  touch "$tmp/kafka/old.jar"
+# with_maven COMMAND… runs a command with a Maven that fetches one empty file, new.jar.
+with_maven() {
+  mkdir -p "$tmp/bin"
   cat >"$tmp/bin/mvn" <<'SH'
 #!/bin/sh
 for argument; do case $argument in -DoutputDirectory=*) mkdir "${argument#*=}" && touch "${argument#*=}/new.jar" ;; esac; done
 SH
   chmod +x "$tmp/bin/mvn"
-  want fetch-kafka.sh "$(PATH=$tmp/bin:$PATH $files/fetch-kafka.sh "$tmp/kafka" 2>&1 || say refused)" '*differ*refused'
+  PATH=$tmp/bin:$PATH "$@"
+}
+
+test_other_jars_are_refused_and_replace_nothing() {
+  mkdir -p "$tmp/kafka"
+  touch "$tmp/kafka/old.jar"
+  want fetch-kafka.sh "$(with_maven $files/fetch-kafka.sh "$tmp/kafka" 2>&1 || say refused)" '*differ*refused'
   want "the folder" "$(ls "$tmp/kafka")" old.jar
+}
+
+test_an_upgrade_leaves_no_old_jar() {
+  mkdir -p "$tmp/upgrade/kafka"
+  touch "$tmp/upgrade/kafka/old.jar"
+  cp $files/fetch-kafka.sh "$tmp/upgrade"
+  sha256sum </dev/null | sed 's/-$/new.jar/' >"$tmp/upgrade/kafka.sha256"
+  with_maven "$tmp/upgrade/fetch-kafka.sh" "$tmp/upgrade/kafka" >/dev/null
+  want "the folder" "$(ls "$tmp/upgrade/kafka")" new.jar
 }
 
 test_the_units_are_valid() {
