@@ -24,8 +24,9 @@ params:
     concurrency: 100
     # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Keep
     # these numbers within what the instances can handle (see "concurrency"). Otherwise Lambda would refuse the excess
-    # requests, and the API would answer them with status 500.
-    requestsPerSecond: 4000
+    # requests, and the API would answer them with status 500. The account's quota starts at 10000 requests a second
+    # and a burst of 5000, but at 2500 and 1250 in some regions.
+    requestsPerSecond: 2500
     burst: 100
     # How many requests AWS WAF lets through from one address in five minutes; further requests get status 429. The
     # firewall costs money, and 0 creates none. Any other value must be at least 10.

@@ -197,9 +197,11 @@ Parameters:
       takes 25 ms, 100 instances answer about 4000 likes a second.
   RequestsPerSecond:
     Type: Number
-    Default: 4000
+    Default: 2500
     MinValue: 1
-    Description: How many requests per second the API accepts; excess requests get status 429. Choose a rate that the instances (Concurrency) can handle.
+    Description: >-
+      How many requests per second the API accepts; excess requests get status 429. Choose a rate that the instances
+      (Concurrency) can handle, within the account's quota. That quota starts at 10000, but at 2500 in some regions.
   Burst:
     Type: Number
     Default: 100

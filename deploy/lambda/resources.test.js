@@ -81,7 +81,7 @@ test('without optional parameters', () => {
   }
   assert.equal(lambda.Environment.Variables.KAFKA_BROKERS, 'broker.example:9092');
   assert.deepEqual(ofType(resources, 'AWS::IAM::RolePolicy'), []);
-  assert.deepEqual([outputs.RequestsPerSecond.Value, outputs.Burst.Value], ['4000', '100']);
+  assert.deepEqual([outputs.RequestsPerSecond.Value, outputs.Burst.Value], ['2500', '100']); // within each region's quota
   assert.deepEqual(access(lambda), ['open', '', '', '', '', '']);
   assert.equal(lambda.Environment.Variables.COUNTER_VIEWERS, 'off');
   assert.deepEqual(ofType(resources, 'AWS::WAFv2::WebACL'), []);

@@ -131,6 +131,12 @@ class Template(unittest.TestCase):
         for deployment in stack.of_type("AWS::ApiGateway::Deployment"):
             self.assertNotIn("StageName", deployment, "a deployment with a StageName would create a second stage, without throttling")
 
+    def test_the_default_throttle_fits_the_quota_of_each_region(self):
+        (stage,) = Stack().of_type("AWS::ApiGateway::Stage")
+        (throttle,) = stage["MethodSettings"]
+        self.assertLessEqual(throttle["ThrottlingRateLimit"], 2500)
+        self.assertLessEqual(throttle["ThrottlingBurstLimit"], 1250)
+
     def test_concurrency_can_be_off(self):
         self.assertEqual(Stack().function()["ReservedConcurrentExecutions"], 100)
         self.assertEqual(Stack(Concurrency=7).function()["ReservedConcurrentExecutions"], 7)
