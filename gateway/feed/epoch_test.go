@@ -10,6 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
@@ -60,6 +62,32 @@ func testLostWhileAway(t *testing.T, beforeLoss, afterLoss func(*world)) {
 		}
 		if n := w.lines("lost counts"); n != 1 {
 			w.Errorf("%d log lines about the loss, want 1", n)
+		}
+	})
+}
+
+// The records have leader epochs, but the brokers lack the request that checks them. A gateway says so, and goes on
+// from its store.
+func TestEpochsCannotBeChecked(t *testing.T) {
+	versions := kversion.Stable()
+	versions.SetMaxKeyVersion(kmsg.OffsetForLeaderEpoch.Int16(), -1)
+	inWorld(t, func(w *world) {
+		w.restartKafka(kfake.MaxVersions(versions), func() {})
+		w.create()
+		w.store = feed.NewDisk()
+		for _, id := range []likes.VideoID{"cat", "dog"} {
+			r := w.liveRecord(id, 1, 1)
+			r.Partition = 0
+			w.produce(r)
+			f, stop := w.feed()
+			time.Sleep(5 * time.Second)
+			stop()
+			if v := video(f, id); v.Total() != 1 {
+				w.Errorf("%s has a total of %d, want 1: %q", id, v.Total(), w.logged)
+			}
+		}
+		if n := w.lines("OffsetForLeaderEpoch"); n != 1 {
+			w.Errorf("%d log lines name the request, want 1: %q", n, w.logged)
 		}
 	})
 }

@@ -9,8 +9,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/internal/offer"
 	"distributed-counter/internal/unreadable"
 	"distributed-counter/internal/wait"
 )
@@ -48,6 +50,7 @@ func (f *Feed) session(ctx context.Context) error {
 	if err := f.updateProgress(p.until); err != nil {
 		return err
 	}
+	f.dropUncheckableEpochs(ctx, client)
 	client.AddConsumePartitions(f.startOffsets())
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { return f.poll(ctx, client, p.until) })
@@ -56,6 +59,23 @@ func (f *Feed) session(ctx context.Context) error {
 	parts.Go(func() error { f.fillHistory(ctx); return nil })
 	parts.Go(func() error { f.watchExpiry(ctx, kafka); return nil })
 	return parts.Wait()
+}
+
+// dropUncheckableEpochs forgets the leader epochs if the brokers cannot check them: the client would try forever.
+func (f *Feed) dropUncheckableEpochs(ctx context.Context, client *kgo.Client) {
+	if len(f.epochs) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	offered, err := offer.Ask(ctx, client)
+	if err != nil {
+		return // if the request is missing, this session fails, and the next one asks again
+	}
+	if err := offered.Require(kmsg.OffsetForLeaderEpoch); err != nil {
+		f.cfg.Log.Warn("cannot check whether Kafka has lost counts that this gateway has read", "err", err)
+		clear(f.epochs)
+	}
 }
 
 func (f *Feed) options() []kgo.Opt {

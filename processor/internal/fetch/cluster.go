@@ -16,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/offer"
+	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
 )
@@ -67,16 +69,35 @@ func NewCluster(cl *kgo.Client, cfg Config) (*Cluster, error) {
 	}
 	c.Reader.ingestion, c.LikesReader.ingestion = cfg.Ingestion, cfg.Ingestion
 	c.Reader.ids, c.LikesReader.ids = cfg.IDs, cfg.IDs
+	c.LikesReader.noEpochs = c.Reader.noEpochs
 	c.LikesReader.beat, c.LikesReader.offBeat = cfg.Beat, cfg.OffBeat
 	return c, nil
 }
 
 // Run polls for the subscriptions until ctx is done, and closes the readers.
 func (c *Cluster) Run(ctx context.Context) {
-	var likes sync.WaitGroup
-	likes.Go(func() { c.LikesReader.run(ctx) })
+	var beside sync.WaitGroup
+	beside.Go(func() { c.findEpochs(ctx) })
+	beside.Go(func() { c.LikesReader.run(ctx) })
 	c.Reader.run(ctx)
-	likes.Wait()
+	beside.Wait()
+}
+
+// findEpochs finds out whether the brokers can say where a leader epoch ends. Nothing waits for the answer: if they
+// cannot, a task that asks them too early fails once, and begins again.
+func (c *Cluster) findEpochs(ctx context.Context) {
+	for {
+		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+		offered, err := offer.Ask(asked, c.Client)
+		cancel()
+		if err == nil {
+			c.Reader.noEpochs.Store(!offered.Has(kmsg.OffsetForLeaderEpoch))
+			return
+		}
+		if !wait.Sleep(ctx, health.MaxBackoff) {
+			return
+		}
+	}
 }
 
 // Close closes readers that have not run.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -49,6 +50,8 @@ type Reader struct {
 	offBeat bool // see Config.OffBeat
 	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
+	// noEpochs is true if the brokers lack the request OffsetForLeaderEpoch, so no epoch can be checked.
+	noEpochs *atomic.Bool
 
 	mu    sync.Mutex                  // guards the next three fields
 	queue []func(ctx context.Context) // functions that the polling goroutine has to call
@@ -77,14 +80,15 @@ func newReader(single *kgo.Client, memory *Memory, m Sizes, topics []string, opt
 		return nil, fmt.Errorf("create reader: %w", err)
 	}
 	return &Reader{
-		cl:     cl,
-		single: single,
-		Memory: memory,
-		fetch:  m.Fetch,
-		inZone: cl.OptValue(kgo.Rack) != "",
-		Done:   make(chan struct{}),
-		wake:   func() {},
-		subs:   make(map[health.TopicPartition]*Subscription),
+		cl:       cl,
+		single:   single,
+		Memory:   memory,
+		fetch:    m.Fetch,
+		inZone:   cl.OptValue(kgo.Rack) != "",
+		Done:     make(chan struct{}),
+		wake:     func() {},
+		subs:     make(map[health.TopicPartition]*Subscription),
+		noEpochs: new(atomic.Bool),
 	}, nil
 }
 
@@ -217,9 +221,17 @@ func (r *Reader) open(topic string, partition int32, from kgo.Offset, brief bool
 			r.around.Go(func() { sub.readBacklog(ctx) })
 			return
 		}
-		r.cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{topic: {partition: from}})
+		r.consume(sub.At, from)
 	})
 	return sub
+}
+
+// consume lets the client read a partition. The polling goroutine calls it.
+func (r *Reader) consume(at health.TopicPartition, from kgo.Offset) {
+	if r.noEpochs.Load() {
+		from = from.WithEpoch(window.NoEpoch) // the client would try forever to check the epoch
+	}
+	r.cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{at.Topic: {at.Partition: from}})
 }
 
 const (

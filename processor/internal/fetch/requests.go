@@ -29,11 +29,14 @@ type Requests struct {
 	// strict means that a batch with reserved attributes is treated as unreadable. It is set only for the ingestion
 	// topic, not for internal topics. A later version of Kafka may use these attributes in valid batches. If such
 	// batches were skipped in an internal topic, counts would be lost.
-	strict bool
+	strict   bool
+	noEpochs bool // see [Reader.noEpochs]
 }
 
 func (r *Reader) Requests(at health.TopicPartition) Requests {
-	return Requests{cl: r.single, At: at, id: r.ids[at.Topic], strict: at.Topic == r.ingestion}
+	return Requests{
+		cl: r.single, At: at, id: r.ids[at.Topic], strict: at.Topic == r.ingestion, noEpochs: r.noEpochs.Load(),
+	}
 }
 
 func (s *Subscription) requests() Requests { return s.r.Requests(s.At) }
@@ -55,8 +58,7 @@ func (r Requests) Locate(ctx context.Context, next int64, epoch int32) (int64, S
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	var from Source
-	admin := kadm.NewClient(r.cl)
-	topics, err := admin.ListTopics(ctx, r.At.Topic)
+	topics, err := kadm.NewClient(r.cl).ListTopics(ctx, r.At.Topic)
 	if err != nil {
 		return 0, from, fmt.Errorf("find the leader: %w", err)
 	}
@@ -74,28 +76,43 @@ func (r Requests) Locate(ctx context.Context, next int64, epoch int32) (int64, S
 		}
 	}
 	if epoch != window.NoEpoch {
-		err = r.validate(ctx, admin, next, epoch)
+		err = r.validate(ctx, next, epoch)
 	}
 	return next, Source{int(partition.Leader), partition.LeaderEpoch, detail.ID}, err
 }
 
 // validate returns a [kgo.ErrDataLoss] if the given epoch ends before the given offset. In that case, the partition has
 // lost records that were read.
-func (r Requests) validate(ctx context.Context, admin *kadm.Client, next int64, epoch int32) error {
+func (r Requests) validate(ctx context.Context, next int64, epoch int32) error {
+	end, err := r.EpochEnd(ctx, epoch)
+	if err != nil || end.Offset < 0 || end.Offset >= next {
+		return err
+	}
+	return &kgo.ErrDataLoss{
+		Topic: r.At.Topic, Partition: r.At.Partition,
+		ConsumedTo: next, ConsumedToEpoch: epoch, ResetTo: end.Offset, ResetToEpoch: end.Epoch,
+	}
+}
+
+// EpochEnd returns where a leader epoch ends, or where an earlier one does if the partition has no record of that
+// epoch. The offset is -1 if the broker does not know, or cannot be asked.
+func (r Requests) EpochEnd(ctx context.Context, epoch int32) (kgo.EpochOffset, error) {
+	if r.noEpochs {
+		return kgo.EpochOffset{Epoch: window.NoEpoch, Offset: -1}, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
 	var req kadm.OffsetForLeaderEpochRequest
 	req.Add(r.At.Topic, r.At.Partition, epoch)
-	ends, err := admin.OffsetForLeaderEpoch(ctx, req)
+	ends, err := kadm.NewClient(r.cl).OffsetForLeaderEpoch(ctx, req)
 	end, ok := ends[r.At.Topic][r.At.Partition]
-	switch {
-	case err != nil || end.Err != nil:
-		return fmt.Errorf("find the end of epoch %d: %w", epoch, errors.Join(err, end.Err))
-	case ok && end.EndOffset >= 0 && end.EndOffset < next:
-		return &kgo.ErrDataLoss{
-			Topic: r.At.Topic, Partition: r.At.Partition,
-			ConsumedTo: next, ConsumedToEpoch: epoch, ResetTo: end.EndOffset, ResetToEpoch: end.LeaderEpoch,
-		}
+	if err = cmp.Or(err, end.Err); err == nil && !ok {
+		err = errors.New("no answer")
 	}
-	return nil
+	if err != nil {
+		err = fmt.Errorf("ask for the end of epoch %d of %s/%d: %w", epoch, r.At.Topic, r.At.Partition, err)
+	}
+	return kgo.EpochOffset{Epoch: end.LeaderEpoch, Offset: end.EndOffset}, err
 }
 
 // Fetch requests records up to the last stable offset. The parameter next is the offset at

@@ -133,7 +133,7 @@ func (s *Subscription) returnToClient(next int64) {
 		s.r.mu.Unlock()
 		if current {
 			s.around = false
-			s.r.cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{s.At.Topic: {s.At.Partition: from}})
+			s.r.consume(s.At, from)
 		}
 	})
 }

@@ -234,26 +234,16 @@ func (t *Task) OffsetSince(ctx context.Context, which fetch.WhichOffset, topic s
 
 // EpochEnd returns the offset at which a leader epoch ends in the task's partition. It
 // returns 0 if the partition has no record of that epoch any more, and -1 if the broker
-// does not know.
+// does not know, or cannot be asked.
 func (t *Task) EpochEnd(ctx context.Context, topic string, epoch int32) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-	defer cancel()
-	var ask kadm.OffsetForLeaderEpochRequest
-	ask.Add(topic, t.Partition, epoch)
-	answer, err := t.Kafka.Admin.OffsetForLeaderEpoch(ctx, ask)
-	if err != nil {
-		return 0, fmt.Errorf("ask for the end of epoch %d of %s/%d: %w", epoch, topic, t.Partition, err)
-	}
-	end, ok := answer[topic][t.Partition]
-	if !ok {
-		return 0, fmt.Errorf("ask for the end of epoch %d of %s/%d: no answer", epoch, topic, t.Partition)
-	}
+	at := health.TopicPartition{Topic: topic, Partition: t.Partition}
+	end, err := t.Kafka.Reader.Requests(at).EpochEnd(ctx, epoch)
 	// If there are no records of the epoch, the broker returns an earlier epoch and its end. That end
 	// offset cannot be trusted: after two unclean elections, it may lie beyond records that are lost.
-	if end.Err == nil && end.EndOffset >= 0 && end.LeaderEpoch != epoch {
-		return 0, nil
+	if err != nil || end.Offset >= 0 && end.Epoch != epoch {
+		return 0, err
 	}
-	return end.EndOffset, end.Err
+	return end.Offset, nil
 }
 
 // deletionsToWarn is how many deletions must fail in a row for a warning. A few fail whenever a leader moves.

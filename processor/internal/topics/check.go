@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/offer"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -186,22 +186,22 @@ func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs)
 	}
 }
 
-// warnOfOldTransactions logs a warning if the brokers lack the transactions of KIP-890. On
-// such brokers, a request to commit that was delayed, and sent again meanwhile, can commit a
-// part of the producer's next transaction.
-func (t *Set) warnOfOldTransactions(ctx context.Context) {
-	resp, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, t.Client)
+// checkBrokers returns an error that ends the process if the brokers lack an essential request. It logs whatever else
+// they lack, once.
+func (t *Set) checkBrokers(ctx context.Context) error {
+	offered, err := offer.Ask(ctx, t.Client)
 	if err != nil {
-		return
+		return err
 	}
-	for _, f := range resp.FinalizedFeatures {
-		if f.Name == "transaction.version" && f.MaxVersionLevel >= 2 {
-			return
+	if err := offered.Require(offered.Essential()...); err != nil {
+		return health.Stopf("a processor cannot work on this cluster: %v", err)
+	}
+	for _, w := range offered.Weaknesses(t.Brokers[0]) {
+		if t.logged.Changed(w.What, w.Remedy) {
+			t.Log.Warn("the brokers lack something that the counter uses", "what", w.What, "mend", w.Remedy)
 		}
 	}
-	t.Log.Warn("the brokers lack transaction.version 2 (KIP-890), so in rare cases they may commit only a part "+
-		"of a transaction: upgrade them to Kafka 4 if they are older, then run the command in the field mend",
-		"mend", "kafka-features.sh --bootstrap-server "+t.Brokers[0]+" upgrade --feature transaction.version=2")
+	return nil
 }
 
 const (

@@ -62,7 +62,7 @@ const (
 	listedWithin = 20 * time.Second
 )
 
-// Open waits for Kafka, creates the topics that are missing, and checks the existing ones.
+// Open waits for Kafka, checks what it offers, creates the topics that are missing, and checks the existing ones.
 func (t *Set) Open(ctx context.Context) error {
 	t.autoCopies = t.Replication == 0
 	began, logged := time.Now(), make(map[string]bool)
@@ -97,6 +97,9 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	if err := t.checkResize(ctx); err != nil {
+		return err
+	}
+	if err := t.checkBrokers(ctx); err != nil {
 		return err
 	}
 	listed, err := t.listTopics(ctx, t.All())
@@ -147,7 +150,6 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	}
 	t.logIgnored(listed, configs)
 	t.OnConfigs(configs)
-	t.warnOfOldTransactions(ctx)
 	have, want := len(listed[t.Topics.Positions].Partitions), len(listed[t.Topics.Ingestion].Partitions)
 	if t.growPositions(ctx, have, want) == nil {
 		have = want
