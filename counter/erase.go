@@ -17,9 +17,10 @@ func eraseCommand(c *console) *cobra.Command {
 		Use:   "erase VIDEO…",
 		Short: "Erase all counts of videos, or all likes of viewers, everywhere",
 		Long: `Erases the counts of videos. They disappear from gateways, rankings and the
-processors' stores at once. They stay in the topics of final counts for a week.
-They stay in the changelog and in the topic of running counts until Kafka compacts
-those two topics. If an erased video gets new likes, its total starts from zero.
+processors' stores at once. They stay in the topics of final counts until those
+expire, usually for one to two weeks. They stay in the changelog and in the topic of
+running counts until Kafka compacts those two topics. If an erased video gets new
+likes, its total starts from zero.
 
 The command erases whole minutes, up to and including the minute of the newest like.
 So it first waits until the counts of that minute are final. If the command is
@@ -30,7 +31,8 @@ If the fleet has viewers, the videos' pairs are removed too. Viewers cannot like
 videos until the command has finished.
 
 With --viewer, the arguments are viewers: their likes are taken back, and their pairs
-are removed. The command says when Kafka and the stores no longer hold their ids.
+are removed. The command says when Kafka and the stores no longer hold their ids,
+if the topics' settings give such a time.
 
 The exit status is 1 if a video has no counts; the other videos are still erased.
 The command asks for a confirmation first, unless --yes is given.`,

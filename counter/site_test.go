@@ -52,14 +52,14 @@ type site struct {
 
 // inSite runs a test in a site whose running processor has counted seven likes. Five of
 // them are in a final count.
-func inSite(t *testing.T, test func(*site)) {
+func inSite(t *testing.T, test func(*site), kafka ...kfake.Opt) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := &site{Fleet: fleettest.Fleet{T: t}, topics: likes.DefaultTopics(), environ: []string{
 			"KAFKA_BROKERS=localhost:9092", "COUNTER_PANE=10s", "COUNTER_ADMIN_ADDR=127.0.0.1:0",
 			"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin",
 		}}
-		s.startKafka()
+		s.startKafka(kafka...)
 		defer func() {
 			s.stop()
 			s.Client.Close()
@@ -77,9 +77,9 @@ func inSite(t *testing.T, test func(*site)) {
 }
 
 // startKafka starts a Kafka without topics. Its user "guest" has no permissions.
-func (s *site) startKafka() {
-	s.Kafka = kafkatest.StartOn(s.T, &s.net, kfake.ListenFn(s.listen), kfake.EnableSASL(), kfake.EnableACLs(),
-		kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "guest", "guest"))
+func (s *site) startKafka(opts ...kfake.Opt) {
+	s.Kafka = kafkatest.StartOn(s.T, &s.net, append(opts, kfake.ListenFn(s.listen), kfake.EnableSASL(),
+		kfake.EnableACLs(), kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "guest", "guest"))...)
 	s.Client = s.client(kgo.DisableIdempotentWrite())
 	s.stores, s.sent = new(fleettest.Disks), 0
 }

@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,8 +16,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/login"
+	"distributed-counter/internal/offer"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/reach"
 	"distributed-counter/likes"
@@ -109,6 +112,7 @@ func (c *Cluster) DescribeGroup(ctx context.Context, group string) (kadm.Describ
 		err = groups.Error()
 	}
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		err = c.Explain(ctx, err, kmsg.DescribeGroups)
 		return kadm.DescribedGroup{}, fmt.Errorf("describe group %s: %w", group, err)
 	}
 	return groups[group], nil
@@ -157,6 +161,26 @@ func (c *Cluster) Ping(ctx context.Context) error {
 	}
 	const remedy = "start the brokers, or set KAFKA_BROKERS to where they are; likes that were acknowledged are safe, and are counted when the brokers are back"
 	return fmt.Errorf("no Kafka at %s: %s: %s", brokers, why, remedy)
+}
+
+// Offer asks what the brokers offer.
+func (c *Cluster) Offer(ctx context.Context) (offer.Offer, error) {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
+	return offer.Ask(ctx, c.Client)
+}
+
+// Explain returns err, unless the work that failed needs requests that the brokers lack. It then returns an
+// [offer.LackError], since the client's own error does not name the request.
+func (c *Cluster) Explain(ctx context.Context, err error, needs ...kmsg.Key) error {
+	if err == nil {
+		return nil
+	}
+	offered, unknown := c.Offer(ctx)
+	if unknown != nil {
+		return err
+	}
+	return cmp.Or(offered.Require(needs...), err)
 }
 
 // Owners returns the number of repartition partitions in which counts are kept.

@@ -15,7 +15,9 @@ import (
 
 // LikesSoFar describes the likes that Kafka has at one moment.
 type LikesSoFar struct {
-	Newest time.Time      // the latest timestamp of any like, or the current time if the topic is empty
+	// Newest is the latest timestamp of any like, or the current time if the topic is empty. It is zero if the brokers
+	// cannot tell.
+	Newest time.Time
 	topic  window.TopicID // the ingestion topic
 	ends   kadm.ListedOffsets
 }
@@ -28,10 +30,7 @@ func (c *Cluster) LikesSoFar(ctx context.Context) (*LikesSoFar, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
-	times, err := c.Admin.ListMaxTimestampOffsets(ctx, topic)
-	if err == nil {
-		err = times.Error()
-	}
+	newest, err := c.newestTime(ctx, topic)
 	if err != nil {
 		return nil, fmt.Errorf("find the newest like: %w", err)
 	}
@@ -43,23 +42,31 @@ func (c *Cluster) LikesSoFar(ctx context.Context) (*LikesSoFar, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
 	}
+	return &LikesSoFar{Newest: newest, topic: window.TopicID(listed[topic].ID), ends: ends}, nil
+}
+
+func (c *Cluster) newestTime(ctx context.Context, topic string) (time.Time, error) {
+	if offered, err := c.Offer(ctx); err != nil || !offered.HasNewestTime() {
+		return time.Time{}, err
+	}
+	times, err := Checked(c.Admin.ListMaxTimestampOffsets(ctx, topic))
 	newest := int64(-1) // the timestamp that Kafka reports for an empty partition
 	times.Each(func(o kadm.ListedOffset) { newest = max(newest, o.Timestamp) })
-	soFar := &LikesSoFar{Newest: time.Now(), topic: window.TopicID(listed[topic].ID), ends: ends}
-	if newest >= 0 {
-		soFar.Newest = time.UnixMilli(newest)
+	if newest < 0 {
+		return time.Now(), err
 	}
-	return soFar, nil
+	return time.UnixMilli(newest), nil
 }
 
 // published reports whether a repartition partition has published final counts for all of
 // its likes in l. The argument is the position of that partition.
 func (l *LikesSoFar) published(pos *window.Position) bool {
-	if pos.Published > likes.PaneOf(l.Newest.UnixMilli(), pos.Pane) {
+	if !l.Newest.IsZero() && pos.Published > likes.PaneOf(l.Newest.UnixMilli(), pos.Pane) {
 		return true
 	}
 	// If a producer's clock is wrong, the newest like may have a time in the future. Such
 	// a like is counted in the pane in which it arrived, so compare offsets instead of times.
+	// Offsets also serve if the time is not known.
 	published := true
 	l.ends.Each(func(end kadm.ListedOffset) {
 		if int(end.Partition) >= len(pos.At.Ingestion) {

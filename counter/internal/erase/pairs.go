@@ -1,7 +1,6 @@
 package erase
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,8 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
@@ -195,7 +195,7 @@ func removedSince(
 }
 
 // Keeps returns for how long after an erasure the topics can hold a viewer's id, by their settings. Stores drop it
-// sooner.
+// sooner. It returns an error if the settings give no such time.
 func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
@@ -206,30 +206,53 @@ func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 	if strings.HasPrefix(brokers.Cluster, "embedded") {
 		return 0, errors.New("the broker of standalone cleans its topics by size, not by time")
 	}
-	described, err := t.Cluster.Admin.DescribeTopicConfigs(ctx, t.Pairs.Intents, t.Pairs.Likes)
+	intents, err := sumLimits(ctx, t.Cluster, t.Pairs.Intents, "segment.ms", "retention.ms")
 	if err != nil {
-		return 0, fmt.Errorf("describe the topics: %w", err)
+		return 0, err
 	}
 	// A tombstone has the id in its key. It waits for one cleaning to start its clock, and for another to go.
-	waits := map[string][]string{
-		t.Pairs.Intents: {"segment.ms", "retention.ms"},
-		t.Pairs.Likes:   {"max.compaction.lag.ms", "delete.retention.ms", "max.compaction.lag.ms"},
+	likes, err := sumLimits(ctx, t.Cluster, t.Pairs.Likes,
+		"max.compaction.lag.ms", "delete.retention.ms", "max.compaction.lag.ms")
+	if err != nil {
+		return 0, err
+	}
+	return max(intents, likes) + 2*pairs.WriteEvery, nil // each cleaning waits for a write
+}
+
+// sumLimits adds up settings of a topic that are times. Kafka cleans only closed segments, so a broker that ignores
+// segment.ms keeps no time at all. It does not use kadm, which leaves out whether a setting is read-only.
+func sumLimits(ctx context.Context, c *cluster.Cluster, topic string, keys ...string) (time.Duration, error) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	req.Resources = []kmsg.DescribeConfigsRequestResource{
+		{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic},
+	}
+	resp, err := req.RequestWith(ctx, c.Client)
+	settings := make(map[string]kmsg.DescribeConfigsResponseResourceConfig)
+	if err == nil && len(resp.Resources) > 0 {
+		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
+		for _, s := range resp.Resources[0].Configs {
+			settings[s.Name] = s
+		}
+	}
+	if err != nil {
+		return 0, fmt.Errorf("describe topic %s: %w", topic, c.Explain(ctx, err, kmsg.DescribeConfigs))
+	}
+	for _, key := range append(keys, "segment.ms") {
+		if settings[key].Value == nil {
+			return 0, fmt.Errorf("the brokers do not report %s of topic %s", key, topic)
+		}
+		if settings[key].ReadOnly {
+			return 0, fmt.Errorf("%s of topic %s is read-only, so the brokers may clean by other rules", key, topic)
+		}
 	}
 	const noLimit = 10 * 365 * 24 * time.Hour
-	var longest time.Duration
-	for _, topic := range described {
-		var sum time.Duration
-		for _, key := range waits[topic.Name] {
-			ms := int64(-1)
-			if i := slices.IndexFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == key }); i >= 0 {
-				ms, _ = strconv.ParseInt(topic.Configs[i].MaybeValue(), 10, 64)
-			}
-			if ms < 0 || ms > noLimit.Milliseconds() {
-				return 0, cmp.Or(topic.Err, fmt.Errorf("topic %s has no limit in %s", topic.Name, key))
-			}
-			sum += time.Duration(ms) * time.Millisecond
+	var sum time.Duration
+	for _, key := range keys {
+		ms, err := strconv.ParseInt(*settings[key].Value, 10, 64)
+		if err != nil || ms < 0 || ms > noLimit.Milliseconds() {
+			return 0, fmt.Errorf("topic %s has no limit in %s", topic, key)
 		}
-		longest = max(longest, sum)
+		sum += time.Duration(ms) * time.Millisecond
 	}
-	return longest + 2*pairs.WriteEvery, nil // each cleaning waits for a write
+	return sum, nil
 }

@@ -27,7 +27,7 @@ func AwaitFinal(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil {
 		return err
 	}
-	if now := time.Now(); soFar.Newest.Before(now) {
+	if now := time.Now(); !soFar.Newest.IsZero() && soFar.Newest.Before(now) {
 		soFar.Newest = now // a late like counts in a later pane than its timestamp says
 	}
 	target := likes.Never + 1

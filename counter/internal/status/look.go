@@ -18,6 +18,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/internal/expiry"
+	"distributed-counter/internal/offer"
 	"distributed-counter/internal/reach"
 	"distributed-counter/processor/window"
 )
@@ -44,6 +45,8 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	if err := f.topics(ctx, s); err != nil {
 		return nil, err
 	}
+	weaknesses := make(chan []Problem, 1)
+	go func() { weaknesses <- Weaknesses(ctx, c) }()
 	if s.Topics > 0 { // without topics, there are no groups and no offsets to look at
 		if err := f.ask(ctx, s); err != nil {
 			return nil, err
@@ -53,7 +56,20 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 		s.missed = f.Links.Check(ctx) // a broker may have failed during the look
 	}
 	s.Problems = s.diagnose()
+	s.Warnings = append(s.Warnings, <-weaknesses...)
 	return s.Status, nil
+}
+
+// Weaknesses returns a warning for each thing that the brokers lack, or one that says that this is not known.
+func Weaknesses(ctx context.Context, c *cluster.Cluster) (warnings []Problem) {
+	offered, err := c.Offer(ctx)
+	if err != nil {
+		return []Problem{{"it is not known whether the brokers lack anything: " + err.Error(), "run the command again"}}
+	}
+	for _, w := range offered.Weaknesses(c.Brokers[0]) {
+		warnings = append(warnings, Problem(w))
+	}
+	return warnings
 }
 
 // ask puts the questions about a fleet that has topics. Each may fail alone.
@@ -76,7 +92,10 @@ func (f observer) ask(ctx context.Context, s *sight) error {
 	looking.Go(func() {
 		var err error
 		s.Transactions, err = transactions.In(ctx, f.Cluster, s.details.Names())
-		s.failed("the open transactions", optional(err))
+		err = f.Explain(ctx, err, offer.ToSeeTransactions...)
+		if _, lacking := errors.AsType[*offer.LackError](err); !lacking { // a warning names the request
+			s.failed("the open transactions", optional(err))
+		}
 	})
 	noViewers := s.failed("how far viewers' likes have come", f.viewerProgress(ctx, s))
 	looking.Wait()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
@@ -91,7 +92,7 @@ func (f observer) misfitsOf(
 	}
 	configs, err := f.Admin.DescribeTopicConfigs(ctx, topic.Name)
 	if err != nil {
-		return nil, fmt.Errorf("describe topic %s: %w", topic.Name, err)
+		return nil, fmt.Errorf("describe topic %s: %w", topic.Name, f.Explain(ctx, err, kmsg.DescribeConfigs))
 	}
 	topic.Copies = max(topic.Copies, detail.Partitions.NumReplicas())
 	differences, err := topic.Differences(configs)

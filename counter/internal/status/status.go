@@ -19,7 +19,8 @@ type Status struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 	// Problems lists what is wrong, one for each cause.
 	Problems []Problem `json:"problems"`
-	// Warnings lists what may be wrong, but may also be meant, as well as past losses and the expiry of waiting likes.
+	// Warnings lists what may be wrong, but may also be meant, as well as past losses, the expiry of waiting likes,
+	// and what the brokers lack.
 	Warnings     []Problem                  `json:"warnings"`
 	Processors   []Processor                `json:"processors"`
 	Tasks        []Task                     `json:"tasks"`

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"distributed-counter/internal/pairs"
+)
+
+// Each program names what the brokers lack, and works all the same, also after a restart with its stores.
+func TestWeakerBrokers(t *testing.T) {
+	for lacks, versions := range map[string]*kversion.Versions{
+		"transaction.version 2":            kversion.V3_9_0(),
+		"the request OffsetForLeaderEpoch": without(kmsg.OffsetForLeaderEpoch),
+		"the request DeleteRecords":        without(kmsg.DeleteRecords),
+		"the request DescribeProducers":    without(kmsg.DescribeProducers),
+		"the request ListTransactions":     without(kmsg.ListTransactions),
+		"the request DescribeTransactions": without(kmsg.DescribeTransactions),
+	} {
+		t.Run(lacks, func(t *testing.T) {
+			inSite(t, func(plain *site) {
+				s, warning := pairSite{plain}, "the brokers lack "+lacks
+				if s.log.With(warning) == 0 {
+					s.Errorf("the processor does not log %q", warning)
+				}
+				s.set("VIEWER_INTENTS_TOPIC_PARTITIONS=2")
+				for _, viewer := range []string{"ann", "bob"} {
+					s.restartWithViewers(time.Second)
+					s.click(pairs.Like, "dog", viewer)
+					s.recount()
+				}
+				s.says(exitGood, "export --wait", "dog,2")
+				s.says(exitGood, "status", warning)
+				s.says(exitGood, "settings --check", warning)
+				s.says(exitGood, "settings --check -o json", "[] Warning")
+			}, kfake.MaxVersions(versions))
+		})
+	}
+}
+
+func TestBrokersWithoutEssentialRequests(t *testing.T) {
+	for _, key := range []kmsg.Key{kmsg.InitProducerID, kmsg.JoinGroup} {
+		inSite(t, func(s *site) {
+			s.stop()
+			s.Client.Close()
+			s.Kafka.Close()
+			s.startKafka(kfake.MaxVersions(without(key)))
+			lacks := "the brokers lack the request " + key.Name()
+			s.refuses(lacks)
+			s.says(exitFinding, "status", lacks)
+			s.says(exitFinding, "settings --check", lacks) // the topics are missing
+		})
+	}
+}
+
+// These brokers answer the question for the newest record with the oldest one.
+func TestEraseWithoutNewestTime(t *testing.T) {
+	versions := kversion.Stable()
+	versions.SetMaxKeyVersion(kmsg.ListOffsets.Int16(), 6)
+	inSite(t, func(s *site) {
+		s.Kafka.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			for _, topic := range r.(*kmsg.ListOffsetsRequest).Topics {
+				for i, p := range topic.Partitions {
+					if p.Timestamp == -3 {
+						topic.Partitions[i].Timestamp = 0
+					}
+				}
+			}
+			return nil, nil, false
+		})
+		s.says(exitGood, "status", "version 7 of the request ListOffsets")
+		time.Sleep(20 * time.Second)
+		s.like(3)
+		s.says(exitGood, "export --wait", "cat,10")
+		s.like(3)
+		s.ends(exitGood, "erase cat")
+		s.sent = 0
+		s.recount()
+	}, kfake.MaxVersions(versions))
+}
+
+func TestEraseViewerPromisesOnlyWhatTheTopicsSay(t *testing.T) {
+	type setting = kmsg.DescribeConfigsResponseResourceConfig
+	inPairSite(t, func(s pairSite) {
+		var got erasedViewers
+		printed := s.ends(exitGood, "erase --viewer --yes -o json ann")
+		s.Must(json.Unmarshal([]byte(printed[strings.Index(printed, `{"viewers"`):]), &got))
+		if days := time.Until(got.GoneBy) / (24 * time.Hour); days != 9 {
+			s.Errorf("promised %d days, want 9: %s", days, printed)
+		}
+		configs, err := kadm.NewClient(s.Client).DescribeTopicConfigs(s.Context(), pairs.DefaultLikes)
+		s.Must(err)
+		for _, key := range []string{"segment.ms", "max.compaction.lag.ms"} {
+			for why, change := range map[string]func(*setting){
+				"do not report " + key:                      func(c *setting) { c.Name = "other" },
+				"do not report " + key + " of topic":        func(c *setting) { c.Value = nil },
+				key + " of topic viewer_likes is read-only": func(c *setting) { c.ReadOnly = true },
+			} {
+				var settings []setting
+				for _, c := range configs[0].Configs {
+					settings = append(settings, setting{Name: c.Key, Value: c.Value})
+				}
+				change(&settings[slices.IndexFunc(settings, func(c setting) bool { return c.Name == key })])
+				s.Kafka.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+					asked := r.(*kmsg.DescribeConfigsRequest).Resources
+					if len(asked) != 1 || asked[0].ResourceName != pairs.DefaultLikes {
+						return nil, nil, false
+					}
+					resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
+					resp.Resources = []kmsg.DescribeConfigsResponseResource{{Configs: settings}}
+					return resp, nil, true // once
+				})
+				printed := s.ends(exitGood, "erase --viewer ann")
+				if !strings.Contains(printed, why) || strings.Contains(printed, "the stores by") {
+					s.Errorf("want no time, and the reason %q: %s", why, printed)
+				}
+			}
+		}
+	})
+}
+
+// without returns the newest versions of all requests, but for some.
+func without(keys ...kmsg.Key) *kversion.Versions {
+	versions := kversion.Stable()
+	for _, key := range keys {
+		versions.SetMaxKeyVersion(key.Int16(), -1)
+	}
+	return versions
+}
