@@ -83,7 +83,7 @@ func TestRemediesOfStatus(t *testing.T) {
 			s.like(2)
 			return func() {
 				time.Sleep(5 * time.Second)
-				if want := "end it with counter transactions --abort"; !strings.Contains(s.log.All(), want) {
+				if want := "only if it has stopped for good, run counter transactions --abort"; !strings.Contains(s.log.All(), want) {
 					s.Errorf("the processor has not logged %q", want)
 				}
 				s.prints("transactions", "stranger")

@@ -13,6 +13,8 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
+	"distributed-counter/internal/markers"
+	"distributed-counter/internal/offer"
 	"distributed-counter/internal/terminal"
 )
 
@@ -28,7 +30,8 @@ A processor's own transactions last for a fraction of a second.
 With --abort it ends the transactions that you name by transactional id or producer
 id. If you name none, it ends all transactions that have been open for too long, that
 is, 15 seconds beyond the processors' transaction timeout. The records of an aborted
-transaction are dropped, and its producer gets an error at the next write.
+transaction are discarded, and its producer gets an error at the next write. So abort
+another program's transaction only if that program has stopped for good.
 
 A transaction is stuck if Kafka has ended it in some partitions, but not in all.
 --finish gives each stuck part the outcome of the rest: it commits the part or aborts
@@ -45,7 +48,7 @@ Without these flags, the exit status is 1 if a transaction has been open for too
 			defer f.Close()
 			all, err := transactions.List(cmd.Context(), f)
 			if err != nil {
-				return err
+				return f.Explain(cmd.Context(), err, offer.ToSeeTransactions...)
 			}
 			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool {
 				return !t.Named(ids)
@@ -115,7 +118,7 @@ func (c *console) abortTransactions(
 		fmt.Fprintln(c.err, "nothing to end: no open transaction matches. Without an id, --abort ends only transactions that have been open for too long")
 		return nil
 	}
-	plan := "This ends the transactions of these producers, and drops what they wrote:"
+	plan := "This discards all that these producers wrote in their open transactions, also likes. A producer that still runs gets an error:"
 	for _, t := range chosen {
 		plan += fmt.Sprintf("\n  %s, open for %s, in %s", t.Owner(), age(time.Since(t.Since)), t.Places())
 	}
@@ -143,7 +146,7 @@ func (c *console) finishTransactions(
 		if err != nil {
 			return err
 		}
-		if outcome == transactions.Unknown {
+		if outcome == markers.Unknown {
 			undecided = errors.Join(undecided, fmt.Errorf("cannot tell how the transaction of %s has ended, so it stays open in %s: if no processor runs, start one and try again; otherwise counter transactions --abort %d drops these records, and counter audit then shows what is missing",
 				t.Owner(), t.Places(), t.Producer))
 			continue

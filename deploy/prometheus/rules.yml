@@ -82,7 +82,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: 'A transaction has been open for minutes, and hides the records after it'
-          remedy: 'Run counter transactions to see its producer. Add --abort to end the transaction.'
+          remedy: 'Run counter transactions to see its producer. If that has stopped for good, add --abort, which discards the records of the transaction.'
       - alert: LikesPileUp
         expr: deriv(likes_lag_records[5m]) > 0 and min_over_time(likes_lag_records[5m]) > 0
         for: 10m

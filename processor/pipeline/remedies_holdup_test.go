@@ -37,7 +37,7 @@ var holdUps = []struct {
 	remedy string                        // the text of the remedy in the log
 	begin  func(*repair) (follow func()) // begins the hold-up, and returns a function that applies the remedy
 }{
-	{"open transaction", "wait until Kafka ends it", func(r *repair) func() {
+	{"open transaction", "wait for it", func(r *repair) func() {
 		stranger := r.NewClient(kgo.TransactionalID("stranger"), kgo.TransactionTimeout(45*time.Second))
 		defer stranger.Close()
 		if err := stranger.BeginTransaction(); err != nil {

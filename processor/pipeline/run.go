@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/markers"
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/reach"
@@ -177,6 +178,9 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	e.Producers = &commit.Producers{
 		Topics: p.Topics, AllTopics: topics.NamesOf(p.schema().All()), ClientOptions: options, Admin: admin,
 		Clock: p.clock, Log: p.Log, Timeout: p.TransactionTimeout, Adopted: &p.adoptedTransaction,
+		Guard: &markers.Guard{
+			Client: cl, Options: options("guard"), Topics: markers.Witnesses(p.Topics, p.Viewers), Log: p.Log,
+		},
 	}
 	e.TopicSet = &topics.Set{
 		Config: *p.schema(), Brokers: p.Brokers, Client: cl, Admin: admin, Log: p.Log, Health: p.Health,

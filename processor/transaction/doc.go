@@ -22,6 +22,8 @@
 // the version of the transaction protocol that the brokers support. The franz-go client
 // that carries the requests handles connections, TLS, SASL and quotas.
 //
+// With [Config.Guard], a producer writes to no partition that lacks the marker of an earlier transaction.
+//
 // The package has no method to abort a transaction or to recover a producer: the next call
 // of [Fence] does both. See docs/design.md for the reasons. These sources describe the
 // protocol:

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/markers"
 )
 
 // Config configures a [Producer].
@@ -18,6 +20,9 @@ type Config struct {
 	ID string
 	// Timeout is the time after which the brokers abort an open transaction.
 	Timeout time.Duration
+	// Guard makes the producer end what earlier transactions have left open in a partition, before it writes there.
+	// It may be nil.
+	Guard *markers.Guard
 }
 
 // Producer commits the transactions of one transactional id, one at a time. It is not
@@ -25,7 +30,8 @@ type Config struct {
 type Producer struct {
 	cl  *kgo.Client
 	cfg Config
-	id  identity
+	// id is the producer's present identity, and first the one with which it began.
+	id, first identity
 	// implicit is true if the brokers support the transactions of KIP-890. With such brokers, a
 	// write implicitly adds its partition to the transaction, and each transaction has a new epoch.
 	implicit    bool
@@ -33,6 +39,7 @@ type Producer struct {
 	coordinator int32     // noBroker if it must be looked up
 	topics      topics
 	sequences   map[topicPartition]int32 // sequence number of each partition's next record in this epoch
+	guard       *guard                   // nil if there is none, or if the brokers lack its requests
 	hooks       []kgo.HookProduceBatchWritten
 	failed      error         // error of a failed transaction; once it is set, Commit always fails
 	roundTrip   time.Duration // see the method RoundTrip
@@ -66,11 +73,15 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 	if err := retry(ctx, func() error { return p.findVersion(ctx) }); err != nil {
 		return nil, fmt.Errorf("ask which transaction version the brokers support: %w", err)
 	}
+	if err := p.beforeFence(ctx); err != nil {
+		return nil, err
+	}
 	req := kmsg.NewPtrInitProducerIDRequest()
 	req.TransactionalID, req.TransactionTimeoutMillis = &cfg.ID, int32(cfg.Timeout.Milliseconds())
 	err := p.ask(ctx, req, func(r kmsg.Response) error {
 		resp := r.(*kmsg.InitProducerIDResponse)
 		p.id = identity{resp.ProducerID, resp.ProducerEpoch}
+		p.first = p.id
 		return kerr.ErrorForCode(resp.ErrorCode)
 	})
 	if err != nil {
@@ -79,7 +90,7 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 	return p, nil
 }
 
-// findVersion finds out whether the brokers support the transactions of KIP-890.
+// findVersion finds out whether the brokers support the transactions of KIP-890, and the requests of the guard.
 func (p *Producer) findVersion(ctx context.Context) error {
 	resp, err := askAny(ctx, func(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
 		return kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, p.cl)
@@ -88,6 +99,7 @@ func (p *Producer) findVersion(ctx context.Context) error {
 		return err
 	}
 	p.implicit, p.versionAt = hasImplicit(resp), time.Now()
+	p.guard = newGuard(p.cfg.Guard, resp)
 	return kerr.ErrorForCode(resp.ErrorCode)
 }
 
@@ -143,7 +155,7 @@ func (p *Producer) Commit(ctx context.Context, records *Records) error {
 	}
 	if p.failed = p.write(ctx, records); p.failed == nil {
 		began := time.Now()
-		p.failed = p.end(ctx)
+		p.failed = p.end(ctx, true)
 		p.roundTrip = time.Since(began)
 	}
 	return p.failed
@@ -160,7 +172,7 @@ const (
 	explicitAddPartitions = 3 // later versions are only for requests between brokers
 )
 
-// add adds partitions to the transaction, for brokers without KIP-890.
+// add adds partitions to the transaction. With KIP-890, only those that get no records need that.
 func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
 	req := kmsg.NewPtrAddPartitionsToTxnRequest()
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.cfg.ID, p.id.producer, p.id.epoch
@@ -184,11 +196,11 @@ func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
 	})
 }
 
-// end commits the transaction. Retrying is safe: Kafka gives a repeated
+// end commits or aborts the transaction. Retrying is safe: Kafka gives a repeated
 // request the same answer as the first.
-func (p *Producer) end(ctx context.Context) error {
+func (p *Producer) end(ctx context.Context, commit bool) error {
 	req := kmsg.NewPtrEndTxnRequest()
-	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.cfg.ID, p.id.producer, p.id.epoch, true
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.cfg.ID, p.id.producer, p.id.epoch, commit
 	version := req.MaxVersion()
 	if !p.implicit {
 		version = explicitEndTxn

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/markers"
 	"distributed-counter/internal/wait"
 )
 
@@ -62,6 +63,9 @@ func retry(ctx context.Context, try func() error) error {
 
 // retriable reports whether another try may succeed. Every connection failure is retriable.
 func retriable(err error) bool {
+	if errors.Is(err, markers.ErrOpen) {
+		return false
+	}
 	if answer, ok := errors.AsType[*kerr.Error](err); ok {
 		return answer == kerr.ConcurrentTransactions ||
 			answer.Retriable && answer != kerr.CorruptMessage && !errors.Is(err, errReplaced)

@@ -38,6 +38,19 @@ const topicsFor = 10 * time.Second
 // new id only when it next looks up the leaders, within topicsFor.
 var errReplaced = fmt.Errorf("the topic was deleted and created again: %w", kerr.UnknownTopicID)
 
+// forget makes the next call of locate ask the brokers.
+func (t *topics) forget() { t.asked = time.Time{} }
+
+// byLeader groups located partitions by their leaders, and keeps their order.
+func (t *topics) byLeader(partitions []*Partition) map[int32][]*Partition {
+	all := make(map[int32][]*Partition, 1)
+	for _, p := range partitions {
+		l, _ := t.leader(p)
+		all[l.broker] = append(all[l.broker], p)
+	}
+	return all
+}
+
 // locate makes sure that the leaders of the partitions are known.
 func (t *topics) locate(ctx context.Context, partitions []*Partition) error {
 	known := time.Since(t.asked) < topicsFor

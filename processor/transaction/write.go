@@ -45,17 +45,20 @@ const (
 func (p *Producer) write(ctx context.Context, records *Records) error {
 	open := slices.DeleteFunc(slices.Clone(records.partitions), (*Partition).done)
 	slices.SortFunc(open, func(a, b *Partition) int { return cmp.Compare(a.topic, b.topic) })
-	for _, part := range open {
-		p.seal(part)
-	}
-	added, first := p.implicit, true
+	sealed, added, first := false, p.implicit, true
 	err := retry(ctx, func() error {
 		if !first {
-			p.topics.asked = time.Time{}
+			p.topics.forget()
 		}
 		first = false
-		if err := p.topics.locate(ctx, open); err != nil {
+		if err := p.check(ctx, open, sealed); err != nil {
 			return err
+		}
+		if !sealed { // not sooner, since the check can change the epoch
+			for _, part := range open {
+				p.seal(part)
+			}
+			sealed = true
 		}
 		if !added {
 			if err := p.add(ctx, open); err != nil {
@@ -108,16 +111,15 @@ func (p *Producer) seal(part *Partition) {
 // writeToLeaders writes to all leaders at the same time. If several writes
 // fail, it prefers to return an error that is not retriable.
 func (p *Producer) writeToLeaders(ctx context.Context, open []*Partition) error {
-	byBroker := make(map[int32][]*Partition, 1)
 	for _, part := range open {
-		l, _ := p.topics.leader(part)
 		// Keep the leader epoch of the first try. On a retry, a new leader may confirm a batch that the previous
 		// leader stored. The new leader's epoch would then be later than the batch's true epoch.
 		if !part.sent {
+			l, _ := p.topics.leader(part)
 			part.sent, part.epoch = true, l.epoch
 		}
-		byBroker[l.broker] = append(byBroker[l.broker], part)
 	}
+	byBroker := p.topics.byLeader(open)
 	failures := make([]error, len(byBroker))
 	var others sync.WaitGroup
 	i := 0

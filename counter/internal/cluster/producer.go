@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/markers"
 	"distributed-counter/processor/transaction"
 )
 
@@ -31,8 +33,9 @@ func NewProducer(ctx context.Context, client []kgo.Opt, id string, timeout time.
 	if err != nil {
 		return nil, fmt.Errorf("create producer: %w", err)
 	}
+	guard := &markers.Guard{Client: cl, Options: client, Log: slog.New(slog.DiscardHandler)}
 	for ; ; timeout /= 2 {
-		txn, err := transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: timeout})
+		txn, err := transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: timeout, Guard: guard})
 		if err == nil {
 			return &Producer{cl: cl, txn: txn}, nil
 		}

@@ -97,7 +97,7 @@ func TestProblems(t *testing.T) {
 			"a:9100 is not ready: disk: full: free space → read the log"}},
 		"another program's transaction": {func(s *sight) {
 			s.Transactions = []transactions.Transaction{{ID: "x", Since: now.Add(-time.Minute), Timeout: time.Hour, Partitions: []transactions.Partition{{Topic: ingestion, Partition: 1}}}}
-		}, []string{"producer x: a transaction has been open for 1m0s → counter transactions --abort 0"}},
+		}, []string{"producer x: a transaction has been open for 1m0s → wait for it"}},
 		"a processor's transaction": {func(s *sight) {
 			s.Transactions = []transactions.Transaction{{ID: "x", Since: now.Add(-9 * time.Second)}}
 		}, nil},

@@ -7,8 +7,10 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/markers"
 )
 
 // Abort ends an open transaction. Readers of committed records never see its records, and the producer gets an error
@@ -33,25 +35,25 @@ func Abort(ctx context.Context, c *cluster.Cluster, t *Transaction) error {
 	if err != nil {
 		return err
 	}
-	if outcome == Committed {
+	if outcome == markers.Committed {
 		return fmt.Errorf("the transaction of %s was committed, and an abort would drop its part in %s: run %s",
 			t.Owner(), t.Places(), Remedy(t))
 	}
-	return Finish(ctx, c, t, Aborted)
+	return Finish(ctx, c, t, markers.Aborted)
 }
 
 // Finish writes the markers that a stuck transaction lacks. They have the epoch of its records, so Kafka refuses
 // them where the producer has begun a later transaction.
-func Finish(ctx context.Context, c *cluster.Cluster, t *Transaction, outcome Outcome) error {
-	markers := kadm.TxnMarkers{
-		ProducerID: t.Producer, ProducerEpoch: t.Epoch, Commit: outcome == Committed, Topics: t.set(),
+func Finish(ctx context.Context, c *cluster.Cluster, t *Transaction, outcome markers.Outcome) error {
+	ends := kadm.TxnMarkers{
+		ProducerID: t.Producer, ProducerEpoch: t.Epoch, Commit: outcome == markers.Committed, Topics: t.set(),
 	}
 	for _, p := range t.parts {
-		markers.CoordinatorEpoch = max(markers.CoordinatorEpoch, p.CoordinatorEpoch)
+		ends.CoordinatorEpoch = max(ends.CoordinatorEpoch, p.CoordinatorEpoch)
 	}
-	responses, err := c.Admin.WriteTxnMarkers(ctx, markers)
+	responses, err := c.Admin.WriteTxnMarkers(ctx, ends)
 	responses.EachPartition(func(p kadm.TxnMarkersPartitionResponse) { err = errors.Join(err, p.Err) })
-	if err != nil {
+	if err = c.Explain(ctx, err, kmsg.WriteTxnMarkers); err != nil {
 		return fmt.Errorf(`end the transaction of producer %d: %w: "counter transactions" shows whether it is still open`,
 			t.Producer, err)
 	}

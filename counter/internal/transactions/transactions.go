@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/markers"
 	"distributed-counter/internal/wait"
 )
 
@@ -207,10 +208,5 @@ func group(parts []kadm.DescribedProducer, newest map[int64]kadm.DescribedTransa
 	return all
 }
 
-// Remedy returns the command that ends a transaction which has been open for too long.
-func Remedy(t *Transaction) string {
-	if t.Stuck {
-		return fmt.Sprintf("counter transactions --finish %d", t.Producer)
-	}
-	return fmt.Sprintf("counter transactions --abort %d", t.Producer)
-}
+// Remedy says what to do about a transaction that has been open for too long.
+func Remedy(t *Transaction) string { return markers.Remedy(t.Producer, t.Stuck) }

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/markers"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/schema"
@@ -28,6 +29,7 @@ type Producers struct {
 	AllTopics     []string // the topics whose limits are read
 	ClientOptions func(part string) []kgo.Opt
 	Admin         *kadm.Client
+	Guard         *markers.Guard
 	Clock         *Clock
 	Log           *slog.Logger
 	Timeout       time.Duration // the transaction timeout that the operator has set, or 0
@@ -128,6 +130,17 @@ func (p *Producer) End(ctx context.Context) error {
 	return fmt.Errorf("%w: %w", ErrNotCommitted, err)
 }
 
+// Settle ends what earlier transactions have left open in some partitions, so that a read does not wait behind it.
+func (p *Producer) Settle(ctx context.Context, partitions ...health.TopicPartition) error {
+	ctx, cancel := context.WithTimeout(ctx, health.CommitTimeout)
+	defer cancel()
+	in := make(map[string][]int32)
+	for _, at := range partitions {
+		in[at.Topic] = append(in[at.Topic], at.Partition)
+	}
+	return p.Txn.Settle(ctx, in)
+}
+
 // Add adds records to the next transaction.
 func (p *Producer) Add(records ...*kgo.Record) {
 	for _, r := range records {
@@ -167,7 +180,7 @@ const boundsTimeout = health.RequestTimeout / 4
 func (s *Producers) openProducer(ctx context.Context, cl *kgo.Client, id string) (*transaction.Producer, error) {
 	before := s.Adopted.Load()
 	refused := cmp.Or(s.Timeout, time.Duration(before), health.TransactionTimeout)
-	txn, err := transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: refused})
+	txn, err := transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: refused, Guard: s.Guard})
 	if s.Timeout != 0 || !errors.Is(err, kerr.InvalidTransactionTimeout) {
 		return txn, err
 	}
@@ -176,7 +189,7 @@ func (s *Producers) openProducer(ctx context.Context, cl *kgo.Client, id string)
 		if timeout <= 0 || timeout >= refused {
 			continue
 		}
-		txn, err = transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: timeout})
+		txn, err = transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: timeout, Guard: s.Guard})
 		if err == nil && s.Adopted.CompareAndSwap(before, int64(timeout)) { // only one task logs the change
 			LogAdopted(s.Log, "COUNTER_TRANSACTION_TIMEOUT", refused, timeout)
 		}

@@ -116,7 +116,7 @@ func (t *countTask) checkAbandoned(ctx context.Context, other string) error {
 	if err != nil || !found || !hasCounts(&pos) {
 		return err
 	}
-	if ahead, err := t.findWritten(ctx, &pos); err != nil || !ahead {
+	if ahead, err := t.findWritten(ctx, nil, &pos); err != nil || !ahead {
 		return err
 	}
 	// The partition's leader may have written those final counts since the position was read.

@@ -119,7 +119,7 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 	if !found || last.Incomplete() || last.Imports.Steps+head.Position.Imports.Steps > 0 {
 		last.Published = likes.Never // no pane tells which videos an import has changed
 	}
-	newer, err := t.findWritten(ctx, &head.Position) // another processor may have published since
+	newer, err := t.findWritten(ctx, r.producer, &head.Position) // another processor may have published since
 	if err == nil && newer {
 		err = t.checkReplay(ctx, &head.Position)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/internal/backward"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
@@ -32,7 +33,7 @@ import (
 // now with a note of which final counts are already in their topics.
 func (t *countTask) checkEnd(ctx context.Context, r *restored, head *state.Head) error {
 	r.position = head.Position
-	ahead, err := t.findWritten(ctx, &r.position)
+	ahead, err := t.findWritten(ctx, r.producer, &r.position)
 	if err != nil || !ahead {
 		return err
 	}
@@ -52,8 +53,13 @@ func (t *countTask) logWritten() {
 
 // findWritten looks for final counts that are already in the aggregation topics, although the
 // position shows them as unpublished. It records them in [window.Position.Written], and
-// reports whether there are any.
-func (t *countTask) findWritten(ctx context.Context, pos *window.Position) (bool, error) {
+// reports whether there are any. The producer is nil if the task has not fenced yet.
+func (t *countTask) findWritten(ctx context.Context, producer *commit.Producer, pos *window.Position) (bool, error) {
+	if producer != nil {
+		if err := producer.Settle(ctx, t.stage.outputs(t.Partition)...); err != nil {
+			return false, err
+		}
+	}
 	ahead := false
 	for i, topic := range t.Topics.Aggregations {
 		for p := range max(1, t.stage.OutputPartitions[i]) {
@@ -122,7 +128,7 @@ func (t *countTask) writeFirstPosition(ctx context.Context, r *restored) error {
 		Identity: t.countIdentity(), Published: likes.Never,
 		At: window.Progress{Frontier: likes.Never}, Running: t.TopicID(t.Topics.Live),
 	}
-	published, err := t.findWritten(ctx, &r.position)
+	published, err := t.findWritten(ctx, r.producer, &r.position)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/markers"
 	"distributed-counter/internal/reach"
 	"distributed-counter/internal/standing"
 	"distributed-counter/processor/state"
@@ -65,6 +66,8 @@ func HoldUpOf(err error) HoldUp {
 		return HoldUp{causeData, ""}
 	case is(errCutOff):
 		return HoldUp{CauseLink, ""}
+	case is(markers.ErrOpen):
+		return HoldUp{CauseTransaction, ""}
 	case is(state.ErrNoSpace):
 		return HoldUp{causeDisk, ""}
 	case is(window.ErrKeysFull):
@@ -211,10 +214,10 @@ func describeTransaction(ctx context.Context, admin *kadm.Client, at TopicPartit
 				continue
 			}
 			began := p.LastTimestamp
-			remedy = fmt.Sprintf("Kafka has lost the marker that ends it, so run counter transactions --finish %d", p.ProducerID)
+			remedy = "Kafka has lost the marker that ends it, so run " + markers.Remedy(p.ProducerID, true)
 			if d := described[id]; d.Topics.Lookup(at.Topic, at.Partition) {
 				began = d.StartTimestamp
-				remedy = fmt.Sprintf("end it with counter transactions --abort %d, or wait until Kafka ends it", p.ProducerID)
+				remedy = markers.Remedy(p.ProducerID, false)
 			}
 			since = " since " + time.UnixMilli(began).UTC().Format(time.DateTime)
 		}

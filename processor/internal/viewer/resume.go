@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
@@ -276,7 +277,16 @@ func (r *leader) findMarked(
 		return ledger.Replay{}, err
 	}
 	r.asOf = t.Clock.ToOurs(first.Timestamp)
-	mark, written, err := t.stage.lastMark(ctx, pos, first.Timestamp)
+	// The search would wait behind what the predecessor has left open, if Kafka has lost its marker.
+	both, ctx := errgroup.WithContext(ctx)
+	both.Go(func() error { return r.producer.Settle(ctx, at(t.Topics.Ingestion, pos.Ingestion)) })
+	var mark pairs.Mark
+	var written time.Time
+	both.Go(func() (err error) {
+		mark, written, err = t.stage.lastMark(ctx, pos, first.Timestamp)
+		return err
+	})
+	err = both.Wait()
 	if err != nil || mark.Next <= pos.Next || mark.Epoch >= 0 && first.LeaderEpoch > mark.Epoch {
 		return ledger.Replay{}, err
 	}

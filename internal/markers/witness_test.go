@@ -1,11 +1,9 @@
-package transactions
+package markers
 
 import (
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -19,7 +17,10 @@ func TestWitness(t *testing.T) {
 		"- r5 - c6":            {Committed, Committed},
 		"r4 c5 r7 c8":          {Aborted, Unknown},
 		"- r4 c5 x5":           {Aborted, Unknown},
-		"r4 c5 - c6 r7 c8":     {Unknown, Unknown},
+		"r4 c5 - c6 r7 c8":     {Committed, Committed},
+		"r4 c5 r6 a7":          {Committed, Committed}, // it wrote elsewhere, and its producer went on
+		"r4 c5 - a6 r7 c8":     {Unknown, Unknown},
+		"r5 r6 a7":             {Aborted, Aborted}, // the rest must follow the position, which is lost
 		"- x5 r7 c8":           {Unknown, Unknown},
 		"r4 c5 r5":             {Unknown, Unknown},
 		"r5 c5 r5 a6":          {Unknown, Unknown}, // transaction.version 1
@@ -46,18 +47,5 @@ func TestWitness(t *testing.T) {
 		if got := [2]Outcome{own, other}; got != want {
 			t.Errorf("%q: got %q, want %q", log, got, want)
 		}
-	}
-}
-
-func TestStuckPartKeepsItsAge(t *testing.T) {
-	got := group([]kadm.DescribedProducer{
-		{Topic: "changelog", ProducerID: 1, ProducerEpoch: 9, LastTimestamp: 90_500},
-		{Topic: "finals", ProducerID: 1, ProducerEpoch: 5, LastTimestamp: 1000},
-	}, map[int64]kadm.DescribedTransaction{1: {
-		TxnID: "changelog/0", StartTimestamp: 90_000, TimeoutMillis: 10_000, Topics: kadm.TopicsSet{"changelog": {0: {}}},
-	}})
-	if len(got) != 2 || !got[0].Stuck || got[0].Since.Unix() != 1 || got[0].Timeout != 0 || got[0].Places() != "finals/0" ||
-		got[1].Stuck || got[1].Since.UnixMilli() != 90_000 || got[1].Timeout != 10*time.Second {
-		t.Errorf("got %+v", got)
 	}
 }

@@ -1,0 +1,257 @@
+package transaction
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/markers"
+)
+
+// guard keeps one rule: before the first write to a partition, and again after its leader epoch has changed, the
+// producer asks the leader whether an earlier transaction is open there. Markers get lost only while a partition has no
+// leader, and that changes the epoch.
+type guard struct {
+	*markers.Guard
+	checked map[topicPartition]int32 // the leader epoch in which nothing was open
+	last    last                     // as it was before the fence, which makes the coordinator forget it
+}
+
+// last is what a coordinator knows of the newest transaction with an id.
+type last struct {
+	identity
+	state string
+}
+
+// newGuard returns nil if the brokers cannot describe producers and transactions.
+func newGuard(cfg *markers.Guard, offered *kmsg.ApiVersionsResponse) *guard {
+	offers := func(key kmsg.Key) bool {
+		return slices.ContainsFunc(offered.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
+			return k.ApiKey == key.Int16()
+		})
+	}
+	if cfg == nil || !offers(kmsg.DescribeProducers) || !offers(kmsg.DescribeTransactions) {
+		return nil
+	}
+	return &guard{Guard: cfg, checked: make(map[topicPartition]int32)}
+}
+
+// beforeFence asks the coordinator how the last transaction has ended. It also waits for the leader of the position's
+// partition, since a producer that fences and then fails would take that knowledge with it.
+func (p *Producer) beforeFence(ctx context.Context) (err error) {
+	if p.guard == nil {
+		return nil
+	}
+	var describing sync.WaitGroup
+	describing.Go(func() { p.guard.last, err = p.describe(ctx) })
+	topic, number, ok := markers.Home(p.cfg.ID)
+	home := []*Partition{{topic: topic, number: number}}
+	var open []markers.Part
+	var failed error
+	if ok {
+		failed = retry(ctx, func() (err error) {
+			p.topics.forget()
+			if err = p.topics.locate(ctx, home); err == nil {
+				open, err = p.openParts(ctx, home)
+			}
+			return err
+		})
+	}
+	describing.Wait()
+	if ok && failed == nil && len(earlier(open, p.guard.last.identity)) == 0 {
+		p.pass(home)
+	}
+	return cmp.Or(err, failed)
+}
+
+// describe returns the newest transaction, once the coordinator has written or skipped all markers that are due.
+func (p *Producer) describe(ctx context.Context) (l last, err error) {
+	req := kmsg.NewPtrDescribeTransactionsRequest()
+	req.TransactionalIDs = []string{p.cfg.ID}
+	err = p.ask(ctx, req, func(r kmsg.Response) error {
+		for _, t := range r.(*kmsg.DescribeTransactionsResponse).TransactionStates {
+			switch {
+			case strings.HasPrefix(t.State, "Prepare"):
+				return kerr.ConcurrentTransactions
+			case t.ErrorCode == 0:
+				l = last{identity{t.ProducerID, t.ProducerEpoch}, t.State}
+			case t.ErrorCode != kerr.TransactionalIDNotFound.Code:
+				return kerr.ErrorForCode(t.ErrorCode)
+			}
+		}
+		return nil
+	})
+	return l, err
+}
+
+// Settle ends what earlier transactions have left open in some partitions, as the first write there would. It is for a
+// caller that reads them before it writes. After an error, all later calls fail.
+func (p *Producer) Settle(ctx context.Context, in map[string][]int32) error {
+	var partitions []*Partition
+	for topic, numbers := range in {
+		for _, number := range numbers {
+			partitions = append(partitions, &Partition{topic: topic, number: number})
+		}
+	}
+	if p.failed == nil && p.guard != nil {
+		p.failed = retry(ctx, func() error {
+			p.topics.forget()
+			return p.check(ctx, partitions, false)
+		})
+	}
+	return p.failed
+}
+
+// check finds the leaders of the partitions, and applies the guard's rule. A part can be ended only by a transaction
+// of its own. So if the present one has begun, check fails, and leaves the part to the next producer.
+func (p *Producer) check(ctx context.Context, partitions []*Partition, begun bool) error {
+	if err := p.topics.locate(ctx, partitions); err != nil || p.guard == nil {
+		return err
+	}
+	var due []*Partition
+	for _, part := range partitions {
+		l, _ := p.topics.leader(part)
+		if epoch, ok := p.guard.checked[topicPartition{part.topic, part.number}]; !ok || epoch != l.epoch {
+			due = append(due, part)
+		}
+	}
+	if len(due) == 0 {
+		return nil
+	}
+	open, err := p.openParts(ctx, due)
+	if err == nil && len(earlier(open, p.id)) > 0 {
+		if _, err = p.describe(ctx); err == nil { // the markers may have been under way
+			open, err = p.openParts(ctx, due)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	open = earlier(open, p.id)
+	if begun && len(open) > 0 {
+		return &WriteError{open[0].Topic, open[0].Partition, fmt.Errorf("%w: the next attempt ends it", markers.ErrOpen)}
+	}
+	if err := p.finish(ctx, open); err != nil {
+		return err
+	}
+	p.pass(due)
+	return nil
+}
+
+// pass notes that nothing is open in the partitions, under their present leaders.
+func (p *Producer) pass(partitions []*Partition) {
+	for _, part := range partitions {
+		l, _ := p.topics.leader(part)
+		p.guard.checked[topicPartition{part.topic, part.number}] = l.epoch
+	}
+}
+
+// earlier returns the parts that a producer wrote before its present epoch.
+func earlier(parts []markers.Part, now identity) []markers.Part {
+	return slices.DeleteFunc(slices.Clone(parts), func(part markers.Part) bool {
+		return part.Producer != now.producer || part.Epoch >= now.epoch
+	})
+}
+
+// openParts asks all leaders of the partitions at once what is open there.
+func (p *Producer) openParts(ctx context.Context, partitions []*Partition) (open []markers.Part, failed error) {
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	for broker, led := range p.topics.byLeader(partitions) {
+		asking.Go(func() {
+			parts, err := p.guard.ask(ctx, broker, led)
+			mu.Lock()
+			defer mu.Unlock()
+			open, failed = append(open, parts...), worse(failed, err)
+		})
+	}
+	asking.Wait()
+	return open, failed
+}
+
+// ask returns what is open in the partitions that a broker leads.
+func (g *guard) ask(ctx context.Context, broker int32, led []*Partition) (open []markers.Part, _ error) {
+	req := kmsg.NewPtrDescribeProducersRequest()
+	for _, part := range led { // sorted by topic
+		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != part.topic {
+			req.Topics = append(req.Topics, kmsg.DescribeProducersRequestTopic{Topic: part.topic})
+		}
+		t := &req.Topics[len(req.Topics)-1]
+		t.Partitions = append(t.Partitions, part.number)
+	}
+	resp, err := req.RequestWith(ctx, g.Client.Broker(int(broker)))
+	if err != nil {
+		return nil, led[0].failed(err)
+	}
+	for _, t := range resp.Topics {
+		for _, answer := range t.Partitions {
+			if err := kerr.ErrorForCode(answer.ErrorCode); errors.Is(err, kerr.TopicAuthorizationFailed) {
+				g.Refused(t.Topic, err)
+			} else if err != nil {
+				return nil, &WriteError{t.Topic, answer.Partition, err}
+			}
+			for _, a := range answer.ActiveProducers {
+				if a.CurrentTxnStartOffset >= 0 {
+					open = append(open, markers.Part{
+						Topic: t.Topic, Partition: answer.Partition,
+						Producer: a.ProducerID, Epoch: int16(a.ProducerEpoch), First: a.CurrentTxnStartOffset,
+					})
+				}
+			}
+		}
+	}
+	return open, nil
+}
+
+// finish gives each part the outcome of its transaction. It does so with a transaction without records, whose markers
+// need no right on the cluster.
+func (p *Producer) finish(ctx context.Context, open []markers.Part) error {
+	slices.SortFunc(open, func(a, b markers.Part) int { return cmp.Compare(a.Topic, b.Topic) })
+	byOutcome := make(map[markers.Outcome][]*Partition)
+	for _, part := range open {
+		outcome, err := p.guard.OutcomeOf(ctx, p.cfg.ID, p.known, part)
+		if outcome == markers.Unknown {
+			return &WriteError{part.Topic, part.Partition, fmt.Errorf("%w: %w: run %s",
+				markers.ErrOpen, cmp.Or(err, errNoOutcome), markers.Remedy(part.Producer, true))}
+		}
+		byOutcome[outcome] = append(byOutcome[outcome], &Partition{topic: part.Topic, number: part.Partition})
+	}
+	for outcome, partitions := range byOutcome {
+		if err := p.add(ctx, partitions); err != nil {
+			return err
+		}
+		if err := p.end(ctx, outcome == markers.Committed); err != nil {
+			return err
+		}
+		for _, part := range partitions {
+			p.guard.Log.Warn("Kafka has lost the marker of a transaction: wrote it again, so no count changes",
+				"transactional_id", p.cfg.ID, "topic", part.topic, "partition", part.number, "outcome", outcome)
+		}
+	}
+	return nil
+}
+
+var errNoOutcome = errors.New("its marker is lost, and nothing shows its outcome")
+
+// known returns the outcome of the records that the producer's id wrote in an earlier epoch, if it is certain without
+// reading any. With KIP-890, the end of a transaction raises the epoch by one. Only after a commit does a producer go on
+// in that epoch.
+func (p *Producer) known(epoch int16) markers.Outcome {
+	switch last := p.guard.last; {
+	case p.id.producer != p.first.producer || epoch >= p.first.epoch:
+		return markers.Committed // this producer wrote them, and would have stopped otherwise
+	case last.identity != identity{p.id.producer, epoch + 1}:
+	case last.state == "CompleteCommit" || last.state == "Ongoing":
+		return markers.Committed
+	case last.state == "CompleteAbort" && p.implicit: // otherwise the epoch had commits before the abort
+		return markers.Aborted
+	}
+	return markers.Unknown
+}

@@ -1,0 +1,203 @@
+package transaction_test
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/markers"
+	"distributed-counter/processor/transaction"
+)
+
+// guarded is a world whose brokers can claim to lack a marker in counts/0. They never lose one: chaos has that test.
+type guarded struct {
+	*world
+	log strings.Builder
+
+	mu       sync.Mutex
+	requests []string
+	producer int64
+	epoch    int16  // of the last commit
+	open     bool   // counts/0 lacks the marker of that commit
+	state    string // if set, the coordinator claims it, with the epoch after that commit
+}
+
+func runGuarded(t *testing.T, versions *kversion.Versions, test func(*guarded)) {
+	synctest.Test(t, func(t *testing.T) {
+		g := &guarded{world: &world{T: t}}
+		g.cluster = kafkatest.StartInMemory(t, kfake.Ports(9092), kfake.SeedTopics(partitions, topics...),
+			kfake.MaxVersions(versions))
+		g.cluster.Control(g.answer)
+		test(g)
+	})
+}
+
+func (g *guarded) answer(r kmsg.Request) (kmsg.Response, error, bool) { //nolint:revive,staticcheck // kfake's order
+	g.cluster.KeepControl()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	name := kmsg.NameForKey(r.Key())
+	defer func() { g.requests = append(g.requests, name) }()
+	switch r := r.(type) {
+	case *kmsg.EndTxnRequest:
+		name = map[bool]string{true: "commit", false: "abort"}[r.Commit]
+		if g.open = g.open && !slices.Contains(g.requests, "AddPartitionsToTxn"); !g.open {
+			g.producer, g.epoch = r.ProducerID, r.ProducerEpoch
+		}
+	case *kmsg.DescribeTransactionsRequest:
+		if g.state != "" {
+			resp := r.ResponseKind().(*kmsg.DescribeTransactionsResponse)
+			resp.TransactionStates = []kmsg.DescribeTransactionsResponseTransactionState{
+				{State: g.state, ProducerID: g.producer, ProducerEpoch: g.epoch + 1},
+			}
+			return resp, nil, true
+		}
+	case *kmsg.DescribeProducersRequest:
+		if g.open && r.Topics[len(r.Topics)-1].Topic == "counts" {
+			resp := r.ResponseKind().(*kmsg.DescribeProducersResponse)
+			resp.Topics = []kmsg.DescribeProducersResponseTopic{{Topic: "counts",
+				Partitions: []kmsg.DescribeProducersResponseTopicPartition{{
+					ActiveProducers: []kmsg.DescribeProducersResponseTopicPartitionActiveProducer{
+						{ProducerID: g.producer, ProducerEpoch: int32(g.epoch)},
+					},
+				}},
+			}}
+			return resp, nil, true
+		}
+	}
+	return nil, nil, false
+}
+
+func (g *guarded) fence() *transaction.Producer {
+	guard := &markers.Guard{
+		Client: g.cluster.Client(), Options: g.cluster.ClientOptions(), Log: slog.New(slog.NewTextHandler(&g.log, nil)),
+	}
+	p, err := transaction.Fence(g.Context(), g.cluster.Client(),
+		transaction.Config{ID: "changelog/0", Timeout: time.Minute, Guard: guard})
+	if err != nil {
+		g.Fatal(err)
+	}
+	return p
+}
+
+func (g *guarded) loseMarker(state string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.open, g.state, g.requests = true, state, nil
+}
+
+// sent returns those of the named requests that were sent since the last call, without repetitions in a row.
+func (g *guarded) sent(names ...string) string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	sent := slices.DeleteFunc(g.requests, func(r string) bool { return len(names) > 0 && !slices.Contains(names, r) })
+	g.requests = nil
+	return strings.Join(slices.Compact(sent), " ")
+}
+
+func (g *guarded) wantWrites(want string) {
+	g.Helper()
+	if got := g.sent("Produce", "commit", "abort"); got != want {
+		g.Errorf("the producer has sent %q, want %q", got, want)
+	}
+}
+
+func TestSuccessorEndsAPartOnlyIfItsOutcomeIsCertain(t *testing.T) {
+	for state, want := range map[string]string{
+		"CompleteCommit": "commit Produce commit",
+		"Ongoing":        "commit Produce commit",
+		"CompleteAbort":  "abort Produce commit",
+		"Empty":          "",
+	} {
+		t.Run(state, func(t *testing.T) {
+			runGuarded(t, kversion.Stable(), func(g *guarded) {
+				g.mustCommit(g.fence(), 0, 1)
+				g.loseMarker(state)
+				err := g.commit(g.fence(), 1, 2)
+				g.wantWrites(want)
+				advice := fmt.Sprintf("counter transactions --finish %d", g.producer)
+				if want == "" && (!errors.Is(err, markers.ErrOpen) || !strings.Contains(err.Error(), advice)) ||
+					want != "" && (err != nil || !strings.Contains(g.log.String(), "lost the marker")) {
+					g.Errorf("got %v, and the log %q", err, g.log.String())
+				}
+			})
+		})
+	}
+}
+
+func TestProducerEndsItsOwnPartUnderANewLeader(t *testing.T) {
+	runGuarded(t, kversion.Stable(), func(g *guarded) {
+		p := g.fence()
+		g.mustCommit(p, 0, 1)
+		g.loseMarker("")
+		g.cluster.ShufflePartitionLeaders()
+		time.Sleep(time.Minute)
+		g.mustCommit(p, 1, 2)
+		g.wantWrites("commit Produce commit")
+		g.want(2)
+	})
+}
+
+func TestBegunTransactionStopsBeforeAnOpenPart(t *testing.T) {
+	runGuarded(t, kversion.Stable(), func(g *guarded) {
+		p := g.fence()
+		g.mustCommit(p, 0, 1)
+		g.loseMarker("")
+		g.cluster.ShufflePartitionLeaders()
+		g.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: "counts", Err: kerr.NotLeaderForPartition, Count: 1})
+		if err := g.commit(p, 1, 2); !errors.Is(err, markers.ErrOpen) {
+			g.Errorf("got %v", err)
+		}
+		if got := g.sent("Produce", "DescribeProducers", "commit"); got != "Produce DescribeProducers" {
+			g.Errorf("the producer has sent %q", got)
+		}
+	})
+}
+
+func TestGuardAsksOnceForEachLeader(t *testing.T) {
+	runGuarded(t, kversion.Stable(), func(g *guarded) {
+		p := g.fence()
+		g.mustCommit(p, 0, 1)
+		g.sent()
+		g.mustCommit(p, 1, 2)
+		if got := g.sent(); got != "Produce commit" {
+			g.Errorf("an ordinary commit has sent %q", got)
+		}
+	})
+}
+
+func TestGuardWarnsOfWhatItMayNotCheck(t *testing.T) {
+	runGuarded(t, kversion.Stable(), func(g *guarded) {
+		g.cluster.Fault(kfake.Fault{
+			Keys: []kmsg.Key{kmsg.DescribeProducers}, Topic: "counts", Err: kerr.TopicAuthorizationFailed, Count: 100,
+		})
+		g.mustCommit(g.fence(), 0, 1)
+		g.want(1)
+		if log := g.log.String(); strings.Count(log, "grant Read") != 1 || !strings.Contains(log, "topic=counts") {
+			g.Errorf("the log is %q", log)
+		}
+	})
+}
+
+func TestGuardToleratesBrokersWithoutItsRequests(t *testing.T) {
+	for _, missing := range []kmsg.Key{kmsg.DescribeProducers, kmsg.DescribeTransactions} {
+		versions := kversion.Stable()
+		versions.SetMaxKeyVersion(missing.Int16(), -1)
+		runGuarded(t, versions, func(g *guarded) {
+			g.mustCommit(g.fence(), 0, 1)
+			g.want(1)
+		})
+	}
+}
