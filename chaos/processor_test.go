@@ -112,7 +112,13 @@ func (p *processor) leads(id func(int) string) (led []int) {
 		return nil
 	}
 	for i := range partitions {
-		if m := p.member(); m != "" && strings.Contains(p.w.broker.network.Fence(id(i)).Client, m) {
+		last := p.w.broker.network.Fence(id(i))
+		for _, b := range p.w.brokers {
+			if f := b.network.Fence(id(i)); f.At.After(last.At) {
+				last = f
+			}
+		}
+		if m := p.member(); m != "" && strings.Contains(last.Client, m) {
 			led = append(led, i)
 		}
 	}

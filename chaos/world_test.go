@@ -47,6 +47,9 @@ type setup struct {
 	// host means that the broker runs from its jars, as a process whose memory can be
 	// measured.
 	host bool
+	// three means that there are three brokers, each behind a proxy. They also get the settings in the file kafka.
+	three bool
+	kafka string
 	// unobserved means that the test's own process does not read the topics. Reading them
 	// would make its memory grow throughout a long run.
 	unobserved bool
@@ -72,7 +75,8 @@ type world struct {
 	setup
 	dir          string
 	random       *rand.Rand
-	broker       *broker
+	broker       *broker   // the first of brokers
+	brokers      []*broker // nil in a tenant
 	client       *kgo.Client
 	admin        *kadm.Client
 	processors   []*processor
@@ -91,8 +95,14 @@ func newWorld(t *testing.T, s setup) *world {
 	t.Helper()
 	w := &world{T: t, setup: s, dir: workDir(t), random: rand.New(rand.NewPCG(s.seed, 0))}
 	t.Cleanup(w.explain)
-	w.broker = startBroker(t, w.dir, w.host)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(w.broker.client), kgo.MetadataMinAge(100*time.Millisecond))
+	if w.three {
+		w.brokers = startBrokers(t, w.dir, true, "KAFKA_SETTINGS="+w.kafka)
+	} else {
+		w.brokers = []*broker{startBroker(t, w.dir, w.host)}
+	}
+	w.broker = w.brokers[0]
+	seeds := kgo.SeedBrokers(strings.Split(w.broker.client, ",")...)
+	cl, err := kgo.NewClient(seeds, kgo.AlwaysRetryEOF(), kgo.MetadataMinAge(100*time.Millisecond))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +159,8 @@ func (w *world) observe() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup
 	following.Go(func() {
-		if err := judge.Follow(ctx, []string{w.broker.client}, judge.DefaultTopics(), ledger.Add); err != nil && ctx.Err() == nil {
+		seeds := strings.Split(w.broker.client, ",")
+		if err := judge.Follow(ctx, seeds, judge.DefaultTopics(), ledger.Add); err != nil && ctx.Err() == nil {
 			w.Errorf("observe: %v", err)
 		}
 	})

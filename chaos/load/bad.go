@@ -43,6 +43,8 @@ func (l *Load) SendBad(ctx context.Context, brokers []string, topic string, ever
 		kgo.SeedBrokers(brokers...),
 		kgo.ClientID("bad"),
 		kgo.DefaultProduceTopic(topic),
+		kgo.RecordPartitioner(kgo.RoundRobinPartitioner()),
+		kgo.AlwaysRetryEOF(),        // a proxy closes connections while its broker is away
 		kgo.UnknownTopicRetries(-1), // the processors may not have created the topic yet
 		kgo.ProducerBatchMaxBytes(1<<20),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
