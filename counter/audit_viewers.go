@@ -59,30 +59,31 @@ func viewersAuditLines(r *audit.ViewersReport, s terminal.Screen) []string {
 		verdict = s.Paint(terminal.Yellow, "NO FAULT FOUND, BUT NO PROOF")
 	}
 	grid := terminal.Grid{Columns: []terminal.Column{{Right: true}, {}}}
-	grid.Add(thousands(r.Pairs), "pairs, of "+thousands(r.Viewers)+" viewers")
-	grid.Add(thousands(r.Equal), "videos whose viewers' share equals their pairs")
+	grid.Add(thousands(r.Pairs), terminal.Agree(r.Pairs, "pair[s], of ")+terminal.Count(r.Viewers, "viewer[s]"))
+	grid.Add(thousands(r.Equal), terminal.Agree(r.Equal, "video[s] whose viewers' share equals [its|their] pairs"))
 	for _, row := range []struct {
 		n    int64
 		text string
 	}{
-		{r.Anonymous, "other likes: anonymous ones, and imported totals"},
-		{r.Undecided, "videos that are undecided"},
-		{r.Changing, "videos that are being erased: they were not compared"},
-		{r.Foreign, "records in the topic of pairs that cannot be read"},
+		{r.Anonymous, "other like[s]: anonymous ones, and imported totals"},
+		{r.Undecided, "video[s] that [is|are] undecided"},
+		{r.Changing, "video[s] that [is|are] being erased: [it was|they were] not compared"},
+		{r.Foreign, "record[s] in the topic of pairs that cannot be read"},
 	} {
 		if row.n != 0 {
-			grid.Add(thousands(row.n), row.text)
+			grid.Add(thousands(row.n), terminal.Agree(row.n, row.text))
 		}
 	}
-	lines := []string{fmt.Sprintf("%s  %s videos, in %v", verdict, thousands(r.Videos), r.Took.Round(time.Millisecond)), ""}
+	videos, balance := terminal.Count(r.Videos, "video[s]"), audit.BalanceOf(r)
+	lines := []string{fmt.Sprintf("%s  %s, in %v", verdict, videos, r.Took.Round(time.Millisecond)), ""}
 	lines = append(lines, grid.Lines(s, 0)[1:]...)
-	if r.Undecided > 0 {
-		lines = append(append(lines, ""), s.Wrap("These totals are from an earlier release, which did not record which likes belong to viewers. Run counter repair once: it records that, and changes no total. If all your likes come from viewers, add --only-viewers.", 0)...)
+	if r.Undecided > 0 && !balance.Lost() {
+		lines = append(append(lines, ""), s.Wrap("The totals do not record yet which of their likes belong to viewers. Run counter repair once: it records that, and changes no total. If all your likes come from viewers, add --only-viewers.", 0)...)
 		lines = append(lines, listLines(r.UndecidedList, s)...)
 	}
 	lines = append(lines, findingLines(r.Findings, r.List, s)...)
-	if balance := audit.BalanceOf(r); balance.Lost() {
-		advice := "The " + balance.Loss() + ". A repair would remove these likes. Instead, " + audit.BringPairsBack
+	if balance.Lost() {
+		advice := "The " + balance.Loss() + ". A repair would give them up. Instead, " + audit.BringPairsBack
 		lines = append(append(lines, ""), s.Wrap(advice+".", 0)...)
 	} else if slices.ContainsFunc(r.List, func(f audit.Finding) bool { return f.What == audit.PairsOff }) {
 		lines = append(append(lines, ""), s.Wrap("counter repair makes the viewers' share of each video equal to its pairs.", 0)...)

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/terminal"
 )
 
 type backupFlags struct {
@@ -28,10 +29,14 @@ what. Counting goes on, and nothing in Kafka changes. Windows and history are no
 
 The file has every like that was acknowledged before the command began. If processors
 are stopped or stuck, it lacks the likes that wait for them, and the command warns.
-With --strict it then fails, leaves FILE as it is, and writes FILE.incomplete.
+With --strict it then fails, leaves FILE as it is, and writes FILE.incomplete. The same
+holds if pairs look lost.
 
 A name that ends in .gz is compressed, and "-" is standard output. In a FOLDER, the file
-is named after the time. Many likes are sorted in temporary files in TMPDIR.`,
+is named after the time. Many likes are sorted in temporary files in TMPDIR.
+
+--keep deletes no backup of another fleet, and spares the last one that has more than
+twice the likes or pairs of the new one.`,
 		Example: "  counter backup --strict likes.backup.gz\n  counter backup --strict --keep 30 /var/backups/likes",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -80,6 +85,10 @@ func (c *console) finishBackup(s *backup.Summary, flags backupFlags) error {
 			return fmt.Errorf("%s is complete, but older backups cannot be deleted: %w", s.File, err)
 		}
 	}
+	for _, path := range s.Spared {
+		c.say("Warning: " + path + " was not deleted, because it has more than twice the likes or pairs of this backup. " +
+			"If no likes were lost, delete it yourself.")
+	}
 	line := "backed up " + describeBackup(s)
 	if s.File == "" {
 		c.say(line)
@@ -95,6 +104,6 @@ func (c *console) warnOfBackup(s *backup.Summary) {
 }
 
 func describeBackup(s *backup.Summary) string {
-	return fmt.Sprintf("%s pairs, and %s other likes of %s videos, as of %s",
-		thousands(s.Pairs), bigThousands(s.Other), thousands(s.Videos), s.AsOf.Format(time.RFC3339))
+	return fmt.Sprintf("%s, and %s of %s, as of %s", terminal.Count(s.Pairs, "pair[s]"),
+		bigCount(s.Other, "other like[s]"), terminal.Count(s.Videos, "video[s]"), s.AsOf.Format(time.RFC3339))
 }

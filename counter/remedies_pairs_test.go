@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -74,6 +75,114 @@ func TestRemedyForLostPairs(t *testing.T) {
 		if r := s.proven(); r.Pairs != 11 {
 			s.Errorf("%+v, want 11 pairs", r)
 		}
+	})
+}
+
+// loseOldPairs leaves cat with 7 anonymous likes and 33 of viewers, and dog with 4 of viewers. Only 3 and 4 of these
+// have pairs, which were applied again from recent intents. The folder has a backup of the 30 others, which it returns.
+func (s pairSite) loseOldPairs() (backup string) {
+	s.likedBy("cat", 30)
+	printed := s.works("backup --keep 1 .")
+	s.expire(pairs.DefaultIntents)
+	s.likedBy("dog", 4)
+	for i := range 3 {
+		s.Produce(intentRecord(pairs.Like, fmt.Sprint("w", i), "cat"))
+	}
+	time.Sleep(20 * time.Second)
+	s.stop()
+	s.deleteTopic(pairs.DefaultLikes)
+	v, _, err := settings.Load(s.environ)
+	s.Must(err)
+	s.deleteGroup(v.Pairs().Group)
+	s.launchWithViewers(time.Second)
+	s.awaitPairs(7)
+	return printed[strings.LastIndex(printed, " ")+1:]
+}
+
+// positions returns the last position of each task of VIEWER.
+func (s pairSite) positions() (last [pairOwners]pairs.Position) {
+	for _, r := range s.read(pairs.DefaultLikes) {
+		if pos, err := pairs.ParsePosition(r.Value); err == nil && string(r.Key) == pairs.PositionKey {
+			last[r.Partition] = pos
+		}
+	}
+	return last
+}
+
+// forgetShares writes the positions of bbed283f, which are also those that 82bfbe39 writes after it has replayed pairs.
+func (s pairSite) forgetShares() {
+	s.stop()
+	for p, pos := range s.positions() {
+		pos.Shares = ""
+		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: int32(p), Key: []byte(pairs.PositionKey), Value: pos.Encode()})
+	}
+	s.launchWithViewers(time.Second)
+	time.Sleep(10 * time.Second)
+}
+
+func TestReplayHidesNoLostPairs(t *testing.T) {
+	for _, tc := range []struct {
+		name, remedy, totals string
+		byRelease            bool
+		pairs                int64
+	}{
+		{"restored", "restore --only-pairs", "cat,40 dog,5", false, 38},
+		{"given up", "repair --force", "cat,10 dog,5", false, 8},
+		{"left by 82bfbe39, restored", "restore --only-pairs", "cat,40 dog,5", true, 38},
+		{"left by 82bfbe39, given up", "repair --force", "cat,40 dog,5", true, 8},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			inPairSite(t, func(s pairSite) {
+				good := s.loseOldPairs()
+				objecting := []string{"status", "audit --viewers", "backup --keep 1 .", "repair --dry-run", "repair", "repair --only-viewers"}
+				if tc.byRelease {
+					s.forgetShares()
+					objecting = append(objecting, "import --pairs "+writeFile(s.T, "viewer,video\nann,eel\n"))
+				}
+				s.likedBy("dog", 5)
+				for _, command := range objecting {
+					status, printed := s.execute(command)
+					if status == exitGood || !strings.Contains(printed, "30 of the") ||
+						!strings.Contains(printed, "counter restore --only-pairs") || strings.Contains(strings.ToLower(printed), "run counter repair") {
+						s.Errorf("%s: status %d, want a failure that advises the restore, and no repair: %s", command, status, printed)
+					}
+				}
+				const doubt = "from after the loss"
+				s.prints("restore --only-pairs --dry-run likes.incomplete", doubt)
+				if tc.remedy != "repair --force" {
+					tc.remedy += " " + good
+				}
+				if printed := s.works(tc.remedy); strings.Contains(printed, doubt) {
+					s.Errorf("the good backup is doubted: %s", printed)
+				}
+				s.totalsAre(tc.totals)
+				if r := s.proven(); r.Pairs != tc.pairs {
+					s.Errorf("%+v, want %d pairs", r, tc.pairs)
+				}
+				s.works("status")
+				s.works("backup --keep 1 .")
+				if _, err := os.Stat(good); (err == nil) != (tc.pairs < 30) {
+					s.Errorf("the backup of 30 pairs, after one of %d: %v", tc.pairs, err)
+				}
+			})
+		})
+	}
+}
+
+// The likes of pairs from bbed283f are in no share. A replay must not claim that they are, or a repair would add them.
+func TestReplayInventsNoShares(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.forgetShares()
+		s.likedBy("cat", 12)
+		s.stop()
+		s.deleteTopic(pairs.DefaultLikes)
+		s.launchWithViewers(time.Second)
+		s.awaitPairs(12)
+		s.works("backup --strict -")
+		s.works("repair")
+		s.totalsAre("cat,19")
+		s.proven()
 	})
 }
 

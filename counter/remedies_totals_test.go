@@ -102,6 +102,6 @@ func TestImportReadsWhatKcatSaves(t *testing.T) {
 	}
 	to.like("dog", 3)
 	load := "import --yes --set --only-raise --exact-ids --video-column video_uid --duplicates last"
-	to.must(exitGood, "corrected 1 videos", append(strings.Fields(load), writeFile(t, string(saved)))...)
+	to.must(exitGood, "corrected 1 video", append(strings.Fields(load), writeFile(t, string(saved)))...)
 	to.eventually("only the lower total is raised", func() bool { return to.total("007") == 2 && to.total("dog") == 3 })
 }

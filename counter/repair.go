@@ -29,8 +29,8 @@ With --only-viewers, it also removes all other likes, so that totals equal pairs
 If many likes of viewers have no pair, the pairs look lost, and the command refuses.
 Bring them back with "counter restore --only-pairs", or give them up with --force.
 
-Totals of an earlier release do not say which likes belong to viewers. The first
-repair records that, and changes no total. Upgrade all processors before it.
+If "counter status" says that the totals do not record which likes belong to viewers,
+the repair records that, and changes no total. Upgrade all processors before it.
 
 If the command is interrupted, run it again. It shows its plan and asks for a
 confirmation first, unless --yes is given.`,
@@ -83,7 +83,7 @@ func (c *console) correct(
 		return c.printLine(corrected{plan, "corrected"}, "recorded which likes belong to viewers")
 	}
 	c.done("totals corrected", "videos", plan.Videos, "added", plan.Added, "removed", plan.Removed)
-	return c.printLine(corrected{plan, "corrected"}, "corrected "+thousands(plan.Videos)+" videos")
+	return c.printLine(corrected{plan, "corrected"}, "corrected "+terminal.Count(plan.Videos, "video[s]"))
 }
 
 func describeCorrection(p *repair.Plan) string {
@@ -92,8 +92,8 @@ func describeCorrection(p *repair.Plan) string {
 		lines = append(lines, "This records which likes of each total belong to viewers. That alone changes no total.")
 	}
 	if p.Videos > 0 {
-		lines = append(lines, fmt.Sprintf("This corrects %s videos: it adds %s likes to totals, and removes %s. No window changes.",
-			thousands(p.Videos), bigThousands(p.Added), bigThousands(p.Removed)))
+		lines = append(lines, fmt.Sprintf("This corrects %s: it adds %s to totals, and removes %s. No window changes.",
+			terminal.Count(p.Videos, "video[s]"), bigCount(p.Added, "like[s]"), bigThousands(p.Removed)))
 	}
 	for _, v := range p.First {
 		lines = append(lines, fmt.Sprintf("  %s: from %s to %s", terminal.Visible(v.Video), thousands(v.From), thousands(v.To)))
@@ -105,6 +105,13 @@ func describeCorrection(p *repair.Plan) string {
 		lines = append(lines, "To be able to undo this, "+repair.SaveFirst+".")
 	}
 	return strings.Join(lines, "\n")
+}
+
+func bigCount(n *big.Int, phrase string) string {
+	if n.IsInt64() {
+		return terminal.Count(n.Int64(), phrase)
+	}
+	return n.String() + " " + terminal.Agree(0, phrase)
 }
 
 func bigThousands(n *big.Int) string {

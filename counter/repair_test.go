@@ -43,7 +43,7 @@ func TestMistakesAreMended(t *testing.T) {
 	s.produce(likes.DefaultTopics().Ingestion, "dog", kgo.RecordHeader{Key: likes.KindHeader, Value: []byte("clicked")})
 	s.must(exitGood, "dog: from 2 to 1", "repair", "--dry-run")
 	s.must(exitFinding, "counter repair", "audit", "--viewers")
-	s.must(exitGood, "corrected 1 videos", "repair", "--yes")
+	s.must(exitGood, "corrected 1 video", "repair", "--yes")
 	s.must(exitGood, "nothing was changed", "repair")
 	s.must(exitGood, "EXACT", "audit", "--viewers")
 	s.must(exitGood, "removes 176", "repair", "--only-viewers", "--yes")
@@ -81,7 +81,7 @@ func TestRestoreRecordedBackup(t *testing.T) {
 	s.must(exitGood, "restored before", "restore", "--yes", file)
 	s.must(exitUnknown, "counter backup", "export", "--wait")
 	s.must(exitGood, "other\thuge\t18014398509481984\n", "backup", "-")
-	s.must(exitGood, "corrected 1 videos", "import", "--set", "--yes", writeFile(t, "video,total\nhuge,1\n"))
+	s.must(exitGood, "corrected 1 video", "import", "--set", "--yes", writeFile(t, "video,total\nhuge,1\n"))
 	s.totalsAre(map[string]int64{"cat": -1, "dog": 1, `Rome, "Italy" é`: 1, "huge": 1})
 
 	other := startStack(t)

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/terminal"
 )
 
 func restoreCommand(c *console) *cobra.Command {
@@ -120,8 +121,14 @@ func (c *console) restorePairs(ctx context.Context, f *cluster.Cluster, file *ba
 	if removed {
 		effect = "The totals have lost their likes, as after counter repair --force, so each pair adds its like again."
 	}
-	plan := "This adds those of the backup's " + thousands(file.Pairs) + " pairs that the fleet lacks. " +
+	plan := "The backup has " + terminal.Count(file.Pairs, "pair[s]") + ". This adds those that the fleet lacks. " +
 		effect + erasureWarning(file)
+	if few, err := file.TooFewPairs(ctx, f); err != nil {
+		return err
+	} else if few {
+		plan += "\nWarning: far more pairs look lost than this backup has, so it may be from after the loss. " +
+			"The likes of the others then count as anonymous likes, and nothing reports the loss any more."
+	}
 	if err := c.approve(ctx, plan, flags); err != nil {
 		return err
 	}
@@ -130,5 +137,5 @@ func (c *console) restorePairs(ctx context.Context, f *cluster.Cluster, file *ba
 		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
 	}
 	c.done("pairs restored", "checksum", file.Checksum, "added", added)
-	return c.printLine(restored{&file.Summary, "restored"}, "restored "+thousands(added)+" pairs")
+	return c.printLine(restored{&file.Summary, "restored"}, "restored "+terminal.Count(added, "pair[s]"))
 }

@@ -1,6 +1,10 @@
 package audit
 
-import "fmt"
+import (
+	"fmt"
+
+	"distributed-counter/internal/terminal"
+)
 
 // BringPairsBack is the remedy for pairs that look lost.
 const BringPairsBack = "bring the pairs back with counter restore --only-pairs and the newest backup from before the loss, " +
@@ -28,7 +32,8 @@ func (b *Balance) Lost() bool {
 
 // Loss describes a balance whose pairs look lost.
 func (b *Balance) Loss() string {
-	return fmt.Sprintf("pairs look lost: %d of the %d viewers' likes in the totals have no pair", b.Unpaired, b.Shares)
+	return fmt.Sprintf("pairs look lost: %s of the %s in the totals %s no pair", terminal.Thousands(b.Unpaired),
+		terminal.Count(b.Shares, "viewers' like[s]"), terminal.Agree(b.Unpaired, "[has|have]"))
 }
 
 // Balance returns the balance of all videos. The books must have the pairs.

@@ -18,8 +18,8 @@ import (
 
 // Books holds the total and the pairs of every video as of one moment, on disk if there are many. It must be closed.
 type Books struct {
-	// Recorded is false if the viewers' shares lack the pairs of an earlier release, whose likes are among the other
-	// likes.
+	// Recorded is false if the viewers' shares may lack pairs, whose likes are then among the other likes. That is so
+	// for the pairs of bbed283f, and for the clicks since 82bfbe39 has replayed lost pairs.
 	Recorded bool
 	// Steps holds, by repartition partition, the number that the next import, correction or erasure changes.
 	Steps []uint64
@@ -129,6 +129,15 @@ func (b *Books) Other(a Account) int64 {
 		return a.Total - a.Share
 	}
 	return a.Total - a.Pairs
+}
+
+// Off returns by how much the share of a video exceeds its pairs. If the shares are not recorded, a smaller share is
+// no fault, but a greater one still is: only lost pairs leave their likes in it.
+func (b *Books) Off(a Account) int64 {
+	if b.Recorded {
+		return a.Share - a.Pairs
+	}
+	return max(a.Share-a.Pairs, 0)
 }
 
 // Close releases the temporary file.

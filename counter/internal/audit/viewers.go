@@ -45,8 +45,8 @@ func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
 	err = b.Each(func(a Account) error {
 		r.Videos++
 		r.balance.Add(a)
-		differs, list := Finding{What: PairsOff, Video: a.Video, By: a.Share - a.Pairs, pane: record.Never}, &b.findings
-		if !b.Recorded {
+		differs, list := Finding{What: PairsOff, Video: a.Video, By: b.Off(a), pane: record.Never}, &b.findings
+		if !b.Recorded && differs.By == 0 {
 			differs.By, list = a.Total-a.Pairs, &undecided
 		}
 		switch r.Anonymous += b.Other(a); {

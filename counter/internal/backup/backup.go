@@ -29,6 +29,7 @@ import (
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/record"
+	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
 
@@ -49,6 +50,7 @@ type Summary struct {
 	Checksum string   `json:"checksum"`
 	Warnings []string `json:"warnings,omitempty"` // what the file lacks
 	File     string   `json:"file,omitempty"`     // where it was saved
+	Spared   []string `json:"spared,omitempty"`   // the older backups that [Summary.Prune] did not dare to delete
 
 	digest [32]byte
 }
@@ -90,7 +92,7 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 		return nil, err
 	}
 	defer b.Close()
-	if err := s.writeOthers(ctx, c, b, w); err != nil {
+	if err := s.writeOthers(ctx, c, t, b, w); err != nil {
 		return nil, err
 	}
 	s.setDigest(h)
@@ -126,13 +128,16 @@ func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topi
 	return err
 }
 
-func (s *Summary) writeOthers(ctx context.Context, c *cluster.Cluster, b *audit.Books, w *bufio.Writer) error {
-	differ := 0
+func (s *Summary) writeOthers(
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, b *audit.Books, w *bufio.Writer,
+) error {
+	var differ int64
+	var balance audit.Balance
 	err := b.Each(func(a audit.Account) (err error) {
 		if a.Erased {
 			return nil
 		}
-		if a.Share != a.Pairs && (b.Recorded || s.Pairs == 0) {
+		if balance.Add(a); b.Off(a) != 0 {
 			differ++
 		}
 		if n := b.Other(a); n != 0 {
@@ -143,10 +148,15 @@ func (s *Summary) writeOthers(ctx context.Context, c *cluster.Cluster, b *audit.
 		return cmp.Or(err, ctx.Err())
 	})
 	switch {
-	case differ > 0 && b.Recorded:
-		s.warnf(`the viewers' share of %d videos differs from their pairs, and a restore follows the pairs: see "counter audit --viewers"`, differ)
-	case differ > 0:
-		s.warnf("%d videos have viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s", differ, c.Viewers.Likes)
+	case differ == 0:
+	case t == nil:
+		s.warnf("%s viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s",
+			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Likes)
+	case balance.Lost():
+		s.warnf("%s: %s", balance.Loss(), audit.BringPairsBack)
+	default:
+		s.warnf(`the viewers' share differs from the pairs for %s: see "counter audit --viewers"`,
+			terminal.Count(differ, "video[s]"))
 	}
 	return cmp.Or(err, w.Flush())
 }

@@ -9,6 +9,7 @@ import (
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/processor/window"
 )
@@ -63,6 +64,20 @@ func (f *File) LikesRemoved(ctx context.Context, c *cluster.Cluster) (bool, erro
 		return false, nil
 	}
 	return imports.LikesRemoved(ctx, c, f.eachPair, f.eachOther)
+}
+
+// TooFewPairs reports whether a fleet's pairs would look lost even if all of the file's pairs were new to it.
+func (f *File) TooFewPairs(ctx context.Context, c *cluster.Cluster) (bool, error) {
+	t, err := viewers.Find(ctx, c)
+	if t == nil {
+		return false, err
+	}
+	balance, err := repair.ReadBalance(ctx, t)
+	if err != nil {
+		return false, err
+	}
+	balance.Unpaired -= f.Pairs
+	return balance.Lost(), nil
 }
 
 // RestorePairs adds only the file's pairs, as [imports.Pairs] does.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -86,32 +87,73 @@ func removeParts(folder string) {
 }
 
 // Prune deletes the oldest of the dated backups that s supersedes in its folder, until keep are left, s included.
+//
+// It spares a backup that has far more than the newer ones. A fleet that has lost likes may show no sign of it, and
+// that backup is then their last copy.
 func (s *Summary) Prune(keep int) error {
 	folder := filepath.Dir(s.File)
 	entries, err := os.ReadDir(folder)
+	other, _ := s.Other.Float64()
+	most := size{float64(s.Pairs), float64(s.Pairs) + other}
 	for _, entry := range slices.Backward(entries) {
 		path := filepath.Join(folder, entry.Name())
 		if _, other := time.Parse(datedName, entry.Name()); other != nil || path >= s.File || !s.supersedes(path) {
 			continue
 		}
-		if keep--; keep < 1 {
+		if keep--; keep > 0 {
+			continue
+		}
+		if old := sizeOf(path); farMore(old.pairs, most.pairs) || farMore(old.likes, most.likes) {
+			s.Spared, most = append(s.Spared, path), size{max(old.pairs, most.pairs), max(old.likes, most.likes)}
+		} else {
 			err = errors.Join(err, os.Remove(path))
 		}
 	}
 	return err
 }
 
+// size is roughly how much a backup has. The likes include those of the pairs.
+type size struct{ pairs, likes float64 }
+
+func farMore(a, b float64) bool {
+	const few = 10
+	return a > 2*b && a >= b+few
+}
+
+// sizeOf adds up a backup, as far as it can be read.
+func sizeOf(path string) (n size) {
+	peek(path, func(_ Header, lines *scanner) {
+		for lines.next() {
+			if strings.HasPrefix(lines.line, "pair\t") {
+				n.pairs++
+			} else if strings.HasPrefix(lines.line, "other\t") {
+				other, _ := strconv.ParseFloat(lines.line[strings.LastIndexByte(lines.line, '\t')+1:], 64)
+				n.likes += other
+			}
+		}
+	})
+	n.likes += n.pairs
+	return n
+}
+
 // supersedes reports whether path is a backup of the same fleet, or of one that it goes on from. After Kafka is lost,
 // the new and empty fleet has flawless backups, which must not push out those that have the likes.
-func (s *Summary) supersedes(path string) bool {
+func (s *Summary) supersedes(path string) (same bool) {
+	peek(path, func(old Header, _ *scanner) {
+		same = slices.ContainsFunc(old.Fleet, func(n lineage.Name) bool { return slices.Contains(s.Fleet, n) })
+	})
+	return same
+}
+
+// peek calls see with the header and the further lines of a file, if that is a backup.
+func peek(path string, see func(Header, *scanner)) {
 	file, err := os.Open(path)
 	if err != nil {
-		return false
+		return
 	}
 	defer file.Close()
 	var old File
-	if _, err := old.begin(file); err != nil {
-		return false
+	if lines, err := old.begin(file); err == nil {
+		see(old.Header, lines)
 	}
-	return slices.ContainsFunc(old.Fleet, func(n lineage.Name) bool { return slices.Contains(s.Fleet, n) })
 }

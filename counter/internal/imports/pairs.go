@@ -32,8 +32,10 @@ func Pairs(
 	if err := cmp.Or(t.Running(ctx), parcels.CheckShares(ctx, c)); err != nil {
 		return 0, err
 	}
-	if err = repair.Record(ctx, c); err == nil && keepTotals {
+	if keepTotals {
 		err = repair.Release(ctx, c, t)
+	} else {
+		err = repair.Record(ctx, c)
 	}
 	if err != nil {
 		return 0, err

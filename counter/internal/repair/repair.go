@@ -59,6 +59,26 @@ func (o Options) rule(b *audit.Books, see func(audit.Account, int64, int64) erro
 		shares.Loss(), audit.BringPairsBack, SaveFirst)
 }
 
+// ReadBalance compares all shares with the pairs.
+func ReadBalance(ctx context.Context, t *viewers.Topics) (*audit.Balance, error) {
+	b, err := ReadBooks(ctx, t.Cluster, t, nil)
+	if err != nil {
+		return nil, err
+	}
+	defer b.Close()
+	return b.Balance()
+}
+
+// checkNoLoss comes before the shares are recorded, since that wipes out the only sign of lost pairs.
+func checkNoLoss(ctx context.Context, t *viewers.Topics) error {
+	balance, err := ReadBalance(ctx, t)
+	if err != nil || !balance.Lost() {
+		return err
+	}
+	return fmt.Errorf("%s, so nothing was changed: %s; counter repair --force gives them up instead, and changes no total",
+		balance.Loss(), audit.BringPairsBack)
+}
+
 // Run makes the viewers' share of each total equal to the pairs. If the shares are not recorded yet, it records them,
 // which leaves no difference to the pairs. It calls confirm, which may be nil, before it changes anything.
 func Run(ctx context.Context, c *cluster.Cluster, o Options, confirm func(*Plan) error) (*Plan, error) {
@@ -69,6 +89,11 @@ func Run(ctx context.Context, c *cluster.Cluster, o Options, confirm func(*Plan)
 	if err := parcels.CheckShares(ctx, c); err != nil { // before any plan, so that a dry run refuses too
 		return nil, err
 	}
+	if !recorded && !o.Force && !o.OnlyViewers {
+		if err := checkNoLoss(ctx, t); err != nil {
+			return nil, err
+		}
+	}
 	pending := !recorded
 	begin := func(p *Plan) error {
 		if p.Records = pending; confirm != nil {
@@ -77,7 +102,7 @@ func Run(ctx context.Context, c *cluster.Cluster, o Options, confirm func(*Plan)
 			}
 		}
 		pending = false
-		return Record(ctx, c)
+		return recordShares(ctx, c, true)
 	}
 	plan := newPlan()
 	if o.OnlyViewers || recorded {
@@ -103,17 +128,23 @@ func look(ctx context.Context, c *cluster.Cluster) (t *viewers.Topics, recorded 
 }
 
 // Record moves the likes of an earlier release's pairs from the other likes to the viewers' shares, unless that is
-// done. It changes no total, and can be repeated after any failure.
-//
-// It first makes VIEWER's sums name their kind, then moves one like for each pair, and notes last in COUNT's positions
-// that the shares are recorded. A run that is killed thus leaves no note, and the next one changes no total either.
-func Record(ctx context.Context, c *cluster.Cluster) error {
+// done. It changes no total, and can be repeated after any failure. It refuses if pairs look lost.
+func Record(ctx context.Context, c *cluster.Cluster) error { return recordShares(ctx, c, false) }
+
+// recordShares first makes VIEWER's sums name their kind, then moves one like for each pair, and notes last in COUNT's
+// positions that it is done. A run that is killed thus leaves no note, and the next one changes no total either.
+func recordShares(ctx context.Context, c *cluster.Cluster, despiteLoss bool) error {
 	t, recorded, err := look(ctx, c)
 	if err != nil || recorded {
 		return err
 	}
 	if err := cmp.Or(parcels.CheckShares(ctx, c), t.Running(ctx)); err != nil {
 		return err
+	}
+	if !despiteLoss {
+		if err := checkNoLoss(ctx, t); err != nil {
+			return err
+		}
 	}
 	c.Sayf("recording the viewers' share of each total; no total changes")
 	// From here on, clicks change the shares. The correction below makes up for all earlier ones.
@@ -132,8 +163,11 @@ func Record(ctx context.Context, c *cluster.Cluster) error {
 }
 
 // Release moves viewers' likes whose pairs are lost to the other likes, where an import that keeps the totals expects
-// them. It changes no total.
+// them. It also records the shares, and changes no total.
 func Release(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
+	if err := recordShares(ctx, c, true); err != nil {
+		return err
+	}
 	capShare := each(func(a audit.Account) (int64, int64) { return a.Total, min(a.Share, a.Pairs) })
 	_, err := Correct(ctx, c, t, capShare, nil)
 	return err

@@ -200,7 +200,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 	for _, t := range v.tasks {
 		state = append(state, t.position)
 	}
-	if !s.partial && !slices.Contains(state, nil) && !state.Recorded(s.counts()) {
+	if !s.partial && v.lost == nil && !slices.Contains(state, nil) && !state.Recorded(s.counts()) {
 		warn("once all processors are upgraded, run counter repair, which then changes no total",
 			"the totals do not record yet which of their likes belong to viewers, so the audit cannot compare them with the pairs")
 	}

@@ -38,12 +38,7 @@ func (f observer) findLostPairs(ctx context.Context, s *sight) *lostPairs {
 	if hint.Add(audit.Account{Share: f.newestShares(ctx, s), Pairs: v.summary().Pairs}); !hint.Lost() {
 		return nil
 	}
-	books, err := repair.ReadBooks(ctx, f.Cluster, v.Topics, nil)
-	if err != nil {
-		return &lostPairs{Balance: hint}
-	}
-	defer books.Close()
-	switch balance, err := books.Balance(); {
+	switch balance, err := repair.ReadBalance(ctx, v.Topics); {
 	case err != nil:
 		return &lostPairs{Balance: hint}
 	case balance.Lost():

@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pairstore"
@@ -122,13 +123,9 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	if err != nil {
 		return err
 	}
-	first := last == nil && !ahead
-	replay, err := r.findReplay(ctx, t, &pos, first)
+	replay, err := r.findReplay(ctx, t, &pos, last == nil && !ahead)
 	if err != nil {
 		return err
-	}
-	if first && replay.Next > 0 {
-		pos.Shares = "" // the lost position knew whether the shares have the replayed pairs
 	}
 	if ahead {
 		r.follower = &follower{viewerTask: t, logged: time.Now()}
@@ -257,7 +254,7 @@ func (r *leader) findReplay(
 		return ledger.Replay{}, err
 	}
 	r.goal = health.EndOffset{Time: asked, Offset: end}
-	replay, err := r.findMarked(ctx, t, pos, start, end)
+	replay, err := r.findMarked(ctx, t, pos, firstStart, start, end)
 	if err == nil && (firstStart || pos.Next < start) {
 		err = t.checkNothingLost(ctx, pos, replay)
 	}
@@ -270,7 +267,7 @@ func (r *leader) findReplay(
 
 // findMarked does the search of findReplay, for a partition of intents with the given bounds.
 func (r *leader) findMarked(
-	ctx context.Context, t *viewerTask, pos *pairs.Position, start, end int64,
+	ctx context.Context, t *viewerTask, pos *pairs.Position, firstStart bool, start, end int64,
 ) (ledger.Replay, error) {
 	first, err := t.stage.first(ctx, at(t.intents, t.Partition), max(pos.Next, start), end)
 	if err != nil || first == nil {
@@ -281,16 +278,22 @@ func (r *leader) findMarked(
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error { return r.producer.Settle(ctx, at(t.Topics.Ingestion, pos.Ingestion)) })
 	var mark pairs.Mark
-	var written time.Time
+	var sum *kgo.Record
 	both.Go(func() (err error) {
-		mark, written, err = t.stage.lastMark(ctx, pos, first.Timestamp)
+		mark, sum, err = t.stage.lastMark(ctx, pos, first.Timestamp)
 		return err
 	})
 	err = both.Wait()
 	if err != nil || mark.Next <= pos.Next || mark.Epoch >= 0 && first.LeaderEpoch > mark.Epoch {
 		return ledger.Replay{}, err
 	}
-	return ledger.Replay{Next: mark.Next, Epoch: mark.Epoch, Until: written.Add(task.BrokersAgree).UnixMilli()}, nil
+	// The lost position knew whether the shares have the pairs. The sums show it too, by naming their kind.
+	isKind := func(h kgo.RecordHeader) bool { return h.Key == likes.KindHeader }
+	if firstStart && !slices.ContainsFunc(sum.Headers, isKind) {
+		pos.Shares = ""
+	}
+	until := sum.Timestamp.Add(task.BrokersAgree).UnixMilli()
+	return ledger.Replay{Next: mark.Next, Epoch: mark.Epoch, Until: until}, nil
 }
 
 // checkNothingLost holds a task whose group has handled intents beyond its position, unless a replay brings their

@@ -72,9 +72,9 @@ func (s *stage) lastStable(ctx context.Context, partition int32) (*kgo.Record, e
 	return s.lastPosition(ctx, partition, stable)
 }
 
-// lastMark returns the last mark that the task of a position has written to the ingestion topic, and its time. It
+// lastMark returns the last mark that the task of a position has written to the ingestion topic, and its sum. It
 // looks only for marks that can cover an intent of the given time. If there is none, the mark is zero.
-func (s *stage) lastMark(ctx context.Context, pos *pairs.Position, since time.Time) (pairs.Mark, time.Time, error) {
+func (s *stage) lastMark(ctx context.Context, pos *pairs.Position, since time.Time) (pairs.Mark, *kgo.Record, error) {
 	markOf := func(r *kgo.Record) pairs.Mark {
 		for _, h := range r.Headers {
 			if h.Key != pairs.MarkHeader {
@@ -89,14 +89,14 @@ func (s *stage) lastMark(ctx context.Context, pos *pairs.Position, since time.Ti
 	in := at(s.Topics.Ingestion, pos.Ingestion)
 	end, err := s.Kafka.Offset(ctx, fetch.AtEnd, in, window.NoEpoch)
 	if err != nil {
-		return pairs.Mark{}, time.Time{}, err
+		return pairs.Mark{}, nil, err
 	}
 	from := fetch.AtTime(since.Add(-task.BrokersAgree).UnixMilli())
 	r, err := s.last(ctx, in, from, end, func(r *kgo.Record) bool { return markOf(r).Next > 0 })
 	if err != nil || r == nil {
-		return pairs.Mark{}, time.Time{}, err
+		return pairs.Mark{}, nil, err
 	}
-	return markOf(r), r.Timestamp, nil
+	return markOf(r), r, nil
 }
 
 // passBatch lets a search skip a batch that cannot be read, unless the batch may have had rows.
