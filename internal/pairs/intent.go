@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"distributed-counter/likes"
 )
@@ -17,6 +19,7 @@ const (
 	Like   Op = '+' // key: the viewer; value: the video follows
 	Unlike Op = '-' // the same
 	Erase  Op = 'x' // key: the viewer, whose likes are taken back
+	Move   Op = 'm' // key: the viewer; value: a video, a tab, and the video that gets its pair
 	Close  Op = 'c' // in every partition: the video's pairs are removed without unlikes, and it takes no new ones
 	Open   Op = 'o' // in every partition: the video takes likes again
 	Add    Op = 'a' // a parcel follows, whose new pairs are added with their likes
@@ -27,10 +30,50 @@ const (
 // Intent is a record of the topic of intents.
 type Intent struct {
 	Op     Op
-	Viewer string // the record's key; only for Like, Unlike and Erase
+	Viewer string // the record's key; only for Like, Unlike, Erase and Move
 	Video  string
+	To     string  // only for Move
 	Sent   int64   // only if it is forwarded after a resize: its first time, in Unix milliseconds
 	Parcel *Parcel // only for Add and Import
+	Chore  Chore   // only if the record has an [OperatorHeader]
+}
+
+// The headers of intents.
+const (
+	// SentHeader is on a forwarded intent: [Intent.Sent], in decimal.
+	SentHeader = "sent"
+	// OperatorHeader is on an intent that its viewer has not asked for. Its value is a [Chore].
+	OperatorHeader = "by-operator"
+)
+
+// KnowsChores is in the data with which a processor joins its groups, if it knows [Move] and [Chore].
+const KnowsChores = "knows-chores "
+
+// A Chore says how an operator's Unlike or Add counts. The zero Chore says nothing, and processors of earlier
+// releases take every one for that: an Unlike then removes any pair and counts in windows, and an Add counts in none.
+type Chore struct {
+	Kind  likes.Kind // of the sums: Clicked or Imported
+	Until int64      // in Unix milliseconds: an Unlike leaves a pair alone that is newer
+}
+
+// Append appends the value of an [OperatorHeader]: the kind, a space and the time, or nothing for the zero Chore.
+func (c Chore) Append(b []byte) []byte {
+	if c == (Chore{}) {
+		return b
+	}
+	return fmt.Appendf(b, "%v %d", c.Kind, c.Until)
+}
+
+// ParseChore parses the value of an [OperatorHeader]. It returns the zero Chore for one that it does not know.
+func ParseChore(value []byte) Chore {
+	name, number, _ := strings.Cut(string(value), " ")
+	until, err := strconv.ParseInt(number, 10, 64)
+	for _, kind := range []likes.Kind{likes.Clicked, likes.Imported} {
+		if err == nil && name == kind.String() {
+			return Chore{kind, until}
+		}
+	}
+	return Chore{}
 }
 
 // MaxParcel is the most pairs in one parcel.
@@ -62,6 +105,8 @@ func (in Intent) AppendValue(b []byte) []byte {
 		b = appendHead(b, p.Seen, p.KeepTotals)
 	case Import:
 		b = appendHead(append(b, p.ID[:]...), p.Seq, p.Last)
+	case Move:
+		return append(append(append(b, in.Video...), '\t'), in.To...)
 	default:
 		return append(b, in.Video...)
 	}
@@ -96,6 +141,13 @@ func ParseIntent(key, value []byte) (Intent, error) {
 	case Erase:
 		in.Viewer = string(key)
 		if err = CheckViewer(in.Viewer); len(rest) > 0 {
+			err = errUnknown(value)
+		}
+	case Move:
+		in.Viewer = string(key)
+		in.Video, in.To, _ = strings.Cut(string(rest), "\t")
+		err = cmp.Or(CheckViewer(in.Viewer), likes.CheckVideoID([]byte(in.Video)), likes.CheckVideoID([]byte(in.To)))
+		if in.To == "" || in.To == in.Video {
 			err = errUnknown(value)
 		}
 	case Close, Open:

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
 )
 
 // The texts in these tests are version 1 of the formats. Later releases must go on reading them.
@@ -22,7 +23,8 @@ func TestRecordedIntents(t *testing.T) {
 		"ocat": {Op: pairs.Open, Video: "cat"},
 		"i0123456789abcdef\x00\x00\x00\x00\x00\x00\x00\x02\x01\x00\x00\x00\x00\x00\x00\x01\x02\x03\x03anncat": {
 			Op: pairs.Import, Parcel: parcel},
-		"s": {Op: pairs.Share},
+		"s":         {Op: pairs.Share},
+		"mcat\tdog": {Op: pairs.Move, Viewer: "ann", Video: "cat", To: "dog"},
 		"a\x00\x00\x00\x00\x00\x00\x01\x05\x00\x00\x00\x00\x00\x00\x00\x01\x02\x03\x03anncat": {
 			Op: pairs.Add, Parcel: &pairs.Parcel{Seen: 261, Rows: parcel.Rows}},
 		"a\x00\x00\x00\x00\x00\x00\x00\x00\x01": {Op: pairs.Add, Parcel: &pairs.Parcel{KeepTotals: true}},
@@ -34,6 +36,23 @@ func TestRecordedIntents(t *testing.T) {
 	}
 }
 
+func TestRecordedChores(t *testing.T) {
+	for value, want := range map[string]pairs.Chore{
+		"":                      {}, // of release 82bfbe39
+		"clicked 1700000000123": {Kind: likes.Clicked, Until: 1700000000123},
+		"imported 0":            {Kind: likes.Imported},
+	} {
+		if got := pairs.ParseChore([]byte(value)); got != want || string(want.Append(nil)) != value {
+			t.Errorf("%q: got %+v, want %+v, which is written as %q", value, got, want, want.Append(nil))
+		}
+	}
+	for _, value := range []string{"clicked", "imported x", "moved 1", "other 1", "clicked 1 2"} {
+		if got := pairs.ParseChore([]byte(value)); got != (pairs.Chore{}) {
+			t.Errorf("%q is read as %+v", value, got)
+		}
+	}
+}
+
 func TestMalformedIntents(t *testing.T) {
 	for _, c := range [][2]string{
 		{"ann", ""}, {"ann", "+"}, {"", "+cat"}, {"me", "+cat"}, {"a\tb", "+cat"}, {"ann", "+cat\r"},
@@ -41,6 +60,7 @@ func TestMalformedIntents(t *testing.T) {
 		{"", "i0123"}, {"", "i" + strings.Repeat("\x00", 25+8) + "\x03\x03annca"},
 		{"ann", "s"}, {"", "seal"}, {"", "ant"}, {"ann", "a" + strings.Repeat("\x00", 9)},
 		{"", "a" + strings.Repeat("\x02", 9)},
+		{"ann", "mouse"}, {"ann", "mcat\tcat"}, {"ann", "m\tdog"}, {"ann", "mcat\tdog\teel"}, {"", "mcat\tdog"},
 	} {
 		if in, err := pairs.ParseIntent([]byte(c[0]), []byte(c[1])); err == nil {
 			t.Errorf("%q is read as %+v", c, in)
@@ -52,6 +72,7 @@ func FuzzParseIntent(f *testing.F) {
 	parcel := &pairs.Parcel{Seen: 5, Seq: 2, Rows: []pairs.Row{{Viewer: "ann", Video: "cat", At: 258}}}
 	for _, in := range []pairs.Intent{
 		{Op: pairs.Like, Viewer: "ann", Video: "cat"}, {Op: pairs.Share},
+		{Op: pairs.Move, Viewer: "ann", Video: "cat", To: "dog"},
 		{Op: pairs.Add, Parcel: parcel}, {Op: pairs.Import, Parcel: parcel},
 	} {
 		f.Add(in.Viewer, in.AppendValue(nil))

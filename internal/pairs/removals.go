@@ -9,7 +9,7 @@ type Pair struct{ Viewer, Video string }
 
 // Note takes an intent of any kind, and its time.
 func (m Removals) Note(in Intent, at int64) {
-	if p := (Pair{in.Viewer, in.Video}); in.Op == Unlike || in.Op == Erase {
+	if p := (Pair{in.Viewer, in.Video}); in.Op == Unlike || in.Op == Erase || in.Op == Move {
 		m[p] = max(m[p], at)
 	}
 }

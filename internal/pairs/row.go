@@ -17,6 +17,7 @@ import (
 type Row struct {
 	Viewer, Video string
 	Exists        bool
+	Windowed      bool  // not stored: an operator's removal of the pair counts in windows, and so does its return
 	At            int64 // in Unix milliseconds: when the video was liked, or the start of the tally's hour
 	Pairs         int32 // in a tally: how many videos the viewer likes
 	Used          int32 // in a tally: the new likes in the hour At

@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/pairs"
 )
 
 // protocol is the name of the group's protocol: cooperative-sticky, extended with this
@@ -41,7 +43,7 @@ func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, 
 	if b.m.copies != nil {
 		meta.UserData = appendCopies(meta.UserData, b.m.copies())
 	}
-	meta.UserData = append(appendStanding(meta.UserData, s), readsShares+readsImports...)
+	meta.UserData = append(appendStanding(meta.UserData, s), pairs.KnowsChores+readsShares+readsImports...)
 	return meta.AppendTo(nil)
 }
 

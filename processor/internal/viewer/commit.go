@@ -88,9 +88,12 @@ func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, erro
 	}
 	r.addSums(txn, c)
 	for _, in := range c.Forwards {
+		headers := []kgo.RecordHeader{{Key: pairs.SentHeader, Value: strconv.AppendInt(nil, in.Sent, 10)}}
+		if in.Chore != (pairs.Chore{}) {
+			headers = append(headers, kgo.RecordHeader{Key: pairs.OperatorHeader, Value: in.Chore.Append(nil)})
+		}
 		txn.To(r.intents, pairs.Owner(in.Viewer, c.Position.Owners)).AddRecord(&kgo.Record{
-			Key: []byte(in.Viewer), Value: in.AppendValue(value),
-			Headers: []kgo.RecordHeader{{Key: sentHeader, Value: strconv.AppendInt(nil, in.Sent, 10)}},
+			Key: []byte(in.Viewer), Value: in.AppendValue(value), Headers: headers,
 		})
 	}
 	position := &kgo.Record{

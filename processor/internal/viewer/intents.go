@@ -70,6 +70,11 @@ func (r *leader) intentOf(rec *kgo.Record) pairs.Intent {
 		r.malformed(rec.Offset, len(rec.Value), errIntent) // err may quote the record, which may name a viewer
 		return pairs.Intent{}
 	}
+	for _, h := range rec.Headers {
+		if h.Key == pairs.OperatorHeader {
+			in.Chore = pairs.ParseChore(h.Value)
+		}
+	}
 	return in
 }
 
@@ -121,12 +126,9 @@ func (r *leader) leaveOutRemoved(ctx context.Context, e *ledger.Entry) error {
 // After a resize, an intent may wait in a partition that no longer owns its viewer. That partition forwards it, so it
 // can arrive behind later intents of the viewer.
 
-// sentHeader is on a forwarded intent: the time of the first record that had it, in Unix milliseconds.
-const sentHeader = "sent"
-
 func forwardedAt(rec *kgo.Record) (ms int64, ok bool) {
 	for _, h := range rec.Headers {
-		if h.Key == sentHeader {
+		if h.Key == pairs.SentHeader {
 			ms, err := strconv.ParseInt(string(h.Value), 10, 64)
 			return ms, err == nil && ms > 0
 		}

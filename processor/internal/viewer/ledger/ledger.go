@@ -47,7 +47,7 @@ type Entry struct {
 // entry loses what would undo it.
 func (e *Entry) YieldTo(other pairs.Intent) {
 	switch {
-	case other.Sent <= e.Sent:
+	case other.Sent <= e.Sent, other.Op == pairs.Move:
 	case other.Op == pairs.Erase, e.Op != pairs.Erase && other.Video == e.Video:
 		e.Op = 0
 	case e.Op == pairs.Erase && other.Op == pairs.Like:
@@ -197,15 +197,17 @@ const (
 	elsewhere = -2 // another partition owns the viewer
 )
 
-// place returns the index of the row that an entry is about.
+// place returns the index of the row that an entry is about. For a Move, that is the old pair.
 func (l *Ledger) place(e *Entry) int32 {
 	switch {
-	case e.Op != pairs.Like && e.Op != pairs.Unlike && e.Op != pairs.Erase:
+	case e.Op != pairs.Like && e.Op != pairs.Unlike && e.Op != pairs.Erase && e.Op != pairs.Move:
 		return noRow
 	case !l.owns(e.Viewer):
 		return elsewhere
 	case e.Op == pairs.Erase:
 		return l.rows.tally(e.Viewer)
+	case e.Op == pairs.Move:
+		l.rows.pair(e.Viewer, e.To) // so that it is loaded, too
 	}
 	return l.rows.pair(e.Viewer, e.Video)
 }
@@ -235,20 +237,44 @@ func (l *Ledger) apply(e *Entry, row int32) error {
 	case e.Op == pairs.Open:
 		l.open(e.Video)
 	case row == noRow:
-	case l.closed[e.Video]:
+	case l.closed[e.Video], e.Op == pairs.Move && l.closed[e.To]:
 		l.count(Closed)
 	case l.rows.rows[row].Exists == (e.Op == pairs.Like):
 		l.count(Unchanged)
 	case e.Op == pairs.Like:
 		return l.like(row, e.At)
+	case e.Op == pairs.Move:
+		return l.move(row, e)
+	case e.Chore != pairs.Chore{} && l.rows.rows[row].At > e.Chore.Until:
+		l.count(Unchanged)
 	default:
-		if err := l.keepTally(l.rows.links[row].tally); err != nil {
-			return err
-		}
-		l.remove(row)
-		l.sum(e.Video, e.At, -1, likes.Clicked)
-		l.count(Unliked)
+		return l.unlike(row, e.At, cmp.Or(e.Chore.Kind, likes.Clicked))
 	}
+	return nil
+}
+
+func (l *Ledger) unlike(row int32, at int64, kind likes.Kind) error {
+	if err := l.keepTally(l.rows.links[row].tally); err != nil {
+		return err
+	}
+	l.remove(row)
+	l.sum(l.rows.rows[row].Video, at, -1, kind)
+	l.count(Unliked)
+	return nil
+}
+
+// move gives a pair to another video, with its time, unless the viewer likes that one already. No window changes.
+func (l *Ledger) move(row int32, e *Entry) error {
+	to := l.rows.pair(e.Viewer, e.To)
+	if l.rows.rows[to].Exists {
+		return l.unlike(row, e.At, likes.Imported)
+	}
+	// The viewer keeps as many pairs with the same times, and so needs neither room nor a tally.
+	l.add(to, l.rows.rows[row].At)
+	l.remove(row)
+	l.sum(e.To, e.At, +1, likes.Imported)
+	l.sum(e.Video, e.At, -1, likes.Imported)
+	l.count(Imported)
 	return nil
 }
 

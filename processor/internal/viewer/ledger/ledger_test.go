@@ -142,9 +142,19 @@ func (o *oracle) apply(e ledger.Entry) {
 			o.pairs[k] = e.At
 			o.change(e.Video, e.At, 1, likes.Clicked)
 		}
-	case e.Op == pairs.Unlike && has:
+	case e.Op == pairs.Unlike && has && e.Chore.Kind == likes.Other:
 		delete(o.pairs, k)
 		o.change(e.Video, e.At, -1, likes.Clicked)
+	case e.Op == pairs.Unlike && has && o.pairs[k] <= e.Chore.Until:
+		delete(o.pairs, k)
+		o.change(e.Video, e.At, -1, e.Chore.Kind)
+	case e.Op == pairs.Move && has && !o.closed[e.To]:
+		if _, both := o.pairs[key{e.Viewer, e.To}]; !both {
+			o.pairs[key{e.Viewer, e.To}] = o.pairs[k]
+			o.change(e.To, e.At, 1, likes.Imported)
+		}
+		delete(o.pairs, k)
+		o.change(e.Video, e.At, -1, likes.Imported)
 	case e.Op == pairs.Erase:
 		for k := range o.pairs {
 			if k.viewer == e.Viewer {
@@ -169,7 +179,7 @@ func (o *oracle) apply(e ledger.Entry) {
 	case e.Op == pairs.Add:
 		for _, r := range e.Parcel.Rows {
 			if !e.Parcel.KeepTotals {
-				o.add(r, e.At, likes.Imported)
+				o.add(r, e.At, cmp.Or(e.Chore.Kind, likes.Imported))
 			} else if o.add(r, e.At, likes.Moved) {
 				o.outside[r.Video]++
 			}
@@ -206,10 +216,13 @@ func drawEntries(t *rapid.T) []ledger.Entry {
 	viewer, video := rapid.SampledFrom(viewers), rapid.SampledFrom(videos)
 	entries, at := make([]ledger.Entry, rapid.IntRange(0, 120).Draw(t, "entries")), int64(1e12)
 	for i := range entries {
-		in := pairs.Intent{Op: pairs.Op(rapid.SampledFrom([]byte("+-+ac+oi+x+-a+os\x00")).Draw(t, "op"))}
+		in := pairs.Intent{Op: pairs.Op(rapid.SampledFrom([]byte("+m-+ac+oi+x+-a+m+os\x00")).Draw(t, "op"))}
 		switch in.Op {
 		case pairs.Like, pairs.Unlike:
 			in.Viewer, in.Video = viewer.Draw(t, "viewer"), video.Draw(t, "video")
+		case pairs.Move:
+			two := rapid.Permutation(videos).Draw(t, "videos")
+			in.Viewer, in.Video, in.To = viewer.Draw(t, "viewer"), two[0], two[1]
 		case pairs.Erase:
 			in.Viewer = viewer.Draw(t, "viewer")
 		case pairs.Close, pairs.Open:
@@ -222,6 +235,10 @@ func drawEntries(t *rapid.T) []ledger.Entry {
 			for range rapid.IntRange(0, 4).Draw(t, "rows") {
 				in.Parcel.Rows = append(in.Parcel.Rows, pairs.Row{Viewer: viewer.Draw(t, "viewer"), Video: video.Draw(t, "video"), At: rapid.SampledFrom([]int64{int64(i), int64(i), at}).Draw(t, "liked"), Exists: true})
 			}
+		}
+		if (in.Op == pairs.Unlike || in.Op == pairs.Add) && rapid.Bool().Draw(t, "chore") {
+			in.Chore.Kind = rapid.SampledFrom([]likes.Kind{likes.Clicked, likes.Imported}).Draw(t, "kind")
+			in.Chore.Until = entries[rapid.IntRange(0, i).Draw(t, "saw")].At
 		}
 		at += rapid.SampledFrom([]int64{0, 1, 40_000, 2_000_000, -1_000_000}).Draw(t, "pause")
 		entries[i] = ledger.Entry{Intent: in, Offset: int64(i), At: at}

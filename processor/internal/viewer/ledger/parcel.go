@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"encoding/hex"
 	"slices"
 
@@ -8,10 +9,11 @@ import (
 	"distributed-counter/likes"
 )
 
-// unpack adds those pairs of a parcel that are new, each with a like that lies in no window. An Import has put all of
-// its likes into the totals beforehand, so it takes back the like of each pair that it cannot add.
+// unpack adds those pairs of a parcel that are new, each with a like that lies in no window, unless the parcel undoes
+// unlikes that did. An Import has put all of its likes into the totals beforehand, so it takes back the like of each
+// pair that it cannot add.
 func (l *Ledger) unpack(e *Entry) error {
-	p, kind := e.Parcel, likes.Imported
+	p, kind := e.Parcel, cmp.Or(e.Chore.Kind, likes.Imported)
 	if p.KeepTotals || e.Op == pairs.Import {
 		kind = likes.Moved
 	}
