@@ -41,6 +41,9 @@ func TestWeakerBrokers(t *testing.T) {
 				s.says(exitGood, "status", warning)
 				s.says(exitGood, "settings --check", warning)
 				s.says(exitGood, "settings --check -o json", "[] Warning")
+				if strings.Contains(lacks, "Describe") || strings.Contains(lacks, "List") {
+					s.says(exitUnknown, "transactions", warning)
+				}
 			}, kfake.MaxVersions(versions))
 		})
 	}

@@ -30,6 +30,9 @@ func Ask(ctx context.Context, cl kmsg.Requestor) (Offer, error) {
 	return Offer{answer}, nil
 }
 
+// Of returns the offer in an answer.
+func Of(answer *kmsg.ApiVersionsResponse) Offer { return Offer{answer} }
+
 // Has reports whether the brokers offer a request.
 func (o Offer) Has(key kmsg.Key) bool { return o.has(key, 0) }
 
@@ -87,7 +90,7 @@ func (o Offer) Essential() []kmsg.Key {
 		kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch,
 		kmsg.InitProducerID, kmsg.EndTxn,
 	}
-	if !o.newTransactions() {
+	if !o.HasNewTransactions() {
 		keys = append(keys, kmsg.AddPartitionsToTxn)
 	}
 	return keys
@@ -110,7 +113,7 @@ func (o Offer) Weaknesses(broker string) (found []Weakness) {
 		}
 	}
 	without("processors do not start", o.Essential()...)
-	if !o.newTransactions() {
+	if !o.HasNewTransactions() {
 		found = append(found, Weakness{"the brokers lack transaction.version 2 (KIP-890), so in rare cases they may " +
 			"commit only a part of a transaction", o.transactionsRemedy(broker)})
 	}
@@ -133,7 +136,8 @@ func (o Offer) Weaknesses(broker string) (found []Weakness) {
 // transactionFeature is the feature whose level 2 turns on the transactions of KIP-890.
 const transactionFeature = "transaction.version"
 
-func (o Offer) newTransactions() bool {
+// HasNewTransactions reports whether the transactions of KIP-890 are turned on.
+func (o Offer) HasNewTransactions() bool {
 	return slices.ContainsFunc(o.answer.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
 		return f.Name == transactionFeature && f.MaxVersionLevel >= 2
 	})

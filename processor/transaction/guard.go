@@ -30,19 +30,6 @@ type last struct {
 	state string
 }
 
-// newGuard returns nil if the brokers cannot describe producers and transactions.
-func newGuard(cfg *markers.Guard, offered *kmsg.ApiVersionsResponse) *guard {
-	offers := func(key kmsg.Key) bool {
-		return slices.ContainsFunc(offered.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
-			return k.ApiKey == key.Int16()
-		})
-	}
-	if cfg == nil || !offers(kmsg.DescribeProducers) || !offers(kmsg.DescribeTransactions) {
-		return nil
-	}
-	return &guard{Guard: cfg, checked: make(map[topicPartition]int32)}
-}
-
 // beforeFence asks the coordinator how the last transaction has ended. It also waits for the leader of the position's
 // partition, since a producer that fences and then fails would take that knowledge with it.
 func (p *Producer) beforeFence(ctx context.Context) (err error) {

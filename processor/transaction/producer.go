@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -12,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/markers"
+	"distributed-counter/internal/offer"
 )
 
 // Config configures a [Producer].
@@ -71,7 +71,7 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 		topics: topics{cl: cl, byName: make(map[string]*topic)}, sequences: make(map[topicPartition]int32),
 	}
 	if err := retry(ctx, func() error { return p.findVersion(ctx) }); err != nil {
-		return nil, fmt.Errorf("ask which transaction version the brokers support: %w", err)
+		return nil, err
 	}
 	if err := p.beforeFence(ctx); err != nil {
 		return nil, err
@@ -92,21 +92,15 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 
 // findVersion finds out whether the brokers support the transactions of KIP-890, and the requests of the guard.
 func (p *Producer) findVersion(ctx context.Context) error {
-	resp, err := askAny(ctx, func(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
-		return kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, p.cl)
-	})
+	offered, err := askAny(ctx, func(ctx context.Context) (offer.Offer, error) { return offer.Ask(ctx, p.cl) })
 	if err != nil {
 		return err
 	}
-	p.implicit, p.versionAt = hasImplicit(resp), time.Now()
-	p.guard = newGuard(p.cfg.Guard, resp)
-	return kerr.ErrorForCode(resp.ErrorCode)
-}
-
-func hasImplicit(resp *kmsg.ApiVersionsResponse) bool {
-	return slices.ContainsFunc(resp.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
-		return f.Name == "transaction.version" && f.MaxVersionLevel >= 2
-	})
+	p.implicit, p.versionAt = offered.HasNewTransactions(), time.Now()
+	if p.cfg.Guard != nil && offered.Has(kmsg.DescribeProducers) && offered.Has(kmsg.DescribeTransactions) {
+		p.guard = &guard{Guard: p.cfg.Guard, checked: make(map[topicPartition]int32)}
+	}
+	return nil
 }
 
 // versionFor is how long a producer assumes that the brokers still lack the transactions of KIP-890.
@@ -126,7 +120,7 @@ func (p *Producer) checkVersion(ctx context.Context) error {
 	req.ClientSoftwareName, req.ClientSoftwareVersion = software[0].(string), software[1].(string)
 	// Ask the coordinator: the commit needs it anyway, while any other broker may hang.
 	err := p.ask(ctx, req, func(r kmsg.Response) error {
-		upgraded = hasImplicit(r.(*kmsg.ApiVersionsResponse))
+		upgraded = offer.Of(r.(*kmsg.ApiVersionsResponse)).HasNewTransactions()
 		return nil
 	})
 	if upgraded {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/markers"
 	"distributed-counter/internal/wait"
@@ -80,7 +79,7 @@ func unknown(err error) bool {
 // askAny sends a request that any broker can answer. The client picks the brokers in turn, and
 // one of them may hang. So askAny sends another request if there is no
 // answer within askAnotherAfter, and returns the first answer that arrives.
-func askAny[R kmsg.Response](ctx context.Context, ask func(context.Context) (R, error)) (resp R, err error) {
+func askAny[R any](ctx context.Context, ask func(context.Context) (R, error)) (resp R, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type answer struct {
