@@ -8,14 +8,29 @@ import (
 	"time"
 )
 
+// Folder is the name of the folder in a data directory.
+const Folder = "set-aside"
+
+// In returns the absolute path of a data directory's [Folder], or "" if there is nothing in it.
+func In(dataDir string) string {
+	if dataDir == "" {
+		return ""
+	}
+	path, _ := filepath.Abs(filepath.Join(dataDir, Folder)) // "" has no entries
+	if entries, _ := os.ReadDir(path); len(entries) == 0 {
+		return ""
+	}
+	return path
+}
+
 // Move moves a folder into a new folder below set-aside in the data directory, and returns its new path.
 func Move(dataDir, folder string) (string, error) {
 	for when := time.Now().UTC(); ; when = when.Add(time.Second) {
-		to := filepath.Join(dataDir, "set-aside", when.Format("20060102T150405Z"), filepath.Base(folder))
+		to := filepath.Join(dataDir, Folder, when.Format("20060102T150405Z"), filepath.Base(folder))
 		if _, err := os.Stat(to); err == nil {
 			continue
 		}
-		err := os.MkdirAll(filepath.Dir(to), 0o755)
+		err := os.MkdirAll(filepath.Dir(to), 0o700) // stores have viewers' ids
 		if err == nil {
 			err = os.Rename(folder, to)
 		}

@@ -58,13 +58,13 @@ func TestWaryMember(t *testing.T) {
 func TestStandingEncoding(t *testing.T) {
 	for _, copies := range [][]byte{nil, appendCopies(nil, map[int32]Copy{2: Current})} {
 		for _, admin := range []string{"[::]:9100", strings.Repeat("x", 300), strings.Repeat("x", 2000)} {
-			for _, s := range []standing.Standing{{}, {Unable: true, Missed: []int32{2, 13}}, {Wary: true}} {
+			for _, s := range []standing.Standing{{}, {Unable: true, Missed: []int32{2, 13}}, {Wary: true, Aside: "/my data/set-aside"}} {
 				s.Host, s.Admin = "10.0.0.1", admin
 				data := append(appendStanding(slices.Clone(copies), s), readsShares+readsImports...)
 				got := standing.In(data)
 				got.Unable, got.Wary = parseStanding(data)
 				if len(admin) > 1000 {
-					s.Host, s.Admin, s.Missed = "", "", nil
+					s.Host, s.Admin, s.Missed, s.Aside = "", "", nil, ""
 				}
 				if _, follows := parseCopies(data); !reflect.DeepEqual(got, s) || follows != (copies != nil) || !ReadsShares(data) {
 					t.Errorf("%.80q: got %+v, follows %v; want %+v", data, got, follows, s)

@@ -145,7 +145,7 @@ func (p *processor) run(ctx context.Context) error {
 		return err
 	}
 	g := &member.Groups{
-		Env: e, Stages: stages, Standbys: p.Standbys, AdminAddr: p.AdminAddr,
+		Env: e, Stages: stages, Standbys: p.Standbys, AdminAddr: p.AdminAddr, DataDir: p.DataDir,
 		SessionTimeout: p.SessionTimeout, Adopted: &p.adoptedSession, ClientOptions: options, Health: p.Health,
 		Links: links, Peers: group.Config{
 			Addr: p.PeerAddr, Host: host.String(), Network: p.PeerNetwork, Log: p.Log, Metrics: p.metrics.Peers,

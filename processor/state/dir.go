@@ -98,6 +98,10 @@ func openDir(path string, c Config) (*Dir, error) {
 		_ = lock.Close()
 		return nil, unusable(path, err)
 	}
+	// These have viewers' ids, and earlier releases made them readable by all. Some file systems know no modes.
+	for _, private := range []string{"viewers", aside.Folder} {
+		_ = os.Chmod(filepath.Join(path, private), 0o700)
+	}
 	return &Dir{stores: newStores(kind, path, c), path: path, kind: kind, member: member, lock: lock}, nil
 }
 

@@ -34,7 +34,7 @@ var opening sync.Mutex
 
 // OpenDB opens the database in a folder, or creates it. Its errors are those of [Classify].
 func OpenDB(dir string, o *grocksdb.Options) (*DB, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, 0o700); err != nil { // RocksDB makes its files readable by all
 		return nil, classifyOS(err)
 	}
 	m, state, err := takeMarker(dir)

@@ -85,6 +85,7 @@ func (b *Broker) open() (err error) {
 	if err := os.MkdirAll(b.cfg.Dir, 0o755); err != nil {
 		return err
 	}
+	_ = os.Chmod(b.cfg.Dir, 0o700) // topics have viewers' ids; some file systems know no modes
 	if b.id, err = clusterID(b.cfg.Dir); err != nil {
 		return err
 	}

@@ -60,11 +60,12 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 
 // note takes in what a processor has stated in one of its groups.
 func (p *Processor) note(s standing.Standing) {
-	s.Missed = append(s.Missed, p.stated.Missed...)
+	s.Missed, s.Aside = append(s.Missed, p.stated.Missed...), cmp.Or(s.Aside, p.stated.Aside)
 	if s.Admin != "" {
 		p.stated = s
 		p.addAdmin(s.Admin)
 	}
+	p.stated.Aside = s.Aside
 }
 
 // addAdmin adds the places that a processor's admin address stands for. Its host may be empty, a wildcard or a loopback

@@ -28,6 +28,17 @@ func (s *sight) keyProblems(warn adder) {
 	}
 }
 
+// asideProblems warns of stores that no processor will ever clean.
+func (s *sight) asideProblems(warn adder) {
+	for _, p := range s.Processors {
+		if p.stated.Aside != "" {
+			warn("delete that folder once you have seen that no likes or pairs are missing; the processor may keep running",
+				"processor %s has set stores aside in %q, which no erasure of a viewer or a video reaches",
+				p.Name, p.stated.Aside)
+		}
+	}
+}
+
 // sameProblems names the processors whose secrets or limits differ.
 func (s *sight) sameProblems(add adder) {
 	who := make(map[string]map[string][]string) // by setting and value

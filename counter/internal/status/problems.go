@@ -112,6 +112,7 @@ func (s *sight) diagnose() []Problem {
 	s.letterProblems(add)
 	s.sampleProblems(add, warn)
 	s.keyProblems(warn)
+	s.asideProblems(warn)
 	return problems
 }
 

@@ -45,6 +45,7 @@ type Groups struct {
 	Peers          group.Config
 	Standbys       int
 	AdminAddr      string
+	DataDir        string
 	SessionTimeout time.Duration
 	Adopted        *atomic.Int64 // the session timeout that replaces a refused default, in nanoseconds, or 0
 	ClientOptions  func(part string) []kgo.Opt

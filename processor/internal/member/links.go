@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"distributed-counter/internal/aside"
 	"distributed-counter/internal/reach"
 	"distributed-counter/internal/standing"
 	"distributed-counter/processor/internal/health"
@@ -67,6 +68,7 @@ func (g *Groups) standing() standing.Standing {
 	links, _ := g.Links.State()
 	s := standing.Standing{
 		Unable: links.Doubt, Wary: g.probation.observe(time.Now(), links) > 0, Host: g.Peers.Host, Admin: g.AdminAddr,
+		Aside: aside.In(g.DataDir),
 	}
 	for _, b := range links.Missed {
 		s.Missed = append(s.Missed, b.ID)
@@ -88,10 +90,10 @@ func (m *member) leads() bool {
 	return len(m.tasksOf()) > 0
 }
 
-// checkLinks asks for a new assignment if the member has to give its tasks up, or may have them back.
-func (m *member) checkLinks() {
+// checkStanding joins again if the member has to give its tasks up, may have them back, or has news for operators.
+func (m *member) checkStanding() {
 	was, is := m.declared.Load(), m.groups.standing()
-	if was != nil && (len(is.Missed) > 0 && len(was.Missed) == 0 || !is.Wary && was.Wary) {
+	if was != nil && (len(is.Missed) > 0 && len(was.Missed) == 0 || !is.Wary && was.Wary || is.Aside != was.Aside) {
 		m.group.Rejoin()
 	}
 }
@@ -111,7 +113,7 @@ func (g *Groups) watchLinks(ctx context.Context, members []*member) {
 		}
 		wasCut = err != nil || wasCut && len(links.Missed) > 0
 		for _, m := range members {
-			m.checkLinks()
+			m.checkStanding()
 		}
 		select {
 		case <-changed:

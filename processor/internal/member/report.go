@@ -144,7 +144,7 @@ func (m *member) watch(l *health.OffsetSnapshot) error {
 	defer m.report()
 	defer m.askForPartitions()
 	m.checkSpace()
-	m.checkLinks()
+	m.checkStanding()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.watchStandbys(l)
