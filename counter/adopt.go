@@ -83,18 +83,21 @@ func adoptionText(plan *adopt.Adoption) string {
 	if !plan.From.IsZero() {
 		from = local(plan.From)
 	}
-	lines := []string{fmt.Sprintf("The changelog is a copy. Processors will go on from %s, and read %s likes again.", from, thousands(plan.Likes))}
+	lines := []string{fmt.Sprintf("The changelog is a copy. Processors will go on from %s, and read %s again.",
+		from, terminal.Count(plan.Likes, "like[s]"))}
 	if plan.OnlyPairs {
 		lines = nil
 	}
 	if plan.Pairs != nil {
-		lines = append(lines, fmt.Sprintf("The %s copied pairs are taken as they are. Totals may differ from them until you run counter repair.", thousands(*plan.Pairs)))
+		lines = append(lines, fmt.Sprintf("The copy has %s. Totals may differ from the pairs until you run counter repair.",
+			terminal.Count(*plan.Pairs, "pair[s]")))
 	}
 	for _, m := range plan.Missing {
 		lines = append(lines, fmt.Sprintf("%s lacks final counts of the windows from %s to %s. They will not be written again, but their likes are in the totals.", m.Topic, local(m.From), local(m.Until)))
 	}
 	if plan.Repeated > 0 {
-		lines = append(lines, fmt.Sprintf("At least %s final counts are in their topics twice: they were copied twice, or without isolation.level=read_committed. Readers that add up final counts must skip the repeats.", thousands(plan.Repeated)))
+		lines = append(lines, fmt.Sprintf("At least %s twice: the topics were copied twice, or without isolation.level=read_committed. Readers that add up final counts must skip the repeats.",
+			terminal.Count(plan.Repeated, "final count[s] [is|are] there")))
 	}
 	if plan.WithoutPairs {
 		lines = append(lines, "Viewers' likes stay in the totals, but who likes what was not copied. Before viewers return, and before any repair, run counter restore --only-pairs with the newest backup: see docs/failover.md.")

@@ -17,7 +17,7 @@ func TestAdoptRefusesInexactCopies(t *testing.T) {
 		}
 		s.prints("adopt", "add --accept-inexact")
 		s.refuses("run counter adopt")
-		s.prints("adopt --accept-inexact", "Totals may come out wrong: 1 records")
+		s.prints("adopt --accept-inexact", "Totals may come out wrong: 1 record is")
 		if printed := s.works("adopt"); !strings.Contains(printed, "nothing to adopt") {
 			s.Errorf("after the adoption, the command prints: %s", printed)
 		}

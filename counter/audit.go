@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -144,7 +143,8 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 	if !r.To.IsZero() {
 		to = r.To.Local().Format(time.DateTime)
 	}
-	span := s.Wrap(fmt.Sprintf("from %s to %s, %s videos, in %v", from, to, thousands(int64(r.Videos)), r.Took.Round(time.Millisecond)), len("NOT EXACT  "))
+	videos, took := terminal.Count(int64(r.Videos), "video[s]"), r.Took.Round(time.Millisecond)
+	span := s.Wrap(fmt.Sprintf("from %s to %s, %s, in %v", from, to, videos, took), len("NOT EXACT  "))
 	lines := append([]string{verdict + "  " + span[0]}, span[1:]...)
 	if r.Share > 1 {
 		lines = append(lines, s.Wrap(fmt.Sprintf("Only one video in %d was audited, since there are more videos or idempotency keys than --videos allows. The sums include all videos.", r.Share), 0)...)
@@ -153,25 +153,25 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 		lines = append(lines, s.Wrap("Producers set the times of likes, so likes were compared per video, not per window.", 0)...)
 	}
 	grid := terminal.Grid{Columns: []terminal.Column{{Right: true}, {}}}
-	for _, row := range []struct {
+	for i, row := range []struct {
 		n    int64
 		text string
 	}{
-		{r.Likes, "likes acknowledged"},
+		{r.Likes, "like[s] acknowledged"},
 		{r.Counted, "  in final counts" + lateNote(r)},
-		{r.Open, "  open: their windows are not over, or not published yet"},
-		{r.Unlikes, "likes taken back"},
-		{r.Waiting, "records that no processor has read yet"},
-		{r.Repeated, "records that were sent again with their idempotency key"},
-		{r.Unchecked, "records with unchecked idempotency keys, since their videos were not audited: " +
-			"they count as likes here, even if they are repeats"},
-		{r.Dead, "records that are not likes"},
-		{r.PassedOver, "records in record batches that cannot be read: see the dead-letter topic"},
-		{int64(r.Erased), "videos that an operator has erased: they were not compared"},
-		{r.Foreign, "records in the topics of final counts that are not final counts"},
+		{r.Open, "  open: [its window is|their windows are] not over, or not published yet"},
+		{r.Unlikes, "like[s] taken back"},
+		{r.Waiting, "record[s] that no processor has read yet"},
+		{r.Repeated, "record[s] that [was|were] sent again with [its|their] idempotency key"},
+		{r.Unchecked, "record[s] with unchecked idempotency keys, in videos that were not audited: " +
+			"even a repeat counts as a like here"},
+		{r.Dead, "record[s] that [is not a like|are not likes]"},
+		{r.PassedOver, "record[s] in record batches that cannot be read: see the dead-letter topic"},
+		{int64(r.Erased), "video[s] that an operator has erased: [it was|they were] not compared"},
+		{r.Foreign, "record[s] in the topics of final counts that [is not a final count|are not final counts]"},
 	} {
-		if row.n > 0 || row.text == "likes acknowledged" {
-			grid.Add(thousands(row.n), row.text)
+		if row.n > 0 || i == 0 {
+			grid.Add(thousands(row.n), terminal.Agree(row.n, row.text))
 		}
 	}
 	lines = append(append(lines, ""), grid.Lines(s, 0)[1:]...)
@@ -182,7 +182,7 @@ func findingLines(n int, list []audit.Finding, s terminal.Screen) []string {
 	if n == 0 {
 		return nil
 	}
-	return append([]string{"", s.Paint(terminal.Red, thousands(int64(n))+" findings")}, listLines(list, s)...)
+	return append([]string{"", s.Paint(terminal.Red, terminal.Count(int64(n), "finding[s]"))}, listLines(list, s)...)
 }
 
 func listLines(list []audit.Finding, s terminal.Screen) (lines []string) {
@@ -204,11 +204,4 @@ func lateNote(r *audit.Report) string {
 	return fmt.Sprintf(", %s of them late: in a later window than their own", thousands(r.Late))
 }
 
-// thousands returns a number with commas: 1,234,567.
-func thousands(n int64) string {
-	text := strconv.FormatInt(n, 10)
-	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
+func thousands(n int64) string { return terminal.Thousands(n) }

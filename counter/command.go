@@ -34,6 +34,7 @@ var errFinding = errors.New("something is wrong")
 type console struct {
 	in       io.Reader
 	out, err io.Writer
+	attended bool // err is a terminal
 	environ  []string
 	output   outputFormat
 	network  []kgo.Opt // replaces TCP, in tests; may be nil
@@ -42,6 +43,7 @@ type console struct {
 	kafka    []kgo.Opt    // how to reach the brokers
 	links    *reach.Links // nil until the command has opened the fleet
 	saying   sync.Mutex
+	untold   []string // see [console.done]
 }
 
 // run runs a command line, and returns the exit status.
@@ -52,6 +54,7 @@ func run(ctx context.Context, args []string, c *console) int {
 	root.SetOut(c.out)
 	root.SetErr(c.err)
 	err := root.ExecuteContext(ctx)
+	c.tell()
 	switch {
 	case err == nil:
 		return exitGood
@@ -93,6 +96,7 @@ func newRoot(c *console) *cobra.Command {
 		},
 	}
 	root.SetVersionTemplate("counter {{.Version}}\n")
+	root.SetFlagErrorFunc(explainFlagError)
 	root.PersistentFlags().VarP(&c.output, "output", "o", "table for people, json for programs")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
 	root.AddCommand(serverCommand(c))
@@ -101,6 +105,14 @@ func newRoot(c *console) *cobra.Command {
 		tokenCommand(c), importCommand(c), exportCommand(c), repairCommand(c), backupCommand(c), restoreCommand(c),
 		mergeCommand(c), unlikeCommand(c), idleCommand())
 	return root
+}
+
+// explainFlagError adds the remedy for an argument that was taken for a flag, if the command takes arguments.
+func explainFlagError(cmd *cobra.Command, err error) error {
+	if !cmd.HasParent() || cmd.ValidateArgs([]string{"a"}) != nil && cmd.ValidateArgs([]string{"a", "b"}) != nil {
+		return err
+	}
+	return fmt.Errorf("%w; if an id or a name begins with a dash, write all flags first, then --, and then the ids or names", err)
 }
 
 // offline reports whether a command must work without valid settings. That is true
@@ -135,6 +147,7 @@ func (c *console) getenv(name string) (value string) {
 
 // print prints value as JSON if --output is json. Otherwise it prints what the function "lines" returns.
 func (c *console) print(value any, lines func(terminal.Screen) []string) error {
+	c.untold = nil
 	if c.output == outputJSON {
 		encoder := json.NewEncoder(c.out)
 		encoder.SetEscapeHTML(false)

@@ -51,6 +51,24 @@ func TestExitStatus(t *testing.T) {
 	}
 }
 
+func TestIDThatBeginsWithADash(t *testing.T) {
+	const remedy = "then --, and then"
+	for _, verb := range []string{"merge", "inspect", "erase", "watch", "token", "backup", "restore", "import", "transactions"} {
+		for _, id := range []string{"-D2IEZbn5Xs", "--x1", "---", "-oops"} {
+			if status, _, errOut := execute(t, nil, verb, id); status != exitUnknown || !strings.Contains(errOut, remedy) {
+				t.Errorf("counter %s %s: status %d: %s", verb, id, status, errOut)
+			}
+		}
+	}
+	if _, _, errOut := execute(t, nil, "status", "-x"); strings.Contains(errOut, remedy) {
+		t.Errorf("a command without arguments: %s", errOut)
+	}
+	inSite(t, func(s *site) {
+		s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("-D2IEZbn5Xs")})
+		s.prints("erase --yes -- -D2IEZbn5Xs", "erased 1 video")
+	})
+}
+
 func TestSettingsAreWhatAProcessUses(t *testing.T) {
 	env := []string{"KAFKA_BROKER_URL=kafka://k1:9092", "COUNTER_KAFKA_PASSWORD=secret", "COUNTER_KAFKA_USER=u", "COUNTER_KAFKA_SASL=plain"}
 	status, out, _ := execute(t, env, "settings", "--output", "json")

@@ -2,10 +2,13 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"strconv"
 	"strings"
 )
 
@@ -34,7 +37,8 @@ func (c *console) approve(ctx context.Context, plan string, flags changeFlags) e
 // confirm prints the planned change. If the argument yes is false, it then asks for a confirmation.
 // It returns nil if the change may be made.
 func (c *console) confirm(ctx context.Context, plan string, yes bool) error {
-	fmt.Fprintln(c.err, plan)
+	c.tell()
+	c.say(plan)
 	if yes {
 		return nil
 	}
@@ -62,8 +66,28 @@ func (c *console) answer() error {
 	return errors.New("nothing was changed")
 }
 
-// done logs a change, and the user who made it.
+// done reports a change. Scripts and log collectors get a log line with the details, and with the user who made the
+// change. A person at a terminal gets only the message, and only if the command prints no result.
 func (c *console) done(message string, args ...any) {
-	log := slog.New(slog.NewTextHandler(c.err, nil)).With("user", c.getenv("USER"))
+	c.saying.Lock()
+	defer c.saying.Unlock()
+	if c.attended && c.settings.LogFormat != "text" {
+		c.untold = append(c.untold, message)
+		return
+	}
+	log := slog.New(slog.NewTextHandler(c.err, nil)).With("user", c.user())
 	log.Info(message, args...) //nolint:sloglint // each caller has one fixed text
+}
+
+// tell prints the changes that no result has reported.
+func (c *console) tell() {
+	for _, message := range c.untold {
+		c.say(message)
+	}
+	c.untold = nil
+}
+
+// user names who runs the command. Containers and services often know only a number.
+func (c *console) user() string {
+	return cmp.Or(c.getenv("USER"), c.getenv("LOGNAME"), "uid:"+strconv.Itoa(os.Getuid()))
 }

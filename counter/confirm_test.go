@@ -7,6 +7,11 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/fleettest"
 )
 
 // Ctrl-C ends a command that waits for an answer.
@@ -24,6 +29,30 @@ func TestInterruptTheQuestion(t *testing.T) {
 		interrupt()
 		if status := <-ended; status != exitUnknown || !strings.Contains(printed.String(), "interrupted, so nothing was changed") {
 			t.Errorf("status %d, %s", status, printed.String())
+		}
+	})
+}
+
+func TestLogLinesAreNotForPeople(t *testing.T) {
+	inSite(t, func(s *site) {
+		for _, tc := range []struct {
+			command, setting string
+			attended         bool
+			want, not        string
+		}{
+			{"republish --yes", "", false, ` level=INFO msg="running counts are being written again" user=uid:`, ""},
+			{"republish --yes", "COUNTER_LOG_FORMAT=text", true, " level=INFO ", ""},
+			{"republish --yes", "COUNTER_LOG_FORMAT=json", true, "\nrunning counts are being written again\n", "INFO"},
+			{"erase --yes cat", "", true, "\nerased 1 video\n", "videos erased"},
+		} {
+			var out fleettest.Log
+			c := &console{out: &out, err: &out, attended: tc.attended, environ: append([]string{tc.setting}, s.environ...),
+				network: []kgo.Opt{kgo.Dialer(s.dial)}}
+			status := run(s.Context(), strings.Fields(tc.command), c)
+			if got := out.All(); status != exitGood || !strings.Contains(got, tc.want) || tc.not != "" && strings.Contains(got, tc.not) {
+				t.Errorf("%+v: status %d: %s", tc, status, got)
+			}
+			time.Sleep(5 * time.Second)
 		}
 	})
 }

@@ -53,7 +53,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 			}
 			defer f.Close()
 			if err := c.confirm(cmd.Context(), fmt.Sprintf("This erases all likes and counts of %s. It cannot be undone.\n"+
-				"The processors that own these videos will read their stores from Kafka again.", visibleIDs(videos)), yes); err != nil {
+				"Counts of other videos may pause while the processors reload them.", visibleIDs(videos)), yes); err != nil {
 				return err
 			}
 			erased, known, unknown := []erase.Erasure{}, 0, []string(nil)
@@ -67,7 +67,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 				return fmt.Errorf("erase: %w", err)
 			}
 			err = c.print(erased, func(s terminal.Screen) []string {
-				lines := []string{fmt.Sprintf("erased %d videos", known)}
+				lines := []string{"erased " + terminal.Count(int64(known), "video[s]")}
 				for _, v := range unknown {
 					lines = append(lines, s.Wrap(unknownVideo(v), 0)...)
 				}

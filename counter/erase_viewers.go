@@ -42,12 +42,12 @@ func (c *console) eraseViewers(ctx context.Context, ids []string, yes bool) erro
 		} else {
 			result.GoneBy = time.Now().Add(keeps).UTC().Truncate(time.Second)
 			when = "If processors keep running, their ids leave Kafka and the stores by " +
-				result.GoneBy.Format(time.RFC3339) + ". Backups, exports and copies keep them. This time follows " +
-				"from the topics' settings. It does not hold on brokers that report these but clean by other rules, " +
-				"such as MSK Express, and this command cannot recognize such brokers."
+				result.GoneBy.Format(time.RFC3339) + ". Backups, exports, copies, and stores that were set aside keep them. " +
+				"This time follows from the topics' settings. It does not hold on brokers that report these " +
+				"but clean by other rules, such as MSK Express, and this command cannot recognize such brokers."
 		}
 		return c.print(result, func(s terminal.Screen) []string {
-			return append([]string{fmt.Sprintf("erased %d viewers", len(ids))}, s.Wrap(when, 0)...)
+			return append([]string{"erased " + terminal.Count(int64(len(ids)), "viewer[s]")}, s.Wrap(when, 0)...)
 		})
 	})
 }

@@ -10,10 +10,14 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"distributed-counter/internal/terminal"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	os.Exit(run(ctx, os.Args[1:], &console{in: os.Stdin, out: os.Stdout, err: os.Stderr, environ: os.Environ()}))
+	c := &console{in: os.Stdin, out: os.Stdout, err: os.Stderr, environ: os.Environ()}
+	c.attended = terminal.ScreenOf(c.err, c.getenv).Terminal
+	os.Exit(run(ctx, os.Args[1:], c))
 }

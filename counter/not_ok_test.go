@@ -90,7 +90,7 @@ func TestUnknownVideoIsNotOK(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.likeDog()
 		const unknown = `no likes of "Cat" have been counted`
-		s.finds("erase Cat dog", "erased 1 videos "+unknown)
+		s.finds("erase Cat dog", "erased 1 video "+unknown)
 		s.finds("erase Cat", "erased 0 videos "+unknown)
 		s.finds("inspect Cat", unknown)
 		s.works("erase dog")
@@ -105,7 +105,7 @@ func TestKeyInTwoPartitionsIsNotExact(t *testing.T) {
 				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k")}}})
 			time.Sleep(3 * time.Second)
 		}
-		s.finds("audit", "1 findings dog: 1 likes were counted again")
+		s.finds("audit", "1 finding dog: 1 like was counted again")
 	})
 }
 

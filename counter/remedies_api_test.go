@@ -178,7 +178,7 @@ func TestRemediesForUnstoredLikes(t *testing.T) {
 			time.Sleep(2 * time.Second)
 			a.accepts(post(likeCat, "", "k"), 1)
 			time.Sleep(20 * time.Second)
-			a.prints("audit", "1 records that were sent again")
+			a.prints("audit", "1 record that was sent again")
 		},
 		"only a part of a batch is stored": func(a server) {
 			end := a.fault(kmsg.Produce, kfake.Fault{Topic: a.topics.Ingestion, Partitions: []int32{a.partitionOf("k0")}, Err: kerr.InvalidRecord})

@@ -40,7 +40,7 @@ func TestRemediesOfResize(t *testing.T) {
 	followAll(t, []remedy{
 		{resizeTo5, "stop them all first", func(s *site) func() { return func() { s.stop(); s.resize(resizeTo5) } }},
 		{resizeTo5, "is missing: " + settle, stopped(func(s *site) func() { s.deleteTopic(s.topics.Changelog); return settled(s) })},
-		{resizeTo5, "has replaced the records of 1 videos: " + settle, stopped(func(s *site) func() {
+		{resizeTo5, "has replaced the records of 1 video: " + settle, stopped(func(s *site) func() {
 			s.Produce(&kgo.Record{Topic: s.topics.Changelog, Partition: s.partitionOf("cat"), Key: []byte("cat"), Value: []byte("hello")})
 			return settled(s)
 		})},

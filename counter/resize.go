@@ -71,7 +71,7 @@ func (c *console) resize(ctx context.Context, partitions int, yes bool) error {
 	defer end()
 	r, err := resize.Open(resize.Config{
 		Brokers: c.settings.Brokers, Kafka: c.kafka, Topics: c.settings.Topics, Group: c.settings.Group,
-		User: c.getenv("USER"), Fence: f.Fence, Progress: show,
+		User: c.user(), Fence: f.Fence, Progress: show,
 	})
 	if err != nil {
 		return err
@@ -98,20 +98,21 @@ func (c *console) resize(ctx context.Context, partitions int, yes bool) error {
 			time.Since(began).Round(time.Millisecond))
 	}
 	return c.print(report, func(s terminal.Screen) []string {
-		return s.Wrap(fmt.Sprintf("Counts are kept in %d partitions. Start the processors with %s.", partitions, report.Setting), 0)
+		return s.Wrap(fmt.Sprintf("Counts are kept in %s. Start the processors with %s.",
+			terminal.Count(int64(partitions), "partition[s]"), report.Setting), 0)
 	})
 }
 
 // resizePlan returns a text that explains to the operator what a resize will do.
 func resizePlan(p *resize.Plan) string {
-	text := ""
+	text, to := "", terminal.Count(int64(p.To), "partition[s]")
 	if i := p.Interrupted; i != nil {
 		text = fmt.Sprintf("A change from %d to %d partitions was interrupted. It was begun at %s by %s.\n", i.From, i.To, i.At.Local().Format(time.DateTime), i.By)
 	}
 	if p.From == p.To {
-		text += fmt.Sprintf("This goes back to %d partitions:", p.To)
+		text += "This goes back to " + to + ":"
 	} else {
-		text += fmt.Sprintf("This moves all counts from %d to %d partitions:", p.From, p.To)
+		text += fmt.Sprintf("This moves all counts from %d to %s:", p.From, to)
 	}
 	for _, step := range p.Steps {
 		text += "\n  " + map[resize.Step]string{

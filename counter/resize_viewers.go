@@ -22,7 +22,8 @@ func (c *console) resizeViewers(ctx context.Context, n int, yes bool) error {
 			}
 		}
 		return c.print(plan, func(s terminal.Screen) []string {
-			return s.Wrap(fmt.Sprintf("Viewers are spread over %d partitions. Start the processors with VIEWER_INTENTS_TOPIC_PARTITIONS=%[1]d.", n), 0)
+			return s.Wrap(fmt.Sprintf("Viewers are spread over %s. Start the processors with VIEWER_INTENTS_TOPIC_PARTITIONS=%d.",
+				terminal.Count(int64(n), "partition[s]"), n), 0)
 		})
 	})
 }
@@ -34,8 +35,8 @@ func (c *console) spreadViewers(
 	if err != nil {
 		return err
 	}
-	if err := c.confirm(ctx, fmt.Sprintf("This moves %s pairs from %d to %d partitions. There is no way back.",
-		thousands(plan.Pairs), plan.From, plan.To), yes); err != nil {
+	if err := c.confirm(ctx, fmt.Sprintf("This moves %s from %d to %d partitions. There is no way back.",
+		terminal.Count(plan.Pairs, "pair[s]"), plan.From, plan.To), yes); err != nil {
 		return err
 	}
 	show, end := c.progressOrLines("read", "records")

@@ -15,6 +15,8 @@ func TestNumbersForPeople(t *testing.T) {
 		thousands(999):                             "999",
 		thousands(1234567):                         "1,234,567",
 		thousands(-123456):                         "-123,456",
+		terminal.Count(1, "like[s] [was|were]"):    "1 like was",
+		terminal.Count(1000, "like[s] [was|were]"): "1,000 likes were",
 		age(59 * time.Second):                      "59s",
 		age(3*time.Minute + 4*time.Second):         "3m 4s",
 		age(26 * time.Hour):                        "1d 2h",

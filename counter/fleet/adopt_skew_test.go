@@ -331,7 +331,7 @@ func TestAdoptSkews(t *testing.T) {
 	inFailover(t, "a like is late", 8, func(f *failover) {
 		f.mirror()
 		f.send(&kgo.Record{Topic: f.Ingestion, Value: []byte("v1"), Timestamp: f.original[f.Ingestion][0][0].Timestamp})
-		f.mustRisk("1 records in " + f.Ingestion + " are out of order")
+		f.mustRisk("1 record is out of order in " + f.Ingestion)
 	})
 	inFailover(t, "the likes are restamped", 9, func(f *failover) {
 		f.copied[f.Ingestion][0] = nil

@@ -3,6 +3,7 @@ package adopt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -206,7 +207,7 @@ func noProcessors(ctx context.Context, cl *cluster.Cluster) error {
 			return err
 		}
 		if len(members) > 0 {
-			return fmt.Errorf("%d processors are running: stop them first", len(members))
+			return errors.New("processors are running: stop them first")
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -43,7 +44,8 @@ func (c *copies) planLikes(ctx context.Context) error {
 		c.plan.riskf("the likes in %s are stamped with the time of copying, so some may be counted twice, or not at all: copy them again, to a topic with message.timestamp.type=CreateTime", topic)
 	}
 	if found.disordered > 0 {
-		c.plan.riskf("%d records in %s are out of order, because they came late or were copied twice, and each may be counted twice, or not at all: if the original is left, copy it again with the shipped configuration", found.disordered, topic)
+		c.plan.riskf("%s out of order in %s, because records came late or were copied twice, and each may be counted twice, or not at all: if the original is left, copy it again with the shipped configuration",
+			terminal.Count(int64(found.disordered), "record[s] [is|are]"), topic)
 	}
 	c.checkAhead()
 	c.restart(next)
@@ -110,7 +112,8 @@ func (c *copies) checkAhead() {
 		lost += max(o.ahead, 0)
 	}
 	if t := c.Topics; lost > 0 {
-		c.plan.riskf("at least %d likes are in final counts, but neither in %s nor in %s, so totals will fall below those that were published: copy the rest of either topic, or restore a newer backup", lost, t.Changelog, t.Ingestion)
+		c.plan.riskf("at least %s in final counts, but neither in %s nor in %s, so totals will fall below those that were published: copy the rest of either topic, or restore a newer backup",
+			terminal.Count(int64(lost), "like[s] [is|are]"), t.Changelog, t.Ingestion)
 	}
 }
 

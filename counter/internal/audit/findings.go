@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/record"
+	"distributed-counter/internal/terminal"
 )
 
 // Finding is one thing that is wrong.
@@ -60,23 +61,23 @@ func (f Finding) String() string {
 		where = fmt.Sprintf("%s, %s from %s", f.Video, f.Window, f.Start.Local().Format(time.DateTime))
 	}
 	text := map[Kind]string{
-		Lost:           "%d likes were acknowledged and never counted",
-		TooMany:        "%d likes were counted but never sent: a final count is wrong, or was written twice",
-		LateTooMany:    "%d likes are reported as late but were never sent",
-		NoRecord:       "the window has no final count, but its panes have %d likes and unlikes",
-		WindowOff:      "the window's final count and the sum of its panes' counts differ by %+d likes",
+		Lost:           "%d like[s] [was|were] acknowledged and never counted",
+		TooMany:        "%d like[s] [was|were] counted but never sent: a final count is wrong, or was written twice",
+		LateTooMany:    "%d like[s] [is|are] reported as late but [was|were] never sent",
+		NoRecord:       "the window has no final count, but its panes have %d [like or unlike|likes and unlikes]",
+		WindowOff:      "the window's final count and the sum of its panes' counts differ by %+d like[s]",
 		TotalOff:       "the total is off by %+d",
-		UnlikesLost:    "%d likes were taken back and never subtracted",
-		UnlikesTooMany: "%d likes were subtracted but never taken back",
+		UnlikesLost:    "%d like[s] [was|were] taken back and never subtracted",
+		UnlikesTooMany: "%d like[s] [was|were] subtracted but never taken back",
 		DeadOff:        "the dead letters do not match the records that are not likes: their numbers differ by %+d",
-		Readable:       "%d records were passed over as unreadable, but can be read",
-		KeyTwice:       "%d likes were counted again, since their idempotency key is in two ingestion partitions: partitions were added, or a producer does not partition by key",
+		Readable:       "%d record[s] [was|were] passed over as unreadable, but can be read",
+		KeyTwice:       "%d like[s] [was|were] counted again, since [its|their] idempotency key is in two ingestion partitions: partitions were added, or a producer does not partition by key",
 		PairsOff:       "the viewers' share of the total differs from the pairs by %+d",
 		TallyOff:       "the tally differs from the viewer's pairs by %+d",
 		PositionOff:    "the position differs from the partition's pairs by %+d",
-		Misplaced:      "%d pairs are in a partition that does not own the viewer",
+		Misplaced:      "%d pair[s] [is|are] in a partition that does not own the viewer",
 	}[f.What]
-	return where + ": " + fmt.Sprintf(text, f.By)
+	return where + ": " + fmt.Sprintf(terminal.Agree(f.By, text), f.By)
 }
 
 // maxFindings is the maximum number of findings that are kept. Further findings are only counted.

@@ -9,6 +9,7 @@ import (
 
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/record"
+	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
 )
 
@@ -146,9 +147,10 @@ func (i *Inspection) compare() {
 	}
 	switch sum := i.Published + i.Open; {
 	case i.Running == nil && sum != 0:
-		differ("there are no running counts, but %d likes are published or open", sum)
+		differ("there are no running counts, but %s published or open", terminal.Count(sum, "like[s] [is|are]"))
 	case i.Running != nil && *i.Running != sum:
-		differ("the running total is %d, but %d likes are published and %d open", *i.Running, i.Published, i.Open)
+		differ("the running total is %d, but %s published and %d open",
+			*i.Running, terminal.Count(i.Published, "like[s] [is|are]"), i.Open)
 	}
 	for _, f := range i.Finals {
 		if f.End.Equal(i.Until) && f.Total != i.Published-i.importedSince {

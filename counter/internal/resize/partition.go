@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
@@ -66,7 +67,8 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 	case p.pos.Replay < has.From || p.pos.Replay > has.To:
 		why = "Kafka has lost likes that are not published yet"
 	case len(p.replaced) > 0:
-		why = fmt.Sprintf("another program has written into the changelog, and has replaced the records of %d videos", len(p.replaced))
+		why = "another program has written into the changelog, and has replaced the records of " +
+			terminal.Count(int64(len(p.replaced)), "video[s]")
 	}
 	if why != "" {
 		return fmt.Errorf("repartition partition %d cannot be moved, since %s: %s", number, why, settle)

@@ -20,6 +20,7 @@ import (
 	"distributed-counter/internal/expiry"
 	"distributed-counter/internal/offer"
 	"distributed-counter/internal/reach"
+	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
 
@@ -203,7 +204,8 @@ func (f observer) offsets(ctx context.Context, s *sight) {
 	})
 	if err := cmp.Or(errs[:]...); silent > 0 || isRefusal(err) {
 		err = cmp.Or(err, s.start.Error(), s.end.Error(), s.stable.Error(), errors.New("no answer"))
-		s.partial = s.failed(fmt.Sprintf("the offsets of %d partitions", silent), fmt.Errorf("list offsets: %w", err))
+		what := "the offsets of " + terminal.Count(int64(silent), "partition[s]")
+		s.partial = s.failed(what, fmt.Errorf("list offsets: %w", err))
 	}
 }
 
