@@ -8,9 +8,10 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -20,7 +21,6 @@ import (
 
 	"distributed-counter/internal/fleettest"
 	"distributed-counter/internal/pairs"
-	"distributed-counter/likes"
 )
 
 func isProduce(request []byte) bool {
@@ -45,7 +45,7 @@ func (c mortalConn) Write(request []byte) (int, error) {
 }
 
 // killAfter kills a command after its nth request of a kind. It returns false if the command has succeeded before.
-func (s *site) killAfter(n int, kind func(request []byte) bool, command string) bool {
+func (s *site) killAfter(n int, kind func(request []byte) bool, command string, ids ...string) bool {
 	s.Helper()
 	ctx, kill := context.WithCancel(s.Context())
 	defer kill()
@@ -60,7 +60,7 @@ func (s *site) killAfter(n int, kind func(request []byte) bool, command string) 
 	}
 	var out fleettest.Log
 	c := &console{out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(dial)}}
-	if run(ctx, strings.Fields(command+" --yes"), c) != exitGood && ctx.Err() == nil {
+	if run(ctx, append(strings.Fields(command+" --yes"), ids...), c) != exitGood && ctx.Err() == nil {
 		s.Fatalf("counter %s: %s", command, out.All())
 	}
 	return ctx.Err() != nil
@@ -86,97 +86,48 @@ func (s pairSite) allPairs() string {
 	return rows
 }
 
+// typed runs the command that a text names between two phrases, as a shell would read it, and answers yes.
+func (s *site) typed(text, before, after string) {
+	s.Helper()
+	_, line, _ := strings.Cut(text, before)
+	line, _, _ = strings.Cut(line, after)
+	words, err := exec.CommandContext(s.Context(), "bash", "-c", `printf '%s\n' `+line).Output()
+	s.Must(err)
+	program := "counter\n"
+	if slices.Contains(s.environ, oneServer) {
+		program = "sudo\nlikes\ncounter\n"
+	}
+	args, named := strings.CutPrefix(strings.TrimSuffix(string(words), "\n"), program)
+	var out fleettest.Log
+	c := &console{
+		in: strings.NewReader("yes\n"), out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(s.dial)},
+	}
+	if !named || run(s.Context(), strings.Split(args, "\n"), c) != exitGood || strings.Contains(out.All(), "Warning") {
+		s.Fatalf("the command in %q: %s", text, out.All())
+	}
+}
+
+// oneServer is in the environment of "sudo likes counter".
+const oneServer = "LIKES_RUNNER=systemd"
+
+// undo runs the undo that counter unlike has printed, which is its last line.
+func (s *site) undo(printed string) { s.Helper(); s.typed(printed, "likes back: ", "\n") }
+
+// sumIs checks the site's likes and unlikes in the history, once all clicks so far are in it.
+func (s *site) sumIs(likes, unlikes int) {
+	s.Helper()
+	s.works("export --wait")
+	v := s.view(nil)
+	defer v.end()
+	v.gets("/likes/sum", 200, fmt.Sprintf(`"likes":%d,"unlikes":%d,`, likes, unlikes))
+}
+
 // lateYes is an operator who confirms after something else has happened.
 type lateYes func()
 
 func (meanwhile lateYes) Read(b []byte) (int, error) {
 	meanwhile()
 	return copy(b, "yes\n"), io.EOF
-}
-
-// Only writes change the fleet, so a kill after each of them leaves every state that a kill can leave. The run that
-// should finish the work is killed too, at any request.
-func TestMergeSurvivesKills(t *testing.T) {
-	inPairSite(t, func(s pairSite) {
-		random, want := rand.New(rand.NewPCG(1, 1)), "cat,7"
-		for n, killed := 1, true; killed; n++ {
-			from, to := fmt.Sprintf("old%02d", n), fmt.Sprintf("new%02d", n)
-			anonymous := func() { s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte(from)}) }
-			s.click(pairs.Like, from, "ann", "bob", "eve", "joe")
-			s.click(pairs.Like, to, "ann", "kim")
-			anonymous()
-			command := "merge " + from + " " + to
-			killed = s.killAfter(n, isProduce, command)
-			s.click(pairs.Like, from, "bob", "sue")
-			s.click(pairs.Unlike, to, "eve")
-			anonymous()
-			s.killAfter(1+random.IntN(1000), anyRequest, command)
-			s.ends(exitGood, command)
-			want += " " + to + ",7" // ann, bob, joe, kim, sue and two others
-		}
-		s.totalsAre(want)
-		s.proven()
-		s.ends(exitGood, "audit")
-		s.says(exitUnknown, "import --abandon", "no import is unfinished")
-	})
-}
-
-func TestMergeWithoutViewers(t *testing.T) {
-	inSite(t, func(s *site) {
-		s.says(exitUnknown, "unlike --video cat", "COUNTER_VIEWERS=on")
-		s.says(exitUnknown, "merge cat cat", "the same")
-		s.says(exitGood, "merge cat dog --dry-run", "from 0 to 7")
-		owners := s.processor().RepartitionPartitions
-		owner := func(video string) int { return likes.Partition([]byte(video), owners) }
-		from, to := "cat", "owl"
-		for owner(to) == owner(from) {
-			to += "s"
-		}
-		for range 2 { // the kill leaves the likes once with both videos, and once with neither
-			command := "merge " + from + " " + to
-			s.killAfter(owners+min(owner(from), owner(to))+1, isProduce, command) // an empty correction comes first
-			time.Sleep(5 * time.Second)
-			s.says(exitUnknown, "merge "+from+" eel", "unfinished")
-			s.says(exitGood, "import --abandon --dry-run", "counter merge")
-			s.says(exitGood, "status", "counter merge")
-			s.says(exitGood, command, "interrupted")
-			s.totalsAre(to + ",7")
-			from, to = to, from
-		}
-
-		var overtake sync.Once
-		s.sends = func(request []byte) {
-			if isProduce(request) {
-				overtake.Do(func() { s.like(1); s.execute("merge cat dog") })
-			}
-		}
-		s.ends(exitGood, "merge cat dog")
-		s.says(exitGood, "merge cat dog -o json", "unchanged")
-		s.totalsAre("dog,8")
-	})
-}
-
-func TestMergeKeepsPairsWhole(t *testing.T) {
-	inPairSite(t, func(s pairSite) {
-		s.click(pairs.Like, "cat", "ann", "bob")
-		before := s.allPairs()
-		s.click(pairs.Like, "cat", "eve")
-		s.input = lateYes(func() { s.click(pairs.Unlike, "cat", "eve") })
-		s.ends(exitGood, "merge cat dog")
-		s.totalsAre("dog,9")
-		s.ends(exitGood, "merge dog cat")
-		if after := s.allPairs(); after != before {
-			s.Errorf("the pairs are %s, want %s", after, before)
-		}
-
-		full := []byte("viewer,video\n")
-		for i := range pairs.MaxPairs - 1 {
-			full = fmt.Appendf(full, "ann,v%d\n", i)
-		}
-		s.ends(exitGood, "import --pairs "+writeFile(s.T, string(full)))
-		s.says(exitGood, "merge cat dog", "limit")
-		s.says(exitGood, "export --wait", " cat,1 dog,8 ")
-	})
 }
 
 func TestUnlikeSurvivesKills(t *testing.T) {
@@ -200,9 +151,8 @@ func TestUnlikeSurvivesKills(t *testing.T) {
 		s.totalsAre("cat,9 dog,1")
 		s.proven()
 
-		saved, err := filepath.Glob("*.csv")
-		s.Must(err)
-		undo := "import --pairs " + strings.Join(saved, " ")
+		undo := "import --pairs " + s.saved()
+		s.warned("--pairs --keep-totals "+s.saved(), "Leave out --keep-totals")
 		s.says(exitGood, undo+" --keep-totals -o json", `"added":0`)
 		s.ends(exitGood, "erase --viewer guest:3")
 		s.click(pairs.Unlike, "cat", "guest:4")
@@ -239,14 +189,112 @@ func TestUnlikeChoosesAndSaves(t *testing.T) {
 		} {
 			s.says(exitUnknown, "unlike --video cat "+flags, want)
 		}
-		s.says(exitUnknown, "unlike --guests", "--video")
+		for _, flags := range []string{"--guests", "--guests --from 1999-07-01T00:00Z", "--from 1999-07-01T00:00Z --to 2001-01-01T00:00Z"} {
+			s.says(exitUnknown, "unlike "+flags, "--video")
+		}
+		s.Must(os.WriteFile("saved.csv", []byte("viewer,video,time\n"), 0o644)) // as release 82bfbe39 saves it
 		s.ends(exitGood, "unlike --save saved.csv --video owl")
-		s.says(exitGood, "unlike --save saved.csv --file "+wrong, "another time: 1")
+		s.says(exitGood, "unlike --save saved.csv --file "+wrong, "1 like stays")
 		s.totalsAre("cat,8")
 		s.ends(exitGood, "import --pairs saved.csv")
 		if after := s.allPairs(); after != before {
 			s.Errorf("the pairs are %s, want %s", after, before)
 		}
 		s.proven()
+		s.sumIs(7+1+6+6, 6) // only the clicked likes have left and come back through a window
+
+		s.ends(exitGood, "export --pairs all.csv")
+		for _, name := range []string{"saved.csv", "all.csv"} {
+			if info, err := os.Stat(name); err != nil || info.Mode().Perm() != 0o600 {
+				s.Errorf("%s: got %v, %v; want a file that only its owner may read", name, info, err)
+			}
+		}
 	})
+}
+
+func TestUnlikeLeavesANewerPair(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inPairSite(t, func(s pairSite) {
+		s.click(pairs.Like, "cat", "ann", "bob")
+		s.input = lateYes(func() { s.click(pairs.Unlike, "cat", "ann"); s.click(pairs.Like, "cat", "ann") })
+		s.says(exitGood, "unlike --video cat", "took back 1 like; 1 like stays")
+		s.totalsAre("cat,8")
+		s.undo(s.ends(exitGood, "unlike --video cat --guests --save "+s.saved()))
+		s.totalsAre("cat,9")
+	})
+}
+
+// saved returns the path of the only file of pairs in the current folder.
+func (s *site) saved() string {
+	names, err := filepath.Glob("*.csv")
+	if err != nil || len(names) != 1 {
+		s.Fatalf("the saved files are %q, %v", names, err)
+	}
+	return names[0]
+}
+
+// The history, both audits and a restore agree with the totals after each kind of chore.
+func TestChoresLeaveTheOverviewTrue(t *testing.T) {
+	t.Chdir(t.TempDir())
+	backup, table := filepath.Join(t.TempDir(), "likes.backup"), "viewer,video,time\n"
+	for i := range 50 {
+		table += fmt.Sprintf("u%d,/old/,1999-07-01T10:00Z\n", i)
+	}
+	const totals = "/new/,53 a,1 b,1 c,1 cat,7"
+	var before string
+	inPairSite(t, func(s pairSite) {
+		s.set(oneServer)
+		s.ends(exitGood, "import --pairs "+writeFile(s.T, table))
+		s.click(pairs.Like, "/old/", "ann", "bob", "eve")
+		s.click(pairs.Like, "/new/", "ann")
+		s.ends(exitGood, "merge /old/ /new/")
+		s.sumIs(11, 0)
+
+		wrong := writeFile(s.T, strings.ReplaceAll(table, "/old/", "cat"))
+		s.ends(exitGood, "import --pairs "+wrong)
+		s.undo(s.ends(exitGood, "unlike --save it's.csv --file "+wrong))
+		s.totalsAre("/new/,53 cat,57")
+		s.ends(exitGood, "unlike --file "+wrong)
+		s.sumIs(11, 0)
+
+		period := "--from " + time.Now().Format(time.RFC3339Nano)
+		for _, video := range []string{"a", "b", "c"} {
+			s.click(pairs.Like, video, "guest:"+video)
+		}
+		time.Sleep(time.Second)
+		printed := s.ends(exitGood, "unlike --guests "+period+" --to "+time.Now().Format(time.RFC3339Nano))
+		s.sumIs(14, 3)
+		s.ranks(`"id":"a"`, false)
+		s.undo(printed)
+		s.sumIs(17, 3)
+		s.ranks(`"id":"a"`, true)
+
+		s.totalsAre(totals)
+		s.proven()
+		s.ends(exitGood, "audit")
+		s.ends(exitGood, "backup --strict "+backup)
+		before = s.allPairs()
+	})
+	inPairSite(t, func(s pairSite) {
+		s.ends(exitGood, "erase cat")
+		s.ends(exitGood, "restore "+backup)
+		s.totalsAre(totals)
+		if after := s.allPairs(); after != before {
+			s.Errorf("the restored pairs are %s, want %s", after, before)
+		}
+	})
+}
+
+// ranks checks whether the ranking of the last seven days has a text, once the windows that it is made of are final.
+func (s *site) ranks(text string, want bool) {
+	s.Helper()
+	time.Sleep(100 * time.Second)
+	v := s.view(nil)
+	defer v.end()
+	resp, err := v.http.Get("http://gateway/videos/trending?window=7d")
+	s.Must(err)
+	defer resp.Body.Close()
+	if body, _ := io.ReadAll(resp.Body); resp.StatusCode != 200 || strings.Contains(string(body), text) != want {
+		s.Errorf("the ranking has %s: want %v: %s", text, want, body)
+	}
 }

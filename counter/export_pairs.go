@@ -45,8 +45,8 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	fmt.Fprintf(c.err, "exported %d pairs as of %s, checksum %s\n",
-		manifest.Rows, manifest.AsOf.Format(time.RFC3339), manifest.Checksum)
+	fmt.Fprintf(c.err, "exported %d %s as of %s, checksum %s\n",
+		manifest.Rows, terminal.Agree(manifest.Rows, "pair[s]"), manifest.AsOf.Format(time.RFC3339), manifest.Checksum)
 	if c.output != outputJSON {
 		return nil
 	}

@@ -13,10 +13,10 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/lineage"
-	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/totals"
+	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
 
@@ -44,6 +44,7 @@ With --set, each listed total becomes the file's. Use it to correct an import.
 With --pairs, the file says who likes what, in the columns viewer, video and, if it has
 one, time. Each pair that the fleet lacks is added with one like, unless its viewer has
 taken it back since. So the same, a longer or a corrected file can be imported at any time.
+A file that "counter unlike" has saved also makes up for its unlikes in the history.
 
 Upgrade all processors first. With --set or --pairs, they must be running.
 The command shows its plan, warns if likes may count twice or erased ones may return,
@@ -155,7 +156,8 @@ func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *total
 		return c.printImport(result, "queued", "the totals wait in Kafka: start the processors, "+
 			"and run the command again to see that all are added")
 	}
-	return c.printImport(result, "imported", "imported the totals of "+thousands(file.Videos)+" videos")
+	return c.printImport(result, "imported", "imported "+terminal.Agree(file.Videos, "the total[s] of ")+
+		terminal.Count(file.Videos, "video[s]"))
 }
 
 func (c *console) printImport(i imported, result, line string) error {
@@ -164,10 +166,9 @@ func (c *console) printImport(i imported, result, line string) error {
 }
 
 func describeImport(file *totals.File, plan *parcels.Plan, warnings []string) string {
-	lines := append([]string(nil), file.Notes...)
-	lines = append(lines,
-		fmt.Sprintf("This adds %s likes to the totals of %s videos. No window changes.", bigThousands(file.Sum), thousands(file.Videos)),
-		"Afterwards, processors of versions without this command cannot count here.")
+	lines := append(slices.Clone(file.Notes), fmt.Sprintf("This adds %s %s to %s of %s. No history changes.",
+		bigThousands(file.Sum), terminal.Agree(file.Sum.Int64(), "like[s]"),
+		terminal.Agree(file.Videos, "the total[s]"), terminal.Count(file.Videos, "video[s]")))
 	if plan.Begun {
 		lines = append(lines, "An earlier run has added a part of these totals. Only the rest is added.")
 	}
@@ -183,15 +184,12 @@ func (c *console) abandonImports(ctx context.Context, f *cluster.Cluster, flags 
 		return err
 	}
 	ids := unfinished.IDs()
+	c.warnOfMerges(ctx, f) // ending one would lose or double likes
 	if len(ids) == 0 {
 		return errors.New("no import is unfinished")
 	}
 	plan := fmt.Sprintf("This ends import %s for good. What it has added stays; counter import --set corrects totals.",
 		strings.Join(ids, " and "))
-	if slices.ContainsFunc(unfinished.Totals, merge.Owns) {
-		plan += "\nWarning: a merge is unfinished, so its likes may be lost or count twice. " +
-			"Run that counter merge again instead."
-	}
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return nil
 	} else if err != nil {

@@ -13,7 +13,9 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/terminal"
 )
 
 // pairFlags are the flags of "counter import" that concern pairs.
@@ -106,6 +108,13 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	if earlier == nil {
 		plan = strings.Join(append([]string{plan}, imports.PairsWarnings(ctx, t, file, keepTotals)...), "\n")
 	}
+	if file.Windowed > 0 && !keepTotals {
+		if old, err := parcels.Earlier(ctx, t.Cluster); err != nil {
+			return err
+		} else if old {
+			plan += "\n" + earlierProcessors("the likes may return only to the totals, and not to the history")
+		}
+	}
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {
@@ -122,9 +131,10 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
 	}
 	c.done("pairs imported", "id", result.ID, "pairs", file.Pairs, "added", added, "keep_totals", keepTotals)
-	line, rest := "imported "+thousands(added)+" pairs", ""
+	line, rest := "imported "+terminal.Count(added, "pair[s]"), ""
 	if result.Added = &added; added < file.Pairs {
-		rest = "; the other " + thousands(file.Pairs-added) + " were known, taken back by their viewers, or beyond a viewer's limit"
+		rest = "; " + terminal.Count(file.Pairs-added, "other[s] [was|were] known, taken back by [its viewer|their viewers], "+
+			"or beyond a viewer's limit")
 	}
 	if added == 0 {
 		return c.printImport(result, "repeated", "these pairs were imported before, or taken back, so nothing was changed")
@@ -133,13 +143,17 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 }
 
 func describePairs(f *pairfile.File, keepTotals, begun bool) string {
-	effect := "Each new one adds a like to its video's total. No window changes."
+	effect := "Each new one adds a like to its video's total. No history changes."
 	switch {
 	case begun:
 		effect = "An earlier release has begun this import. Only the rest is added."
 	case keepTotals:
 		effect = "The totals must include their likes already: none is added."
+	case f.Windowed > 0:
+		effect = "Each new one adds a like to its video's total. The history gets up to " +
+			terminal.Count(f.Windowed, "like[s]") + " at the present time, to make up for the unlikes."
 	}
-	return strings.Join(append(slices.Clone(f.Notes), fmt.Sprintf("This adds those of %s pairs, of %s viewers and %s videos, that the fleet lacks. %s",
-		thousands(f.Pairs), thousands(f.Viewers), thousands(f.Videos), effect)), "\n")
+	return strings.Join(append(slices.Clone(f.Notes), fmt.Sprintf("The file has %s, of %s and %s. This adds those that are missing. %s",
+		terminal.Count(f.Pairs, "pair[s]"), terminal.Count(f.Viewers, "viewer[s]"), terminal.Count(f.Videos, "video[s]"),
+		effect)), "\n")
 }

@@ -15,7 +15,7 @@ func TestImport(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 2)
 	file := filepath.Join(t.TempDir(), "totals.csv")
-	if err := os.WriteFile(file, []byte("video,total\ncat,1000804\ndog,7\nowl,0\n"), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte("video,total\ncat,1000804\ndog,7\nowl,0\nyak,-1\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
@@ -23,9 +23,10 @@ func TestImport(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"--dry-run", exitGood, "adds 1,000,811 likes to the totals of 3 videos"},
+		{"--dry-run", exitGood, "adds 1,000,810 likes to the totals of 4 videos"},
+		{"--dry-run", exitGood, "negative totals"},
 		{"--yes=false", exitUnknown, "nothing was changed"},
-		{"--yes", exitGood, "imported the totals of 3 videos"},
+		{"--yes", exitGood, "imported the totals of 4 videos"},
 		{"--yes", exitGood, "imported before"},
 	} {
 		status, out, errOut := execute(t, s.environ, "import", step.flag, file)

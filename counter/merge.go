@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -19,11 +20,11 @@ func mergeCommand(c *console) *cobra.Command {
 		Use:   "merge OLD NEW",
 		Short: "Move all likes of a video to another id, as after a rename",
 		Long: `Moves the pairs and the other likes of the video OLD to the video NEW, while counting
-goes on. A viewer who likes both counts once. The history stays with OLD, and later
-likes of OLD are not forwarded: run the command again to move them.
+goes on. A viewer who likes both counts once. No history changes, and later likes of
+OLD are not forwarded: run the command again to move them.
 
-If the command is interrupted, run it again. It shows its plan and asks for a
-confirmation first, unless --yes is given.`,
+If the command is interrupted, run it again. Until then, merges of other videos refuse
+to run. It shows its plan and asks for a confirmation first, unless --yes is given.`,
 		Example: "  counter merge --dry-run /helo/ /hello/\n  counter merge /helo/ /hello/",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, ids []string) error {
@@ -51,19 +52,24 @@ func (c *console) merge(ctx context.Context, f *cluster.Cluster, from, to string
 		return errors.New("the old and the new id are the same")
 	}
 	shownFrom, shownTo, began := terminal.Quote(from), terminal.Quote(to), false
+	if !c.settings.VideoRule().Allows([]byte(to)) {
+		c.say("Warning: COUNTER_VIDEO_IDS does not allow the id " + shownTo + ", so nobody can like it. " +
+			"Check its spelling, or change that setting.")
+	}
 	plan, err := merge.Run(ctx, f, from, to, func(p merge.Plan) error {
 		err := c.approve(ctx, describeMerge(p, shownFrom, shownTo), flags)
 		began = err == nil
 		return err
 	})
 	if plan.Staying > 0 {
-		c.say("Warning: likes that stay, since their viewers are at the limit of pairs: " + thousands(plan.Staying))
+		c.say("Warning: " + terminal.Count(plan.Staying, "like[s] stay[s|], since [its viewer is|their viewers are]") +
+			" at the limit of pairs. Upgrade all processors, and run the command again.")
 	}
 	switch {
 	case errors.Is(err, errDryRun):
 		return c.printLine(merged{plan, "planned"}, err.Error())
-	case err != nil && began:
-		return fmt.Errorf("%w; the likes may be half moved: run the command again", err)
+	case err != nil && began && !errors.Is(err, merge.ErrBusy):
+		return fmt.Errorf("%w; the likes may be half moved: run %s to finish", err, f.Place.Command("merge", from, to))
 	case err != nil:
 		return err
 	case !began:
@@ -74,14 +80,38 @@ func (c *console) merge(ctx context.Context, f *cluster.Cluster, from, to string
 }
 
 func describeMerge(p merge.Plan, from, to string) string {
+	lines := []string{fmt.Sprintf("This moves %s and %s from %s to %s.", terminal.Count(p.Pairs, "like[s] of [a viewer|viewers]"),
+		terminal.Count(p.Other, "anonymous or imported like[s]"), from, to)}
 	if p.Resumes {
-		return fmt.Sprintf("This finishes an interrupted merge of %s into %s.", from, to)
+		lines[0] = fmt.Sprintf("This finishes an interrupted merge of %s into %s.", from, to)
 	}
-	text := fmt.Sprintf("This moves %s likes of viewers and %s other likes from %s to %s.\n",
-		thousands(p.Pairs), thousands(p.Other), from, to)
 	if p.Both > 0 {
-		text += "Viewers who like both, and count once: " + thousands(p.Both) + ".\n"
+		lines = append(lines, terminal.Count(p.Both, "viewer[s] like[s|] both, and count[s|] once."))
 	}
-	return text + fmt.Sprintf("The total of %s goes from %s to %s. The likes cannot be told apart afterwards.",
-		to, thousands(p.Had), thousands(p.Had+p.Pairs-p.Both+p.Other))
+	if p.Withdrawn > 0 {
+		lines = append(lines, terminal.Count(p.Withdrawn,
+			"viewer[s] [has|have] taken the like back under one of the ids, and will like neither."))
+	}
+	if !p.Resumes { // half a transfer would falsify the numbers
+		lines = append(lines, fmt.Sprintf("The total of %s goes from %s to %s. The likes cannot be told apart afterwards.",
+			to, thousands(p.Had), thousands(p.Total())))
+	}
+	if p.Earlier && p.Pairs > 0 {
+		lines = append(lines, earlierProcessors("each like of a viewer counts as an unlike of "+from+" in the history, "+
+			"and a viewer who takes it back during the merge may still like "+to))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// earlierProcessors returns the warning that a chore works as it does in an earlier release.
+func earlierProcessors(effect string) string {
+	return "Warning: a processor of an earlier release is running, so " + effect + ". Upgrade all processors to avoid that."
+}
+
+// warnOfMerges names the unfinished merges. The caller's own work reports why Kafka cannot be read.
+func (c *console) warnOfMerges(ctx context.Context, f *cluster.Cluster) {
+	positions, _ := f.Positions(ctx)
+	for _, half := range merge.Unfinished(positions, f.Place) {
+		c.say("Warning: " + half.String() + ".")
+	}
 }

@@ -44,14 +44,14 @@ func TestLifeCycleOfPairs(t *testing.T) {
 	first := writeFile(t, "user_id,video_id,created_at\nann,cat,2024-01-31 23:59:00+00\nbob,cat,\n")
 	s.must(exitUnknown, "needs --pairs", "import", "--keep-totals", first)
 	s.must(exitUnknown, "not for --pairs", "import", "--pairs", "--duplicates=sum", first)
-	s.must(exitGood, "2 pairs, of 2 viewers and 1 videos", "import", "--pairs", "--dry-run", first)
+	s.must(exitGood, "2 pairs, of 2 viewers and 1 video.", "import", "--pairs", "--dry-run", first)
 	s.must(exitUnknown, "nothing was changed", "import", "--pairs", first)
 	s.must(exitGood, "imported 2 pairs", "import", "--pairs", "--yes", first)
 	s.must(exitGood, "imported before", "import", "--pairs", "--yes", first)
 	s.must(exitUnknown, "no import is unfinished", "import", "--pairs", "--abandon")
 
-	s.must(exitGood, "imported 2 pairs; the other 1 were known", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\n=1,cat\ndan,cat\n"))
-	s.must(exitGood, "imported the totals", "import", "--yes", writeFile(t, "video,total\ncat,2\n"))
+	s.must(exitGood, "imported 2 pairs; 1 other was known", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\n=1,cat\ndan,cat\n"))
+	s.must(exitGood, "imported the total of 1 video", "import", "--yes", writeFile(t, "video,total\ncat,2\n"))
 	s.must(exitUnknown, "not the id of a viewer", "erase", "--viewer", "--yes", "me")
 	s.must(exitGood, `{"viewers":1}`, "erase", "--viewer", "--yes", "-o", "json", "dan") // standalone promises no date
 	s.eventually("the total has three pairs and two other likes", func() bool { return s.total("cat") == 5 })

@@ -75,6 +75,7 @@ func (c *console) fleet() (*cluster.Cluster, error) {
 		return nil, err
 	}
 	f.Say, c.links, c.kafka = c.say, f.Links, f.Kafka
+	f.Place.OneServer = c.getenv("LIKES_RUNNER") != "" // the command "likes" passes the server's settings on
 	f.Links.OnMiss(func(b reach.Broker) { f.Sayf("%v does not answer", b) })
 	return f, nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -33,19 +34,21 @@ type unlikeFlags struct {
 func unlikeCommand(c *console) *cobra.Command {
 	var flags unlikeFlags
 	cmd := &cobra.Command{
-		Use:   "unlike {--video ID | --file PAIRS}",
+		Use:   "unlike {--video ID | --file PAIRS | --guests --from TIME --to TIME}",
 		Short: "Take back viewers' likes, such as a bot's or those of a wrong import",
 		Long: `Takes back the likes of viewers that meet all the given conditions, while counting
 goes on. It first saves their pairs to a file, from which "counter import --pairs"
 brings them back. Anonymous likes have no pairs: "counter import --set" corrects those.
+The likes count as unlikes in the history, at the present time.
 
---file reads what "counter import --pairs" reads, with the same flags. A row with a time
-chooses only a like of that time, so a like that the viewer has clicked stays.
+--file takes back an import, and like the import changes no history. It reads what
+"counter import --pairs" reads, with the same flags. A row with a time chooses only
+a like of that time, so a like that the viewer has clicked stays.
 
 If the command is interrupted, run it again. It shows the likes per minute and asks for
 a confirmation first, unless --yes is given.`,
 		Example: "  counter unlike --video cat --dry-run\n" +
-			"  counter unlike --video cat --guests --from 2026-03-01T14:05Z --to 2026-03-01T14:08Z\n" +
+			"  counter unlike --guests --from 2026-03-01T14:05Z --to 2026-03-01T14:08Z\n" +
 			"  counter unlike --file wrong.csv",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -100,8 +103,8 @@ func (u *unlikeFlags) check(f *pflag.FlagSet) error {
 	read, _ := os.Stat(u.path)
 	saved, _ := os.Stat(u.save)
 	switch {
-	case u.Video == "" && u.path == "":
-		return errors.New("choose the likes with --video or --file")
+	case u.Video == "" && u.path == "" && (!u.Guests || !f.Changed("from") || !f.Changed("to")):
+		return errors.New("choose the likes with --video, with --file, or with all of --guests, --from and --to")
 	case u.save != "" && !strings.HasSuffix(u.save, ".csv"), os.SameFile(read, saved):
 		return errors.New("--save needs a file of its own, whose name ends in .csv")
 	case u.Video != "":
@@ -151,6 +154,7 @@ func occursTwice(t time.Time) bool {
 // unliked is the result of "counter unlike".
 type unliked struct {
 	Pairs  int64  `json:"pairs"`
+	Newer  int64  `json:"newer"` // those of the pairs that stay, because their viewers have given them anew
 	Saved  string `json:"saved"`
 	Result string `json:"result"` // unliked, unchanged or planned
 }
@@ -173,39 +177,75 @@ func (c *console) unlike(ctx context.Context, f *cluster.Cluster, flags unlikeFl
 		return err
 	}
 	defer plan.Close()
-	if plan.OtherTime > 0 {
-		c.say("Likes that stay, because the file lists them with another time: " + thousands(plan.OtherTime) +
-			". --time-column none takes them back too.")
+	if n := plan.OtherTime; n > 0 {
+		c.say(terminal.Count(n, "like[s] stay[s|], because the file lists [it|them] with another time. "+
+			"--time-column none takes [it|them] back too."))
 	}
-	save := cmp.Or(flags.save, flags.FileName())
+	result := unliked{Pairs: plan.Pairs, Saved: cmp.Or(flags.save, flags.FileName()), Result: "unchanged"}
 	if plan.Pairs == 0 {
-		return c.printLine(unliked{0, save, "unchanged"}, "there are no "+flags.chosen()+", so nothing was changed")
+		return c.printUnliked(f, result, "there are no "+flags.chosen(0)+", so nothing was changed")
 	}
-	text := fmt.Sprintf("%sThis takes back %s %s.\nGuests gave %s of them. The pairs are first saved to %s.",
-		perMinute(plan.Minutes, flags.clock.Zone), thousands(plan.Pairs), flags.chosen(), thousands(plan.Guests), save)
-	if err := c.approve(ctx, text, flags.changeFlags); errors.Is(err, errDryRun) {
-		return c.printLine(unliked{plan.Pairs, save, "planned"}, err.Error())
+	if err := c.approve(ctx, flags.describe(plan, result.Saved), flags.changeFlags); errors.Is(err, errDryRun) {
+		result.Result = "planned"
+		return c.printLine(result, err.Error())
 	} else if err != nil {
 		return err
 	}
-	if err := plan.Run(ctx, t, save); err != nil {
+	if result.Newer, err = plan.Run(ctx, t, result.Saved); err != nil {
 		return err
 	}
-	c.done("likes taken back", "pairs", plan.Pairs, "saved", save)
-	return c.print(unliked{plan.Pairs, save, "unliked"}, func(terminal.Screen) []string {
-		return []string{"took back " + thousands(plan.Pairs) + " likes", "to undo it: counter import --pairs " + save}
+	c.done("likes taken back", "pairs", plan.Pairs, "saved", result.Saved)
+	line := "took back " + terminal.Count(plan.Pairs-result.Newer, "like[s]")
+	if result.Result = "unliked"; result.Newer > 0 {
+		line += "; " + terminal.Count(result.Newer, "like[s] stay[s|], because [it was|they were] given anew after the plan")
+	}
+	return c.printUnliked(f, result, line)
+}
+
+// printUnliked adds the undo to a line if pairs are saved, be it by a run that was killed.
+func (c *console) printUnliked(f *cluster.Cluster, result unliked, line string) error {
+	return c.print(result, func(s terminal.Screen) []string {
+		lines := s.Wrap(line, 0)
+		if _, err := os.Stat(result.Saved); err != nil {
+			return lines
+		}
+		path, _ := filepath.Abs(result.Saved)
+		return append(lines, "to bring the saved likes back: "+f.Place.Command("import --pairs", cmp.Or(path, result.Saved)))
 	})
 }
 
-// chosen describes the likes that the flags choose.
-func (u *unlikeFlags) chosen() string {
+func (u *unlikeFlags) describe(p *unlike.Plan, save string) string {
+	lines := []string{fmt.Sprintf("%sThis takes back %s %s.",
+		perMinute(p.Minutes, u.clock.Zone), thousands(p.Pairs), u.chosen(p.Pairs))}
+	if !u.Guests {
+		lines = append(lines, terminal.Count(p.Guests, "like[s] [is|are] from guests."))
+	}
+	switch {
+	case p.Earlier:
+		lines = append(lines, earlierProcessors("even imported likes count as unlikes in the history, "+
+			"and a like that is given anew meanwhile is taken back too"))
+	case p.Windowed == 0:
+		lines = append(lines, "No history changes, since imported likes are not in it.")
+	case u.File == nil:
+		lines = append(lines, "The history gets "+terminal.Count(p.Windowed, "unlike[s]")+" at the present time. "+
+			"To take back an import, which the history never had, use --file.")
+	default:
+		lines = append(lines, "The history gets "+terminal.Count(p.Windowed, "unlike[s]")+" at the present time.")
+	}
+	return strings.Join(append(lines, "The likes are first saved to "+save+"."), "\n")
+}
+
+// chosen describes n likes that the flags choose.
+func (u *unlikeFlags) chosen(n int64) string {
 	at := func(ms int64) string { return time.UnixMilli(ms).In(u.clock.Zone).Format(time.RFC3339Nano) }
-	text := "viewers' likes"
+	text := terminal.Agree(n, "like[s] by [a viewer|viewers]")
 	if u.Guests {
-		text = "guests' likes"
+		text = terminal.Agree(n, "like[s] by [a guest|guests]")
 	}
 	if u.Video != "" {
 		text += " of " + terminal.Quote(u.Video)
+	} else if u.File == nil {
+		text += " of any video"
 	}
 	if u.From != 0 {
 		text += " from " + at(u.From)
@@ -236,8 +276,8 @@ func perMinute(likes map[int64]int64, zone *time.Location) string {
 		fmt.Fprintf(&text, "  %-22s %9s  %s\n", label, thousands(likes[minute]), bar)
 	}
 	if rest := minutes[n:]; len(rest) > 0 {
-		fmt.Fprintf(&text, "  and %s more minutes, with at most %s each\n",
-			thousands(int64(len(rest))), thousands(likes[rest[0]]))
+		fmt.Fprintf(&text, "  and %s, with at most %s each\n",
+			terminal.Count(int64(len(rest)), "more minute[s]"), thousands(likes[rest[0]]))
 	}
 	return text.String()
 }

@@ -26,6 +26,8 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/merge"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/record"
@@ -76,7 +78,8 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	if err != nil {
 		return nil, err
 	}
-	if err := s.await(ctx, c, t); err != nil {
+	before, err := s.await(ctx, c, t)
+	if err != nil {
 		return nil, err
 	}
 	h := sha256.New()
@@ -92,6 +95,13 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 		return nil, err
 	}
 	defer b.Close()
+	after, err := c.Positions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, half := range merge.Between(before, after, c.Place) {
+		s.warnf("%v", half)
+	}
 	if err := s.writeOthers(ctx, c, t, b, w); err != nil {
 		return nil, err
 	}
@@ -111,8 +121,8 @@ func linef(w *bufio.Writer, format string, args ...any) error {
 }
 
 // await waits for the requests that are acknowledged so far. Stopped or stuck processors only cause a warning: a backup
-// that lacks the newest likes is better than none.
-func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
+// that lacks the newest likes is better than none. It returns COUNT's positions.
+func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) ([]*window.Position, error) {
 	if t != nil {
 		if err := t.Drain(ctx); err != nil {
 			s.warnf("viewers' clicks that wait in Kafka are not included: %v", err)
@@ -122,10 +132,10 @@ func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topi
 		s.warnf("anonymous likes that wait in Kafka are not included: %v", err)
 	}
 	positions, err := c.Positions(ctx)
-	if len(window.UnfinishedImports(positions)) > 0 {
+	if len(parcels.Unfinished(positions)) > 0 {
 		s.warnf("an import has added only some of its totals, and the rest is not included")
 	}
-	return err
+	return positions, err
 }
 
 func (s *Summary) writeOthers(

@@ -33,6 +33,8 @@ type Cluster struct {
 	Links  *reach.Links
 	// Say gets a line for people now and then, while a verb waits. It may be nil.
 	Say func(line string)
+	// Place is for the commands that messages name.
+	Place Place
 
 	shown atomic.Int64 // when Progress last spoke, in Unix milliseconds
 }

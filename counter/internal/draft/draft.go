@@ -17,7 +17,7 @@ type File struct {
 	Target string // Path without links, or "" for a pipe or a device, which is written in place
 }
 
-// Create begins a file. It gets the mode of the file that it replaces, or else the given one.
+// Create begins a file. It gets the given mode, less the permissions that the file lacks which it replaces.
 func Create(path string, mode fs.FileMode) (*File, error) {
 	old, err := os.Stat(path)
 	if err == nil && !old.Mode().IsRegular() {
@@ -29,7 +29,7 @@ func Create(path string, mode fs.FileMode) (*File, error) {
 		if d.Target, err = filepath.EvalSymlinks(path); err != nil {
 			return nil, err
 		}
-		mode = old.Mode().Perm()
+		mode &= old.Mode().Perm()
 	}
 	d.File, err = os.OpenFile(d.Target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
@@ -142,7 +143,7 @@ func (s *snapshot) importing() bool {
 	for i := range positions {
 		positions[i] = s.partitions[i].position
 	}
-	return len(window.UnfinishedImports(positions)) > 0
+	return len(parcels.Unfinished(positions)) > 0
 }
 
 // reaches reports whether a video with the given newest pane remembers all of its panes after the cut.

@@ -13,6 +13,7 @@ import (
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
 )
 
 // Pairs adds those pairs that the fleet lacks, and returns their number. It leaves out what viewers have taken back
@@ -87,16 +88,24 @@ func ship(
 	complete func([]load) error,
 ) error {
 	open := make([][]pairs.Row, len(t.Intents.Partitions))
+	windowed := make([][]pairs.Row, len(open)) // all pairs of a parcel count alike
 	var round []load
-	seal := func(p int, last bool) {
-		round = append(round, load{pairs.Intent{Op: pairs.Add, Parcel: &pairs.Parcel{Rows: open[p]}}, p, last})
-		open[p] = nil
+	seal := func(p int, rows *[]pairs.Row, last bool) {
+		in := pairs.Intent{Op: pairs.Add, Parcel: &pairs.Parcel{Rows: *rows}}
+		if rows == &windowed[p] {
+			in.Chore.Kind = likes.Clicked
+		}
+		round, *rows = append(round, load{in, p, last}), nil
 	}
 	var done int64
 	err := each(func(row pairs.Row) error {
 		p := int(pairs.Owner(row.Viewer, len(open)))
-		if open[p] = append(open[p], row); len(open[p]) == pairs.MaxParcel {
-			seal(p, false)
+		rows := &open[p]
+		if row.Windowed {
+			rows = &windowed[p]
+		}
+		if *rows = append(*rows, row); len(*rows) == pairs.MaxParcel {
+			seal(p, rows, false)
 		}
 		if done++; len(round) < roundParcels {
 			return nil
@@ -108,7 +117,10 @@ func ship(
 		return err
 	}
 	for p := range open {
-		seal(p, true)
+		if len(windowed[p]) > 0 {
+			seal(p, &windowed[p], false)
+		}
+		seal(p, &open[p], true)
 	}
 	return send(ctx, t, round, complete)
 }

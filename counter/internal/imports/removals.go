@@ -19,7 +19,7 @@ type removals struct {
 	seen    []int64        // by partition, the first offset that is not read
 	earlier spool.Sorter   // those from before the import, by the key of their row; the value is the time
 	recent  pairs.Removals // those since
-	undo    bool           // leaves out the unlikes of counter unlike and counter merge
+	undo    bool           // leaves out the removals of counter unlike and counter merge
 }
 
 func (r *removals) close() { r.earlier.Close() }
@@ -40,31 +40,12 @@ func (r *removals) readRecent(ctx context.Context) error {
 
 // read passes the removals that were not read yet to see, with their times.
 func (r *removals) read(ctx context.Context, see func(pairs.Intent, int64) error) error {
-	c := r.t.Cluster
-	ranges, err := c.Ranges(ctx, r.t.Pairs.Intents, len(r.seen))
-	if err != nil {
-		return err
-	}
-	for p, unread := range ranges {
-		unread.From = max(unread.From, r.seen[p])
-		err := c.Read(ctx, unread, func(rec *kgo.Record) error {
-			if done := rec.Offset - unread.From; done >= pairs.MaxParcel { // not for the few between two parcels
-				c.Progress("read", done, unread.To-unread.From, "clicks of a partition")
-			}
-			if len(rec.Key) == 0 || r.undo && viewers.ByOperator(rec) {
-				return nil
-			}
-			if in, err := pairs.ParseIntent(rec.Key, rec.Value); err == nil && in.Op != pairs.Like {
-				return see(in, rec.Timestamp.UnixMilli())
-			}
+	return r.t.ReadIntents(ctx, r.seen, func(rec *kgo.Record, in pairs.Intent) error {
+		if in.Op == pairs.Like || r.undo && viewers.HasHeader(rec, pairs.OperatorHeader) {
 			return nil
-		})
-		if err != nil {
-			return err
 		}
-		r.seen[p] = unread.To
-	}
-	return nil
+		return see(in, rec.Timestamp.UnixMilli())
+	})
 }
 
 // without returns each, less the pairs that earlier removals cover. Both are in the order of viewers and videos.

@@ -1,4 +1,4 @@
-// Package imports brings totals and pairs into a running fleet. It changes no window.
+// Package imports brings totals and pairs into a running fleet. Only the undoing of unlikes changes a window.
 package imports
 
 import (
@@ -29,7 +29,7 @@ func Set(
 	}, confirm)
 }
 
-// Unfinished lists the imports that are running, or were killed.
+// Unfinished lists the imports that are running, or were killed. Those of merges are not among them.
 type Unfinished struct {
 	Totals []window.ImportID
 	pairs  []string // of release bbed283f
@@ -42,7 +42,7 @@ func FindUnfinished(ctx context.Context, c *cluster.Cluster) (*Unfinished, error
 	if err != nil {
 		return nil, err
 	}
-	u := &Unfinished{Totals: window.UnfinishedImports(positions)}
+	u := &Unfinished{Totals: parcels.Unfinished(positions)}
 	if u.topics, err = viewers.Find(ctx, c); u.topics == nil {
 		return u, err
 	}

@@ -66,7 +66,14 @@ func PairsWarnings(ctx context.Context, t *viewers.Topics, file *pairfile.File, 
 			"So their totals do not include all these likes. Without --keep-totals, each new pair adds its like.",
 		}
 	}
-	return append(compare(ctx, t.Cluster, t, file.EachTotal, erased, totals), forgotten(ctx, t, file.Oldest)...)
+	var warnings []string
+	if !file.Saved {
+		warnings = compare(ctx, t.Cluster, t, file.EachTotal, erased, totals)
+	} else if warnings = compare(ctx, t.Cluster, nil, file.EachTotal, erased); keepTotals {
+		warnings = append(warnings, "Warning: counter unlike has taken the likes of these pairs out of the totals. "+
+			"Leave out --keep-totals to bring them back.")
+	}
+	return append(warnings, forgotten(ctx, t, file.Oldest)...)
 }
 
 // hasImportedTotal reports whether some of a video's other likes seem to be imported. Imported pairs beside anonymous
@@ -89,7 +96,8 @@ func compare(ctx context.Context, c *cluster.Cluster, t *viewers.Topics, each Ea
 				continue
 			}
 			if videos[i]++; videos[i] == 1 {
-				first[i] = fmt.Sprintf("%s, with %d likes now and %d in the file", terminal.Quote(a.Video), a.Total, n)
+				first[i] = fmt.Sprintf("%s, with %s now and %s in the file",
+					terminal.Quote(a.Video), terminal.Count(a.Total, "like[s]"), terminal.Thousands(n))
 			}
 		}
 		return ctx.Err()

@@ -1,13 +1,14 @@
 // Package merge moves the likes of one video to another, while counting goes on.
 //
-// A pair is added to the new video before it is removed from the old one, and either step does nothing the second
-// time. The other likes move in a [transfer]. So a merge can be killed and repeated.
+// A merge first takes the lock, which also records its videos. VIEWER then moves each pair in one step, which does
+// nothing the second time, and the other likes move in a [transfer]. So a merge can be killed and repeated.
 package merge
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
@@ -18,41 +19,56 @@ import (
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/record"
 	"distributed-counter/internal/terminal"
+	"distributed-counter/likes"
 )
 
 // Plan says what a merge moves, apart from likes that come meanwhile.
 type Plan struct {
-	Pairs   int64 `json:"pairs"`   // that leave the old video
-	Both    int64 `json:"both"`    // those of them whose viewers like the new video already
-	Staying int64 `json:"staying"` // pairs whose viewers have no room for another
-	Other   int64 `json:"other"`   // likes that belong to no pair
+	Pairs     int64 `json:"pairs"`     // that leave the old video
+	Both      int64 `json:"both"`      // those of them whose viewers like the new video already
+	Withdrawn int64 `json:"withdrawn"` // viewers who end up with no like, since they have taken it back under one id
+	Staying   int64 `json:"staying"`   // pairs whose viewers have no room for a copy; only if Earlier is set
+	Other     int64 `json:"other"`     // likes that belong to no pair
 
 	Had     int64 `json:"-"` // the total of the new video
-	Resumes bool  `json:"-"` // an earlier run has left its transfer unfinished
+	Resumes bool  `json:"-"` // another run has begun this merge, and not finished it
+	// Earlier is set if a processor of an earlier release runs. Pairs are then copied, and removed with unlikes.
+	Earlier bool `json:"-"`
 }
 
 // Empty reports whether there is nothing to do.
-func (p Plan) Empty() bool { return p.Pairs == 0 && p.Other == 0 && !p.Resumes }
+func (p Plan) Empty() bool { return p.Pairs == 0 && p.Withdrawn == 0 && p.Other == 0 && !p.Resumes }
+
+// Total returns the total that the new video will have.
+func (p Plan) Total() int64 { return p.Had + p.Pairs - p.Both - p.Withdrawn + p.Other }
 
 type merger struct {
 	c        *cluster.Cluster
 	t        *viewers.Topics // nil in a fleet without viewers
 	from, to string
+	earlier  bool
+	unlikes  unlikes
+	locks    []transfer // those of earlier runs of this merge, and last its own
 }
 
-// Run moves all likes from one video to another. Unless the plan is empty, it first calls confirm.
-func Run(ctx context.Context, c *cluster.Cluster, from, to string, confirm func(Plan) error) (Plan, error) {
+// Run moves all likes from one video to another. Unless the plan is empty, it first calls confirm. It returns
+// [ErrBusy] if a merge of other videos is unfinished.
+func Run(ctx context.Context, c *cluster.Cluster, from, to string, confirm func(Plan) error) (_ Plan, err error) {
 	if _, err := c.Owners(ctx); err != nil {
 		return Plan{}, err
 	}
 	if err := parcels.CheckShares(ctx, c); err != nil {
 		return Plan{}, err
 	}
-	t, err := viewers.FindInUse(ctx, c)
-	if err != nil {
+	m := &merger{c: c, from: from, to: to}
+	if m.t, err = viewers.FindInUse(ctx, c); err != nil {
 		return Plan{}, err
 	}
-	m := merger{c, t, from, to}
+	if m.t != nil {
+		if m.earlier, err = parcels.Earlier(ctx, c); err != nil {
+			return Plan{}, err
+		}
+	}
 	s, err := m.read(ctx, func(pairs.Row) error { return nil })
 	if err != nil || s.Empty() {
 		return s.Plan, err
@@ -60,45 +76,92 @@ func Run(ctx context.Context, c *cluster.Cluster, from, to string, confirm func(
 	if err := confirm(s.Plan); err != nil {
 		return s.Plan, err
 	}
-	if err := m.resume(ctx); err != nil {
-		return s.Plan, err
+	err = repair.Retry(ctx, c, func() error { return m.move(ctx) })
+	// The first sweep is repeated after a kill. The second one is for the clicks that came until the lock was gone.
+	for _, step := range []func(context.Context) error{m.sweep, m.unlock, m.sweep} {
+		if err == nil {
+			err = step(ctx)
+		}
 	}
-	return s.Plan, repair.Retry(ctx, c, func() error { return m.move(ctx) })
+	return s.Plan, err
 }
 
 // move reads the likes again, since the answer to the plan may have taken long, and moves them.
-func (m merger) move(ctx context.Context) error {
+func (m *merger) move(ctx context.Context) error {
+	if err := m.lock(ctx); err != nil {
+		return err
+	}
+	if err := m.resume(ctx); err != nil {
+		return err
+	}
 	var rows viewers.Rows
 	defer rows.Close()
 	s, err := m.read(ctx, rows.Put)
+	switch {
+	case err != nil, s.Pairs == 0:
+	case m.earlier:
+		err = m.copyPairs(ctx, &rows, s.Pairs)
+	default:
+		err = m.movePairs(ctx, &rows, s.Pairs)
+	}
 	if err != nil {
 		return err
 	}
-	if s.Pairs > 0 {
-		renamed := func(see func(pairs.Row) error) error {
-			return rows.Live(func(row pairs.Row) error { row.Video = m.to; return see(row) })
-		}
-		progress := func(done int64) { m.c.Progress("copied", done, s.Pairs, "pairs") }
-		if _, err := imports.Pairs(ctx, m.c, false, renamed, progress); err != nil {
-			return err
-		}
-		if err := m.t.Remove(ctx, &rows, s.Pairs); err != nil {
-			return err
-		}
-	}
 	return m.moveOther(ctx, s)
+}
+
+func (m *merger) movePairs(ctx context.Context, rows *viewers.Rows, n int64) error {
+	if err := repair.Record(ctx, m.c); err != nil {
+		return err
+	}
+	move := pairs.Intent{Op: pairs.Move, Video: m.from, To: m.to, Chore: pairs.Chore{Kind: likes.Imported}}
+	if err := m.t.Perform(ctx, "moved", n, forViewers(rows, move)); err != nil {
+		return err
+	}
+	earlier, err := parcels.Earlier(ctx, m.c)
+	if earlier {
+		return errors.New("a processor of an earlier release has started, and may have passed over some pairs")
+	}
+	return err
+}
+
+// copyPairs stands in for movePairs while processors run that know no [pairs.Move].
+func (m *merger) copyPairs(ctx context.Context, rows *viewers.Rows, n int64) error {
+	renamed := func(see func(pairs.Row) error) error {
+		return rows.Live(func(row pairs.Row) error { row.Video = m.to; return see(row) })
+	}
+	progress := func(done int64) { m.c.Progress("copied", done, n, "pairs") }
+	if _, err := imports.Pairs(ctx, m.c, false, renamed, progress); err != nil {
+		return err
+	}
+	return m.t.Perform(ctx, "removed", n, forViewers(rows, pairs.Intent{Op: pairs.Unlike, Video: m.from}))
+}
+
+// forViewers yields an intent for the viewer of each row.
+func forViewers(rows *viewers.Rows, in pairs.Intent) func(func(pairs.Intent) error) error {
+	return func(send func(pairs.Intent) error) error {
+		return rows.Live(func(row pairs.Row) error { in.Viewer = row.Viewer; return send(in) })
+	}
 }
 
 // snapshot is what the two videos have at one moment.
 type snapshot struct {
 	Plan
-	steps []uint64 // see [audit.Books]
+	steps []uint64   // see [audit.Books]
+	known []transfer // all that the positions had before that moment
+	begun bool       // a transfer is unfinished, so the totals may have only one half of it
 }
 
 // read waits until all clicks so far are counted, and takes a snapshot. It passes the pairs that can move to keep.
-func (m merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapshot, err error) {
+func (m *merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapshot, err error) {
+	if s.known, _, err = m.look(ctx); err != nil {
+		return s, err
+	}
 	if m.t != nil {
 		if err := m.t.Ready(ctx); err != nil {
+			return s, err
+		}
+		if err := m.readUnlikes(ctx); err != nil {
 			return s, err
 		}
 	}
@@ -108,15 +171,15 @@ func (m merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsho
 	var who viewer // the pairs of a viewer come one after the other
 	b, err := repair.ReadBooks(ctx, m.c, m.t, func(row record.ViewerRow) (err error) {
 		if row.Viewer != who.id {
-			err = s.add(who, keep)
+			err = m.add(&s.Plan, who, keep)
 			who = viewer{id: row.Viewer}
 		}
 		who.pairs++
-		switch row.Video {
+		switch pair := (pairs.Row{Viewer: row.Viewer, Video: row.Video, At: row.At, Exists: true}); row.Video {
 		case m.from:
-			who.old = pairs.Row{Viewer: row.Viewer, Video: row.Video, At: row.At, Exists: true}
+			who.from = pair
 		case m.to:
-			who.likesNew = true
+			who.to = pair
 		}
 		return err
 	})
@@ -126,9 +189,10 @@ func (m merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsho
 	defer b.Close()
 	from, errFrom := account(b, m.from)
 	to, errTo := account(b, m.to)
-	begun, errBegun := m.unfinished(ctx) // after the books, so that it sees a transfer of which they have a part
-	s.Other, s.Had, s.Resumes, s.steps = b.Other(from), to.Total, len(begun) > 0, b.Steps
-	err = errors.Join(errFrom, errTo, errBegun, s.add(who, keep))
+	_, open, errOpen := m.look(ctx) // after the books, so that it sees a transfer of which they have a part
+	s.Other, s.Had, s.Earlier, s.steps = b.Other(from), to.Total, m.earlier, b.Steps
+	s.Resumes, s.begun = len(open) > 0, slices.ContainsFunc(open, transfer.hasLikes)
+	err = errors.Join(errFrom, errTo, errOpen, m.add(&s.Plan, who, keep))
 	return s, err
 }
 
@@ -136,22 +200,30 @@ func (m merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsho
 type viewer struct {
 	id       string
 	pairs    int
-	old      pairs.Row
-	likesNew bool
+	from, to pairs.Row
 }
 
-func (p *Plan) add(v viewer, keep func(pairs.Row) error) error {
+// add enters a viewer into a plan.
+func (m *merger) add(p *Plan, v viewer, keep func(pairs.Row) error) error {
+	result := v.to // the pair that the viewer has after the move
 	switch {
-	case !v.old.Exists:
-		return nil
-	case v.likesNew:
+	case !v.from.Exists:
+	case v.to.Exists:
 		p.Both++
-	case v.pairs >= pairs.MaxPairs:
+	case m.earlier && v.pairs >= pairs.MaxPairs:
 		p.Staying++
+		return nil
+	default:
+		result = v.from
+	}
+	if in, ok := m.withdrawal(v.id); ok && result.Exists && result.At <= in.Chore.Until {
+		p.Withdrawn++
+	}
+	if !v.from.Exists {
 		return nil
 	}
 	p.Pairs++
-	return keep(v.old)
+	return keep(v.from)
 }
 
 // account returns the account of a video, or an error if it is in no state to be merged.
@@ -162,8 +234,8 @@ func account(b *audit.Books, video string) (a audit.Account, err error) {
 	case a.Erased:
 		err = fmt.Errorf("%s is being erased: finish counter erase first", terminal.Quote(video))
 	case b.Recorded && a.Share != a.Pairs:
-		err = fmt.Errorf("%s has %d likes of viewers, but %d pairs: run counter repair first",
-			terminal.Quote(video), a.Share, a.Pairs)
+		err = fmt.Errorf("%s has %s of viewers, but %s: run counter repair first",
+			terminal.Quote(video), terminal.Count(a.Share, "like[s]"), terminal.Count(a.Pairs, "pair[s]"))
 	}
 	return a, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -18,61 +17,44 @@ import (
 // keep, therefore holds the number, and the next run can send the other half:
 //
 //	3 bytes  hash of the two videos' ids
-//	3 bytes  steps of the first partition, which tell it from earlier transfers
+//	3 bytes  steps of the first partition, which tell it from earlier transfers; random in a lock
 //	7 bytes  number of likes, signed
-//	3 bytes  transferSuffix
+//	3 bytes  [parcels.MergeSuffix]
 type transfer window.ImportID
-
-const transferSuffix = "\xffmg"
 
 func newTransfer(from, to string, steps uint64, likes int64) transfer {
 	hash := sha256.Sum256([]byte(from + "\t" + to))
 	last := func(size int, n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n)[8-size:] }
-	return transfer(slices.Concat(hash[:3], last(3, steps), last(7, uint64(likes)), []byte(transferSuffix)))
+	return transfer(slices.Concat(hash[:3], last(3, steps), last(7, uint64(likes)), []byte(parcels.MergeSuffix)))
 }
 
 func (t transfer) likes() int64 { return int64(binary.BigEndian.Uint64(t[6:])) >> 8 }
 
+// hasLikes reports whether the transfer is no lock.
+func (t transfer) hasLikes() bool { return t.likes() != 0 }
+
+func (t transfer) videos() [3]byte { return [3]byte(t[:]) }
+
 func (t transfer) between(from, to string) bool {
-	other := newTransfer(from, to, 0, 0)
-	return [3]byte(t[:]) == [3]byte(other[:])
-}
-
-// Owns reports whether an import is part of a merge.
-func Owns(id window.ImportID) bool { return string(id[13:]) == transferSuffix }
-
-// unfinished returns the transfers that are begun. It refuses one between other videos, which may be about the same
-// likes.
-func (m merger) unfinished(ctx context.Context) (begun []transfer, _ error) {
-	positions, err := m.c.Positions(ctx)
-	for _, id := range window.UnfinishedImports(positions) {
-		switch {
-		case !Owns(id):
-		case transfer(id).between(m.from, m.to):
-			begun = append(begun, transfer(id))
-		default:
-			return nil, errors.New("a merge of other videos is unfinished: wait for it, or run it again")
-		}
-	}
-	return begun, err
+	return t.videos() == newTransfer(from, to, 0, 0).videos()
 }
 
 // resume finishes the transfers of earlier runs.
-func (m merger) resume(ctx context.Context) error {
-	begun, err := m.unfinished(ctx)
-	for _, t := range begun {
-		if err := m.send(ctx, t); err != nil {
-			return err
+func (m *merger) resume(ctx context.Context) error {
+	_, open, err := m.look(ctx)
+	for _, t := range open {
+		if err == nil && t.hasLikes() {
+			err = m.send(ctx, t)
 		}
 	}
 	return err
 }
 
 // moveOther transfers the other likes of a snapshot. It returns [parcels.ErrOvertaken] if their number is outdated.
-func (m merger) moveOther(ctx context.Context, s snapshot) error {
+func (m *merger) moveOther(ctx context.Context, s snapshot) error {
 	switch {
-	case s.Resumes:
-		return cmp.Or(m.resume(ctx), parcels.ErrOvertaken)
+	case s.begun:
+		return parcels.ErrOvertaken
 	case s.Other == 0:
 		return nil
 	case max(s.Other, -s.Other) > window.MaxImported:
@@ -83,10 +65,19 @@ func (m merger) moveOther(ctx context.Context, s snapshot) error {
 	if err := parcels.Correct(ctx, m.c, s.steps, nothing, func(int64) {}); err != nil {
 		return err
 	}
-	return m.send(ctx, newTransfer(m.from, m.to, s.steps[0], s.Other))
+	own := newTransfer(m.from, m.to, s.steps[0], s.Other)
+	if err := m.send(ctx, own); err != nil {
+		return err
+	}
+	// A second run may have moved the same likes between the last two steps. The next attempt then moves them back.
+	all, _, err := m.look(ctx)
+	if slices.ContainsFunc(all, func(t transfer) bool { return t.hasLikes() && t != own && !slices.Contains(s.known, t) }) {
+		return parcels.ErrOvertaken
+	}
+	return err
 }
 
-func (m merger) send(ctx context.Context, t transfer) error {
+func (m *merger) send(ctx context.Context, t transfer) error {
 	plan, err := parcels.Prepare(ctx, m.c, window.ImportID(t))
 	if err != nil {
 		return err

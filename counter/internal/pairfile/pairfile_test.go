@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -145,6 +146,40 @@ func TestRecordedExports(t *testing.T) {
 		if recorded, _ := os.ReadFile(path); write(want, format).String() != string(recorded) {
 			t.Errorf("%s is written as\n%s", path, write(want, format))
 		}
+	}
+}
+
+func TestRecordedSavedPairs(t *testing.T) {
+	const path = "testdata/v1/saved.csv"
+	want := []pairs.Row{
+		{Viewer: "007", Video: "a,b", At: 1706745540250, Exists: true, Windowed: true},
+		{Viewer: "=1+1", Video: "cat", Exists: true},
+	}
+	f, err := pairfile.Read(t.Context(), path, nil, options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	if got := rowsOf(f); !slices.Equal(got, want) || !f.Saved || f.Windowed != 1 {
+		t.Errorf("got %v in %+v", got, f)
+	}
+	again := filepath.Join(t.TempDir(), "saved.csv")
+	w, err := pairfile.Save(again)
+	if err == nil {
+		err = f.Each(w.Write)
+	}
+	if err == nil {
+		_, err = w.Finish(time.Now())
+	}
+	recorded, _ := os.ReadFile(path)
+	if written, _ := os.ReadFile(again); err != nil || !bytes.Equal(written, recorded) {
+		t.Errorf("%s is written as\n%s%v", path, written, err)
+	}
+	if rows, _, err := read(t, string(recorded), options{TimeColumn: "none"}); err != nil || rows != "007>a,b =1+1>cat" {
+		t.Errorf("without times, got %q, %v", rows, err)
+	}
+	if _, _, err := read(t, string(recorded)+"ann,cat,,perhaps\n", options{}); err == nil {
+		t.Error("a word other than yes or no is accepted")
 	}
 }
 

@@ -82,12 +82,14 @@ func (o *Options) Clock() (table.Clock, error) {
 type File struct {
 	Pairs, Viewers, Videos int64
 	Oldest                 int64 // the earliest time of a pair, in Unix milliseconds; 0 if one has none
+	Saved                  bool  // the file has the [HistoryColumn], so counter unlike has written it
+	Windowed               int64 // the pairs that are [pairs.Row.Windowed]
 	// Digest covers the sorted pairs without their times, so it is independent of spelling, order and time zone.
 	// No file of totals has the same.
 	Digest [32]byte
 	Notes  []string // how the file was read, for people; text from the file is quoted
 
-	rows   spool.Sorter // by the key of the row; the value is the time and the line
+	rows   spool.Sorter // by the key of the row; the value is the time, the line, and a byte more if it is windowed
 	totals Tally
 }
 
@@ -102,7 +104,7 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		return nil, err
 	}
 	defer in.Close()
-	f := &File{}
+	f := &File{Saved: in.Also(HistoryColumn)}
 	if m := in.Manifest; m != nil {
 		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
 	}
@@ -171,6 +173,13 @@ func (c *checker) row(line int64, cells []table.Cell) error {
 	if err != nil {
 		return err
 	}
+	var windowed bool
+	if last := len(cells) - 1; c.file.Saved {
+		if windowed, err = isYes(cells[last]); err != nil {
+			return err
+		}
+		cells = cells[:last]
+	}
 	var at int64
 	if len(cells) > 2 {
 		if at, err = c.time(line, cells[2]); err != nil {
@@ -189,7 +198,18 @@ func (c *checker) row(line int64, cells []table.Cell) error {
 	}
 	c.key = append(append(append(c.key[:0], viewer...), '\t'), video...)
 	c.value = binary.AppendVarint(binary.AppendVarint(c.value[:0], at), line)
+	if windowed {
+		c.value = append(c.value, 1)
+	}
 	return c.file.rows.Add(c.key, c.value)
+}
+
+func isYes(cell table.Cell) (bool, error) {
+	word := strings.ToLower(strings.TrimSpace(string(cell.Text)))
+	if word != "yes" && word != "no" && !cell.Null() {
+		return false, fmt.Errorf("the column %s has %.40q: write yes or no", HistoryColumn, cell.Text)
+	}
+	return word == "yes", nil
 }
 
 func id(column *table.IDs, line int64, cell table.Cell, what string, valid func([]byte) error) ([]byte, error) {
@@ -270,6 +290,9 @@ func (c *checker) summarize(ctx context.Context) error {
 		if f.Pairs++; f.Pairs == 1 || row.At < f.Oldest {
 			f.Oldest = row.At
 		}
+		if row.Windowed {
+			f.Windowed++
+		}
 		if err := f.totals.Add(row.Video); err != nil {
 			return err
 		}
@@ -290,19 +313,20 @@ func (c *checker) summarize(ctx context.Context) error {
 func (f *File) each(see func(row pairs.Row, line, again int64) error) error {
 	var pair string
 	var at, line, again int64
+	var windowed bool
 	flush := func() error {
 		if line == 0 {
 			return nil
 		}
 		viewer, video, _ := strings.Cut(pair, "\t")
-		return see(pairs.Row{Viewer: viewer, Video: video, At: at, Exists: true}, line, again)
+		return see(pairs.Row{Viewer: viewer, Video: video, At: at, Exists: true, Windowed: windowed}, line, again)
 	}
 	err := f.rows.Each(func(key, value []byte) error {
 		rowAt, size := binary.Varint(value)
-		rowLine, _ := binary.Varint(value[size:])
+		rowLine, more := binary.Varint(value[size:])
 		if string(key) != pair {
 			err := flush()
-			pair, at, line, again = string(key), rowAt, rowLine, 0
+			pair, at, line, again, windowed = string(key), rowAt, rowLine, 0, len(value) > size+more
 			return err
 		}
 		if again == 0 {

@@ -2,6 +2,7 @@
 package parcels
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/group"
@@ -61,7 +63,7 @@ func Prepare(ctx context.Context, c *cluster.Cluster, id window.ImportID) (*Plan
 				plan.through[p] = window.AllVideos // even if this partition has forgotten the import
 			}
 			plan.Follows = plan.Follows || slices.ContainsFunc(pos.Imports.Receipts, func(r window.Receipt) bool {
-				return r.Import != id && r.Import.Purpose() == window.Adds
+				return r.Import != id && r.Import.Purpose() == window.Adds && !OfMerge(r.Import)
 			})
 		}
 	}
@@ -69,7 +71,19 @@ func Prepare(ctx context.Context, c *cluster.Cluster, id window.ImportID) (*Plan
 	return plan, err
 }
 
-var errRebalancing = errors.New(`the processors do not finish dividing their partitions: see "counter status"`)
+var (
+	errRebalancing = errors.New(`the processors do not finish dividing their partitions: see "counter status"`)
+	errEarlier     = errors.New("is of a release that cannot do this: upgrade all processors first")
+)
+
+// Earlier reports whether a processor runs that knows neither [pairs.Move] nor [pairs.Chore].
+func Earlier(ctx context.Context, c *cluster.Cluster) (bool, error) {
+	_, err := checkProcessors(ctx, c, func(data []byte) bool { return bytes.Contains(data, []byte(pairs.KnowsChores)) })
+	if errors.Is(err, errEarlier) {
+		return true, nil
+	}
+	return false, err
+}
 
 // CheckShares returns an error unless processors run, and all of them know the viewers' share.
 func CheckShares(ctx context.Context, c *cluster.Cluster) error {
@@ -93,8 +107,8 @@ func checkProcessors(ctx context.Context, c *cluster.Cluster, able func([]byte) 
 	for _, m := range g.Members {
 		// The embedded broker forgets the data when it cleans its folder.
 		if joined, ok := m.Join.AsConsumer(); !ok || len(joined.Topics) > 0 && !able(joined.UserData) {
-			return false, fmt.Errorf("the processor %s on %s is of a release that cannot do this: upgrade all processors first",
-				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"))
+			return false, fmt.Errorf("the processor %s on %s %w",
+				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"), errEarlier)
 		}
 	}
 	return err == nil && len(g.Members) == 0, err
@@ -136,6 +150,11 @@ func Correct(ctx context.Context, c *cluster.Cluster, steps []uint64, each Each,
 // Send sends totals to the processors and, unless the plan is queued, waits until they are applied. The function
 // progress gets the number of those that are done. Send can be repeated after any failure, and beside any other import.
 func Send(ctx context.Context, c *cluster.Cluster, plan *Plan, each Each, progress func(int64)) error {
+	return ship(ctx, c, len(plan.through), func(s *shipment) error { return s.run(ctx, plan, each, progress) })
+}
+
+// ship calls do with a shipment to n partitions.
+func ship(ctx context.Context, c *cluster.Cluster, n int, do func(*shipment) error) error {
 	cl, err := kgo.NewClient(c.Options(
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(2*parcelBytes))...)
 	if err != nil {
@@ -143,7 +162,10 @@ func Send(ctx context.Context, c *cluster.Cluster, plan *Plan, each Each, progre
 	}
 	defer cl.Close()
 	defer context.AfterFunc(ctx, cl.Close)() // a context alone does not end the wait for a record in flight
-	s := &shipment{c: c, cl: cl, plan: plan, lanes: make([]lane, len(plan.through))}
+	return do(&shipment{c: c, cl: cl, lanes: make([]lane, n)})
+}
+
+func (s *shipment) run(ctx context.Context, plan *Plan, each Each, progress func(int64)) error {
 	for p := range s.lanes {
 		s.lanes[p].open = window.Parcel{After: plan.through[p],
 			Receipt: window.Receipt{Import: plan.ID, Partitions: len(s.lanes), Partition: p}}
@@ -152,25 +174,24 @@ func Send(ctx context.Context, c *cluster.Cluster, plan *Plan, each Each, progre
 		}
 	}
 	var done int64
-	err = each(func(t window.ImportedTotal) error {
+	err := each(func(t window.ImportedTotal) error {
 		s.lanes[likes.Partition([]byte(t.ID), len(s.lanes))].add(t)
 		if done++; done%roundTotals != 0 {
 			return nil
 		}
 		defer progress(done)
-		return s.round(ctx, t.ID)
+		return s.round(ctx, plan, t.ID)
 	})
 	if err != nil {
 		return err
 	}
-	return s.round(ctx, window.AllVideos)
+	return s.round(ctx, plan, window.AllVideos)
 }
 
 // shipment is an import under way.
 type shipment struct {
 	c     *cluster.Cluster
 	cl    *kgo.Client
-	plan  *Plan
 	lanes []lane // by partition
 }
 
@@ -203,7 +224,7 @@ func (l *lane) seal(through string) {
 }
 
 // round sends all totals up to a video, and waits for them.
-func (s *shipment) round(ctx context.Context, through string) error {
+func (s *shipment) round(ctx context.Context, plan *Plan, through string) error {
 	for p := range s.lanes {
 		s.lanes[p].seal(through)
 		if err := s.send(ctx, p); err != nil {
@@ -211,8 +232,8 @@ func (s *shipment) round(ctx context.Context, through string) error {
 		}
 	}
 	for p := range s.lanes {
-		if !s.plan.Queued && len(s.lanes[p].sealed) > 0 {
-			if err := s.await(ctx, p, through); err != nil {
+		if !plan.Queued && len(s.lanes[p].sealed) > 0 {
+			if err := s.await(ctx, p, plan.ID, through); err != nil {
 				return err
 			}
 		}
@@ -243,8 +264,8 @@ func (s *shipment) send(ctx context.Context, p int) error {
 	return nil
 }
 
-// await waits until a partition has applied all totals up to a video.
-func (s *shipment) await(ctx context.Context, p int, through string) error {
+// await waits until a partition has applied all totals of an import up to a video.
+func (s *shipment) await(ctx context.Context, p int, id window.ImportID, through string) error {
 	applied, moved, sent := "", time.Now(), time.Now()
 	for pause := 10 * time.Millisecond; wait.Sleep(ctx, pause); pause = min(pause*3/2, time.Second) {
 		pos, err := s.c.Position(ctx, int32(p))
@@ -252,7 +273,7 @@ func (s *shipment) await(ctx context.Context, p int, through string) error {
 			return err
 		}
 		if pos != nil {
-			if now := pos.Imports.Through(s.plan.ID, p, len(s.lanes)); now != applied {
+			if now := pos.Imports.Through(id, p, len(s.lanes)); now != applied {
 				applied, moved, sent = now, time.Now(), time.Now()
 			}
 		}

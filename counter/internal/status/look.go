@@ -36,7 +36,7 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	f := observer{c}
 	ctx, cancel := context.WithTimeout(ctx, lookWithin)
 	defer cancel()
-	s := &sight{cfg: &f.Config, missed: f.Links.Check(ctx)}
+	s := &sight{cfg: &f.Config, place: f.Place, missed: f.Links.Check(ctx)}
 	ctx, cancel = context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
 	if err := f.Ping(ctx); err != nil {
@@ -112,6 +112,7 @@ type sight struct {
 	*Status
 	unanswered
 	cfg     *cluster.Config
+	place   cluster.Place
 	listed  kadm.BrokerDetails
 	missed  reach.Brokers // those that this machine cannot reach
 	details kadm.TopicDetails

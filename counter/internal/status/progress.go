@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/merge"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/reader"
 	"distributed-counter/processor/window"
 )
@@ -168,17 +168,13 @@ func (s *sight) counts() []*window.Position {
 	return positions
 }
 
-// importWarnings names the imports that are begun, but not finished.
+// importWarnings names the imports and merges that are begun, but not finished.
 func (s *sight) importWarnings(warn adder) {
 	if s.partial {
 		return // a position that is not known would look like one that lacks the import
 	}
-	for _, id := range window.UnfinishedImports(s.counts()) {
-		if merge.Owns(id) { // abandoning it would lose or double likes
-			warn("if counter merge is no longer running, run it again with the same videos",
-				"a merge has moved only a part of its likes")
-			continue
-		}
+	s.mergeWarnings(warn)
+	for _, id := range parcels.Unfinished(s.counts()) {
 		warn("if counter import is no longer running, run it again with the same file, or end it with counter import --abandon",
 			"import %x has added only a part of its totals", id)
 	}

@@ -122,6 +122,16 @@ func (r *Reader) Explain(err error) error {
 	return r.shape.refusal(err.Error())
 }
 
+// Also makes [Reader.Next] return one more cell, the last, if the header has an unread column with exactly this name.
+// It reports whether that is so.
+func (r *Reader) Also(name string) bool {
+	i := slices.IndexFunc(r.others, func(other []byte) bool { return string(other) == name })
+	if i >= 0 {
+		r.places, r.cells, r.others[i] = append(r.places, i), append(r.cells, Cell{}), nil
+	}
+	return i >= 0
+}
+
 // Close releases the file.
 func (r *Reader) Close() { r.source.release() }
 

@@ -41,7 +41,7 @@ type Writer struct {
 
 // Create begins a table with the given columns. The paths "" and "-" mean stdout. The format is "csv",
 // "jsonl", or "" to follow the extension. A path that ends in .gz is compressed.
-func Create(path string, stdout io.Writer, format string, names ...string) (*Writer, error) {
+func Create(path string, stdout io.Writer, format string, mode fs.FileMode, names ...string) (*Writer, error) {
 	name, packed := strings.CutSuffix(strings.ToLower(path), ".gz")
 	w := &Writer{names: names, hash: sha256.New()}
 	var err error
@@ -49,7 +49,7 @@ func Create(path string, stdout io.Writer, format string, names ...string) (*Wri
 		return nil, err
 	}
 	if path != "" && path != "-" {
-		if w.file, err = draft.Create(path, 0o666); err != nil {
+		if w.file, err = draft.Create(path, mode); err != nil {
 			return nil, err
 		}
 		stdout = w.file

@@ -37,8 +37,8 @@ type checker struct {
 	first        []shown
 	sumRow       *shown
 
-	ids   table.IDs
-	nulls table.Sighting
+	ids              table.IDs
+	nulls, negatives table.Sighting
 }
 
 func newChecker(f *File, o Options) *checker {
@@ -75,6 +75,9 @@ func (c *checker) row(line int64, video, total table.Cell) error {
 	}
 	if err := c.ids.Check(line, video, id); err != nil {
 		return err
+	}
+	if n.Value < 0 {
+		c.negatives.See(line, nil)
 	}
 	if n.Doubt == 0 {
 		c.sum += n.Value
@@ -129,6 +132,9 @@ func (c *checker) finish(commas bool) error {
 	f := c.file
 	if s := c.nulls; s.Count > 0 {
 		f.notef("empty or NULL totals read as 0: %d, the first on line %d", s.Count, s.Line)
+	}
+	if s := c.negatives; s.Count > 0 {
+		f.notef("negative totals, which later likes must first make up for: %d, the first on line %d", s.Count, s.Line)
 	}
 	f.Notes = append(f.Notes, notes...)
 	var first []string

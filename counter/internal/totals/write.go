@@ -22,7 +22,7 @@ type Writer struct{ table *table.Writer }
 // Create begins an export. The paths "" and "-" mean stdout. The format is "csv", "jsonl", or "" to follow the
 // extension. A path that ends in .gz is compressed.
 func Create(path string, stdout io.Writer, format string) (*Writer, error) {
-	t, err := table.Create(path, stdout, format, "video", "total")
+	t, err := table.Create(path, stdout, format, 0o666, "video", "total")
 	if err != nil {
 		return nil, err
 	}

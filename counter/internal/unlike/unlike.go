@@ -2,21 +2,26 @@
 package unlike
 
 import (
+	"bufio"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/counter/reader"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/spool"
+	"distributed-counter/likes"
 )
 
 // A Filter chooses the pairs that meet all of its conditions. A zero field sets no condition.
@@ -43,23 +48,41 @@ func (f Filter) admits(row pairs.Row) bool {
 
 func ofGuest(row pairs.Row) bool { return strings.HasPrefix(row.Viewer, "guest:") }
 
+// windowed reports whether the removal of a pair counts in windows. What came in through no window leaves through
+// none, but a pair does not say how it came. So those of a file are taken for imported, unless the file says otherwise,
+// and so are those without a time.
+func (f Filter) windowed(row, listed pairs.Row) bool {
+	return listed.Windowed || f.File == nil && row.At != 0
+}
+
 // A Plan holds the chosen pairs. It must be closed.
 type Plan struct {
 	Pairs, Guests int64
+	Windowed      int64           // the pairs whose removal counts in windows
 	Minutes       map[int64]int64 // the number of pairs by the Unix time of their minute; 0 for those without a time
 	// OtherTime counts the pairs that stay because the file lists them with another time. They have not come from
 	// that file.
 	OtherTime int64
+	// Earlier is set if a processor of an earlier release runs, which counts each removal, and spares no newer pair.
+	Earlier bool
 
 	rows viewers.Rows
+	read []reader.Range // of the topic of likes; the plan includes at least these
 }
 
 // Close releases the temporary file.
 func (p *Plan) Close() { p.rows.Close() }
 
 // Choose reads all pairs, and keeps those that pass a filter. It changes nothing.
-func Choose(ctx context.Context, t *viewers.Topics, f Filter) (*Plan, error) {
+func Choose(ctx context.Context, t *viewers.Topics, f Filter) (_ *Plan, err error) {
 	if err := t.Ready(ctx); err != nil {
+		return nil, err
+	}
+	p := &Plan{Minutes: make(map[int64]int64)}
+	if p.Earlier, err = parcels.Earlier(ctx, t.Cluster); err != nil {
+		return nil, err
+	}
+	if p.read, err = t.Committed(ctx); err != nil {
 		return nil, err
 	}
 	all, err := export.ReadPairs(ctx, t, func(done, all int64) { t.Cluster.Progress("read", done, all, "records") })
@@ -67,21 +90,22 @@ func Choose(ctx context.Context, t *viewers.Topics, f Filter) (*Plan, error) {
 		return nil, err
 	}
 	defer all.Close()
-	p := &Plan{Minutes: make(map[int64]int64)}
-	err = join(all, f.File, func(row pairs.Row, listedAt int64) error {
+	choose := func(row, listed pairs.Row) error {
 		switch {
 		case !f.admits(row):
-		case listedAt != 0 && listedAt/1000 != row.At/1000: // a spreadsheet may have dropped the milliseconds
+		case listed.At != 0 && listed.At/1000 != row.At/1000: // a spreadsheet may have dropped the milliseconds
 			p.OtherTime++
 		default:
-			if p.Pairs++; ofGuest(row) {
-				p.Guests++
-			}
-			p.Minutes[row.At/60_000*60]++
-			return p.rows.Put(row)
+			row.Windowed = p.Earlier || f.windowed(row, listed)
+			return p.add(row)
 		}
 		return ctx.Err()
-	})
+	}
+	if f.File != nil {
+		err = join(all.Each, f.File.Each, choose)
+	} else {
+		err = all.Each(func(row pairs.Row) error { return choose(row, pairs.Row{}) })
+	}
 	if err != nil {
 		p.Close()
 		return nil, err
@@ -89,34 +113,82 @@ func Choose(ctx context.Context, t *viewers.Topics, f Filter) (*Plan, error) {
 	return p, nil
 }
 
-// join calls see with each pair that is also in a file, and its time there. A nil file has all pairs, without times.
-func join(all *export.Pairs, file *pairfile.File, see func(row pairs.Row, listedAt int64) error) error {
-	if file == nil {
-		return all.Each(func(row pairs.Row) error { return see(row, 0) })
+func (p *Plan) add(row pairs.Row) error {
+	if p.Pairs++; ofGuest(row) {
+		p.Guests++
 	}
-	listed := spool.NewCursor(file.Each)
-	defer listed.Close()
-	return all.Each(func(row pairs.Row) error {
-		l := &listed.Value
-		for listed.OK && (l.Viewer < row.Viewer || l.Viewer == row.Viewer && l.Video < row.Video) {
-			listed.Next()
+	if row.Windowed {
+		p.Windowed++
+	}
+	p.Minutes[row.At/60_000*60]++
+	return p.rows.Put(row)
+}
+
+// join calls see with each pair that two sorted lists have, as each of them has it.
+func join(first, second func(func(pairs.Row) error) error, see func(a, b pairs.Row) error) error {
+	other := spool.NewCursor(second)
+	defer other.Close()
+	return first(func(row pairs.Row) error {
+		o := &other.Value
+		for other.OK && (o.Viewer < row.Viewer || o.Viewer == row.Viewer && o.Video < row.Video) {
+			other.Next()
 		}
-		if listed.OK && l.Viewer == row.Viewer && l.Video == row.Video {
-			return see(row, l.At)
+		if other.OK && o.Viewer == row.Viewer && o.Video == row.Video {
+			return see(row, *o)
 		}
-		return listed.Err
+		return other.Err
 	})
 }
 
-// Run saves the pairs to a CSV file, and then removes them from the fleet.
-func (p *Plan) Run(ctx context.Context, t *viewers.Topics, path string) error {
+// Run saves the pairs to a CSV file, and then removes them from the fleet. It returns how many of them their viewers
+// have given anew since the plan was made. Those stay.
+func (p *Plan) Run(ctx context.Context, t *viewers.Topics, path string) (newer int64, err error) {
 	if err := p.save(ctx, path); err != nil {
-		return fmt.Errorf("save the pairs to %s: %w; nothing was changed, and --save names another file", path, err)
+		return 0, fmt.Errorf("save the pairs to %s: %w; nothing was changed, and --save names another file", path, err)
 	}
-	if err := t.Remove(ctx, &p.rows, p.Pairs); err != nil {
-		return fmt.Errorf("%w; some likes may be taken back: run the command again for the rest", err)
+	err = t.Perform(ctx, "removed", p.Pairs, func(send func(pairs.Intent) error) error {
+		return p.rows.Live(func(row pairs.Row) error { return send(p.intent(row)) })
+	})
+	if err == nil {
+		newer, err = p.remaining(ctx, t)
 	}
-	return nil
+	if err != nil {
+		return 0, fmt.Errorf("%w; some likes may be taken back: run the command again for the rest", err)
+	}
+	return newer, nil
+}
+
+func (p *Plan) intent(row pairs.Row) pairs.Intent {
+	in := pairs.Intent{Op: pairs.Unlike, Viewer: row.Viewer, Video: row.Video}
+	switch {
+	case p.Earlier: // all processors must decide alike, since one may replay another's intents
+	case row.Windowed:
+		in.Chore = pairs.Chore{Kind: likes.Clicked, Until: row.At}
+	default:
+		in.Chore = pairs.Chore{Kind: likes.Imported, Until: row.At}
+	}
+	return in
+}
+
+// remaining counts the chosen pairs that exist. It reads only what has changed since the plan.
+func (p *Plan) remaining(ctx context.Context, t *viewers.Topics) (n int64, _ error) {
+	ranges, err := t.Committed(ctx)
+	if err != nil {
+		return 0, err
+	}
+	var changed viewers.Rows
+	defer changed.Close()
+	for i, r := range ranges {
+		r.From = max(r.From, p.read[i].To)
+		err := t.Cluster.Read(ctx, r, func(rec *kgo.Record) error {
+			return changed.Take(rec, func(row pairs.Row) bool { return !row.IsTally() })
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	err = join(changed.Live, p.rows.Live, func(_, _ pairs.Row) error { n++; return nil })
+	return n, err
 }
 
 // save keeps the pairs that the file has already, since a killed run may have removed them from the fleet.
@@ -129,7 +201,7 @@ func (p *Plan) save(ctx context.Context, path string) error {
 	if err := p.rows.Live(all.Put); err != nil {
 		return err
 	}
-	w, err := pairfile.Create(path, nil, "csv")
+	w, err := pairfile.Save(path)
 	if err != nil {
 		return err
 	}
@@ -143,7 +215,7 @@ func (p *Plan) save(ctx context.Context, path string) error {
 
 // readSaved passes the pairs of a file to see, if it exists. It refuses a file that would lose columns in a rewrite.
 func readSaved(ctx context.Context, path string, see func(pairs.Row) error) error {
-	const header = "viewer,video,time\n"
+	const columns = "viewer,video,time"
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -151,7 +223,8 @@ func readSaved(ctx context.Context, path string, see func(pairs.Row) error) erro
 		return err
 	}
 	defer file.Close()
-	if begin, _ := io.ReadAll(io.LimitReader(file, int64(len(header)))); string(begin) != header {
+	header, _ := bufio.NewReader(file).ReadSlice('\n')
+	if string(header) != columns+"\n" && string(header) != columns+","+pairfile.HistoryColumn+"\n" {
 		return errors.New("it exists, and is no file of saved pairs")
 	}
 	saved, err := pairfile.Read(ctx, path, nil, pairfile.Options{})
@@ -159,5 +232,8 @@ func readSaved(ctx context.Context, path string, see func(pairs.Row) error) erro
 		return err
 	}
 	defer saved.Close()
-	return saved.Each(see)
+	return saved.Each(func(row pairs.Row) error {
+		row.Windowed = row.Windowed || !saved.Saved // release 82bfbe39 counts each removal
+		return see(row)
+	})
 }

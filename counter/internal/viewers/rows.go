@@ -25,7 +25,16 @@ func (r *Rows) Take(rec *kgo.Record, keep func(pairs.Row) bool) error {
 }
 
 // Put takes a row, which replaces an earlier one with its key.
-func (r *Rows) Put(row pairs.Row) error { return r.Add(row.AppendKey(nil), row.AppendValue(nil)) }
+func (r *Rows) Put(row pairs.Row) error {
+	value := row.AppendValue(nil)
+	if row.Windowed {
+		value = append(value, windowed...)
+	}
+	return r.Add(row.AppendKey(nil), value)
+}
+
+// windowed follows the value of a row that is [pairs.Row.Windowed].
+const windowed = "w"
 
 // Live calls see for every row whose last record is no tombstone, in the order of the keys.
 func (r *Rows) Live(see func(pairs.Row) error) error {
@@ -34,10 +43,12 @@ func (r *Rows) Live(see func(pairs.Row) error) error {
 		if len(value) == 0 {
 			return nil
 		}
-		row, err := pairs.ParseRow(key, value)
+		stored, marked := bytes.CutSuffix(value, []byte(windowed))
+		row, err := pairs.ParseRow(key, stored)
 		if err != nil {
 			return fmt.Errorf("read the sorted records: %w", err)
 		}
+		row.Windowed = marked
 		return see(row)
 	}
 	err := r.Each(func(k, v []byte) error {

@@ -36,6 +36,9 @@ func (t *Topics) Record(p int, in pairs.Intent) *kgo.Record {
 	if in.Viewer != "" {
 		rec.Key = []byte(in.Viewer)
 	}
+	if in.Chore != (pairs.Chore{}) {
+		rec.Headers = byOperator(in.Chore)
+	}
 	return rec
 }
 
