@@ -48,9 +48,6 @@ func (c *console) merge(ctx context.Context, f *cluster.Cluster, from, to string
 	if err := cmp.Or(checkVideo(from), checkVideo(to)); err != nil {
 		return err
 	}
-	if from == to {
-		return errors.New("the old and the new id are the same")
-	}
 	shownFrom, shownTo, began := terminal.Quote(from), terminal.Quote(to), false
 	if !c.settings.VideoRule().Allows([]byte(to)) {
 		c.say("Warning: COUNTER_VIDEO_IDS does not allow the id " + shownTo + ", so nobody can like it. " +

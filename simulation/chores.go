@@ -20,15 +20,16 @@ const dormant = 12
 
 func (p *plan) has(chore string) bool { return slices.Contains(p.chores, chore) }
 
-// drifts reports whether a repair may correct the total of a video. The oracle cannot tell which of its final counts
-// came before that, and so checks only the last total.
+// drifts reports whether a chore may correct the total of a video, or lower it outside of windows. The oracle cannot
+// tell which of its final counts came before that, and so checks only the last total.
 func (w *world) drifts(video string) bool {
-	return w.plan.has("failover") || w.plan.has("repair") && slices.Contains(drifting, video)
+	return w.plan.has("failover") || w.plan.has("repair") && slices.Contains(drifting, video) ||
+		video != botted && slices.Contains(choreVideos, video)
 }
 
 var drifting = []string{doomed, "video-00", "video-04", "video-05"}
 
-// tryChores runs imports and repairs while faults strike. They may fail.
+// tryChores runs imports, repairs and merges while faults strike. They may fail.
 func (w *world) tryChores() {
 	rng := w.rand("chores", 0)
 	for end, rows := time.Now().Add(w.plan.chaos), 0; len(w.plan.chores) > 0 && time.Now().Before(end); rows += 4 {
@@ -39,6 +40,11 @@ func (w *world) tryChores() {
 		case "repair":
 			w.drift(rng)
 			w.note("a repair ends: %v", w.try(rng, repairing))
+		case "merge":
+			if len(w.plan.interferences) == 0 { // a topic that is deleted later may take half a transfer along
+				ids, i := []string{oldName, newName}, rng.IntN(2)
+				w.halfway(rng, 2*w.mergeWrites(), w.merging(ids[i], ids[1-i]))
+			}
 		}
 	}
 }
@@ -64,6 +70,10 @@ func (w *world) chore(name string, rng random) {
 		}
 		both.Wait()
 		w.repaired = true
+	case "merge":
+		w.merge(rng)
+	case "unlike":
+		w.unlike(rng)
 	case "backup":
 		w.backUp(rng)
 	case "failover":

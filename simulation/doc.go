@@ -110,8 +110,9 @@
 //
 // An operator has chores in these worlds (chores.go), and each of its commands may be killed at any request. It imports
 // a growing file while viewers take back its pairs, and repairs shares that have drifted, twice at once. It restores a
-// backup into an empty world, or fails over to copies in which the pairs lag. Imports and repairs also run while faults
-// strike.
+// backup into an empty world, or fails over to copies in which the pairs lag. It merges two videos in both directions
+// at once, and takes back a bot's likes and a wrong import (chores_overview.go). Imports, repairs and merges also run
+// while faults strike.
 //
 // # What must hold
 //
@@ -160,6 +161,8 @@
 //	I15 at the end, a video's viewers' share equals its pairs, and the rest of its total equals its
 //	    other likes (shares.go). The same holds after a restore. An import adds every pair that was
 //	    not taken back, and changes no window. A repair changes only shares that have drifted
+//	I16 merges lose and double no like, and leave no lock. Neither they nor an import that is taken
+//	    back change the site's sum, which gets a bot's likes, their removal, and their return
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
 // lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves

@@ -48,7 +48,9 @@ func likersPlan(seed uint64) plan {
 	case 2:
 		p.interferences, p.holdUps = nil, []string{pick(r, viewerHoldUps).name}
 	}
-	chores := [][]string{{"import", "backup"}, {"repair"}, {"import", "failover", "repair"}, {"import", "repair"}}
+	chores := [][]string{
+		{"import", "backup"}, {"repair", "merge"}, {"import", "failover", "repair"}, {"import", "repair", "unlike"},
+	}
 	p.chores = chores[(seed+(seed-1)/4)%4] // the first four seeds have all; later ones combine them with each case above
 	if p.has("failover") {
 		// Copies keep their times. The oracle does not take over the budgets in them.
@@ -178,7 +180,7 @@ func (l *life) read(liker string, next int64) bool {
 		q.Topic = pairs.ShortID(info.TopicID)
 	}
 	if next%2 == 0 {
-		q.Limit, q.Videos = 0, append(w.crowd.likedVideos(), unclicked)
+		q.Limit, q.Videos = 0, slices.Concat(w.crowd.likedVideos(), choreVideos, []string{unclicked})
 	}
 	body, _ := json.Marshal(q)
 	r, answer := httptest.NewRequest(http.MethodPost, pairs.ReadPath, bytes.NewReader(body)), httptest.NewRecorder()
@@ -204,7 +206,7 @@ func (w *world) readAllPairs() {
 		return
 	}
 	s := w.observer.snapshot()
-	for n := range w.plan.likers + dormant {
+	for n := range w.plan.likers + dormant + fans {
 		intents := slices.DeleteFunc(s.read(topicPartition{pairs.DefaultIntents, w.owner(liker(n))}), (*seen).isGone)
 		if len(intents) == 0 {
 			continue

@@ -33,14 +33,17 @@ func TestLikers(t *testing.T) {
 	if first == 1 && last >= 4 {
 		wantEvents(t, &sum, "kills", "losses of pairs", "hold-ups", "positions of VIEWER", "reads that showed their write",
 			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents",
-			"imported pairs that were known", "shares that equal their pairs", "corrections", "restored pairs", "failovers")
+			"imported pairs that were known", "shares that equal their pairs", "corrections", "restored pairs", "failovers",
+			"moved pairs", "chores that ended halfway")
 	}
 }
 
 // In this world, the broker restarts under running processors, and forgets what they joined their groups with.
 func TestRepairAfterBrokerRestart(t *testing.T) {
 	race.SkipSlow(t)
-	runRandom(t, likersPlan(33), new(counters))
+	p := likersPlan(33)
+	p.chores = []string{"repair"}
+	runRandom(t, p, new(counters))
 }
 
 // oneLiker returns the plan of a world without faults, in which only the script sends intents.

@@ -49,17 +49,27 @@ func (w *world) operate(rng random, name string, run command) error {
 
 // try runs a command once. It may be killed or interrupted at any request.
 func (w *world) try(rng random, run command) error {
+	if !rng.oneIn(2) {
+		return w.runUntil(nil, false, run)
+	}
+	killed := rng.oneIn(2)
+	return w.runUntil(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2)}, killed, run)
+}
+
+// runUntil runs a command until a trigger fires, which may be nil. A command that is not killed then is only
+// interrupted, so it can still clean up.
+func (w *world) runUntil(end *trigger, killed bool, run command) error {
 	ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane)
 	defer stop()
 	wire := w.newWire()
-	if rng.oneIn(2) {
-		killed := rng.oneIn(2) // if false, the command is only interrupted, so it can still clean up
-		wire.add(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2), fire: func() {
+	if end != nil {
+		end.fire = func() {
 			if killed {
 				wire.cut()
 			}
 			stop()
-		}})
+		}
+		wire.add(end)
 	}
 	dial := kgo.Dialer(wire.dial)
 	f, err := fleet.Open(fleet.Config{

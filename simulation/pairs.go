@@ -238,7 +238,7 @@ func (t *pairTopic) compareSums(purging bool) error {
 }
 
 func (t *pairTopic) comparePairs(total int64, purging bool) error {
-	for n := range t.w.plan.likers + dormant {
+	for n := range t.w.plan.likers + dormant + fans {
 		who := liker(n)
 		got, want := t.liked[who], t.oracle.liked[who]
 		total -= int64(len(got))

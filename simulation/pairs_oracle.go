@@ -2,8 +2,11 @@ package simulation
 
 import (
 	"encoding/binary"
+	"fmt"
 	"maps"
+	"math"
 	"strconv"
+	"strings"
 	"time"
 
 	"distributed-counter/likes"
@@ -20,7 +23,7 @@ type pairOracle struct {
 	liked   map[string]map[string]int64 // by liker and video: the time of the like
 	budgets map[string]budget           // by liker
 	closed  map[string]bool
-	removed map[pair]bool  // what was ever taken back; without a video, an erased liker
+	removed map[pair]bool  // what its liker has ever taken back; without a video, an erased liker
 	latest  map[pair]int64 // when the latest click, or without a video the latest erasure, was sent
 	parcels int64          // of the only import of release bbed283f
 
@@ -79,7 +82,8 @@ func (o *pairOracle) apply(r *seen) {
 		o.forwards[who+string(r.Value)]++
 		return
 	}
-	if op == '-' || op == 'x' {
+	k, until := choreOf(r, clicked)
+	if op == '-' && until == math.MaxInt64 || op == 'x' {
 		o.removed[pair{who, video}] = true
 	}
 	if who != "" && o.overtaken(r, pair{who, video}) {
@@ -90,11 +94,15 @@ func (o *pairOracle) apply(r *seen) {
 	case '+':
 		o.like(r, who, video)
 	case '-':
-		o.unlike(r, who, video)
+		if o.liked[who][video] <= until {
+			o.unlike(r, who, video, k)
+		}
+	case 'm':
+		o.move(r, who, video)
 	case 'x':
 		for video := range o.liked[who] {
 			o.counters.add("likes of erased likers")
-			o.unlike(r, who, video)
+			o.unlike(r, who, video, clicked)
 		}
 		delete(o.budgets, who)
 	case 'c':
@@ -154,11 +162,30 @@ func (o *pairOracle) like(r *seen, who, video string) {
 	}
 }
 
-func (o *pairOracle) unlike(r *seen, who, video string) {
+// choreOf returns the kind and the time that an operator's intent names, or else the usual kind and no limit.
+func choreOf(r *seen, usual kind) (k kind, until int64) {
+	if _, err := fmt.Sscan(header(r.Headers, "by-operator"), &k, &until); err != nil {
+		return usual, math.MaxInt64
+	}
+	return k, until
+}
+
+// move applies a move, which has two videos with a tab between them.
+func (o *pairOracle) move(r *seen, who, videos string) {
+	from, to, _ := strings.Cut(videos, "\t")
+	if o.likes(who, from) && !o.likes(who, to) {
+		o.counters.add("moved pairs")
+		o.set(r, who, to, o.liked[who][from])
+		o.sum(r, to, false, imported)
+	}
+	o.unlike(r, who, from, imported)
+}
+
+func (o *pairOracle) unlike(r *seen, who, video string, k kind) {
 	if o.likes(who, video) {
 		delete(o.liked[who], video)
 		o.remember(r.Offset, who)
-		o.sum(r, video, true, clicked)
+		o.sum(r, video, true, k)
 	}
 }
 
@@ -166,7 +193,7 @@ func (o *pairOracle) unlike(r *seen, who, video string) {
 // work of leaving out what was taken back, and the offset divides it. The oracle knows only the result: the files of
 // these worlds are older than all clicks, so nothing that was ever taken back may return.
 func (o *pairOracle) addParcel(r *seen) {
-	k := []kind{imported, moved}[r.Value[1+8]]
+	k, _ := choreOf(r, []kind{imported, moved}[r.Value[1+8]])
 	o.eachPair(r.Value[1+8+1:], func(who, video string, at int64) {
 		switch {
 		case o.likes(who, video):

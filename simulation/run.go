@@ -21,6 +21,7 @@ func (w *world) runChaos() []string {
 		h.start()
 	}
 	time.Sleep(5*time.Second + w.plan.farStart())
+	w.prepareChores()
 	ctx, stop := context.WithCancel(context.Background())
 	var liking sync.WaitGroup
 	liking.Go(func() {

@@ -114,6 +114,9 @@ func (j *judge) shares() {
 		}
 	}
 	books, others, running := j.books(), j.otherLikes(j.now, j.now), j.lastTotals()
+	if from, to := others[oldName], others[newName]; j.w.plan.has("merge") {
+		others[oldName], others[newName] = bounds{}, bounds{from.least + to.least, from.most + to.most}
+	}
 	for v := range union(books, others) {
 		a := books[v]
 		if !excess[v].has(a.share-a.pairs) || !others[v].has(a.total-a.share) || running[v] != a.total {

@@ -1,7 +1,8 @@
 // Package fleet offers the verbs of the command counter to Go programs. It only forwards to the packages in
 // counter/internal, whose comments have the details.
 //
-// Only Abort, Fence, Erase, Republish, Adopt, and the methods that import, repair or restore change anything in Kafka.
+// Only Abort, Fence, Erase, Republish, Adopt, Merge, Unlike, and the methods that import, repair or restore change
+// anything in Kafka.
 package fleet
 
 import (

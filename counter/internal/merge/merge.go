@@ -5,6 +5,7 @@
 package merge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,6 +55,12 @@ type merger struct {
 // Run moves all likes from one video to another. Unless the plan is empty, it first calls confirm. It returns
 // [ErrBusy] if a merge of other videos is unfinished.
 func Run(ctx context.Context, c *cluster.Cluster, from, to string, confirm func(Plan) error) (_ Plan, err error) {
+	if err := cmp.Or(likes.CheckVideoID([]byte(from)), likes.CheckVideoID([]byte(to))); err != nil {
+		return Plan{}, err
+	}
+	if from == to {
+		return Plan{}, errors.New("the old and the new id are the same")
+	}
 	if _, err := c.Owners(ctx); err != nil {
 		return Plan{}, err
 	}
