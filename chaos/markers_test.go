@@ -89,7 +89,10 @@ func (w *world) killBrokersAfter(commit proxy.Fault) {
 func TestLostMarkers(t *testing.T) {
 	t.Setenv("KAFKA_VERSION", losesMarkers)
 	s := outageSetup(t)
-	s.store = []string{"COUNTER_TRANSACTION_TIMEOUT=3m"} // the test ends the transactions
+	s.store = []string{
+		"COUNTER_TRANSACTION_TIMEOUT=3m", // the test ends the transactions
+		"COUNTER_LIVE_INTERVAL=10s",      // running counts then go out together with final ones
+	}
 	s.kafka = filepath.Join(t.TempDir(), "kafka.properties")
 	if err := os.WriteFile(s.kafka, []byte("min.insync.replicas=1\ntransaction.state.log.min.isr=1\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -219,19 +222,21 @@ func (w *world) interruptCommits() (open []kadm.DescribedTransaction) {
 }
 
 // holdCommit holds back the commit of a transaction that has written to a topic of positions and to the other topics.
-func (w *world) holdCommit(home string, others ...string) kadm.DescribedTransaction {
+func (w *world) holdCommit(home string, others ...string) (t kadm.DescribedTransaction) {
 	w.Helper()
 	next := w.broker.network.Inflict(proxy.Fault{Kind: proxy.Hold, ID: home + "/0"})
-	for {
+	eventually(w.T, settleWithin, fmt.Sprintf("a transaction writes to %s and %v", home, others), func() bool {
 		f := next
 		w.awaitFault(f)
-		t := w.describe(f.Hit())
+		t = w.describe(f.Hit())
 		if !slices.ContainsFunc(append(others, home), func(topic string) bool { return t.Topics[topic] == nil }) {
-			return t
+			return true
 		}
 		next = w.broker.network.Inflict(proxy.Fault{Kind: proxy.Hold, ID: home + "/0"})
 		f.Release()
-	}
+		return false
+	})
+	return t
 }
 
 func (w *world) describe(id string) kadm.DescribedTransaction {

@@ -130,7 +130,11 @@ func openParts(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]ka
 const abortsWithin = 15 * time.Second
 
 // TooLong reports whether a transaction has been open for longer than the processors' timeout plus [abortsWithin].
+// No timeout ends a stuck one, so its task gets only a short time to do that.
 func TooLong(t *Transaction, timeout time.Duration, now time.Time) bool {
+	if t.Stuck {
+		timeout = min(timeout, 10*time.Second)
+	}
 	return now.Sub(t.Since) >= timeout+abortsWithin
 }
 

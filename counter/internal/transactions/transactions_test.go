@@ -18,4 +18,7 @@ func TestStuckPartKeepsItsAge(t *testing.T) {
 		got[1].Stuck || got[1].Since.UnixMilli() != 90_000 || got[1].Timeout != 10*time.Second {
 		t.Errorf("got %+v", got)
 	}
+	if now := time.Unix(120, 0); !TooLong(&got[0], time.Hour, now) || TooLong(&got[1], time.Hour, now) {
+		t.Error("a long timeout must delay only the report of the transaction that it can end")
+	}
 }
