@@ -218,6 +218,10 @@ func TestUnlikeLeavesANewerPair(t *testing.T) {
 		s.click(pairs.Like, "cat", "ann", "bob")
 		s.input = lateYes(func() { s.click(pairs.Unlike, "cat", "ann"); s.click(pairs.Like, "cat", "ann") })
 		s.says(exitGood, "unlike --video cat", "took back 1 like; 1 like stays")
+		astray := intentRecord(pairs.Unlike, "ann", "cat") // as after a resize; the forward must keep its time
+		astray.Partition = 1 - astray.Partition
+		astray.Headers = []kgo.RecordHeader{{Key: pairs.OperatorHeader, Value: []byte("clicked 1")}}
+		s.Produce(astray)
 		s.totalsAre("cat,8")
 		s.undo(s.ends(exitGood, "unlike --video cat --guests --save "+s.saved()))
 		s.totalsAre("cat,9")

@@ -67,7 +67,7 @@ For a file that brings everything back, use "counter backup".`,
 	}
 	cmd.Flags().StringVar(&flags.format, "format", "", "csv or jsonl (default: by the name of FILE, otherwise csv)")
 	cmd.Flags().BoolVar(&flags.wait, "wait", false, "include every like so far: first wait until they are final")
-	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "do not warn of an unfinished import or merge")
+	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "do not warn of half an import or merge")
 	cmd.Flags().BoolVar(&flags.pairs, "pairs", false, "write which viewer likes which video, not the totals")
 	return cmd
 }
@@ -108,8 +108,8 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	fmt.Fprintf(c.err, "exported %d %s as of %s, checksum %s\n%s\n",
-		manifest.Rows, terminal.Agree(manifest.Rows, "total[s]"), all.AsOf.Format(time.RFC3339Nano), manifest.Checksum, note)
+	fmt.Fprintf(c.err, "exported %d %s as of %s, checksum %s\n%s\n", manifest.Rows,
+		terminal.Agree(manifest.Rows, "total[s]"), all.AsOf.Format(time.RFC3339Nano), manifest.Checksum, note)
 	c.mentionPairs(ctx)
 	if c.output != outputJSON {
 		return nil

@@ -133,8 +133,8 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	c.done("pairs imported", "id", result.ID, "pairs", file.Pairs, "added", added, "keep_totals", keepTotals)
 	line, rest := "imported "+terminal.Count(added, "pair[s]"), ""
 	if result.Added = &added; added < file.Pairs {
-		rest = "; " + terminal.Count(file.Pairs-added, "other[s] [was|were] known, taken back by [its viewer|their viewers], "+
-			"or beyond a viewer's limit")
+		rest = "; " + terminal.Count(file.Pairs-added,
+			"other[s] [was|were] known, taken back by [its viewer|their viewers], or beyond a viewer's limit")
 	}
 	if added == 0 {
 		return c.printImport(result, "repeated", "these pairs were imported before, or taken back, so nothing was changed")
@@ -153,7 +153,8 @@ func describePairs(f *pairfile.File, keepTotals, begun bool) string {
 		effect = "Each new one adds a like to its video's total. The history gets up to " +
 			terminal.Count(f.Windowed, "like[s]") + " at the present time, to make up for the unlikes."
 	}
-	return strings.Join(append(slices.Clone(f.Notes), fmt.Sprintf("The file has %s, of %s and %s. This adds those that are missing. %s",
-		terminal.Count(f.Pairs, "pair[s]"), terminal.Count(f.Viewers, "viewer[s]"), terminal.Count(f.Videos, "video[s]"),
-		effect)), "\n")
+	plan := fmt.Sprintf("The file has %s, of %s and %s. This adds those that are missing. %s",
+		terminal.Count(f.Pairs, "pair[s]"), terminal.Count(f.Viewers, "viewer[s]"),
+		terminal.Count(f.Videos, "video[s]"), effect)
+	return strings.Join(append(slices.Clone(f.Notes), plan), "\n")
 }

@@ -77,7 +77,8 @@ func (c *console) merge(ctx context.Context, f *cluster.Cluster, from, to string
 }
 
 func describeMerge(p merge.Plan, from, to string) string {
-	lines := []string{fmt.Sprintf("This moves %s and %s from %s to %s.", terminal.Count(p.Pairs, "like[s] of [a viewer|viewers]"),
+	lines := []string{fmt.Sprintf("This moves %s and %s from %s to %s.",
+		terminal.Count(p.Pairs, "like[s] of [a viewer|viewers]"),
 		terminal.Count(p.Other, "anonymous or imported like[s]"), from, to)}
 	if p.Resumes {
 		lines[0] = fmt.Sprintf("This finishes an interrupted merge of %s into %s.", from, to)
@@ -90,19 +91,21 @@ func describeMerge(p merge.Plan, from, to string) string {
 			"viewer[s] [has|have] taken the like back under one of the ids, and will like neither."))
 	}
 	if !p.Resumes { // half a transfer would falsify the numbers
-		lines = append(lines, fmt.Sprintf("The total of %s goes from %s to %s. The likes cannot be told apart afterwards.",
+		lines = append(lines, fmt.Sprintf(
+			"The total of %s goes from %s to %s. The likes cannot be told apart afterwards.",
 			to, thousands(p.Had), thousands(p.Total())))
 	}
 	if p.Earlier && p.Pairs > 0 {
-		lines = append(lines, earlierProcessors("each like of a viewer counts as an unlike of "+from+" in the history, "+
-			"and a viewer who takes it back during the merge may still like "+to))
+		lines = append(lines, earlierProcessors("each like of a viewer counts as an unlike of "+from+
+			" in the history, and a viewer who takes it back during the merge may still like "+to))
 	}
 	return strings.Join(lines, "\n")
 }
 
 // earlierProcessors returns the warning that a chore works as it does in an earlier release.
 func earlierProcessors(effect string) string {
-	return "Warning: a processor of an earlier release is running, so " + effect + ". Upgrade all processors to avoid that."
+	return "Warning: a processor of an earlier release is running, so " + effect +
+		". Upgrade all processors to avoid that."
 }
 
 // warnOfMerges names the unfinished merges. The caller's own work reports why Kafka cannot be read.

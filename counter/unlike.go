@@ -197,7 +197,8 @@ func (c *console) unlike(ctx context.Context, f *cluster.Cluster, flags unlikeFl
 	c.done("likes taken back", "pairs", plan.Pairs, "saved", result.Saved)
 	line := "took back " + terminal.Count(plan.Pairs-result.Newer, "like[s]")
 	if result.Result = "unliked"; result.Newer > 0 {
-		line += "; " + terminal.Count(result.Newer, "like[s] stay[s|], because [it was|they were] given anew after the plan")
+		line += "; " + terminal.Count(result.Newer,
+			"like[s] stay[s|], because [it was|they were] given anew after the plan")
 	}
 	return c.printUnliked(f, result, line)
 }
@@ -210,15 +211,16 @@ func (c *console) printUnliked(f *cluster.Cluster, result unliked, line string) 
 			return lines
 		}
 		path, _ := filepath.Abs(result.Saved)
-		return append(lines, "to bring the saved likes back: "+f.Place.Command("import --pairs", cmp.Or(path, result.Saved)))
+		undo := f.Place.Command("import --pairs", cmp.Or(path, result.Saved))
+		return append(lines, "to bring the saved likes back: "+undo)
 	})
 }
 
 func (u *unlikeFlags) describe(p *unlike.Plan, save string) string {
 	lines := []string{fmt.Sprintf("%sThis takes back %s %s.",
 		perMinute(p.Minutes, u.clock.Zone), thousands(p.Pairs), u.chosen(p.Pairs))}
-	if !u.Guests {
-		lines = append(lines, terminal.Count(p.Guests, "like[s] [is|are] from guests."))
+	if p.Guests > 0 && !u.Guests {
+		lines = append(lines, terminal.Count(p.Guests, "of them [is|are] by [a guest|guests]."))
 	}
 	switch {
 	case p.Earlier:

@@ -125,7 +125,7 @@ func Between(before, after []*window.Position, at cluster.Place) []Half {
 	isNew := func(t transfer) bool { return !slices.Contains(known, t) }
 	open := Unfinished(after, at)
 	if len(open) == 0 && (len(unfinished(before)) > 0 || slices.ContainsFunc(transfers(after), isNew)) {
-		return []Half{{"a merge has run meanwhile, so its likes may be missing or count twice", "run this command again"}}
+		return []Half{{"a merge has run meanwhile, so its likes may be missing or count twice", "try again"}}
 	}
 	return open
 }

@@ -71,7 +71,8 @@ func (m *merger) moveOther(ctx context.Context, s snapshot) error {
 	}
 	// A second run may have moved the same likes between the last two steps. The next attempt then moves them back.
 	all, _, err := m.look(ctx)
-	if slices.ContainsFunc(all, func(t transfer) bool { return t.hasLikes() && t != own && !slices.Contains(s.known, t) }) {
+	rival := func(t transfer) bool { return t.hasLikes() && t != own && !slices.Contains(s.known, t) }
+	if slices.ContainsFunc(all, rival) {
 		return parcels.ErrOvertaken
 	}
 	return err

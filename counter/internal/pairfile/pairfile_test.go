@@ -178,7 +178,7 @@ func TestRecordedSavedPairs(t *testing.T) {
 	if rows, _, err := read(t, string(recorded), options{TimeColumn: "none"}); err != nil || rows != "007>a,b =1+1>cat" {
 		t.Errorf("without times, got %q, %v", rows, err)
 	}
-	if _, _, err := read(t, string(recorded)+"ann,cat,,perhaps\n", options{}); err == nil {
+	if _, _, err := read(t, "Viewer;Video;In History\nann;cat;perhaps\n", options{}); err == nil {
 		t.Error("a word other than yes or no is accepted")
 	}
 }

@@ -122,10 +122,10 @@ func (r *Reader) Explain(err error) error {
 	return r.shape.refusal(err.Error())
 }
 
-// Also makes [Reader.Next] return one more cell, the last, if the header has an unread column with exactly this name.
-// It reports whether that is so.
+// Also makes [Reader.Next] return one more cell, the last, if the header has an unread column of this name, in any
+// spelling. It reports whether that is so.
 func (r *Reader) Also(name string) bool {
-	i := slices.IndexFunc(r.others, func(other []byte) bool { return string(other) == name })
+	i := slices.IndexFunc(r.others, func(other []byte) bool { return normal(string(other)) == normal(name) })
 	if i >= 0 {
 		r.places, r.cells, r.others[i] = append(r.places, i), append(r.cells, Cell{}), nil
 	}
