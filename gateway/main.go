@@ -7,7 +7,9 @@ package main
 
 import (
 	"context"
+	"net/http"
 
+	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
 	"distributed-counter/gateway/store"
@@ -43,7 +45,7 @@ func run(ctx context.Context, p *process.Process) (err error) {
 // openStore lets the gateway keep counts on disk, and returns the function that closes
 // the store. Without a usable disk the gateway still works, but needs more memory.
 func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
-	s, err := store.Open(store.Config{
+	s, err := folder.Open(store.Config{
 		Dir:          p.Settings.GatewayDir,
 		MemoryBytes:  int64(p.Settings.GatewayCacheMiB) << 20,
 		ReserveBytes: uint64(p.Settings.DiskReserveMiB) << 20,
@@ -51,9 +53,14 @@ func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	})
 	if err != nil {
 		p.Log.Warn("cannot keep counts on disk: they stay in memory", "err", err)
+		p.Handle("GET /history", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "the gateway cannot use its folder: its log says why", http.StatusServiceUnavailable)
+		}))
 		return func() {}
 	}
-	cfg.Store = s
+	if cfg.Store = s; cfg.HistoryBytes > 0 {
+		p.Handle("GET /history", s)
+	}
 	return func() {
 		if err := s.Close(); err != nil {
 			p.Log.Warn("cannot close the store of counts: the next start reads the unsaved counts from Kafka again",

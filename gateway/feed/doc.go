@@ -24,11 +24,14 @@
 // With a [Store], the feed keeps what has changed in the last second. Once a second, these changes are
 // written to the store atomically, together with the offsets up to which the topics were read. After a restart,
 // a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
-// store does not match the topics in Kafka, the feed clears the store. Beside the changes, up to 8 MiB hold copies
-// of the rows that were last read.
+// store does not match the topics in Kafka, the feed reads all counts again. Beside the changes, up to 8 MiB hold
+// copies of the rows that were last read.
 //
 // The history, which holds the final counts of past windows and their sums by hour and day, takes as much space
 // as Config.HistoryBytes allows.
 // After the start, the feed reads past windows from Kafka in the background until that
 // space is full. A feed with a store does not read these windows again after a restart.
+//
+// The history outlasts Kafka's retention, so the feed keeps it when it reads all counts again. It begins a new one
+// only if the topics may be those of another fleet, or if an erasure may have expired before it was read.
 package feed

@@ -149,7 +149,7 @@ const (
 
 // Run reads until ctx is done, and then returns nil. After an error of Kafka, Run waits,
 // and continues where it stopped. If the topics have been replaced by new ones, Run
-// discards all counts and reads the new topics.
+// discards all counts and reads the new topics. The package's documentation says when the history is kept.
 func (f *Feed) Run(ctx context.Context) error {
 	var watching sync.WaitGroup
 	defer watching.Wait()

@@ -30,7 +30,6 @@ type past struct {
 	// Once the past is read, the history has every window that begins after the time in since for its length.
 	since [len(likes.Windows)]time.Time
 	done  bool
-	kept  *history.State // a history that reaches further back than Kafka may; see [Feed.keepPast]
 
 	decoder likes.Decoder
 }
@@ -124,11 +123,6 @@ func (f *Feed) readPast(ctx context.Context) error {
 
 func (f *Feed) finishPast() {
 	f.past.done = true
-	if kept := f.past.kept; kept != nil {
-		for i, filled := range kept.FilledByTopic {
-			f.past.since[i] = time.UnixMilli(filled)
-		}
-	}
 	f.history.SetFilled(f.past.since, true)
 	f.cfg.Log.Info("read the final counts of past windows",
 		"complete_since", slices.MaxFunc(f.past.since[:], time.Time.Compare).UTC())
@@ -204,12 +198,6 @@ func (f *Feed) resetPast(begin time.Time, saved *history.State) {
 	if f.past.done = saved != nil && saved.Done; !f.past.done {
 		f.history.SetFilled(forAll(begin), false)
 	}
-}
-
-// keepPast follows resetPast, and lets the past be read into a complete history that is in the store.
-func (f *Feed) keepPast(saved history.State) {
-	saved.Done, f.past.kept = false, &saved
-	f.history.Resume(&saved)
 }
 
 func forAll(t time.Time) (all [len(likes.Windows)]time.Time) {

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"errors"
 	"fmt"
 	"time"
 )
@@ -31,8 +32,9 @@ func (f *Feed) updateProgress(until map[partition]int64) error {
 	if f.saving.resumed && f.saving.away.missed() {
 		f.cfg.Log.Warn("a video was erased while this gateway was not reading from Kafka, so the counts on disk " +
 			"may be outdated: reading all counts from Kafka again")
-		if err := f.clearStore(); err != nil {
-			return err
+		f.saving.outdated = true // saved before the counts are cleared, so that a crash between the two does no harm
+		if f.save(); f.saving.failed {
+			return errors.New("the counts on disk cannot be marked as outdated")
 		}
 		f.layout = nil
 		return errBeginAgain

@@ -15,7 +15,8 @@ const (
 	rowRare    = 1 << (len(likes.Windows) + 1)
 )
 
-var errRow = errors.New("the row of a video is damaged: stop the gateway, and delete COUNTER_GATEWAY_DIR/counts")
+var errRow = errors.New("the row of a video is damaged: stop the gateway, and rename COUNTER_GATEWAY_DIR/counts, " +
+	"which also has the history")
 
 // append appends the row of a video, or nothing if there are no counts. A typical row has 40 bytes, or 80 if there are
 // final counts of all windows.

@@ -38,7 +38,7 @@ func (f *Feed) session(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if p.rewritten, err = f.rewritten(ctx, kafka); err != nil {
+	if err := f.planResume(ctx, kafka, &p); err != nil {
 		return err
 	}
 	f.mu.Lock()

@@ -2,18 +2,12 @@ package feed
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"maps"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/internal/follow"
 	"distributed-counter/likes"
 )
 
@@ -30,7 +24,7 @@ type Row = kv.Row
 
 const (
 	// storeFormat is the version of all rows. Format 1 lacks hours, days and the all-time ranking, which
-	// are made from its rows. A store with any other version is cleared.
+	// are made from its rows. A store with any other version is set aside.
 	storeFormat = 2
 	saveEvery   = time.Second
 	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
@@ -55,6 +49,8 @@ type savedState struct {
 	Newest int64 `json:"newest,omitempty"`
 	// Rewound is set if Kafka has lost records while the feed was running.
 	Rewound bool `json:"rewound,omitempty"`
+	// Restored takes the place of Topics in a history that an operator has put back from a copy, without counts.
+	Restored map[string]savedTopic `json:"restored,omitempty"`
 }
 
 // newest returns Newest, or else a bound for it that allows for clocks that differ.
@@ -81,10 +77,11 @@ type saving struct {
 	failed bool
 	past   history.State // the history as of the last save
 	// resumed reports whether the feed has begun with saved counts and has not caught up yet.
-	resumed bool
-	away    awayErasures // nil without a store
-	newest  int64        // as in savedState
-	rewound bool
+	resumed  bool
+	outdated bool         // the saved counts must not be used again
+	away     awayErasures // nil without a store
+	newest   int64        // as in savedState
+	rewound  bool
 }
 
 // saveIfDue saves the changes from time to time. Until they are saved, changes are in
@@ -146,6 +143,9 @@ func (f *Feed) state(videos int64, past history.State) []byte {
 	for at, epoch := range f.epochs {
 		s.Topics[at.topic].Epochs[at.n] = epoch
 	}
+	if f.saving.outdated {
+		delete(s.Topics, f.cfg.Topics.Live) // so that no release resumes from this state
+	}
 	for i := range f.boards {
 		for j, r := range [...]Ranking{f.boards[i].newest, f.boards[i].before} { // only this goroutine writes them
 			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}
@@ -156,124 +156,6 @@ func (f *Feed) state(videos int64, past history.State) []byte {
 		panic("feed: encode state: " + err.Error()) // numbers, texts and times can be encoded
 	}
 	return text
-}
-
-// rewritten reports whether Kafka has lost records whose counts are in the store from which the feed is to resume.
-func (f *Feed) rewritten(ctx context.Context, kafka *kadm.Client) (bool, error) {
-	if f.cfg.Store == nil || f.layout != nil {
-		return false, nil
-	}
-	row, err := f.cfg.Store.Get([]byte{kv.StateKey})
-	if err != nil {
-		return false, &kv.Error{Err: err}
-	}
-	var s savedState
-	if readable := json.Unmarshal(row, &s) == nil; !readable { // resume clears the store
-		return false, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	for _, topic := range f.topics() {
-		lost, err := follow.Rewritten(ctx, kafka, topic, s.Topics[topic].Next, s.newest())
-		if err != nil || len(lost) > 0 {
-			return true, err
-		}
-	}
-	return s.Rewound, nil
-}
-
-// resume loads the saved state if it fits the topics, and reports whether it did so. If
-// no saved state fits, resume clears the store, except for a history that it leaves in f.saving.
-func (f *Feed) resume(p plan) (bool, error) {
-	row, err := f.cfg.Store.Get([]byte{kv.StateKey})
-	if err != nil {
-		return false, &kv.Error{Err: err}
-	}
-	s, next := savedState{}, offsets(nil)
-	if row != nil {
-		if err = json.Unmarshal(row, &s); err == nil {
-			next, err = s.fits(f.cfg.Pane, p)
-		}
-		if _, can := f.cfg.Store.(Scanner); err == nil && s.Format == 1 && !can {
-			next, err = nil, kv.ErrNoScan
-		}
-		if err != nil {
-			f.cfg.Log.Warn("cannot resume from the counts on disk: reading all counts from Kafka again", "err", err)
-		}
-	}
-	if errors.Is(err, errLostCounts) && s.Format == storeFormat && s.History.Done && f.cfg.HistoryBytes > 0 {
-		// The history may be the only copy of windows that have expired in Kafka.
-		f.saving.past = s.History
-		return false, f.cfg.Store.Clear([]byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys})
-	}
-	if next == nil {
-		return false, f.clearStore()
-	}
-	// If the history is switched off, delete any history on disk, because it gets no new counts from now on.
-	// If the old data stayed and the history were switched on again, the feed would not notice the gap in the data.
-	if f.cfg.HistoryBytes == 0 {
-		if err := f.cfg.Store.Clear([]byte{kv.HistoryKey}, []byte{kv.HistoryKey + 1}); err != nil {
-			return false, fmt.Errorf("clear the history on disk: %w", err)
-		}
-		s.History = history.State{}
-	}
-	f.next = next
-	for at := range next {
-		if epoch, is := s.Topics[at.topic].Epochs[at.n]; is {
-			f.epochs[at] = epoch
-		}
-	}
-	f.values.clear(s.Videos)
-	for i := range f.boards {
-		f.boards[i].restore(s.Boards[i])
-	}
-	f.saving = saving{past: s.History, resumed: true, away: s.Away, newest: s.newest()}
-	if f.saving.away == nil {
-		f.saving.away = make(awayErasures)
-	}
-	f.resetPast(s.At, &s.History)
-	if s.Format == 1 {
-		f.cfg.Log.Info("adding hours, days and the all-time ranking to the counts on disk")
-		f.allTime.set(top{More: true})
-		return true, errors.Join(f.history.SumOldRows(), f.refillAllTime())
-	}
-	f.allTime.set(s.AllTime)
-	return true, nil
-}
-
-func (f *Feed) clearStore() error {
-	if err := f.cfg.Store.Clear(nil, []byte{kv.EndOfKeys}); err != nil {
-		return fmt.Errorf("clear the counts on disk: %w", err)
-	}
-	return nil
-}
-
-var errLostCounts = errors.New("the topics have lost counts that are on disk, or Kafka's folder was put back from a copy")
-
-// fits returns the offsets of the state, or an error if the state does not belong to these topics.
-func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
-	if s.Format < 1 || s.Format > storeFormat || s.Pane != pane {
-		return nil, fmt.Errorf("the counts on disk have format %d and panes of %v, expected format %d and panes of %v",
-			s.Format, s.Pane, storeFormat, pane)
-	}
-	next := make(offsets)
-	for name, topic := range p.layout {
-		if s.Topics[name].ID != topic.id.String() {
-			return nil, fmt.Errorf("topic %s has been replaced by a new one", name)
-		}
-		for n, at := range s.Topics[name].Next {
-			here := partition{name, n}
-			if p.rewritten = p.rewritten || at > p.until[here]; at < p.starts[here] {
-				return nil, fmt.Errorf("partition %s/%d has offsets %d to %d, but the offset saved on disk is %d",
-					name, n, p.starts[here], p.until[here], at)
-			}
-			next[here] = at
-		}
-	}
-	if p.rewritten {
-		return nil, errLostCounts
-	}
-	return next, nil
 }
 
 func (b *board) restore(saved [2]savedRanking) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -83,6 +84,8 @@ type plan struct {
 	starts      map[partition]int64 // the first record that each partition still has
 	from, until map[partition]int64
 	rewritten   bool // Kafka has lost records whose counts are in the store
+	// unread has the first final counts that the history in the store may lack, judged by their time.
+	unread kadm.ListedOffsets
 }
 
 const (
@@ -168,13 +171,9 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 
 // adopt prepares the feed to read as planned. Reading continues where it stopped, or at the
 // offsets in the store. New partitions are read from their start. If a topic has been replaced
-// by a new one, the old counts are no longer true, and all topics are read from
-// the offsets p.from. adopt returns an error if the store fails.
+// by a new one, the old counts are no longer true, and are read again. adopt returns an error if the store fails.
 func (f *Feed) adopt(p plan) error {
-	fresh := f.layout == nil
-	for name, topic := range p.layout {
-		fresh = fresh || f.layout[name].id != topic.id
-	}
+	fresh := !f.isReading(p.layout, f.topics())
 	if fresh && f.layout != nil {
 		f.cfg.Log.Warn("topics were deleted and created again: reading all counts again")
 		f.cfg.Health.NotReady("reading counts") // called without mu, because Health may call Feed.State
@@ -195,40 +194,43 @@ func (f *Feed) adopt(p plan) error {
 	return nil
 }
 
-// begin drops all counts in memory, and goes on from the counts in the store. If there is
-// no store, or its counts do not fit the topics, the feed begins without counts.
-// The caller holds mu.
+// isReading reports whether the feed has begun to read, and none of the named topics has been replaced since.
+func (f *Feed) isReading(now layout, names []string) bool {
+	return f.layout != nil && !slices.ContainsFunc(names, func(n string) bool { return f.layout[n].id != now[n].id })
+}
+
+// begin drops all counts in memory, and goes on from the store. Without a store, it keeps only the history, and
+// that only if the topics of final counts are the same, as after a resize. The caller holds mu.
 func (f *Feed) begin(p plan) error {
 	defer f.values.cool()
+	same, read := f.isReading(p.layout, f.cfg.Topics.Aggregations[:]), f.next
+	since := time.Now().Add(-recall * f.cfg.Pane)
+	f.layout = nil // if the store fails below, nothing may be saved
 	f.values.clear(0)
 	f.values.written = nil
 	f.allTime.set(top{})
 	for i := range f.boards {
 		f.boards[i].clear()
 	}
-	f.caughtUp, f.progress, f.freshness, f.saving = false, progress{}, freshness{}, saving{}
-	f.epochs = make(map[partition]int32)
-	if f.cfg.Store != nil {
-		if resumed, err := f.resume(p); resumed || err != nil {
-			return errors.Join(err, f.history.SumSite())
-		}
-	}
-	f.next = p.from
-	since := time.Now().Add(-recall * f.cfg.Pane)
-	f.saving.newest = since.UnixMilli()
-	f.resetPast(since, nil)
-	if kept := f.saving.past; kept.Done {
-		f.keepPast(kept)
-	}
-	if f.cfg.Store != nil {
-		records := int64(0)
-		for at, end := range p.until {
-			records += end - p.from[at]
-		}
-		f.values.written = newFilter(records)
+	f.caughtUp, f.progress, f.freshness, f.saving = false, progress{}, freshness{}, saving{newest: since.UnixMilli()}
+	f.next, f.epochs = p.from, make(map[partition]int32)
+	switch {
+	case f.cfg.Store != nil:
 		f.saving.away = make(awayErasures)
+		if err := f.resume(p, since); err != nil {
+			return err
+		}
+		return f.history.SumSite()
+	case same:
+		for at, from := range f.next {
+			if at.topic != f.cfg.Topics.Live {
+				f.next[at] = min(from, read[at])
+			}
+		}
+	default:
+		f.resetPast(since, nil)
 	}
-	return f.history.SumSite()
+	return nil
 }
 
 // startOffsets returns the offset of the next record to read in each partition, as a kgo.Offset. If

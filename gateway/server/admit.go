@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/internal/content"
 	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
 	"distributed-counter/likes"
@@ -54,7 +55,7 @@ func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
 	if origin == "" || c.origins.Has(origin) {
 		return true
 	}
-	w.Header().Add("Vary", "Origin")
+	content.Vary(w.Header(), "Origin")
 	if u, err := url.Parse(origin); err == nil && u.Host != "" && u.Host == r.Host {
 		r.Header.Del("Origin") // the gateway's own page needs no headers of CORS
 		return true
@@ -69,7 +70,7 @@ func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
 // instead of "*", because browsers refuse "*" for requests with credentials. The gateway itself
 // reads no cookies, but a request may carry a balancer's cookie, and a cookie counts as a credential.
 func (c cors) allow(h http.Header, r *http.Request) {
-	h.Add("Vary", "Origin") // a cache must not reuse the response for a different origin
+	content.Vary(h, "Origin") // a cache must not reuse the response for a different origin
 	origin := r.Header.Get("Origin")
 	if origin == "" || !c.origins.Has(origin) {
 		return
@@ -87,7 +88,7 @@ func (c cors) preflight(h http.Header, r *http.Request) {
 		return
 	}
 	h.Set("Access-Control-Allow-Methods", methods)
-	h.Add("Vary", "Access-Control-Request-Headers")
+	content.Vary(h, "Access-Control-Request-Headers")
 	if asked := r.Header.Get("Access-Control-Request-Headers"); asked != "" {
 		h.Set("Access-Control-Allow-Headers", asked) // allow all: no request header can do any harm here
 	}

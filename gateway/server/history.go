@@ -115,7 +115,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	}
 	fresh := response.FreshnessOf(state)
 	fresh.SetHeaders(w.Header())
-	w.Header().Add("Vary", "Accept")
+	content.Vary(w.Header(), "Accept")
 	if asCSV {
 		w.Header().Set("Content-Disposition", attachment(id, window.Name))
 		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set it

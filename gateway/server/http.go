@@ -8,8 +8,10 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/limits"
+	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/internal/content"
 	"distributed-counter/internal/problem"
 )
 
@@ -41,10 +43,14 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	begin := time.Now()
 	answer := &problem.Recorder{ResponseWriter: w, Code: http.StatusOK}
 	found := g.resource(r)
-	g.cors.allow(w.Header(), r)
+	if found.script {
+		w.Header().Set("Access-Control-Allow-Origin", "*") // the one answer that no cache can give to the wrong site
+	} else {
+		g.cors.allow(w.Header(), r)
+	}
 	if found.private {
 		w.Header().Set("Cache-Control", response.Private)
-		w.Header().Add("Vary", "Authorization")
+		content.Vary(w.Header(), "Authorization")
 	}
 	if err == nil {
 		err = g.dispatch(answer, r, found)
@@ -79,6 +85,7 @@ type resource struct {
 	none    bool   // there is no resource; serve returns a 404
 	stream  bool   // the client decides how long a request takes
 	private bool   // the answer is for one caller, even if it is an error
+	script  bool   // any page may load it
 	hint    string // is appended to the error message if the request's method is not allowed
 }
 
@@ -97,7 +104,7 @@ func (g *gateway) resource(r *http.Request) resource {
 	case strings.HasPrefix(path, "/viewers/"):
 		return g.viewerResource(r)
 	case g.page.Has(path):
-		return resource{name: "page", serve: g.servePage, private: g.isPrivatePage(path)}
+		return resource{name: "page", serve: g.servePage, private: g.isPrivatePage(path), script: page.IsScript(path)}
 	case path == "/docs":
 		return resource{name: "docs", serve: g.serveReference}
 	case path == "/docs/openapi.json":

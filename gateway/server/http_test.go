@@ -244,8 +244,8 @@ func TestCORS(t *testing.T) {
 			if (credentials == "true") != (tc.allow != "") {
 				t.Errorf("%s: Access-Control-Allow-Credentials is %q with the allowed origin %q, want true only with an origin", tc.name, credentials, tc.allow)
 			}
-			if vary := resp.Header.Values("Vary"); tc.origin != "" && !slices.Contains(vary, "Origin") {
-				t.Errorf("%s: Vary is %q, want Origin", tc.name, vary)
+			if vary := resp.Header.Values("Vary"); tc.origin != "" && (len(vary) != 1 || !strings.HasPrefix(vary[0], "Origin")) {
+				t.Errorf("%s: Vary is %q, want one line with Origin", tc.name, vary)
 			}
 		}
 		for _, path := range []string{"/videos/cat/likes", "/nope", "/socket.io/?EIO=4&transport=polling"} {

@@ -144,7 +144,7 @@ func (w *viewerWorld) read(path string, code int, text string, headers ...string
 	w.Helper()
 	resp, body := w.g.get("GET", "/viewers/"+path, headers...)
 	if h := resp.Header; resp.StatusCode != code || !strings.Contains(body, text) || h.Get("Cache-Control") != "private, no-store" ||
-		!slices.Equal(h["Vary"], []string{"Origin", "Authorization"}) || (code == 503) != (h.Get("Retry-After") != "") {
+		!slices.Equal(h["Vary"], []string{"Origin, Authorization"}) || (code == 503) != (h.Get("Retry-After") != "") {
 		w.Errorf("%.100s: got %d %v %.300s, want a private %d with %s", path, resp.StatusCode, h, body, code, text)
 	}
 	return body

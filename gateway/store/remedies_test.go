@@ -44,14 +44,14 @@ func TestRemedies(t *testing.T) {
 	}{
 		{"free up space", fill, func(cfg *Config) { cfg.fs = vfs.Default }},
 		{"set COUNTER_GATEWAY_DIR to a folder on another disk", fill, func(cfg *Config) { cfg.Dir = t.TempDir() }},
-		{"stop the gateway, and delete COUNTER_GATEWAY_DIR/counts", func(cfg *Config) error {
+		{"stop the gateway, and rename COUNTER_GATEWAY_DIR/counts", func(cfg *Config) error {
 			s, err := Open(*cfg)
 			must(t, err)
 			must(t, s.Write([]feed.Row{{Key: []byte("cat"), Value: []byte{0xff}}}))
 			must(t, s.Close())
 			_, err = total(t, kafka, *cfg)
 			return err
-		}, func(cfg *Config) { must(t, os.RemoveAll(filepath.Join(cfg.Dir, "counts"))) }},
+		}, func(cfg *Config) { must(t, os.Rename(cfg.Dir+"/counts", cfg.Dir+"/old")) }},
 		{"start the gateway again", func(cfg *Config) error { return readDamaged(t, cfg.Dir) }, func(*Config) {}},
 	} {
 		cfg := Config{Dir: t.TempDir(), MemoryBytes: 1 << 20}

@@ -2,7 +2,7 @@
 //
 // The store is built on the database Pebble, which it hides from callers. It needs no write-ahead log, because
 // its newest changes can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
-// them again. The database is deleted if it is damaged, or if another version wrote it in an unreadable format.
+// them again. The database is set aside if it is damaged, or if another version wrote it in an unreadable format.
 package store
 
 import (
@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/kv"
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
@@ -64,11 +64,12 @@ type Store struct {
 	cfg  Config
 	lock *pebble.Lock
 
-	mu      sync.RWMutex // only Close takes the write lock
-	db      *pebble.DB   // nil once closed
-	flushed time.Time    // used only by Write and Clear, which are called one at a time
-	refused atomic.Int64 // when the disk last refused a file, in nanoseconds since the epoch
-	warned  atomic.Int64 // when Store.warn last logged, in nanoseconds since the epoch
+	mu      sync.RWMutex   // only Close takes the write lock
+	db      *pebble.DB     // nil once closed
+	scans   sync.WaitGroup // they hold no lock, so that their callers may use the store
+	flushed time.Time      // used only by Write and Clear, which are called one at a time
+	refused atomic.Int64   // when the disk last refused a file, in nanoseconds since the epoch
+	warned  atomic.Int64   // when Store.warn last logged, in nanoseconds since the epoch
 }
 
 var (
@@ -89,7 +90,7 @@ func Open(cfg Config) (*Store, error) {
 		return nil, fmt.Errorf("make the folder of the store: %w", err)
 	}
 	var err error
-	// Lock the parent folder of the database, so that the database can be deleted while the lock is held.
+	// Lock the parent folder of the database, so that the database can be moved while the lock is held.
 	if s.lock, err = pebble.LockDirectory(cfg.Dir, cfg.fs); err != nil {
 		return nil, fmt.Errorf("lock %s, which another process may be using: %w", cfg.Dir, err)
 	}
@@ -103,7 +104,8 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// open opens the database. If that fails, or the database is marked as damaged, open replaces it with an empty one.
+// open opens the database. If that fails, or the database is marked as damaged, open moves it to the folder
+// set-aside, since it may have the only copy of the history, and creates an empty one.
 func (s *Store) open() error {
 	dir := filepath.Join(s.cfg.Dir, "counts")
 	_, err := s.cfg.fs.Stat(s.damaged())
@@ -112,8 +114,16 @@ func (s *Store) open() error {
 	} else if s.db, err = pebble.Open(dir, s.options()); err == nil {
 		return nil
 	}
-	s.cfg.Log.Warn("cannot use the counts on disk: reading all counts from Kafka again", "dir", dir, "err", err)
-	if err := errors.Join(s.cfg.fs.RemoveAll(dir), s.cfg.fs.RemoveAll(s.damaged())); err != nil {
+	aside := filepath.Join(s.cfg.Dir, kv.SetAside(time.Now())+".counts")
+	s.cfg.Log.Warn("cannot use the counts and the history on disk: setting them aside, and reading all counts from "+
+		"Kafka again", "dir", dir, "aside", aside, "err", err)
+	if err := s.cfg.fs.MkdirAll(filepath.Dir(aside), 0o755); err != nil {
+		return err
+	}
+	if err := s.cfg.fs.Rename(dir, aside); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if err := s.cfg.fs.RemoveAll(s.damaged()); err != nil {
 		return err
 	}
 	s.db, err = pebble.Open(dir, s.options())
@@ -160,45 +170,29 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 	return append([]byte{}, value...), nil
 }
 
-// Scan implements feed.Scanner.
+// Scan implements feed.Scanner. It lists the rows as they were when it began, and does not delay writes.
 func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
-	for more := true; more; more = begin != nil {
-		rows, next, err := s.page(begin, end)
-		if err != nil {
-			return err
-		}
-		for _, r := range rows {
-			use(r.Key, r.Value)
-		}
-		begin = next
-	}
-	return nil
-}
-
-// pageRows is how many rows Scan reads at a time. Between pages it holds no lock, so its caller may use the store.
-const pageRows = 1024
-
-// page returns the first rows in [begin, end), and the key of the next row or nil.
-func (s *Store) page(begin, end []byte) (rows []feed.Row, next []byte, err error) {
 	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if s.db == nil {
-		return nil, nil, errClosed
+	db := s.db
+	if db != nil {
+		s.scans.Add(1)
+		defer s.scans.Done()
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: begin, UpperBound: end})
+	s.mu.RUnlock()
+	if db == nil {
+		return errClosed
+	}
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: begin, UpperBound: end})
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	for it.First(); it.Valid() && len(rows) < pageRows; it.Next() {
-		rows = append(rows, feed.Row{Key: slices.Clone(it.Key()), Value: slices.Clone(it.Value())})
-	}
-	if it.Valid() {
-		next = slices.Clone(it.Key())
+	for it.First(); it.Valid(); it.Next() {
+		use(it.Key(), it.Value())
 	}
 	if err = it.Close(); err != nil {
 		s.warn(fmt.Errorf("read: %w", err))
 	}
-	return rows, next, err
+	return err
 }
 
 // Write implements feed.Store.
@@ -267,25 +261,26 @@ func (s *Store) space() error {
 // Close writes everything to disk, unless the disk is full or refuses files. It always unlocks the folder.
 func (s *Store) Close() error {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.db == nil {
+	db := s.db
+	s.db = nil
+	s.mu.Unlock()
+	if db == nil {
 		return nil
 	}
 	var err error
 	if s.writable() == nil {
-		err = s.flush()
+		err = flush(db)
 	}
-	err = errors.Join(err, s.db.Close(), s.lock.Close())
-	s.db = nil
-	if err != nil {
+	s.scans.Wait()
+	if err = errors.Join(err, db.Close(), s.lock.Close()); err != nil {
 		return fmt.Errorf("close the store in %s: %w", s.cfg.Dir, err)
 	}
 	return nil
 }
 
 // flush writes everything to disk. It gives up after closeTimeout, because Pebble would try forever.
-func (s *Store) flush() error {
-	done, err := s.db.AsyncFlush()
+func flush(db *pebble.DB) error {
+	done, err := db.AsyncFlush()
 	if err != nil {
 		return err
 	}
@@ -298,7 +293,7 @@ func (s *Store) flush() error {
 }
 
 // end marks the database as damaged and ends the process, because a gateway that kept running would show wrong
-// counts. At the next start, the gateway finds the mark, deletes the database and reads all counts from Kafka.
+// counts. At the next start, the gateway finds the mark, sets the database aside and reads all counts from Kafka.
 func (s *Store) end(why string) {
 	if f, err := s.cfg.fs.Create(s.damaged(), vfs.WriteCategoryUnspecified); err == nil {
 		_ = errors.Join(f.Sync(), f.Close())

@@ -29,12 +29,12 @@ func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {
 	return s
 }
 
-// Scan lists exactly the rows of a range, also across pages.
+// Scan lists exactly the rows of a range.
 func TestScan(t *testing.T) {
 	s := open(t, vfs.NewMem(), new(bytes.Buffer))
 	defer s.Close()
 	var rows []feed.Row
-	for i := range 3 * pageRows {
+	for i := range 3000 {
 		rows = append(rows, feed.Row{Key: fmt.Appendf(nil, "%05d", i), Value: fmt.Append(nil, i)})
 	}
 	if err := s.Write(rows); err != nil {
@@ -157,7 +157,7 @@ func content(t *testing.T, s *Store, keys int) map[string]string {
 	return all
 }
 
-// A folder that cannot be read is replaced by an empty one. A folder that is in use is refused.
+// A folder that cannot be read is set aside, and replaced by an empty one. A folder that is in use is refused.
 func TestDamagedAndLockedFolders(t *testing.T) {
 	var log bytes.Buffer
 	fs := vfs.NewMem()
@@ -194,6 +194,13 @@ func TestDamagedAndLockedFolders(t *testing.T) {
 	}
 	if !strings.Contains(log.String(), "reading all counts from Kafka again") {
 		t.Errorf("the log does not mention the damage: %s", &log)
+	}
+	aside, err := fs.List("/gateway/set-aside")
+	if err != nil || len(aside) != 1 {
+		t.Fatalf("set aside: %v, %v, want one folder", aside, err)
+	}
+	if kept, _ := fs.List("/gateway/set-aside/" + aside[0]); len(kept) < len(names) {
+		t.Errorf("set aside: %v, want %v", kept, names)
 	}
 	if err := s.Close(); err != nil {
 		t.Fatal(err)

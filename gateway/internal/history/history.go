@@ -38,7 +38,8 @@ type History struct {
 	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
 	lost    [levels]int64                       // sums that begin before this instant may lack counts; in ms
 
-	unsummed bool // the rows of the Site are missing or outdated
+	unsummed bool  // the rows of the Site are missing or outdated
+	began    int64 // as in State
 }
 
 // New returns an empty History that takes up to 'bound' bytes. Without a store, everything stays in memory.
@@ -279,5 +280,6 @@ func (h *History) Clear() {
 	defer h.mu.Unlock()
 	h.periods, h.size, h.unsaved, h.unsummed = make(map[period]*videoRows), 0, 0, false
 	h.filled, h.done, h.dropped, h.lost = [len(likes.Windows)]int64{}, false, [levels]int64{}, [levels]int64{}
+	h.began = time.Now().UnixMilli()
 	h.version.Add(1)
 }

@@ -1,6 +1,8 @@
 package history
 
 import (
+	"cmp"
+
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
@@ -15,6 +17,8 @@ type State struct {
 	Periods       []savedPeriod             `json:"periods"`
 	// Site says that the rows of the [Site] are current. A release that does not keep them drops it when it saves.
 	Site bool `json:"site,omitempty"`
+	// Began is when this history was begun, in Unix milliseconds. It tells copies of different histories apart.
+	Began int64 `json:"began,omitempty"`
 }
 
 type savedPeriod struct {
@@ -27,7 +31,8 @@ type savedPeriod struct {
 // both, and then calls [History.Saved]. Meanwhile, the history may change.
 func (h *History) Changed() ([]kv.Row, State) {
 	h.mu.Lock()
-	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost, Site: !h.unsummed}
+	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost, Site: !h.unsummed,
+		Began: h.began}
 	h.saving = make(map[period]map[likes.VideoID][]byte)
 	for p, r := range h.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.window, p.number, r.size})
@@ -90,7 +95,7 @@ func (h *History) Resume(s *State) {
 	h.Clear()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.done, h.dropped, h.lost = s.Done, s.Dropped, s.Lost
+	h.done, h.dropped, h.lost, h.began = s.Done, s.Dropped, s.Lost, cmp.Or(s.Began, h.began)
 	h.unsummed = !s.Site && len(s.Periods) > 0
 	for i := range h.filled {
 		h.filled[i] = max(s.Filled, s.FilledByTopic[i])

@@ -4,10 +4,11 @@ package kv
 import (
 	"encoding/binary"
 	"errors"
+	"time"
 )
 
-// Store keeps rows outside of memory. Its content is only a copy of what is in Kafka. All methods may be called
-// from any goroutine, but Write and Clear are called one at a time.
+// Store keeps rows outside of memory. All methods may be called from any goroutine, but Write and Clear are
+// called one at a time.
 type Store interface {
 	// Get returns the value of a key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
@@ -24,6 +25,15 @@ type Scanner interface {
 	// The function may call Get.
 	Scan(begin, end []byte, use func(key, value []byte)) error
 }
+
+// Keeper is a Store that can keep a copy of its history when the feed has to begin a new one.
+type Keeper interface {
+	// SetAside makes the copy, and logs where it is.
+	SetAside() error
+}
+
+// SetAside returns the path, within a gateway's folder and without an ending, for what is set aside at an instant.
+func SetAside(at time.Time) string { return "set-aside/" + at.UTC().Format("20060102T150405.000Z") }
 
 // ErrNoScan is the error of [Scan] for a Store that is no Scanner.
 var ErrNoScan = errors.New("the store cannot list its rows")

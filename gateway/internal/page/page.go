@@ -126,6 +126,9 @@ func (p *Files) Body(path string) (body []byte, found bool) {
 // IsHTML reports whether an escaped path names a document, as opposed to a script, a style or a font.
 func IsHTML(path string) bool { return strings.HasSuffix(fileOf(path), ".html") }
 
+// IsScript reports whether an escaped path names a script.
+func IsScript(path string) bool { return strings.HasSuffix(fileOf(path), ".js") }
+
 // plainHost matches a Host header that may be written into a Content-Security-Policy: a name or an IPv4 address,
 // with or without a port. Any other value could inject directives into the policy.
 var plainHost = regexp.MustCompile(`^[A-Za-z0-9._\-]+(:[0-9]+)?$`)

@@ -76,7 +76,7 @@ func (s *Server) allowOrigin(w http.ResponseWriter, r *http.Request) bool {
 func preflight(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Access-Control-Allow-Methods", "GET, POST")
-	h.Add("Vary", "Access-Control-Request-Headers")
+	h.Set("Vary", "Origin, Access-Control-Request-Headers")
 	if asked := r.Header.Get("Access-Control-Request-Headers"); asked != "" {
 		h.Set("Access-Control-Allow-Headers", asked)
 	}

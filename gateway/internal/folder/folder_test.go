@@ -1,0 +1,209 @@
+package folder
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/store"
+	"distributed-counter/internal/kafkatest"
+	"distributed-counter/likes"
+)
+
+var (
+	topics   = likes.DefaultTopics()
+	firstDay = time.Date(2024, 12, 1, 0, 0, 0, 0, time.UTC)
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// newFleet returns a Kafka with one final count of the cat, on a day after firstDay.
+func newFleet(t *testing.T, day int, count uint64) *kafkatest.Cluster {
+	kafka := kafkatest.Start(t, kfake.SeedTopics(1, append(topics.Aggregations[:], topics.Live)...))
+	start := firstDay.AddDate(0, 0, day)
+	c := likes.Final{Type: "10min", Video: "cat", Count: count, Start: start, End: start.Add(10 * time.Minute)}
+	record := &kgo.Record{Topic: topics.Aggregations[2], Value: c.Append(nil)}
+	must(t, kafka.Client().ProduceSync(t.Context(), record).FirstErr())
+	return kafka
+}
+
+type nobody struct{}
+
+func (nobody) Running(likes.RunningCounts) int { return 0 }
+func (nobody) Final(int, likes.Final)          {}
+func (nobody) CaughtUp()                       {}
+
+func open(t *testing.T, dir string, log io.Writer) *Folder {
+	f, err := Open(store.Config{Dir: dir, MemoryBytes: 1 << 20, Log: slog.New(slog.NewTextHandler(log, nil))})
+	must(t, err)
+	return f
+}
+
+func ask(f *Folder, from string) *httptest.ResponseRecorder {
+	r, w := httptest.NewRequest(http.MethodGet, "/history", nil), httptest.NewRecorder()
+	r.RemoteAddr = from
+	f.ServeHTTP(w, r)
+	return w
+}
+
+// run runs a gateway's feed until it has caught up, and checks the likes in the history of the cat and the site.
+// It returns a copy that was made meanwhile, and the folder's log.
+func run(t *testing.T, dir string, kafka *kafkatest.Cluster, want uint64) (copied []byte, log string) {
+	t.Helper()
+	var logged strings.Builder
+	s := open(t, dir, &logged)
+	f, err := feed.New(feed.Config{Brokers: kafka.ListenAddrs(), Topics: topics, Pane: time.Minute, Audience: nobody{},
+		Store: s, HistoryBytes: 1 << 20})
+	must(t, err)
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- f.Run(ctx) }()
+	<-f.Ready()
+	for _, id := range []likes.VideoID{"cat", ""} {
+		if sum, err := f.Sum(id, firstDay, firstDay.AddDate(0, 0, 7), time.Now()); sum.Likes != want {
+			t.Errorf("%q has %d likes, %v, want %d", id, sum.Likes, err, want)
+		}
+	}
+	copied = ask(s, "127.0.0.1:1").Body.Bytes()
+	stop()
+	must(t, <-ended)
+	must(t, s.Close())
+	return copied, logged.String()
+}
+
+func put(t *testing.T, dir string, copied []byte) string {
+	must(t, os.WriteFile(filepath.Join(dir, restoreName), copied, 0o600))
+	return dir
+}
+
+func unpack(t *testing.T, copied []byte) []string {
+	r, err := gzip.NewReader(bytes.NewReader(copied))
+	must(t, err)
+	text, err := io.ReadAll(r)
+	must(t, err)
+	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+}
+
+func pack(text string) []byte {
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	fmt.Fprint(w, text)
+	w.Close()
+	return packed.Bytes()
+}
+
+func TestCopyIsRestored(t *testing.T) {
+	kafka := newFleet(t, 0, 5)
+	copied, _ := run(t, t.TempDir(), kafka, 5)
+	run(t, put(t, t.TempDir(), copied), kafka, 5) // Kafka has the same window
+
+	dir, other := t.TempDir(), newFleet(t, 1, 2)
+	own, _ := run(t, dir, other, 2)
+	again, _ := run(t, put(t, dir, copied), other, 7)
+	if _, log := run(t, dir, other, 7); log != "" {
+		t.Errorf("the next start logs %s", log)
+	}
+	if first := unpack(t, copied)[0]; unpack(t, again)[0] != first || unpack(t, own)[0] == first {
+		t.Errorf("the headers are %q, restored %q, and %q of another history", first, unpack(t, again)[0], unpack(t, own)[0])
+	}
+	if aside, _ := filepath.Glob(dir + "/set-aside/*"); len(aside) != 1 {
+		t.Errorf("set aside: %v, want the history that was replaced", aside)
+	}
+}
+
+// The remedy in the log brings the history back, as after a failover.
+func TestOtherTopicsSetTheHistoryAside(t *testing.T) {
+	dir, other := t.TempDir(), newFleet(t, 1, 2)
+	run(t, dir, newFleet(t, 0, 5), 5)
+	_, log := run(t, dir, other, 2)
+	_, file, _ := strings.Cut(strings.TrimSpace(log), "file=")
+	if !strings.Contains(log, "move the file to COUNTER_GATEWAY_DIR/"+restoreName) {
+		t.Fatalf("no remedy in %s", log)
+	}
+	must(t, os.Rename(file, filepath.Join(dir, restoreName)))
+	run(t, dir, other, 7)
+}
+
+// Every later release restores this copy, in which the cat has 5 likes.
+func TestRecordedCopy(t *testing.T) {
+	text, err := os.ReadFile("testdata/history-1.txt")
+	must(t, err)
+	run(t, put(t, t.TempDir(), pack(string(text))), newFleet(t, 1, 2), 7)
+}
+
+func TestBadCopyChangesNothing(t *testing.T) {
+	dir, kafka := t.TempDir(), newFleet(t, 0, 5)
+	copied, _ := run(t, dir, kafka, 5)
+	lines, flipped := unpack(t, copied), bytes.Clone(copied)
+	flipped[len(flipped)-6] ^= 1 // in the checksum
+	for name, bad := range map[string][]byte{
+		"empty": nil, "cut": copied[:len(copied)-20], "flipped": flipped, "unpacked": []byte(strings.Join(lines, "\n")),
+		"a backup": pack("counter-backup\t1\t{}\n"), "newer": pack("counter-history\t2\t0\n"), "no state": pack(lines[0]),
+		"with counts": pack(strings.Join(append(lines, "636174\t00"), "\n")),
+	} {
+		_, log := run(t, put(t, dir, bad), kafka, 5)
+		_, err := os.Stat(filepath.Join(dir, restoreName))
+		if !strings.Contains(log, "cannot restore") || strings.Contains(log, "aside") || err != nil {
+			t.Errorf("%s: the file: %v, the log: %s", name, err, log)
+		}
+	}
+}
+
+// A copy has the rows of one write, although the store changes meanwhile.
+func TestCopyIsOfOneMoment(t *testing.T) {
+	f := open(t, t.TempDir(), io.Discard)
+	write := func(n int) error {
+		rows := []kv.Row{{Key: []byte{kv.StateKey}, Value: []byte(strconv.Itoa(n))}}
+		for i := range 3000 {
+			rows = append(rows, kv.Row{Key: fmt.Appendf([]byte{kv.HistoryKey}, "%d", i), Value: rows[0].Value})
+		}
+		return f.Write(rows)
+	}
+	if status := ask(f, "[::1]:1").Code; status != http.StatusServiceUnavailable {
+		t.Errorf("status %d for an empty store", status)
+	}
+	must(t, write(0))
+	if status := ask(f, "192.0.2.1:1").Code; status != http.StatusForbidden {
+		t.Errorf("status %d for another machine", status)
+	}
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		for n := 1; n < 50 && err == nil; n++ {
+			err = write(n)
+		}
+		ended <- err
+	}()
+	for len(ended) == 0 {
+		values := make(map[string]int)
+		for _, line := range unpack(t, ask(f, "127.0.0.1:1").Body.Bytes())[1:] {
+			values[strings.Split(line, "\t")[1]]++
+		}
+		if len(values) != 1 {
+			t.Errorf("the copy mixes writes: %v", values)
+		}
+	}
+	must(t, <-ended)
+	must(t, f.Close())
+}
