@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# Writes a backup and a copy of the settings to /var/backups/likes. Only after that does it delete old backups.
+# Writes a backup, and copies of the settings and the history, to /var/backups/likes. An old file is deleted only in
+# favor of a new one that goes on from it, because an emptied fleet or gateway has flawless backups too.
 # A failure leaves the file "failed", which makes /health answer 503 and "likes check" fail until a backup succeeds.
 set -euo pipefail
+shopt -s nullglob
 umask 077
 backups=/var/backups/likes state=/var/lib/likes/backup
 exec 9<$state
@@ -9,15 +11,61 @@ flock 9
 # "failed" is renamed into place, which also works if the disk is full.
 trap '[ $? = 0 ] || mv $state/log $state/failed || touch $state/failed' EXIT
 trap 'exit 1' TERM INT
+minutes=$((10#${LIKES_BACKUP_DAYS:-14} * 24 * 60))
+
+# warn leaves its line in the log, where "likes check" finds it.
+warn() { echo "Warning: $*" | tee -a $state/log; }
+
+# began FILE prints when the history in a copy was begun, which all copies of one history have in common.
+began() { { gzip -cd "$1" || true; } 2>/dev/null | { read -r _ _ ms && echo "$ms"; }; }
+
+# ask_gateway writes a copy of the history, and prints the status of the answer. The containers have no curl.
+ask_gateway() {
+  local status line
+  exec 3<>/dev/tcp/127.0.0.1/9312 || return
+  printf 'GET /history HTTP/1.0\r\n\r\n' >&3
+  read -r -t 120 _ status _ <&3 || return
+  while read -r line <&3 && [ "$line" != $'\r' ]; do :; done
+  cat <&3 >$backups/unfinished.history && echo "$status"
+}
+
+# copy_history NAME only warns if the gateway gives no copy, since the likes are safe.
+copy_history() {
+  local status own old other lost=""
+  status=$(ask_gateway) || true
+  [ "$status" != 404 ] || return 0 # the settings have switched the history or its folder off
+  if [ "$status" != 200 ] || ! gzip -t $backups/unfinished.history; then
+    warn "the last backup lacks the history, because the gateway gave no copy. See: sudo likes logs"
+    return 0
+  fi
+  sync $backups/unfinished.history
+  mv $backups/unfinished.history "$1.history.gz"
+  sync $backups
+  own=$(began "$1.history.gz")
+  for old in "$backups"/likes-*.history.gz; do
+    other=$(began "$old") || continue
+    if [ "$other" = "$own" ]; then
+      find "$old" ! -path "$1.*" -mmin +$minutes -delete
+    elif [ "$other" -lt "$own" ]; then
+      lost=$old
+    fi
+  done
+  [ -z "$lost" ] || warn "the gateway has begun a new history, so the copies of the old one are kept." \
+    "Delete them, or bring it back: sudo likes restore-history $lost"
+}
 
 rm -rf $state/tmp $backups/unfinished.*
 mkdir $state/tmp
-name=$backups/likes-$(date -u +%Y%m%dT%H%M%SZ)
-TMPDIR=$state/tmp /opt/likes/bin/counter backup --strict $backups/unfinished.gz 2>&1 | tee $state/log
-
-cp /etc/likes/settings.env "$name.env"
-mv $backups/unfinished.gz "$name.backup.gz"
-sync "$name.env" $backups
-find $backups -name 'likes-*' ! -path "$name.*" -mmin +$((10#${LIKES_BACKUP_DAYS:-14} * 24 * 60)) -delete
-rm -f $state/failed
+cp /etc/likes/accepted.env $backups/unfinished.env 2>&1 | tee $state/log
+sync $backups/unfinished.env
+recent=$(find $backups -name 'likes-*.backup.gz' ! -mmin +$minutes | wc -l)
+TMPDIR=$state/tmp /opt/likes/bin/counter backup --keep $((recent + 1)) $backups 2>&1 | tee -a $state/log
+name=$(grep -o "$backups/likes-[0-9TZ]*" $state/log | tail -n 1)
+mv $backups/unfinished.env "$name.env"
+sync $backups
+for settings in "$backups"/likes-*.env; do
+  [ -e "${settings%.env}.backup.gz" ] || find "$settings" -mmin +$minutes -delete
+done
+copy_history "$name"
+rm -f $state/failed $backups/unfinished.*
 echo "The backup is $name.backup.gz"

@@ -121,6 +121,7 @@ install -d /etc/likes /opt/likes/bin
 [ -e $checked ] || save $checked "$values"
 chown root:likes $settings $checked
 chmod 640 $settings $checked
+[ -e /etc/likes/accepted.env ] || cp -p $settings /etc/likes/accepted.env
 install -d -o likes -g likes -m 700 /var/lib/likes /var/lib/likes/{processor,gateway,backup} /var/backups/likes
 install "$programs"/{processor,functions,gateway,counter} /opt/likes/bin
 install "$here"/{likes,backup.sh,uninstall.sh} /opt/likes

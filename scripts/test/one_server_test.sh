@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests that the files of deploy/one-server are valid and agree:  scripts/test/one_server_test.sh
-# It installs and starts nothing. one-server.sh does, in containers.
+# It installs nothing. one-server.sh does, in containers.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -11,7 +11,7 @@ files=deploy/one-server
 # found PATTERN FILE… prints the distinct texts that match a pattern.
 found() { grep -Eoh "$@" | sort -u | xargs; }
 
-CGO_ENABLED=0 go build -buildvcs=false -o "$tmp/" ./counter
+CGO_ENABLED=0 go build -buildvcs=false -o "$tmp/" ./counter ./gateway ./standalone
 template=$(sed -E 's/@HOST@/likes.localhost/; s|@ORIGINS@|http://site.localhost|; s/@RUNNER@/systemd/; s/@PROXY@/own/
   s/@([A-Z_]+SECRET)@/&0123456789abcdefghijklmnopq/' $files/settings.env)
 
@@ -77,6 +77,72 @@ test_an_upgrade_leaves_no_old_jar() {
   sha256sum </dev/null | sed 's/-$/new.jar/' >"$tmp/upgrade/kafka.sha256"
   with_maven "$tmp/upgrade/fetch-kafka.sh" "$tmp/upgrade/kafka" >/dev/null
   want "the folder" "$(ls "$tmp/upgrade/kafka")" new.jar
+}
+
+# await NAME COMMAND… repeats a command until it succeeds, while a program runs.
+await() {
+  local deadline=$((SECONDS + 120))
+  until "${@:2}"; do
+    process_pid "$1" >/dev/null && ((SECONDS < deadline)) || die "waited in vain for $1: $(cat "$RUN/$1.log")"
+    sleep 0.1
+  done
+}
+
+# logged NAME KEY prints the address that a program has logged under a key.
+logged() { grep -s -m 1 "\"$2\":" "$RUN/$1.log" | grep -Eo "\"$2\":[^0-9]*[0-9.:]+" | grep -Eo '[0-9][0-9.:]+'; }
+is_ready() { [ "$(http_status /readyz 127.0.0.1 "${1#*:}")" = 200 ]; }
+
+# start_empty NAME starts standalone or the gateway with an empty folder, and waits until it is ready.
+start_empty() {
+  local admin
+  process_stop "$1" 10 >/dev/null
+  rm -rf "${tmp:?}/$1.data" "$RUN/$1.log"
+  [ "$1" = gateway ] || unset KAFKA_BROKERS
+  process_start "$1" env COUNTER_{KAFKA,API,GATEWAY,ADMIN}_ADDR=127.0.0.1:0 COUNTER_{DATA,GATEWAY}_DIR="$tmp/$1.data" \
+    COUNTER_LOG_FORMAT=json COUNTER_VIEWERS=off "$tmp/$1"
+  admin=$(await "$1" logged "$1" url)
+  await "$1" is_ready "$admin"
+  if [ "$1" = gateway ]; then gateway_admin=$admin; else KAFKA_BROKERS=$(logged "$1" kafka); fi
+  export KAFKA_BROKERS
+}
+
+# back_up DAYS ages the backups, and makes another one. It prints how many files each kind has, and any warning.
+back_up() {
+  local file kind
+  for file in "$tmp"/server/backups/*; do
+    [ ! -e "$file" ] || touch --reference "$file" --date "-$1 days" "$file"
+  done
+  sleep 1 # names have whole seconds
+  sed "s|/var/backups/likes|$tmp/server/backups|; s|/var/lib/likes/backup\\b|$tmp/server/state|; s|/etc/likes|$tmp/server|
+    s|/opt/likes/bin|$tmp|; s|/9312|/${gateway_admin#*:}|" $files/backup.sh >"$tmp/server/backup.sh"
+  LIKES_BACKUP_DAYS=010 COUNTER_VIEWERS=off bash "$tmp/server/backup.sh" >"$tmp/server/output" 2>&1 || cat "$tmp/server/output"
+  for kind in backup.gz env history.gz; do find "$tmp/server/backups" -name "*.$kind" | wc -l; done | xargs
+  grep -s ^Warning "$tmp/server/state/log" || true
+}
+
+test_backups_delete_only_what_they_supersede() {
+  local RUN=$tmp/run gateway_admin good
+  trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
+  mkdir -p "$tmp"/server/{backups,state}
+  echo running >"$tmp/server/accepted.env"
+  echo edited >"$tmp/server/settings.env"
+  start_empty standalone
+  start_empty gateway
+  want "the first backup" "$(back_up 0)" "1 1 1"
+  want "the saved settings" "$(cat "$tmp"/server/backups/*.env)" running
+  want "after 6 days" "$(back_up 6)" "2 2 2"
+  want "after 12 days" "$(back_up 6)" "2 2 2"
+  good=$(find "$tmp/server/backups" -name '*.history.gz' | sort | tail -n 1)
+
+  process_stop gateway 10 >/dev/null
+  want "without a gateway" "$(back_up 20)" "1 1 2?Warning: *lacks the history*"
+  start_empty gateway
+  want "an emptied gateway" "$(back_up 20)" "1 1 3?Warning: *restore-history $good"
+  start_empty standalone
+  start_empty gateway
+  want "an emptied fleet" "$(back_up 20)" "2 2 4?Warning: *"
+  want "its second backup" "$(back_up 20)" "2 2 4?Warning: *"
+  unset KAFKA_BROKERS
 }
 
 test_the_units_are_valid() {

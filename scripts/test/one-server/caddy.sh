@@ -1,5 +1,11 @@
 # shellcheck shell=bash
 # A story of one-server.sh: the life of a server with Caddy, from its set-up to a restore on another one.
+# minutes_have LIKES fails unless the history has so many likes of the cat.
+minutes_have() {
+  curl --silent --fail "$counter/videos/cat/likes/history?format=csv&from=$(date -u -d -1day +%FT%TZ)" |
+    awk -F, -v want="$1" 'NR > 1 { n += $3 - $6 } END { print "the history has", n + 0, "likes"; exit n != want }'
+}
+
 new_server first
 on mount --mkdir --types tmpfs --options size=64M none /var/backups/likes # a disk that is quick to fill
 follow "Set it up" 2>&1 | tee "$work/setup"
@@ -94,7 +100,7 @@ say "== Failed backups delete nothing, and a good one deletes the old ones"
 on sh -c 'touch --date "20 days ago" /var/backups/likes/*'
 old=$(ls "$server"/var/backups/likes/likes-*)
 on chmod 500 /var/backups/likes
-refused "permission denied" on likes backup
+refused "[Pp]ermission denied" on likes backup
 refused "backup failed" on likes check
 same "/health after a failed backup" "$(status $counter/health)" 503
 on chmod 700 /var/backups/likes
@@ -103,6 +109,8 @@ same "a like while the processor is down" "$(like ann cat)" 202
 refused Warning on likes backup
 same "the old backups" "$(ls "$server"/var/backups/likes/likes-*)" "$old"
 on likes start
+eventually "the likes of the cat are in the history" minutes_have 3
+echo COUNTER_API_RATE=many >>"$settings" # the backup must not save this edit
 if [ "$runner" = compose ]; then
   on docker exec likes-backup-1 /opt/likes/backup.sh
 else
@@ -110,12 +118,24 @@ else
   on systemctl start likes-backup.service
 fi
 healthy
-same "the files of backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 2
+same "the files of backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 3
+same "the saved settings" "$(cat "$server"/var/backups/likes/*.env)" "$secrets"
+echo "$secrets" >"$settings"
 
 say "== Copy the backups"
 ssh() { on "${@:2}"; }
 copy=$(block "Copy the backups" sh)
 (cd "$work" && eval "$copy")
+
+say "== Lose the gateway's folder"
+good=$(on sh -c 'ls /var/backups/likes/*.history.gz')
+on sh -ec "likes stop; rm -r /var/lib/likes/gateway/*; likes start; touch --date '20 days ago' $good; likes backup"
+eventually "the check passes" on likes check
+on sh -c "$(grep -o 'sudo likes restore-history .*' "$work/try")"
+minutes_have 3
+on likes backup
+same "the good copy, once its history goes on" "$(on find /var/backups/likes -path "$good")" ""
+refused "has not restored" on sh -c 'likes restore-history $(ls /var/backups/likes/*.backup.gz | tail -n 1)'
 
 say "== Put back an older folder of Kafka"
 on sh -ec 'likes stop; cp -a /var/lib/likes/kafka snapshot; likes start'
@@ -131,5 +151,6 @@ cp -r "$work/likes" "$server/root"
 follow "Restore on a new server"
 eventually "the new server is healthy" healthy
 same "the restored likes" "$(state)" "$before"
+minutes_have 3
 same "a token of the old server" "$(like ann cat)" 202
 visit "true 3" "false 2"

@@ -28,7 +28,7 @@ refused "Nothing was changed" on likes uninstall --purge <<<no
 healthy
 follow Uninstall
 same "the counter's ports" "$(ss -Hltn 'sport > 9000 and sport < 10000')" ""
-same "the backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 2
+same "the backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 3
 give_jars "$kept/kafka"
 on deploy/one-server/setup.sh
 same "the likes after a new set-up" "$(state)" "$before"
