@@ -264,7 +264,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	first, small := get(), get("Accept-Encoding", "br, gzip;q=0.5")
 	h := first.Header()
 	if h.Get("ETag") == "" || h.Get("Cache-Control") != "no-cache" || h.Get("Content-Encoding") != "" ||
-		strings.Join(h.Values("Vary"), ", ") != "Origin, Accept-Encoding" {
+		h.Get("Vary") != "Origin, Accept-Encoding" {
 		t.Errorf("headers %v, want an ETag, no-cache, and a Vary that lists Origin and Accept-Encoding", h)
 	}
 	if small.Header().Get("Content-Encoding") != "gzip" || small.Body.Len() >= first.Body.Len()/2 {

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"distributed-counter/internal/content"
 	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
 )
@@ -67,7 +68,7 @@ func ownPageBehindProxy(origin string, r *http.Request) bool {
 // allow permits the page that sent the request to read the answer, if the page's origin
 // is allowed. The page may also read answers with an error status.
 func (c cors) allow(h http.Header, r *http.Request) {
-	h.Add("Vary", "Origin") // caches must not reuse the answer for another origin
+	content.Vary(h, "Origin") // caches must not reuse the answer for another origin
 	origin := r.Header.Get("Origin")
 	switch {
 	case origin != "" && (c.origins.Has(origin) || sameHost(origin, r.Host)):

@@ -81,7 +81,7 @@ func (c *Content) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	body, tag, encoding := c.body, c.tag, ""
 	if len(body) >= shortest {
-		h.Add("Vary", "Accept-Encoding")
+		Vary(h, "Accept-Encoding")
 		if acceptsGzip(r.Header) && c.gzipped() != nil {
 			// A strong tag identifies the bytes, so the compressed form has its own tag.
 			body, tag, encoding = c.gzipped(), strings.TrimSuffix(c.tag, `"`)+`-gz"`, "gzip"
@@ -99,6 +99,14 @@ func (c *Content) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodHead { // net/http would drop the body for HEAD by itself, but AWS Lambda would not
 		_, _ = w.Write(body) // an error means that the client is gone
 	}
+}
+
+// Vary adds a name to the header Vary, and keeps that on one line: nginx before 1.23 heeds only the last.
+func Vary(h http.Header, name string) {
+	if others := h.Get("Vary"); others != "" {
+		name = others + ", " + name
+	}
+	h.Set("Vary", name)
 }
 
 // entityTag returns the strong entity tag of a body, which may come in pieces.

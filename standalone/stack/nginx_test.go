@@ -20,7 +20,8 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// The manual's configuration of nginx delivers every id as it was sent, to the API and to the gateway.
+// The manual's configuration of nginx delivers every id as it was sent, to the API and to the gateway. Its
+// cache gives no site the answer that was meant for another.
 func TestBehindNginx(t *testing.T) {
 	race.SkipShort(t)
 	program, err := exec.LookPath("nginx")
@@ -47,6 +48,8 @@ func TestBehindNginx(t *testing.T) {
 		}
 		return string(body)
 	}
+
+	wantCachedForEverySite(t, proxy)
 
 	ids := []string{"/about/", "/blog/post/", "a/b", "a%2Fb", "//a/../b?c=d#e", "猫 +"}
 	for _, id := range ids {
@@ -94,15 +97,62 @@ func TestBehindNginx(t *testing.T) {
 	}
 }
 
-// startNginx starts nginx with the configuration in the manual, and returns its address.
-func startNginx(t *testing.T, program string, place stack.Place) string {
+// wantCachedForEverySite asks as a crawler, and then twice as each of two sites.
+func wantCachedForEverySite(t *testing.T, proxy string) {
 	t.Helper()
-	manual, err := os.ReadFile("../../docs/running.md")
+	for _, path := range []string{"/like-button.js", "/like-counter.js", "/config.json", "/totals?id=a", "/totals?id=b"} {
+		hits := 0
+		for _, origin := range []string{"", "https://a.example", "https://b.example", "https://a.example", "https://b.example"} {
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+proxy+"/likes"+path, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if origin != "" {
+				r.Header.Set("Origin", origin)
+			}
+			resp, err := http.DefaultClient.Do(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			body, err := io.ReadAll(resp.Body)
+			resp.Body.Close()
+			h, script := resp.Header, strings.HasSuffix(path, ".js")
+			if script {
+				origin = "*"
+			}
+			_, id, _ := strings.Cut(path, "=")
+			if err != nil || resp.StatusCode != http.StatusOK || h.Get("Access-Control-Allow-Origin") != origin ||
+				len(h["Vary"]) != 1 || strings.Contains(h.Get("Vary"), "Origin") == script ||
+				id != "" && !strings.Contains(string(body), `"`+id+`"`) {
+				t.Errorf("%s for %q: got %d %v %.100s, and error %v", path, origin, resp.StatusCode, h, body, err)
+			}
+			if h.Get("X-Cache") == "HIT" {
+				hits++
+			}
+		}
+		if strings.HasSuffix(path, ".js") && hits != 4 { // the others may expire on a slow machine
+			t.Errorf("%s: %d of 4 later answers came from the cache", path, hits)
+		}
+	}
+}
+
+func nginxBlock(t *testing.T, page string) string {
+	t.Helper()
+	manual, err := os.ReadFile("../../docs/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, block, _ := strings.Cut(string(manual), "```nginx\n")
 	block, _, _ = strings.Cut(block, "```")
+	return block
+}
+
+// startNginx starts nginx with the configuration and the cache in the manual, and returns its address.
+func startNginx(t *testing.T, program string, place stack.Place) string {
+	t.Helper()
+	dir := t.TempDir()
+	outside, inside, _ := strings.Cut(nginxBlock(t, "reading.md"), "# In the gateway's location:")
+	block := strings.Replace(outside, "/var/cache/likes", dir+"/cache", 1) + nginxBlock(t, "running.md")
 	// nginx inherits the listener, so that nobody else can take the port, and early requests wait in the backlog.
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -117,6 +167,7 @@ func startNginx(t *testing.T, program string, place stack.Place) string {
 	address := listener.Addr().String()
 	for documented, local := range map[string]string{
 		"listen 80;": "listen " + address + ";", "127.0.0.1:8000$": place.Page + "$", "127.0.0.1:3000$": place.API + "$",
+		"location /likes/ {": "location /likes/ {" + inside + "add_header X-Cache $upstream_cache_status;",
 	} {
 		if strings.Count(block, documented) != 1 {
 			t.Fatalf("the manual's block must have %q once:\n%s", documented, block)
@@ -128,7 +179,6 @@ func startNginx(t *testing.T, program string, place stack.Place) string {
 	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
 		config += kind + "_temp_path " + kind + ";\n"
 	}
-	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "nginx.conf"), []byte(config+block+"}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
