@@ -34,3 +34,29 @@ story('the owner sees the site with a read-only key, which the browser remembers
   await page.getByLabel('Read-only key').waitFor()
   expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain(key)
 })
+
+story.sequential('a loss shows in the chart, the sum and the file, and long paths can be told apart', async ({ here }) => {
+  const paths = [1, 2, 3].map((part) => `/blog/2026/11/building-a-home-server-part-${part}/`)
+  for (const [i, path] of paths.entries()) await here.like(encodeURIComponent(path), 30 - i)
+  const page = await here.open({ viewport: { width: 390, height: 800 } })
+  // The site's sums include the likes of the test above, so this history is made up.
+  await page.route('**/likes/history?*', (route) => {
+    const { from, to } = Object.fromEntries(new URL(route.request().url()).searchParams) as { from: string; to: string }
+    const counts = [{ start: new Date(Date.parse(to) - 3_600_000).toISOString(), end: to, count: 20, unlikes: 300 }]
+    return route.fulfill({ json: { from, to, complete_since: from, counts } })
+  })
+  await page.goto(`${here.origin}/overview`)
+  await page.getByLabel('Read-only key').fill(key)
+  await page.keyboard.press('Enter')
+  await eventually(() => page.locator('.site dd b').first().innerText()).toBe('-280')
+  expect(await page.locator('.plot-read').innerText()).toMatch(/^Largest loss: -280 likes/)
+  const file = await (await fetch((await page.getByText('As CSV').first().getAttribute('href'))!)).text()
+  expect(file.trim().split('\r\n').map((row) => row.replace(/^[^,]*,/, ''))).toEqual(['likes,unlikes,net', ...Array(29).fill('0,0,0'), '20,300,-280'])
+
+  const titles = page.locator('.trending-title', { hasText: '/blog/' })
+  const cutOff = () => titles.evaluateAll((all) => all.map((e) => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight))
+  await eventually(cutOff).toEqual([false, false, false])
+  await page.goto(here.origin)
+  await page.getByRole('radio', { name: 'All time' }).check()
+  await eventually(cutOff).toEqual([false, false, false])
+})

@@ -67,14 +67,14 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   // The chart's data comes from the gateway, so the chart still shows the past likes after a reload.
   await page.reload()
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like/)
-  const csv = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
-  await eventually(async () => (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,1,0,1,0\n/)
+  const saved = async () => (await (await fetch((await page.getByRole('link', { name: 'As CSV' }).getAttribute('href'))!)).text()).trim()
+  await eventually(saved).toMatch(/^start,end,count,late,total,unlikes\r\n.*,1,0,1,0(\r|$)/s)
   // Days are those of the viewer.
   await page.getByRole('radio', { name: '90 days' }).check()
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like on [A-Z][a-z]{2} \d+/)
   expect(await page.locator('.past-note').innerText()).toMatch(/One bar per day, in your time zone \(Asia\/(Kolkata|Calcutta)\)/)
-  const days = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
-  await eventually(async () => (await fetch(days!)).text()).toMatch(/\n[\d-]+T(00:00:00\+05:30|18:30:00Z),[^,]+,1,/)
+  await eventually(saved).toMatch(/\n[\d-]+T18:30:00Z,[^,]+,1,/)
+  expect((await saved()).split('\n'), 'a row for each bar').toHaveLength(1 + 90)
 })
 
 test.for([[390, 'dark'], [1440, 'light']] as const)('%d px, %s: the layout does not shift, axe finds no problems, and the page fits the width', async ([width, colorScheme], { here }) => {

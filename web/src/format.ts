@@ -76,9 +76,9 @@ const unsafe = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g
 /** Cleans an untrusted title or id: removes the characters that change how other text is shown. */
 export const plain = (text: string): string => text.replace(unsafe, '').trim()
 
-/** Returns a video's title. If the title is only a long id, returns “Video” and the beginning of the id. */
+/** Returns a video's title. If the title is only a long id in hex, returns “Video” and the beginning of the id. */
 export const shortTitle = ({ id, title }: { id: string; title: string }): string =>
-  title === id && id.length > 24 ? `Video ${[...id].slice(0, 8).join('')}` : title
+  title === id && /^[\da-f-]{25,}$/i.test(id) ? `Video ${id.slice(0, 8)}` : title
 
 /** Quotes a title for use in a sentence, and isolates it so that its writing direction does not affect the sentence. */
 export const quoted = (title: string): string => `“\u2068${title}\u2069”`

@@ -1,12 +1,12 @@
 import type { HistoryWindow, WindowCount } from '../client/src/gateway'
 import { bounds, clock, day, dayAndClock, length, part, zone } from './format'
-import { net } from './types'
+import { gain } from './types'
 import { finished, running, windowAt, type Counts } from './windows'
 
 /** What a chart needs of the history of a video or of the site. */
-export type History = { from: string; complete_since: string; counts: WindowCount[] }
+export type History = { from: string; complete_since: string; counts: (WindowCount & { late?: number; total?: number })[] }
 
-/** One window of a chart. `likes` is undefined if the window's count is not known. */
+/** One window of a chart. `likes` is negative for a loss, and undefined if the window's count is not known. */
 export type Slot = { start: number; end: number; likes: number | undefined; is: 'final' | 'closing' | 'running' }
 
 /** What a chart can show: the last n windows of one length. `row` selects the pushed counts that complete them. */
@@ -82,9 +82,9 @@ type Known = { counts: Counts; row: number; now: number; ms: number; connected: 
  * window also comes from `counts`.
  */
 export function slots(n: number, history: History | undefined, { counts, row, ...at }: Known): Slot[] {
-  const current = running(counts, row, at)
-  const before = finished(counts, row, at)
-  const past = new Map(history?.counts.map((final) => [Date.parse(final.start), net(final)]))
+  const current = running(counts, row, at, gain)
+  const before = finished(counts, row, at, gain)
+  const past = new Map(history?.counts.map((final) => [Date.parse(final.start), gain(final)]))
   const since = history ? Date.parse(history.complete_since) : Infinity
   const all: Slot[] = Array.from({ length: n }, (_, i) => {
     const start = current.start - (n - 1 - i) * at.ms
@@ -101,22 +101,45 @@ export function slots(n: number, history: History | undefined, { counts, row, ..
  * the minutes that are still open are added.
  */
 export function periods(limits: readonly number[], history: History | undefined, { counts, row, ...at }: Known): Slot[] {
-  const before = finished(counts, row, at)
-  return bars(limits, history, at.now, [running(counts, row, at), ...(before.settled ? [] : [before])])
+  const before = finished(counts, row, at, gain)
+  return bars(limits, history, at.now, [running(counts, row, at, gain), ...(before.settled ? [] : [before])])
 }
 
 type Open = { start: number; count: number | undefined }
 
+/** Divides a history among bars. A count's middle decides, because the gateway moves bounds whose details are gone. */
+function byBar(limits: readonly number[], history: History | undefined): History['counts'][] {
+  const all = limits.slice(1).map((): History['counts'] => [])
+  for (const final of history?.counts ?? []) {
+    const middle = (Date.parse(final.start) + Date.parse(final.end)) / 2
+    all[limits.findIndex((limit) => limit > middle) - 1]?.push(final)
+  }
+  return all
+}
+
 /** Returns the hours or days between the given bounds, with the counts of a history and of any open windows. */
 export function bars(limits: readonly number[], history: History | undefined, now: number, open: readonly Open[] = []): Slot[] {
-  // A period belongs to the bar that has its middle, because the gateway moves bounds whose details are gone.
-  const past = history?.counts.map((final) => ({ start: (Date.parse(final.start) + Date.parse(final.end)) / 2, count: net(final) }))
   const since = history ? Date.parse(history.complete_since) : Infinity
+  const past = byBar(limits, history)
   return limits.slice(1).map((end, i) => {
     const start = limits[i]!
-    const parts = [...(past ?? []), ...open].filter((each) => each.count && each.start >= start && each.start < end)
-    const known = past && (parts.length > 0 || start >= since)
-    return { start, end, likes: known ? parts.reduce((sum, { count = 0 }) => sum + count, 0) : undefined, is: end > now ? 'running' : 'final' }
+    const parts = [...past[i]!.map(gain), ...open.flatMap((each) => (each.count && each.start >= start && each.start < end ? each.count : []))]
+    const known = history && (parts.length > 0 || start >= since)
+    return { start, end, likes: known ? parts.reduce((sum, part) => sum + part, 0) : undefined, is: end > now ? 'running' : 'final' }
+  })
+}
+
+/**
+ * Returns a row for each bar, with the sums of its final counts. A bar without any has zeros if the history is
+ * complete there, and empty texts otherwise.
+ */
+export function table(shown: readonly Slot[], history: History) {
+  const past = byBar([shown[0]!.start, ...shown.map(({ end }) => end)], history)
+  return shown.map(({ start, end }, i) => {
+    const finals = past[i]!
+    const known = finals.length > 0 || start >= Date.parse(history.complete_since)
+    const sum = (of: (final: (typeof finals)[number]) => number | undefined) => (known ? finals.reduce((all, final) => all + (of(final) ?? 0), 0) : '')
+    return { start, end, count: sum((f) => f.count), late: sum((f) => f.late), unlikes: sum((f) => f.unlikes), gain: sum(gain), total: finals.at(-1)?.total ?? '' }
   })
 }
 

@@ -12,11 +12,13 @@ export const periodNames = [...windowNames, '1h', '1d', '7d', 'all'] as const
 /** A count of the half-open window [start, end), and how many likes were taken back in it. */
 export type Bounded = { start: number; end: number; count: number; unlikes?: number | undefined }
 
-/**
- * Returns a window's likes minus its unlikes, or 0 if that difference is negative. It can be negative because an unlike
- * can take back a like of an earlier window.
- */
-export const net = ({ count, unlikes = 0 }: Pick<Bounded, 'count' | 'unlikes'>): number => Math.max(0, count - unlikes)
+type Counted = Pick<Bounded, 'count' | 'unlikes'>
+
+/** Returns a window's likes minus its unlikes. It can be negative, since an unlike can take back an earlier like. */
+export const gain = ({ count, unlikes = 0 }: Counted): number => count - unlikes
+
+/** Returns a window's gain, or 0 for a loss. Counters show this, but charts show the loss. */
+export const net = (counted: Counted): number => Math.max(0, gain(counted))
 
 /** The running counts of a video: the value of a record in the running-counts topic. */
 export type Live = { id: string; total: number; windows: Bounded[]; asOf: number }

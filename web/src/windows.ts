@@ -30,9 +30,9 @@ export function windowAt(now: number, ms: number): { start: number; end: number 
  * known window has ended, the current window is assumed to have no likes. But a disconnected page cannot assume that,
  * so the count of the current window is then undefined rather than 0.
  */
-export function running(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
+export function running(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }, measure = net) {
   const last = c.running[row]
-  if (last && last.end > at.now) return { start: last.start, end: last.end, count: net(last) }
+  if (last && last.end > at.now) return { start: last.start, end: last.end, count: measure(last) }
   const empty = windowAt(at.now, at.ms)
   return { ...empty, count: at.connected ? 0 : undefined }
 }
@@ -42,13 +42,13 @@ export function running(c: Counts, row: number, at: { now: number; ms: number; c
  * last known count is returned. A window without likes gets no final count. Such a window is settled once closingTime
  * has passed, because any final count would have arrived by then.
  */
-export function finished(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
+export function finished(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }, measure = net) {
   const end = running(c, row, at).start
   const before = { start: end - at.ms, end }
   const final = c.finals[row]
-  if (final && final.start === before.start) return { ...before, count: net(final), settled: true }
+  if (final && final.start === before.start) return { ...before, count: measure(final), settled: true }
   const last = [c.running[row], c.ended[row]].find((w) => w?.start === before.start)
-  if (last) return { ...before, count: net(last), settled: false }
+  if (last) return { ...before, count: measure(last), settled: false }
   const settled = at.now - end > closingTime
   return { ...before, count: at.connected ? 0 : undefined, settled: settled && at.connected }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { readVideos } from '../src/types'
-import { bounds, left, length, part, plain, quoted } from '../src/format'
+import { bounds, left, length, part, plain, quoted, shortTitle } from '../src/format'
 
 const second = 1000
 const minute = 60 * second
@@ -37,4 +37,9 @@ test('a title cannot reverse the text beside it', () => {
   expect(titles('x\u202ey')).toBe('xy')
   expect(titles('\u202e'), 'the id replaces a title that is empty after cleaning').toBe('v')
   expect(titles('\u202e', '\u202e')).toBe('Untitled')
+})
+
+test('only an id that says nothing is shortened', () => {
+  const ids = ['93f98662-8907-4f43-bb4c-280501481046', '/blog/2026/11/building-a-home-server-part-1/']
+  expect(ids.map((id) => shortTitle({ id, title: id }))).toEqual(['Video 93f98662', ids[1]])
 })

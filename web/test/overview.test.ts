@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { asText, csv } from '../src/overview/csv'
+import { asText, csv } from '../src/csv'
 import type { Get } from '../src/overview/hooks'
+import { table } from '../src/past'
 import { change, loadPeriod } from '../src/overview/period'
 
 afterEach(() => void vi.unstubAllEnvs())
@@ -26,4 +27,16 @@ test('a week is compared with the week before up to the same time, across a chan
   expect(await load('2026-10-15')).toMatchObject({ likes: 7, whole: true, before: undefined })
   expect(await load('2026-10-23')).toMatchObject({ whole: false })
   expect([change(7, 4), change(1, 4), change(4, 4), change(4, 0)]).toEqual(['+75%', '−75%', '±0%', undefined])
+})
+
+test('the bars, the sum and the table agree on quiet days, on a day with a loss, and before the history', async () => {
+  vi.stubEnv('TZ', 'UTC')
+  const day = (n: number, count: number, unlikes: number) => ({ start: `2026-12-0${n}T00:00Z`, end: `2026-12-0${n + 1}T00:00Z`, count, unlikes })
+  const counts = [day(3, 5, 0), day(5, 2, 2), day(6, 20, 300)]
+  const get = (async (_, query) => ({ ...query, complete_since: '2026-12-02T00:00Z', counts, likes: 0 })) as Get
+  const { shown, likes, history } = await loadPeriod(get, { window: '1d', n: 7, row: 0 }, Date.parse('2026-12-07T09:30Z'))
+  expect(shown.map((bar) => bar.likes)).toEqual([undefined, 0, 5, 0, 0, -280, 0])
+  expect(likes).toBe(-275)
+  expect(table(shown, history).map(({ count, unlikes, gain }) => [count, unlikes, gain].join())).toEqual(
+    [',,', '0,0,0', '5,0,5', '0,0,0', '2,2,0', '20,300,-280', '0,0,0'])
 })

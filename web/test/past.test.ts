@@ -30,6 +30,13 @@ test('a chart takes past windows from the history, and the newest windows from t
   expect(likesOf(undefined)).toEqual([undefined, undefined, undefined, '5 closing', '7 running'])
 })
 
+test('a chart shows the losses of past and of open windows', () => {
+  const losing = { ...known, running: [{ start: at(4), end: at(5), count: 1, unlikes: 3 }] }
+  expect(likesOf(history(0, [2, 3, 7]), losing)).toEqual([0, 0, -4, '5 closing', '-2 running'])
+  const [hour] = periods([0, 60].map(at), history(0, [2, 3, 7]), { counts: losing, row: 0, now, ms: minute, connected: true })
+  expect(hour!.likes).toBe(-4 + 5 - 2)
+})
+
 test('the top of a chart’s scale is a round number, and the labels of its time axis are round times', () => {
   expect([0, 3, 5, 12, 13, 1034, 98_765].map(ceiling)).toEqual([4, 4, 6, 12, 16, 1200, 100_000])
   const day = Array.from({ length: 144 }, (_, i) => ({ start: now + i * 10 * minute, end: now + (i + 1) * 10 * minute }))

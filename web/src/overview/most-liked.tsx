@@ -1,14 +1,14 @@
 import { useEffect, type CSSProperties } from 'react'
 import type { Freshness, Ranking } from '../../client/src/gateway'
+import { asText } from '../csv'
 import { dayAndClock, number } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { net } from '../types'
 import { Choice } from '../ui/choice'
+import { Note } from '../ui/note'
 import { VideoLink } from '../ui/view-link'
-import { asText } from './csv'
 import { useKeptChoice, useListing, type Get } from './hooks'
-import { Note } from './note'
 
 const windows = ['1d', '7d', '30d', 'all']
 const names = ['Today', '7 days', '30 days', 'All time']

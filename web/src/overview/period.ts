@@ -15,10 +15,11 @@ export async function loadPeriod(get: Get, span: Span, now: number) {
     get<Omit<Sum, 'id'>>('likes/sum', { from: iso(earlier[0]!), to: iso(until) }),
   ])
   const [from, to] = [Date.parse(sum.from), Date.parse(sum.to)]
+  const shown = bars(limits, history, now)
   return {
     history,
-    shown: bars(limits, history, now),
-    likes: history.counts.reduce((all, { count, unlikes = 0 }) => all + count - unlikes, 0),
+    shown,
+    likes: shown.reduce((all, { likes = 0 }) => all + likes, 0),
     whole: Date.parse(history.complete_since) <= Date.parse(history.from),
     before: Date.parse(sum.complete_since) > from ? undefined : { from, to, likes: sum.likes - (sum.unlikes ?? 0) },
   }

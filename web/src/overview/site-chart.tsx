@@ -1,10 +1,10 @@
 import { dayAndClock, number, zone } from '../format'
-import { bars, caption, edges, wording, type Span } from '../past'
+import { bars, caption, edges, table, wording, type Span } from '../past'
 import { useServices } from '../services'
 import { Choice } from '../ui/choice'
+import { Note } from '../ui/note'
 import { Plot } from '../ui/plot'
 import { useKeptChoice, useListing } from './hooks'
-import { Note } from './note'
 import { change, loadPeriod } from './period'
 
 const spans: readonly Span[] = [{ window: '1h', n: 24, row: 0 }, ...[7, 30, 90].map((n): Span => ({ window: '1d', n, row: 0 }))]
@@ -22,7 +22,7 @@ export function SiteChart() {
   const shown = answer?.shown ?? bars(edges(span, now, 0), undefined, now)
   const before = answer?.before
   const changed = before && answer.whole && change(answer.likes, before.likes)
-  const rows = answer?.history.counts.map(({ start, count, unlikes = 0 }) => [wallClock.format(new Date(start)), count, unlikes])
+  const rows = answer && table(shown, answer.history).map((row) => [wallClock.format(row.start), row.count, row.unlikes, row.gain])
   return (
     <section className="past site" aria-label="Likes over time" aria-busy={!answer && !trouble}>
       <Choice name="Show the last" options={spans.map((each) => wording(each, 0).name)} chosen={chosen} choose={choose} />
@@ -44,12 +44,12 @@ export function SiteChart() {
           </dd>
         </div>
       </dl>
-      <Plot shown={shown} words={words} loading={!answer || (!answer.whole && answer.likes === 0)} key={chosen} />
+      <Plot shown={shown} words={words} history={answer?.history} loading={!answer || (!answer.whole && answer.history.counts.length === 0)} key={chosen} />
       <Note
         text={caption(span, 0, answer?.history, shown)}
         trouble={trouble}
         file={`likes-per-${words.each}`}
-        rows={rows && [[`start (${zone()})`, 'likes', 'unlikes'], ...rows]}
+        rows={rows && [[`start (${zone()})`, 'likes', 'unlikes', 'net'], ...rows]}
       />
     </section>
   )

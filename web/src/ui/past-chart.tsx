@@ -1,9 +1,10 @@
 import { useEffect, useState } from 'react'
 import { useSelected, useStore } from '../hooks'
-import { caption, edges, opening, periods, slots, spans, wording, zoned, type History, type Span } from '../past'
+import { caption, edges, opening, periods, slots, spans, table, wording, zoned, type History, type Span } from '../past'
 import { useServices, type Services } from '../services'
 import { reason, zone } from '../format'
 import { Choice } from './choice'
+import { Note } from './note'
 import { useCountsTime } from './now'
 import { Plot } from './plot'
 
@@ -22,21 +23,24 @@ export function PastChart({ id }: { id: string }) {
   const known = { counts, row, now, ms, connected: counts.received }
   const shown = zoned(span) ? periods(edges(span, now, ms), history, known) : slots(n, history, known)
   const words = wording(span, ms)
-  const query = new URLSearchParams({ window, from: new Date(shown[0]!.start).toISOString(), ...(zoned(span) && { tz: zone() }), format: 'csv' })
+  const rows = history && table(shown, history).map((bar) => [instant(bar.start), instant(bar.end), bar.count, bar.late, bar.total, bar.unlikes])
   return (
     <section className="past" aria-labelledby="past-title" aria-busy={chosen === undefined}>
       <div className="heading">
         <h2 id="past-title">Likes over time</h2>
         <Choice name="Show the last" options={spans.map((s) => wording(s, windows[s.row]!.ms).name)} chosen={chosen ?? -1} choose={choose} />
       </div>
-      <Plot shown={shown} words={words} loading={chosen === undefined || !(history ?? trouble)} key={chosen} />
-      <p className="quiet past-note">
-        <span>{trouble ?? caption(span, ms, history, shown)}</span>
-        <a href={address.of(`videos/${encodeURIComponent(id)}/likes/history?${query}`)}>As CSV</a>
-      </p>
+      <Plot shown={shown} words={words} history={history} loading={chosen === undefined || !(history ?? trouble)} key={chosen} />
+      <Note
+        text={trouble ?? caption(span, ms, history, shown)}
+        file={`likes-${id.replace(/[^\p{L}\p{M}\p{Nd}.-]/gu, '_')}-${window}`}
+        rows={rows && [['start', 'end', 'count', 'late', 'total', 'unlikes'], ...rows]}
+      />
     </section>
   )
 }
+
+const instant = (at: number) => new Date(at).toISOString().replace('.000', '')
 
 function request(services: Services, id: string, span: Span): Promise<History> {
   const { ms } = services.address.config.get().windows[span.row]!

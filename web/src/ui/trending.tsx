@@ -89,9 +89,21 @@ function Rank({ ranked, row, now, most, title }: RankProps) {
   return (
     <li style={{ '--part': Math.min(1, count / most) } as CSSProperties}>
       <span className="trending-title" dir="auto" title={title}>
-        <VideoLink id={ranked.id}>{title}</VideoLink>
+        <VideoLink id={ranked.id}>{title === ranked.id ? <LongId id={title} /> : title}</VideoLink>
       </span>
       <b>{number(count)}</b>
     </li>
+  )
+}
+
+/** An id on one line. If it does not fit, it loses its middle, since paths often differ only in their ends. */
+function LongId({ id }: { id: string }) {
+  const letters = [...id]
+  if (letters.length <= 24) return id
+  return (
+    <span className="long-id">
+      <span>{letters.slice(0, -12).join('')}</span>
+      {letters.slice(-12).join('')}
+    </span>
   )
 }

@@ -28,7 +28,7 @@ export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
           <Thumbnail video={video} />
           <WatchLink video={video} />
           <div className="card-head">
-            <h3 dir="auto" title={title}>
+            <h3 dir="auto" title={title} data-id={title === video.id}>
               <VideoLink id={video.id}>{title}</VideoLink>
             </h3>
             <LikeButton id={video.id} title={title} />

@@ -75,7 +75,7 @@ const Row = memo(function Row({ video }: { video: Video }) {
     <tr ref={row} data-video={video.id} data-stale={!fresh}>
       <th scope="row">
         <Thumbnail video={video} />
-        <span dir="auto" title={title}>
+        <span dir="auto" title={title} data-id={title === video.id}>
           <VideoLink id={video.id}>{title}</VideoLink>
         </span>
       </th>
