@@ -45,12 +45,15 @@ func run(ctx context.Context, p *process.Process) (err error) {
 // openStore lets the gateway keep counts on disk, and returns the function that closes
 // the store. Without a usable disk the gateway still works, but needs more memory.
 func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
-	s, err := folder.Open(store.Config{
-		Dir:          p.Settings.GatewayDir,
-		MemoryBytes:  int64(p.Settings.GatewayCacheMiB) << 20,
-		ReserveBytes: uint64(p.Settings.DiskReserveMiB) << 20,
-		Log:          p.Log,
-	})
+	dir := p.Settings.GatewayDir
+	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Open: func() (folder.Store, error) {
+		return store.Open(store.Config{
+			Dir:          dir,
+			MemoryBytes:  int64(p.Settings.GatewayCacheMiB) << 20,
+			ReserveBytes: uint64(p.Settings.DiskReserveMiB) << 20,
+			Log:          p.Log,
+		})
+	}})
 	if err != nil {
 		p.Log.Warn("cannot keep counts on disk: they stay in memory", "err", err)
 		p.Handle("GET /history", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -16,7 +16,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"log/slog"
 	"net/http"
 	"net/netip"
 	"os"
@@ -26,7 +28,6 @@ import (
 
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/store"
 )
 
 const (
@@ -34,15 +35,29 @@ const (
 	restoreName = "restore.history.gz"
 )
 
+// Store is the database in a folder. Its Scan must list the rows of one moment, and its Close must save them.
+type Store interface {
+	kv.Store
+	kv.Scanner
+	io.Closer
+}
+
+// Config configures a Folder. All fields are required.
+type Config struct {
+	Dir  string
+	Open func() (Store, error) // opens and locks the store in Dir
+	Log  *slog.Logger
+}
+
 // Folder is an open COUNTER_GATEWAY_DIR. It implements [kv.Keeper].
 type Folder struct {
-	*store.Store
-	cfg store.Config
+	Store
+	cfg Config
 }
 
 // Open opens a folder, after it has restored the copy that waits there, if any. It logs a failure of the restore, and
-// leaves the file. cfg.Log must not be nil.
-func Open(cfg store.Config) (*Folder, error) {
+// leaves the file.
+func Open(cfg Config) (*Folder, error) {
 	f, path := &Folder{cfg: cfg}, filepath.Join(cfg.Dir, restoreName)
 	if _, err := os.Stat(path); err == nil {
 		if err := f.restore(path); err != nil {
@@ -52,7 +67,7 @@ func Open(cfg store.Config) (*Folder, error) {
 		}
 	}
 	var err error
-	if f.Store, err = store.Open(cfg); err != nil {
+	if f.Store, err = cfg.Open(); err != nil {
 		return nil, err
 	}
 	parts, _ := fs.Glob(os.DirFS(cfg.Dir), "history-*.part") // left by a crash; the pattern is valid
@@ -93,7 +108,7 @@ func (f *Folder) restore(path string) error {
 
 // use opens the store for one function.
 func (f *Folder) use(work func() error) (err error) {
-	if f.Store, err = store.Open(f.cfg); err != nil {
+	if f.Store, err = f.cfg.Open(); err != nil {
 		return err
 	}
 	return errors.Join(work(), f.Close())

@@ -55,7 +55,9 @@ func (nobody) Final(int, likes.Final)          {}
 func (nobody) CaughtUp()                       {}
 
 func open(t *testing.T, dir string, log io.Writer) *Folder {
-	f, err := Open(store.Config{Dir: dir, MemoryBytes: 1 << 20, Log: slog.New(slog.NewTextHandler(log, nil))})
+	f, err := Open(Config{Dir: dir, Log: slog.New(slog.NewTextHandler(log, nil)), Open: func() (Store, error) {
+		return store.Open(store.Config{Dir: dir, MemoryBytes: 1 << 20})
+	}})
 	must(t, err)
 	return f
 }
