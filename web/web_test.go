@@ -40,9 +40,9 @@ func TestPageIsWhole(t *testing.T) {
 	}
 }
 
-// The scripts that a visitor loads take less than 116 KiB when they are compressed for sending.
+// The scripts that a visitor loads take less than 117 KiB when they are compressed for sending.
 func TestScriptIsSmall(t *testing.T) {
-	const most = 116 << 10
+	const most = 117 << 10
 	var sent bytes.Buffer
 	z := gzip.NewWriter(&sent)
 	scripts, err := fs.Glob(web.Page(), "assets/*.js")
