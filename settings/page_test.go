@@ -87,7 +87,7 @@ Only the scripts of [one server](one-server.md#change-the-settings) read these, 
 | ´LIKES_HOST´ | the first argument of ´setup.sh´ | the server's public name, for which Caddy gets a certificate; ´COUNTER_PAGE_API´ has the name too | a host name, such as likes.example.com |
 | ´LIKES_RUNNER´ | ´systemd´, or ´compose´ with ´setup.sh --compose´ | what runs the programs; it cannot change once the server is set up | systemd or compose |
 | ´LIKES_PROXY´ | ´caddy´, or ´own´ with ´setup.sh --behind-proxy´ | what listens publicly: Caddy, or [a proxy of yours](one-server.md#beside-your-nginx) | caddy or own |
-| ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](one-server.md#copy-the-backups) are kept; older ones are deleted after a good backup | a number of days |
+| ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](one-server.md#copy-the-backups) are kept; older ones are deleted after a good backup that goes on from them | a number of days |
 `
 
 func (s subject) has(name string) bool {

@@ -131,8 +131,9 @@ refuse_move() {
     printf 'To move to %s, run:\n\n' "$kafka"
     printf '    %s\n' "$stop" ${delete:+"$delete"} "make $(start_again "${programs[@]}")"
     say
-    say "The old counts stay in the old Kafka, and gateways drop their history. To take the counts along, first make a backup:"
-    say "see \"On your own Kafka\" in docs/running.md. If the old Kafka has lost its data, keep the stores: they are the last copy."
+    say "The old counts stay in the old Kafka, and a gateway with a folder sets its history aside there."
+    say "To take the counts along, first make a backup: see \"On your own Kafka\" in docs/running.md."
+    say "If the old Kafka has lost its data, keep the stores: they are the last copy."
     say "$1"
     say "To return later, set KAFKA_BROKERS back, and make start-processor RUNNER=$runner$back prints the commands."
   } >&2
