@@ -12,6 +12,8 @@
 #   Kafka        localhost:9094; containers on the network main-net use kafka.broker.1.local:9092
 #   dashboards   http://localhost:3030; Prometheus is on port 9090. Both need --profile monitoring
 #
+# Ports 3000, 8000 and 8001 are open to the network. With PUBLISH_ON=127.0.0.1 in the shell, only this machine has them.
+#
 # Settings come from config/.env.prod. If config/.env exists, its settings take precedence. The settings in this file
 # override both files, and so do the shell's values of those in deploy/docker/shell.env, such as KAFKA_BROKERS for your
 # own Kafka. With RUNNER=docker, the Makefile uses this compose project, so you can mix make and docker compose
@@ -147,16 +149,16 @@ services:
     build: {<<: *build, target: functions}
     mem_limit: 512m
     environment: {<<: *environment, COUNTER_API_ADDR: ":3000"}
-    ports: ["${API_PORT:-3000}:3000"]
+    ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${API_PORT:-3000}:3000"]
 
   gateway-1:
     <<: *gateway
-    ports: ["${GATEWAY_1_PORT:-8000}:8000"]
+    ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_1_PORT:-8000}:8000"]
     volumes: ["gateway-1:/data"]
 
   gateway-2:
     <<: *gateway
-    ports: ["${GATEWAY_2_PORT:-8001}:8000"]
+    ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
 
   # Operators use this service to run one command at a time. It starts no other service, because "counter status" has

@@ -29,7 +29,7 @@ def resolved(file, **shell):
         command, folder = ["docker", "compose", "--profile", "*", "--file", file, "config"], ROOT
     else:
         command, folder = ["go", "run", LOADER, pathlib.Path(file).name], (ROOT / file).parent
-    ours = ("KAFKA_BROKER", "COUNTER_", "API_PORT")
+    ours = ("KAFKA_BROKER", "COUNTER_", "API_PORT", "PUBLISH_ON")
     env = {name: value for name, value in os.environ.items() if not name.startswith(ours)} | shell
     return yaml.safe_load(subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE, check=True).stdout)
 
@@ -148,6 +148,14 @@ class Compose(unittest.TestCase):
             if name.startswith(("processor", "gateway")):
                 self.assertEqual(list(service["networks"]), ["main-net"], where)
                 self.assertRegex(environment(service)["COUNTER_ADMIN_ADDR"], r"^:\d+$", where)
+
+    @needs_compose
+    def test_ports_are_open_unless_an_address_is_given(self):
+        for file, config in self.files.items():
+            closed = resolved(file, PUBLISH_ON="127.0.0.1")["services"]
+            self.assertEqual({port["host_ip"] for each in closed.values() for port in each.get("ports", [])}, {"127.0.0.1"})
+            for name in ("api", "gateway-1", "gateway-2"):
+                self.assertNotIn("host_ip", config["services"][name]["ports"][0], f"{file}: {name}")
 
     def test_monitoring_is_for_this_machine(self):
         for where, name, service in self.services():

@@ -106,6 +106,7 @@ start_again() {
   ((count == 1)) || printf ' N=%d' "$count"
   [ -z "$given_brokers" ] || printf " KAFKA_BROKERS='%s'" "$given_brokers"
   [ "$runner" = docker ] || return 0
+  [ -z "${PUBLISH_ON:-}" ] || printf ' PUBLISH_ON=%s' "$PUBLISH_ON"
   [[ -n $outside || $project = "${fleets[0]}" ]] || printf ' BROKERS=3'
   if [[ $* == *gateway* ]] && page=$(setting_of gateway COUNTER_PAGE_API); then printf " COUNTER_PAGE_API='%s'" "$page"; fi
 }
@@ -150,6 +151,28 @@ note_skipped_brokers() {
   fi
 }
 
+# build_image SERVICE shows the steps only of a first build, and of one that fails.
+build_image() {
+  local program=${1%-1} steps
+  if docker image inspect "distributed-counter/${program/api/functions}" >/dev/null 2>&1; then
+    say "updating the image of $1"
+    steps=$(scripts/run/compose.sh build "$1" 2>&1) || { say "$steps" >&2; return 1; }
+  else
+    say "building the image of $1: several minutes the first time"
+    scripts/run/compose.sh build "$1"
+  fi
+}
+
+# note_open_ports PROGRAM says if its containers listen beyond this machine, and how to change that.
+note_open_ports() {
+  local id open
+  open=$(for id in $(fleet_containers "$project" "$1"); do docker port "$id"; done |
+    awk '$3 !~ /^(127\.|\[?::1\]?:)/ { printf " %s", $3 }') || true
+  [ -n "$open" ] || return 0
+  say "$1 is open to the network at$open, even behind a firewall such as ufw; docs/access.md says who may like and read"
+  say "to close it: make stop-$1 $(PUBLISH_ON=127.0.0.1 start_again "$1")"
+}
+
 # in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
 # Running containers stay as they are, even if there are more than N.
 in_fleet() {
@@ -157,8 +180,7 @@ in_fleet() {
   note_skipped_brokers
   running=$(fleet_containers "$project" "$1" | wc -l)
   if ((running < count)); then
-    say "building the image of $1: several minutes the first time"
-    scripts/run/compose.sh build "$1" || die "the image of $1 could not be built: see above"
+    build_image "$1" || die "the image of $1 could not be built: see above"
     say "starting $1 on $kafka"
   else
     count=$running
@@ -275,9 +297,9 @@ case $1-$runner in
     kafka_answers || goal=live # the API may start before Kafka, but is not ready without it
     start api "$state" dist/functions
     ;;
-  api-docker) in_fleet api ;;
+  api-docker) in_fleet api; note_open_ports api ;;
   gateway-host) start gateway "$state" dist/gateway ;;
-  gateway-docker) in_fleet gateway-1; note_page_api ;;
+  gateway-docker) in_fleet gateway-1; note_page_api; note_open_ports gateway ;;
   processor-host)
     for ((i = 1; i <= ${2:-1}; i++)); do start "processor-$i" "$state/processor-$i" dist/processor; done
     note_surplus "${2:-1}"

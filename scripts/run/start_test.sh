@@ -92,11 +92,11 @@ test_one_admin_address_is_for_one_program() {
 refusal='the stores in /data/1 were filled from cluster "a", not "b"'
 
 # fake_docker NAME makes a machine whose docker knows the containers in $dir/containers, as lines of PROJECT SERVICE
-# BROKERS, and the volumes in $dir/volumes. No container starts, and each has logged $dir/log.
+# BROKERS, and the volumes in $dir/volumes. No container starts unless $dir/ports has its ports. Each has logged $dir/log.
 fake_docker() {
   machine "$1"
   ln -s "$(command -v wc)" "$dir/bin/wc"
-  touch "$dir"/{containers,volumes,log}
+  touch "$dir"/{containers,volumes,images,log}
   cat >"$dir/bin/docker" <<'END'
 #!/usr/bin/env bash
 case $* in
@@ -104,7 +104,11 @@ case $* in
   inspect*) awk -v id="${*: -1}" 'NR == id { print "KAFKA_BROKERS=" $3 "\nCOUNTER_PAGE_API=:3001" }' containers ;;
   "volume inspect"*) grep -qx "$3" volumes ;;
   compose*" logs "*) cat log ;;
-  compose*" up "* | run* | network*) exit 1 ;;
+  compose*" build "*) echo step; [ ! -e broken ] ;;
+  compose*" up "*) [ -e ports ] ;;
+  "image inspect distributed-counter/"*) grep -qx "${3#*/}" images ;;
+  port*) cat ports ;;
+  run* | network*) exit 1 ;;
 esac
 END
   chmod +x "$dir/bin/docker"
@@ -112,6 +116,25 @@ END
 
 # in_docker BROKERS ARGUMENT… runs start.sh on the machine of fake_docker.
 in_docker() { script env -u BROKERS FLEET=f RUNNER=docker "KAFKA_BROKERS=$1" scripts/run/start.sh "${@:2}"; }
+
+test_open_ports_are_named() {
+  fake_docker ports
+  printf 'f %s\n' api gateway-1 >"$dir/containers"
+  printf '3000/tcp -> %s:3000\n' 0.0.0.0 '[::]' >"$dir/ports"
+  want "the API" "$(in_docker "" api)" "*open to the network at 0.0.0.0:3000 *: make stop-api start-api RUNNER=docker PUBLISH_ON=127.0.0.1 *"
+  want "the gateway" "$(in_docker "" gateway)" "*: make stop-gateway start-gateway RUNNER=docker PUBLISH_ON=127.0.0.1 *"
+  printf '3000/tcp -> %s:3000\n' 127.0.0.1 '[::1]' >"$dir/ports"
+  want "on loopback" "$(in_docker "" api)" "*api: ready, 1 in containers; log: make logs likes: *"
+}
+
+test_only_a_first_or_failed_build_shows_its_steps() {
+  fake_docker cached
+  want "the first build" "$(in_docker "" api)" "building *minutes* step starting *"
+  say functions >"$dir/images"
+  want "a later build" "$(in_docker "" api)" "updating the image of api starting *"
+  touch "$dir/broken"
+  want "a failed build" "$(in_docker "" api)" "updating * step the image of api could not be built*"
+}
 
 test_the_first_refusal_has_the_whole_move() {
   fake_docker move
