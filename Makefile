@@ -8,6 +8,7 @@ N      ?= 1 ## start processors 1 to N:  make start-processor N=3
 KAFKA_VERSION ?= ## the version of Apache Kafka; by default 4.2.2, or 4.4.0 if the existing data needs it:  make start-kafka KAFKA_VERSION=4.1.1
 BROKERS ?= ## 1 or 3 Kafka brokers:  make start-kafka BROKERS=3
 RUNNER ?= auto ## where programs run, docker or host:  make start-kafka RUNNER=host
+PUBLISH_ON ?= ## the address at which the containers of the API and the gateway listen; by default all:  make start-api PUBLISH_ON=127.0.0.1
 ARCH   ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of this machine:  make build-lambda ARCH=arm64
 PORT   ?= ## the port that serves the Lambda:  make start-serverless PORT=3005
 KILLS  ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
@@ -47,7 +48,10 @@ VERSION    := $(shell git describe --tags --always --dirty 2>/dev/null || echo d
 COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X distributed-counter/process.commit=$(COMMIT)"
 BUILD       = scripts/build/progress.sh "building the processor: about a minute the first time" $(GO) build -v -buildvcs=false $(LDFLAGS) -o dist/
-BUILD_PLAIN = scripts/build/deps.sh go && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
+BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
+
+# If the installed Go is an old patch release, deps.sh fetches a newer one, and links to it here.
+export PATH := $(CURDIR)/dist/.go:$(PATH)
 
 .DEFAULT_GOAL := help
 .DEFAULT:
@@ -199,7 +203,7 @@ test-upgrade: deps ## under load, upgrade from the last release to this checkout
 	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 20m -v -args -kafka -long
 
 .PHONY: test-one-server
-test-one-server: ## run docs/one-server.md on fresh Debian containers, with systemd; RUNNER=docker runs it with Compose; needs root
+test-one-server: ## run docs/one-server.md on fresh containers of Debian 13, with systemd; RUNNER=docker runs it with Compose, DEBIAN=bookworm on Debian 12; needs root
 	@scripts/build/deps.sh go
 	@scripts/test/one-server.sh $(if $(filter docker,$(RUNNER)),compose,systemd)
 

@@ -88,6 +88,82 @@ test_a_binding_that_does_not_link_is_not_used() {
   want "RocksDB 9.10: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
 }
 
+# fake_go VERSION installs a go command that can fetch another one unless $dir/offline exists. Its cache is empty
+# unless $dir/cached exists.
+fake_go() {
+  rm -f "$dir"/bin/{go,ln,find}
+  ln -s "$(type -P ln)" "$(type -P find)" "$dir/bin"
+  cat >"$dir/bin/go" <<END
+#!/usr/bin/env bash
+version=go$1
+[[ \$0 != */.go/go ]] || version=\$(<"$dir/fetched/version")
+case \$* in
+  version) echo "go version \$version linux/amd64" ;;
+  "env GOVERSION") echo \$version ;;
+  "env GOTOOLCHAIN") echo \$GOTOOLCHAIN ;;
+  "env GOVERSION GOTOOLCHAIN") printf '%s\n' \$version \$GOTOOLCHAIN ;;
+  "env GOROOT") echo fetching >&2 && [ ! -e "$dir/offline" ] && echo \$GOTOOLCHAIN >"$dir/fetched/version" && echo "$dir/fetched" ;;
+  "build -n"*) [ -e "$dir/cached" ] || echo /tool/compile ;;
+esac
+END
+  chmod +x "$dir/bin/go"
+  mkdir -p "$dir/fetched/bin"
+  cp "$dir/bin/go" "$dir/fetched/bin"
+}
+
+# go_for_make [NAME=VALUE…] prints what deps.sh says under make, and the version of Go that the next command gets.
+go_for_make() {
+  env -u GOROOT PATH="$dir/bin" GOTOOLCHAIN=auto "$@" "$(type -P make)" -s -C "$dir" -f "$PWD/Makefile" \
+    --eval 'it: ; scripts/build/deps.sh go && go env GOVERSION' it 2>&1 | tr '\n' ' ' || true
+}
+
+test_an_old_patch_release_of_go_is_replaced() {
+  local patched
+  patched=go$(sed -n 's/^go_patched=\([^ ]*\).*/\1/p' scripts/build/deps.sh)
+  want "the version in go.mod" "$(grep -E '^(go|toolchain) ' go.mod | tr -d ' ')" "${patched%.*}.[0-9]"
+  machine patch
+  fake_go 1.26.0
+  want "GOTOOLCHAIN=local" "$(go_for_make GOTOOLCHAIN=local)" "go1.26.0 "
+  touch "$dir/offline"
+  want offline "$(go_for_make)" "fetching warning: * go1.26.0 "
+  want "offline again" "$(go_for_make)" "go1.26.0 "
+  rm "$dir"/{offline,dist/.go-unfetched}
+  fake_go 1.24.4
+  want "the Go of Debian 13" "$(go_for_make)" "fetching $patched "
+  want "the next build" "$(go_for_make)" "$patched "
+  fake_go 1.26.99
+  want "a newer Go" "$(go_for_make)" "go1.26.99 "
+}
+
+# memory AVAILABLE SWAP CGROUP [FILE=TEXT…] prints what deps.sh says on a machine with so many MiB.
+memory() {
+  local file
+  rm -rf "${dir:?}/sys"
+  mkdir -p "$dir"/{proc/self,sys/fs/cgroup/{a/b,memory}}
+  printf 'MemAvailable: %d kB\nSwapFree: %d kB\n' $(($1 << 10)) $(($2 << 10)) >"$dir/proc/meminfo"
+  say "$3" >"$dir/proc/self/cgroup"
+  for file in "${@:4}"; do say "${file#*=}" >"$dir/sys/fs/cgroup/${file%=*}"; done
+  sed -E 's#/(proc|sys)/#.&#g' scripts/lib/memory.sh >"$dir/scripts/lib/memory.sh"
+  GOTOOLCHAIN=local PATH="$dir/bin" "$dir/scripts/build/deps.sh" plain 2>&1 || say refused
+}
+
+test_a_build_without_the_memory_does_not_begin() {
+  local gb=$((1 << 30)) used=$((400 << 20))
+  machine small
+  fake_go 1.26.0
+  want "a server with 1 GB" "$(memory 700 0 0::/)" "*only 700 MiB*swapon*refused"
+  want "with swap" "$(memory 700 2048 0::/a/b a/memory.max=max)" ""
+  want "LOW_MEMORY=try" "$(LOW_MEMORY=try memory 700 0 0::/)" ""
+  want "an empty container" "$(memory 9000 0 0::/ memory.max=$gb "memory.stat=file $used")" ""
+  want "a parent's limit" "$(memory 9000 0 0::/a/b a/memory.max=$gb "a/memory.stat=anon $used")" "*only 624 MiB*refused"
+  want "forbidden swap" "$(memory 9000 2048 0::/ memory.max=$used memory.swap.max=0)" "*only 400 MiB*refused"
+  want "cgroups of version 1" "$(memory 9000 0 4:memory:/docker/c memory/memory.limit_in_bytes=$gb \
+    "memory/memory.stat=total_rss $used")" "*only 624 MiB*refused"
+  touch "$dir/cached"
+  want "a later build" "$(memory 700 0 0::/)" ""
+  want "a killed compiler" "$(scripts/build/progress.sh building echo "a/b: compile: signal: killed" 2>&1)" "*memory*swapon*"
+}
+
 test_a_missing_linter_is_an_error() {
   machine unlinted
   want "no shellcheck" "$(PATH="$dir/bin" "$dir/scripts/build/deps.sh" shellcheck 2>&1 || say refused)" "shellcheck is missing: install it*refused"

@@ -3,7 +3,8 @@
 # the script installs a missing toolchain or library if this user may install packages. Without a suitable
 # RocksDB, the programs are built without cgo and keep their state in memory. The script then prints the reason.
 #
-#   scripts/build/deps.sh go       only Go, which is enough for the API and the gateway
+#   scripts/build/deps.sh go       only Go
+#   scripts/build/deps.sh plain    Go and the memory to compile, which is enough for the API and the gateway
 #   scripts/build/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for go.sh
 #   scripts/build/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
 #   scripts/build/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
@@ -14,33 +15,73 @@
 #   STORE  auto (default): RocksDB, or memory if it is unavailable
 #          rocksdb: RocksDB, or fail
 #          memory: nothing but Go is needed; state is read from Kafka again at each start
+#   LOW_MEMORY  try: compile even if the memory seems too small
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/apt.sh
+. scripts/lib/memory.sh
 . scripts/lib/rocksdb.sh
 
 go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
+go_patched=1.26.8 # the newest patch release of that version
 packages="g++ librocksdb-dev"
 stamp=dist/.store
+
+# patch_go fetches Go $go_patched if the installed one is older, because the programs contain its standard library. It
+# links to it as dist/.go, which make puts first in PATH. A toolchain line in go.mod would stop every offline build.
+patch_go() {
+  local link=$PWD/dist/.go failed=dist/.go-unfetched installed root others
+  others=$(tr : '\n' <<<"$PATH" | grep -v '/dist/[.]go$' | tr '\n' :)
+  installed=$(cd / && PATH=${others%:} go env GOVERSION GOTOOLCHAIN 2>/dev/null | tr '\n' ' ') || return 0
+  # Whoever sets GOTOOLCHAIN or GOROOT has chosen a Go.
+  if [[ ! $installed =~ ^go([0-9.]+).*\ (local\+)?auto\ $ || -n ${GOROOT:-} ]] || at_least "${BASH_REMATCH[1]}" $go_patched; then
+    [ ! -L "$link" ] || rm "$link"
+    return 0
+  fi
+  [ "$(cd / && "$link/go" env GOVERSION 2>/dev/null)" != go$go_patched ] || return 0
+  [ -z "$(find $failed -mmin -60 2>/dev/null)" ] || return 0 # offline, each attempt may wait for a timeout
+  mkdir -p dist
+  if root=$(cd / && GOTOOLCHAIN=go$go_patched go env GOROOT); then
+    ln -sfn "$root/bin" "$link"
+    hash -r
+  else
+    say "warning: Go $go_patched cannot be fetched, so the programs may lack its security fixes; make deps tries again" >&2
+    : >$failed
+  fi
+}
 
 # need_go checks for Go. An older go command is enough if it can fetch the version that go.mod names.
 # Go 1.21 and newer can do that, unless GOTOOLCHAIN=local is set. The go command prints what it fetches.
 need_go() {
   local where=https://go.dev/doc/install found
   command -v go >/dev/null || die "Go is missing: install Go $go_needed or newer, $where"
+  patch_go
   found=$(cd / && go version | sed -n 's/^go version go\([0-9]*\.[0-9]*\).*/\1/p')
-  at_least "${found:-0.0}" && return
+  at_least "${found:-0.0}" "$go_needed" && return
   case $(cd / && go env GOTOOLCHAIN) in
     auto | *+auto) go version >/dev/null && return ;;
   esac
   die "Go $found is too old: install Go $go_needed or newer, $where"
 }
 
-# at_least VERSION reports whether VERSION is $go_needed or newer.
+# at_least VERSION OTHER reports whether VERSION is OTHER or newer.
 at_least() {
-  local major=${1%%.*} minor=${1#*.}
-  ((major > ${go_needed%%.*} || (major == ${go_needed%%.*} && minor >= ${go_needed#*.})))
+  local a b
+  IFS=. read -ra a <<<"$1"
+  IFS=. read -ra b <<<"$2"
+  (((a[0] - b[0]) * 1000000 + (a[1] - b[1]) * 1000 + ${a[2]:-0} - ${b[2]:-0} >= 0))
+}
+
+# need_memory refuses a first build for which the kernel would kill the compiler, or a program that runs beside it.
+# Once the libraries are in Go's cache, a build takes less. The Kafka client, which all programs use, stands for them.
+need_memory() {
+  local free steps
+  free=$(available_memory)
+  [[ -n $free && $free -lt $memory_needed && ${LOW_MEMORY:-} != try ]] || return 0
+  steps=$(CGO_ENABLED=0 GOPROXY=off go build -n github.com/twmb/franz-go/pkg/kgo 2>&1) && [[ $steps != */compile* ]] ||
+    die "The build needs $memory_needed MiB of memory, but only $free MiB are available. $memory_advice" \
+      $'\nTo try it anyway, add LOW_MEMORY=try.'
 }
 
 # find_rocksdb finds the RocksDB library, or installs the library where possible. It sets $found to
@@ -151,9 +192,11 @@ need_package() {
   apt_install "$1" || die "apt-get could not install $1: see above"
 }
 
+[ "${1:-}" != anew ] || rm -f dist/.go-unfetched
 need_go
+case ${1:-} in "" | anew | plain) need_memory ;; esac
 case ${1:-} in
-  go) exit 0 ;;
+  go | plain) exit 0 ;;
   clients) need_clients; exit 0 ;;
   python) need_package python3-venv python3 -c 'import ensurepip, venv'; exit 0 ;;
   shellcheck) need_package shellcheck shellcheck --version; exit 0 ;;
