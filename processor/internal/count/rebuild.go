@@ -85,7 +85,7 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 		if wipe, err = t.PutBack(ctx, barrier, head.Epoch, t.inputs(&head.Position)...); err != nil {
 			return err
 		} else if wipe {
-			why = errors.New(task.PutBackCause)
+			why, r.sameEpoch = errors.New(task.PutBackCause), true
 		}
 	}
 	var faults storeFaults

@@ -29,6 +29,8 @@ type restored struct {
 	repair    changelogRepair
 	resend    bool  // an operator wants running counts of all videos
 	epoch     int32 // leader epoch of the changelog's last position
+	// sameEpoch is set if the changelog has lost its end without getting a new leader epoch, as Kafka 3 can.
+	sameEpoch bool
 }
 
 // close closes the producer and the store. The store keeps its data for next
@@ -220,7 +222,7 @@ func (t *countTask) follow(ctx context.Context, r *restored, head *state.Head) (
 	if records > restoreBatch || records > 0 && head.Changelog == 0 {
 		t.Log.Info("restored from the changelog", "records", records, "from", head.Changelog)
 	}
-	if last.HasPosition && !last.Position.Incomplete() && r.epoch != barrier.LeaderEpoch {
+	if last.HasPosition && !last.Position.Incomplete() && (r.epoch != barrier.LeaderEpoch || r.sameEpoch) {
 		if err := t.CheckChangelogPosition(ctx, t.Partition, &last.Position); err != nil {
 			return err // checkEnd would write to a changelog of another fleet
 		}
