@@ -2,6 +2,12 @@ import type { Address } from './address'
 import { recall, remember } from './storage'
 import { Store } from './store'
 
+const remedy = 'The proxy must pass the header Authorization on, and ask for no password of its own.'
+
+/** Reports whether an answer is a refusal, or a page to sign in, that the gateway has not written. Its own errors are problem details. */
+const byProxy = ({ status, redirected, headers }: Response, json: unknown): boolean =>
+  (status === 401 || status === 403 || (redirected && !json)) && !headers.get('content-type')?.includes('problem+json')
+
 /**
  * The key with which the page reads private listings; it never sends likes with it. The browser remembers a read-only
  * key. A server key can write, so only its tab keeps it.
@@ -28,12 +34,17 @@ export class Key {
     const wrong = 'This is not a server key or a read-only key of this counter.'
     if (!/^[ -~]+$/.test(key)) return wrong // a header could not carry it
     const headers = { Authorization: `Bearer ${key}` }
-    const answer = await fetch(this.#address.of('whoami'), { headers, signal: AbortSignal.timeout(10_000) }).catch(() => undefined)
-    const caller = (await answer?.json().catch(() => undefined)) as { server?: string; reader?: string } | undefined
+    const ask = (credentials: RequestCredentials) =>
+      fetch(this.#address.of('whoami'), { headers, credentials, signal: AbortSignal.timeout(10_000) }).catch(() => undefined)
+    // While the browser asks for a proxy's password, the request hangs. Without credentials, it shows the refusal.
+    // That request comes second, because other proxies need their cookie.
+    const answer = (await ask('same-origin')) ?? (await ask('omit').then((probe) => (probe?.headers.has('www-authenticate') ? probe : undefined)))
+    const caller = (await answer?.json().catch(() => undefined)) as { server?: string; reader?: string; anonymous?: true } | undefined
+    if (answer && byProxy(answer, caller)) return `A proxy in front of the gateway refused the request (status ${answer.status}). ${remedy}`
     if (!caller || !(answer!.ok || answer!.status === 401)) return 'The gateway does not answer. Try again.'
     if (!caller.server && !caller.reader) {
       if (key === this.value.get()) this.forget()
-      return wrong
+      return caller.anonymous ? `The gateway has no keys, or a proxy in front of it dropped this one. ${remedy}` : wrong
     }
     remember(caller.reader ? 'local' : 'session', 'key', key)
     this.value.set(key)
