@@ -189,9 +189,10 @@ export class Place {
   }
 }
 
-/** Starts Chromium. */
-export function launch(): Promise<Browser> {
+/** Starts Chromium. Playwright switches its back/forward cache off, unless `keepsPages` is set. */
+export function launch(keepsPages = false): Promise<Browser> {
   return chromium.launch({
+    ignoreDefaultArgs: keepsPages && ['--disable-back-forward-cache'],
     executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
     args: ['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
       '--disable-background-networking', '--disable-component-update', '--disable-sync',

@@ -8,7 +8,7 @@ export type LikeCounterProps = {
   total?: number | string | undefined
   compact?: boolean | undefined
   live?: 'on' | 'off' | undefined
-}
+} & { [label in 'label' | `label-${'zero' | 'one' | 'two' | 'few' | 'many'}`]?: string | undefined }
 
 /** What a template can bind on <like-button>. */
 export type LikeButtonProps = {

@@ -17,6 +17,7 @@ class Servers {
   answer: (request: string, token: string | undefined) => Promise<Response> | Response | undefined = () => undefined
   refuses = false
   guests: number | undefined // how many were made, if guests are on
+  api = 'http://api.example'
   older = false // whether the API ignores the body of POST /guests
   serial = 0 // of the guests' tokens that are accepted; it stands for the site's secret
   readonly secrets = new Map<string | undefined, string>() // the guests' ids
@@ -24,8 +25,8 @@ class Servers {
 
   readonly fetch = async (address: string, { method = 'GET', headers, body }: RequestInit): Promise<Response> => {
     const { pathname, search, searchParams: query, host } = new URL(address)
-    if (pathname === '/config.json') return Response.json({ api: 'http://api.example', guests: this.guests !== undefined })
-    expect(host).toBe(method === 'GET' ? 'likes.example' : 'api.example')
+    if (pathname === '/config.json') return Response.json({ api: this.api, guests: this.guests !== undefined })
+    expect(host === 'likes.example').toBe(method === 'GET')
     const token = (headers as Record<string, string>)['authorization']?.slice('Bearer '.length)
     if (token && subOf(token)?.startsWith('guest') && (claimsOf(token).serial ?? 0) !== this.serial) return problem(401)
     if (pathname === '/guests') return this.#admit(token, this.older || !body ? {} : JSON.parse(body as string))
@@ -62,6 +63,11 @@ class FakeChannel {
     FakeChannel.all.push(this)
   }
 
+  close() {
+    FakeChannel.all = FakeChannel.all.filter((other) => other !== this)
+    this.postMessage = () => expect.fail('the channel is closed')
+  }
+
   postMessage(data: unknown) {
     for (const other of FakeChannel.all) if (other !== this) setTimeout(() => other.onmessage?.({ data: structuredClone(data) }))
   }
@@ -78,14 +84,22 @@ class FakeStorage extends Map<string, string> {
   removeItem = (key: string) => void this.delete(key)
 }
 
-const visible = vi.hoisted(() => {
-  const listeners: (() => void)[] = []
-  Object.assign(globalThis, { document: { addEventListener: (_: string, listener: () => void) => listeners.push(listener), removeEventListener() {} } })
+type Heard = [event: string, listener: (event: object) => void]
+
+/** The listeners of all tabs, on their documents and windows. */
+const listeners = vi.hoisted(() => {
+  const listeners: Heard[] = []
+  Object.assign(globalThis, { document: { addEventListener: (...heard: Heard) => listeners.push(heard), removeEventListener() {} } })
   return listeners
 })
 
-export { visible }
-const leaving: (() => void)[] = []
+/** Fires an event in all tabs, or for some listeners. */
+export function fire(name: string, some = listeners): void {
+  for (const [event, listener] of some) if (event === name) listener({ persisted: true })
+}
+
+/** How many channels the tabs kept open when they were last left. */
+export let leftOpen = 0
 
 export let servers: Servers
 export let storage: FakeStorage
@@ -94,11 +108,11 @@ beforeEach(() => {
   vi.useFakeTimers()
   servers = new Servers()
   FakeChannel.all = []
-  visible.length = leaving.length = 0
+  listeners.length = 0
   vi.stubGlobal('localStorage', (storage = new FakeStorage()))
   vi.stubGlobal('fetch', servers.fetch)
   vi.stubGlobal('BroadcastChannel', FakeChannel)
-  vi.stubGlobal('addEventListener', (event: string, listener: () => void) => event === 'pagehide' && leaving.push(listener))
+  vi.stubGlobal('addEventListener', (...heard: Heard) => listeners.push(heard))
 })
 
 afterEach(() => {
@@ -119,13 +133,23 @@ export function open(options: ViewerOptions = { token: () => tokenOf('ann') }) {
 
 export const problem = (status: number, headers = {}) => Response.json({ detail: `status ${status}` }, { status, headers })
 
+/** Puts all tabs into the back/forward cache, and returns a function that brings them back. */
+export function freeze(): () => void {
+  const frozen = [...listeners]
+  leave()
+  return () => {
+    listeners.push(...frozen)
+    for (const event of ['visibilitychange', 'pageshow']) fire(event, frozen)
+  }
+}
+
 /** Ends all tabs, as a reload does. */
 export function leave() {
-  for (const listener of leaving.splice(0)) listener()
+  fire('pagehide')
   const now = Date.now()
   vi.clearAllTimers().setSystemTime(now) // clearing sets the clock back
-  FakeChannel.all = []
-  visible.length = 0
+  leftOpen = FakeChannel.all.splice(0).length
+  listeners.length = 0
 }
 
 export const away = (request: string) => (request.startsWith('GET') ? undefined : Promise.reject(new Error('offline')))

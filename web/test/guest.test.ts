@@ -44,6 +44,42 @@ test("a guest stays the same when the site's secret changes, and changes back", 
   expect(pairs()).toEqual(['guest1 cat', 'guest1 v0', 'guest1 v1'])
 })
 
+test.for([false, true])('a returning guest who gets 429 for a new token keeps the click; with a reload: %s', async (reload) => {
+  await visit(['cat'])
+  servers.serial = 1
+  const until = Date.now() + 3 * minutes
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) =>
+    url.endsWith('/guests') && Date.now() < until ? problem(429, { 'retry-after': '60' }) : servers.fetch(url, init))
+  leave()
+  let tab = open({})
+  await pass()
+  void tab.viewer.toggle('dog')
+  await pass(minutes)
+  if (reload) {
+    leave()
+    tab = open({})
+  }
+  const dog = vi.fn()
+  tab.viewer.follow('dog', dog)
+  await pass(minutes)
+  expect([dog.mock.lastCall, pairs()]).toMatchObject([[{ liked: true, delayed: true }], ['guest1 cat']])
+  await pass(3 * minutes)
+  expect([tab.shown(), dog.mock.lastCall, pairs()]).toMatchObject([{ liked: true, error: undefined }, [{ liked: true, pending: false }], ['guest1 cat', 'guest1 dog']])
+})
+
+test('an open tab asks for a sign-in once guests are switched off, and likes once they are on again', async () => {
+  await visit(['cat'])
+  leave()
+  const { viewer } = open({})
+  await pass()
+  for (const [guests, serial, result] of [[undefined, 1, 'signed-out'], [1, 0, true]] as const) {
+    Object.assign(servers, { guests, serial })
+    const click = viewer.toggle('dog').catch(({ kind }: { kind: string }) => kind)
+    await pass()
+    expect(await click).toBe(result)
+  }
+})
+
 test.for(readdirSync(new URL('storage', import.meta.url)))('the guest and the unsent click in %s are kept', async (file) => {
   const who = restore(file)
   expect([(await visit()).liked, pairs()]).toEqual([true, [`${who} cat`, `${who} dog`]])
@@ -86,7 +122,7 @@ test('without storage there is no guest, but a full storage keeps its guest', as
 
 test.for([[true, true], [false, 'signed-out']])('a click corrects an old /config.json; guests are on: %s', async ([on, result]) => {
   if (on) servers.guests = 0
-  vi.stubGlobal('fetch', (url: string, init: RequestInit) => (init.cache ? Response.json({ api: 'http://api.example', guests: !on }) : servers.fetch(url, init)))
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => (init.cache === 'force-cache' ? Response.json({ api: 'http://api.example', guests: !on }) : servers.fetch(url, init)))
   const { viewer } = open({})
   await pass()
   const click = viewer.toggle('cat').catch(({ kind }: { kind: string }) => kind)

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { away, leave, minutes, open, pass, problem, servers, signed, storage, tokenOf, visible } from './fakes'
+import { away, fire, leave, minutes, open, pass, problem, servers, signed, storage, tokenOf } from './fakes'
 import { Viewer, type LikeState } from '../client/src/viewer'
 
 const unsent = () => [...storage.keys()].filter((key) => key.includes(' click ')).length
@@ -189,7 +189,7 @@ test('a tab that becomes visible asks again who is signed in, and what they like
   await pass()
   servers.pairs.add('ann cat')
   for (const liked of [true, false]) {
-    for (const listener of visible) listener()
+    fire('visibilitychange')
     await pass()
     expect(shown().liked).toBe(liked)
     user = 'bob'
@@ -237,6 +237,27 @@ test.for([[-600, 3], [600, 3], [0, 3]])('with a clock that is off by %d s, a tok
   expect(asked).toBe(want)
 })
 
+test.for([
+  ['does not answer', () => Promise.reject(new Error('offline'))],
+  ['answers 404', () => problem(404)],
+  ['still works, until the tab has been hidden', undefined],
+] as const)('an open tab finds an API that has moved, whose old address %s', async ([, old]) => {
+  const { viewer, shown } = open()
+  await pass()
+  servers.api = 'http://new.example'
+  const written: string[] = []
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
+    if (old && url.startsWith('http://api.')) return old()
+    if (init.method === 'PUT') written.push(new URL(url).origin)
+    return servers.fetch(url, init)
+  })
+  if (!old) fire('visibilitychange')
+  await pass()
+  viewer.toggle('cat').catch(() => undefined)
+  await pass(1000)
+  expect([shown(), written]).toMatchObject([{ liked: true, pending: false, error: undefined }, [servers.api]])
+})
+
 test('a click that cannot be sent stays, is sent when the network is back, and is taken back after an hour', async () => {
   const { viewer, shown } = open()
   await pass()
@@ -245,7 +266,7 @@ test('a click that cannot be sent stays, is sent when the network is back, and i
   await pass(30 * minutes)
   expect(shown()).toMatchObject({ liked: true, pending: true, delayed: true, error: undefined })
   servers.answer = () => undefined
-  for (const listener of visible) listener()
+  fire('visibilitychange')
   await pass()
   expect([shown(), [...servers.pairs], unsent()]).toMatchObject([{ liked: true, pending: false, delayed: false }, ['ann cat'], 0])
 
@@ -283,7 +304,7 @@ test('tokens without sub tell users apart, too', async () => {
   const click = viewer.toggle('cat').catch((error: Error) => error.message)
   for (const next of [1, 2]) {
     user = next
-    for (const listener of visible) listener()
+    fire('visibilitychange')
     await pass()
     expect(await Promise.race([click, 'kept'])).toBe(next === 1 ? 'kept' : 'like counter: the viewer has changed')
   }

@@ -22,8 +22,8 @@ export type Tab = {
   close(): Promise<void>
 }
 
-async function chromium(): Promise<Tab> {
-  const browser = await launch()
+async function chromium(keepsPages = false): Promise<Tab> {
+  const browser = await launch(keepsPages)
   const page = await browser.newPage()
   page.setDefaultTimeout(patience)
   return {

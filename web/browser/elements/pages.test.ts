@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { createElement } from 'react'
 import { renderToString } from 'react-dom/server'
 import { expect, test } from 'vitest'
@@ -6,7 +7,7 @@ import { Viewer } from '../../client/src/viewer'
 import { bundle } from '../bundle'
 import { axe } from '../checks'
 import { eventually } from '../sight'
-import { inBrowsers, site } from './site'
+import { answering, inBrowsers, site, sizeRule } from './site'
 
 // These tests put the elements into the pages of a site, which renders, rewrites and extends them.
 
@@ -33,6 +34,29 @@ inBrowsers({ main: false }, () => {
     release()
     await site.shows('♥1 0 0 1 0')
     expect(await places()).toEqual(before)
+  })
+
+  test.for(['ltr', 'rtl'])('with the manual’s rules, the elements move nothing, and stay in boxes that scroll: %s', async (dir) => {
+    const manual = ['../../client/README.md', '../../../docs/button.md'].map((path) => readFileSync(new URL(path, import.meta.url), 'utf8')).join()
+    for (const [, rule] of manual.matchAll(/<style>(like-.*)<\/style>/g)) expect(sizeRule).toContain(rule)
+    const both = `${site.button} <b>a</b> <like-counter video="${site.id}"></like-counter> <b>b</b>`
+    const cards = `<div style="flex: none; width: 250px">${both}</div>`.repeat(40)
+    await site.visit(`<style>html { direction: ${dir} }</style>
+      <p style="line-height: 2"><like-counter video="${site.id}"></like-counter> <b>c</b></p>
+      <div style="display: flex; overflow-x: auto">${cards}</div><div style="height: 100px; overflow-y: auto">${cards}</div>`)
+    const layout = () => site.tab.run(`frame().then(() => [all('html')[0].scrollWidth, all('html')[0].scrollHeight, all('b').map((b) => [b.offsetLeft, b.offsetTop]).join(' ')])`)
+    const before = await layout()
+    site.fault = answering(/\/totals/, 200, JSON.stringify({ totals: { [site.id]: 888_888 }, stale: false }))
+    await site.signIn()
+    await site.until(`[...new Set(shown().split(' '))]`, ['888,888'])
+    expect(await layout()).toEqual(before)
+  })
+
+  test('the word after a count can be translated, in each plural form', async () => {
+    const polish = 'lang="pl" label="polubień" label-one="polubienie" label-few="polubienia"'
+    const elements = [[1, ''], [2, 'lang="de" label="Likes"'], [1, polish], [22, polish], [5, polish]]
+    await site.visit(elements.map(([total, words]) => `<like-counter total="${total}" ${words}></like-counter>`).join('') + site.script)
+    await site.until(`all('like-counter').map(({ shadowRoot }) => shadowRoot?.textContent)`, ['1 like', '2 Likes', '1 polubienie', '22 polubienia', '5 polubień'])
   })
 
   test('a button keeps its state when the page is rewritten in place, and gives none to another video', async () => {

@@ -15,7 +15,7 @@ import { browsers, type Tab } from './browsers'
 
 export const secret = 'a secret that is long enough for HS256'
 export const nightly = process.env['BROWSERS'] === 'all'
-const sizeRule = /```css\n([^`]+)```/.exec(readFileSync(new URL('../../client/README.md', import.meta.url), 'utf8'))![1]
+export const sizeRule = /```css\n([^`]+)```/.exec(readFileSync(new URL('../../client/README.md', import.meta.url), 'utf8'))![1]
 
 /** The start of every page. `shown()` describes the elements, `seen` has its results, and `said` the last message. */
 const head = `<!doctype html><html lang="en"><title>A site</title><style>:root { font-family: sans-serif } ${sizeRule}</style><script>
@@ -50,6 +50,7 @@ class Site {
   readonly requests: string[] = []
   user: string | undefined = `user-${Site.#made}`
   life = 600 // of a token, in seconds
+  caching = 'no-store' // of the site's pages
   fault: Fault | undefined
   gateway = ''
   origin = ''
@@ -60,13 +61,13 @@ class Site {
     this.tab = tab
   }
 
-  /** The first of the README's two lines, which is all that a site with only guests needs. */
+  /** The script of the README's snippet, which is all that a site with only guests needs. */
   get script(): string {
     return `<script type="module" src="${this.gateway}/like-button.js"></script>`
   }
 
   readonly serve: RequestListener = ({ url }, answer) => {
-    answer.setHeader('content-type', 'text/html; charset=utf-8').setHeader('cache-control', 'no-store')
+    answer.setHeader('content-type', 'text/html; charset=utf-8').setHeader('cache-control', url === '/token' ? 'no-store' : this.caching)
     answer.end(url === '/token' ? this.user && this.token(this.user) : this.#pages[Number(url!.slice(1))])
   }
 
@@ -165,8 +166,11 @@ const proxy = (port: number) =>
     asked.pipe(passed).on('error', () => answer.destroy())
   })
 
-/** Declares a file's tests for each browser. Unless they are `main` ones, Firefox and WebKit run them only at night. */
-export function inBrowsers({ main }: { main: boolean }, tests: (browser: string) => void): void {
+/**
+ * Declares a file's tests for each browser. Unless they are `main` ones, Firefox and WebKit run them only at night.
+ * With `keepsPages`, Chromium has its back/forward cache.
+ */
+export function inBrowsers({ main, keepsPages }: { main: boolean; keepsPages?: true }, tests: (browser: string) => void): void {
   let dir: string
   beforeAll(async () => {
     const [kafka, api, gateway, admin] = (await freePorts(4)) as [number, number, number, number]
@@ -195,7 +199,7 @@ export function inBrowsers({ main }: { main: boolean }, tests: (browser: string)
   for (const [name, start] of Object.entries(browsers).slice(0, all ? undefined : 1)) {
     describe(name, { concurrent: false }, () => {
       let tab: Tab
-      beforeAll(async () => void (tab = await start()))
+      beforeAll(async () => void (tab = await (name === 'chromium' ? browsers.chromium(keepsPages) : start())))
       afterAll(() => tab?.close())
       beforeEach(async () => {
         site = new Site(tab)

@@ -114,6 +114,20 @@ export class Choice {
     this.press(click.liked, click.at, click.until)
   }
 
+  /**
+   * Returns the Choice of a page that comes back from the back/forward cache. Other pages may have sent or overruled
+   * its clicks unheard, so it writes none of them again, and only reads how they have ended. An unsent click stays
+   * unless it was `handedOver` to those pages.
+   */
+  restored(handedOver: boolean | undefined): Choice {
+    if (this.#stage === 'write' && !handedOver) return this
+    const next = new Choice(this.#random)
+    next.#known = this.liked
+    next.#receipts = this.#receipts
+    if (this.pending) next.#stage = 'verify'
+    return next
+  }
+
   /** Ends the pause between two writes, as far as Retry-After allows. */
   hurry(): void {
     this.#writeAt = this.#notBefore
@@ -188,10 +202,10 @@ export class Choice {
 
   /**
    * Takes in the answer to a read that was sent at the time `sent`, or its error. The answer is `abandoned` if it was
-   * read without its receipt, which no gateway ever accepted.
+   * read without its receipt, which no gateway ever accepted. Reports whether the answer still counted.
    */
-  read(step: Read, result: { liked: boolean; stale: boolean; abandoned?: boolean } | LikeError, sent: number, now: number): void {
-    if (step !== this.#reading) return
+  read(step: Read, result: { liked: boolean; stale: boolean; abandoned?: boolean } | LikeError, sent: number, now: number): boolean {
+    if (step !== this.#reading) return false
     this.#reading = undefined
     this.#readError = result instanceof LikeError ? result : undefined
     if (result instanceof LikeError) {
@@ -208,6 +222,7 @@ export class Choice {
       if (this.#receipts.length === 0) this.#learn(result.liked, sent, now)
       else this.#readAt = 0
     }
+    return true
   }
 
   #learn(liked: boolean, sent: number, now: number): void {

@@ -16,6 +16,7 @@ export class Count {
   #total: number | undefined
   #others: number | undefined
   #until: number | undefined // undefined if nothing is held; Infinity while the click is in doubt
+  #marked: Pick<Held, 'others'> | undefined // from `mark` until `checked`
 
   /** What another page needs to go on, while a click is held. */
   get held(): Held | undefined {
@@ -29,13 +30,24 @@ export class Count {
 
   /** Takes in a click. `before` is whether the viewer liked the video until then, if that is known. */
   hold(before: boolean | undefined): void {
-    if (this.#total !== undefined && before !== undefined) this.#others ??= this.#total - Number(before)
+    this.#others ??= this.#without(before) ?? this.#marked?.others
     this.#until = Infinity
+  }
+
+  /** Notes the likes of the others before a time in which the viewer may click elsewhere, unheard. */
+  mark(liked: boolean | undefined): void {
+    this.#marked ??= { others: this.#others ?? this.#without(liked) }
+  }
+
+  /** Takes in whether a read has changed the heart. After `mark`, that is a click which the total may lack. */
+  checked(flipped: boolean): void {
+    if (flipped && this.#marked) this.hold(undefined)
+    this.#marked = undefined
   }
 
   /** Goes on from what another page has held. */
   resume({ others }: Held): void {
-    this.#others ??= others
+    this.#others ??= this.#marked?.others ?? others
     this.#until = Infinity
   }
 
@@ -61,5 +73,9 @@ export class Count {
     if (this.#total === undefined) return undefined
     const own = liked ? 1 : 0
     return Math.max(own, this.#others === undefined || liked === undefined ? this.#total : this.#others + own)
+  }
+
+  #without(liked: boolean | undefined): number | undefined {
+    return this.#total === undefined || liked === undefined ? undefined : this.#total - Number(liked)
   }
 }

@@ -1,4 +1,5 @@
 import { LikeCounter } from './index.js'
+import { trimmed } from './requests.js'
 
 // All copies of the client on a page share their counters, and so their streams. Caches mix the scripts of different
 // releases, so raise the number whenever the elements or the Viewer need more of a LikeCounter.
@@ -7,7 +8,7 @@ const counters = (shared[Symbol.for('like-counter 1')] ??= new Map<string, LikeC
 
 /** Returns the LikeCounter for a gateway. All elements that use this gateway share one LikeCounter. */
 export function counterOf(gateway: string): LikeCounter {
-  const url = gateway.replace(/\/+$/, '')
+  const url = trimmed(gateway)
   const counter = counters.get(url) ?? new LikeCounter(url)
   counters.set(url, counter)
   return counter

@@ -2,6 +2,7 @@
 
 import { attempt } from './attempt.js'
 import { heart } from './heart.js'
+import type { VideoId } from './ids.js'
 
 /** HTMLElement, or Object outside a browser, for example in server-side rendering. */
 export const Element = (globalThis.HTMLElement ?? Object) as typeof HTMLElement
@@ -53,6 +54,12 @@ export function upgrade(host: HTMLElement, names: readonly string[]): void {
   }
 }
 
+/** Returns the id in an element's attribute `video`, as it was `assigned` if the attribute still stands for that. */
+export function idOf(host: HTMLElement, assigned: VideoId | null | undefined): VideoId | undefined {
+  const id = host.getAttribute('video') || undefined
+  return id === String(assigned) ? (assigned ?? id) : id
+}
+
 /** Sets an attribute, or removes it if the value is missing. */
 export function reflect(host: globalThis.Element, name: string, value: unknown): void {
   if (value === null || value === undefined) host.removeAttribute(name)
@@ -68,19 +75,16 @@ export const isOff = (host: HTMLElement, name: string): boolean => /^(off|false)
 /** Returns the number in an attribute `total`, if it is a whole one. */
 export const totalOf = (value: string | null): number | undefined => (/^-?\d+$/.test(value ?? '') ? Number(value) : undefined)
 
-function languageOf(element: globalThis.Element | undefined): string | undefined {
-  return element && (element.closest('[lang]')?.getAttribute('lang') ?? languageOf((element.getRootNode() as ShadowRoot).host))
+/** Returns the language of an element's surroundings; undefined if `lang` is missing, or is no language tag. */
+export function languageOf(element: globalThis.Element | undefined): string | undefined {
+  const lang = element && (element.closest('[lang]')?.getAttribute('lang') ?? languageOf((element.getRootNode() as ShadowRoot).host))
+  return attempt(() => Intl.getCanonicalLocales(lang?.replaceAll('_', '-'))[0])
 }
 
 /** Writes a number of likes in the language of the element's surroundings, or a dash if it is unknown. */
 export function written(host: HTMLElement, total: number | undefined): string {
   if (total === undefined) return '–'
-  const options = isOn(host.getAttribute('compact')) ? ({ notation: 'compact' } as const) : undefined
-  try {
-    return Math.max(0, total).toLocaleString(languageOf(host)?.replaceAll('_', '-'), options)
-  } catch {
-    return Math.max(0, total).toLocaleString(undefined, options) // `lang` is empty, or is no language tag
-  }
+  return Math.max(0, total).toLocaleString(languageOf(host), isOn(host.getAttribute('compact')) ? { notation: 'compact' } : {})
 }
 
 const watchers = new WeakMap<object, (visible: boolean) => void>()

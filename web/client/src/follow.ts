@@ -50,6 +50,7 @@ export class Following<T extends Total> {
   #reopenAt = 0
   #chooses: ReturnType<typeof setTimeout> | undefined
   #stale = false
+  #answers = 0
 
   constructor(gateway: Source<T>) {
     this.#gateway = gateway
@@ -149,16 +150,19 @@ export class Following<T extends Total> {
   async read(ids: readonly string[], uncached: boolean): Promise<boolean> {
     if (ids.length === 0 || this.#backoff.waits) return false
     const since = Date.now() - (uncached ? 0 : this.#gateway.cachedFor)
+    const answers = this.#answers
     for (const id of ids) this.#asking.add(id)
     try {
       const news = await this.#gateway.counts(ids, (error, id) => this.#fail(error, id), uncached)
       this.#backoff.worked()
+      this.#answers++
       this.#take(news, since)
       if (!this.#wanted) this.#stream.update()
       return !news.stale
     } catch (error) {
       this.#backoff.failed(error)
-      if (!this.#stream.works) this.fresh(true)
+      // If another request has succeeded meanwhile, none may follow that would end the staleness.
+      if (!this.#stream.works && answers === this.#answers) this.fresh(true)
       for (const id of ids) this.#fail(error as Error, id)
       return false
     } finally {

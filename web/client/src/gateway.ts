@@ -2,6 +2,8 @@
 // /docs explains the fields.
 
 import { grouped, listed, raise, validIds, videoError, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
+import { unexpired } from './page.js'
+import { timeout, trimmed } from './requests.js'
 
 export type WindowName = '1min' | '5min' | '10min'
 
@@ -79,7 +81,7 @@ export class Gateway {
    * method `trending` needs where COUNTER_LISTINGS is private. Never put it into a public page.
    */
   constructor(url: string | URL = '', atOnce = 200, key?: string) {
-    this.#url = String(url).replace(/\/+$/, '')
+    this.#url = trimmed(url)
     this.#atOnce = atOnce
     this.#key = key
   }
@@ -127,7 +129,8 @@ export class Gateway {
   }
 
   async #get<T>(path: string, query?: Query, key?: string): Promise<T> {
-    const answer = await fetch(this.#at(path, query), { ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout?.(10_000) })
+    const init = { ...unexpired(), ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout?.(timeout) }
+    const answer = await fetch(this.#at(path, query), init)
     if (answer.ok) return answer.json() as Promise<T>
     const problem = (await answer.json().catch(() => ({}))) as { detail?: string }
     throw new Error(`like counter: ${problem.detail ?? `the gateway answered ${answer.status}`}`, { cause: answer })

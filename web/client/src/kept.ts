@@ -2,6 +2,7 @@
 
 import { attempt } from './attempt.js'
 import type { Click } from './choice.js'
+import { page } from './page.js'
 
 /** The entries of one gateway in localStorage. Without storage, as in a sandboxed frame, nothing is kept. */
 export class Shelf {
@@ -37,7 +38,7 @@ export class Shelf {
   }
 }
 
-const stored = <T>(use: (storage: Storage) => T): T | undefined => attempt(() => document && use(localStorage))
+const stored = <T>(use: (storage: Storage) => T): T | undefined => attempt(() => page && use(localStorage))
 
 /** A click that is not written yet. `who` is missing if the click came before the page knew its viewer, and `left` is when that page was left. */
 export type Unsent = { who?: string | undefined; id: string; click: Click; left?: number }
@@ -52,8 +53,9 @@ export class Outbox {
     this.#shelf = new Shelf(gateway, 'click')
   }
 
-  put(unsent: Unsent): void {
-    if (!this.#hasLater(unsent)) this.#shelf.set(nameOf(unsent), unsent)
+  /** Reports whether the outbox has the click, or a later one. */
+  put(unsent: Unsent): boolean {
+    return this.#hasLater(unsent) || this.#shelf.set(nameOf(unsent), unsent)
   }
 
   remove(unsent: Unsent): void {

@@ -1,4 +1,4 @@
-import { draw, Element, heartIcon, isOff, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, Element, heartIcon, idOf, isOff, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeError, LikeErrorKind } from './like-error.js'
 import { Message, messageLook } from './message.js'
@@ -9,7 +9,7 @@ import type { InitialState, LikeState, Viewer } from './viewer.js'
 const look =
   ':host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}' +
   ':host([hidden]),span:empty{display:none!important}' +
-  'button{display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0 1em 0 .8em;font:inherit;color:inherit;' +
+  'button{display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;' +
   'background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);' +
   'border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}' +
   'button:hover{border-color:currentColor}' +
@@ -115,8 +115,7 @@ export class LikeButtonElement extends Element {
   }
 
   get #id(): VideoId | undefined {
-    const id = this.video
-    return id === String(this.#assigned) ? (this.#assigned ?? id) : id || undefined
+    return idOf(this, this.#assigned)
   }
 
   #draw(): Parts {

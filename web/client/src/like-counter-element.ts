@@ -1,26 +1,29 @@
 import { counterOf } from './counters.js'
-import { draw, Element, heartIcon, isOff, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, Element, heartIcon, idOf, isOff, languageOf, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeCounter } from './index.js'
 
 type State = { total?: number; stale?: boolean; error?: Error }
 
 // The element takes the page's font and color. A page can override them with ::part(heart) and ::part(count).
-const look = `
-  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }
-  :host([hidden]) { display: none }
-  :host([stale]) { opacity: 0.6 }
-  svg { width: 1.1em; height: 1.1em; fill: #d6336c; stroke: none }
-  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }`
+// The element is positioned, since its hidden word would otherwise escape a box that scrolls, and widen the page.
+const look =
+  ':host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}' +
+  ':host([hidden]){display:none!important}' +
+  ':host([stale]){opacity:.6}' +
+  'svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}' +
+  'i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}'
 
 /**
  * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While the number may
  * be out of date, the element has the attribute `stale`. If there is no number to show, the attribute `error` has the
  * reason, and the element fires the event `error`, which is logged unless a listener calls preventDefault.
  * It starts from the number in the attribute `total`. With live="off", it reads the number once.
+ * Screen readers say `label` after the number, or the attribute for the number's plural form, such as `label-one`.
  */
 export class LikeCounterElement extends Element {
-  static readonly observedAttributes = ['video', 'gateway', 'live', 'total', 'compact', 'lang', 'stale', 'error']
+  static readonly observedAttributes = ['video', 'gateway', 'live', 'total', 'compact', 'lang', 'stale', 'error',
+    'label', 'label-zero', 'label-one', 'label-two', 'label-few', 'label-many']
   /** Returns the gateway's URL for an element that has no attribute `gateway`; '' means the page's own origin. */
   static gatewayOf: (element: Element) => string = () => ''
   #stop: (() => void) | undefined
@@ -68,8 +71,7 @@ export class LikeCounterElement extends Element {
 
   #follow(): void {
     this.#stop?.()
-    const video = this.video
-    const id = video ? (video === String(this.#assigned) ? (this.#assigned ?? video) : video) : undefined
+    const id = idOf(this, this.#assigned)
     const counter = counterOf(this.gateway ?? LikeCounterElement.gatewayOf(this))
     const last = this.#followed
     this.#followed = { id, counter }
@@ -90,8 +92,14 @@ export class LikeCounterElement extends Element {
     const { total = this.#given, stale, error } = (this.#state = state)
     const [count, word] = this.shadowRoot!.querySelectorAll('span, i')
     count!.textContent = written(this, total)
-    word!.textContent = total === undefined ? '' : total === 1 ? ' like' : ' likes'
+    word!.textContent = total === undefined ? '' : ` ${this.#word(Math.max(0, total))}`
     this.toggleAttribute('stale', !!stale)
     reflect(this, 'error', error?.message)
+  }
+
+  #word(total: number): string {
+    const label = this.getAttribute('label')
+    if (label === null) return total === 1 ? 'like' : 'likes'
+    return this.getAttribute(`label-${new Intl.PluralRules(languageOf(this)).select(total)}`) ?? label
   }
 }

@@ -1,6 +1,7 @@
 import { guest, Guest, type Take } from './guest.js'
 import { raise } from './ids.js'
 import { LikeError } from './like-error.js'
+import { page } from './page.js'
 import { timeout, type Method } from './requests.js'
 import { Site } from './site.js'
 import { holder, renewIn } from './token.js'
@@ -21,7 +22,6 @@ export type ViewerOptions = {
   name?: string
 }
 
-const page = typeof document === 'undefined' ? undefined : document
 const renewAgain = 10_000 // milliseconds after a renewal has failed
 
 /** Sends the requests of whoever is signed in. No request, and no answer, passes from one viewer to the next. */
@@ -61,8 +61,9 @@ export class Session {
     if (this.who === null) throw this.gone()
   }
 
-  /** Forgets the token, so that the next request asks for one. */
+  /** Forgets the token and the site's configuration, so that the next request asks for them. */
   expire(): void {
+    this.#site.expire()
     this.#token = undefined
     clearTimeout(this.#renewal)
   }

@@ -1,4 +1,5 @@
 import { raise } from './ids.js'
+import { LikeError } from './like-error.js'
 import { send, trimmed, type Method } from './requests.js'
 
 /** What a gateway's /config.json says. */
@@ -7,7 +8,7 @@ type Config = { api: string; guests?: boolean }
 /**
  * The gateway and the API of a site. A click outlives its page only if it need not ask for the API's address first,
  * but a visitor who only reads should cost no request. So the browser's cached /config.json serves, however old it is,
- * until there is a token or a click.
+ * until there is a token or a click. The present one then serves until `expire` is called, or the API fails.
  */
 export class Site {
   readonly gateway: string
@@ -26,6 +27,11 @@ export class Site {
     if (this.#api === undefined) this.#load().catch(() => undefined) // the click tries again
   }
 
+  /** Makes the next request read the configuration again. Until that has come, clicks use the old one. */
+  expire(): void {
+    this.#present = undefined
+  }
+
   /** Reports whether the site allows guests. Without `cached`, an old answer serves only if no new one comes. */
   async guests(cached: boolean): Promise<boolean> {
     if (!cached) return !!(await this.#load().catch((error: Error) => this.#config ?? raise(error))).guests
@@ -41,12 +47,18 @@ export class Site {
     this.prepare()
     const api = this.#api ?? (this.#config ?? (await this.#load())).api
     // With keepalive, a click arrives even if the viewer leaves the page. A body of plain text needs no preflight.
-    return send(trimmed(api) + path, { method, keepalive: true, ...(body && { body: JSON.stringify(body) }) }, token)
+    return send<T>(trimmed(api) + path, { method, keepalive: true, ...(body && { body: JSON.stringify(body) }) }, token).catch(async (error: LikeError) => {
+      if (this.#api !== undefined) throw error
+      // The API may have moved, and its old address may give any answer. Only a final error waits to learn that.
+      this.expire()
+      const moved = this.#load().then((config) => config.api !== api, () => false)
+      throw error.retryAfter === undefined && (await moved) ? new LikeError('failed', 'the API has moved', 0) : error
+    })
   }
 
   #load(): Promise<Config> {
-    return (this.#present ??= send<Config>(`${this.gateway}/config.json`, {}).then((config) => (this.#config = config), (error: Error) => {
-      this.#present = undefined
+    return (this.#present ??= send<Config>(`${this.gateway}/config.json`, { cache: 'no-cache' }).then((config) => (this.#config = config), (error: Error) => {
+      this.expire()
       return raise(error)
     }))
   }

@@ -1,5 +1,6 @@
 import { attempt } from './attempt.js'
 import { Backoff } from './backoff.js'
+import { page } from './page.js'
 
 /** The callbacks that a Stream needs from its user. */
 export type Reader = {
@@ -28,7 +29,6 @@ const connectsIn = 30_000 // milliseconds; a stream that delivers no first event
 const missedBeats = 2 // a stream is dead once it has been silent for this many intervals between heartbeats
 
 const closed = 2 // EventSource.CLOSED, which Node.js does not have
-const page = typeof document === 'undefined' ? undefined : document
 
 /**
  * Reports whether this document may open a stream. A page and its first frame may; other frames only poll. Over

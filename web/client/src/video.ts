@@ -6,6 +6,7 @@ import { Count, type Held } from './count.js'
 import type { Total } from './follow.js'
 import type { Outbox, Shelf, Unsent } from './kept.js'
 import type { LikeError } from './like-error.js'
+import { page } from './page.js'
 
 /** What a like button shows. */
 export type LikeState = {
@@ -29,10 +30,11 @@ export const keptFor = 3_600_000 // milliseconds for which a button's click is t
 export type Video = {
   id: string
   choice: Choice
-  followers: Set<{ changed: (state: LikeState) => void; counts: boolean; last?: LikeState }>
+  followers: Set<{ changed: (state: LikeState) => void; counts: boolean; live: boolean; last?: LikeState }>
   waiters: ((result: boolean | LikeError) => void)[] // the calls of `like` and `unlike` that have not ended
   likes?: Pick<Total, 'total' | 'stale'>
   unsent?: Unsent | undefined // what this tab has put into the outbox
+  handedOver?: boolean | undefined // whether the browser has stored that
   countError?: Error | undefined
   count: Count
   since: number // when the video appeared, and its total was requested
@@ -42,8 +44,11 @@ export type Video = {
 export const newVideo = (id: string): Video =>
   ({ id, choice: new Choice(Math.random), count: new Count(), since: Date.now(), followers: new Set(), waiters: [] })
 
-/** Returns when the total must include the last click; never, if no follower shows it. */
-export const recountAt = ({ count, followers }: Video): number => ([...followers].some(({ counts }) => counts) ? count.due : Infinity)
+/** Returns when the total must include the last click; never, while nobody sees it. */
+export const recountAt = ({ count, followers }: Video): number => (!page?.hidden && [...followers].some(({ counts }) => counts) ? count.due : Infinity)
+
+/** Reports whether the total keeps itself up to date. */
+export const isLive = ({ followers }: Video): boolean => [...followers].some(({ counts, live }) => counts && live)
 
 /** Takes over the count that another page or tab has kept for a viewer. */
 export function recall(video: Video, shelf: Shelf, who: string | null | undefined): void {
@@ -66,7 +71,7 @@ export function storeClick(video: Video, outbox: Outbox, who: string | undefined
   if (click === video.unsent?.click && (!click || who === video.unsent?.who)) return
   if (video.unsent) outbox.remove(video.unsent)
   video.unsent = click && { who, id: video.id, click }
-  if (video.unsent) outbox.put(video.unsent)
+  video.handedOver = video.unsent && outbox.put(video.unsent)
 }
 
 /** Tells followers and waiters what has changed. */

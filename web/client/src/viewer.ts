@@ -10,9 +10,10 @@ import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { Outbox, Shelf } from './kept.js'
 import { LikeError } from './like-error.js'
+import { page } from './page.js'
 import { Pairs } from './pairs.js'
 import { Session, type ViewerOptions } from './session.js'
-import { announce, keptFor, newVideo, recall, recountAt, storeClick, storeCount, type LikeState, type Video } from './video.js'
+import { announce, isLive, keptFor, newVideo, recall, recountAt, storeClick, storeCount, type LikeState, type Video } from './video.js'
 
 export { LikeError }
 export type { LikeErrorKind } from './like-error.js'
@@ -34,7 +35,6 @@ const gather = 20 // milliseconds that reads wait, so that buttons that appear t
 const atOnce = 200 // videos in one read
 const moveAgain = 5000 // milliseconds after which the move of a guest's likes goes on, at least
 const limitedFor = 600_000 // the same, if the user could not take a like
-const page = typeof document === 'undefined' ? undefined : document
 
 /** Likes videos on behalf of whoever is signed in. A page needs one Viewer, for all of its buttons. */
 export class Viewer {
@@ -127,7 +127,7 @@ export class Viewer {
   follow(given: VideoId, changed: (state: LikeState) => void, { count = true, live = true, initial = {} }: FollowOptions = {}): () => void {
     const [id] = validIds([given], (error) => changed({ liked: undefined, total: undefined, stale: false, pending: false, signedOut: false, error }))
     if (id === undefined) return () => undefined
-    const [video, follower] = [this.#video(id), { changed, counts: count }]
+    const [video, follower] = [this.#video(id), { changed, counts: count, live }]
     const counted = (change: Partial<Video>) => {
       Object.assign(video, change)
       this.#show(video)
@@ -170,24 +170,48 @@ export class Viewer {
 
   #listen(page: Document): void {
     this.#listens = true
-    attempt(() => {
+    const open = () => attempt(() => {
       this.#tabs = new BroadcastChannel(`like-button ${this.#session.gateway}`)
       this.#tabs.onmessage = ({ data: { who, id, news } }: MessageEvent<Message>) => {
         if (who === this.#session.who) return news && this.#hear(id, news)
         if (!news) this.#identify() // the user may have changed here, too
       }
     })
-    addEventListener('pagehide', () => {
-      for (const { unsent } of this.#videos.values()) if (unsent && !unsent.who) this.#outbox.put({ ...unsent, left: Date.now() })
-    })
     const again = () => {
+      for (const { choice, count } of this.#videos.values()) count.mark(choice.liked)
       if (page.hidden) return
       this.#session.expire()
       for (const { choice } of this.#videos.values()) choice.hurry()
       this.#hear(undefined, {})
     }
+    open()
     page.addEventListener('visibilitychange', again)
     addEventListener('online', again)
+    addEventListener('pagehide', () => {
+      this.#tabs?.close() // a message would drop the page from the back/forward cache
+      this.#tabs = undefined
+      this.#sleep() // no click may be written again before `pageshow`
+      for (const { unsent } of this.#videos.values()) if (unsent && !unsent.who) this.#outbox.put({ ...unsent, left: Date.now() })
+    })
+    addEventListener('pageshow', ({ persisted }) => {
+      if (!persisted) return
+      if (!this.#tabs) open()
+      again()
+      this.#restore()
+    })
+  }
+
+  /** Goes on as after a reload: the outbox, and not this page's memory, says which clicks are still to be sent. */
+  #restore(): void {
+    for (const video of this.#videos.values()) {
+      video.choice = video.choice.restored(video.handedOver)
+      video.unsent = undefined
+      this.#show(video)
+    }
+    const { who } = this.#session
+    if (who) this.#resume(who)
+    // A click without a viewer is for whoever is signed in by now.
+    this.#session.identify().then(() => this.#signsIn && this.#session.who && this.#resume(undefined), () => undefined)
   }
 
   #identify(): void {
@@ -207,6 +231,7 @@ export class Viewer {
         if (!this.#signsIn && !pending) video.choice.assume(liked) // the site may be about to set its own Viewer
         if (video.unsent?.who) video.unsent = undefined // it stays in the outbox, for when that viewer is back
         video.count = new Count()
+        if (!isLive(video)) video.count.mark(undefined) // the total may be older than the new viewer's likes
       }
     }
     for (const video of this.#videos.values()) {
@@ -256,8 +281,9 @@ export class Viewer {
     if (news.receipt) this.#pairs.keep(news.receipt)
     for (const [each, video] of this.#videos) {
       if (id !== undefined && id !== each) continue
-      if (news.click) recall(video, this.#held, this.#session.who)
-      if (news.receipt && (id !== undefined || video.choice.liked)) video.count.hold(undefined)
+      // Only a live total can include the click already, so that the other tab knows the others' likes better.
+      if (news.click && isLive(video)) recall(video, this.#held, this.#session.who)
+      if (news.receipt && (id !== undefined || video.choice.liked)) video.count.hold(news.click && video.choice.liked)
       video.choice.hear(news)
       this.#show(video)
     }
@@ -275,15 +301,19 @@ export class Viewer {
 
   #wake(at: number): void {
     if (at >= this.#wakeAt) return
+    this.#sleep()
     this.#wakeAt = at
-    clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.#work(), at - Date.now())
+  }
+
+  #sleep(): void {
+    clearTimeout(this.#timer)
+    this.#wakeAt = Infinity
   }
 
   /** Sends the requests that are due. Reads that wait for the same receipt, or for none, share requests. */
   #work(): void {
-    clearTimeout(this.#timer)
-    this.#wakeAt = Infinity
+    this.#sleep()
     const now = Date.now()
     const reads = new Map<string | undefined, Map<string, Read>>()
     for (const [id, video] of this.#videos) {
@@ -311,15 +341,15 @@ export class Viewer {
     for (const [after, steps] of reads) for (const ids of grouped([...steps.keys()], atOnce)) void this.#read(ids, steps, after)
   }
 
-  /** Lets the total speak for itself again. If it does not show the click, it may be old, and is read first. */
+  /** Lets the total speak for itself again. Unless it is live and shows the click, it may be old, and is read first. */
   async #recount(video: Video): Promise<void> {
     const { id, choice, count } = video
-    if (count.agrees(choice.liked)) return count.release()
+    if (isLive(video) && count.agrees(choice.liked)) return count.release()
     count.hold(undefined) // for another turn, if this one fails
-    if (page?.hidden || choice.readError) return
-    const receipt = this.#pairs.receipt
+    if (choice.readError) return
+    const [{ receipt }, { liked }] = [this.#pairs, choice]
     const read = await (this.counter.refresh?.(id) ?? true)
-    if (read && !choice.pending && receipt === this.#pairs.receipt) count.release()
+    if (read && !video.choice.pending && liked === video.choice.liked && receipt === this.#pairs.receipt) count.release()
     this.#show(video)
   }
 
@@ -330,8 +360,12 @@ export class Viewer {
     for (const id of ids) {
       const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id), stale: answer.stale, abandoned }
       const video = this.#videos.get(id)
-      video?.choice.read(steps.get(id)!, result, sent, Date.now())
-      if (video) this.#show(video)
+      if (!video) continue
+      const { choice, count, choice: { liked } } = video
+      if (choice.read(steps.get(id)!, result, sent, Date.now())) count.checked(!liked !== !choice.liked)
+      this.#show(video)
+      // The number cannot be worked out for a click that was made elsewhere, but the gateway may have it by now.
+      if (!after && count.held?.others === undefined && recountAt(video) < Infinity) void this.counter.refresh?.(id)
     }
   }
 }
