@@ -1,13 +1,13 @@
 // client/src/attempt.ts
-function aa(e) {
+function ca(e) {
 	try {
 		return e();
 	} catch {}
 }
 // client/src/dom.ts
-var da = globalThis.HTMLElement ?? Object;
+var ro = globalThis.HTMLElement ?? Object;
 function n(e, t, ...n) {
-	let r = aa(() => {
+	let r = ca(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
 	});
@@ -20,7 +20,8 @@ function r(e, t, n) {
 }
 var i = (e) => e !== null && e !== "false", a = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
 function o(e) {
-	return e && (e.closest("[lang]")?.getAttribute("lang") ?? o(e.getRootNode().host));
+	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? o(e.getRootNode().host));
+	return ca(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
 var ee = /* @__PURE__ */ new WeakMap(), s, te = /* @__PURE__ */ new Set(), ne = 1e4;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
@@ -93,6 +94,8 @@ function rt(e) {
 	let t = e.filter((e) => !e.includes(",")).map(nt), n = e.filter((e) => e.includes(",")).map((e) => `id=${nt(e)}`);
 	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 }
+// client/src/page.ts
+var it = globalThis.document;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
 function h(e, t) {
 	re(e, t), t.add(e);
@@ -107,7 +110,7 @@ function g(e) {
 	}, g(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function it(e, t, n) {
+function at(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
@@ -132,12 +135,12 @@ function it(e, t, n) {
 	}) : e[t] = n, e;
 }
 // client/src/stream.ts
-var at = 20, ot = 5e3, st = 3e4, ct = 2, lt = 2, ut = typeof document > "u" ? void 0 : document, _ = /* @__PURE__ */ new WeakMap(), dt = /* @__PURE__ */ new WeakMap(), v = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), en = /* @__PURE__ */ new WeakSet(), w = /* @__PURE__ */ new WeakMap(), tn = class {
+var ot = 20, st = 5e3, ct = 3e4, lt = 2, ut = 2, _ = /* @__PURE__ */ new WeakMap(), dt = /* @__PURE__ */ new WeakMap(), v = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), en = /* @__PURE__ */ new WeakSet(), w = /* @__PURE__ */ new WeakMap(), tn = class {
 	constructor(e, t = 5e3) {
-		h(this, en), it(this, "works", !1), c(this, _, void 0), c(this, dt, void 0), c(this, v, new se()), c(this, y, !1), c(this, b, void 0), c(this, x, 1e400), c(this, S, void 0), c(this, C, void 0), c(this, w, () => {
+		h(this, en), at(this, "works", !1), c(this, _, void 0), c(this, dt, void 0), c(this, v, new se()), c(this, y, !1), c(this, b, void 0), c(this, x, 1e400), c(this, S, void 0), c(this, C, void 0), c(this, w, () => {
 			d(S, this, void 0);
 			let e = u(_, this).wanted();
-			if (ut?.removeEventListener("visibilitychange", u(w, this)), e && ut?.addEventListener("visibilitychange", u(w, this)), e && !ut?.hidden) return u(_, this).begin();
+			if (it?.removeEventListener("visibilitychange", u(w, this)), e && it?.addEventListener("visibilitychange", u(w, this)), e && !it?.hidden) return u(_, this).begin();
 			l(en, this, nn).call(this), clearTimeout(u(C, this)), d(C, this, void 0), u(_, this).end?.();
 		}), d(_, this, e), d(dt, this, t);
 	}
@@ -145,17 +148,17 @@ var at = 20, ot = 5e3, st = 3e4, ct = 2, lt = 2, ut = typeof document > "u" ? vo
 		return u(C, this) !== void 0;
 	}
 	update() {
-		u(S, this) ?? d(S, this, setTimeout(u(w, this), at));
+		u(S, this) ?? d(S, this, setTimeout(u(w, this), ot));
 	}
 	open() {
 		l(en, this, nn).call(this), this.opened || this.pollLater(), d(y, this, u(v, this).waits);
 		let e = u(_, this).url(), t = e && !u(y, this) && function() {
 			let e = globalThis.window?.top;
 			return !e || e === window || e.length > 0 && e[0] === window;
-		}() && aa(() => new EventSource(e));
+		}() && ca(() => new EventSource(e));
 		if (!t) return !1;
-		d(b, this, t), d(x, this, Date.now() + st);
-		let n = 1e400, r = () => d(x, this, Date.now() + ct * n);
+		d(b, this, t), d(x, this, Date.now() + ct);
+		let n = 1e400, r = () => d(x, this, Date.now() + lt * n);
 		t.addEventListener("heartbeat", ({ data: e }) => {
 			n = JSON.parse(e).every, r();
 		});
@@ -163,7 +166,7 @@ var at = 20, ot = 5e3, st = 3e4, ct = 2, lt = 2, ut = typeof document > "u" ? vo
 			this.works = !0, u(v, this).worked(), r(), n(JSON.parse(e));
 		});
 		return t.onerror = () => {
-			t.readyState === lt && u(v, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(x, this, Date.now() + st);
+			t.readyState === ut && u(v, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(x, this, Date.now() + ct);
 		}, !0;
 	}
 	pollLater(e = u(dt, this) * (1 + Math.random() / 2)) {
@@ -171,7 +174,7 @@ var at = 20, ot = 5e3, st = 3e4, ct = 2, lt = 2, ut = typeof document > "u" ? vo
 		clearTimeout(u(C, this)), d(C, this, setTimeout(() => {
 			this.pollLater();
 			let e = Date.now() > u(x, this);
-			e && this.works && u(_, this).silent?.(), (e || u(y, this) || u(b, this)?.readyState === lt || Date.now() > t + ot) && this.open(), u(_, this).poll();
+			e && this.works && u(_, this).silent?.(), (e || u(y, this) || u(b, this)?.readyState === ut || Date.now() > t + st) && this.open(), u(_, this).poll();
 		}, e));
 	}
 };
@@ -179,16 +182,16 @@ function nn() {
 	u(b, this)?.close(), d(b, this, void 0), d(x, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var rn = 100, an = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), on = class {
+var rn = 100, an = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), on = class {
 	constructor(e) {
-		h(this, F), c(this, T, void 0), c(this, E, /* @__PURE__ */ new Map()), c(this, D, void 0), c(this, O, new se()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, /* @__PURE__ */ new Set()), c(this, M, 0), c(this, N, void 0), c(this, P, !1), d(T, this, e), d(D, this, new tn({
-			wanted: () => un.call(l(F, this)),
-			begin: () => l(F, this, sn).call(this),
+		h(this, I), c(this, T, void 0), c(this, E, /* @__PURE__ */ new Map()), c(this, D, void 0), c(this, O, new se()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, /* @__PURE__ */ new Set()), c(this, M, 0), c(this, N, void 0), c(this, P, !1), c(this, F, 0), d(T, this, e), d(D, this, new tn({
+			wanted: () => un.call(l(I, this)),
+			begin: () => l(I, this, sn).call(this),
 			end: () => this.end(),
 			url: () => u(j, this).size > 0 ? e.url([...u(j, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(F, this, tr).call(this, t(e))])),
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(I, this, tr).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => l(F, this, er).call(this, (e) => !u(D, this).works || !u(j, this).has(e))
+			poll: () => l(I, this, er).call(this, (e) => !u(D, this).works || !u(j, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -217,21 +220,22 @@ var rn = 100, an = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ n
 	}
 	prefer(e) {
 		let t = { id: e };
-		return u(A, this).add(t), l(F, this, ln).call(this, rn), () => void u(A, this).delete(t);
+		return u(A, this).add(t), l(I, this, ln).call(this, rn), () => void u(A, this).delete(t);
 	}
 	end() {
 		clearTimeout(u(N, this)), d(N, this, void 0), d(M, this, 0);
 	}
 	async read(e, t) {
 		if (e.length === 0 || u(O, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : u(T, this).cachedFor);
+		let n = Date.now() - (t ? 0 : u(T, this).cachedFor), r = u(F, this);
 		for (let t of e) u(k, this).add(t);
 		try {
-			let r = await u(T, this).counts(e, (e, t) => l(F, this, nr).call(this, e, t), t);
-			return u(O, this).worked(), l(F, this, tr).call(this, r, n), un.call(l(F, this)) || u(D, this).update(), !r.stale;
+			var i;
+			let r = await u(T, this).counts(e, (e, t) => l(I, this, nr).call(this, e, t), t);
+			return u(O, this).worked(), d(F, this, (i = u(F, this), ++i)), l(I, this, tr).call(this, r, n), un.call(l(I, this)) || u(D, this).update(), !r.stale;
 		} catch (t) {
-			u(O, this).failed(t), u(D, this).works || this.fresh(!0);
-			for (let n of e) l(F, this, nr).call(this, t, n);
+			u(O, this).failed(t), !u(D, this).works && r === u(F, this) && this.fresh(!0);
+			for (let n of e) l(I, this, nr).call(this, t, n);
 			return !1;
 		} finally {
 			for (let t of e) u(k, this).delete(t);
@@ -244,15 +248,15 @@ var rn = 100, an = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ n
 		return e;
 	}
 	showAll() {
-		for (let e of u(E, this).values()) e.likes && l(F, this, rr).call(this, e, e.likes);
+		for (let e of u(E, this).values()) e.likes && l(I, this, rr).call(this, e, e.likes);
 	}
 };
 function sn() {
 	let e = !u(D, this).opened;
-	l(F, this, cn).call(this), l(F, this, er).call(this, () => e);
+	l(I, this, cn).call(this), l(I, this, er).call(this, () => e);
 }
 function cn() {
-	let { opened: e } = u(D, this), t = new Set([...u(A, this)].map(({ id: e }) => e)), n = l(F, this, dn).call(this, ir), r = u(T, this).streamable(function(e, t) {
+	let { opened: e } = u(D, this), t = new Set([...u(A, this)].map(({ id: e }) => e)), n = l(I, this, dn).call(this, ir), r = u(T, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
@@ -261,14 +265,14 @@ function cn() {
 	}(n, t)), i = n.filter((e) => u(j, this).has(e)).length < r.length;
 	if (e) {
 		if (!r.some((e) => !u(j, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < u(M, this)) return l(F, this, ln).call(this, Math.min(u(M, this) - Date.now(), an));
+		if (Date.now() < u(M, this)) return l(I, this, ln).call(this, Math.min(u(M, this) - Date.now(), an));
 		d(M, this, Date.now() + an);
 	}
 	d(j, this, new Set(r)), u(D, this).open();
 }
 function ln(e) {
 	u(D, this).opened && (u(N, this) ?? d(N, this, setTimeout(() => {
-		d(N, this, void 0), l(F, this, cn).call(this);
+		d(N, this, void 0), l(I, this, cn).call(this);
 	}, e)));
 }
 function un() {
@@ -278,14 +282,14 @@ function dn(e) {
 	return [...u(E, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
 function er(e) {
-	let t = l(F, this, dn).call(this, (t, n) => !u(k, this).has(n) && (!t.likes || ir(t) && e(n)));
+	let t = l(I, this, dn).call(this, (t, n) => !u(k, this).has(n) && (!t.likes || ir(t) && e(n)));
 	this.read(t, u(D, this).works && t.some((e) => u(j, this).has(e)));
 }
 function tr({ videos: e, stale: t = u(P, this), as_of: n }, r) {
 	this.fresh(r !== void 0 && u(D, this).works ? u(P, this) : t, n);
 	for (let t of e) {
 		let e = u(E, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(F, this, rr).call(this, e, t));
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(I, this, rr).call(this, e, t));
 	}
 }
 function nr(e, t) {
@@ -306,28 +310,30 @@ var ir = ({ followers: e }) => [...e].some(({ live: e }) => e);
 function ar({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
+// client/src/requests.ts
+var or = 1e4, sr = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-var or = (e) => ({
+cr = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), sr = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), ur = class {
+}), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), dr = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakSet(), ei = class {
 	constructor(e = "", t = 200, n) {
-		h(this, I), c(this, sr, void 0), c(this, cr, void 0), c(this, lr, void 0), d(sr, this, String(e).replace(/\/+$/, "")), d(cr, this, t), d(lr, this, n);
+		h(this, L), c(this, lr, void 0), c(this, ur, void 0), c(this, dr, void 0), d(lr, this, sr(e)), d(ur, this, t), d(dr, this, n);
 	}
 	async counts(e, t = et) {
 		let n = m(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await l(I, this, L).call(this, `videos/likes?${rt(e)}`));
+		for (let e of this.groups(n)) r.push(await l(L, this, R).call(this, `videos/likes?${rt(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(ue(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...or(r)
+			...cr(r)
 		};
 	}
 	async history(e, t = {}) {
 		m([e], et);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return l(L, this, R).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r?.toISOString(),
 			to: i?.toISOString(),
@@ -335,31 +341,31 @@ var or = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return m([e], et), l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return m([e], et), l(L, this, R).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t?.toISOString(),
 			to: n?.toISOString(),
 			tz: r
 		});
 	}
 	trending(e = {}) {
-		return l(I, this, L).call(this, "videos/trending", {
+		return l(L, this, R).call(this, "videos/trending", {
 			...e,
 			of: "both"
-		}, u(lr, this));
+		}, u(dr, this));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await l(I, this, L).call(this, `totals?${rt(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await l(L, this, R).call(this, `totals?${rt(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...or(n)
+			...cr(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(I, this, dr).call(this, `${t}/stream?${rt(e)}&heartbeat=1`);
+		return l(L, this, ti).call(this, `${t}/stream?${rt(e)}&heartbeat=1`);
 	}
 	trendingStream({ window: e, limit: t, tz: n }) {
-		return l(I, this, dr).call(this, "videos/trending/stream", {
+		return l(L, this, ti).call(this, "videos/trending/stream", {
 			window: e,
 			limit: t,
 			tz: n,
@@ -375,80 +381,81 @@ var or = (e) => ({
 				(r + e > tt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(cr, this));
+		}(e, u(ur, this));
 	}
 };
-async function L(e, t, n) {
-	let r = await fetch(l(I, this, dr).call(this, e, t), {
+async function R(e, t, n) {
+	let r = {
+		...ca(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(1e4)
-	});
-	if (r.ok) return r.json();
-	let i = await r.json().catch(() => ({}));
-	throw Error(`like counter: ${i.detail ?? `the gateway answered ${r.status}`}`, { cause: r });
+		signal: AbortSignal.timeout?.(or)
+	}, i = await fetch(l(L, this, ti).call(this, e, t), r);
+	if (i.ok) return i.json();
+	let a = await i.json().catch(() => ({}));
+	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function dr(e, t = {}) {
+function ti(e, t = {}) {
 	let n = Object.entries(t).flatMap(([e, t]) => t === void 0 ? [] : [[e, String(t)]]);
-	return `${u(sr, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+	return `${u(lr, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ei = 1e3, R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakSet(), ti = class {
+var ni = 1e3, z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakSet(), ri = class {
 	constructor(e) {
-		h(this, U), c(this, R, void 0), c(this, z, /* @__PURE__ */ new Set()), c(this, B, new tn({
-			wanted: () => u(z, this).size > 0,
-			begin: () => l(U, this, ni).call(this),
-			end: () => l(U, this, ri).call(this),
-			url: () => u(R, this).url,
+		h(this, W), c(this, z, void 0), c(this, B, /* @__PURE__ */ new Set()), c(this, V, new tn({
+			wanted: () => u(B, this).size > 0,
+			begin: () => l(W, this, ii).call(this),
+			end: () => l(W, this, ai).call(this),
+			url: () => u(z, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(U, this, ai).call(this, e),
-				trending: (e) => l(U, this, oi).call(this, e)
+				feed_state: ({ stale: e }) => l(W, this, si).call(this, e),
+				trending: (e) => l(W, this, ci).call(this, e)
 			},
-			silent: () => l(U, this, ai).call(this, !0),
-			poll: () => void l(U, this, ii).call(this)
-		})), c(this, V, new se()), c(this, H, void 0), d(R, this, e);
+			silent: () => l(W, this, si).call(this, !0),
+			poll: () => void l(W, this, oi).call(this)
+		})), c(this, H, new se()), c(this, U, void 0), d(z, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return u(H, this) && t(u(H, this)), u(z, this).add(t), u(B, this).update(), () => {
-			u(z, this).delete(t), u(B, this).update();
+		return u(U, this) && t(u(U, this)), u(B, this).add(t), u(V, this).update(), () => {
+			u(B, this).delete(t), u(V, this).update();
 		};
 	}
 };
-function ni() {
-	u(B, this).opened || u(B, this).pollLater(u(B, this).open() ? ei : 0);
+function ii() {
+	u(V, this).opened || u(V, this).pollLater(u(V, this).open() ? ni : 0);
 }
-function ri() {
-	u(z, this).size === 0 && d(H, this, void 0);
+function ai() {
+	u(B, this).size === 0 && d(U, this, void 0);
 }
-async function ii() {
-	if (u(B, this).works && u(H, this) || u(V, this).waits) return;
-	let e = u(H, this);
+async function oi() {
+	if (u(V, this).works && u(U, this) || u(H, this).waits) return;
+	let e = u(U, this);
 	try {
-		let t = await u(R, this).request();
-		u(V, this).worked(), u(B, this).opened && (!u(B, this).works || u(H, this) === e) && l(U, this, oi).call(this, t);
+		let t = await u(z, this).request();
+		u(H, this).worked(), u(V, this).opened && (!u(V, this).works || u(U, this) === e) && l(W, this, ci).call(this, t);
 	} catch (e) {
-		u(V, this).failed(e), u(B, this).works || l(U, this, ai).call(this, !0);
+		u(H, this).failed(e), u(V, this).works || l(W, this, si).call(this, !0);
 	}
 }
-function ai(e) {
-	u(H, this) && l(U, this, oi).call(this, {
-		...u(H, this),
+function si(e) {
+	u(U, this) && l(W, this, ci).call(this, {
+		...u(U, this),
 		stale: e
 	});
 }
-function oi({ now: e, last: t, stale: n }) {
+function ci({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(u(H, this))) {
-		d(H, this, r);
-		for (let e of [...u(z, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(u(U, this))) {
+		d(U, this, r);
+		for (let e of [...u(B, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var si = {
+var li = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -461,7 +468,7 @@ var si = {
 			windows: n
 		}]
 	})
-}, ci = ({ id: e, total: t, windows: n }) => ({
+}, ui = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -469,16 +476,16 @@ var si = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), li = class extends on {
+}), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), di = class extends on {
 	constructor(...e) {
-		super(...e), c(this, W, -1e400), c(this, G, void 0);
+		super(...e), c(this, G, -1e400), c(this, K, void 0);
 	}
 	fresh(e, t) {
-		!e && t && d(W, this, Math.max(u(W, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && d(G, this, Math.max(u(G, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + u(W, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + u(G, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -488,97 +495,97 @@ var si = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (u(G, this) ?? d(G, this, setTimeout(() => {
-			d(G, this, void 0), this.showAll();
+		return Number.isFinite(r) && (u(K, this) ?? d(K, this, setTimeout(() => {
+			d(K, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(u(G, this)), d(G, this, void 0);
+		super.end(), clearTimeout(u(K, this)), d(K, this, void 0);
 	}
 }, 
 // client/src/index.ts
-ui = (e) => console.error(e), di = ({ totals: e, ...t }) => ({
+ea = (e) => console.error(e), ta = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), ea = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), ta = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), na = class extends ur {
+}), na = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), ra = /* @__PURE__ */ new WeakMap(), ia = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), aa = class extends ei {
 	constructor(...e) {
-		super(...e), h(this, J), c(this, ea, new li({
-			counts: (e, t) => l(J, this, ra).call(this, e, t),
+		super(...e), h(this, J), c(this, na, new di({
+			counts: (e, t) => l(J, this, oa).call(this, e, t),
 			cachedFor: 0,
-			events: si,
+			events: li,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, K, new on({
-			counts: (e, t, n) => l(J, this, ia).call(this, e, t, n),
+		})), c(this, q, new on({
+			counts: (e, t, n) => l(J, this, sa).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...si,
-				totals: di
+				...li,
+				totals: ta
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => u(q, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, q, !0), c(this, ta, /* @__PURE__ */ new Map());
+			url: (e) => u(ra, this) ? this.stream(e, "totals") : this.stream(e)
+		})), c(this, ra, !0), c(this, ia, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = ui) {
-		return u(ea, this).follow(e, t, n);
+	follow(e, t, n = ea) {
+		return u(na, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = ui, { live: r = !0 } = {}) {
-		return u(K, this).follow(e, t, n, r);
+	followTotals(e, t, n = ea, { live: r = !0 } = {}) {
+		return u(q, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return u(K, this).read([String(e)], !0);
+		return u(q, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(ea, this), u(K, this)].map((t) => t.prefer(String(e)));
+		let t = [u(na, this), u(q, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
-		let n = this.trendingStream(e), r = u(ta, this).get(n) ?? new ti({
+		let n = this.trendingStream(e), r = u(ia, this).get(n) ?? new ri({
 			request: () => this.trending(e),
 			url: n
 		});
-		return u(ta, this).set(n, r), r.follow(t);
+		return u(ia, this).set(n, r), r.follow(t);
 	}
 };
-async function ra(e, t) {
+async function oa(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(ci)
+		videos: n.videos.map(ui)
 	};
 }
-async function ia(e, t, n) {
+async function sa(e, t, n) {
 	try {
-		if (u(q, this)) return di(await this.totals(e, n));
+		if (u(ra, this)) return ta(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(J, this, ra).call(this, e, t);
-	return d(q, this, !1), r;
+	let r = await l(J, this, oa).call(this, e, t);
+	return d(ra, this, !1), r;
 }
 // client/src/counters.ts
-var e = globalThis, oa = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function sa(e) {
-	let t = e.replace(/\/+$/, ""), n = oa.get(t) ?? new na(t);
-	return oa.set(t, n), n;
+var e = globalThis, la = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ua(e) {
+	let t = sr(e), n = la.get(t) ?? new aa(t);
+	return la.set(t, n), n;
 }
 // client/src/like-counter-element.ts
-var ca, la = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c; stroke: none }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", Y = /* @__PURE__ */ new WeakMap(), ua = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), t = class extends da {
+var da, eo = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", Y = /* @__PURE__ */ new WeakMap(), to = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), no = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), t = class extends ro {
 	constructor(...e) {
-		super(...e), h(this, $), c(this, Y, void 0), c(this, ua, {}), c(this, X, {}), c(this, Z, void 0), c(this, Q, void 0);
+		super(...e), h(this, Q), c(this, Y, void 0), c(this, to, {}), c(this, X, {}), c(this, Z, void 0), c(this, no, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(Q, this, e), r(this, "video", e);
+		d(no, this, e), r(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -592,7 +599,7 @@ var ca, la = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em;
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || n(this, la, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || n(this, eo, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -608,24 +615,27 @@ var ca, la = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em;
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l($, this, eo).call(this);
+		}("span", "count"), document.createElement("i")), l(Q, this, io).call(this);
 	}
 	disconnectedCallback() {
 		u(Y, this)?.call(this), d(Y, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, eo).call(this) : n !== t && l($, this, to).call(this, u(X, this)));
+		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, io).call(this) : n !== t && l(Q, this, $).call(this, u(X, this)));
 	}
 };
-function eo() {
+function io() {
 	u(Y, this)?.call(this);
-	let e = this.video, t = e ? e === String(u(Q, this)) ? u(Q, this) ?? e : e : void 0, n = sa(this.gateway ?? ca.gatewayOf(this)), i = u(ua, this);
-	d(ua, this, {
-		id: t,
-		counter: n
-	}), i.id !== void 0 && t !== i.id && d(Z, this, void 0), l($, this, to).call(this, t === i.id && n === i.counter ? u(X, this) : {});
-	let o = n.followTotals(t === void 0 ? [] : [t], (e) => l($, this, to).call(this, e), (e) => {
-		l($, this, to).call(this, {
+	let e = function(e, t) {
+		let n = e.getAttribute("video") || void 0;
+		return n === String(t) ? t ?? n : n;
+	}(this, u(no, this)), t = ua(this.gateway ?? da.gatewayOf(this)), n = u(to, this);
+	d(to, this, {
+		id: e,
+		counter: t
+	}), n.id !== void 0 && e !== n.id && d(Z, this, void 0), l(Q, this, $).call(this, e === n.id && t === n.counter ? u(X, this) : {});
+	let i = t.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, $).call(this, e), (e) => {
+		l(Q, this, $).call(this, {
 			...u(X, this),
 			stale: (u(X, this).total ?? u(Z, this)) !== void 0,
 			error: e
@@ -637,7 +647,7 @@ function eo() {
 				cancelable: !0
 			})) && !te.has(n) && (te.add(n), setTimeout(() => te.delete(n), ne), console.error(t));
 		}(this, e);
-	}, { live: !a(this, "live") }), re = t === void 0 ? void 0 : function(e, t) {
+	}, { live: !a(this, "live") }), o = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
 			n?.(), n = e ? t() : void 0;
@@ -647,24 +657,22 @@ function eo() {
 		}, { rootMargin: "25%" }), ee.set(e, r), s.observe(e), () => {
 			s.unobserve(e), ee.delete(e), r(!1);
 		};
-	}(this, () => n.prefer(t));
+	}(this, () => t.prefer(e));
 	d(Y, this, () => {
-		o(), re?.();
+		i(), o?.();
 	});
 }
-function to(e) {
+function $(e) {
 	let { total: t = u(Z, this), stale: n, error: a } = d(X, this, e), [ee, s] = this.shadowRoot.querySelectorAll("span, i");
 	ee.textContent = function(e, t) {
-		if (t === void 0) return "–";
-		let n = i(e.getAttribute("compact")) ? { notation: "compact" } : void 0;
-		try {
-			return Math.max(0, t).toLocaleString(o(e)?.replaceAll("_", "-"), n);
-		} catch {
-			return Math.max(0, t).toLocaleString(void 0, n);
-		}
-	}(this, t), s.textContent = t === void 0 ? "" : t === 1 ? " like" : " likes", this.toggleAttribute("stale", !!n), r(this, "error", a?.message);
+		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(o(e), i(e.getAttribute("compact")) ? { notation: "compact" } : {});
+	}(this, t), s.textContent = t === void 0 ? "" : ` ${l(Q, this, ao).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), r(this, "error", a?.message);
 }
-ca = t, it(t, "observedAttributes", [
+function ao(e) {
+	let t = this.getAttribute("label");
+	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(o(this)).select(e)}`) ?? t;
+}
+da = t, at(t, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -672,9 +680,15 @@ ca = t, it(t, "observedAttributes", [
 	"compact",
 	"lang",
 	"stale",
-	"error"
-]), it(t, "gatewayOf", () => ""), t.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
+	"error",
+	"label",
+	"label-zero",
+	"label-one",
+	"label-two",
+	"label-few",
+	"label-many"
+]), at(t, "gatewayOf", () => ""), t.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", t);
-export { na as LikeCounter, sa as counterOf };
+export { aa as LikeCounter, ua as counterOf };
