@@ -12,6 +12,7 @@ export function Share({ id }: { id: string }) {
   const segment = encodeURIComponent(id).replace(/\(/g, '%28').replace(/\)/g, '%29')
   const badge = address.of(`videos/${segment}/badge.svg`)
   const script = `<script type="module" src="${address.of('like-counter.js')}"></script>`
+  const room = '<style>like-counter { display: inline-flex; align-items: center; vertical-align: middle; min-width: 6em; height: 1.5em }</style>'
   const attribute = id.replace(/&/g, '&amp;').replace(/"/g, '&quot;')
   const gateway = address.of('.')
   return (
@@ -20,7 +21,7 @@ export function Share({ id }: { id: string }) {
       <Copyable name="Link" text={route.of({ video: id })}>
         to this page
       </Copyable>
-      <Copyable name="Live count" text={`${script}<like-counter video="${attribute}"></like-counter>`}>
+      <Copyable name="Live count" text={`${script}${room}<like-counter video="${attribute}"></like-counter>`}>
         for any web page {createElement('like-counter', { video: id, gateway })}
       </Copyable>
       <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>
