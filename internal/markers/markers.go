@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/offer"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
@@ -131,6 +132,11 @@ func (g *Guard) OutcomeOf(ctx context.Context, id string, known func(int16) Outc
 // search looks for a transaction in the partition that has its task's position, and then wherever else it may show:
 // PARTITION soon deletes its positions, and the position's partition may lack the marker, too.
 func (g *Guard) search(ctx context.Context, id string, sought witness) (_ Outcome, failed error) {
+	offered, err := offer.Ask(ctx, g.Client)
+	if err != nil {
+		return Unknown, err
+	}
+	sought.unique = offered.HasNewTransactions()
 	admin := kadm.NewClient(g.Client)
 	near := func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
 		return admin.ListOffsetsAfterMilli(ctx, max(sought.at.Add(-nearby).UnixMilli(), 0), topics...)

@@ -10,17 +10,18 @@ import (
 const nearby = 2 * time.Minute
 
 // witness finds out from the records of one partition how a transaction has ended there. With transaction.version 2,
-// each transaction of a producer has an epoch of its own, and its markers have the next one.
+// each transaction of a producer has an epoch of its own, and its markers have the next one, unless an operator
+// has written them.
 type witness struct {
 	producer int64
 	epoch    int16
 	at       time.Time
+	unique   bool // the brokers have transaction.version 2
 
 	next    int64 // the offset that should follow
 	whole   bool  // no record is missing where those of the transaction would be
-	began   bool
-	wrote   bool // the transaction has a record here
-	shared  bool // transactions share epochs, so a marker may be another transaction's
+	wrote   bool  // the transaction has a record here
+	shared  bool  // transactions share epochs, so a marker may be another transaction's
 	outcome Outcome
 }
 
@@ -30,11 +31,10 @@ func (w *witness) see(r *kgo.Record) bool {
 }
 
 func (w *witness) step(r *kgo.Record, marker bool) bool {
-	w.whole = (w.whole || !w.began) && r.Offset == w.next
-	w.began, w.next = true, r.Offset+1
+	w.whole, w.next = w.whole && r.Offset == w.next, r.Offset+1
 	switch ours := r.ProducerID == w.producer; {
 	case ours && w.wrote && marker:
-		if w.shared = r.ProducerEpoch == w.epoch; !w.shared {
+		if w.shared = r.ProducerEpoch == w.epoch && !w.unique; !w.shared {
 			w.outcome = Aborted
 			if string(r.Key) == commitMarker {
 				w.outcome = Committed
@@ -60,7 +60,8 @@ const commitMarker = "\x00\x00\x00\x01"
 
 // verdict returns the outcome, and false if another partition should be asked. If the partition is the task's own and
 // never got a record of the transaction, the task's position does not depend on it.
-// That counts as an abort only if no offset is missing, since compaction also removes committed positions.
+// That counts as an abort only if no offset is missing since an earlier record of the producer: compaction also
+// removes committed positions, and a resize replaces the topic.
 func (w *witness) verdict(own bool) (Outcome, bool) {
 	if own && !w.wrote && w.whole && w.outcome == Unknown {
 		return Aborted, true

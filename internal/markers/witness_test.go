@@ -23,10 +23,12 @@ func TestWitness(t *testing.T) {
 		"r5 r6 a7":             {Aborted, Aborted}, // the rest must follow the position, which is lost
 		"- x5 r7 c8":           {Unknown, Unknown},
 		"r4 c5 r5":             {Unknown, Unknown},
-		"r5 c5 r5 a6":          {Unknown, Unknown}, // transaction.version 1
+		"r5 c5 r5 a6":          {Unknown, Unknown},     // transaction.version 1
+		"r5 c5 r7":             {Committed, Committed}, // an operator has finished it here
+		"x5 x5 r7 c8":          {Unknown, Unknown},     // a resize has replaced the topic
 		"":                     {Unknown, Unknown},
 	} {
-		w := witness{producer: 1, epoch: 5}
+		w := witness{producer: 1, epoch: 5, unique: log != "r5 c5 r5 a6"}
 		for offset, word := range strings.Fields(log) {
 			if word == "-" {
 				continue

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -30,32 +31,40 @@ type last struct {
 	state string
 }
 
-// beforeFence asks the coordinator how the last transaction has ended. It also waits for the leader of the position's
+// beforeFence asks the coordinator how the last transaction has ended. It first waits for the leader of the position's
 // partition, since a producer that fences and then fails would take that knowledge with it.
-func (p *Producer) beforeFence(ctx context.Context) (err error) {
+func (p *Producer) beforeFence(ctx context.Context) error {
 	if p.guard == nil {
 		return nil
 	}
-	var describing sync.WaitGroup
-	describing.Go(func() { p.guard.last, err = p.describe(ctx) })
-	topic, number, ok := markers.Home(p.cfg.ID)
-	home := []*Partition{{topic: topic, number: number}}
-	var open []markers.Part
-	var failed error
-	if ok {
-		failed = retry(ctx, func() (err error) {
-			p.topics.forget()
-			if err = p.topics.locate(ctx, home); err == nil {
-				open, err = p.openParts(ctx, home)
-			}
-			return err
-		})
+	var home []*Partition
+	if topic, number, ok := markers.Home(p.cfg.ID); ok {
+		home = []*Partition{{topic: topic, number: number}}
 	}
-	describing.Wait()
-	if ok && failed == nil && len(earlier(open, p.guard.last.identity)) == 0 {
-		p.pass(home)
-	}
-	return cmp.Or(err, failed)
+	return retry(ctx, func() error {
+		// The leader epoch is learned first. If the transaction is still going on after that, it can lose its marker
+		// only under a later one.
+		p.topics.forget()
+		var open []markers.Part
+		err := both(func() error { return p.findCoordinator(ctx) }, func() error { return p.topics.locate(ctx, home) })
+		if err == nil {
+			err = both(
+				func() (err error) { p.guard.last, err = p.describe(ctx); return err },
+				func() (err error) { open, err = p.openParts(ctx, home); return err })
+		}
+		if err == nil && len(earlier(open, p.guard.last.identity)) == 0 {
+			p.pass(home)
+		}
+		return err
+	})
+}
+
+// both calls two functions at the same time.
+func both(a, b func() error) error {
+	first := make(chan error)
+	go func() { first <- a() }()
+	second := b()
+	return worse(<-first, second)
 }
 
 // describe returns the newest transaction, once the coordinator has written or skipped all markers that are due.
@@ -210,6 +219,9 @@ func (p *Producer) finish(ctx context.Context, open []markers.Part) error {
 		}
 		byOutcome[outcome] = append(byOutcome[outcome], &Partition{topic: part.Topic, number: part.Partition})
 	}
+	// Do not stop halfway: Kafka would abort the transaction, and with it a committed part.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishWithin)
+	defer cancel()
 	for outcome, partitions := range byOutcome {
 		if err := p.add(ctx, partitions); err != nil {
 			return err
@@ -224,6 +236,9 @@ func (p *Producer) finish(ctx context.Context, open []markers.Part) error {
 	}
 	return nil
 }
+
+// finishWithin bounds the two requests that end open parts.
+const finishWithin = 10 * time.Second
 
 var errNoOutcome = errors.New("its marker is lost, and nothing shows its outcome")
 

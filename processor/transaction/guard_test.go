@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -119,11 +120,19 @@ func TestSuccessorEndsAPartOnlyIfItsOutcomeIsCertain(t *testing.T) {
 		"CompleteCommit": "commit Produce commit",
 		"Ongoing":        "commit Produce commit",
 		"CompleteAbort":  "abort Produce commit",
-		"Empty":          "",
+		"Empty":          "commit Produce commit", // the position's partition shows it
+		"Dead":           "",                      // that has lost its records
 	} {
 		t.Run(state, func(t *testing.T) {
 			runGuarded(t, kversion.Stable(), func(g *guarded) {
 				g.mustCommit(g.fence(), 0, 1)
+				if want == "" {
+					var all kadm.Offsets
+					all.AddOffset("changelog", 0, -1, -1)
+					if _, err := kadm.NewClient(g.cluster.Client()).DeleteRecords(g.Context(), all); err != nil {
+						g.Fatal(err)
+					}
+				}
 				g.loseMarker(state)
 				err := g.commit(g.fence(), 1, 2)
 				g.wantWrites(want)
@@ -135,6 +144,18 @@ func TestSuccessorEndsAPartOnlyIfItsOutcomeIsCertain(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The last transaction may time out while a successor waits for the leader. So an answer from before is of no use.
+func TestSuccessorAsksTheCoordinatorOnceItHasALeader(t *testing.T) {
+	runGuarded(t, kversion.Stable(), func(g *guarded) {
+		g.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeProducers}, Err: kerr.NotLeaderForPartition, Count: 1})
+		g.fence()
+		const want = "DescribeTransactions Metadata DescribeTransactions InitProducerID"
+		if got := g.sent("Metadata", "DescribeTransactions", "InitProducerID"); !strings.HasSuffix(got, want) {
+			g.Errorf("the producer has sent %q", got)
+		}
+	})
 }
 
 func TestProducerEndsItsOwnPartUnderANewLeader(t *testing.T) {

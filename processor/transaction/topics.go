@@ -58,7 +58,7 @@ func (t *topics) locate(ctx context.Context, partitions []*Partition) error {
 		_, ok := t.leader(p)
 		known = known && ok
 	}
-	if known {
+	if known || len(partitions) == 0 {
 		return nil
 	}
 	var names []kmsg.MetadataRequestTopic

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
@@ -99,6 +100,12 @@ func (r *Resizer) fence(ctx context.Context, partitions int) error {
 // dry run fails, copyTopics returns an error, so that a useless copy is never marked as complete.
 func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends []reader.Range, err error) {
 	t := &r.cfg.Topics
+	// Only the old changelog shows the outcome of final counts whose marker Kafka has lost.
+	for _, topic := range t.Aggregations {
+		if _, err := r.ranges(ctx, topic); err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
+			return nil, err
+		}
+	}
 	var ranges [3][]reader.Range
 	for i, topic := range []string{t.Changelog, t.Repartition, t.Live} {
 		if ranges[i], err = r.ranges(ctx, topic); err != nil {

@@ -127,7 +127,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 	if err := m.commit(ctx); err != nil {
 		return err
 	}
-	m.state[0].Owners, m.touched[0] = n, true
+	m.state[0].Owners = n
 	return m.commit(ctx)
 }
 
@@ -234,6 +234,7 @@ func (m *mover) write(p int32, key, value []byte) {
 }
 
 func (m *mover) commit(ctx context.Context) error {
+	m.touched[0] = true // the partition of the transactional id must show the outcome, in case Kafka loses a marker
 	for p, touched := range m.touched {
 		if touched {
 			m.write(int32(p), []byte(pairs.PositionKey), m.state[p].Encode())
