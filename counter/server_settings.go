@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/url"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -29,6 +31,7 @@ var scriptSettings = []struct{ name, fallback, pattern, expected string }{
 
 func serverSettingsCommand(c *console) *cobra.Command {
 	var entry string
+	var wasOpen bool
 	cmd := &cobra.Command{
 		Use:   "settings",
 		Short: "Check the settings file on standard input, and print it for systemd and Compose, secrets included",
@@ -47,8 +50,8 @@ func serverSettingsCommand(c *console) *cobra.Command {
 				keys.Value = strings.TrimPrefix(keys.Value+","+entry, ",")
 				file.Set(keys)
 			}
-			warnOfUnknownNames(file)
-			err = errors.Join(checkForScripts(file), checkForPrograms(file))
+			unknown := warnOfUnknownNames(file)
+			err = errors.Join(checkAnonymous(file, unknown, wasOpen), checkForScripts(file), checkForPrograms(file))
 			for _, warning := range file.Warnings {
 				fmt.Fprintf(c.err, "Warning: settings.env, %s\n", warning)
 			}
@@ -63,11 +66,12 @@ func serverSettingsCommand(c *console) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&entry, "add-key", "", "a further entry of COUNTER_API_KEYS")
+	cmd.Flags().BoolVar(&wasOpen, "was-open", false, "accept a file that relies on the default of COUNTER_ANONYMOUS")
 	return cmd
 }
 
-// warnOfUnknownNames only warns, since a name such as HTTPS_PROXY or GOGC may be meant.
-func warnOfUnknownNames(file *envfile.File) {
+// warnOfUnknownNames only warns, since a name such as HTTPS_PROXY or GOGC may be meant. It returns those settings.
+func warnOfUnknownNames(file *envfile.File) (unknown []envfile.Setting) {
 	var known []string
 	for _, row := range settings.Table() {
 		known = append(append(known, row.Name), row.Aliases...)
@@ -78,8 +82,48 @@ func warnOfUnknownNames(file *envfile.File) {
 	for _, s := range file.Settings {
 		if !slices.Contains(known, s.Name) && !strings.HasPrefix(s.Name, "COUNTER_") { // Load refuses those
 			file.Warn(s.Line, "the counter has no setting of this name: check its spelling")
+			unknown = append(unknown, s)
 		}
 	}
+	return unknown
+}
+
+// checkAnonymous demands a value for COUNTER_ANONYMOUS, because with its default a typo would let anybody write.
+func checkAnonymous(file *envfile.File, unknown []envfile.Setting, wasOpen bool) error {
+	const remedy = "write COUNTER_ANONYMOUS=off, or =open to let anybody add and remove any number of likes"
+	if strings.TrimSpace(file.Get("COUNTER_ANONYMOUS").Value) != "" {
+		return nil
+	}
+	misspelled := regexp.MustCompile(`(?i)^\w*(anon|nym|_\w*=(off|single)$)`)
+	for _, s := range unknown {
+		if misspelled.MatchString(s.Name + "=" + s.Value) {
+			return fmt.Errorf("%s may be misspelled, and COUNTER_ANONYMOUS is not set: %s", s.Name, remedy)
+		}
+	}
+	if wasOpen {
+		return nil
+	}
+	return errors.New("COUNTER_ANONYMOUS is not set: " + remedy)
+}
+
+// warnOfDisagreement only warns, since an API under another name, or a site that only reads, may be meant.
+func warnOfDisagreement(file *envfile.File, s settings.Settings) {
+	sorted := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+	api, gateway := sorted(s.APIOrigins), sorted(s.GatewayOrigins)
+	if !slices.Equal(api, gateway) && !slices.Contains(api, "*") && !slices.Contains(gateway, "*") {
+		file.Warn(file.Get("COUNTER_GATEWAY_ORIGINS").Line,
+			"COUNTER_GATEWAY_ORIGINS differs from COUNTER_API_ORIGINS: a button works only on a site that is in both")
+	}
+	page, err := url.Parse(strings.ToLower(s.PageAPI))
+	if err != nil || page.Host == "" {
+		return
+	}
+	for _, name := range regexp.MustCompile(`[^\s,:/]+`).FindAllString(file.Get("LIKES_HOST").Value, -1) {
+		if same, _ := path.Match(name, page.Hostname()); same {
+			return
+		}
+	}
+	file.Warn(file.Get("COUNTER_PAGE_API").Line, "COUNTER_PAGE_API sends likes to another host than LIKES_HOST")
 }
 
 // checkForScripts checks the settings of the scripts, and fills in their defaults.
@@ -109,6 +153,7 @@ func checkForPrograms(file *envfile.File) error {
 	if err != nil {
 		return err
 	}
+	warnOfDisagreement(file, s)
 	if v := s.Pairs(); v.On && !v.Trial && v.Secret == "" {
 		return errors.New("COUNTER_VIEWERS_SECRET is not set: give it a random text of 32 bytes or more")
 	}

@@ -64,3 +64,53 @@ func TestServerSettingsNameTheLine(t *testing.T) {
 		}
 	}
 }
+
+func TestServerSettingsSayWhoMayLikeAnonymously(t *testing.T) {
+	for line, want := range map[string]struct{ plain, wasOpen int }{
+		"COUNTER_ANONYMOUS=open":     {exitGood, exitGood},
+		"":                           {exitFinding, exitGood},
+		"COUNTER_ANONYMOUS=":         {exitFinding, exitGood},
+		"COUNTER_ANONYMOUS=' '":      {exitFinding, exitGood},
+		"GOGC=off":                   {exitFinding, exitGood},
+		"CONTER_ANONYMOUS=off":       {exitFinding, exitFinding},
+		"counter_anonymous=off":      {exitFinding, exitFinding},
+		"ANONYMOUS=no":               {exitFinding, exitFinding},
+		"CONTER_ANNOYMOUS=single":    {exitFinding, exitFinding},
+		"COUNTER_ANONYMUS=off":       {exitFinding, exitFinding},
+		"exportCOUNTER_ANONYMOUS=of": {exitFinding, exitFinding},
+	} {
+		text := strings.Replace(serverFile(t), "COUNTER_ANONYMOUS=off", line, 1)
+		if _, messages, exit := checkServerFile(t, text); exit != want.plain {
+			t.Errorf("%q: exit status %d, want %d: %s", line, exit, want.plain, messages)
+		}
+		if _, messages, exit := checkServerFile(t, text, "--was-open"); exit != want.wasOpen {
+			t.Errorf("%q in an upgrade: exit status %d, want %d: %s", line, exit, want.wasOpen, messages)
+		}
+	}
+}
+
+func TestServerSettingsThatDisagree(t *testing.T) {
+	text := serverFile(t) + `LIKES_HOST=likes.example
+COUNTER_PAGE_API=https://likes.example/api
+COUNTER_API_ORIGINS=https://a.example,https://b.example
+COUNTER_GATEWAY_ORIGINS=https://b.example, https://A.example/
+`
+	for line, want := range map[string]bool{
+		"":                          false,
+		"COUNTER_GATEWAY_ORIGINS=*": false,
+		"COUNTER_PAGE_API=:443/api": false,
+		"LIKES_HOST=*.example":      false,
+		"LIKES_HOST=new.example, https://Likes.example:443": false,
+
+		"LIKES_HOST=new.likes.example":              true,
+		"COUNTER_PAGE_API=https://old.example/api":  true,
+		"COUNTER_API_ORIGINS=https://a.example":     true,
+		"COUNTER_GATEWAY_ORIGINS=https://a.example": true,
+	} {
+		_, messages, exit := checkServerFile(t, text+line)
+		got := strings.Contains(messages, "COUNTER_API_ORIGINS") || strings.Contains(messages, "LIKES_HOST")
+		if exit != exitGood || got != want {
+			t.Errorf("%q: exit status %d, want a warning: %t, got: %s", line, exit, want, messages)
+		}
+	}
+}

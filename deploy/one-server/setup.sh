@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs or upgrades the like counter on this server, and starts it. Run it from an unpacked release, or from a
-# clone after "make build". It never changes existing settings, secrets or data.
+# clone after "make build". It never changes the value of an existing setting, a secret or data.
 set -euo pipefail
 umask 022
 
@@ -35,7 +35,7 @@ need_ports() {
 
 install_packages() {
   local package missing=()
-  for package in caddy default-jre-headless maven; do
+  for package in caddy curl default-jre-headless maven; do
     [ "$package $LIKES_PROXY" != "caddy own" ] || continue
     [ "$(dpkg-query --show --showformat '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=("$package")
   done
@@ -44,6 +44,18 @@ install_packages() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=300 "${missing[@]}"
   # The package caddy starts a service of its own on port 80.
   [ "${missing[0]}" != caddy ] || systemctl --quiet disable --now caddy.service
+}
+
+# keep_open writes the default on which a server has relied into its settings, and warns of it when the script ends.
+keep_open() {
+  printf '\n\n# Anybody may add and remove any number of likes. With off, that needs a server key.\n%s\n' \
+    COUNTER_ANONYMOUS=open >>$settings
+  trap 'cat >&2 <<END
+
+Warning: anybody may add and remove any number of likes, because $settings had no value for
+COUNTER_ANONYMOUS. It now ends with COUNTER_ANONYMOUS=open. The button does not need that. To close the server, change
+open to off, and run: sudo likes restart
+END' EXIT
 }
 
 # Caddy's makers fix only their newest version, and Debian stays at 2.6.
@@ -55,7 +67,7 @@ warn_of_old_caddy() {
 Warning: Caddy $version faces the internet, but gets no security fixes from its makers. Install their own package for
 Debian, as https://caddyserver.com/docs/install describes, and then run:
 
-    sudo systemctl disable --now caddy && sudo likes restart
+    sudo systemctl disable --now caddy && sudo likes restart --all
 END
 }
 
@@ -86,8 +98,12 @@ fi
 # Check everything that can be checked, before anything changes.
 cd /
 [ -e $settings ] || text=$(new_settings "$1" "$2")
-values=$(if [ -e $settings ]; then cat $settings; else echo "$text"; fi | "$programs/counter" server settings) ||
-  die "Nothing was changed."
+# Only a server that does not run with a value for COUNTER_ANONYMOUS can have relied on its default.
+was_open=true
+! grep -qs '^COUNTER_ANONYMOUS=" *[^" ]' $checked || was_open=false
+values=$(if [ -e $settings ]; then cat $settings; else echo "$text"; fi |
+  "$programs/counter" server settings --was-open=$was_open) || die "Nothing was changed."
+unset COUNTER_ANONYMOUS
 eval "${values//\`/\\\`}" # each value is in double quotes, where only a backtick still needs an escape
 [ $# = 0 ] || [ "${1,,} $2 $runner $proxy" = "$LIKES_HOST ${COUNTER_API_ORIGINS:-} $LIKES_RUNNER $LIKES_PROXY" ] ||
   die "$settings has another host, other origins, runner or proxy. Edit it, and run setup.sh without arguments."
@@ -118,6 +134,7 @@ esac
 id likes >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/likes --shell /usr/sbin/nologin likes
 install -d /etc/likes /opt/likes/bin
 [ -e $settings ] || save $settings "$text"
+[[ ${COUNTER_ANONYMOUS:-} = *[![:space:]]* ]] || keep_open
 [ -e $checked ] || save $checked "$values"
 chown root:likes $settings $checked
 chmod 640 $settings $checked
@@ -142,13 +159,17 @@ else
 fi
 
 echo "Starting the counter."
-/opt/likes/likes restart
+/opt/likes/likes restart --all
+certificate="Caddy has its certificate"
+[ "$LIKES_PROXY" = caddy ] || certificate="your proxy serves it over HTTPS"
 cat <<END
 The counter runs. Its settings and secrets are in $settings. Add a button to your pages:
 
     <script type="module" async src="https://$LIKES_HOST/like-button.js"></script>
     <like-button video="cat"></like-button>
 
+Visitors reach it once $LIKES_HOST points to this server, and $certificate.
+"sudo likes check" fails until they do.
 Let an uptime monitor watch https://$LIKES_HOST/health, and copy /var/backups/likes to another machine every day.
 "sudo likes overview" lets you see how your site is doing.
 END

@@ -4,13 +4,14 @@
 # ends in .localhost, so Caddy uses its own certificate authority. The test needs root, on Debian 12.
 # With "compose", Docker runs inside the server, with the images and the plugin for Compose of this machine's Docker.
 # STORIES chooses among the files in scripts/test/one-server/, each of which begins with a fresh server.
+# DEBIAN is the servers' release: trixie, which is Debian 13, or bookworm.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/apt.sh
 . scripts/lib/node.sh
 
-runner=${1:-systemd}
+runner=${1:-systemd} debian=${DEBIAN:-trixie}
 kept=$PWD/dist/one-server # what is fetched or compiled; delete it to take newer packages
 release=82bfbe39 # from which a server is upgraded
 site=http://site.localhost:8080 counter=https://likes.localhost
@@ -39,6 +40,7 @@ prepare() {
   local packages=systemd-sysv,dbus,sudo,curl,ca-certificates fetch=(caddy default-jre-headless maven nginx)
   if [ "$runner" = compose ]; then
     packages+=,docker.io fetch=(nginx)
+    [ "$debian" = bookworm ] || packages+=,docker-cli
     mapfile -t images < <(sed -n 's/^ *image: //p' {.,"$kept/$release"}/deploy/one-server/compose.yml)
     for image in "${images[@]}"; do docker image inspect "$image" >/dev/null || docker pull "$image"; done
     docker save --output "$kept/images.tar" "${images[@]}"
@@ -47,12 +49,12 @@ prepare() {
     deploy/one-server/fetch-kafka.sh "$kept/kafka"
     "$kept/$release/deploy/one-server/fetch-kafka.sh" "$kept/$release/kafka"
   fi
-  [ ! -e "$kept/$runner.tar" ] || return 0
+  [ ! -e "$kept/$debian-$runner.tar" ] || return 0
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' | sed -n 1p)
   mmdebstrap --quiet --variant=minbase --format=tar --skip=cleanup/apt --include=$packages \
     --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -qq --download-only ${fetch[*]}" \
-    bookworm "$kept/part" "$mirror"
-  mv "$kept/part" "$kept/$runner.tar"
+    "$debian" "$kept/part" "$mirror"
+  mv "$kept/part" "$kept/$debian-$runner.tar"
 }
 
 if [ "${2:-}" != --isolated ]; then
@@ -68,7 +70,7 @@ trap 'status=$?; [ $status = 0 ] || logs; power_off; rm -rf --one-file-system "$
 # on COMMAND… runs a command on the server, as root, in root's home.
 on() {
   nsenter --target "$init" --mount --pid --uts --ipc --root env --ignore-environment --chdir /root HOME=/root \
-    PATH=/usr/local/bin:/usr/sbin:/usr/bin CURL_CA_BUNDLE=/var/lib/likes/caddy/pki/authorities/local/root.crt "$@"
+    PATH=/usr/local/bin:/usr/sbin:/usr/bin CURL_CA_BUNDLE="${CURL_CA_BUNDLE#"$server"}" "$@"
 }
 
 logs() { [ -z "$nspawn" ] || on timeout 5 likes logs || true; }
@@ -94,10 +96,8 @@ booted() {
 
 boot() {
   local options=()
-  if [ "$runner" = compose ]; then
-    options=(--capability all --system-call-filter '@keyring bpf')
-    export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 # in version 1 of cgroups, the server's Docker could create none
-  fi
+  [ "$runner" = systemd ] || options=(--capability all --system-call-filter '@keyring bpf')
+  export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 # neither Debian 13 nor the server's Docker works in version 1 of cgroups
   systemd-nspawn --quiet --boot --register no --keep-unit --directory "$server" "${options[@]}" \
     </dev/null >"$work/console" 2>&1 &
   nspawn=$!
@@ -124,9 +124,10 @@ new_server() {
   power_off
   server=$work/$1 CURL_CA_BUNDLE=$work/$1/var/lib/likes/caddy/pki/authorities/local/root.crt
   mkdir "$server"
-  tar -xf "$kept/$runner.tar" -C "$server" --exclude './dev/*'
+  tar -xf "$kept/$debian-$runner.tar" -C "$server" --exclude './dev/*'
   echo "$1" >"$server/etc/hostname"
   echo "127.0.0.1 localhost $1" >"$server/etc/hosts"
+  echo "Defaults env_keep += CURL_CA_BUNDLE" >"$server/etc/sudoers.d/test" # "sudo likes check" must trust the proxy
   cp -r --parents deploy/one-server "$server/root"
   cp -r "$kept/programs" "$server/root/dist"
   settings=$server/etc/likes/settings.env
@@ -183,6 +184,25 @@ running() {
   sed -zn "s/^$1=//p" "/proc/$(ss -Hltnp 'sport = 9300' | grep -Po 'pid=\K\d+')/environ" | tr -d '\0'
 }
 
+kafka_pid() { ss -Hltnp 'sport = 9094' | grep -Po 'pid=\K\d+'; }
+
+# keeping_kafka COMMAND… fails if a command restarts Kafka. It reports for how long reads have failed.
+keeping_kafka() {
+  local kafka reader
+  kafka=$(kafka_pid)
+  while [ ! -e "$work/done" ] && [ -d "$work" ]; do
+    echo "$EPOCHREALTIME $(status --max-time 5 "$counter/totals?id=cat")"
+    sleep 0.2
+  done >"$work/reads" &
+  reader=$!
+  "$@"
+  sleep 1
+  touch "$work/done" && wait $reader && rm "$work/done"
+  awk -v what="$*" '$2 == 200 { if (last && $1 - last > gap) gap = $1 - last; last = $1 }
+    END { printf "%s: at most %.1f s between two good reads\n", what, gap; exit $2 != 200 }' "$work/reads" >&2
+  same "Kafka's process after $*" "$(kafka_pid)" "$kafka"
+}
+
 # guests ADDRESS HEADER… asks for a guest from an address, once with each X-Forwarded-For, and prints the statuses.
 guests() {
   local header
@@ -198,7 +218,7 @@ behind_a_cdn() {
   cp "$settings" "$work/settings"
   printf '%s\n' 'LIKES_TRUSTED_PROXIES=127.0.9.0/24, 2001:db8::/32' COUNTER_GUESTS_PER_HOUR=2 \
     COUNTER_GATEWAY_CLIENTS_PER_ADDRESS=1 COUNTER_GATEWAY_CLIENTS=2 >>"$settings"
-  on likes start
+  keeping_kafka on likes start
   same "visitors of the CDN" "$(guests 127.0.9.1 192.0.2.{1,2,3})" "200 200 200"
   same "a forged header through the CDN" "$(guests 127.0.9.1 192.0.2.{4,5,6}", 192.0.2.7")" "200 200 429"
   same "a forged header past the CDN" "$(guests 127.0.8.1 192.0.2.{8,9,10}", 127.0.9.1")" "200 200 429"
@@ -219,4 +239,4 @@ for story in ${STORIES:-caddy nginx upgrade}; do
   # shellcheck source=/dev/null
   . "scripts/test/one-server/$story.sh"
 done
-say "docs/one-server.md works with $runner"
+say "docs/one-server.md works with $runner on $debian"

@@ -145,6 +145,87 @@ test_backups_delete_only_what_they_supersede() {
   unset KAFKA_BROKERS
 }
 
+# fake_server RUNNER installs the command likes in $dir. Only the check of settings is real. The runners log their
+# arguments in $dir/calls, and curl prints $dir/HOST.answer.
+fake_server() {
+  local tool
+  dir=$(mktemp -d "$tmp/XXXXXX")
+  mkdir -p "$dir"/{etc,opt/bin,lib/{processor,gateway},backups,elsewhere}
+  [ "$1" = systemd ] || touch "$dir/opt/compose.yml"
+  paths="s|/etc/likes|$dir/etc|g; s|/opt/likes|$dir/opt|g; s|/var/lib/likes|$dir/lib|g; s|/var/backups/likes|$dir/backups|g"
+  sed "s| /tmp /var/tmp||; $paths; s/-g likes -m/-m/; s/ setpriv .*)/)/; s/^listens() .*/listens() { true; }/" $files/likes >"$dir/likes"
+  sed "$paths; s/^LIKES_RUNNER=.*/LIKES_RUNNER=$1/" <<<"$template" >"$dir/etc/settings.env"
+  cat >"$dir/opt/bin/fake" <<END
+#!/usr/bin/env bash
+case "\${0##*/} \$*" in
+  "counter server settings"* | "counter key"*) exec "$tmp/counter" "\$@" ;;
+  "systemctl show"*) unit=\${5#likes-} && echo "$dir/lib/\${unit%.*} \${DROP_IN:-}" ;;
+  systemctl* | docker*) echo "\$*" >>"$dir/calls" ;;
+  curl*) cat "$dir/\$(cut -d / -f 3 <<<"\${*: -1}").answer" ;;
+esac
+END
+  chmod +x "$dir/opt/bin/fake"
+  for tool in counter processor functions gateway systemctl docker curl id; do ln -s fake "$dir/opt/bin/$tool"; done
+  echo ok | tee "$dir"/{127.0.0.1:9313,likes.localhost}.answer >"$dir/etc/checked.env"
+  want "the first start" "$(likes start)" ""
+}
+
+likes() { : >"$dir/calls" && PATH=$dir/opt/bin:$PATH bash "$dir/likes" "$@" 2>&1 || say refused; }
+edit() { echo "$1" >>"$dir/etc/settings.env"; }
+stopped() { sed -n 's/--profile caddy//; /stop/p' "$dir/calls" | grep -Eo 'kafka|caddy|gateway|likes stop$' | xargs; }
+
+test_a_restart_stops_only_what_uses_a_setting() {
+  local runner all java
+  for runner in systemd compose; do
+    all="kafka gateway caddy" java="gateway caddy kafka"
+    [ $runner = systemd ] || all="likes stop" java="gateway caddy"
+    fake_server $runner
+    edit COUNTER_API_RATE=7 && likes restart >/dev/null
+    want "$runner: a setting of the API" "$(stopped)" gateway
+    want "$runner: its value" "$(cat "$dir/etc/checked.env")" '*COUNTER_API_RATE="7"*'
+    want "$runner: the first overview" "$(likes overview | grep -c counter_read_) $(stopped)" "1 gateway"
+    edit LIKES_HOST=other.localhost && likes restart >/dev/null
+    want "$runner: another host" "$(stopped)" "gateway caddy"
+    edit JAVA_TOOL_OPTIONS=-Da=b && likes restart >/dev/null
+    want "$runner: a setting of Java" "$(stopped)" "$java"
+    likes restart >/dev/null
+    want "$runner: no change" "$(stopped)" "$all"
+    edit COUNTER_API_RATE=8 && likes restart --all >/dev/null
+    want "$runner: --all" "$(stopped)" "$all"
+  done
+}
+
+test_a_folder_that_is_read_only_to_its_service_stops_nothing() {
+  local runner name folder
+  for runner in compose systemd; do
+    fake_server $runner
+    ln -s ../../elsewhere "$dir/lib/processor/link"
+    for name in GATEWAY DATA; do
+      for folder in "$dir/elsewhere" "$dir/lib/processor/link" "$dir/library" relative; do
+        edit "COUNTER_${name}_DIR=$folder"
+        want "$runner: $name in $folder" "$(likes restart)$(cat "$dir/calls")" "*cannot write to $folder. *refused"
+      done
+      edit "$(likes restart | grep -o "COUNTER_${name}_DIR=[^,]*")/new"
+      want "$runner: the remedy for $name" "$(likes restart | grep -v ^Warning)" ""
+    done
+  done
+  edit "COUNTER_DATA_DIR=$dir/elsewhere/*"
+  want "a folder that the owner has added to the unit" "$(DROP_IN=-$dir/elsewhere likes restart | grep -v ^Warning)" ""
+}
+
+test_the_check_asks_as_a_visitor() {
+  fake_server systemd
+  want "all is well" "$(likes check)" "All is well."
+  edit COUNTER_API_ORIGINS=https://new.localhost && likes restart >/dev/null
+  want "other origins" "$(likes check)" "*differs from COUNTER_API_ORIGINS*All else is well."
+  echo "<h1>Welcome</h1>" >"$dir/likes.localhost.answer"
+  want "another site" "$(likes check)" "*cannot reach https://likes.localhost/health*refused"
+  rm "$dir/likes.localhost.answer"
+  want "no answer" "$(likes check)" "*cannot reach https://likes.localhost/health*your proxy*refused"
+  sed -i s/^COUNTER_ANON/CONTER_ANON/ "$dir/etc/settings.env"
+  want "a typo" "$(likes restart)$(cat "$dir/calls")" "*CONTER_ANONYMOUS may be misspelled*refused"
+}
+
 test_the_units_are_valid() {
   command -v systemd-analyze >/dev/null || { say "systemd-analyze is missing, so only one-server.sh verifies the units"; return; }
   cp -r $files/systemd "$tmp/units"

@@ -50,7 +50,8 @@ refused /var/backups/likes on likes check
 on rm /var/backups/likes/ballast
 healthy
 
-key=$(follow "See your likes" | grep -o 'counter_read_.*')
+keeping_kafka follow "See your likes" >"$work/key"
+key=$(grep -o 'counter_read_.*' "$work/key")
 same "the key, asked for again" "$(on likes overview | grep -o 'counter_read_.*')" "$key"
 same "a ranking with the key" "$(status --oauth2-bearer "$key" $counter/videos/trending)" 200
 same "a like with the key" "$(status --oauth2-bearer "$key" --request POST $counter/api/videos/cat/likes)" 403
@@ -69,6 +70,27 @@ on likes restart
 same "a value before a comment" "$(running COUNTER_API_RATE)" 10
 same "special characters" "$(running ODD)" "$odd"
 same "an anonymous like after export" "$(status --request POST $counter/api/videos/cat/likes)" 401
+
+say "== A typo, a folder that is read-only to the service, and settings that disagree"
+cp "$settings" "$work/settings"
+sed -i s/COUNTER_ANONYMOUS=/CONTER_ANONYMOUS=/ "$settings"
+for command in "likes "{restart,check} deploy/one-server/setup.sh; do refused misspelled on sh -c "$command"; done
+sed -i /CONTER_ANONYMOUS=/d "$settings"
+refused "COUNTER_ANONYMOUS is not set" on deploy/one-server/setup.sh
+on install -d -o likes /srv/likes
+{ cat "$work/settings" && echo COUNTER_DATA_DIR=/srv/likes; } >"$settings"
+refused "cannot write to /srv/likes" on likes restart
+healthy
+{ cat "$work/settings" && echo COUNTER_API_ORIGINS=$site,https://other.localhost; } >"$settings"
+keeping_kafka on likes restart
+eventually "the check passes" on likes check
+grep -q "differs from COUNTER_API_ORIGINS" "$work/try" || die "the check does not notice that the origins differ"
+if [ "$runner" = systemd ]; then
+  echo JAVA_TOOL_OPTIONS=-Downer=1 >>"$settings"
+  on likes restart
+  grep -qzx JAVA_TOOL_OPTIONS=-Downer=1 "/proc/$(kafka_pid)/environ" || die "a setting of Java has not reached Kafka"
+fi
+cat "$work/settings" >"$settings"
 
 say "== A second set-up, and a wrong setting"
 refused "other origins" on sh -c "$(block "Set it up" sh),https://other.localhost"

@@ -6,6 +6,7 @@ refused behind-proxy on sh -c "$(block "Set it up" sh)"
 follow "Beside your nginx"
 [ ! -e "$server/usr/bin/caddy" ] || die "the set-up has installed Caddy"
 same "public ports" "$(public_ports)" "tcp 0.0.0.0:80 tcp [::]:80"
+refused "Visitors cannot reach" on likes check
 
 # The owner adds a certificate.
 CURL_CA_BUNDLE=$server/etc/nginx/likes.crt
@@ -21,6 +22,9 @@ sign_in
 same "an id with slashes" "$(like ann %2Fblog%2Fa%2F)" 202
 same "a WebSocket" "$(websocket)" 101
 behind_a_cdn
+on systemctl stop nginx
+refused "Visitors cannot reach" on likes check
+on systemctl start nginx
 on likes backup
 before=$(state)
 

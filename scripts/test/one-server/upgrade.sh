@@ -15,6 +15,7 @@ OWN_3='\d+ $a'
 OWN_4=https://${LIKES_HOST}/$LIKES_RUNNER
 OWN_5=a$$b#c
 END
+sed -i /^COUNTER_ANONYMOUS=/d "$settings"
 on likes restart
 values() { for name in $(grep -o '^[A-Z_0-9]*' "$settings"); do echo "$name=$(running "$name")"; done; }
 eventually "the server is healthy" healthy
@@ -24,9 +25,13 @@ sign_in
 file=$(cat "$settings") environment=$(values) before=$(state)
 
 give_jars "$kept/kafka"
-follow Upgrade
-same "the file of settings" "$(cat "$settings")" "$file"
-same "the settings that run" "$(values)" "$environment"
+echo CONTER_ANONYMOUS=off >>"$settings"
+refused misspelled on deploy/one-server/setup.sh
+echo "$file" >"$settings"
+follow Upgrade 2>&1 | tee "$work/upgrade"
+grep -q "^Warning: anybody" "$work/upgrade" || die "the upgrade does not say that the server is open"
+same "the file of settings" "$(head -n -4 "$settings")" "$file"
+same "the settings that run" "$(values)" "$environment"$'\nCOUNTER_ANONYMOUS=open'
 same "the likes" "$(state)" "$before"
 same "an earlier token" "$(like ann cat)" 202
 visit "true 2" "false 1"
@@ -34,5 +39,7 @@ on likes counter audit --viewers
 
 say "== Switch Caddy off"
 echo LIKES_PROXY=own >>"$settings"
+kafka=$(kafka_pid)
 on likes restart
 same "public ports" "$(public_ports)" ""
+same "Kafka's process" "$(kafka_pid)" "$kafka"
