@@ -41,7 +41,8 @@ func mutations() []mutation {
 			c.batch.Publish(p.Values[i].ID, &p.Values[i].Video, p.Pane)
 		}
 	}
-	c.batch.SetHead(state.Head{Position: chunk.Position, HasPosition: true, Changelog: head.Changelog})
+	// With an epoch, the task would take the changelog for one that was put back, and discard the store.
+	c.batch.SetHead(state.Head{Position: chunk.Position, HasPosition: true, Changelog: head.Changelog, Epoch: window.NoEpoch})
 	if err := c.store.Apply(&c.batch); err != nil {
 		return err
 	}
