@@ -177,7 +177,7 @@ test-kafka-quick: deps ## the part of test-kafka that each change must pass, wit
 	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
 
 .PHONY: test-kafka
-test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about twenty minutes
+test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about twenty-five minutes
 	$(GO) test ./chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
 
 .PHONY: test-network test-network-quick

@@ -166,6 +166,7 @@ cat <<END
 The counter runs. Its settings and secrets are in $settings. Add a button to your pages:
 
     <script type="module" async src="https://$LIKES_HOST/like-button.js"></script>
+    <style>like-button { display: inline-flex; align-items: center; vertical-align: middle; min-width: 11em; min-height: 2.5em }</style>
     <like-button video="cat"></like-button>
 
 Visitors reach it once $LIKES_HOST points to this server, and $certificate.
