@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
@@ -102,8 +101,10 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 	t := &r.cfg.Topics
 	// Only the old changelog shows the outcome of final counts whose marker Kafka has lost.
 	for _, topic := range t.Aggregations {
-		if _, err := r.ranges(ctx, topic); err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
-			return nil, err
+		if _, open, err := r.tryRanges(ctx, topic); err == nil && open >= 0 { // the topic may be missing
+			if _, err := r.ranges(ctx, topic); err != nil {
+				return nil, err
+			}
 		}
 	}
 	var ranges [3][]reader.Range
