@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"distributed-counter/internal/expiry"
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/wait"
 )
 
@@ -31,7 +32,7 @@ func (f *Feed) watchExpiry(ctx context.Context, kafka *kadm.Client) {
 func (f *Feed) measureExpiry(ctx context.Context, kafka *kadm.Client, group, topic string) {
 	ctx, cancel := context.WithTimeout(ctx, expiryEvery)
 	defer cancel()
-	committed, err := kafka.FetchOffsets(ctx, group)
+	committed, err := notes.Fetch(ctx, kafka, group)
 	if err != nil || len(committed[topic]) == 0 {
 		return
 	}

@@ -230,7 +230,7 @@ func list(
 
 // committed returns the offsets that a group has committed in a topic, or nil if it has none, and their metadata.
 func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (offsets, map[partition]string, error) {
-	fetched, err := kafka.FetchOffsets(ctx, group)
+	fetched, err := notes.Fetch(ctx, kafka, group)
 	if err == nil { // the group may have offsets in other topics, whose errors do not matter here
 		err = kadm.OffsetResponses{topic: fetched[topic]}.Error()
 	}

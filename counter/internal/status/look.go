@@ -18,6 +18,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/internal/expiry"
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/offer"
 	"distributed-counter/internal/reach"
 	"distributed-counter/internal/terminal"
@@ -253,7 +254,7 @@ func (f observer) group(ctx context.Context, stage *stage) ([]kadm.DescribedGrou
 	if err != nil {
 		return nil, err
 	}
-	committed, err := f.Admin.FetchOffsets(ctx, stage.group)
+	committed, err := notes.Fetch(ctx, f.Admin, stage.group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return nil, fmt.Errorf("fetch offsets of group %s: %w", stage.group, err)
 	}

@@ -61,7 +61,7 @@ func FindInUse(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
 	if err != nil {
 		return nil, err
 	}
-	offsets, err := c.Admin.FetchOffsets(ctx, c.CountGroup())
+	offsets, err := notes.Fetch(ctx, c.Admin, c.CountGroup())
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return nil, fmt.Errorf("fetch offsets of group %s: %w", c.CountGroup(), err)
 	}

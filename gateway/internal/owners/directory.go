@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/wait"
 )
@@ -110,7 +111,7 @@ func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) (directory, err
 	if err != nil {
 		return directory{}, fmt.Errorf("list topic %s: %w", topic, err)
 	}
-	offsets, err := kafka.FetchOffsets(ctx, group)
+	offsets, err := notes.Fetch(ctx, kafka, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return directory{}, fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}

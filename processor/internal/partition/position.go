@@ -162,7 +162,7 @@ func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	committed, err := t.Kafka.Admin.FetchOffsets(ctx, t.Group)
+	committed, err := notes.Fetch(ctx, t.Kafka.Admin, t.Group)
 	if err != nil {
 		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Group, err)
 	}

@@ -88,7 +88,7 @@ func Recall(ctx context.Context, tasks ...*Task) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	group, topic := tasks[0].info.ConsumerGroup, tasks[0].info.Topic
-	offsets, err := tasks[0].Kafka.Admin.FetchOffsets(ctx, group)
+	offsets, err := notes.Fetch(ctx, tasks[0].Kafka.Admin, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}

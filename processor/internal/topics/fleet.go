@@ -50,7 +50,7 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 
 // checkGroup compares the names with those in the offsets of a group.
 func (t *Set) checkGroup(ctx context.Context, group string) error {
-	offsets, err := t.Admin.FetchOffsets(ctx, group)
+	offsets, err := notes.Fetch(ctx, t.Admin, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) && !errors.Is(err, kerr.GroupAuthorizationFailed) {
 		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}

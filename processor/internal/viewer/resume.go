@@ -301,7 +301,7 @@ func (r *leader) findMarked(
 func (t *viewerTask) checkNothingLost(ctx context.Context, pos *pairs.Position, replay ledger.Replay) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	offsets, err := t.Kafka.Admin.FetchOffsets(ctx, pos.Group)
+	offsets, err := notes.Fetch(ctx, t.Kafka.Admin, pos.Group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return fmt.Errorf("fetch offsets of group %s: %w", pos.Group, err)
 	}
