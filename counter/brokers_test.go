@@ -41,7 +41,7 @@ func TestWeakerBrokers(t *testing.T) {
 				s.says(exitGood, "status", warning)
 				s.says(exitGood, "settings --check", warning)
 				s.says(exitGood, "settings --check -o json", "[] Warning")
-				if strings.Contains(lacks, "Describe") || strings.Contains(lacks, "List") {
+				if strings.Contains(lacks, "DescribeProducers") {
 					s.says(exitUnknown, "transactions", warning)
 				}
 			}, kfake.MaxVersions(versions))

@@ -73,7 +73,7 @@ func TestKilledImportBlocksNothing(t *testing.T) {
 
 // The recorded backup is restored, with its total beyond what an export can hold.
 func TestRestoreRecordedBackup(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	s := startStack(t)
 	const file = "internal/backup/testdata/v1.backup"
 	s.must(exitGood, `"result":"planned"`, "restore", "--dry-run", "-o", "json", file)

@@ -82,14 +82,19 @@ func TestPermissions(t *testing.T) {
 					t.Errorf("likes_held_up_tasks is %v; want 0 if and only if all parts are ready (not ready: %q)",
 						held, tc.part)
 				}
-				got := 0
+				got, unchecked := 0, false
 				for line := range strings.Lines(log.All()) {
 					_, stage, task := strings.Cut(line, " stage=")
-					if strings.Contains(line, "AUTHORIZATION_FAILED") && (!task || tc.part == "" || strings.HasPrefix(stage, tc.part+" ")) {
+					if strings.Contains(line, "may not look for stuck transactions") {
+						unchecked = true // this user may write the running counts, but not read them
+					} else if strings.Contains(line, "AUTHORIZATION_FAILED") && (!task || tc.part == "" || strings.HasPrefix(stage, tc.part+" ")) {
 						// Tasks of both stages may lack the permission. If tc.part is set, the
 						// line of a task is counted only if the task belongs to that stage.
 						got++
 					}
+				}
+				if tc.part == "" && !unchecked {
+					t.Errorf("no warning names the topic in which lost markers go unnoticed: %s", log.All())
 				}
 				if got != tc.logged {
 					t.Errorf("%d log lines about the missing permission, want %d: %s", got, tc.logged, log.All())

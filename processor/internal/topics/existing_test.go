@@ -113,7 +113,7 @@ func TestWaitingIsLoggedOncePerReason(t *testing.T) {
 
 // Two topics have no retention, so they grow for as long as the brokers refuse to delete their records.
 func TestDeletionThatKeepsFailing(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	for failures, warnings := range map[int]int{3: 0, 1000: 2} {
 		synctest.Test(t, func(t *testing.T) {
 			s := pipelinetest.NewStorage(t)

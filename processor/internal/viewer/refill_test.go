@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/internal/notes"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/pipelinetest"
@@ -58,6 +59,7 @@ func TestStoreRefillsTheTopic(t *testing.T) {
 }
 
 func TestTaskWithoutStoreWaitsForTheStore(t *testing.T) {
+	race.SkipSlow(t)
 	afterLoss(t, func(_ *testing.T, s *viewerSite) {
 		owner := s.Cfg
 		s.Cfg.PairStores = nil
