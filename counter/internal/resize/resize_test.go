@@ -92,7 +92,7 @@ func (c *counter) resize(n int) (cuts int) {
 			n = c.Cfg.RepartitionPartitions
 		}
 		line := &cable{dial: c.Kafka.Net.DialContext}
-		line.left.Store(int64(5 + c.rng.IntN(200)))
+		line.left.Store(int64(5 + c.rng.IntN(200+10*cuts))) // so that an attempt gets through in the end
 		err := c.try(n, line)
 		if err == nil {
 			c.Cfg.RepartitionPartitions = n
