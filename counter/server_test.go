@@ -75,7 +75,7 @@ func TestServerSettingsSayWhoMayLikeAnonymously(t *testing.T) {
 		"CONTER_ANONYMOUS=off":       {exitFinding, exitFinding},
 		"counter_anonymous=off":      {exitFinding, exitFinding},
 		"ANONYMOUS=no":               {exitFinding, exitFinding},
-		"CONTER_ANNOYMOUS=single":    {exitFinding, exitFinding},
+		"CONTER_ANOYNMUS=single":     {exitFinding, exitFinding},
 		"COUNTER_ANONYMUS=off":       {exitFinding, exitFinding},
 		"exportCOUNTER_ANONYMOUS=of": {exitFinding, exitFinding},
 	} {

@@ -218,7 +218,8 @@ func (g *Guard) scan(ctx context.Context, topic string, partition int32, from in
 
 // offsetOf returns an offset of one partition, also if other partitions of the topic have no leader.
 func offsetOf(
-	ctx context.Context, list func(context.Context, ...string) (kadm.ListedOffsets, error), topic string, partition int32,
+	ctx context.Context, list func(context.Context, ...string) (kadm.ListedOffsets, error),
+	topic string, partition int32,
 ) (int64, error) {
 	listed, err := list(ctx, topic)
 	o, ok := listed.Lookup(topic, partition)

@@ -132,7 +132,8 @@ func (p *Producer) check(ctx context.Context, partitions []*Partition, begun boo
 	}
 	open = earlier(open, p.id)
 	if begun && len(open) > 0 {
-		return &WriteError{open[0].Topic, open[0].Partition, fmt.Errorf("%w: the next attempt ends it", markers.ErrOpen)}
+		err := fmt.Errorf("%w: the next attempt ends it", markers.ErrOpen)
+		return &WriteError{open[0].Topic, open[0].Partition, err}
 	}
 	if err := p.finish(ctx, open); err != nil {
 		return err
@@ -243,8 +244,8 @@ const finishWithin = 10 * time.Second
 var errNoOutcome = errors.New("its marker is lost, and nothing shows its outcome")
 
 // known returns the outcome of the records that the producer's id wrote in an earlier epoch, if it is certain without
-// reading any. With KIP-890, the end of a transaction raises the epoch by one. Only after a commit does a producer go on
-// in that epoch.
+// reading any. With KIP-890, the end of a transaction raises the epoch by one. Only after a commit does a producer go
+// on in that epoch.
 func (p *Producer) known(epoch int16) markers.Outcome {
 	switch last := p.guard.last; {
 	case p.id.producer != p.first.producer || epoch >= p.first.epoch:

@@ -45,7 +45,7 @@ func runGuarded(t *testing.T, versions *kversion.Versions, test func(*guarded)) 
 	})
 }
 
-func (g *guarded) answer(r kmsg.Request) (kmsg.Response, error, bool) { //nolint:revive,staticcheck // kfake's order
+func (g *guarded) answer(r kmsg.Request) (kmsg.Response, error, bool) { //nolint:revive // kfake's order
 	g.cluster.KeepControl()
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -45,7 +45,7 @@ func (c *copies) planLikes(ctx context.Context) error {
 	}
 	if found.disordered > 0 {
 		c.plan.riskf("%s out of order in %s, because records came late or were copied twice, and each may be counted twice, or not at all: if the original is left, copy it again with the shipped configuration",
-			terminal.Count(int64(found.disordered), "record[s] [is|are]"), topic)
+			terminal.Count(found.disordered, "record[s] [is|are]"), topic)
 	}
 	c.checkAhead()
 	c.restart(next)
@@ -113,7 +113,7 @@ func (c *copies) checkAhead() {
 	}
 	if t := c.Topics; lost > 0 {
 		c.plan.riskf("at least %s in final counts, but neither in %s nor in %s, so totals will fall below those that were published: copy the rest of either topic, or restore a newer backup",
-			terminal.Count(int64(lost), "like[s] [is|are]"), t.Changelog, t.Ingestion)
+			terminal.Count(lost, "like[s] [is|are]"), t.Changelog, t.Ingestion)
 	}
 }
 

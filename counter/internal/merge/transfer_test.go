@@ -32,7 +32,7 @@ func TestRecordedLock(t *testing.T) {
 	} {
 		got := Unfinished([]*window.Position{{Imports: window.Imports{Receipts: receipts}}}, cluster.Place{})
 		if len(got) != 1 || !strings.Contains(got[0].Remedy, "counter merge cat dog ") {
-			t.Errorf("%q is read as %q", receipts, got)
+			t.Errorf("%+v is read as %q", receipts, got)
 		}
 	}
 }

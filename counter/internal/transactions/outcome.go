@@ -27,7 +27,8 @@ func OutcomeOf(ctx context.Context, c *cluster.Cluster, t *Transaction) (markers
 	var parts []markers.Part
 	for _, p := range t.parts {
 		parts = append(parts, markers.Part{
-			Topic: p.Topic, Partition: p.Partition, Producer: t.Producer, Epoch: t.Epoch, First: p.CurrentTxnStartOffset,
+			Topic: p.Topic, Partition: p.Partition,
+			Producer: t.Producer, Epoch: t.Epoch, First: p.CurrentTxnStartOffset,
 		})
 	}
 	return guard.OutcomeOf(ctx, t.ID, nil, parts...)
