@@ -248,6 +248,9 @@ func TestShrinkLeavesWhatIsNeeded(t *testing.T) {
 // The test makes a random world fail by falsifying the counts that its processors publish.
 // This failure needs none of the plan's faults, so shrinking must leave them out.
 func TestShrinkOfARealWorld(t *testing.T) {
+	if *seeds == 0 {
+		t.Skip(`this tests the simulation's own tool, and takes a minute: "make simulate" runs it`)
+	}
 	race.SkipSlow(t)
 	t.Parallel()
 	p := randomPlan(3)
