@@ -231,7 +231,7 @@ func (p *Producer) finish(ctx context.Context, open []markers.Part) error {
 			return err
 		}
 		for _, part := range partitions {
-			p.guard.Log.Warn("Kafka has lost the marker of a transaction: wrote it again, so no count changes",
+			p.guard.Log.Warn("Kafka has lost the marker of a transaction: wrote it again; check with counter audit",
 				"transactional_id", p.cfg.ID, "topic", part.topic, "partition", part.number, "outcome", outcome)
 		}
 	}

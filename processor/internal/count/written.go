@@ -28,7 +28,7 @@ import (
 // final counts in only three cases: if its changelog partition has no position, if that partition
 // differs from the store, or if that partition got a new leader after the last position was written.
 
-// checkEnd handles a changelog partition that got a new leader after its last position was written.
+// checkEnd handles a changelog partition that got a new leader after its last position, or lacks what a store had.
 // If the changelog has lost later positions, checkEnd writes the last remaining position again,
 // now with a note of which final counts are already in their topics.
 func (t *countTask) checkEnd(ctx context.Context, r *restored, head *state.Head) error {
