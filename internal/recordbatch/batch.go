@@ -81,6 +81,12 @@ type Iterator struct {
 // Next moves to the next record.
 func (it *Iterator) Next() {
 	it.Left--
+	if !it.nextPlain() {
+		it.nextAny()
+	}
+}
+
+func (it *Iterator) nextAny() {
 	r := &it.record
 	*r = kbin.Reader{Src: cutBytes(&it.rest)}
 	r.Int8() // the attributes, which are unused
@@ -93,6 +99,42 @@ func (it *Iterator) Next() {
 	it.Value = cutBytes(r)
 	it.Headers = r.VarintArrayLen()
 }
+
+// nextPlain is a quicker nextAny for a plain like: a short record without key or headers. It reports whether the
+// record is one.
+func (it *Iterator) nextPlain() bool {
+	const null = 1 // the length -1
+	src := it.rest.Src
+	if len(src) == 0 || src[0]&continuedOrNegative != 0 || int(src[0]>>1) >= len(src) {
+		return false
+	}
+	record := src[:1+src[0]>>1]
+	time, at := shortVarint(record, 2) // after the length and the attributes
+	offset, at := shortVarint(record, at)
+	last := len(record) - 1
+	if at+2 > last || record[at] != null || int(record[at+1]) != 2*(last-at-2) || record[last] != 0 {
+		return false
+	}
+	if it.Timestamp = it.time + time; it.appendTime {
+		it.Timestamp = it.time
+	}
+	it.Offset, it.Key, it.Value, it.Headers = it.offset+offset, nil, record[at+2:last:last], 0
+	it.Content, it.record, it.rest.Src = record[at:last+1:last+1], kbin.Reader{}, src[last+1:]
+	return true
+}
+
+// shortVarint returns the varint at an index, and the index after it. That is len(b) if it has more than four bytes.
+func shortVarint(b []byte, at int) (n int64, next int) {
+	for shift := 0; shift < 28 && at < len(b); shift, at = shift+7, at+1 {
+		if n |= int64(b[at]&0x7f) << shift; b[at] < 0x80 {
+			return n>>1 ^ -(n & 1), at + 1
+		}
+	}
+	return 0, len(b)
+}
+
+// continuedOrNegative has the bits that are clear in the first byte of a varint from 0 to 63.
+const continuedOrNegative = 0x81
 
 // Header returns the next header of the current record. The name is valid while the batch's bytes do not change.
 func (it *Iterator) Header() (name string, value []byte) {
@@ -107,7 +149,6 @@ func (it *Iterator) Trailing() bool { return len(it.rest.Src) > 0 }
 
 // cutBytes is [kbin.Reader.VarintBytes], but quicker for a length that takes one byte, as the length of an id does.
 func cutBytes(r *kbin.Reader) []byte {
-	const continuedOrNegative = 0x81
 	if src := r.Src; len(src) > 0 && src[0]&continuedOrNegative == 0 {
 		if end := 1 + int(src[0]>>1); end <= len(src) {
 			r.Src = src[end:]
