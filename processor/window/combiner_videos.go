@@ -16,6 +16,8 @@ type knownVideos struct {
 	slots []knownVideo // their number is a power of two; at most half of them are in use
 	ids   []byte       // all ids, one after the other, each preceded by a byte with its length
 	count int
+
+	loaded uint64 // keeps the compiler from removing the loads in prefetch.go
 }
 
 // knownVideo is a slot of the hash table.

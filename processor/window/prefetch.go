@@ -1,6 +1,7 @@
 package window
 
 import (
+	"hash/maphash"
 	"iter"
 
 	"distributed-counter/likes"
@@ -91,3 +92,32 @@ func (t *tally) loadOpen() uint64 {
 	}
 	return sum
 }
+
+// Prefetch loads what Add will need for some videos, so that the next calls of Add are quicker. It changes nothing.
+// It takes ids until it has enough, and returns how many it has taken.
+func (c *Combiner) Prefetch(n int, id func(i int) []byte) int {
+	k := &c.videos
+	if k.count < cachedVideos {
+		return n
+	}
+	var buffer [64]uint32
+	at, mask, sum := buffer[:min(n, len(buffer))], uint32(len(k.slots)-1), uint64(0)
+	for i := range at {
+		at[i] = uint32(maphash.Bytes(k.seed, id(i))) & mask
+	}
+	for _, i := range at {
+		sum += uint64(k.slots[i].id)
+	}
+	for _, i := range at {
+		v := &k.slots[i]
+		sum += uint64(k.ids[v.id]) + uint64(k.ids[min(int(v.id)+shortID, len(k.ids))-1])
+		if int(v.sum) < len(c.sums.list) {
+			sum += c.sums.list[v.sum].likes
+		}
+	}
+	k.loaded = sum
+	return len(at)
+}
+
+// cachedVideos is how many videos of a Combiner stay in the CPU's cache by themselves.
+const cachedVideos = 4096

@@ -16,7 +16,7 @@ type Chunk struct {
 	// the chunk contains only a position.
 	Panes []ChunkPane
 	// Running holds running counts for those videos in Panes that got likes or unlikes
-	// since their running counts were last sent. Each video appears at most once.
+	// since their running counts were last sent; but see [Counter.Postpone]. Each video appears at most once.
 	Running []RunningCounts
 	// Position is written last.
 	Position Position
@@ -62,6 +62,11 @@ type Value struct {
 
 // Records returns the number of records in the chunk.
 func (p *Chunk) Records() int { return p.records + 1 }
+
+// Postpone switches an economy for backlogs on or off. While it is on, a chunk has no running counts for a video that
+// has likes in a later pane. The video keeps waiting, and that pane's chunk makes up for it at the latest. Nothing has
+// to be stored for this: after a crash, the replay finds the later likes again.
+func (c *Counter) Postpone(on bool) { c.postpone = on }
 
 // Plan returns the next chunk to publish, or nil if no pane is due. The chunk has the due panes in
 // ascending order, and the videos of each pane in byte order. It ends after about limit records,
@@ -254,7 +259,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 	}
 	video.publish(p.Pane, count, open[at].shift)
 	sent := uint16(0)
-	if t.rank > 0 && first {
+	if t.rank > 0 && (first && !c.postpone || len(next) == 0 && c.postpone) {
 		sent = min(t.unsent, maxUnsent-1)
 		chunk.Running = append(chunk.Running, c.running(id, &video, next))
 		chunk.records++

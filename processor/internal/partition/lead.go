@@ -41,6 +41,7 @@ type partitionRun struct {
 	position  *kgo.Record // position record of the transaction under way, or else of the previous transaction
 	next      int64       // the next ingestion offset according to that record
 	txnBegan  time.Time   // when the transaction began
+	readAt    time.Time   // when the last transaction began that had read records; a watermark must not delay a like
 	txnEnded  time.Time   // when the previous one ended
 	upTo      time.Time   // all records from before this instant are in this transaction or an earlier one
 	watermark time.Time   // the watermark in the position record
@@ -68,8 +69,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	defer timer.Stop()
 	for {
 		if r.txnDone == nil && r.due() {
-			beat := commit.NextBeat(r.txnBegan, r.Tempo.Interval(r.stage.CommitInterval))
-			if wait := time.Until(beat); wait <= 0 || r.full() {
+			if wait := time.Until(commit.NextBeat(r.readAt, r.interval())); wait <= 0 || r.full() {
 				if err := r.CheckHold(); err != nil {
 					return err
 				}
@@ -113,6 +113,18 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 			return r.finish(ctx)
 		}
 	}
+}
+
+// backlogInterval is the commit interval in a backlog. Nobody waits for a single like there, and longer commits have
+// fewer sums.
+const backlogInterval = time.Second
+
+// interval returns the present commit interval.
+func (r *partitionRun) interval() time.Duration {
+	if pos := r.combiner.Position(); pos.Known && r.InBacklog(time.UnixMilli(pos.Watermark)) {
+		return max(backlogInterval, r.stage.CommitInterval)
+	}
+	return r.Tempo.Interval(r.stage.CommitInterval)
 }
 
 // due reports whether the task has to commit. Without likes, that is once a pane.
@@ -163,7 +175,10 @@ func (r *partitionRun) add() {
 		most = now.Add(r.Clock.Behind() + r.MaxJump()).UnixMilli()
 	}
 	epoch := r.combiner.Position().Epoch
-	for len(r.rest) > 0 && !r.full() {
+	for ahead := 0; len(r.rest) > 0 && !r.full(); ahead-- {
+		if ahead == 0 {
+			ahead = r.combiner.Prefetch(len(r.rest), func(i int) []byte { return r.rest[i].Value })
+		}
 		rec := r.rest[0]
 		if rec.LeaderEpoch != epoch {
 			epoch = rec.LeaderEpoch
@@ -239,6 +254,9 @@ func (r *partitionRun) commit(ctx context.Context) {
 		}
 	}
 	r.traced.WriteBatches(records[len(r.dead):], len(flush.Batches), int(r.producer.MaxBatch(r.Topics.Repartition)))
+	if flush.Position.Next != r.next {
+		r.readAt = r.txnBegan
+	}
 	r.position, r.next = r.positionRecord(flush.Position), flush.Position.Next
 	r.watermark = time.UnixMilli(flush.Position.Watermark)
 	records = append(records, r.position)
