@@ -116,6 +116,7 @@ func (g *gatewayHost) start() {
 		err := server.Run(ctx, server.Config{
 			Listener: l.viewer, Brokers: g.w.cluster.ListenAddrs(), Topics: g.w.topics, Group: g.w.cfg.Group, Pane: g.w.plan.pane,
 			Health: l, Log: g.w.logger(g.name), Kafka: []kgo.Opt{kgo.Dialer(l.wire.dial)},
+			CommitInterval: g.w.cfg.CommitInterval,
 		})
 		l.mu.Lock()
 		defer l.mu.Unlock()

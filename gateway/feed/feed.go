@@ -7,6 +7,7 @@ import (
 	"hash/maphash"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -63,6 +64,8 @@ type Config struct {
 	// Group is the consumer group of the processors, whose committed offsets show whether the processors
 	// keep up. If Group is empty, counts are not marked as stale when processors fall behind.
 	Group string
+	// CommitInterval is that of the processors. It may be 0 if they commit twice a second or more often.
+	CommitInterval time.Duration
 	// Viewers names the topic and the group of VIEWER. If it is on, intents that wait make the counts stale.
 	Viewers pairs.Config
 	// Log receives lines for operators, for example when the feed waits for Kafka, when it
@@ -92,6 +95,8 @@ type Feed struct {
 
 	created time.Time
 	ready   chan struct{} // closed when the feed has caught up for the first time
+
+	filling atomic.Bool // the past is being read
 
 	mu        sync.Mutex // guards the fields freshness, receipts, failure and next
 	freshness freshness
@@ -125,7 +130,7 @@ func New(cfg Config) (*Feed, error) {
 		cfg.Health = noHealth{}
 	}
 	f := &Feed{cfg: cfg, values: newTable(cfg.Store), created: time.Now(), ready: make(chan struct{}),
-		next:    make(offsets),
+		next: make(offsets), freshness: freshness{pace: pace(cfg.CommitInterval)},
 		history: history.New(cfg.HistoryBytes, cfg.Pane, cfg.Store, cfg.Log)}
 	f.erasures.seed = maphash.MakeSeed()
 	m, err := newMetrics(cfg.Metrics, f)

@@ -49,6 +49,8 @@ func (f *Feed) fillHistory(ctx context.Context) {
 	case <-ctx.Done():
 		return
 	}
+	f.filling.Store(true)
+	defer f.filling.Store(false)
 	for f.cfg.HistoryBytes > 0 && !f.past.done {
 		err := f.readPast(ctx)
 		if err == nil || ctx.Err() != nil {

@@ -24,22 +24,8 @@ const (
 	GatewayBehind  Reason = "gateway"    // this feed has not read all counts yet
 )
 
-const (
-	// staleAfter is how long counts stay fresh after the feed has last confirmed that they
-	// are complete. In a healthy system the feed can confirm that every one to two seconds,
-	// since each stage commits changed offsets twice a second.
-	staleAfter = 3500 * time.Millisecond
-	// watermarkWithin is the longest time between two watermarks of a processor without likes: a minute, and a margin.
-	watermarkWithin = 65 * time.Second
-	// settle is the longest time that a like takes to pass through all stages of a healthy system.
-	// The feed notes the end offsets of all topics at one instant, and waits until their readers have
-	// reached these offsets. A like that was still between two stages at that instant is written to the next
-	// topic after the noted end offset. So the counts may not include that like yet. State.AsOf is therefore
-	// that instant minus settle.
-	settle = time.Second
-	// silentAfter is how long Kafka may fail to answer before it is considered unreachable.
-	silentAfter = 2 * time.Second
-)
+// watermarkWithin is the longest time between two watermarks of a processor without likes: a minute, and a margin.
+const watermarkWithin = 65 * time.Second
 
 // offsets holds an offset per partition: either the end offset, or the offset of the next record to process.
 type offsets map[partition]int64
@@ -92,6 +78,7 @@ func (s *sample) atRest() bool {
 // DescribeGroups alone would not do, because it also lists members that hang. The contents of watermarks and positions
 // are internal, and they lag. Confirming one stage after the other would take twice as long.
 type freshness struct {
+	pace
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample
 	failing   bool       // a request has failed since the last sample
@@ -148,7 +135,7 @@ func (f *freshness) answeredOnly(at time.Time) {
 // intentsWait reports whether VIEWER is far enough behind to make the counts stale.
 func (f *freshness) intentsWait() bool {
 	waiting := f.trackers[0].points
-	return len(waiting) > 0 && f.answered.Sub(waiting[0].at) >= staleAfter/2
+	return len(waiting) > 0 && f.answered.Sub(waiting[0].at) >= f.staleAfter()/2
 }
 
 // failed notes that Kafka did not answer.
@@ -156,15 +143,15 @@ func (f *freshness) failed() { f.failing = true }
 
 // answers reports whether Kafka is considered reachable at the given time.
 func (f *freshness) answers(now time.Time) bool {
-	return !f.failing && !f.began.IsZero() && now.Sub(f.answered) <= silentAfter
+	return !f.failing && !f.began.IsZero() && now.Sub(f.answered) <= f.silentAfter()
 }
 
 // state returns the State at the given time.
 func (f *freshness) state(now time.Time) State {
 	s := State{}
 	if !f.confirmed.IsZero() {
-		s.AsOf = f.confirmed.Add(-settle)
-		if now.Sub(f.confirmed) <= staleAfter {
+		s.AsOf = f.confirmed.Add(-f.settle())
+		if now.Sub(f.confirmed) <= f.staleAfter() {
 			return s
 		}
 	}
@@ -174,7 +161,7 @@ func (f *freshness) state(now time.Time) State {
 		s.Reason = GatewayBehind
 	case !f.answers(now):
 		s.Reason = KafkaAway
-	case f.behind || f.confirmed.IsZero() && now.Sub(f.began) <= staleAfter:
+	case f.behind || f.confirmed.IsZero() && now.Sub(f.began) <= f.staleAfter():
 		s.Reason = GatewayBehind
 	default:
 		s.Reason = ProcessorsAway

@@ -18,10 +18,7 @@ import (
 )
 
 const (
-	observeEvery   = 500 * time.Millisecond // the pause between two samples
-	observeAtRest  = time.Second            // the same while nothing waits
-	observeTimeout = 2 * time.Second        // the time limit for taking one sample
-	watchEvery     = 250 * time.Millisecond // the pause between two checks of the state
+	observeTimeout = 2 * time.Second // the time limit for taking one sample
 	// hiddenAfter is how long the offsets of the processors must be invisible before a log line
 	// reports it. The delay is needed because processors have no offsets before their first commit.
 	hiddenAfter = 30 * time.Second
@@ -30,7 +27,9 @@ const (
 )
 
 // errSlow is why Kafka counts as away while no request has failed.
-var errSlow = fmt.Errorf("no answer within %v", silentAfter)
+var errSlow = errors.New("no answer for seconds")
+
+func (f *Feed) pace() pace { return pace(f.cfg.CommitInterval) }
 
 // State returns how fresh the counts are now.
 func (f *Feed) State() State {
@@ -81,9 +80,9 @@ func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 					"err", l.hidden)
 			}
 		}
-		pause := observeEvery
+		pause := f.pace().sample()
 		if last.repeats >= restAfter {
-			pause = observeAtRest
+			pause *= 2
 		}
 		if !wait.Sleep(ctx, pause) {
 			return
@@ -277,7 +276,7 @@ func (f *Feed) failed(err error) {
 func (f *Feed) watchState(ctx context.Context) {
 	before := f.State()
 	logged, warned := before, make(map[Reason]time.Time)
-	for wait.Sleep(ctx, watchEvery) {
+	for wait.Sleep(ctx, f.pace().sample()/2) {
 		now := f.State()
 		if now.Reason != before.Reason && f.cfg.Changed != nil { // both "" while counts are fresh
 			f.cfg.Changed()

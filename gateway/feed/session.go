@@ -19,10 +19,9 @@ import (
 
 const (
 	layoutEvery         = 5 * time.Second // how often the feed checks whether the topics have changed
-	fetchWait           = 250 * time.Millisecond
-	fetchBytes          = 8 << 20  // the limit for one response of a broker
-	fetchPartitionBytes = 1 << 20  // the limit for one partition in one response
-	batchBytes          = 64 << 20 // the limit for a decompressed batch of records; a processor's have at most 256 KiB
+	fetchBytes          = 8 << 20         // the limit for one response of a broker
+	fetchPartitionBytes = 1 << 20         // the limit for one partition in one response
+	batchBytes          = 64 << 20        // the limit for a decompressed batch of records; a processor's have at most 256 KiB
 )
 
 // session reads with one Kafka client, until ctx is done, the topics change, the store
@@ -90,9 +89,7 @@ func (f *Feed) options() []kgo.Opt {
 		// removed the next record. Reading some records twice does no harm.
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{}),
-		// Keep fetches short. The client may find the start offset of a partition while a fetch for
-		// other partitions is already running. It cannot read that partition until this fetch has ended.
-		kgo.FetchMaxWait(fetchWait),
+		kgo.FetchMaxWait(f.pace().fetchWait()),
 		kgo.FetchMaxBytes(compressedFetchBytes),
 		kgo.WithHooks(new(fetchSizer)),
 		kgo.FetchMaxPartitionBytes(fetchPartitionBytes),
@@ -173,12 +170,16 @@ func (f *Feed) rewindAfterLoss(topic string, n int32, err error) {
 	f.epochs[at], f.saving.rewound = lost.ResetToEpoch, true
 }
 
-// pollOnce waits for records. If the feed has a store, pollOnce returns after pollEvery at the latest.
+// pollOnce waits for records. If the feed has a store, it waits only briefly, so that changes are saved.
 func (f *Feed) pollOnce(ctx context.Context, client *kgo.Client) kgo.Fetches {
 	if f.cfg.Store == nil {
 		return client.PollFetches(ctx)
 	}
-	short, cancel := context.WithTimeout(ctx, pollEvery)
+	longest := f.pace().fetchWait()
+	if f.filling.Load() {
+		longest = pollEvery
+	}
+	short, cancel := context.WithTimeout(ctx, longest)
 	defer cancel()
 	fetches := client.PollFetches(short)
 	if errors.Is(fetches.Err0(), context.DeadlineExceeded) {

@@ -28,7 +28,7 @@ const (
 	storeFormat = 2
 	saveEvery   = time.Second
 	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
-	pollEvery   = 250 * time.Millisecond // the longest poll, so that changes are saved even if no record comes
+	pollEvery   = 250 * time.Millisecond // the longest poll while the reader of the past may wait for a save
 )
 
 // savedState holds the offsets up to which the topics have been read. It is written to the store

@@ -212,7 +212,8 @@ func (f *Feed) begin(p plan) error {
 	for i := range f.boards {
 		f.boards[i].clear()
 	}
-	f.caughtUp, f.progress, f.freshness, f.saving = false, progress{}, freshness{}, saving{newest: since.UnixMilli()}
+	f.caughtUp, f.progress, f.saving = false, progress{}, saving{newest: since.UnixMilli()}
+	f.freshness = freshness{pace: f.pace()}
 	f.next, f.epochs = p.from, make(map[partition]int32)
 	switch {
 	case f.cfg.Store != nil:

@@ -35,6 +35,8 @@ type Config struct {
 	// offsets of both groups show whether the counts are fresh. If Group is empty, counts are not marked as stale
 	// when processors fall behind.
 	Group string
+	// CommitInterval is that of the processors. It may be 0 if they commit twice a second or more often.
+	CommitInterval time.Duration
 	// Pane is the length of the shortest window. It must equal the pane length of the processors.
 	Pane time.Duration
 

@@ -90,6 +90,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	if cfg.Viewers.On {
 		g.owners = owners.New(owners.Config{
 			Viewers: cfg.Viewers, Brokers: cfg.Brokers, Kafka: cfg.Kafka, Dial: cfg.DialProcessor, Log: cfg.Log,
+			CommitInterval: cfg.CommitInterval,
 		})
 	}
 	perAddress := cfg.MaxPerAddress
@@ -112,6 +113,7 @@ func newGateway(cfg Config) (*gateway, error) {
 		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.rooms,
 		Group: cfg.Group, Changed: g.stateChanged, Log: cfg.Log, Metrics: cfg.Metrics, Kafka: cfg.Kafka,
 		HistoryBytes: cfg.HistoryBytes, Store: cfg.Store, Tracer: cfg.Tracer, Viewers: cfg.Viewers,
+		CommitInterval: cfg.CommitInterval,
 	}
 	if cfg.Health != nil {
 		g.ready = &readiness{health: cfg.Health, state: func() feed.State { return g.feed.State() }}

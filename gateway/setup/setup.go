@@ -39,6 +39,7 @@ func Config(p *process.Process) server.Config {
 		APIURL:     s.PageAPI,
 		Generator:  s.Dev,
 
+		CommitInterval:  s.CommitInterval,
 		PrivateListings: s.PrivateListings,
 		Anonymous:       auth.Anonymous(s.Anonymous),
 		VideoIDs:        s.VideoRule(),

@@ -147,11 +147,21 @@ func (p *processor) run(ctx context.Context) error {
 	g := &member.Groups{
 		Env: e, Stages: stages, Standbys: p.Standbys, AdminAddr: p.AdminAddr, DataDir: p.DataDir,
 		SessionTimeout: p.SessionTimeout, Adopted: &p.adoptedSession, ClientOptions: options, Health: p.Health,
-		Links: links, Peers: group.Config{
+		Leisure: p.leisure(), Links: links, Peers: group.Config{
 			Addr: p.PeerAddr, Host: host.String(), Network: p.PeerNetwork, Log: p.Log, Metrics: p.metrics.Peers,
 		},
 	}
 	return g.Run(ctx, abandon)
+}
+
+// leisure returns the least pause between two routine requests to Kafka, which are most of the cost of a quiet
+// processor. Only a takeover needs them more often than commits, and a processor without peers has no quick takeover.
+// A start may take twice as much longer, hence the bound.
+func (c *Config) leisure() time.Duration {
+	if c.PeerAddr != "off" {
+		return 0
+	}
+	return min(c.CommitInterval, time.Second)
 }
 
 // newEnv creates the services that the stages share.
@@ -193,8 +203,8 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	}
 	e.Kafka, err = fetch.NewCluster(cl, fetch.Config{
 		Ingestion: t.Ingestion, Internal: internal, IDs: ids, ClientOptions: options, OnUnreadable: e.PassCommitted,
-		Sizes: fetch.Sizes{Fetches: p.Memory.Fetches, Fetch: p.Memory.Fetch},
-		Beat:  func() time.Duration { return e.Tempo.Interval(p.CommitInterval) },
+		Sizes: fetch.Sizes{Fetches: p.Memory.Fetches, Fetch: p.Memory.Fetch}, Wait: 2 * p.leisure(),
+		Beat: func() time.Duration { return e.Tempo.Interval(p.CommitInterval) },
 	})
 	return e, err
 }

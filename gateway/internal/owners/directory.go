@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	lookupEvery   = 2 * time.Second        // while no read fails
+	lookupEvery   = 2 * time.Second        // while no read fails, or ten commit intervals
 	lookupPause   = 100 * time.Millisecond // between two lookups, however many reads fail
 	lookupTimeout = 2 * time.Second
 )
@@ -76,7 +76,7 @@ func (c *Client) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-c.wanted:
-		case <-time.After(lookupEvery):
+		case <-time.After(max(lookupEvery, 10*c.cfg.CommitInterval)):
 		}
 	}
 }

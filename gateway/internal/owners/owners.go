@@ -38,6 +38,8 @@ type Config struct {
 	// Dial connects to a processor. The default is TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	Log  *slog.Logger
+
+	CommitInterval time.Duration // of the processors; may be 0
 }
 
 // Client reads viewers' likes while [Client.Run] runs. It is safe for concurrent use.

@@ -36,6 +36,7 @@ type Config struct {
 	Sizes         Sizes
 	ClientOptions func(part string) []kgo.Opt
 	Beat          func() time.Duration // returns the present commit interval
+	Wait          time.Duration        // see fetchWait
 	OffBeat       bool                 // the tasks commit halfway between two beats
 	// OnUnreadable decides whether [Cluster.ReadCommitted] may skip a batch.
 	OnUnreadable func(health.TopicPartition, *UnreadableBatch) error
@@ -59,10 +60,10 @@ func NewCluster(cl *kgo.Client, cfg Config) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{Config: cfg, Client: cl, Admin: kadm.NewClient(cl)}
-	if c.Reader, err = newReader(cl, memory, cfg.Sizes, cfg.Internal, cfg.ClientOptions("reader")); err != nil {
+	if c.Reader, err = newReader(cl, memory, &cfg, cfg.Internal); err != nil {
 		return nil, err
 	}
-	c.LikesReader, err = newReader(cl, memory.share(), cfg.Sizes, []string{cfg.Ingestion}, cfg.ClientOptions("reader"))
+	c.LikesReader, err = newReader(cl, memory.share(), &cfg, []string{cfg.Ingestion})
 	if err != nil {
 		c.Reader.cl.Close()
 		return nil, err

@@ -18,8 +18,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// fetchWait is how long a broker may wait for records before it answers a
-// fetch with none. A new task may have to wait that long for its first records,
+// fetchWait is how long a broker may wait for records before it answers a fetch with none, unless
+// Config.Wait is longer. A new task may have to wait that long for its first records,
 // since a fetch that is already under way does not include the task's partition.
 const fetchWait = 200 * time.Millisecond
 
@@ -63,13 +63,17 @@ type Reader struct {
 // looks up the partitions' leaders in advance. Otherwise, the client would look them up when a task
 // first subscribes to a topic. If any subscription changed during that lookup, the client would
 // wait a second before it repeated the lookup, and the task would be delayed.
-func newReader(single *kgo.Client, memory *Memory, m Sizes, topics []string, opts []kgo.Opt) (*Reader, error) {
+func newReader(single *kgo.Client, memory *Memory, cfg *Config, topics []string) (*Reader, error) {
 	none := make(map[string]map[int32]kgo.Offset, len(topics)) // tasks add their partitions as they start
 	for _, topic := range topics {
 		none[topic] = nil
 	}
-	opts = append(opts, recordbatch.StopAtReserved(single)...)
-	cl, err := kgo.NewClient(append(readerOptions(opts),
+	m, opts := cfg.Sizes, append(cfg.ClientOptions("reader"), recordbatch.StopAtReserved(single)...)
+	cl, err := kgo.NewClient(append(opts,
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
+		kgo.KeepControlRecords(),
+		kgo.FetchMaxWait(max(fetchWait, cfg.Wait)),
 		kgo.WithDecompressor(memory),
 		kgo.WithHooks(memory),
 		kgo.FetchMaxPartitionBytes(m.Fetch),
@@ -90,16 +94,6 @@ func newReader(single *kgo.Client, memory *Memory, m Sizes, topics []string, opt
 		subs:     make(map[health.TopicPartition]*Subscription),
 		noEpochs: new(atomic.Bool),
 	}, nil
-}
-
-// readerOptions returns the options of a client that reads for a task.
-func readerOptions(opts []kgo.Opt) []kgo.Opt {
-	return append(opts,
-		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
-		kgo.KeepControlRecords(),
-		kgo.FetchMaxWait(fetchWait),
-	)
 }
 
 // run polls until ctx is done, and closes the client.

@@ -54,7 +54,10 @@ func (o *onePartition) startReader() {
 	memory, err := newReaderMemory(64 << 20)
 	o.must(err)
 	cl := o.client()
-	r, err := newReader(cl, memory, Sizes{Fetch: 1 << 20, Fetches: 64 << 20}, []string{o.at.Topic}, o.cluster.ClientOptions())
+	r, err := newReader(cl, memory, &Config{
+		Sizes:         Sizes{Fetch: 1 << 20, Fetches: 64 << 20},
+		ClientOptions: func(string) []kgo.Opt { return o.cluster.ClientOptions() },
+	}, []string{o.at.Topic})
 	o.must(err)
 	o.kafka = &Cluster{Client: cl, Admin: kadm.NewClient(cl), Reader: r}
 	go r.run(o.Context())

@@ -47,6 +47,7 @@ type Groups struct {
 	AdminAddr      string
 	DataDir        string
 	SessionTimeout time.Duration
+	Leisure        time.Duration // the least pause between two commits of offsets, and half that between heartbeats
 	Adopted        *atomic.Int64 // the session timeout that replaces a refused default, in nanoseconds, or 0
 	ClientOptions  func(part string) []kgo.Opt
 	Health         health.Reporter

@@ -99,7 +99,7 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 		kgo.ConsumeTopics(s.Topic),
 		kgo.Balancers(m.group.Balancers()...),
 		kgo.SessionTimeout(session),
-		kgo.HeartbeatInterval(min(heartbeatInterval, session/3)),
+		kgo.HeartbeatInterval(min(max(heartbeatInterval, 2*g.Leisure), session/3)),
 		kgo.RebalanceTimeout(rebalanceTimeout),
 		// While a follower is down, a heartbeat fails only after five seconds. The next one has a second to arrive.
 		kgo.RetryBackoffFn(func(tries int) time.Duration {

@@ -139,7 +139,7 @@ func (m *member) changingNotes() string {
 func (m *member) run(ctx context.Context) {
 	var last string  // describes the last commit
 	var at time.Time // when that was
-	for wait.Sleep(ctx, offsetsInterval) {
+	for wait.Sleep(ctx, max(offsetsInterval, m.groups.Leisure)) {
 		offsets := m.offsets()
 		id, generation := m.cl.GroupMetadata()
 		now := fmt.Sprint(id, generation, offsets, m.changingNotes())
