@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # Runs Kafka for likes-kafka.service. At the first start, it formats Kafka's folder.
 set -euo pipefail
-java=(java -Xms128m -Xmx384m -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -cp '/opt/likes/kafka/*'
+# With little load, the optimizing compiler, a concurrent collector and statistics cost more than they save, and
+# code would stay interpreted for long. The benchmark of a site reads this line, and compose.yml repeats it.
+flags=(-Xms128m -Xmx384m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:+UseSerialGC -XX:-UsePerfData)
+java=(java "${flags[@]}" -XX:+ExitOnOutOfMemoryError -cp '/opt/likes/kafka/*'
   -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info)
 
 if [ ! -e /var/lib/likes/kafka/meta.properties ]; then

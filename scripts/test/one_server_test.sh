@@ -50,6 +50,7 @@ test_both_runners_have_the_same_kafka() {
   want "the default of make" "$(grep ^version= deploy/kafka/nodes.sh)" "*:-$version}"
   want pom.xml "$(grep -A 1 kafka_2 $files/pom.xml)" "*>$version<*"
   want kafka.sha256 "$(found 'kafka_2.*' $files/kafka.sha256)" "kafka_2.13-$version.jar"
+  want "Java's flags" "$(found -e '-X[^ )]+' $files/compose.yml)" "$(found -e '-X[^ )]+' $files/kafka.sh)"
 }
 
 # with_maven COMMAND… runs a command with a Maven that fetches one empty file, new.jar.
