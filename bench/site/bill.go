@@ -86,6 +86,7 @@ func (b bill) printByTime(work string) {
 
 func (b bill) printByRequest(work string) {
 	b.print(work, cost{1e6 / float64(b.requests), 1 / float64(b.requests)}, "cpu-µs/op", "B-written/op")
+	fmt.Printf("  %.0f a second\n", float64(b.requests)/b.took.Seconds())
 }
 
 func (b bill) print(work string, scale cost, cpuUnit, writtenUnit string) {

@@ -20,10 +20,11 @@ func main() {
 	b := bench{Rig: new(rig.Rig)}
 	flag.StringVar(&b.programs, "programs", "dist", "the folder with processor, functions, gateway and standalone")
 	flag.StringVar(&b.peer, "peer", "dist/bench-site-peer", "the program of bench/peers/handler")
+	flag.StringVar(&b.settings, "settings", "deploy/one-server/settings.env", "the settings of the programs")
 	flag.StringVar(&b.who, "who", "parts,redis,postgres", "the installations: parts, standalone, redis, postgres")
-	flag.StringVar(&b.work, "work", "idle,trickle,views,totals,counts,liked,stream", "the scenarios")
+	flag.StringVar(&b.work, "work", "idle,trickle,busy,views,totals,counts,liked,stream,shown,full", "the scenarios")
 	flag.DurationVar(&b.settle, "settle", 30*time.Second, "the wait before the first scenario")
-	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle and trickle last; whole minutes are fair")
+	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle, trickle and busy last; whole minutes are fair")
 	flag.DurationVar(&b.span, "for", 5*time.Second, "how long a round of the other scenarios lasts")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often the installations take turns; the median round is shown")
 	flag.IntVar(&b.rate, "rate", 500, "page views per second")
@@ -35,10 +36,10 @@ func main() {
 // bench holds the command's flags, and the installations.
 type bench struct {
 	*rig.Rig
-	programs, peer, who, work string
-	profile, picture          string
-	settle, quiet, span       time.Duration
-	rounds, rate              int
+	programs, peer, who, work  string
+	settings, profile, picture string
+	settle, quiet, span        time.Duration
+	rounds, rate               int
 
 	sites []*site
 	chart chart.Chart
@@ -51,6 +52,10 @@ func (b *bench) run(ctx context.Context) (err error) {
 		return errors.New("usage: site [flags], with known scenarios that last a second or more; see -h")
 	}
 	if err := b.Claim(ctx); err != nil {
+		return err
+	}
+	settings, err := settingsIn(b.settings)
+	if err != nil {
 		return err
 	}
 	run, err := b.Begin(settings...)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -19,7 +20,8 @@ import (
 
 const (
 	readers   = 16
-	viralRate = 100 // likes a second
+	busyRate  = 5 // likes a second
+	viralRate = 100
 )
 
 type (
@@ -35,15 +37,23 @@ func (b *bench) scenarios() map[string]scenario {
 	return map[string]scenario{
 		"idle":    b.together(func(ctx context.Context, _ *site) (int, error) { return 0, sleep(ctx, b.quiet) }),
 		"trickle": b.together(paced(b.quiet, 10*time.Second, likeCat)),
+		"busy":    b.together(paced(b.quiet, time.Second/busyRate, likeAny)),
+		"full":    b.inTurn(b.flatOut(writers, likeAny)),
+		"shown":   b.delays,
 		"views":   b.inTurn(paced(b.span, time.Second/time.Duration(max(b.rate, 1)), (*site).view)),
-		"totals":  b.inTurn(b.flatOut((*site).readTotals)),
-		"counts":  b.inTurn(b.flatOut((*site).readCounts)),
-		"liked":   b.inTurn(b.flatOut((*site).readLiked)),
+		"totals":  b.inTurn(b.flatOut(readers, (*site).readTotals)),
+		"counts":  b.inTurn(b.flatOut(readers, (*site).readCounts)),
+		"liked":   b.inTurn(b.flatOut(readers, (*site).readLiked)),
 		"stream":  b.streams,
 	}
 }
 
 func likeCat(s *site, ctx context.Context, _ int) error { return s.newLike(ctx, "cat") }
+
+// likeAny likes one of many videos that are on no page.
+func likeAny(s *site, ctx context.Context, _ int) error {
+	return s.newLike(ctx, video(pages+rand.N(pages), rand.N(buttons)))
+}
 
 func sleep(ctx context.Context, d time.Duration) error {
 	wait.Sleep(ctx, d)
@@ -64,9 +74,9 @@ func paced(span, every time.Duration, send request) load {
 	}
 }
 
-func (b *bench) flatOut(send request) load {
+func (b *bench) flatOut(clients int, send request) load {
 	return func(ctx context.Context, s *site) (int, error) {
-		times, err := probe.ClosedLoop(ctx, readers, b.span, func(ctx context.Context, n int) error {
+		times, err := probe.ClosedLoop(ctx, clients, b.span, func(ctx context.Context, n int) error {
 			return send(s, ctx, n)
 		})
 		return len(times), err

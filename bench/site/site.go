@@ -5,7 +5,9 @@ import (
 	"crypto/rand"
 	"errors"
 	"net/http"
+	"os"
 	"path/filepath"
+	"regexp"
 	"sync/atomic"
 
 	"distributed-counter/bench/internal/probe"
@@ -16,13 +18,22 @@ import (
 
 var signIn = auth.Config{Issuer: "my-site", Audience: "likes", Secret: rand.Text() + rand.Text()}
 
-// settings are those of deploy/one-server/settings.env that bear on the cost, without its limits for each address.
-var settings = []string{
-	"COUNTER_TOKEN_ISSUER=" + signIn.Issuer, "COUNTER_TOKEN_AUDIENCE=" + signIn.Audience,
-	"COUNTER_TOKEN_SECRET=" + signIn.Secret, "COUNTER_VIEWERS_SECRET=" + rand.Text() + rand.Text(),
-	"COUNTER_VIEWERS=on", "VIEWER_INTENTS_TOPIC_PARTITIONS=3", "COUNTER_PEER_ADDR=off",
-	"COUNTER_MEMORY_MIB=384", "COUNTER_GATEWAY_CACHE_MIB=32",
+// settingsIn returns the settings of a server's settings.env, without its secrets, addresses, folders, and limits for
+// each address.
+func settingsIn(file string) ([]string, error) {
+	text, err := os.ReadFile(file)
+	var env []string
+	for _, line := range regexp.MustCompile(`(?m)^[A-Z_]+=[^@\n]+$`).FindAllString(string(text), -1) {
+		if !notInBench.MatchString(line) {
+			env = append(env, line)
+		}
+	}
+	return append(env,
+		"COUNTER_TOKEN_ISSUER="+signIn.Issuer, "COUNTER_TOKEN_AUDIENCE="+signIn.Audience,
+		"COUNTER_TOKEN_SECRET="+signIn.Secret, "COUNTER_VIEWERS_SECRET="+rand.Text()+rand.Text()), err
 }
+
+var notInBench = regexp.MustCompile(`^LIKES_[A-Z]|(BROKERS|_DIR|API_ADDR|GATEWAY_ADDR|_HEADER|_RATE|_PER_ADDRESS)=`)
 
 // site is a running installation.
 type site struct {

@@ -33,6 +33,9 @@ func measureKilled(ctx context.Context, o options, w *workload, run *rig.Run) (r
 		return result{}, err
 	}
 	last, err := output{run.Topics.Aggregations[:], want, cpuOf(second.PID())}.await(ctx, o)
+	if err == nil {
+		err = checkRunning(ctx, o, w, run.Topics.Live)
+	}
 	usage, stopped := run.Stop(second)
 	if err = errors.Join(err, stopped); err == nil && o.audit != "" {
 		err = audit(ctx, o, run)

@@ -51,7 +51,7 @@ func main() {
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")
 	flag.BoolVar(&o.late, "late-retries", false, "in the workload keyed, retries come up to half of the run later")
-	flag.BoolVar(&o.kill, "kill", false, "kill our processor once it has summed half of the likes, and start it again")
+	flag.BoolVar(&o.kill, "kill", false, "kill our processor once it has summed half of the likes, start it again, and check the running counts too")
 	flag.BoolVar(&o.growth, "growth", false, "measure only our processor, with growing numbers of videos and partitions")
 	flag.StringVar(&o.ceiling, "ceiling", "", "count the likes of this topic in maps, and exit (used by bench itself)")
 	o.Main("bench", func(ctx context.Context) error { return run(ctx, o) })

@@ -19,7 +19,8 @@ type workload struct {
 	late   bool      // retries come long after their likes, whose keys may be on disk by then
 	start  time.Time // event time of the first like
 	span   time.Duration
-	answer answer // the result of expected, once that is computed
+	answer answer           // the result of expected, once that is computed
+	totals map[string]int64 // by video; computed with the answer
 }
 
 // like is a record of a workload.
@@ -162,7 +163,12 @@ var seed = maphash.MakeSeed()
 // expected returns the answer. The first call computes it.
 func (w *workload) expected() answer {
 	if w.answer.rows == 0 {
-		w.eachRow(func(r row) { w.answer.add(windows[r.window], r.start, []byte(r.id), r.count) })
+		w.totals = make(map[string]int64)
+		w.eachRow(func(r row) {
+			if w.answer.add(windows[r.window], r.start, []byte(r.id), r.count); r.window == 0 {
+				w.totals[r.id] += int64(r.count)
+			}
+		})
 	}
 	return w.answer
 }

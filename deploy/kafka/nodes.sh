@@ -101,7 +101,7 @@ settings_of() {
 
 # prepare N BROKERS formats the folder of broker N if the folder is new, and sets $command to the broker's command line.
 prepare() {
-  local i folder own control voters="" id host=$host controllers
+  local i folder own control voters="" id host=$host controllers flags
   read -ra controllers <<<"${KAFKA_HOSTS:-127.0.0.1 127.0.0.1 127.0.0.1}"
   [ -z "${KAFKA_HOSTS:-}" ] || host=${controllers[$1 - 1]}
   folder=$(folder "$1") own=$((port + $1 - 1)) control=$((controller_port - $1 + 1))
@@ -117,7 +117,8 @@ prepare() {
   )
   mkdir -p "$folder"
   printf '%s\n' "${settings[@]}" >"$folder/server.properties"
-  local java=(java -Xms256m "-Xmx${KAFKA_HEAP:-1g}" -XX:+UseG1GC -cp "$jars/*"
+  read -ra flags <<<"${KAFKA_JAVA_FLAGS:--Xms256m -Xmx${KAFKA_HEAP:-1g} -XX:+UseG1GC}"
+  local java=(java "${flags[@]}" -cp "$jars/*"
     -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.showDateTime=true
     "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss.SSS"
     -Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info)

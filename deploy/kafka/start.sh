@@ -18,6 +18,7 @@
 #   KAFKA_HOST        with RUNNER=host, the address at which the brokers listen (127.0.0.1)
 #   KAFKA_HOSTS       with KAFKA_NODE, the addresses of three brokers that each have a host, separated by spaces
 #   KAFKA_SETTINGS    with RUNNER=host, a file with more settings; its addresses and folders have no effect
+#   KAFKA_JAVA_FLAGS  with RUNNER=host, Java's flags, in place of KAFKA_HEAP and the choice of a collector
 #   KAFKA_ADVERTISED_PORT  the port that the broker advertises to its clients (KAFKA_PORT), such as the port of a
 #                     proxy in front of the broker
 #   KAFKA_FOREGROUND  1: the broker replaces this script's process, logs to this terminal, and ends on a signal;

@@ -23,7 +23,9 @@ if [ "$program" = bench-takeover ]; then
   fi
   [ "${BROKERS:-1}" != 3 ] || broker+=,${broker%:*}:$((KAFKA_PORT + 1)),${broker%:*}:$((KAFKA_PORT + 2))
 elif [ "$program" = bench-site ]; then
-  export KAFKA_SETTINGS=${KAFKA_SETTINGS:-$root/deploy/one-server/kafka.properties} KAFKA_HEAP=384m
+  export KAFKA_SETTINGS=${KAFKA_SETTINGS:-$root/deploy/one-server/kafka.properties}
+  export KAFKA_JAVA_FLAGS=${KAFKA_JAVA_FLAGS:-$(sed -n 's/^flags=(\(.*\))$/\1/p' deploy/one-server/kafka.sh)}
+  : "${KAFKA_JAVA_FLAGS:?deploy/one-server/kafka.sh has no line with flags}"
 fi
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
