@@ -22,7 +22,7 @@ func timeRows() []setting {
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
-		row("COUNTER_COMMIT_INTERVAL", "100ms", "processor, gateway", "the time between two transactions that move likes towards their counts, unless COUNTER_SHORT_INTERVAL applies; a like after a pause does not wait for it. Gateways judge by it whether counts are stale, so give them the same value. With COUNTER_PEER_ADDR=off, a longer interval also makes a processor's routine requests rarer",
+		row("COUNTER_COMMIT_INTERVAL", "100ms", "processor, gateway", "the time between two transactions that move likes towards their counts, unless COUNTER_SHORT_INTERVAL applies; a like after a pause does not wait for it, and in a backlog it is at least 1s. Gateways judge by it whether counts are stale, so give them the same value. With COUNTER_PEER_ADDR=off, a longer interval also makes a processor's routine requests rarer",
 			duration(func(s *Settings) *time.Duration { return &s.CommitInterval }, 10*time.Millisecond,
 				5*time.Second)),
 		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time, unless COUNTER_SHORT_INTERVAL applies; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",

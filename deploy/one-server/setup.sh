@@ -22,6 +22,8 @@ new_settings() {
   text=$(<"$here/settings.env")
   text=${text//@HOST@/$1} text=${text//@ORIGINS@/$2} text=${text//@RUNNER@/$runner} text=${text//@PROXY@/$proxy}
   text=${text//@TOKEN_SECRET@/$(secret)}
+  # Data that has lost its settings may be from a release that made three partitions.
+  [ ! -e /var/lib/likes/kafka/video_clicks_partitioned-2 ] || text=${text//_PARTITIONS=1/_PARTITIONS=3}
   printf '%s\n' "${text//@VIEWERS_SECRET@/$(secret)}"
 }
 

@@ -21,7 +21,7 @@
 // per window. This size does not grow with time, and nothing is kept per client. A million
 // videos take 350 MB. The feed keeps every video that ever got a like, just as the compacted topic does.
 //
-// With a [Store], the feed keeps what has changed in the last second. Once a second, these changes are
+// With a [Store], the feed keeps what has changed in the last second. Every second or two, these changes are
 // written to the store atomically, together with the offsets up to which the topics were read. After a restart,
 // a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
 // store does not match the topics in Kafka, the feed reads all counts again. Beside the changes, up to 8 MiB hold

@@ -6,8 +6,11 @@ import "time"
 // the processors commit would cost CPU time, and tell nothing new.
 type pace time.Duration
 
-// sample returns the pause between two samples. It is twice as long while nothing waits.
-func (p pace) sample() time.Duration { return max(time.Duration(p), 500*time.Millisecond) }
+// sample returns the pause between two samples. It is twice as long while nothing waits. Its upper
+// bound keeps an outage from going unnoticed for long.
+func (p pace) sample() time.Duration {
+	return min(max(time.Duration(p), 500*time.Millisecond), time.Second)
+}
 
 // staleAfter returns how long counts stay fresh after the feed has last confirmed that they are complete. In a healthy
 // system it can confirm that within four samples, since each stage commits changed offsets once per sample.

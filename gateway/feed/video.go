@@ -17,7 +17,7 @@ type Video struct {
 }
 
 // Total returns the number of likes that the video ever got, minus its unlikes. It takes this number from the
-// running counts, because their total is at least as new as the total of a final count written at the same time.
+// running counts, because their total is at least as new as that of any final count, except within a backlog.
 // If there are no running counts, Total uses the newest final count.
 func (v *Video) Total() int64 {
 	if v.Live.Video != "" {

@@ -45,7 +45,6 @@ type Counter struct {
 	videos   tallies
 	queues   runningQueues
 	part     part // the range of videos that the counter holds
-	postpone bool // see [Counter.Postpone]
 
 	// epoch grows with each call of Follow, which means that another task may have changed the store.
 	// A video that was looked up in the store during an earlier epoch must be looked up again.

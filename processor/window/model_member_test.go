@@ -154,7 +154,6 @@ func (w *world) follow(m *member) bool {
 
 // publish plans a chunk and opens its transaction.
 func (w *world) publish(m *member) bool {
-	m.counter.Postpone(w.postpones && w.clock/modelPane.Milliseconds()%4 != 0)
 	chunk, err := m.counter.Plan(m.store, w.limit)
 	if err != nil {
 		w.fault("member %d: %v", m.name, err)

@@ -180,8 +180,6 @@ type world struct {
 	trace []string
 	errs  []string
 
-	postpones bool // most publications are those of a backlog
-
 	partitions   []*ingestion
 	produced     int          // number of records ever written to ingestion partitions
 	counted      map[int]bool // by record number: whether the record is in a commit
@@ -204,7 +202,7 @@ type world struct {
 func runWorld(seed int64, m mutation) (w *world) {
 	rng := rand.New(rand.NewPCG(uint64(seed), 1))
 	w = &world{
-		mutation: m, rng: rng, kinds: seed%2 == 1, postpones: seed%3 == 2,
+		mutation: m, rng: rng, kinds: seed%2 == 1,
 		clock:        modelPane.Milliseconds() * int64(rng.IntN(40)-10),
 		limit:        1 + rng.IntN(12),
 		repartitions: 1 + rng.IntN(2),

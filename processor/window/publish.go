@@ -16,7 +16,8 @@ type Chunk struct {
 	// the chunk contains only a position.
 	Panes []ChunkPane
 	// Running holds running counts for those videos in Panes that got likes or unlikes
-	// since their running counts were last sent; but see [Counter.Postpone]. Each video appears at most once.
+	// since their running counts were last sent. Each video appears at most once. One that has likes in a
+	// due pane of a later chunk is left to that chunk.
 	Running []RunningCounts
 	// Position is written last.
 	Position Position
@@ -62,11 +63,6 @@ type Value struct {
 
 // Records returns the number of records in the chunk.
 func (p *Chunk) Records() int { return p.records + 1 }
-
-// Postpone switches an economy for backlogs on or off. While it is on, a chunk has no running counts for a video that
-// has likes in a later pane. The video keeps waiting, and that pane's chunk makes up for it at the latest. Nothing has
-// to be stored for this: after a crash, the replay finds the later likes again.
-func (c *Counter) Postpone(on bool) { c.postpone = on }
 
 // Plan returns the next chunk to publish, or nil if no pane is due. The chunk has the due panes in
 // ascending order, and the videos of each pane in byte order. It ends after about limit records,
@@ -249,8 +245,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 	open := t.panes(&buffer)
 	at, _ := open.search(p.Pane)
 	video, count, next := *m.states[0], open[at].Count, open[at+1:]
-	first := at == 0 // the chunk has no earlier pane of the video
-	if !first {
+	if at > 0 { // the chunk has an earlier pane of the video
 		video = *chunk.last[t]
 	}
 	if !video.fits(count) {
@@ -258,8 +253,11 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 			id, video.Likes, video.Unlikes, count.Likes, count.Unlikes)
 	}
 	video.publish(p.Pane, count, open[at].shift)
+	// Of several due panes, only the video's last one needs running counts. Nothing has to be stored for that: after a
+	// crash, the replay finds its likes again. A partial counter sends no other running counts, so it must not wait.
+	again := len(next) > 0 && next[0].pane < c.progress.Frontier
 	sent := uint16(0)
-	if t.rank > 0 && (first && !c.postpone || len(next) == 0 && c.postpone) {
+	if t.rank > 0 && (!again || c.Partial()) {
 		sent = min(t.unsent, maxUnsent-1)
 		chunk.Running = append(chunk.Running, c.running(id, &video, next))
 		chunk.records++
@@ -268,7 +266,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 	p.own = append(p.own, t)
 	p.sent = append(p.sent, sent)
 	chunk.records++
-	if len(next) > 0 && next[0].pane < c.progress.Frontier {
+	if again {
 		chunk.last[t] = &p.Values[len(p.Values)-1].Video
 	}
 	if count == (Count{}) {

@@ -302,7 +302,6 @@ func (c *countRun) publish(ctx context.Context) error {
 	if c.folded < c.runningFrom && !c.full() {
 		return nil // a publication includes running counts, which are too low until the replay has ended
 	}
-	c.counter.Postpone(c.inBacklog() && !c.inParts) // in parts, only publications carry running counts
 	chunk, err := c.counter.Plan(c.store, min(cmp.Or(c.stage.PartRecords, PartRecords), c.room()))
 	if err != nil || chunk == nil {
 		return err

@@ -74,16 +74,10 @@ func (c *countRun) endTurn(committed time.Time) {
 // not apply: running counts are old anyway, and the task catches up sooner with large transactions.
 func (c *countRun) room() int {
 	records := c.Size.Records()
-	if c.inBacklog() {
+	if p := c.counter.Position().Published; p != likes.Never && c.InBacklog((p + 1).Start(c.Pane)) {
 		return records
 	}
 	return min(records, max(c.turn.limit()/c.Size.Record, 1))
-}
-
-// inBacklog reports whether the next pane to publish is long overdue.
-func (c *countRun) inBacklog() bool {
-	p := c.counter.Position().Published
-	return p != likes.Never && c.InBacklog((p + 1).Start(c.Pane))
 }
 
 // untilRunning returns how long running counts have to wait. They wait for the next interval to

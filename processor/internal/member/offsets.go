@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// offsetsInterval is the time between two commits of the group's offsets while
+	// offsetsInterval is the least time between two commits of the group's offsets while
 	// the offsets change. Tools that measure lag read the offsets, and gateways use them to decide
 	// whether counts are fresh. Unchanged offsets are committed again after offsetsAgain, in
 	// case Kafka has lost them.
