@@ -18,10 +18,11 @@ import (
 )
 
 const (
-	layoutEvery         = 5 * time.Second // how often the feed checks whether the topics have changed
-	fetchBytes          = 8 << 20         // the limit for one response of a broker
-	fetchPartitionBytes = 1 << 20         // the limit for one partition in one response
-	batchBytes          = 64 << 20        // the limit for a decompressed batch of records; a processor's have at most 256 KiB
+	layoutEvery = 5 * time.Second // how often the feed checks whether the topics have changed
+
+	fetchBytes          = 8 << 20  // the limit for one response of a broker
+	fetchPartitionBytes = 1 << 20  // the limit for one partition in one response
+	batchBytes          = 64 << 20 // the limit for a decompressed batch of records; a processor's have at most 256 KiB
 )
 
 // session reads with one Kafka client, until ctx is done, the topics change, the store
