@@ -109,6 +109,7 @@ func (t *Task) TakeOver() {
 func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 	t.work.Started()
 	var logged time.Time
+	var last string     // the previous error
 	var again time.Time // when the task last began again
 	for {
 		began := time.Now()
@@ -131,9 +132,10 @@ func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 		t.InterruptedAt.Store(time.Now().UnixMilli())
 		t.Metrics.Interrupted.WithLabelValues(t.stage).Inc()
 		// An outage is logged once, and then once a minute: the attempts that
-		// follow fail in the same way.
+		// follow fail in the same way. A refusal of one topic is the same outage, even if others were written since.
 		level := slog.LevelDebug
-		if t.Stall.Interrupted(err) {
+		refusedAgain := errors.Is(err, kerr.TopicAuthorizationFailed) && err.Error() == last
+		if last = fmt.Sprint(err); t.Stall.Interrupted(err) && !refusedAgain {
 			logged = time.Time{}
 		}
 		if time.Since(logged) >= health.LogAgain {
