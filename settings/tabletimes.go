@@ -22,10 +22,10 @@ func timeRows() []setting {
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
-		row("COUNTER_COMMIT_INTERVAL", "100ms", "processor, gateway", "the time between two transactions that move likes towards their counts, unless COUNTER_SHORT_INTERVAL applies; a like after a pause does not wait for it, and in a backlog it is at least 1s. Gateways judge by it whether counts are stale, so give them the same value. With COUNTER_PEER_ADDR=off, a longer interval also makes a processor's routine requests rarer",
+		row("COUNTER_COMMIT_INTERVAL", "100ms", "processor, gateway", "the time between two transactions that move likes towards their counts, unless COUNTER_SHORT_INTERVAL applies; a like that follows a whole interval without likes is committed at once. In a backlog, the interval is at least a second. Gateways judge by it whether counts are stale, so give them the same value. With COUNTER_PEER_ADDR=off, a longer interval also makes a processor ask Kafka less often whether anything has happened",
 			duration(func(s *Settings) *time.Duration { return &s.CommitInterval }, 10*time.Millisecond,
 				5*time.Second)),
-		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time, unless COUNTER_SHORT_INTERVAL applies; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
+		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time, unless COUNTER_SHORT_INTERVAL applies; running counts have the least delay if this does not exceed COUNTER_COMMIT_INTERVAL",
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
 		row("COUNTER_SHORT_INTERVAL", "", processor, "the interval that replaces COUNTER_COMMIT_INTERVAL and COUNTER_LIVE_INTERVAL as long as a transaction takes less than half of this interval. Counts then arrive sooner, but brokers get more transactions, and clients of busy videos get more events; 0s switches the short interval off; with the embedded broker, it is always off",
 			duration(func(s *Settings) *time.Duration { return &s.ShortInterval }, 0, 5*time.Second)).
