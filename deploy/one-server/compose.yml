@@ -36,7 +36,8 @@ services:
     environment:
       # As in kafka.sh. The second variable also replaces Kafka's own choice of a collector.
       KAFKA_HEAP_OPTS: -Xms128m -Xmx384m -XX:+ExitOnOutOfMemoryError
-      KAFKA_JVM_PERFORMANCE_OPTS: -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:+UseSerialGC -XX:-UsePerfData
+      KAFKA_JVM_PERFORMANCE_OPTS: >-
+        -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData
       KAFKA_LOG4J_OPTS: -Dlog4j2.level=WARN # to the console only, instead of files that nothing deletes
       KAFKA_JMX_OPTS: -Djmx=off # any value replaces the default, which opens a port
     volumes:

@@ -2,8 +2,9 @@
 # Runs Kafka for likes-kafka.service. At the first start, it formats Kafka's folder.
 set -euo pipefail
 # With little load, the optimizing compiler, a concurrent collector and statistics cost more than they save, and
-# code would stay interpreted for long. The benchmark of a site reads this line, and compose.yml repeats it.
-flags=(-Xms128m -Xmx384m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:+UseSerialGC -XX:-UsePerfData)
+# code would stay interpreted for long. The benchmark of a site reads these flags, and compose.yml repeats them.
+# G1 is switched off, because JAVA_TOOL_OPTIONS may name it, and Java refuses two collectors.
+flags=(-Xms128m -Xmx384m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData)
 java=(java "${flags[@]}" -XX:+ExitOnOutOfMemoryError -cp '/opt/likes/kafka/*'
   -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info)
 
