@@ -156,7 +156,7 @@ func (p *processor) run(ctx context.Context) error {
 
 // leisure returns the least pause between two routine requests to Kafka, which are most of the cost of a quiet
 // processor. Only a takeover needs them more often than commits, and a processor without peers has no quick takeover.
-// A start may take twice as much longer, hence the bound.
+// The pause is bounded, because a starting task may have to wait for a fetch, which lasts twice as long.
 func (c *Config) leisure() time.Duration {
 	if c.PeerAddr != "off" {
 		return 0

@@ -47,7 +47,7 @@ type Groups struct {
 	AdminAddr      string
 	DataDir        string
 	SessionTimeout time.Duration
-	Leisure        time.Duration // the least pause between two commits of offsets, and half that between heartbeats
+	Leisure        time.Duration // the least pause between two commits of offsets; heartbeats pause twice as long
 	Adopted        *atomic.Int64 // the session timeout that replaces a refused default, in nanoseconds, or 0
 	ClientOptions  func(part string) []kgo.Opt
 	Health         health.Reporter
