@@ -245,7 +245,7 @@ func (h *afterAnswers) OnBrokerRead(_ kgo.BrokerMetadata, key int16, _ int, _, _
 
 // read returns the committed records of a topic.
 func (s *site) read(topic string) (all []*kgo.Record) {
-	cl := s.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	cl := s.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kafkatest.ShortFetches())
 	defer cl.Close()
 	kafkatest.Poll(s, cl, time.Second, func(r *kgo.Record) { all = append(all, r) })
 	return all

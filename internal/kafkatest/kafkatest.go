@@ -91,6 +91,10 @@ func Produce(t testing.TB, cl *kgo.Client, records ...*kgo.Record) {
 	}
 }
 
+// ShortFetches is an option for a reader that has only a few seconds. A client may send its first fetch before it has
+// added all partitions. If that fetch finds no records, the other partitions wait for it, by default for five seconds.
+func ShortFetches() kgo.Opt { return kgo.FetchMaxWait(100 * time.Millisecond) }
+
 // Poll calls see for each record that a client receives within d. It always takes that long, so it suits fake time.
 func Poll(t testing.TB, cl *kgo.Client, d time.Duration, see func(*kgo.Record)) {
 	ctx, cancel := context.WithTimeout(t.Context(), d)

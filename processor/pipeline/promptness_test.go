@@ -64,7 +64,7 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 // the window's end, and the longest delay of a probe's running count.
 func delays(t *testing.T, cfg pipeline.Config, kafka *kafkatest.Cluster, videos int, end time.Time) (final, running time.Duration) {
 	t.Helper()
-	cl := kafka.Client(kgo.ProducerLinger(0),
+	cl := kafka.Client(kgo.ProducerLinger(0), kafkatest.ShortFetches(),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.DefaultProduceTopic(cfg.Topics.Ingestion),
 		kgo.ConsumeTopics(append(cfg.Topics.Aggregations[:], cfg.Topics.Live)...), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	for i := range videos {

@@ -141,7 +141,7 @@ type silence struct {
 
 func startSilence(t *testing.T, ctx context.Context, cfg pipeline.Config, kafka *kafkatest.Cluster) *silence {
 	cl := kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ConsumeTopics(cfg.Topics.Live), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(100*time.Millisecond))
+		kgo.ConsumeTopics(cfg.Topics.Live), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kafkatest.ShortFetches())
 	s := &silence{cl: cl, last: make(map[string]time.Time)}
 	var videos [9]string
 	for i := range videos {

@@ -50,7 +50,7 @@ func Config(t *testing.T, kafka *kafkatest.Cluster) pipeline.Config {
 // Reader returns a client that reads topics from their start, and writes each record
 // to the partition in the record's field Partition.
 func Reader(kafka *kafkatest.Cluster, topics ...string) *kgo.Client {
-	return kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
+	return kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kafkatest.ShortFetches(),
 		kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.DisableFetchCRCValidation())
 }
 

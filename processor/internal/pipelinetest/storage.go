@@ -199,7 +199,7 @@ func (s *Storage) PartitionOf(video string) int32 {
 // Read calls the given function for each committed record that is currently in a topic.
 func (s *Storage) Read(topic string, see func(*kgo.Record)) {
 	s.T.Helper()
-	cl := s.NewClient(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	cl := s.NewClient(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kafkatest.ShortFetches())
 	defer cl.Close()
 	kafkatest.Poll(s.T, cl, 5*time.Second, see)
 }
