@@ -64,7 +64,16 @@ func (s *silence) beyond(limit time.Duration) bool {
 	return s.waited >= limit
 }
 
-func (s *silence) doubtful() bool   { return s.beyond(DoubtAfter) }
+// jitter returns how much the recent trips differ. A doubt waits that much longer, or a link that works but is uneven
+// would be doubted every few seconds. The bound keeps the gap between the two limits longer than probeEvery.
+func (s *silence) jitter() time.Duration {
+	if len(s.trips) == 0 {
+		return 0
+	}
+	return min(slices.Max(s.trips)-slices.Min(s.trips), MissedAfter-DoubtAfter-probeEvery-step)
+}
+
+func (s *silence) doubtful() bool   { return s.beyond(DoubtAfter + s.jitter()) }
 func (s *silence) missed() bool     { return s.beyond(MissedAfter) }
 func (s *silence) answers() bool    { return s.heard && !s.failed && !s.doubtful() }
 func (s *silence) verdict() [4]bool { return [...]bool{s.heard, s.failed, s.doubtful(), s.missed()} }
