@@ -229,13 +229,14 @@ func (w *world) heal() {
 	for _, h := range w.hosts[:2] {
 		h.start()
 	}
-	again := time.Now()
-	for w.behind(again) != nil && time.Since(again) < 2*time.Minute {
+	// A partition that was added during the faults may still need its first position, as at a first start.
+	again, limit := time.Now(), 2*time.Minute+w.plan.farStart()
+	for w.behind(again) != nil && time.Since(again) < limit {
 		time.Sleep(time.Second)
 		w.revive()
 	}
 	if err := w.behind(again); err != nil {
-		w.addViolation("the processors have not caught up within two minutes after their restart: %v", err)
+		w.addViolation("the processors have not caught up within %v after their restart: %v", limit, err)
 	}
 	w.waitUntilReady(resumed+w.plan.farRestore(), "the last fault")
 }

@@ -222,7 +222,8 @@ func (w *world) holdUp(name string) {
 	var counting sync.WaitGroup
 	defer counting.Wait()
 	counting.Go(func() { w.checkCountingResumes(holdUps[i]) })
-	w.waitUntilReady(resumed+w.plan.farRestore(), "the end of the hold-up "+name)
+	// A processor that has lost its session gets its tasks back later, so a task may be restored twice.
+	w.waitUntilReady(resumed+2*w.plan.farRestore(), "the end of the hold-up "+name)
 	for _, l := range lives {
 		if !l.isRunning() {
 			w.addViolation("I9: %s has exited because of the hold-up %s", l.h.name, name)

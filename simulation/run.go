@@ -53,6 +53,7 @@ func (w *world) runChaos() []string {
 		time.Sleep(w.plan.farRestore())
 		w.holdUp(name)
 	}
+	time.Sleep(w.plan.farRestore())            // the last tasks move to processors that have too few
 	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the overdue windows are published
 	if len(w.plan.interferences)+len(w.plan.pairLosses)+len(w.plan.chores) > 0 && w.plan.standbys > 0 {
 		time.Sleep(10 * time.Second) // partitions move to standbys that have caught up again

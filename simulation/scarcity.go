@@ -76,7 +76,7 @@ func (w *world) floodLikes() {
 	for i := range records {
 		records[i] = &kgo.Record{Topic: w.topics.Ingestion, Value: []byte(strangerValue)}
 	}
-	s := w.newStranger("flood", time.Minute)
+	s := w.newStranger("flood", strangerTimeout)
 	s.end(s.write(records...) == nil)
 }
 

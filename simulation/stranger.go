@@ -19,6 +19,10 @@ type stranger struct {
 // because it has a control character.
 const strangerValue = "stranger\n"
 
+// strangerTimeout is the transaction timeout of a stranger that writes while faults strike. A fault may keep the
+// stranger from ending its transaction, and the broker must abort that one before [world.heal] expects counts.
+const strangerTimeout = 15 * time.Second
+
 // isStrangers reports whether a stranger wrote a record.
 func isStrangers(r *seen) bool { return bytes.HasPrefix(r.Value, []byte(strangerValue)) }
 
@@ -60,7 +64,7 @@ func (w *world) strangerWrites(rng random) {
 	w.note("a stranger writes into %s with key %q in a transaction that lasts %v (commit=%v)", topic, key, d, commit)
 	w.counters.add("strangers")
 	w.background.Go(func() {
-		s := w.newStranger("stranger", time.Minute)
+		s := w.newStranger("stranger", strangerTimeout)
 		for range 3 {
 			r := &kgo.Record{Topic: topic, Value: []byte(strangerValue + key)}
 			if key != "" {
