@@ -25,7 +25,7 @@ var fleet = dashboard{
 				text:  "Requests per second whose likes Kafka did not confirm in time. Normal is 0. `counter status` names the topics with missing copies: bring their brokers back.",
 				lines: []line{{query: `sum(rate(likes_api_requests_total{code="503"}[5m])) or vector(0)`}}},
 			{title: "Age of counts", width: 3, kind: number, unit: "s", warn: 5, alarm: 30,
-				text:  "The age of the counts at the gateway that is furthest behind. Two or three seconds are normal. If the age is higher, `counter status` shows whether brokers or processors are down, or a backlog is being counted.",
+				text:  "The age of the counts at the gateway that is furthest behind. Two or three seconds are normal, and up to four with a commit interval of a second. If the age is higher, `counter status` shows whether brokers or processors are down, or a backlog is being counted.",
 				lines: []line{{query: `max(likes_gateway_staleness_seconds)`}}},
 			{title: "Free disk", width: 3, kind: number, unit: "bytes", warn: 5 << 30, alarm: 1 << 30,
 				text:  "The free space of the processor that has the least. Delete what is not needed before the disk is full. Counting pauses while less than `COUNTER_DISK_RESERVE_MIB` is free.",
@@ -117,7 +117,7 @@ var fleet = dashboard{
 		}},
 		{heading: "Gateways", height: 7, panels: []panel{
 			{title: "Age of counts", width: 8, unit: "s", alarm: 5,
-				text:  "Two or three seconds are normal. If the age rises at all gateways, processors or brokers are down, or a backlog is being counted. If it rises at only one gateway, that gateway cannot reach Kafka.",
+				text:  "Two or three seconds are normal, and up to four with a commit interval of a second. If the age rises at all gateways, processors or brokers are down, or a backlog is being counted. If it rises at only one gateway, that gateway cannot reach Kafka.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_staleness_seconds)`}}},
 			{title: "Clients", width: 8, kind: areaChart, unit: "short",
 				text:  "Clients that follow counts, by Socket.IO or server-sent events. If their number drops at one gateway, read that gateway's log.",
