@@ -37,6 +37,12 @@ same "an earlier token" "$(like ann cat)" 202
 visit "true 2" "false 1"
 on likes counter audit --viewers
 
+say "== Set up again without the settings"
+rm "$settings"
+on sh -c "$(block "Set it up" sh)"
+same "the partitions of the old data" "$(running VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS)" 3
+eventually "the server is healthy" healthy
+
 say "== Switch Caddy off"
 echo LIKES_PROXY=own >>"$settings"
 kafka=$(kafka_pid)
