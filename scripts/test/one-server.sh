@@ -41,6 +41,7 @@ prepare() {
   if [ "$runner" = compose ]; then
     packages+=,docker.io fetch=(nginx)
     [ "$debian" = bookworm ] || packages+=,docker-cli
+    docker compose version >/dev/null || die "this test needs Docker with its plugin for Compose"
     mapfile -t images < <(sed -n 's/^ *image: //p' {.,"$kept/$release"}/deploy/one-server/compose.yml)
     for image in "${images[@]}"; do docker image inspect "$image" >/dev/null || docker pull "$image"; done
     docker save --output "$kept/images.tar" "${images[@]}"
