@@ -132,6 +132,7 @@ refused Warning on likes backup
 same "the old backups" "$(ls "$server"/var/backups/likes/likes-*)" "$old"
 on likes start
 eventually "the likes of the cat are in the history" minutes_have 3
+sleep 5 # a copy has what the gateway has saved, which is up to three seconds behind what it serves
 echo COUNTER_API_RATE=many >>"$settings" # the backup must not save this edit
 if [ "$runner" = compose ]; then
   on docker exec likes-backup-1 /opt/likes/backup.sh
