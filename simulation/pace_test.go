@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/pairs"
@@ -99,4 +101,29 @@ func TestKilledInABacklog(t *testing.T) {
 			}}.run(t)
 		})
 	}
+}
+
+// In a backlog, publications without running counts succeed between the refusals of their topic. That is one outage.
+func TestRefusedRunningCountsAreLoggedOnce(t *testing.T) {
+	t.Parallel()
+	p := quiet()
+	p.chunkRecords = 10
+	story{plan: p, script: func(w *world) {
+		w.start(1)
+		w.hosts[0].stop()
+		for range 30 {
+			for video := range 10 {
+				w.crowd.put(0, fmt.Sprint("cat-", video), time.Now())
+			}
+			time.Sleep(p.pane)
+		}
+		refusal := w.cluster.Fault(kfake.Fault{
+			Keys: []kmsg.Key{kmsg.Produce}, Topic: w.topics.Live, Err: kerr.TopicAuthorizationFailed, Count: -1,
+		})
+		began := time.Now()
+		w.start(1)
+		time.Sleep(45 * time.Second)
+		w.checkWarnings(holdUp{name: "no-permission", sign: "permission"}, began)
+		refusal.Remove()
+	}}.run(t)
 }
