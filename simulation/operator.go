@@ -59,7 +59,7 @@ func (w *world) try(rng random, run command) error {
 // runUntil runs a command until a trigger fires, which may be nil. A command that is not killed then is only
 // interrupted, so it can still clean up.
 func (w *world) runUntil(end *trigger, killed bool, run command) error {
-	ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane)
+	ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane+2*w.plan.start())
 	defer stop()
 	wire := w.newWire()
 	if end != nil {

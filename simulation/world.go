@@ -258,7 +258,7 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 	}
 	source := b.String()
 	r.Attrs(func(a slog.Attr) bool {
-		if a.Key == "cause" || a.Key == "stage" {
+		if a.Key == "cause" || a.Key == "stage" || a.Key == "offset" {
 			source += " " + a.Value.String()
 		}
 		return add(a)
