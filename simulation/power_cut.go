@@ -1,7 +1,10 @@
 package simulation
 
 import (
+	"bytes"
 	"encoding/binary"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -144,9 +147,39 @@ func (w *world) truncate(at topicPartition, end int64) {
 		}
 		size += 12 + int(binary.BigEndian.Uint32(log[size+8:]))
 	}
-	if err := os.Truncate(names[0], int64(size)); err != nil {
+	if size == len(log) {
+		return
+	}
+	if err := errors.Join(os.Truncate(names[0], int64(size)), w.forgetOpen(at)); err != nil {
 		panic(err)
 	}
+}
+
+// forgetOpen takes a truncated partition out of the open transactions that kfake has saved. Kafka learns from the log
+// where they begin. kfake would keep an offset beyond the end, and so report the producer's later records as aborted.
+func (w *world) forgetOpen(at topicPartition) error {
+	name := filepath.Join(w.disk, "session_state.json")
+	text, err := os.ReadFile(name)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil // kfake had nothing to save
+	} else if err != nil {
+		return err
+	}
+	var state map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber() // producer ids need all 64 bits
+	if err := decoder.Decode(&state); err != nil {
+		return err
+	}
+	open, _ := state["inProgressTxns"].([]any)
+	for _, txn := range open {
+		partitions, _ := txn.(map[string]any)["txPartFirstOffsets"].(map[string]any)[at.topic].(map[string]any)
+		delete(partitions, fmt.Sprint(at.partition))
+	}
+	if text, err = json.Marshal(state); err != nil {
+		return err
+	}
+	return os.WriteFile(name, text, 0o600)
 }
 
 // cutOff notes that partitions have lost their ends, and resumes reading each partition at its new end.
