@@ -31,7 +31,7 @@ func (l *logs) beginsAgain(line string) {
 // warning is a line of a processor's log, at the level Warn or above.
 type warning struct {
 	at     time.Time
-	source string // identifies the warning: its process, its message and, if present, its task, cause and offset
+	source string // identifies the warning: its process, its message and, if present, its task and cause
 	line   string
 }
 

@@ -258,7 +258,8 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 	}
 	source := b.String()
 	r.Attrs(func(a slog.Attr) bool {
-		if a.Key == "cause" || a.Key == "stage" || a.Key == "offset" {
+		// Each unreadable batch may get a line, but other warnings must not repeat with a new offset.
+		if a.Key == "cause" || a.Key == "stage" || a.Key == "offset" && strings.HasPrefix(r.Message, "passed over") {
 			source += " " + a.Value.String()
 		}
 		return add(a)
