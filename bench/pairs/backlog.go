@@ -2,10 +2,10 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
 )
 
 const live = "video_likes_live"
@@ -66,6 +67,7 @@ func (f *fleet) backlog(ctx context.Context, work string) (whole, tenth result, 
 // awaitTotals follows the running counts, as a gateway does. It returns the marks at which nine tenths of the intents
 // were handled, and at which all totals were as wanted.
 func (f *fleet) awaitTotals(ctx context.Context, want map[string]int64) (late, exact mark, _ error) {
+	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // this reader shares the cores with what it measures
 	ctx, fail := context.WithCancelCause(ctx)
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
@@ -107,16 +109,16 @@ type totals struct {
 	want  map[string]int64
 	right map[string]bool
 	exact func() // is called when the last total has become right
+
+	decoder likes.Decoder
 }
 
-func (t totals) see(r *kgo.Record, _ time.Time) error {
-	var counts struct {
-		Total int64 `json:"total"`
-	}
+func (t *totals) see(r *kgo.Record, _ time.Time) error {
 	if len(r.Key) != uuidLength { // a record about a partition
 		return nil
 	}
-	if err := json.Unmarshal(r.Value, &counts); err != nil {
+	counts, err := t.decoder.RunningCounts(r.Value)
+	if err != nil {
 		return fmt.Errorf("parse the running count %q: %w", r.Value, err)
 	}
 	switch want := t.want[string(r.Key)]; {
