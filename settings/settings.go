@@ -61,6 +61,7 @@ type Settings struct {
 	LiveInterval       time.Duration // time between two running counts of one video
 	ShortInterval      time.Duration // replaces the two intervals above while transactions are quick; 0 means never
 	LiveBudget         int           // upper limit on running counts per second for one partition
+	BacklogBudget      int           // caps LiveBudget for a partition that is behind; 0 means no cap
 	Compression        string        // the codec of the topics that processors publish: "none" or "lz4"
 	EventTime          string        // the ingestion topic's timestamp type: "append" or "create"
 	IngestionRetention time.Duration // how long the ingestion topic keeps its records

@@ -29,7 +29,7 @@ func TestDefaults(t *testing.T) {
 		Store:          "auto",
 		DiskReserveMiB: 128, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
 		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond,
-		ShortInterval: 50 * time.Millisecond, LiveBudget: 20_000, Compression: "none",
+		ShortInterval: 50 * time.Millisecond, LiveBudget: 20_000, BacklogBudget: 5000, Compression: "none",
 		EventTime: "append", IngestionRetention: 24 * time.Hour, DedupeWindow: 10 * time.Minute, DevInterval: 20 * time.Second,
 		APIDeadline: 4 * time.Second, APIOrigins: []string{"http://localhost:8000", "http://127.0.0.1:8000"},
 		APIStages: []string{"dev", "prod"}, APIInFlight: 4096, APIConnections: 20_000, APIPerAddress: 2000, Anonymous: "open",
@@ -361,5 +361,12 @@ func TestShortIntervalFollowsOtherSettings(t *testing.T) {
 		if s, _, err := settings.Load(tt.env); err != nil || s.ShortInterval != tt.want {
 			t.Errorf("%v: a short interval of %v, error %v; want %v", tt.env, s.ShortInterval, err, tt.want)
 		}
+	}
+}
+
+func TestChosenBudgetHasNoCap(t *testing.T) {
+	got, _, err := settings.Load([]string{"COUNTER_LIVE_BUDGET=20000"})
+	if err != nil || got.BacklogBudget != 0 {
+		t.Errorf("the budget is capped at %d in a backlog (error %v), want no cap", got.BacklogBudget, err)
 	}
 }

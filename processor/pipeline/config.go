@@ -67,6 +67,7 @@ type Config struct {
 	LiveInterval   time.Duration // average time between two transactions with running counts
 	ShortInterval  time.Duration // replaces the two intervals above while transactions are quick; 0 means never
 	LiveBudget     int           // the most running counts that a partition may send per second
+	BacklogBudget  int           // caps LiveBudget for a partition that is behind; 0 means no cap
 
 	// SessionTimeout is the time without a heartbeat after which the group gives a
 	// member's partitions to others, and TransactionTimeout is the time after which a

@@ -96,7 +96,8 @@ func (p *processor) stages(e *task.Env) []task.Stage {
 			Dev: p.Dev, DevInterval: p.DevInterval, ClientOptions: e.Producers.ClientOptions,
 		}),
 		count.New(e, count.Options{
-			OutputPartitions: p.OutputPartitions, LiveInterval: p.LiveInterval, LiveBudget: p.LiveBudget,
+			OutputPartitions: p.OutputPartitions, LiveInterval: p.LiveInterval,
+			LiveBudget: p.LiveBudget, BacklogBudget: p.BacklogBudget,
 			PartRecords: p.PartRecords, KeepSums: p.KeepSums, Videos: p.Memory.Videos, Restore: p.Memory.Restore,
 			DataDir: p.DataDir, SetAside: p.SetAside, Stores: p.Stores, Health: p.Health,
 		}),

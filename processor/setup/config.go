@@ -78,6 +78,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		LiveInterval:   s.LiveInterval,
 		ShortInterval:  s.ShortInterval,
 		LiveBudget:     s.LiveBudget,
+		BacklogBudget:  s.BacklogBudget,
 		Keys:           keys,
 		Memory:         memory.pipeline,
 		Compress:       true,

@@ -75,13 +75,10 @@ func (c *countRun) inBacklog() bool {
 	return p != likes.Never && c.InBacklog((p + 1).Start(c.Pane))
 }
 
-// backlogBudget bounds the budget in a backlog. Running counts are old then, and more would only delay its end.
-const backlogBudget = 5000
-
-// budget returns how many running counts may be sent in a second.
+// budget returns how many running counts may be sent in a second. In a backlog they are old, and delay its end.
 func (c *countRun) budget() int {
-	if c.inBacklog() {
-		return min(c.stage.LiveBudget, backlogBudget)
+	if c.stage.BacklogBudget > 0 && c.inBacklog() {
+		return min(c.stage.LiveBudget, c.stage.BacklogBudget)
 	}
 	return c.stage.LiveBudget
 }

@@ -3,6 +3,11 @@ package count
 import (
 	"testing"
 	"time"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/window"
 )
 
 func TestRunningCountsWaitForBusySenders(t *testing.T) {
@@ -70,5 +75,28 @@ func TestTurnsDoNotVanish(t *testing.T) {
 	}
 	if got := s.limit(); got < smallTurn/2 {
 		t.Errorf("turns have %d bytes, want at least %d", got, smallTurn/2)
+	}
+}
+
+func TestBudgetIsCappedOnlyInABacklog(t *testing.T) {
+	for _, tt := range []struct {
+		behind             time.Duration
+		live, capped, want int
+	}{
+		{0, 20_000, 5000, 20_000},
+		{time.Hour, 20_000, 5000, 5000},
+		{time.Hour, 20_000, 0, 20_000},
+		{time.Hour, 100, 5000, 100},
+	} {
+		env := &task.Env{Clock: &commit.Clock{}}
+		env.Pane = time.Second
+		s := &stage{Options: Options{LiveBudget: tt.live, BacklogBudget: tt.capped}}
+		c := countRun{
+			countTask: &countTask{Task: &task.Task{Env: env}, stage: s},
+			counter:   window.NewCounter(window.Position{Published: likes.Pane(time.Now().Add(-tt.behind).Unix())}),
+		}
+		if got := c.budget(); got != tt.want {
+			t.Errorf("%+v: the budget is %d", tt, got)
+		}
 	}
 }

@@ -45,6 +45,7 @@ type Options struct {
 	OutputPartitions [len(likes.Windows)]int
 	LiveInterval     time.Duration
 	LiveBudget       int
+	BacklogBudget    int
 	PartRecords      int
 	KeepSums         time.Duration
 	Videos           int // bytes for the videos of all tasks; 0 means no limit
