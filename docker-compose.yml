@@ -90,6 +90,8 @@ services:
             exit 1
           fi
         esac
+        meta=$$KAFKA_LOG_DIRS/meta.properties # a volume keeps its cluster id
+        [ ! -e "$$meta" ] || CLUSTER_ID=$$(sed -n 's/^cluster.id=//p' "$$meta")
         exec /etc/kafka/docker/run
     hostname: kafka.broker.1.local
     mem_limit: 2g # room for the Java heap (KAFKA_HEAP_OPTS) and for the page cache
@@ -101,6 +103,8 @@ services:
     # If any Kafka setting is given, the image ignores its own defaults, so this list has to be complete. The
     # settings match those in deploy/kafka/nodes.sh.
     environment:
+      # Processors tell clusters apart by their ids, and every container of this image has the same one by default.
+      CLUSTER_ID: bGlrZXMtb25lLWJyb2tlcg
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_LISTENERS: INTERNAL://:9092,OUTSIDE://:9094,CONTROLLER://:9093

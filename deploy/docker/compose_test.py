@@ -79,6 +79,18 @@ class Compose(unittest.TestCase):
                 self.assertEqual(run.returncode == 0, starts, run)
 
     @needs_compose
+    def test_a_volume_keeps_its_cluster_id(self):
+        kafka = self.files["docker-compose.yml"]["services"]["kafka"]
+        *shell, script = kafka["command"]
+        script = script.replace("$$", "$").replace("/etc/kafka/docker/run", "printenv CLUSTER_ID")
+        own = environment(kafka)["CLUSTER_ID"]
+        with tempfile.TemporaryDirectory() as data:
+            env = os.environ | {"KAFKA_LOG_DIRS": data, "CLUSTER_ID": own}
+            self.assertEqual(subprocess.check_output([*shell, script], env=env, text=True), own + "\n")
+            pathlib.Path(data, "meta.properties").write_text("node.id=1\ncluster.id=earlier\n")
+            self.assertEqual(subprocess.check_output([*shell, script], env=env, text=True), "earlier\n")
+
+    @needs_compose
     def test_settings_come_from_the_shell_or_the_file(self):
         own = {"KAFKA_BROKERS": "own:9092", "COUNTER_PAGE_API": ":3001"}
         own |= {"COUNTER_KAFKA_PASSWORD": 'a #"$b}', "COUNTER_KAFKA_TLS_KEY": "a\nb"}
