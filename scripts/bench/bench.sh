@@ -47,6 +47,12 @@ fi
 case ${BENCH_WARM:-1}:$program in
   0:* | *:bench | *:bench-takeover | *:bench-function) ;; # these three warm it up themselves
   *:bench-site) ;; # a small site never gives its broker a backlog
+  *:bench-pairs) # the few large transactions of an anonymous backlog leave the code for small ones uncompiled
+    for round in 1 2 3 4; do
+      echo "warm-up $round of 4, left out of the results" >&2
+      dist/bench-pairs -broker "$broker" -broker-pid "$pid" -dir "$root/data" -work zipf -intents 1000000 -for 5s >/dev/null
+    done
+    ;;
   *) scripts/build/go.sh go run ./bench/throughput -only-warm -broker "$broker" -broker-pid "$pid" -dir "$root/data" ;;
 esac
 "dist/$program" -broker "$broker" -broker-pid "$pid" -dir "$root/data" "${peers[@]}" "$@"
