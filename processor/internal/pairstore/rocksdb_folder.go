@@ -123,8 +123,8 @@ func newShared(cacheBytes int) *shared {
 // tune adapts the options to pairs. Every level keeps its Bloom filters, because a new like looks for two rows that
 // usually do not exist, the pair and the tally.
 func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
-	// Indexes and filters are read in small parts, so that they need not fit into the cache. Whole ones save a tenth while
-	// they fit, but more than double the cost of a single like once they do not (BenchmarkLike with -batch 1).
+	// Indexes and filters are read in small parts, so that they need not fit into the cache. Whole ones save a tenth
+	// while they fit, but more than double the cost of a single like once they do not (BenchmarkLike with -batch 1).
 	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)
 	t.SetPartitionFilters(true)
 	t.SetPinTopLevelIndexAndFilter(true)
