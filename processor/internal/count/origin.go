@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -26,14 +27,28 @@ type origin struct {
 	Cluster   string `json:"cluster"`
 	Changelog string `json:"changelog"`
 	Group     string `json:"group"`
+
+	Brokers []string `json:"brokers,omitempty"` // the seeds that were last used, only if Cluster is sharedID
 }
+
+// sharedID is the cluster id that all containers of the image apache/kafka have by default. Only their
+// addresses tell such clusters apart.
+const sharedID = "5L6g3nShT-eMCtK--X86sw"
 
 func (o origin) String() string {
 	return fmt.Sprintf("topic %s of group %q on cluster %q", o.Changelog, o.Group, o.Cluster)
 }
 
 // same reports whether both origins name one topic. The group is left to task.CheckIdentity.
-func (o origin) same(p origin) bool { return o.Cluster == p.Cluster && o.Changelog == p.Changelog }
+func (o origin) same(p origin) bool {
+	return o.Cluster == p.Cluster && o.Changelog == p.Changelog && !o.apart(p)
+}
+
+// apart reports whether both origins name brokers, and have none in common.
+func (o origin) apart(p origin) bool {
+	common := slices.ContainsFunc(o.Brokers, func(b string) bool { return slices.Contains(p.Brokers, b) })
+	return len(o.Brokers) > 0 && len(p.Brokers) > 0 && !common
+}
 
 const originSuffix = "-origin"
 
@@ -65,13 +80,13 @@ func (s *stage) originOf(changelog window.TopicID) (*origin, error) {
 	return readOrigin(s.originFile(changelog))
 }
 
-// recordOrigin writes the origin of the present changelog, unless it is there.
+// recordOrigin writes the origin of the present changelog, unless it is there with the present brokers.
 func (s *stage) recordOrigin() error {
 	if s.DataDir == "" {
 		return nil
 	}
 	file := s.originFile(s.TopicID(s.Topics.Changelog))
-	if _, err := os.Stat(file); err == nil {
+	if o, err := readOrigin(file); err == nil && o != nil && slices.Equal(o.Brokers, s.origin.Brokers) {
 		return nil
 	}
 	f, err := os.CreateTemp(s.DataDir, "unfinished-*")
@@ -96,6 +111,9 @@ func (s *stage) CheckCluster(ctx context.Context, listed kadm.TopicDetails) erro
 		return fmt.Errorf("ask for the cluster's id: %w", err)
 	}
 	s.origin = origin{Cluster: cluster.Cluster, Changelog: s.Topics.Changelog, Group: s.Group}
+	if cluster.Cluster == sharedID {
+		s.origin.Brokers = s.Brokers
+	}
 	if errors.Is(listed[s.Topics.Changelog].Err, kerr.UnknownTopicOrPartition) {
 		return s.checkFolder()
 	}
@@ -137,6 +155,9 @@ func (s *stage) checkFolder() error {
 // scripts/run/start.sh recognizes the error by the code at its end.
 func (s *stage) otherOrigin(o origin) error {
 	kind, was, is, setting := "cluster", o.Cluster, s.origin.Cluster, "KAFKA_BROKERS"
+	if o.apart(s.origin) {
+		was, is = strings.Join(o.Brokers, ","), strings.Join(s.origin.Brokers, ",")
+	}
 	if was == is {
 		kind, was, is, setting = "topic", o.Changelog, s.origin.Changelog, "the names of the topics"
 	}
