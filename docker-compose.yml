@@ -103,8 +103,6 @@ services:
     # If any Kafka setting is given, the image ignores its own defaults, so this list has to be complete. The
     # settings match those in deploy/kafka/nodes.sh.
     environment:
-      # Processors tell clusters apart by their ids, and every container of this image has the same one by default.
-      CLUSTER_ID: bGlrZXMtb25lLWJyb2tlcg
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_LISTENERS: INTERNAL://:9092,OUTSIDE://:9094,CONTROLLER://:9093

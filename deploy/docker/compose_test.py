@@ -83,7 +83,8 @@ class Compose(unittest.TestCase):
         kafka = self.files["docker-compose.yml"]["services"]["kafka"]
         *shell, script = kafka["command"]
         script = script.replace("$$", "$").replace("/etc/kafka/docker/run", "printenv CLUSTER_ID")
-        own = environment(kafka)["CLUSTER_ID"]
+        self.assertNotIn("CLUSTER_ID", environment(kafka), "an earlier release's file must open a new volume")
+        own = "the image's default"
         with tempfile.TemporaryDirectory() as data:
             env = os.environ | {"KAFKA_LOG_DIRS": data, "CLUSTER_ID": own}
             self.assertEqual(subprocess.check_output([*shell, script], env=env, text=True), own + "\n")

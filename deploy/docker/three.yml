@@ -9,7 +9,6 @@
 name: distributed-counter-three
 
 x-quorum: &quorum
-  CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw # the image's default; a broker with a new volume must match the existing ones
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka.broker.1.local:9093,2@kafka.broker.2.local:9093,3@kafka.broker.3.local:9093
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
