@@ -26,7 +26,8 @@ const (
 // TakeOver writes records in one transaction. It uses the transactional id of the
 // COUNT task that owns a repartition partition. If the task is running, takeOver fences
 // it; the task then starts again, and reads these records. The given function supplies the
-// records. It is called in each attempt, after the task has been fenced.
+// records. It is called in each attempt, after the task has been fenced. A failed attempt may have committed,
+// so writing them twice must do no harm.
 func (c *Cluster) TakeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := window.TransactionalID(c.Topics.Changelog, partition)
 	var err error
@@ -45,12 +46,13 @@ func (c *Cluster) TakeOver(ctx context.Context, partition int32, records func() 
 	return nil
 }
 
-// fenced reports whether a transaction failed because another producer had
+// fenced reports whether a transaction may have failed because another producer had
 // taken over its transactional id.
 func fenced(err error) bool {
 	for _, e := range []error{
 		kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping,
 		kerr.ConcurrentTransactions, kerr.TransactionAbortable, kerr.UnknownProducerID,
+		kerr.UnknownServerError, // Kafka's answer to a commit that arrives while it is fencing the producer
 	} {
 		if errors.Is(err, e) {
 			return true
