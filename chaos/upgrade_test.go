@@ -15,6 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/program"
 )
 
 // beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.
@@ -52,6 +54,18 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 	return bin
 }
 
+// buildPresent builds this version's programs and the judge, and returns their folder. It links RocksDB as
+// "make build" does, so that the library that is shipped opens the stores of other releases.
+func buildPresent(t *testing.T) string {
+	t.Helper()
+	flags, err := exec.CommandContext(t.Context(), filepath.Join(root(t), "scripts/build/static-rocksdb.sh")).Output()
+	if err != nil {
+		t.Fatalf("ask how to link RocksDB: %v", err)
+	}
+	return program.Build(t, "-ldflags="+strings.TrimSpace(string(flags)),
+		"./processor", "./functions", "./counter", "./chaos/judge/cmd/judge")
+}
+
 // TestUpgrade begins with a fleet of the last release. Under load, it upgrades the
 // processes to this version one by one, and then downgrades them again. Each version must be able to
 // use or rebuild the stores of the other version, and to read its changelog. One processor loses its store
@@ -60,7 +74,7 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 func TestUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t))
 	release := lastRelease(t)
-	present, last := programs(t, nil), buildRelease(t, release, "./processor", "./functions", "./counter")
+	present, last := buildPresent(t), buildRelease(t, release, "./processor", "./functions", "./counter")
 	s.bin = present
 	w := newWorld(t, s)
 	w.bin = last // from now on, each process that starts runs the last release
@@ -185,7 +199,7 @@ const firstRelease = "e56359cd"
 // and lets this version go on with its topics and its folder.
 func TestFirstReleaseUpgrade(t *testing.T) {
 	needLong(t)
-	present, first := build(t, nil, "./processor", "./counter"), t.TempDir()
+	present, first := buildPresent(t), t.TempDir()
 	// The first release refuses this setting, which it does not know.
 	wrapper := "#!/bin/sh\nunset COUNTER_KAFKA_RACK\nexec '" + buildRelease(t, firstRelease, "./processor") + "/processor'\n"
 	if err := os.WriteFile(filepath.Join(first, "processor"), []byte(wrapper), 0o755); err != nil {

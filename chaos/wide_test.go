@@ -51,7 +51,7 @@ func (w *world) killInTurn(some []*processor) {
 func TestWideUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t)).widened(48)
 	s.pane, s.grace, s.deadline, s.slack = 10*time.Second, 5*time.Second, 4*time.Second, 20*time.Second
-	present, last := programs(t, nil), buildRelease(t, lastRelease(t), "./processor", "./counter")
+	present, last := buildPresent(t), buildRelease(t, lastRelease(t), "./processor", "./counter")
 	s.bin = present
 	w := newWorld(t, s)
 	w.bin = last
