@@ -14,6 +14,7 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
+export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
 
 [ $# -gt 0 ] || set -- sam checkov serverless viewers compose kubernetes types
 

@@ -13,6 +13,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
 
 scripts/test/check-platform.sh apiserver
 
