@@ -178,8 +178,11 @@ func (w *world) settle() {
 	if w.mutant {
 		return
 	}
-	began := time.Now()
-	eventually(w.T, settleWithin, "all processors are ready, and own all tasks", func() bool {
+	began, within := time.Now(), settleWithin
+	if w.overloaded {
+		within = patience
+	}
+	eventually(w.T, within, "all processors are ready, and own all tasks", func() bool {
 		w.checkProcesses()
 		return w.settled()
 	})

@@ -51,6 +51,7 @@ func (w *world) killInTurn(some []*processor) {
 func TestWideUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t)).widened(48)
 	s.pane, s.grace, s.deadline, s.slack = 10*time.Second, 5*time.Second, 4*time.Second, 20*time.Second
+	s.overloaded = true // each commit of the last release writes to all 48 partitions
 	present, last := buildPresent(t), buildRelease(t, lastRelease(t), "./processor", "./counter")
 	s.bin = present
 	w := newWorld(t, s)

@@ -45,6 +45,8 @@ type setup struct {
 	zipf    float64 // load.Config.Zipf
 	viewers int     // who send intents; with 0, viewers are off
 
+	// overloaded means that the fleet needs more cores than a small machine has, so it may settle slowly.
+	overloaded bool
 	// judgeWithin is the longest time that the judge may take for its verdict, after
 	// all counts have arrived.
 	judgeWithin time.Duration
