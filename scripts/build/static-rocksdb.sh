@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints the flags with which Go's linker takes RocksDB's static library, as it does for the images. Calls within the
 # shared library are much slower. The script prints nothing if the static library is missing, or does not link.
-# Tests keep the shared library, which links faster.
+# Tests keep the shared library, which links faster, except those of upgrades.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
