@@ -21,6 +21,8 @@ need() { command -v "$1" >/dev/null || die "make test-platform needs $1: $2"; }
 need docker "a Docker engine with compose 2, https://docs.docker.com/engine/install"
 docker info >/dev/null 2>&1 || die "make test-platform needs a Docker engine, and none answers: start it, on Debian with systemctl start docker or dockerd"
 docker compose version >/dev/null 2>&1 || die "make test-platform needs docker compose 2, https://docs.docker.com/compose/install"
+export DOCKER_BUILDKIT=1 # the Dockerfile needs it, and before version 23 Docker does not use it unasked
+docker build --help >/dev/null || die "make test-platform needs docker build with BuildKit, https://docs.docker.com/go/buildx"
 need curl "apt-get install curl"
 
 dir=$(mktemp -d)
