@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
@@ -56,6 +55,9 @@ func TestExport(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &manifest); status != exitGood || err != nil || manifest.Rows != 2 || manifest.AsOf.Before(liked.Add(-time.Second)) {
 		t.Fatalf("status %d, %v: %s%s", status, err, out, errOut)
 	}
+	if got, err := os.ReadFile(file); string(got) != "video,total\ncat,2\ndog,1\n" {
+		t.Errorf("the file has %q, %v", got, err)
+	}
 	if status, _, errOut := execute(t, s.environ, "erase", "--yes", "dog"); status != exitGood {
 		t.Fatal(errOut)
 	}
@@ -71,15 +73,21 @@ func TestExport(t *testing.T) {
 	if status, out, errOut := execute(t, s.environ, "export"); status != exitGood || out != onlyCat {
 		t.Errorf("with an open transaction: status %d, %s%s", status, out, errOut)
 	}
+}
 
-	if _, err := kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, likes.DefaultTopics().Resize); err != nil {
-		t.Fatal(err)
-	}
-	status, _, errOut = execute(t, s.environ, "export", file)
-	kept, _ := os.ReadFile(file)
-	if status != exitUnknown || !strings.Contains(errOut, "counter resize") || string(kept) != onlyCat+"dog,1\n" {
-		t.Errorf("during a resize: status %d, %s; the earlier file has %q", status, errOut, kept)
-	}
+func TestExportDuringAResizeKeepsTheEarlierFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inSite(t, func(s *site) {
+		s.ends(exitGood, "export --wait totals.csv")
+		s.stop() // a processor would fail as soon as it noticed the resize
+		s.Must(s.Kafka.CreateTopic(s.topics.Resize, 1, nil))
+		if printed := s.ends(exitUnknown, "export totals.csv"); !strings.Contains(printed, "counter resize") {
+			s.Errorf("the refusal does not name the resize: %s", printed)
+		}
+		if kept, err := os.ReadFile("totals.csv"); string(kept) != "video,total\ncat,7\n" {
+			s.Errorf("the earlier file has %q, %v", kept, err)
+		}
+	})
 }
 
 func TestExportWarnsOfAnOldInstant(t *testing.T) {
