@@ -19,8 +19,8 @@ const (
 	bufferFilter, bufferBlock = 0.01, 32 << 10
 	// Compactions are kept short, since one thread does them for all stores of the process, COUNT's included.
 	fileBytes, levelBytes, compactionBytes = 16 << 20, 32 << 20, 256 << 20
-	// openFiles bounds the open files of a store. Beyond about 1 GiB, some tables are opened when they are read.
-	openFiles = 80
+	// The bounds of [openFiles]. Each open table takes some memory.
+	leastFiles, mostFiles = 80, 512
 )
 
 func init() {
@@ -137,10 +137,17 @@ func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	o.SetMaxCompactionBytes(compactionBytes)
 	o.SetMemTablePrefixBloomSizeRatio(bufferFilter)
 	o.SetArenaBlockSize(bufferBlock)
-	o.SetMaxOpenFiles(openFiles)
+	o.SetMaxOpenFiles(openFiles(fileLimit()))
 	o.SetTableCacheNumshardbits(0) // or each of 64 shards would keep just one file open
 	// The manifest names the first and last key of each table. Written anew at each change, it forgets erased viewers.
 	o.SetMaxManifestFileSize(1)
+}
+
+// openFiles returns how many files a store may keep open, if the process may open limit files. Viewers are spread over
+// all tables, so a store with more tables than that keeps reopening them, which triples the cost of a like.
+func openFiles(limit uint64) int {
+	const share = 64 // leaves files for many other stores, and for connections
+	return int(min(max(limit/share, leastFiles), mostFiles))
 }
 
 func (s *shared) free() {

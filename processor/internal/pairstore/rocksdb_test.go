@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -217,6 +218,14 @@ func TestStoresShareTheirWriteBuffers(t *testing.T) {
 		}
 		if most := memory/4 + stores*bufferBlock; total > most {
 			t.Fatalf("the active write buffers have %d bytes, want at most %d", total, most)
+		}
+	}
+}
+
+func TestOpenFilesFollowTheLimitOfTheProcess(t *testing.T) {
+	for limit, want := range map[uint64]int{0: 80, 4096: 80, 16384: 256, 65536: 512, math.MaxUint64: 512} {
+		if got := openFiles(limit); got != want {
+			t.Errorf("with a limit of %d files, a store keeps %d open, want %d", limit, got, want)
 		}
 	}
 }
