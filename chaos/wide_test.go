@@ -51,7 +51,9 @@ func (w *world) killInTurn(some []*processor) {
 func TestWideUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t)).widened(48)
 	s.pane, s.grace, s.deadline, s.slack = 10*time.Second, 5*time.Second, 4*time.Second, 20*time.Second
-	s.overloaded = true // each commit of the last release writes to all 48 partitions
+	// The last release commits each of these rare likes by itself, and each commit writes to all 48 partitions.
+	// With more likes, a broker on two cores may never catch up.
+	s.rate, s.overloaded = 10, true
 	present, last := buildPresent(t), buildRelease(t, lastRelease(t), "./processor", "./counter")
 	s.bin = present
 	w := newWorld(t, s)
