@@ -29,7 +29,7 @@ linters:
     staticcheck:
       checks:
         - all
-        - -ST1000 # internal/lint checks package comments
+        - -ST1000 # internal/testing/lint checks package comments
         - -ST1003 # names from outside, such as those of settings, keep their spelling
         - -ST1016 # a receiver's name may differ between a type's build variants
         - -QF* # these suggestions are a matter of taste

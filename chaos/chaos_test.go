@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/chaos/judge"
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // TestClocks runs a broker whose clock is a minute ahead of the processor's, and one whose clock

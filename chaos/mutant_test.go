@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 // mutation is a deliberate mistake in a copy of the sources.

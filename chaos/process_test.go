@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 var root, freeAddr = program.Root, program.FreeAddr

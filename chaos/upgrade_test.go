@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 // beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.

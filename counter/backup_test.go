@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // ends runs a command once, and checks its exit status.

@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	gateway "distributed-counter/gateway/server"
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
 )
 

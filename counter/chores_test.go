@@ -19,8 +19,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/fleettest"
 )
 
 func isProduce(request []byte) bool {

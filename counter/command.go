@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/process"
 	"distributed-counter/settings"

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/testing/fleettest"
 )
 
 // Ctrl-C ends a command that waits for an answer.

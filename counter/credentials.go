@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/terminal"
 )
 

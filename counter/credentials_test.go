@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/settings"
 )
 

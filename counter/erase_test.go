@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // total returns the total of a video as a viewer sees it.

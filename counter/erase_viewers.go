@@ -9,7 +9,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/erase"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/terminal"
 )
 

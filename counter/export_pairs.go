@@ -9,7 +9,7 @@ import (
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/terminal"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // Viewers see imported totals, once, and only after a confirmation.

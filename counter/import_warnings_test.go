@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // warned declines an import at its question, and checks that it had exactly one warning for each text.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 )
 
 // "counter inspect" finds no disagreement while a video's likes are being counted,

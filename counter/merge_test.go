@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/status"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -216,7 +216,7 @@ func TestMergeFinishesThatOfAnEarlierRelease(t *testing.T) {
 type modestConn struct{ net.Conn }
 
 func (c modestConn) Write(b []byte) (int, error) {
-	return c.Conn.Write(bytes.ReplaceAll(b, []byte(standing.KnowsChores), bytes.ToUpper([]byte(standing.KnowsChores))))
+	return c.Conn.Write(bytes.ReplaceAll(b, []byte(joindata.KnowsChores), bytes.ToUpper([]byte(joindata.KnowsChores))))
 }
 
 func TestChoresBesideAnEarlierProcessor(t *testing.T) {

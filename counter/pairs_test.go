@@ -14,9 +14,9 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/resize"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 )
 
 // must runs a command, and returns its output if it ends with the given status, and has printed some text.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/aside"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 func TestStatusNamesStoresThatWereSetAside(t *testing.T) {

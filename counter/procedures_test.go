@@ -9,9 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/procedure"
+	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/processor/pipeline"
 )
 

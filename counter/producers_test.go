@@ -14,8 +14,8 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/tool"
 )
 
 var clients = flag.Bool("clients", false, "run the examples of docs/topics.md: see scripts/test/topic-clients.sh")

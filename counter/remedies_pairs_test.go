@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/settings"
 )
 

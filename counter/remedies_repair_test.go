@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )

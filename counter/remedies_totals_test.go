@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/settings"
 )
 

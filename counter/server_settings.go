@@ -16,7 +16,7 @@ import (
 
 	"distributed-counter/counter/internal/envfile"
 	"distributed-counter/functions/setup"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/settings"
 )
 

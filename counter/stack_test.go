@@ -11,9 +11,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/fleettest/stacktest"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/process"
 	"distributed-counter/standalone/stack"
 )

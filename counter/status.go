@@ -11,7 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/status"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // While a fleet is counting, "counter status" reports no problems and lists the fleet's processor.

@@ -13,8 +13,8 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
-	"distributed-counter/internal/markers"
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/terminal"
 )
 
@@ -48,7 +48,7 @@ Without these flags, the exit status is 1 if a transaction has been open for too
 			defer f.Close()
 			all, err := transactions.List(cmd.Context(), f)
 			if err != nil {
-				return f.Explain(cmd.Context(), err, offer.ToSeeTransactions...)
+				return f.Explain(cmd.Context(), err, features.ToSeeTransactions...)
 			}
 			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool {
 				return !t.Named(ids)

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // Two bots have clicked on spam. Ann's like of it was imported with a time, and bob's without one.

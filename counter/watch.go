@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/internal/follow"
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/likes"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/tool"
 )
 
 // deployed runs the script of a checkout that builds the files for deployment: <folder>/bootstrap and <folder>.zip.

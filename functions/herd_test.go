@@ -18,10 +18,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/wait"
 )
 

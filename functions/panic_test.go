@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 )
 
 // A panic fails the invocation and ends the process. Lambda then starts a new process,

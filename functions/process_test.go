@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 )
 
 const topic = "video_clicks_ingestion"

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 func field(t *testing.T, line, name string) string {

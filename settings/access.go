@@ -8,8 +8,8 @@ import (
 	"net/netip"
 	"strings"
 
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/idrule"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/idrule"
 )
 
 // Auth returns how callers are identified. [Load] does not check that these settings are complete, since a

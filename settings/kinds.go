@@ -14,7 +14,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/remote"
 )
 
 // kind describes the accepted values of a setting, in words and as a function that checks

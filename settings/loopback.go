@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/dial"
+	"distributed-counter/internal/kafka/dial"
 )
 
 // onLoopback calls open with addr. If the host is localhost and that name does not

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )

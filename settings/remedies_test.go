@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )

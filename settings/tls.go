@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/internal/dial"
+	"distributed-counter/internal/kafka/dial"
 	decoded "distributed-counter/internal/text"
 )
 

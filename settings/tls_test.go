@@ -13,9 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/dial"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/login"
+	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )

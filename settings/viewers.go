@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // Viewers holds the settings of "one like per viewer". Programs use [Settings.Pairs].

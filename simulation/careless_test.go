@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // TestCarelessOperator runs worlds in which an operator makes slips, and corrects them.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // watched returns the story of a small world with one gateway and two viewers:

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // TestLikers runs random worlds in which viewers are on.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"

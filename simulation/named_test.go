@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // This file has stories of crashes, zombies and late likes. A zombie is a processor that still acts as the

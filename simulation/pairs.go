@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // eventTime returns the time that decides the pane of an ingestion record.

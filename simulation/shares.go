@@ -4,8 +4,8 @@ import (
 	"maps"
 	"time"
 
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/format/record"
 )
 
 // kind says what a sum changes. Its value is that of the header "viewer-share".

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // shrinker looks for the smallest plan that still fails.

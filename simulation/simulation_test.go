@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 var (

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/lags"
+	"distributed-counter/internal/format/chainends"
 	"distributed-counter/processor/window"
 )
 
@@ -49,7 +49,7 @@ func TestMutationChainsResumeAtThePosition(t *testing.T) {
 	mutant{
 		story:  killedWhileChainsLag(),
 		sign:   "likes are missing or repeated",
-		mutate: lagsBecome(lags.Append(nil, make([]int64, wide))),
+		mutate: lagsBecome(chainends.Append(nil, make([]int64, wide))),
 	}.run(t)
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 )
 
 // logLine has the members of the log that the tests of examples read.

@@ -15,9 +15,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/tool"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )

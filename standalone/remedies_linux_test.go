@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 )
 
 // A program without privileges cannot listen on a port below 1024, and its error advises a port of

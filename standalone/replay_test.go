@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 )
 
 var release = flag.String("record", "", "record how the release in `FOLDER` answers testdata/replay/script.txt; "+

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/program"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/race"
 )
 
 var (

@@ -15,7 +15,7 @@ import (
 
 	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 // Bounds of the HTTP client.

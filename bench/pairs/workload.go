@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/bench/internal/rig"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // Every viewer is as likely as any other.

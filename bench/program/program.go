@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 // Config describes the program to run.

@@ -13,7 +13,7 @@ import (
 	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 var signIn = auth.Config{Issuer: "my-site", Audience: "likes", Secret: rand.Text() + rand.Text()}

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/bench/internal/rig"
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 )
 
 // measureWalk measures the contestant "walk", which only fetches the likes, verifies the checksums, and steps from

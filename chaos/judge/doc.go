@@ -27,7 +27,7 @@ package judge
 import (
 	"time"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // Topics holds the names of the topics.

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"time"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // Answers holds, per video, how many answers of each kind the API gave to the load generator.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // cell identifies one video in one pane.

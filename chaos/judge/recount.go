@@ -3,7 +3,7 @@ package judge
 import (
 	"fmt"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // recounts checks I5.

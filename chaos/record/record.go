@@ -5,7 +5,7 @@ package record
 import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // ErrMalformed is the error for bytes that do not have the documented format.

@@ -16,9 +16,9 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )

@@ -12,7 +12,7 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // Videos are erased while they keep getting likes. Erase is canceled at a random

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/kafkatest"
 )
 
 // The processors are down for longer than the retention.

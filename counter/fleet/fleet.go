@@ -22,7 +22,7 @@ import (
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 )
 
 // If the login fails, the brokers are evidently running. So the error names the settings

@@ -20,10 +20,10 @@ import (
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/race"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/format/record"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/pipeline"
 )
 

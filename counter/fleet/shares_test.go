@@ -22,7 +22,7 @@ import (
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/repair"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )

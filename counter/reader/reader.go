@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/backward"
-	"distributed-counter/internal/unreadable"
+	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/unreadable"
 )
 
 // Range is a range of offsets in a partition. It includes From, but not To. If To is

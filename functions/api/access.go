@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"time"
 
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/remote"
 )
 
 // access decides who may write, and how often.

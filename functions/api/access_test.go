@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 var testTokens = auth.Config{Issuer: "https://login.example", Audience: "likes", Secret: strings.Repeat("s", 32)}

@@ -15,11 +15,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/internal/catalog"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/idrule"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/idrule"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )

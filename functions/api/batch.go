@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 )
 
 // Size limits of a batch, which is a request with several likes.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"testing"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )

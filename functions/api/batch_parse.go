@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"distributed-counter/functions/internal/rawjson"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )

@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"distributed-counter/functions/internal/patient"
-	"distributed-counter/internal/dial"
-	"distributed-counter/internal/login"
+	"distributed-counter/functions/internal/queuedial"
+	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/login"
 )
 
 // newClient returns a Kafka client for likes.
@@ -20,7 +20,7 @@ func (k *kafka) newClient() (*kgo.Client, error) {
 	opts := k.options(k.quarter())
 	if k.dialer != nil {
 		versions := oneInFlight()
-		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), patient.GreetingVersion)
+		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), queuedial.GreetingVersion)
 		opts = append(opts, kgo.MaxVersions(versions))
 		opts = append(opts, dial.Options(k.dialer.Dial)...)
 	}
@@ -33,14 +33,14 @@ func (k *kafka) newClient() (*kgo.Client, error) {
 
 // newDialer returns the dialer of a Lambda. Servers do without it: they are too few to fill a broker's queue, and
 // dialing anew gets them past a proxy that has swallowed a connection.
-func (k *kafka) newDialer() (*patient.Dialer, error) {
-	client, err := kgo.NewClient(k.options(patient.Patience)...) // only turns the options into a function that dials
+func (k *kafka) newDialer() (*queuedial.Dialer, error) {
+	client, err := kgo.NewClient(k.options(queuedial.Patience)...) // only turns the options into a function that dials
 	if err != nil {
 		return nil, fmt.Errorf("make Kafka client: %w", err)
 	}
 	defer client.Close()
 	clientID := client.OptValue(kgo.ClientID).(string)
-	return patient.New(dial.Of(client), k.quarter(), clientID), nil
+	return queuedial.New(dial.Of(client), k.quarter(), clientID), nil
 }
 
 // quarter returns a quarter of the deadline, which is the unit of the client's timeouts.

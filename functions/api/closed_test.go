@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 // Without keys and tokens, COUNTER_ANONYMOUS=single lets nobody act for a viewer.

@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/wait"
 	"distributed-counter/settings"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/remote"
 )
 
 // connections bounds the open connections of a server, in total and per address.

@@ -6,9 +6,9 @@ import (
 	"net/url"
 	"strings"
 
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/remote"
 )
 
 // requestHeaders are the headers that a page on another origin may send with a request. The list

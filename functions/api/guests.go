@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"distributed-counter/functions/internal/rawjson"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 func withGuests(perHour int) func(*api.Config) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/functions/internal/patient"
+	"distributed-counter/functions/internal/queuedial"
 )
 
 // kafka holds a Kafka client, and replaces it on request. In a Lambda, two producers share it.
@@ -16,8 +16,8 @@ type kafka struct {
 	cfg     Config
 	metrics *metrics
 	dial    dialWatch
-	dialer  *patient.Dialer // nil outside Lambda
-	retired sync.WaitGroup  // replaced clients that are still closing
+	dialer  *queuedial.Dialer // nil outside Lambda
+	retired sync.WaitGroup    // replaced clients that are still closing
 	closing sync.Once
 
 	mu      sync.Mutex // guards the rest; taken after a producer's mutex

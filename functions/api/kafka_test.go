@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 )
 
 const topic = "video_clicks_ingestion"

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/login"
+	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/wait"
 )
 

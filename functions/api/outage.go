@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/functions/internal/patient"
+	"distributed-counter/functions/internal/queuedial"
 )
 
 // These constants configure a circuit breaker. If every like waited Config.Deadline for its 503, an
@@ -190,7 +190,7 @@ func (p *producer) hopeless(err error, now time.Time) bool {
 	}
 	limit := replaceAfter * p.cfg.Deadline
 	if p.kafka.queuedWithin(limit) { // a new client would have to queue again for the connections that this one has
-		limit += 2 * patient.Patience
+		limit += 2 * queuedial.Patience
 	}
 	return min(now.Sub(p.outage.since), age) >= limit
 }

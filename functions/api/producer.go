@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 )
 
 // Errors of [producer.send] that do not come from the Kafka client.

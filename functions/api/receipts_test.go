@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 func intentsID(c *kfake.Cluster) string { return pairs.ShortID(c.TopicInfo(viewersOn.Intents).TopicID) }

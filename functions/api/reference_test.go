@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/reference"
-	"distributed-counter/internal/reference/conform"
+	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/reference/conform"
 )
 
 // The OpenAPI reference describes the status and the form of every answer that the API gives. In turn,

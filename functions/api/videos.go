@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"distributed-counter/functions/internal/catalog"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 )
 
 // Video is an entry of the list of videos: an ID, a Title and, optionally, the URLs Thumbnail and Link. Videos that

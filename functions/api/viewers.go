@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/problem"
 )
 
 // intents sends viewers' intents. They have their own Kafka client, circuit breaker and places, so that trouble

@@ -15,8 +15,8 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/setup"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/trace/tracetest"
 	"distributed-counter/settings"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"distributed-counter/internal/login"
+	"distributed-counter/internal/kafka/login"
 )
 
 // Warm opens the connections to Kafka, those for viewers included, so that the first like need not wait for

@@ -10,7 +10,7 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/settings"
 )
 

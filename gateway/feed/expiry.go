@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/expiry"
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/expiry"
 	"distributed-counter/internal/wait"
 )
 
@@ -32,7 +32,7 @@ func (f *Feed) watchExpiry(ctx context.Context, kafka *kadm.Client) {
 func (f *Feed) measureExpiry(ctx context.Context, kafka *kadm.Client, group, topic string) {
 	ctx, cancel := context.WithTimeout(ctx, expiryEvery)
 	defer cancel()
-	committed, err := notes.Fetch(ctx, kafka, group)
+	committed, err := offsetmeta.Fetch(ctx, kafka, group)
 	if err != nil || len(committed[topic]) == 0 {
 		return
 	}

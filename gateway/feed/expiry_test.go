@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/expiry"
+	"distributed-counter/internal/kafka/expiry"
 )
 
 // The gateway starts long after the last processor has stopped, and may not read the topic's settings.

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"

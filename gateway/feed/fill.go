@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/internal/unreadable"
+	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 )
 
@@ -188,7 +188,7 @@ func (f *Feed) sampleViewers(ctx context.Context, kafka *kadm.Client, s *sample)
 }
 
 // offsetNotes holds the notes of a group's offsets.
-type offsetNotes map[partition]notes.Offset
+type offsetNotes map[partition]offsetmeta.Offset
 
 // topicID returns the id of the topic that the metadata of all offsets name, or "" if they differ.
 func topicID(metadata offsetNotes) (id string) {
@@ -233,7 +233,7 @@ func list(
 
 // committed returns the offsets that a group has committed in a topic, or nil if it has none, and their metadata.
 func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (offsets, offsetNotes, error) {
-	fetched, err := notes.Fetch(ctx, kafka, group)
+	fetched, err := offsetmeta.Fetch(ctx, kafka, group)
 	if err == nil { // the group may have offsets in other topics, whose errors do not matter here
 		err = kadm.OffsetResponses{topic: fetched[topic]}.Error()
 	}
@@ -250,7 +250,7 @@ func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (of
 			all = make(offsets)
 		}
 		all[partition{topic, n}] = o.At
-		metadata[partition{topic, n}] = notes.Parse(o.Metadata)
+		metadata[partition{topic, n}] = offsetmeta.Parse(o.Metadata)
 	}
 	return all, metadata, nil
 }
@@ -318,7 +318,7 @@ func (f *Feed) logState(before, now State) {
 	case now.Reason == ProcessorsAway && intentsWait:
 		log.Warn("counts are stale: viewers' likes wait for the stage VIEWER", "group", f.cfg.Viewers.Group)
 	case now.Reason == ProcessorsAway && runningWait:
-		log.Warn("counts are stale: running counts wait for their turn", "remedy", notes.WaitRemedy)
+		log.Warn("counts are stale: running counts wait for their turn", "remedy", offsetmeta.WaitRemedy)
 	case now.Reason == ProcessorsAway:
 		log.Warn("counts are stale: processors are stopped or have fallen behind")
 	case now.Reason == GatewayBehind:

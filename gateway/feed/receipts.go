@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // Includes reports whether the counts are known to include a viewer's write. It errs only toward false. Ask before

@@ -3,8 +3,8 @@ package feed
 import (
 	"testing"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 )
 
 // An intent counts only once every stage has passed what the stage before it wrote, however long one of them stands.
@@ -46,7 +46,7 @@ func TestReceiptsWaitForEveryStage(t *testing.T) {
 
 func TestLostReceiptIsNotCounted(t *testing.T) {
 	var r receipts
-	at, lost := offsets{{}: 9}, notes.Losses{{Cause: notes.Expired, First: 3, Next: 5}}
+	at, lost := offsets{{}: 9}, offsetmeta.Losses{{Cause: offsetmeta.Expired, First: 3, Next: 5}}
 	for range 4 {
 		r.add(sample{intentsID: "0a", applied: at, ingestion: at, partitioned: at, repartition: at, sent: at,
 			results: at, read: at, appliedNotes: offsetNotes{{}: {Losses: lost}}})

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/dial"
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/features"
 )
 
 const (
@@ -57,7 +57,7 @@ func haveMembers(ctx context.Context, kafka *kadm.Client, groups ...string) bool
 	})
 	for _, group := range groups {
 		g := described[group]
-		refused := offer.MayRefuse(err) || offer.MayRefuse(g.Err)
+		refused := features.MayRefuse(err) || features.MayRefuse(g.Err)
 		if len(g.Members) == 0 && !refused {
 			return false
 		}

@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/internal/follow"
+	"distributed-counter/internal/kafka/follow"
 )
 
 // load returns the saved state, or nil if there is none. A state that cannot be read has the format 0.

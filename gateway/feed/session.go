@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/internal/offer"
-	"distributed-counter/internal/unreadable"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/internal/wait"
 )
 
@@ -55,7 +55,7 @@ func (f *Feed) session(ctx context.Context) error {
 	f.dropUncheckableEpochs(ctx, client)
 	client.AddConsumePartitions(f.startOffsets())
 	err = f.readPlanned(ctx, client, &p)
-	if offer.MayRefuse(err) && f.dropRefusedEpochs(ctx, client) {
+	if features.MayRefuse(err) && f.dropRefusedEpochs(ctx, client) {
 		return errBeginAgain
 	}
 	return err
@@ -80,7 +80,7 @@ func (f *Feed) dropUncheckableEpochs(ctx context.Context, client *kgo.Client) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	offered, err := offer.Ask(ctx, client)
+	offered, err := features.Ask(ctx, client)
 	if err != nil {
 		return // if the request is missing, this session fails, and the next one asks again
 	}
@@ -93,18 +93,18 @@ func (f *Feed) dropUncheckableEpochs(ctx context.Context, client *kgo.Client) {
 // dropRefusedEpochs forgets the leader epochs that the brokers refuse to check, and reports whether there are any. It
 // has to ask, since the client's error does not say which request has failed.
 func (f *Feed) dropRefusedEpochs(ctx context.Context, client *kgo.Client) (dropped bool) {
-	ctx, cancel := context.WithTimeout(ctx, offer.Patience+requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, features.Patience+requestTimeout)
 	defer cancel()
 	partitions := slices.Collect(maps.Keys(f.epochs))
 	errs := make([]error, len(partitions))
-	var refusals offer.Refusals
+	var refusals features.Refusals
 	var asking sync.WaitGroup
 	for i, at := range partitions {
 		asking.Go(func() { _, errs[i] = refusals.EpochEnd(ctx, client, at.topic, at.n, f.epochs[at]) })
 	}
 	asking.Wait()
 	for i, err := range errs {
-		if errors.Is(err, offer.ErrRefused) {
+		if errors.Is(err, features.ErrRefused) {
 			refusals.Warn(f.cfg.Log, kmsg.OffsetForLeaderEpoch, err)
 			delete(f.epochs, partitions[i])
 			dropped = true

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/login"
+	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/wait"
 )
 

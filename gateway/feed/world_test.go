@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/remote"
 	"distributed-counter/likes"
 )
 

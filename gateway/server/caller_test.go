@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 func TestWhoami(t *testing.T) {

@@ -16,10 +16,10 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/socketio/engineio"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/idrule"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/idrule"
+	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )

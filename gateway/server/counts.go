@@ -8,9 +8,9 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

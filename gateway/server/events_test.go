@@ -11,8 +11,8 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/reference"
-	"distributed-counter/internal/reference/conform"
+	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/reference/conform"
 )
 
 // Every event that a client receives has the form that /docs/events.json describes, and every described event

@@ -10,8 +10,8 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/reference"
-	"distributed-counter/internal/reference/conform"
+	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/reference/conform"
 )
 
 // Each client gets feed_state when it connects, and again after each change.

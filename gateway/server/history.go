@@ -13,8 +13,8 @@ import (
 	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 

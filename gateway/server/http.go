@@ -11,8 +11,8 @@ import (
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
 )
 
 // answerTimeout limits how long the gateway may take to write a response to a slow client.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/reference"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/reference"
 )
 
 // freshnessHeaders describes the headers of responses with counts.

@@ -8,7 +8,7 @@ import (
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 )
 
 // The fake clock begins at 2000-01-01T00:00:00Z.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"distributed-counter/gateway/internal/page"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/reference"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/reference"
 )
 
 // serveReference answers GET /docs with the reference page.

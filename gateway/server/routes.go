@@ -9,8 +9,8 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

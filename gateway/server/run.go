@@ -19,9 +19,9 @@ import (
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/reach"
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/kafka/reach"
 )
 
 // shutdownTimeout is how long a stopping gateway waits for running requests to end.

@@ -16,7 +16,7 @@ import (
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/gateway/socketio/engineio"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/reference"
-	"distributed-counter/internal/reference/conform"
+	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/reference/conform"
 )
 
 type totals struct {

@@ -14,7 +14,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/socketio"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 )
 
 // trendingEvent is the name of the event with rankings. Its payload is a trendingAnswer.

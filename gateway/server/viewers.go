@@ -14,8 +14,8 @@ import (
 	"distributed-counter/gateway/internal/owners"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -23,9 +23,9 @@ import (
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/settings"
 )
 
@@ -79,7 +79,7 @@ func withViewers(t *testing.T, change func(*server.Config), f func(w *viewerWorl
 func (w *viewerWorld) assign(address string, partitions ...int32) {
 	var offsets kadm.Offsets
 	for _, p := range partitions {
-		offsets.Add(kadm.Offset{Topic: viewersOn.Intents, Partition: p, LeaderEpoch: -1, Metadata: notes.Offset{Admin: "x:1", Read: address}.String()})
+		offsets.Add(kadm.Offset{Topic: viewersOn.Intents, Partition: p, LeaderEpoch: -1, Metadata: offsetmeta.Offset{Admin: "x:1", Read: address}.String()})
 	}
 	if err := kadm.NewClient(w.client).CommitAllOffsets(w.Context(), viewersOn.Group, offsets); err != nil {
 		w.Error(err)

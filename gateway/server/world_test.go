@@ -22,7 +22,7 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
 

@@ -8,7 +8,7 @@ import (
 	"errors"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/process"
 	"distributed-counter/settings"
 )

@@ -17,7 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {

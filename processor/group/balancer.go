@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 )
 
 // protocol is the name of the group's protocol: cooperative-sticky, extended with this
@@ -39,7 +39,7 @@ func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, 
 	if err := meta.ReadFrom(raw); err != nil {
 		return raw // cannot happen: the client has just encoded it
 	}
-	join := standing.Join{ID: b.m.peers.id, Addr: b.m.peers.addr, Standing: s, Capabilities: standing.Capabilities()}
+	join := joindata.Join{ID: b.m.peers.id, Addr: b.m.peers.addr, Standing: s, Capabilities: joindata.Capabilities()}
 	if b.m.copies != nil {
 		join.Follows = true
 		join.Copies = make(map[int32]byte)
@@ -108,7 +108,7 @@ func (b *balancer) MemberBalancer(
 		for _, topic := range m.meta.Topics {
 			topics[topic] = struct{}{}
 		}
-		m.Join = standing.ParseJoin(m.meta.UserData)
+		m.Join = joindata.ParseJoin(m.meta.UserData)
 		if m.Addr != "" && len(m.memberID) <= longest {
 			f.known = append(f.known, Member{MemberID: m.memberID, ID: m.ID, Addr: m.Addr})
 		}
@@ -129,7 +129,7 @@ type roster struct {
 type joined struct {
 	memberID      string
 	meta          kmsg.ConsumerMemberMetadata
-	standing.Join // from the user data in meta
+	joindata.Join // from the user data in meta
 }
 
 // Balance assigns the partitions of each topic to the members that subscribe to

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // fleet simulates several processes in a group, under fake time. It also acts as the

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 )
 
 // ID identifies one run of a process. A process that restarts gets a new ID.
@@ -54,7 +54,7 @@ func neighbors(sorted []Member, of ID) []Member {
 	return near
 }
 
-// A member joins with a [standing.Join], and gets an assignment in the user data of Kafka's consumer protocol.
+// A member joins with a [joindata.Join], and gets an assignment in the user data of Kafka's consumer protocol.
 // Each text has its length in front, in two bytes. All numbers are big-endian.
 // Numbers in parentheses are lengths in bytes.
 //
@@ -72,12 +72,12 @@ var errEncoding = errors.New("the user data from another group member is not in 
 
 // ReadsImports reports whether the member that has joined with this data can read imported totals.
 func ReadsImports(userData []byte) bool {
-	return standing.ParseJoin(userData).Has(standing.ReadsImports)
+	return joindata.ParseJoin(userData).Has(joindata.ReadsImports)
 }
 
 // ReadsShares reports whether the member that has joined with this data knows the viewers' share of a total.
 func ReadsShares(userData []byte) bool {
-	return standing.ParseJoin(userData).Has(standing.ReadsShares)
+	return joindata.ParseJoin(userData).Has(joindata.ReadsShares)
 }
 
 func appendFollowed(b []byte, followed []Followed) []byte {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 )
 
 func id(n byte) ID { return ID{n, 0xff} }
@@ -59,14 +59,14 @@ func TestJoinData(t *testing.T) {
 	peers.id, peers.addr = id(7), "10.0.0.1:9200"
 	m := peers.Join("likes")
 	m.Follow(1, func() map[int32]Copy { return map[int32]Copy{4: Behind, 5: Kept, 6: Current} })
-	m.Declare(func() standing.Standing { return standing.Standing{Wary: true} })
+	m.Declare(func() joindata.Standing { return joindata.Standing{Wary: true} })
 	var meta kmsg.ConsumerMemberMetadata
 	if err := meta.ReadFrom(m.Balancers()[0].JoinGroupMetadata([]string{"likes"}, nil, 1)); err != nil {
 		t.Fatal(err)
 	}
-	want := standing.Join{
+	want := joindata.Join{
 		ID: id(7), Addr: "10.0.0.1:9200", Follows: true, Copies: map[int32]byte{4: 1, 5: 2, 6: 3},
-		Standing: standing.Standing{Wary: true}, Capabilities: standing.Capabilities(),
+		Standing: joindata.Standing{Wary: true}, Capabilities: joindata.Capabilities(),
 	}.Append(nil)
 	if !bytes.Equal(meta.UserData, want) || !ReadsImports(want) || !ReadsShares(want) {
 		t.Errorf("got %q, want %q, which reads imports and shares", meta.UserData, want)

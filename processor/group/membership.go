@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 )
 
 const (
@@ -30,7 +30,7 @@ type Membership struct {
 	group    string
 	standbys int                   // how many other members should follow each partition
 	copies   func() map[int32]Copy // nil if this member cannot follow partitions
-	standing func() standing.Standing
+	standing func() joindata.Standing
 
 	mu       sync.Mutex  // guards the rest
 	cl       *kgo.Client // nil until [Membership.Use] is called
@@ -54,7 +54,7 @@ func (m *Membership) Follow(standbys int, copies func() map[int32]Copy) {
 
 // Declare sets a function that is called whenever the member joins the group, and must not block. Its result goes to
 // the member that assigns the partitions, and to operators. Declare must be called before Balancers.
-func (m *Membership) Declare(f func() standing.Standing) { m.standing = f }
+func (m *Membership) Declare(f func() joindata.Standing) { m.standing = f }
 
 // SetUnable notes whether this member is unable to work, and reports whether that is a change. The group gives the
 // partitions of an unable member to the others, unless these are unable too. Call SetUnable regularly: the group
@@ -96,7 +96,7 @@ func (m *Membership) Use(cl *kgo.Client) {
 // joins notes that the member is about to join the group again, and informs
 // the other members. Kafka would inform them only at their next heartbeat, which would delay
 // the move of partitions by up to a second. It returns what the member has to declare.
-func (m *Membership) joins(generation int32) (s standing.Standing) {
+func (m *Membership) joins(generation int32) (s joindata.Standing) {
 	if m.standing != nil {
 		s = m.standing()
 	}

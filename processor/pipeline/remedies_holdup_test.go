@@ -22,8 +22,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/admin"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/disk"

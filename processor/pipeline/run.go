@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/markers"
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/markers"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/count"
@@ -222,7 +222,7 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	}
 	e.TopicSet = &topics.Set{
 		Config: *p.schema(), Brokers: p.Brokers, Client: cl, Admin: admin, Log: p.Log, Health: p.Health,
-		Fleet: notes.NewFleet(p.Group, p.Topics, p.Viewers), NewNames: p.NewNames,
+		Fleet: offsetmeta.NewFleet(p.Group, p.Topics, p.Viewers), NewNames: p.NewNames,
 		IDs: ids, OnConfigs: e.Producers.Limits.Learn,
 	}
 	internal := []string{t.Positions, t.Repartition, t.Changelog}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"

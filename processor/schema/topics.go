@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 )
 

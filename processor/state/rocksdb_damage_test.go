@@ -18,7 +18,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )

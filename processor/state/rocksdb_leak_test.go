@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/state/statetest"

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 )
 
 // batch is a batch of records as Kafka stores it. Its header is written last, by [batch.seal].

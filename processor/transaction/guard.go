@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/markers"
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/markers"
 )
 
 // guard keeps one rule: before the first write to a partition, and again after its leader epoch has changed, the
@@ -79,7 +79,7 @@ func (p *Producer) describe(ctx context.Context) (l markers.Last, described bool
 			return err
 		})
 	})
-	if errors.Is(err, offer.ErrRefused) {
+	if errors.Is(err, features.ErrRefused) {
 		return markers.Last{}, false, nil
 	}
 	return l, err == nil, err
@@ -183,7 +183,7 @@ func (p *Producer) openParts(ctx context.Context, partitions []*Partition) (open
 func (g *guard) openAt(ctx context.Context, id string, broker int32, led []*Partition) ([]markers.Part, error) {
 	found := findings{unanswered: slices.Clone(led)}
 	err := g.Ask(ctx, kmsg.DescribeProducers, func() error { return g.ask(ctx, broker, &found) })
-	if err != nil && !errors.Is(err, offer.ErrRefused) {
+	if err != nil && !errors.Is(err, features.ErrRefused) {
 		return found.open, err
 	}
 	for _, part := range found.unanswered {
@@ -223,7 +223,7 @@ func (g *guard) ask(ctx context.Context, broker int32, found *findings) (failed 
 				})
 			case errors.Is(err, kerr.TopicAuthorizationFailed):
 				g.Refused(t.Topic, err)
-			case failed == nil || offer.MayRefuse(failed): // a refusal must not hide that another partition has moved
+			case failed == nil || features.MayRefuse(failed): // a refusal must not hide that another partition has moved
 				failed = &WriteError{t.Topic, answer.Partition, err}
 			}
 			for _, a := range answer.ActiveProducers {

@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/markers"
+	"distributed-counter/internal/kafka/markers"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/processor/transaction"
 )
 

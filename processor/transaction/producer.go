@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/markers"
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/markers"
 )
 
 // Config configures a [Producer].
@@ -99,7 +99,7 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 
 // findVersion finds out whether the brokers support the transactions of KIP-890, and the requests of the guard.
 func (p *Producer) findVersion(ctx context.Context) error {
-	offered, err := askAny(ctx, func(ctx context.Context) (offer.Offer, error) { return offer.Ask(ctx, p.cl) })
+	offered, err := askAny(ctx, func(ctx context.Context) (features.Offer, error) { return features.Ask(ctx, p.cl) })
 	if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (p *Producer) checkVersion(ctx context.Context) error {
 	req.ClientSoftwareName, req.ClientSoftwareVersion = software[0].(string), software[1].(string)
 	// Ask the coordinator: the commit needs it anyway, while any other broker may hang.
 	err := p.ask(ctx, req, func(r kmsg.Response) error {
-		upgraded = offer.Of(r.(*kmsg.ApiVersionsResponse)).HasNewTransactions()
+		upgraded = features.Of(r.(*kmsg.ApiVersionsResponse)).HasNewTransactions()
 		return nil
 	})
 	if upgraded {

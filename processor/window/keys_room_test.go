@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )

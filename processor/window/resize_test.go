@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )

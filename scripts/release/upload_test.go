@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/tool"
 )
 
 func TestUploadToGitLab(t *testing.T) {

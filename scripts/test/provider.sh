@@ -9,6 +9,6 @@ need_node
 [ "$node" = node ] || PATH=${node%/*}:$PATH
 folder=$PWD/dist/clients/provider
 mkdir -p "$folder"
-cp internal/auth/testdata/provider/* "$folder"
+cp internal/http/auth/testdata/provider/* "$folder"
 (cd "$folder" && need_packages oidc-provider)
-scripts/build/go.sh go test ./internal/auth -run TestRealProvider -count 1 -v -args -provider "$folder"
+scripts/build/go.sh go test ./internal/http/auth -run TestRealProvider -count 1 -v -args -provider "$folder"

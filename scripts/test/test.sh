@@ -3,7 +3,7 @@
 #   quick  the tests that -short leaves in
 #   race   the tests that are not too slow for the race detector, with the detector
 #   all    the tier "race", and then the tests that it has left out
-# The events of each pass, with the time of each test, go to dist/tests/. Package internal/faketime explains the tag.
+# The events of each pass, with the time of each test, go to dist/tests/. Package internal/testing/faketime explains the tag.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -35,7 +35,7 @@ pass() {
 compile() {
   # shellcheck disable=SC2046 # one word for each package; go build refuses those that have only tests
   scripts/build/progress.sh "compiling, before the first test can run" \
-    go build -v -tags synctests "$@" ./internal/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
+    go build -v -tags synctests "$@" ./internal/testing/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
 }
 
 # The packages that take longest start first, so that the others run beside them.

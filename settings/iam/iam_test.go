@@ -26,8 +26,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 	"distributed-counter/settings/iam"

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 )
 
 // batch is a batch of records in Kafka's format, version 2.

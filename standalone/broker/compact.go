@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 )
 
 // compact writes a new segment with the newest committed record of each key. As in Kafka's

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 )
 
 // partition describes the folder of a partition at the moment when the folder was listed.

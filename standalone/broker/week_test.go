@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 )

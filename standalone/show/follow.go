@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/follow"
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/likes"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/show"
 )

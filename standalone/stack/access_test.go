@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/fleettest/stacktest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/standalone/stack"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // TestFullTmpfs fills a real file system to the last byte.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )

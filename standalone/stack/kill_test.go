@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/fleettest/stacktest"
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/program"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/stack"
 )

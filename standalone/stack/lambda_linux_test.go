@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/program"
+	"distributed-counter/internal/testing/program"
 )
 
 var emulator = flag.String("emulator", "", "the `path` of SAM's Lambda emulator")

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/testing/race"
 )
 
 // request sends a request, and returns the answer and its body. It does not read a stream. Headers are "Name: value".

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // The broker's folder is put back from an older copy, while the stores keep what was counted since. New likes and

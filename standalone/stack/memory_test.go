@@ -12,9 +12,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/fleettest/stacktest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/standalone/stack"
 )
 

@@ -15,9 +15,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/fleettest/stacktest"
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/tool"
 	"distributed-counter/process"
 	"distributed-counter/standalone/stack"
 )

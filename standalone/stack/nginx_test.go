@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/race"
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/tool"
 	"distributed-counter/standalone/stack"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // During a move, gateways get the receipts of another cluster: first the new one's, and later the old one's.

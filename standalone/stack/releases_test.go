@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"

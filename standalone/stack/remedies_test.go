@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/fleettest/stacktest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/stack"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )

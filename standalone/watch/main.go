@@ -9,8 +9,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"distributed-counter/internal/follow"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/follow"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/show"
 )

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"distributed-counter/bench/program"
-	"distributed-counter/internal/auth"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/wait"
 )
 

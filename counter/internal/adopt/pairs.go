@@ -11,7 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // copiedPairs is a copy of the topic of viewers' likes.

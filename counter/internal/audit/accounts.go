@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/spool"
 )
 

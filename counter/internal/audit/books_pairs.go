@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/procedure"
-	"distributed-counter/internal/record"
 	"distributed-counter/internal/spool"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // maxUnmarked bounds the sums of a producer that wait for a mark. A transaction of VIEWER has far fewer.

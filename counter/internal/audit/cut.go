@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // cut is a snapshot of the fleet's progress. It determines which likes must be in final counts.

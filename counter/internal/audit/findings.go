@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/terminal"
 )
 

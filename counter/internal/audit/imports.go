@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // jumps describes the final counts of a video whose totals do not follow from the previous ones.

@@ -3,7 +3,7 @@ package audit
 import (
 	"testing"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // A total may jump only by what was imported.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 const keyWindow = 10 * time.Minute

@@ -3,7 +3,7 @@ package audit
 import (
 	"hash/maphash"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // windows holds the types of the final counts and their lengths in panes.

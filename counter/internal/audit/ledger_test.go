@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // likeOf describes a like or an unlike, with its own pane and the pane in which it is counted.

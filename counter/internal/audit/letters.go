@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // letters checks, for one ingestion partition, that every record is either a like or has

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // plan holds the ranges of records to read, and the panes to audit.

@@ -1,6 +1,6 @@
 package audit
 
-import "distributed-counter/internal/record"
+import "distributed-counter/internal/format/record"
 
 // verdict turns the remaining differences between likes and final counts into findings. The
 // function "published" reports whether the final counts of a video are published for a pane.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 )
 
 // ViewersReport is the result of [Viewers]. It is a proof if there are no Findings, and no video is Undecided.

@@ -31,7 +31,7 @@ import (
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )

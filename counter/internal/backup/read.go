@@ -17,7 +17,7 @@ import (
 	"strconv"
 	"strings"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"

@@ -14,7 +14,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/window"
 )
 

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/counter/internal/atomicfile"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/draft"
 	"distributed-counter/counter/internal/lineage"
 )
 
@@ -33,7 +33,7 @@ func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*S
 		aside = filepath.Join(path, "likes.incomplete")
 		path = filepath.Join(path, time.Now().UTC().Format(datedName))
 	}
-	file, err := draft.Create(path, 0o600) // pairs are personal data
+	file, err := atomicfile.Create(path, 0o600) // pairs are personal data
 	if err != nil {
 		return nil, fmt.Errorf(`%w: name a place that may be written, or "-" for standard output`, err)
 	}
@@ -61,7 +61,7 @@ func IsFolder(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-func writeDraft(ctx context.Context, c *cluster.Cluster, file *draft.File) (s *Summary, err error) {
+func writeDraft(ctx context.Context, c *cluster.Cluster, file *atomicfile.File) (s *Summary, err error) {
 	if strings.HasSuffix(strings.ToLower(file.Path), ".gz") {
 		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
 		s, err = Write(ctx, c, packed)

@@ -11,7 +11,7 @@ import (
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
 )
 

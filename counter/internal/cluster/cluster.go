@@ -19,11 +19,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/dial"
-	"distributed-counter/internal/login"
-	"distributed-counter/internal/offer"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/likes"
 )
 
@@ -176,14 +176,14 @@ func (c *Cluster) Ping(ctx context.Context) error {
 }
 
 // Offer asks what the brokers offer.
-func (c *Cluster) Offer(ctx context.Context) (offer.Offer, error) {
+func (c *Cluster) Offer(ctx context.Context) (features.Offer, error) {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	return offer.Ask(ctx, c.Client)
+	return features.Ask(ctx, c.Client)
 }
 
 // Explain returns err, unless the work that failed needs requests that the brokers lack. It then returns an
-// [offer.LackError], since the client's own error does not name the request.
+// [features.LackError], since the client's own error does not name the request.
 func (c *Cluster) Explain(ctx context.Context, err error, needs ...kmsg.Key) error {
 	if err == nil {
 		return nil

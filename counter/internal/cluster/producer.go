@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/markers"
+	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/processor/transaction"
 )
 

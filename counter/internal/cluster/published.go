@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -51,7 +51,7 @@ func (c *Cluster) newestTime(ctx context.Context, topic string) (time.Time, erro
 		return time.Time{}, err
 	}
 	times, err := Checked(c.Admin.ListMaxTimestampOffsets(ctx, topic))
-	if offer.MayRefuse(err) {
+	if features.MayRefuse(err) {
 		return time.Time{}, nil
 	}
 	newest := int64(-1) // the timestamp that Kafka reports for an empty partition

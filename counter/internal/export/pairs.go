@@ -10,7 +10,7 @@ import (
 
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // Pairs holds all pairs, each partition's at one of its positions. It must be closed.

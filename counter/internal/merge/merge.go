@@ -17,8 +17,8 @@ import (
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 )

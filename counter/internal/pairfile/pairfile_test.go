@@ -16,7 +16,7 @@ import (
 
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/totals"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 )
 

@@ -15,7 +15,7 @@ import (
 	_ "time/tzdata" // containers have no zones
 
 	"distributed-counter/counter/internal/table"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
 	"distributed-counter/likes"
 )

@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"distributed-counter/counter/internal/table"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // HistoryColumn is the fourth column of a file that counter unlike has saved. It has "yes" for a pair that is

@@ -15,7 +15,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/importid"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -66,7 +66,7 @@ func Prepare(ctx context.Context, c *cluster.Cluster, id window.ImportID) (*Plan
 			})
 		}
 	}
-	plan.Queued, err = checkProcessors(ctx, c, standing.ReadsImports)
+	plan.Queued, err = checkProcessors(ctx, c, joindata.ReadsImports)
 	return plan, err
 }
 
@@ -75,9 +75,9 @@ var (
 	errEarlier     = errors.New("is of a release that cannot do this: upgrade all processors first")
 )
 
-// Earlier reports whether a processor runs that lacks [standing.KnowsChores].
+// Earlier reports whether a processor runs that lacks [joindata.KnowsChores].
 func Earlier(ctx context.Context, c *cluster.Cluster) (bool, error) {
-	_, err := checkProcessors(ctx, c, standing.KnowsChores)
+	_, err := checkProcessors(ctx, c, joindata.KnowsChores)
 	if errors.Is(err, errEarlier) {
 		return true, nil
 	}
@@ -86,7 +86,7 @@ func Earlier(ctx context.Context, c *cluster.Cluster) (bool, error) {
 
 // CheckShares returns an error unless processors run, and all of them know the viewers' share.
 func CheckShares(ctx context.Context, c *cluster.Cluster) error {
-	none, err := checkProcessors(ctx, c, standing.ReadsShares)
+	none, err := checkProcessors(ctx, c, joindata.ReadsShares)
 	if none {
 		return cluster.ErrStopped
 	}
@@ -94,7 +94,7 @@ func CheckShares(ctx context.Context, c *cluster.Cluster) error {
 }
 
 // checkProcessors reports whether no processor runs. It refuses processors that lack a capability.
-func checkProcessors(ctx context.Context, c *cluster.Cluster, needed standing.Capability) (none bool, err error) {
+func checkProcessors(ctx context.Context, c *cluster.Cluster, needed joindata.Capability) (none bool, err error) {
 	// Brokers leave out the members' data during a rebalance.
 	rebalancing := func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 && g.State != "Stable" }
 	g, err := c.DescribeGroup(ctx, c.CountGroup())
@@ -106,7 +106,7 @@ func checkProcessors(ctx context.Context, c *cluster.Cluster, needed standing.Ca
 	for _, m := range g.Members {
 		// The embedded broker forgets the data when it cleans its folder.
 		joined, ok := m.Join.AsConsumer()
-		if !ok || len(joined.Topics) > 0 && !standing.ParseJoin(joined.UserData).Has(needed) {
+		if !ok || len(joined.Topics) > 0 && !joindata.ParseJoin(joined.UserData).Has(needed) {
 			return false, fmt.Errorf("the processor %s on %s %w",
 				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"), errEarlier)
 		}

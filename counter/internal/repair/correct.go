@@ -13,7 +13,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )

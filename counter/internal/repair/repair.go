@@ -15,7 +15,7 @@ import (
 	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // each returns the rule that asks want for the total and the share of every video.

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/lags"
+	"distributed-counter/internal/format/chainends"
 	"distributed-counter/processor/window"
 )
 
@@ -168,7 +168,7 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 		}
 	}
 	for i, pos := range ingestion {
-		if lagging := lags.Parse(behind[i], len(parts), pos.Chain()); lagging != nil {
+		if lagging := chainends.Parse(behind[i], len(parts), pos.Chain()); lagging != nil {
 			window.Level(unpublished(parts), i, pos, lagging)
 		}
 	}

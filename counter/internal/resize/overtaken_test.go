@@ -17,7 +17,7 @@ import (
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
 )
 

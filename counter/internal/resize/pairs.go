@@ -13,7 +13,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )

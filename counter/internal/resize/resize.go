@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/dial"
+	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/likes"
 )
 

@@ -16,8 +16,8 @@ import (
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/resize"
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 )
 
 // A position that is written during the look, or by processors that are ready, shows that the brokers' clock is behind.

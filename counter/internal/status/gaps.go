@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/internal/reach"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/processor/window"
 )
 
@@ -111,7 +111,7 @@ func (s *sight) linkProblems(add adder) {
 // what the processor said in its groups, which stays there for some time after a link has healed.
 func (s *sight) cutOff(p *Processor) string {
 	for _, reason := range p.Reasons {
-		if brokers, ok := strings.CutPrefix(reason, "kafka: "+standing.CannotReach); ok {
+		if brokers, ok := strings.CutPrefix(reason, "kafka: "+joindata.CannotReach); ok {
 			brokers, _, _ = strings.Cut(brokers, ": ")
 			return brokers
 		}

@@ -16,9 +16,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/expiry"
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/expiry"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
@@ -241,7 +241,7 @@ func (f observer) group(ctx context.Context, stage *stage) ([]kadm.DescribedGrou
 	if err != nil {
 		return nil, err
 	}
-	committed, err := notes.Fetch(ctx, f.Admin, stage.group)
+	committed, err := offsetmeta.Fetch(ctx, f.Admin, stage.group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return nil, fmt.Errorf("fetch offsets of group %s: %w", stage.group, err)
 	}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/internal/expiry"
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/expiry"
 )
 
 // input names the records that a stage reads.
@@ -55,7 +55,7 @@ func (s *sight) expiryWarnings(warn adder) {
 
 // stageLoss is a loss in any number of partitions.
 type stageLoss struct {
-	notes.Loss
+	offsetmeta.Loss
 	stage *stage // nil if the loss concerns all stages
 }
 
@@ -64,8 +64,8 @@ func (s *sight) losses() (joined []stageLoss) {
 	var all []stageLoss
 	for i := range s.stages {
 		for _, offset := range s.stages[i].committed {
-			for _, l := range notes.Parse(offset.Metadata).Losses.Recent(s.At) {
-				if all = append(all, stageLoss{Loss: l}); l.Cause != notes.PutBack {
+			for _, l := range offsetmeta.Parse(offset.Metadata).Losses.Recent(s.At) {
+				if all = append(all, stageLoss{Loss: l}); l.Cause != offsetmeta.PutBack {
 					all[len(all)-1].stage = &s.stages[i]
 				}
 			}
@@ -96,26 +96,26 @@ func (s *sight) lossWarnings(warn adder) {
 		if s.viewers != nil {
 			remedy += "; then run counter audit --viewers"
 		}
-		warn(remedy+"; this warning ends at "+date(l.Noticed.Add(notes.LossKept)), "%s", what)
+		warn(remedy+"; this warning ends at "+date(l.Noticed.Add(offsetmeta.LossKept)), "%s", what)
 	}
 }
 
 func (l *stageLoss) describe(period string) (what, remedy string) {
 	remedy = "repeat the erasures of that period"
-	if l.Cause == notes.PutBack {
+	if l.Cause == offsetmeta.PutBack {
 		return "Kafka's folder was put back from an older copy: likes, imports and erasures made " + period +
 			" may be lost", remedy
 	}
 	topic, writes := l.stage.topic, l.stage.input()+" sent "+period
 	switch l.Cause {
-	case notes.Expired:
+	case offsetmeta.Expired:
 		return fmt.Sprintf("some %s are lost: Kafka deleted them from %s before they were counted", writes, topic),
 			"raise the retention of that topic, and " + remedy
-	case notes.GivenUp:
+	case offsetmeta.GivenUp:
 		return fmt.Sprintf("%s were lost: processors went on without their pairs, and %s no longer had them", writes, topic),
 			"if pairs are still missing, load the last backup with counter restore --only-pairs; " +
 				"repeat the erasures of that period, and those since the backup"
-	case notes.Replaced:
+	case offsetmeta.Replaced:
 		return fmt.Sprintf("%s may be lost: %s was replaced by a new topic", writes, topic), remedy
 	default:
 		return fmt.Sprintf("%s may be lost: Kafka has lost records of %s", writes, topic), remedy

@@ -16,8 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/format/offsetmeta"
 )
 
 // member adds a member of a consumer group to s.Processors. Each processor is a member of one
@@ -36,7 +36,7 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	}
 	p := &s.Processors[i]
 	if joined, ok := m.Join.AsConsumer(); ok {
-		p.note(standing.ParseJoin(joined.UserData).Standing)
+		p.note(joindata.ParseJoin(joined.UserData).Standing)
 	}
 	assigned, ok := m.Assigned.AsConsumer()
 	if !ok {
@@ -52,14 +52,14 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	for _, partition := range *leads {
 		// The process that works on a partition puts its admin address into the metadata
 		// of the partition's committed offset.
-		if noted := notes.Parse(stage.committed[partition].Metadata); !noted.Foreign && p.stated.Admin == "" {
+		if noted := offsetmeta.Parse(stage.committed[partition].Metadata); !noted.Foreign && p.stated.Admin == "" {
 			p.addAdmin(noted.Admin)
 		}
 	}
 }
 
 // note takes in what a processor has stated in one of its groups.
-func (p *Processor) note(s standing.Standing) {
+func (p *Processor) note(s joindata.Standing) {
 	s.Missed, s.Aside = append(s.Missed, p.stated.Missed...), cmp.Or(s.Aside, p.stated.Aside)
 	if s.Admin != "" {
 		p.stated = s

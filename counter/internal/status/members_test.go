@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 )
 
 // After a takeover, the committed offsets of some partitions still carry the address of the dead process.
@@ -60,7 +60,7 @@ func TestAdminPlaces(t *testing.T) {
 		"the same, on this machine":    {"127.0.0.1:33000", "", "127.0.0.1", places{{"127.0.0.1:33000", true, false}}},
 		"no admin server":              {"", "10.0.0.1", "10.0.0.1", nil},
 	} {
-		p := Processor{Host: tc.seen, stated: standing.Standing{Host: tc.own}}
+		p := Processor{Host: tc.seen, stated: joindata.Standing{Host: tc.own}}
 		if p.addAdmin(tc.admin); !slices.Equal(p.admin, tc.want) {
 			t.Errorf("%s: got %+v, want %+v", name, p.admin, tc.want)
 		}

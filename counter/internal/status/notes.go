@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/terminal"
 )
 
@@ -16,7 +16,7 @@ func (s *sight) keyProblems(warn adder) {
 	short := make(map[int32]time.Duration)
 	for _, stage := range s.stages {
 		for p, offset := range stage.committed {
-			if kept := notes.Parse(offset.Metadata).Keys; kept != nil {
+			if kept := offsetmeta.Parse(offset.Metadata).Keys; kept != nil {
 				short[p] = *kept
 			}
 		}
@@ -36,14 +36,14 @@ func (s *sight) waitProblems(add adder, laggard string) {
 	for _, stage := range s.stages {
 		for p, offset := range stage.committed {
 			leader := s.leader(stage.name, p)
-			if waits := notes.Parse(offset.Metadata).Waits; waits > 0 && leader != "" && leader != laggard {
+			if waits := offsetmeta.Parse(offset.Metadata).Waits; waits > 0 && leader != "" && leader != laggard {
 				longest = max(longest, waits)
 				partitions++
 			}
 		}
 	}
 	if partitions > 0 {
-		add(notes.WaitRemedy, "running counts of %s have waited for up to %v, so pages show old totals",
+		add(offsetmeta.WaitRemedy, "running counts of %s have waited for up to %v, so pages show old totals",
 			terminal.Count(partitions, "partition[s]"), longest)
 	}
 }
@@ -65,7 +65,7 @@ func (s *sight) sameProblems(add adder) {
 	for _, stage := range s.stages {
 		for p, offset := range stage.committed {
 			name := s.leader(stage.name, p)
-			for _, same := range notes.Parse(offset.Metadata).Same {
+			for _, same := range offsetmeta.Parse(offset.Metadata).Same {
 				setting, value := same.Name, same.Value
 				if who[setting] == nil {
 					who[setting] = make(map[string][]string)

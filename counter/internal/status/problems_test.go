@@ -12,9 +12,9 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/reach"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/likes"
 )
 
@@ -78,11 +78,11 @@ func TestProblems(t *testing.T) {
 		}, []string{"this machine cannot reach broker 2 at two:9092, so this status lacks group g-count → if the broker runs"}},
 		"a processor misses a broker": {func(s *sight) {
 			s.Processors[0].Ready = NotReady
-			s.Processors[0].Reasons = []string{"count: joining the group", "kafka: " + standing.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
+			s.Processors[0].Reasons = []string{"count: joining the group", "kafka: " + joindata.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
 		}, []string{"processor a:9100 cannot reach broker 2 at two:9092 → if the broker runs"}},
 		"a cut link hides no full disk": {func(s *sight) {
 			s.Processors[0].Ready = NotReady
-			s.Processors[0].Reasons = []string{"disk: full", "kafka: " + standing.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
+			s.Processors[0].Reasons = []string{"disk: full", "kafka: " + joindata.CannotReach + "broker 2 at two:9092: " + reach.Remedy}
 		}, []string{"processor a:9100 cannot reach broker 2 → if the broker runs", "a:9100 is not ready: disk: full → read the log"}},
 		"a processor behind NAT misses a broker": {func(s *sight) {
 			s.listed = kadm.BrokerDetails{{NodeID: 2, Host: "two", Port: 9092}}

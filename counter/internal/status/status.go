@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"distributed-counter/counter/internal/transactions"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 )
 
 // Status is the state of the fleet.
@@ -55,7 +55,7 @@ type Processor struct {
 	Reasons []string `json:"reasons,omitempty"`
 
 	id     string
-	stated standing.Standing // when it last joined a group
+	stated joindata.Standing // when it last joined a group
 	// admin lists the addresses at which the process may serve its health. A process states them when it joins.
 	// Those of earlier releases come from the metadata of committed offsets; if there are none,
 	// [cluster.Config.AdminPort] on the process's host is tried. They may be outdated: after a takeover, a partition's

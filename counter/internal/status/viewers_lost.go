@@ -11,8 +11,8 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/repair"
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/record"
 )
 
 // sharesSample is about how many of the changelog's newest records are read for their viewers' shares.
@@ -105,7 +105,7 @@ func (s *sight) lostEnd() *Problem {
 		seen := listed && end.Err == nil && s.readable(v.Pairs.Likes, p).To >= end.Offset
 		handled := s.stages[len(s.stages)-1].committed[p]
 		if next, known := v.next(p); seen && (known || !s.partial) &&
-			handled.At > next && notes.Parse(handled.Metadata).Topic == v.IntentsID() {
+			handled.At > next && offsetmeta.Parse(handled.Metadata).Topic == v.IntentsID() {
 			return &Problem{
 				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Pairs.Likes, p),
 				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+

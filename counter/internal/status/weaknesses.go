@@ -8,25 +8,25 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
 )
 
 // Weaknesses returns a warning for each thing that the brokers lack, or one that says that this is not known.
 func Weaknesses(ctx context.Context, c *cluster.Cluster) []Problem {
-	return warningsOf(ctx, c, func(o offer.Offer) []offer.Weakness { return o.Weaknesses(c.Brokers[0]) })
+	return warningsOf(ctx, c, func(o features.Offer) []features.Weakness { return o.Weaknesses(c.Brokers[0]) })
 }
 
 // Probe is like [Weaknesses], but also tries the optional requests, and warns of each one that the brokers refuse.
 func Probe(ctx context.Context, c *cluster.Cluster) []Problem {
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
-	about := offer.Subjects{Topic: c.Topics.Repartition, Group: c.Group, TransactionalID: c.Topics.Changelog + "/0"}
-	return warningsOf(ctx, c, func(o offer.Offer) []offer.Weakness {
+	about := features.Subjects{Topic: c.Topics.Repartition, Group: c.Group, TransactionalID: c.Topics.Changelog + "/0"}
+	return warningsOf(ctx, c, func(o features.Offer) []features.Weakness {
 		return append(o.Weaknesses(c.Brokers[0]), o.Probe(ctx, c.Client, about)...)
 	})
 }
 
-func warningsOf(ctx context.Context, c *cluster.Cluster, find func(offer.Offer) []offer.Weakness) (warnings []Problem) {
+func warningsOf(ctx context.Context, c *cluster.Cluster, find func(features.Offer) []features.Weakness) (warnings []Problem) {
 	offered, err := c.Offer(ctx)
 	if err != nil {
 		return []Problem{{"it is not known whether the brokers lack anything: " + err.Error(), "run the command again"}}
@@ -39,17 +39,17 @@ func warningsOf(ctx context.Context, c *cluster.Cluster, find func(offer.Offer) 
 
 // openTransactions looks for open transactions. If the brokers lack or refuse a request for that, a warning says so.
 func (f observer) openTransactions(ctx context.Context, s *sight) {
-	var refusals offer.Refusals
+	var refusals features.Refusals
 	err := refusals.Ask(ctx, kmsg.DescribeProducers, func() (err error) {
 		s.Transactions, err = transactions.In(ctx, f.Cluster, s.details.Names())
 		return err
 	})
-	if errors.Is(err, offer.ErrRefused) {
+	if errors.Is(err, features.ErrRefused) {
 		s.hidden = err
 		return
 	}
-	err = f.Explain(ctx, err, offer.ToSeeTransactions...)
-	if _, lacking := errors.AsType[*offer.LackError](err); !lacking {
+	err = f.Explain(ctx, err, features.ToSeeTransactions...)
+	if _, lacking := errors.AsType[*features.LackError](err); !lacking {
 		s.failed("the open transactions", optional(err))
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"time"
 	"unicode"
 
-	"distributed-counter/counter/internal/draft"
+	"distributed-counter/counter/internal/atomicfile"
 	"distributed-counter/counter/internal/lineage"
 )
 
@@ -36,7 +36,7 @@ type Writer struct {
 	out  *bufio.Writer
 	gzip *gzip.Writer // or nil
 	hash hash.Hash
-	file *draft.File // nil for stdout
+	file *atomicfile.File // nil for stdout
 }
 
 // Create begins a table with the given columns. The paths "" and "-" mean stdout. The format is "csv",
@@ -49,7 +49,7 @@ func Create(path string, stdout io.Writer, format string, mode fs.FileMode, name
 		return nil, err
 	}
 	if path != "" && path != "-" {
-		if w.file, err = draft.Create(path, mode); err != nil {
+		if w.file, err = atomicfile.Create(path, mode); err != nil {
 			return nil, err
 		}
 		stdout = w.file
@@ -142,7 +142,7 @@ func (w *Writer) Finish(asOf time.Time) (Manifest, error) {
 }
 
 func (w *Writer) publish(m Manifest) error {
-	beside, err := draft.Create(ManifestPath(w.file.Path), 0o666)
+	beside, err := atomicfile.Create(ManifestPath(w.file.Path), 0o666)
 	if err != nil {
 		return err
 	}

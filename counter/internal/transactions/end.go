@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/markers"
+	"distributed-counter/internal/kafka/markers"
 )
 
 // Abort ends an open transaction. Readers of committed records never see its records, and the producer gets an error

@@ -12,10 +12,10 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/dial"
-	"distributed-counter/internal/markers"
-	"distributed-counter/internal/offer"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/wait"
 )
 
@@ -45,7 +45,7 @@ func OutcomeOf(ctx context.Context, c *cluster.Cluster, t *Transaction) (markers
 	if err != nil {
 		return markers.Unknown, fmt.Errorf("ask the coordinator of %s: %w", t.ID, err)
 	}
-	offered, err := offer.Ask(ctx, c.Client)
+	offered, err := features.Ask(ctx, c.Client)
 	if err != nil {
 		return markers.Unknown, err
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/markers"
+	"distributed-counter/internal/kafka/markers"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
 

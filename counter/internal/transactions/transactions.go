@@ -15,8 +15,8 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/dial"
-	"distributed-counter/internal/markers"
+	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/wait"
 )
 

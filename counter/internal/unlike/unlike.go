@@ -20,7 +20,7 @@ import (
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
 	"distributed-counter/likes"
 )

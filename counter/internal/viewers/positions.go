@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"distributed-counter/counter/internal/importid"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/window"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/record"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/format/record"
 )
 
 // Topics are the two topics as [Find] saw them.
@@ -61,12 +61,12 @@ func FindInUse(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
 	if err != nil {
 		return nil, err
 	}
-	offsets, err := notes.Fetch(ctx, c.Admin, c.CountGroup())
+	offsets, err := offsetmeta.Fetch(ctx, c.Admin, c.CountGroup())
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return nil, fmt.Errorf("fetch offsets of group %s: %w", c.CountGroup(), err)
 	}
-	fleet := notes.Parse(offsets[c.Topics.Repartition][0].Metadata).Fleet
-	if topic := fleet[notes.Likes]; topic != "" && !slices.Contains(t.Names(), topic) {
+	fleet := offsetmeta.Parse(offsets[c.Topics.Repartition][0].Metadata).Fleet
+	if topic := fleet[offsetmeta.Likes]; topic != "" && !slices.Contains(t.Names(), topic) {
 		return nil, fmt.Errorf("the processors keep viewers' likes in topic %s, which this command does not see: "+
 			"give it the processors' settings, and this user the permissions for viewers", topic)
 	}

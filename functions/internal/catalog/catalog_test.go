@@ -23,8 +23,8 @@ import (
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/functions/setup"
-	"distributed-counter/internal/problem"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/settings"
 )

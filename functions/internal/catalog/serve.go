@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
 )
 
 // maxAnswer bounds a page as [lambdaSize] measures it. A Lambda may return 6 MiB, with headers.

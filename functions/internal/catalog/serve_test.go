@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -23,7 +23,7 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/store"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 

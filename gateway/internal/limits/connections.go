@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/internal/remote"
+	"distributed-counter/internal/http/remote"
 )
 
 // connectionsPerClient is the factor by which the bounds for clients are multiplied to

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/wait"
 )
 
@@ -110,13 +110,13 @@ func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) (directory, err
 	if err != nil {
 		return directory{}, fmt.Errorf("list topic %s: %w", topic, err)
 	}
-	offsets, err := notes.Fetch(ctx, kafka, group)
+	offsets, err := offsetmeta.Fetch(ctx, kafka, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return directory{}, fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}
 	addresses := make([]string, len(topics[topic].Partitions))
 	for p := range addresses {
-		addresses[p] = notes.Parse(offsets[topic][int32(p)].Metadata).Read
+		addresses[p] = offsetmeta.Parse(offsets[topic][int32(p)].Metadata).Read
 	}
 	return directory{topic: pairs.ShortID(topics[topic].ID), addresses: addresses}, nil
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // echo is a processor whose viewers like only the video of their own name. It answers "slow" after a minute, and

@@ -13,8 +13,8 @@ import (
 	"regexp"
 	"strings"
 
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
 )
 
 // maxPage bounds the total size of the page's files, which are kept in memory.

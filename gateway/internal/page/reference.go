@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/reference"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/reference"
 )
 
 // Request is a request as the reference page shows it.

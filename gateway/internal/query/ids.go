@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 )
 
 // Parameter is a parameter of a query.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
 

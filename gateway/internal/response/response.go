@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/content"
-	"distributed-counter/internal/problem"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/problem"
 )
 
 // JSONType is the Content-Type of JSON.

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/markers"
+	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/schema"

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/internal/backward"
+	"distributed-counter/internal/kafka/backward"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"

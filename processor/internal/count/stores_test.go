@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/procedure"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/internal/pipelinetest"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
@@ -19,7 +19,7 @@ import (
 // epochs knows whether the brokers answer OffsetForLeaderEpoch, without which no leader epoch can be checked.
 type epochs struct {
 	lacking  atomic.Bool // they do not offer the request
-	refusals offer.Refusals
+	refusals features.Refusals
 	log      *slog.Logger // may be nil
 }
 
@@ -28,7 +28,7 @@ type epochs struct {
 func (c *Cluster) findEpochs(ctx context.Context) {
 	for {
 		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-		offered, err := offer.Ask(asked, c.Client)
+		offered, err := features.Ask(asked, c.Client)
 		cancel()
 		if err == nil {
 			c.Reader.epochs.lacking.Store(!offered.Has(kmsg.OffsetForLeaderEpoch))
@@ -48,7 +48,7 @@ func (r Requests) EpochEnd(ctx context.Context, epoch int32) (kgo.EpochOffset, e
 		return unknown, nil
 	}
 	end, err := r.askEpochEnd(ctx, epoch)
-	if errors.Is(err, offer.ErrRefused) {
+	if errors.Is(err, features.ErrRefused) {
 		return unknown, nil
 	}
 	return end, err
@@ -58,7 +58,7 @@ func (r Requests) askEpochEnd(ctx context.Context, epoch int32) (kgo.EpochOffset
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	end, err := r.epochs.refusals.EpochEnd(ctx, r.cl, r.At.Topic, r.At.Partition, epoch)
-	if errors.Is(err, offer.ErrRefused) && r.epochs.log != nil {
+	if errors.Is(err, features.ErrRefused) && r.epochs.log != nil {
 		r.epochs.refusals.Warn(r.epochs.log, kmsg.OffsetForLeaderEpoch, err)
 	}
 	if err != nil {
@@ -75,7 +75,7 @@ func (s *Subscription) skipRefusedCheck(ctx context.Context, failure error) {
 	next, epoch := s.next, s.epoch
 	s.mu.Unlock()
 	if epoch != window.NoEpoch {
-		if _, err := s.requests().askEpochEnd(ctx, epoch); errors.Is(err, offer.ErrRefused) {
+		if _, err := s.requests().askEpochEnd(ctx, epoch); errors.Is(err, features.ErrRefused) {
 			s.resumeClient(kgo.NewOffset().At(next))
 			return
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // The memory bound applies to the sum of many small batches, too.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/offer"
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
@@ -168,7 +168,7 @@ func (r *Reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
 			r.Memory.Release(share)
 			return
 		}
-		if offer.MayRefuse(f.Err) {
+		if features.MayRefuse(f.Err) {
 			refused[sub] = f.Err
 			f.Err = nil
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/backward"
+	"distributed-counter/internal/kafka/backward"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"

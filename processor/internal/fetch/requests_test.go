@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
 )

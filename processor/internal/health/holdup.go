@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/markers"
-	"distributed-counter/internal/reach"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/kafka/markers"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -87,7 +87,7 @@ func HoldUpOf(err error) HoldUp {
 	return HoldUp{CauseOther, ""}
 }
 
-var errCutOff = errors.New(standing.CannotReach)
+var errCutOff = errors.New(joindata.CannotReach)
 
 // CutOff returns an error if the processor misses some brokers, while others answer.
 func CutOff(links *reach.Links) error {

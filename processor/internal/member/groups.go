@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"

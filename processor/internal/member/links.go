@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"distributed-counter/internal/aside"
-	"distributed-counter/internal/reach"
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/processor/internal/health"
 )
 
 // standing returns the present state of the processor.
-func (g *Groups) standing() standing.Standing {
+func (g *Groups) standing() joindata.Standing {
 	links, _ := g.Links.State()
-	s := standing.Standing{
+	s := joindata.Standing{
 		Unable: links.Doubt, Wary: g.probation.observe(time.Now(), links) > 0, Host: g.Peers.Host, Admin: g.AdminAddr,
 		Aside: aside.In(g.DataDir),
 	}
@@ -25,7 +25,7 @@ func (g *Groups) standing() standing.Standing {
 }
 
 // declare returns the standing with which the member joins its group.
-func (m *member) declare() standing.Standing {
+func (m *member) declare() joindata.Standing {
 	s := m.groups.standing()
 	m.declared.Store(&s)
 	return s

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/standing"
+	"distributed-counter/internal/format/joindata"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -29,7 +29,7 @@ type member struct {
 	group  *group.Membership
 	fatal  chan<- error
 
-	declared atomic.Pointer[standing.Standing] // with which the member last joined; nil before its first join
+	declared atomic.Pointer[joindata.Standing] // with which the member last joined; nil before its first join
 
 	mu      sync.Mutex       // guards the fields below, except tasks; also guards [runningTask.revoked]
 	joined  bool             // the group has made an assignment to us, possibly an empty one

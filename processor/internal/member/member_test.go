@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/expiry"
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/expiry"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -42,22 +42,22 @@ func (m *member) offsets() map[int32]int64 {
 }
 
 // taskNotes returns the notes of a task that can change while its offset does not.
-func taskNotes(t *task.Task) notes.Offset {
-	noted := notes.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind()}
+func taskNotes(t *task.Task) offsetmeta.Offset {
+	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind()}
 	if kept, short := t.Stall.KeyWindow(); short {
 		noted.Keys = &kept
 	}
 	if sent, ok := t.Stall.Sent(); ok {
 		noted.Sent = &sent
 	}
-	if waited := t.Stall.Waited(); waited >= notes.LongWait {
+	if waited := t.Stall.Waited(); waited >= offsetmeta.LongWait {
 		noted.Waits = waited.Truncate(time.Second)
 	}
 	return noted
 }
 
 // notesOf returns all notes of a task's offset in a topic. [task.Recall] must come first.
-func (m *member) notesOf(t *task.Task, topicID [16]byte) notes.Offset {
+func (m *member) notesOf(t *task.Task, topicID [16]byte) offsetmeta.Offset {
 	noted := taskNotes(t)
 	noted.Admin = m.groups.AdminAddr
 	noted.Topic = hex.EncodeToString(topicID[:])

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 )
 
 // A processor that misses a broker declares itself unable, and the others take its tasks. If the broker has failed for

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 )
 
 func TestProbation(t *testing.T) {

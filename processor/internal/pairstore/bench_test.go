@@ -17,7 +17,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/state"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 )
 
 // A store with a twelfth of 500 million pairs has about 120 tables.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/state"
 )
 

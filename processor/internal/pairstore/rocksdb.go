@@ -13,7 +13,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )

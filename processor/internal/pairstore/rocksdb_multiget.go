@@ -52,7 +52,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/state"
 )
 

@@ -3,7 +3,7 @@
 // back to an earlier Apply.
 package pairstore
 
-import "distributed-counter/internal/pairs"
+import "distributed-counter/internal/format/pairs"
 
 // Head says what a store is a copy of, and how far that copy goes. An empty store has the zero Head.
 type Head struct {

@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/state"
 )
 

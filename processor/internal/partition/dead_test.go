@@ -9,9 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/reference"
-	"distributed-counter/internal/reference/conform"
+	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/reference/conform"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
 )

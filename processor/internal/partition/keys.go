@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -49,7 +49,7 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 			"the ingestion topic must keep likes longer: raise its retention.ms or retention.bytes",
 			"topic", topic, "from", next, "to", start)
 		r.Metrics.Lost.Add(float64(start - next))
-		r.lose(ctx, notes.Expired, next, start)
+		r.lose(ctx, offsetmeta.Expired, next, start)
 		r.combiner.ReadEpoch(window.NoEpoch)
 		r.combiner.Skip(start - 1)
 		return nil
@@ -65,9 +65,9 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 	return nil
 }
 
-func (r *partitionRun) lose(ctx context.Context, cause notes.Cause, first, next int64) {
+func (r *partitionRun) lose(ctx context.Context, cause offsetmeta.Cause, first, next int64) {
 	from := time.UnixMilli(r.combiner.Position().Watermark)
-	r.NoteLoss(ctx, notes.Loss{Cause: cause, From: from, First: first, Next: next})
+	r.NoteLoss(ctx, offsetmeta.Loss{Cause: cause, From: from, First: first, Next: next})
 }
 
 func (r *partitionRun) move(ctx context.Context, from, to int64, epoch int32) {
@@ -77,7 +77,7 @@ func (r *partitionRun) move(ctx context.Context, from, to int64, epoch int32) {
 		"look for a broker that lost its disk, or an unclean leader election",
 		"topic", topic, "from", to, "to", from)
 	r.Metrics.Truncated.Add(float64(from - to))
-	r.lose(ctx, notes.Truncated, to, from)
+	r.lose(ctx, offsetmeta.Truncated, to, from)
 	r.combiner.Move(r.TopicID(topic), to, epoch)
 	r.caughtUpAt = health.EndOffset{} // the field held the partition's end offset from before the loss
 }
@@ -92,7 +92,7 @@ func (t *partitionTask) continueInNewTopic(
 	if err != nil {
 		return err
 	}
-	t.NoteLoss(ctx, notes.Loss{Cause: notes.Replaced, From: time.UnixMilli(pos.Watermark)})
+	t.NoteLoss(ctx, offsetmeta.Loss{Cause: offsetmeta.Replaced, From: time.UnixMilli(pos.Watermark)})
 	from := pos.Next
 	pos.Move(t.TopicID(topic), start, window.NoEpoch)
 	if err := p.Commit(ctx, t.withLags(t.positionRecord(*pos), lags)); err != nil {

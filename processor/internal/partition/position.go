@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/lags"
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/chainends"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
@@ -39,7 +39,7 @@ func (t *partitionTask) withLags(position *kgo.Record, behind []int64) []*kgo.Re
 	}
 	return []*kgo.Record{
 		position,
-		{Topic: position.Topic, Partition: t.Partition, Key: task.ResumeKey, Value: lags.Append(nil, behind)},
+		{Topic: position.Topic, Partition: t.Partition, Key: task.ResumeKey, Value: chainends.Append(nil, behind)},
 	}
 }
 
@@ -63,7 +63,7 @@ func (c *committedPosition) see(t *partitionTask, r *kgo.Record) error {
 	switch string(r.Key) {
 	case string(task.PositionKey):
 	case string(task.ResumeKey):
-		c.lags = lags.Parse(r.Value, t.RepartitionPartitions, c.pos.Chain())
+		c.lags = chainends.Parse(r.Value, t.RepartitionPartitions, c.pos.Chain())
 		c.asked = c.asked || c.lags == nil
 		return nil
 	default:
@@ -180,12 +180,12 @@ func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	committed, err := notes.Fetch(ctx, t.Kafka.Admin, t.Group)
+	committed, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, t.Group)
 	if err != nil {
 		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Group, err)
 	}
 	o, ok := committed.Lookup(topic, t.Partition)
-	if !ok || o.Err != nil || o.At <= start || !notes.Parse(o.Metadata).Foreign {
+	if !ok || o.Err != nil || o.At <= start || !offsetmeta.Parse(o.Metadata).Foreign {
 		return start, nil
 	}
 	if o.At > end {
@@ -224,7 +224,7 @@ func (t *partitionTask) resumeFromBatches(
 		if err := t.checkSuccessor(ctx, have[i].Origin.Topic, have[i].Watermark); err != nil {
 			return window.IngestionPosition{}, nil, false, err
 		}
-		t.NoteLoss(ctx, notes.Loss{Cause: notes.Replaced, From: time.UnixMilli(have[i].Watermark)})
+		t.NoteLoss(ctx, offsetmeta.Loss{Cause: offsetmeta.Replaced, From: time.UnixMilli(have[i].Watermark)})
 	}
 	pos, resume, known := window.Resume(id, have, max(start, first), t.Grace)
 	pos.First = first

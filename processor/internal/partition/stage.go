@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
@@ -47,7 +47,7 @@ type stage struct {
 func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
 		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions,
-		Same: []notes.Setting{notes.Same("COUNTER_GRACE", e.Grace), notes.Same("COUNTER_DEDUPE_WINDOW", o.Keys.Window)},
+		Same: []offsetmeta.Setting{offsetmeta.Same("COUNTER_GRACE", e.Grace), offsetmeta.Same("COUNTER_DEDUPE_WINDOW", o.Keys.Window)},
 	}
 	o.Keys.Forget = o.Keys.Disk == nil
 	return &stage{Info: info, Env: e, Options: o}

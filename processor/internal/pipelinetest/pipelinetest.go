@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/processor/pipeline"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
-	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 )

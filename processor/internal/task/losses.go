@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 )
@@ -23,14 +23,14 @@ const noteWithin = 2 * time.Second
 // where `counter status` and gateways read it. It is safe for concurrent use.
 type Losses struct {
 	mu       sync.Mutex
-	all      notes.Losses
+	all      offsetmeta.Losses
 	recalled bool
 	before   kadm.Offset // the predecessor's; zero if it has left none in the present topic
 	reached  time.Time
 }
 
 // All returns the recent losses.
-func (l *Losses) All() notes.Losses {
+func (l *Losses) All() offsetmeta.Losses {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.all.Recent(time.Now())
@@ -46,7 +46,7 @@ func (l *Losses) Reached(at time.Time) {
 // ReachedBefore returns a time that the predecessor had reached, given when it wrote its last position.
 func (l *Losses) ReachedBefore(written time.Time) time.Time {
 	before, _ := l.predecessor()
-	if at := notes.Parse(before.Metadata).Behind; !at.IsZero() {
+	if at := offsetmeta.Parse(before.Metadata).Behind; !at.IsZero() {
 		return at
 	}
 	return written.Add(-behindAfter)
@@ -82,13 +82,13 @@ func Recall(ctx context.Context, tasks ...*Task) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	group, topic := tasks[0].info.ConsumerGroup, tasks[0].info.Topic
-	offsets, err := notes.Fetch(ctx, tasks[0].Kafka.Admin, group)
+	offsets, err := offsetmeta.Fetch(ctx, tasks[0].Kafka.Admin, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}
 	for _, t := range tasks {
 		o, l := offsets[topic][t.Partition], &t.Losses
-		noted := notes.Parse(o.Metadata)
+		noted := offsetmeta.Parse(o.Metadata)
 		l.mu.Lock()
 		if !l.recalled && noted.Topic == fmt.Sprintf("%x", t.TopicID(topic)) {
 			l.before = o.Offset
@@ -102,14 +102,14 @@ func Recall(ctx context.Context, tasks ...*Task) error {
 
 // NoteLoss notes a loss, whose To and Noticed it sets. A leader calls it before it moves its position, after which no
 // successor would notice the loss. If the group does not answer, the note goes with the next commit of offsets.
-func (t *Task) NoteLoss(ctx context.Context, loss notes.Loss) {
+func (t *Task) NoteLoss(ctx context.Context, loss offsetmeta.Loss) {
 	ctx, cancel := context.WithTimeout(ctx, noteWithin)
 	defer cancel()
 	loss.To, loss.Noticed = time.Now(), time.Now()
 	if loss.From.After(loss.To) { // the watermark of a partition that was gone
 		loss.From = time.Time{}
 	}
-	if loss.Cause == notes.Expired || loss.Cause == notes.GivenUp {
+	if loss.Cause == offsetmeta.Expired || loss.Cause == offsetmeta.GivenUp {
 		in := health.TopicPartition{Topic: t.info.Topic, Partition: t.Partition}
 		if kept, _ := t.recordAt(ctx, in, loss.Next); kept != nil && kept.Timestamp.After(loss.From) {
 			loss.To = kept.Timestamp

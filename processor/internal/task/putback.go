@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/backward"
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/backward"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -48,7 +48,7 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 	if err != nil {
 		return false, err
 	}
-	loss := notes.Loss{Cause: notes.PutBack}
+	loss := offsetmeta.Loss{Cause: offsetmeta.PutBack}
 	if last != nil {
 		loss.From = last.Timestamp
 	}

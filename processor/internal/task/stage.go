@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
@@ -73,7 +73,7 @@ type Info struct {
 	Optional      bool   // the other stages count without this one, so a stuck task does not end the process
 	Reads         bool   // the admin server answers reads, so the group's offsets name its address
 	// Same has the settings that all processors must have alike, for "counter status".
-	Same []notes.Setting
+	Same []offsetmeta.Setting
 	// Readers is nil, unless Start creates readers of the stage's own. They run for as long as Env.Kafka does.
 	Readers *fetch.Cluster
 }

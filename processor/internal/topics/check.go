@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/internal/offer"
+	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -190,7 +190,7 @@ func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs)
 // checkBrokers returns an error that ends the process if the brokers lack an essential request. It logs whatever else
 // they lack, once.
 func (t *Set) checkBrokers(ctx context.Context) error {
-	offered, err := offer.Ask(ctx, t.Client)
+	offered, err := features.Ask(ctx, t.Client)
 	if err != nil {
 		return err
 	}

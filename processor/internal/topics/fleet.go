@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/internal/notes"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 )
@@ -26,7 +26,7 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 	if !slices.ContainsFunc(listed.Names(), listed.Has) {
 		return nil
 	}
-	own := t.Fleet[notes.Group]
+	own := t.Fleet[offsetmeta.Group]
 	groups := []string{own + "-count", own + "-viewer"}
 	for _, group := range groups {
 		if err := t.checkGroup(ctx, group); err != nil {
@@ -52,17 +52,17 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 
 // checkGroup compares the names with those in the offsets of a group.
 func (t *Set) checkGroup(ctx context.Context, group string) error {
-	offsets, err := notes.Fetch(ctx, t.Admin, group)
+	offsets, err := offsetmeta.Fetch(ctx, t.Admin, group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) && !errors.Is(err, kerr.GroupAuthorizationFailed) {
 		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}
 	for _, o := range offsets.Sorted() {
-		noted := notes.Parse(o.Metadata)
+		noted := offsetmeta.Parse(o.Metadata)
 		other := noted.Fleet
 		if other == t.Fleet || !other.Shares(t.Fleet) {
 			continue
 		}
-		positions := likes.Topics{Ingestion: other[notes.Ingestion]}.WithInternal().Positions
+		positions := likes.Topics{Ingestion: other[offsetmeta.Ingestion]}.WithInternal().Positions
 		listed, err := t.Admin.ListTopics(ctx, o.Topic, positions)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			err = t.compare(group, other, true)
@@ -78,13 +78,13 @@ func (t *Set) checkGroup(ctx context.Context, group string) error {
 
 // compare judges the names of a fleet with which this processor shares a topic. The last argument is false if that
 // fleet's ingestion topic is retired.
-func (t *Set) compare(group string, other notes.Fleet, ingests bool) error {
+func (t *Set) compare(group string, other offsetmeta.Fleet, ingests bool) error {
 	var right, meant []string
 	for i, own := range t.Fleet {
-		switch n := notes.Name(i); {
+		switch n := offsetmeta.Name(i); {
 		case own == other[n] || own == "" || other[n] == "" || slices.Contains(t.NewNames, own):
-		case n == notes.Ingestion && !ingests:
-		case n == notes.Repartition || n == notes.Live: // COUNT fills such a topic from its stores, or refuses it
+		case n == offsetmeta.Ingestion && !ingests:
+		case n == offsetmeta.Repartition || n == offsetmeta.Live: // COUNT fills such a topic from its stores, or refuses it
 			if t.logged.Changed(n.Setting(), other[n]) {
 				t.Log.Warn("this processor names another topic than the fleet has used",
 					"name", n.Setting(), "topic", own, "before", other[n])
@@ -100,11 +100,11 @@ func (t *Set) compare(group string, other notes.Fleet, ingests bool) error {
 	way := "; to change such a name for good, stop all processors, and start them with COUNTER_NEW_NAMES=" +
 		strings.Join(meant, ",")
 	switch {
-	case slices.Contains(meant, t.Fleet[notes.Group]):
+	case slices.Contains(meant, t.Fleet[offsetmeta.Group]):
 		way = "" // the stores and the changelog belong to the group
-	case len(meant) == 1 && meant[0] == t.Fleet[notes.Ingestion]:
+	case len(meant) == 1 && meant[0] == t.Fleet[offsetmeta.Ingestion]:
 		way = "; to move to the new topic for good, wait until the old one is counted, stop all processors, " +
-			"and delete the topic " + likes.Topics{Ingestion: other[notes.Ingestion]}.WithInternal().Positions
+			"and delete the topic " + likes.Topics{Ingestion: other[offsetmeta.Ingestion]}.WithInternal().Positions
 	}
 	return health.Stopf("this processor shares topics with the fleet of consumer group %s, but not all its names: "+
 		"set %s (leave out any COUNTER_PREFIX), or give this processor topics and a COUNTER_DATA_DIR of its own%s",

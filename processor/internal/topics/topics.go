@@ -15,9 +15,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/login"
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/schema"
@@ -27,7 +27,7 @@ import (
 // Set is the topics of a processor. Once it is open, it is safe for concurrent use.
 type Set struct {
 	schema.Config
-	Fleet    notes.Fleet
+	Fleet    offsetmeta.Fleet
 	NewNames []string // those in Fleet that an operator has changed on purpose
 	Brokers  []string // for the commands in remedies
 	Client   *kgo.Client

@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"

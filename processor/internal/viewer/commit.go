@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/viewer/ledger"

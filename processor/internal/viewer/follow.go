@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/tombstones"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/tombstones"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pairstore"

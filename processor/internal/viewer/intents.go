@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/viewer/ledger"
 	"distributed-counter/processor/window"

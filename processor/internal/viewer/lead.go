@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -77,16 +77,16 @@ func (r *leader) work(ctx context.Context) error {
 		case next < start:
 			r.Log.Error("intents were deleted before they were read: raise the retention of their topic", "topic", r.intents, "records", start-next)
 			r.Metrics.Lost.Add(float64(start - next))
-			cause := notes.Expired
+			cause := offsetmeta.Expired
 			if next == resumed && !r.Losses.Inherited() { // deleting the group is how an operator gives pairs up
-				cause = notes.GivenUp
+				cause = offsetmeta.GivenUp
 			}
-			r.NoteLoss(ctx, notes.Loss{Cause: cause, From: r.handled, First: next, Next: start})
+			r.NoteLoss(ctx, offsetmeta.Loss{Cause: cause, From: r.handled, First: next, Next: start})
 			r.ledger.MoveTo(start)
 		case next > end:
 			r.Log.Error("the topic of intents has lost records that were read: their pairs and likes are kept", "topic", r.intents, "records", next-end)
 			r.Metrics.Truncated.Add(float64(next - end))
-			r.NoteLoss(ctx, notes.Loss{Cause: notes.Truncated, From: r.handled, First: end, Next: next})
+			r.NoteLoss(ctx, offsetmeta.Loss{Cause: offsetmeta.Truncated, From: r.handled, First: end, Next: next})
 			r.ledger.MoveTo(end)
 		default:
 			return fmt.Errorf("read %s/%d: the broker has refused offset %d", r.intents, r.Partition, next)

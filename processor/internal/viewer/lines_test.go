@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 type hijackable struct {

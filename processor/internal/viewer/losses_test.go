@@ -6,22 +6,22 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 )
 
-func (s *viewerSite) losses(group string) (all notes.Losses) {
+func (s *viewerSite) losses(group string) (all offsetmeta.Losses) {
 	s.T.Helper()
 	offsets, err := kadm.NewClient(s.Client).FetchOffsets(s.T.Context(), group)
 	if err != nil {
 		s.T.Fatal(err)
 	}
-	offsets.Each(func(o kadm.OffsetResponse) { all = append(all, notes.Parse(o.Metadata).Losses...) })
+	offsets.Each(func(o kadm.OffsetResponse) { all = append(all, offsetmeta.Parse(o.Metadata).Losses...) })
 	return all
 }
 
 // wantLoss checks that a group notes one loss, whose period has the given times.
-func (s *viewerSite) wantLoss(group string, cause notes.Cause, within ...time.Time) {
+func (s *viewerSite) wantLoss(group string, cause offsetmeta.Cause, within ...time.Time) {
 	s.T.Helper()
 	got := s.losses(group)
 	if len(got) != 1 || got[0].Cause != cause {
@@ -55,7 +55,7 @@ func TestLostReceiptOutlastsRestartAndTakeover(t *testing.T) {
 		s.send("ann", "+dog")
 		check := func() {
 			s.wantReceipts(map[int64]int{0: 200, 1: 200, 2: 410, 3: 200})
-			s.wantLoss("g-viewer", notes.Expired, sent)
+			s.wantLoss("g-viewer", offsetmeta.Expired, sent)
 		}
 		s.Start()
 		check()
@@ -71,9 +71,9 @@ func TestLostReceiptOutlastsRestartAndTakeover(t *testing.T) {
 }
 
 func TestLossesOfInputAreNoted(t *testing.T) {
-	for cause, lose := range map[notes.Cause]func(*viewerSite, string){
-		notes.Replaced:  func(s *viewerSite, topic string) { s.DeleteTopic(topic) },
-		notes.Truncated: func(s *viewerSite, topic string) { s.Truncate(topic, 0, 2) },
+	for cause, lose := range map[offsetmeta.Cause]func(*viewerSite, string){
+		offsetmeta.Replaced:  func(s *viewerSite, topic string) { s.DeleteTopic(topic) },
+		offsetmeta.Truncated: func(s *viewerSite, topic string) { s.Truncate(topic, 0, 2) },
 	} {
 		withViewers(t, func(_ *testing.T, s *viewerSite) {
 			s.Start()

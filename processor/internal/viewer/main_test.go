@@ -3,7 +3,7 @@ package viewer_test
 import (
 	"testing"
 
-	"distributed-counter/internal/faketime"
+	"distributed-counter/internal/testing/faketime"
 )
 
 func TestMain(m *testing.M) { faketime.Main(m) }

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 )
 

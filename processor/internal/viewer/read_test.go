@@ -5,8 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/kafkatest"
 )
 
 // A processor that was started on the wrong cluster still has the address at which the right one's gateways ask.

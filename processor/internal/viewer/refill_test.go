@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/procedure"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/pipelinetest"
@@ -88,7 +88,7 @@ func TestWithoutAnyStoreWaitingClicksAreKept(t *testing.T) {
 		}
 		s.Start()
 		s.wantLiked("bob", "fox")
-		s.wantLoss("g-viewer", notes.GivenUp)
+		s.wantLoss("g-viewer", offsetmeta.GivenUp)
 		if got := s.totals(); got["fox"] != 1 || got["cat"] != 1 {
 			t.Errorf("the totals are %v", got)
 		}
@@ -216,8 +216,8 @@ func TestKafkaIsPutBack(t *testing.T) {
 			s.Want("cat", 4)
 			s.wantLiked("1", "cat", "dog")
 			s.wantLiked("2", "dog")
-			s.wantLoss("g-count", notes.PutBack, lost)
-			s.wantLoss("g-viewer", notes.PutBack, lost)
+			s.wantLoss("g-count", offsetmeta.PutBack, lost)
+			s.wantLoss("g-viewer", offsetmeta.PutBack, lost)
 			s.wantReceipts(map[int64]int{12: 200, 30: 410})
 		})
 	}

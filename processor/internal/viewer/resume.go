@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -221,7 +221,7 @@ func (t *viewerTask) followTopics(ctx context.Context, pos *pairs.Position, unti
 			return false, err
 		}
 		t.Log.Error("the topic of intents was deleted and created again: all pairs are kept, and intents that waited in the old topic are lost", "topic", t.intents)
-		t.NoteLoss(ctx, notes.Loss{Cause: notes.Replaced, From: until})
+		t.NoteLoss(ctx, offsetmeta.Loss{Cause: offsetmeta.Replaced, From: until})
 		pos.Mark, moved = start, true
 	}
 	if n := int32(t.TopicSet.Summed()); pos.Ingestion >= n { // the new ingestion topic has fewer partitions
@@ -300,12 +300,12 @@ func (r *leader) findMarked(
 func (t *viewerTask) checkNothingLost(ctx context.Context, pos *pairs.Position, replay ledger.Replay) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	offsets, err := notes.Fetch(ctx, t.Kafka.Admin, pos.Group)
+	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, pos.Group)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return fmt.Errorf("fetch offsets of group %s: %w", pos.Group, err)
 	}
 	o, _ := offsets.Lookup(t.intents, t.Partition)
-	noted := notes.Parse(o.Metadata)
+	noted := offsetmeta.Parse(o.Metadata)
 	if o.At <= pos.Next || noted.Foreign || noted.Topic != pos.Topic {
 		return nil
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/backward"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/backward"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/viewer/ledger"
 )
@@ -33,7 +33,7 @@ type view struct {
 	asOf     time.Time       // and all from before this time
 	owners   int
 	closed   []pairs.Closed
-	losses   notes.Losses
+	losses   offsetmeta.Losses
 	replaced chan struct{} // closed once there is a newer view
 }
 

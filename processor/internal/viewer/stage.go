@@ -11,8 +11,8 @@ import (
 	"fmt"
 	"time"
 
-	"distributed-counter/internal/notes"
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/task"
@@ -46,9 +46,9 @@ func New(e *task.Env, o Options) task.Stage {
 	}
 	info := task.Info{
 		Name: "viewer", ConsumerGroup: v.Group, Topic: v.Intents, Positions: v.Likes, Optional: true, Reads: true,
-		Same: []notes.Setting{
-			notes.Same("COUNTER_VIEWERS_SECRET", notes.Fingerprint(v.Secret)),
-			notes.Same("COUNTER_VIEWER_LIKES_PER_HOUR", v.PerHour),
+		Same: []offsetmeta.Setting{
+			offsetmeta.Same("COUNTER_VIEWERS_SECRET", offsetmeta.Fingerprint(v.Secret)),
+			offsetmeta.Same("COUNTER_VIEWER_LIKES_PER_HOUR", v.PerHour),
 		},
 	}
 	return &stage{Info: info, Env: e, Options: o}

@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/window"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/fleettest"
+	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/likes"
 	"distributed-counter/process"
 	"distributed-counter/settings"

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/tool"
 )
 
 // listed calls [run] with the given arguments, and returns the components that the printed document lists.

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/follow"
-	"distributed-counter/internal/tombstones"
+	"distributed-counter/internal/kafka/follow"
+	"distributed-counter/internal/kafka/tombstones"
 	"distributed-counter/internal/wait"
 )
 

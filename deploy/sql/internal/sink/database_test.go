@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/testing/race"
 )
 
 // An ordinary role logs in with a password that is no argument of psql, and the manual's grant lets it make the tables.

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/follow"
+	"distributed-counter/internal/kafka/follow"
 )
 
 // member copies this instance's share of the final counts, as a member of the consumer group. After an error it is

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/auth"
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/settings"
 )
 

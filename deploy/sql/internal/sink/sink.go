@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/admin"
-	"distributed-counter/internal/reach"
+	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/process"

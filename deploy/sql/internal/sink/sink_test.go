@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/admin"
-	"distributed-counter/internal/kafkatest"
-	"distributed-counter/internal/tool"
+	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/tool"
 	"distributed-counter/likes"
 	"distributed-counter/process"
 	"distributed-counter/settings"

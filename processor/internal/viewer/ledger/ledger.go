@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 )
 

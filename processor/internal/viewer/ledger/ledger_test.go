@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/viewer/ledger"
 )

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 )
 

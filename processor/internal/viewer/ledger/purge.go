@@ -3,7 +3,7 @@ package ledger
 import (
 	"slices"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // purge is a scan for the pairs of closed videos. After a crash, it begins again.

@@ -1,6 +1,6 @@
 package ledger
 
-import "distributed-counter/internal/pairs"
+import "distributed-counter/internal/format/pairs"
 
 // table has the rows that the next transaction has read or changed. Rows are named by their index, which a caller
 // gets first, and may use once load has read all new rows in one lookup.

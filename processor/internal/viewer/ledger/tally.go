@@ -3,7 +3,7 @@ package ledger
 import (
 	"time"
 
-	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/format/pairs"
 )
 
 // A tally has what the limits need to know about a viewer: the number of pairs, and the likes in the latest hour. A

@@ -1,0 +1,190 @@
+package offsetmeta
+
+import (
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Offset holds the notes of one committed offset. Its metadata is a line of words key=value, in this order:
+//
+//	word                   in the offsets of                          since
+//	admin=HOST:PORT        every task; the value may be empty         5a45298a
+//	keys=1m30s             PARTITION, while it forgets keys early     bbed283f
+//	sent=119               COUNT                                      3b7bb7e1
+//	waits=12s              COUNT, while running counts wait long      after 7e253210
+//	topic=HEX              every task                                 5a45298a
+//	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   3b7bb7e1
+//	fleet=GROUP,TOPIC,…    partition 0; see [Name] for the order      3b7bb7e1
+//	retention=86400000     partition 0; the value may be empty        82bfbe39
+//	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                82bfbe39
+//	behind=1800000000      VIEWER, in a backlog                       82bfbe39
+//	read=HOST:PORT         VIEWER                                     bbed283f
+//
+// No value has a space, so the group is escaped as in a URL's query. A loss has From, To, Noticed, First, Next and
+// Cause. Times are Unix seconds, and an unknown From is negative. Release e56359cd writes no metadata.
+//
+// All releases skip the words that they do not know, so a new note may stand anywhere after the first word.
+type Offset struct {
+	// Foreign is set if the metadata does not begin with "admin=", because another program has committed the offset.
+	Foreign bool
+	// Admin is the address at which the processor serves its health.
+	Admin string
+	// Keys is how long idempotency keys are remembered, or nil if that is as long as the settings say.
+	Keys *time.Duration
+	// Sent is the offset before which COUNT's committed running counts include all sums, or nil if it is not stated.
+	// The group's offset itself says only what COUNT has folded.
+	Sent *int64
+	// Waits is how long COUNT's oldest running counts have waited for their turn, or 0 if that is below [LongWait].
+	Waits time.Duration
+	// Topic is the id of the offset's topic, in hex. It differs if the offset is a copy, or a leftover.
+	Topic string
+	// Same has the settings that all processors must have alike.
+	Same []Setting
+	// Fleet is zero if it is not stated.
+	Fleet Fleet
+	// Retention is the topic's retention.ms, for those who may not read its settings. It is written only with Fleet.
+	Retention string
+	// Losses are the recent losses of the partition.
+	Losses Losses
+	// Behind is the time that a task in a backlog has reached, or zero.
+	Behind time.Time
+	// Read is the address at which the processor serves pairs.ReadPath.
+	Read string
+}
+
+// LongWait is the wait of running counts of which an operator should know, and WaitRemedy says what to do about it.
+const (
+	LongWait   = 5 * time.Second
+	WaitRemedy = "unless this is a passing burst, raise COUNTER_LIVE_BUDGET of the processors; " +
+		"if that does not help, the processors or the brokers cannot keep up"
+)
+
+// Setting is a setting with its value, or with the [Fingerprint] of a secret. The name begins with "COUNTER_".
+type Setting struct{ Name, Value string }
+
+// Same returns the note of a setting.
+func Same(name string, value any) Setting { return Setting{name, fmt.Sprint(value)} }
+
+// String returns the metadata with which a processor commits the offset.
+func (o Offset) String() string {
+	var words []string
+	add := func(key string, value any) { words = append(words, fmt.Sprintf("%s=%v", key, value)) }
+	add("admin", o.Admin)
+	if o.Keys != nil {
+		add("keys", o.Keys.Truncate(time.Second))
+	}
+	if o.Sent != nil {
+		add("sent", *o.Sent)
+	}
+	if o.Waits > 0 {
+		add("waits", o.Waits)
+	}
+	add("topic", o.Topic)
+	for _, s := range o.Same {
+		add(s.Name, s.Value)
+	}
+	if o.Fleet != (Fleet{}) {
+		add("fleet", formatFleet(o.Fleet))
+		add("retention", o.Retention)
+	}
+	for _, l := range o.Losses {
+		add("lost", formatLoss(l))
+	}
+	if !o.Behind.IsZero() {
+		add("behind", o.Behind.Unix())
+	}
+	if o.Read != "" {
+		add("read", o.Read)
+	}
+	return strings.Join(words, " ")
+}
+
+// Parse returns the notes in the metadata of an offset. It skips unknown and malformed words.
+func Parse(metadata string) Offset {
+	o := Offset{Foreign: !strings.HasPrefix(metadata, "admin=")}
+	for word := range strings.FieldsSeq(metadata) {
+		if key, value, ok := strings.Cut(word, "="); ok {
+			o.set(key, value)
+		}
+	}
+	return o
+}
+
+func (o *Offset) set(key, value string) {
+	switch key {
+	case "admin":
+		o.Admin = value
+	case "keys":
+		if kept, err := time.ParseDuration(value); err == nil {
+			o.Keys = &kept
+		}
+	case "sent":
+		if sent, err := strconv.ParseInt(value, 10, 64); err == nil {
+			o.Sent = &sent
+		}
+	case "waits":
+		if waits, err := time.ParseDuration(value); err == nil {
+			o.Waits = max(waits, 0)
+		}
+	case "topic":
+		o.Topic = value
+	case "fleet":
+		o.Fleet = parseFleet(value)
+	case "retention":
+		o.Retention = value
+	case "lost":
+		if l, err := parseLoss(value); err == nil {
+			o.Losses = append(o.Losses, l)
+		}
+	case "behind":
+		if seconds, err := strconv.ParseInt(value, 10, 64); err == nil {
+			o.Behind = time.Unix(seconds, 0)
+		}
+	case "read":
+		o.Read = value
+	default:
+		if strings.HasPrefix(key, "COUNTER_") {
+			o.Same = append(o.Same, Setting{key, value})
+		}
+	}
+}
+
+func formatFleet(f Fleet) string {
+	f[Group] = url.QueryEscape(f[Group])
+	return strings.Join(f[:], ",")
+}
+
+// parseFleet returns the zero Fleet if names are missing. It ignores names that a later release adds.
+func parseFleet(text string) (f Fleet) {
+	n := copy(f[:], strings.Split(text, ","))
+	group, err := url.QueryUnescape(f[Group])
+	if n < len(f) || err != nil {
+		return Fleet{}
+	}
+	f[Group] = group
+	return f
+}
+
+const lossFormat = "%d,%d,%d,%d,%d,%s"
+
+// formatLoss widens the period to whole seconds.
+func formatLoss(l Loss) string {
+	to := l.To.Add(time.Second - 1)
+	return fmt.Sprintf(lossFormat, l.From.Unix(), to.Unix(), l.Noticed.Unix(), l.First, l.Next, l.Cause)
+}
+
+func parseLoss(text string) (l Loss, _ error) {
+	var from, to, noticed int64
+	if _, err := fmt.Sscanf(text, lossFormat, &from, &to, &noticed, &l.First, &l.Next, &l.Cause); err != nil {
+		return Loss{}, err
+	}
+	if from > 0 {
+		l.From = time.Unix(from, 0)
+	}
+	l.To = time.Unix(to, 0)
+	l.Noticed = time.Unix(noticed, 0)
+	return l, nil
+}

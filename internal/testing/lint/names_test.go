@@ -1,0 +1,204 @@
+package lint_test
+
+import (
+	"encoding/json"
+	"go/ast"
+	"go/token"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// namesInFiles returns a line for each name that files other than Go's define. Other tests keep docs/settings.md
+// and internal/http/reference true to the programs. A file that is missing defines nothing.
+func namesInFiles(t *testing.T, dir string) (lines []string) {
+	t.Helper()
+	text := func(name string) []byte {
+		content, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil && !os.IsNotExist(err) {
+			t.Fatal(err)
+		}
+		return content
+	}
+	for _, source := range []struct{ kind, file, part, name string }{
+		{"setting", "docs/settings.md", `(?m)^\| [^|]*`, "`(\\w+)`"},
+		{"target", "Makefile", `(?m)^[a-z][a-z -]*:`, `([a-z-]+)`},
+		{"variable", "Makefile", `(?m)^\w+ *\?=`, `(\w+)`},
+		{"sam-parameter", "template.yaml", `(?ms)^Parameters:.*?^\w`, `(?m)^  (\w+):`},
+		{"serverless-parameter", "serverless.yml", `(?ms)^params:.*?^\w`, `(?m)^    (\w+):`},
+		{"service", "docker-compose.yml", `(?ms)^services:.*?^\w`, `(?m)^  ([\w-]+):`},
+	} {
+		for _, part := range regexp.MustCompile(source.part).FindAll(text(source.file), -1) {
+			for _, name := range regexp.MustCompile(source.name).FindAllSubmatch(part, -1) {
+				lines = append(lines, source.kind+" "+string(name[1]))
+			}
+		}
+	}
+	var reference struct {
+		Paths      map[string]map[string]any
+		Components struct{ Messages map[string]any }
+	}
+	for _, name := range []string{"api.json", "events.json"} {
+		if content := text("internal/http/reference/" + name); content != nil {
+			if err := json.Unmarshal(content, &reference); err != nil {
+				t.Fatal(name, err)
+			}
+		}
+	}
+	for path, methods := range reference.Paths {
+		for method := range methods {
+			lines = append(lines, "route api "+strings.ToUpper(method)+" "+path)
+		}
+	}
+	for name := range reference.Components.Messages {
+		lines = append(lines, "message "+name)
+	}
+	return lines
+}
+
+// namesInCode returns a line for each metric, route, command and flag that Go code defines. It reads the source,
+// because a running program shows many metrics only after a fault.
+func (p program) namesInCode() (lines []string) {
+	for dir, files := range p.files {
+		for _, file := range files {
+			if !under(dir, []string{"bench", "chaos", "deploy", "scripts", "simulation"}) {
+				lines = append(lines, metrics(file)...)
+			}
+			if under(dir, []string{"admin", "gateway"}) {
+				server, _, _ := strings.Cut(dir, "/")
+				lines = append(lines, routes(server, file)...)
+			}
+			if under(dir, []string{"counter"}) {
+				lines = append(lines, commands(file)...)
+			}
+		}
+	}
+	return lines
+}
+
+// metrics finds the options of metrics. If a file has a helper that puts a prefix before names, it also finds each
+// pair of a name and a sentence.
+func metrics(file *ast.File) (lines []string) {
+	var prefix string
+	var pairs []string
+	pair := func(e []ast.Expr) {
+		if len(e) >= 2 && snakeCase.MatchString(literal(e[0])) && strings.HasSuffix(literal(e[1]), ".") {
+			pairs = append(pairs, literal(e[0]))
+		}
+	}
+	for node := range ast.Preorder(file) {
+		switch node := node.(type) {
+		case *ast.CompositeLit:
+			pair(node.Elts)
+			if !strings.HasSuffix(selected(node.Type), "Opts") {
+				continue
+			}
+			namespace := member(node, "Namespace")
+			if namespace != "" {
+				namespace += "_"
+			}
+			if name := member(node, "Name"); name != "" {
+				lines = append(lines, "metric "+namespace+name)
+			} else {
+				prefix = namespace
+			}
+		case *ast.CallExpr:
+			pair(node.Args)
+			if selected(node.Fun) == "NewDesc" {
+				prefix = literal(node.Args[0])
+			}
+		}
+	}
+	for _, name := range pairs {
+		if prefix != "" {
+			lines = append(lines, "metric "+prefix+name)
+		}
+	}
+	return lines
+}
+
+var (
+	snakeCase = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
+	routePath = regexp.MustCompile(`^(GET )?/\w`)
+)
+
+// routes finds the paths in a table of routes, in comparisons, and in patterns of a ServeMux.
+func routes(server string, file *ast.File) (lines []string) {
+	for node := range ast.Preorder(file) {
+		var path string
+		switch node := node.(type) {
+		case *ast.CompositeLit:
+			path = member(node, "path")
+		case *ast.BinaryExpr:
+			if node.Op == token.EQL {
+				path = literal(node.Y)
+			}
+		case *ast.CallExpr:
+			if name := selected(node.Fun); (name == "Handle" || name == "HandleFunc") && len(node.Args) == 2 {
+				path = literal(node.Args[0])
+			}
+		}
+		if routePath.MatchString(path) {
+			lines = append(lines, "route "+server+" "+strings.TrimPrefix(path, "GET "))
+		}
+	}
+	return lines
+}
+
+// commands finds cobra's commands. A flag belongs to the command before it.
+func commands(file *ast.File) (lines []string) {
+	var command string
+	for node := range ast.Preorder(file) {
+		switch node := node.(type) {
+		case *ast.CompositeLit:
+			if use := member(node, "Use"); use != "" {
+				command, _, _ = strings.Cut(use, " ")
+				lines = append(lines, "command "+command)
+			}
+		case *ast.CallExpr:
+			name := selected(node.Fun)
+			if len(node.Args) < 3 || !strings.HasSuffix(strings.TrimSuffix(name, "P"), "Var") {
+				continue
+			}
+			lines = append(lines, "flag "+command+" --"+literal(node.Args[1]))
+			if strings.HasSuffix(name, "P") {
+				lines = append(lines, "flag "+command+" -"+literal(node.Args[2]))
+			}
+		}
+	}
+	return lines
+}
+
+// literal returns the literal parts of a string expression.
+func literal(e ast.Expr) (text string) {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		text, _ = strconv.Unquote(e.Value)
+	case *ast.BinaryExpr:
+		text = literal(e.X) + literal(e.Y)
+	}
+	return text
+}
+
+// member returns the string that a struct literal has for a field.
+func member(lit *ast.CompositeLit, field string) string {
+	for _, e := range lit.Elts {
+		if pair, ok := e.(*ast.KeyValueExpr); ok {
+			if key, ok := pair.Key.(*ast.Ident); ok && key.Name == field {
+				return literal(pair.Value)
+			}
+		}
+	}
+	return ""
+}
+
+// selected returns the y of x.y.
+func selected(e ast.Expr) string {
+	if s, ok := e.(*ast.SelectorExpr); ok {
+		return s.Sel.Name
+	}
+	return ""
+}

@@ -1,0 +1,218 @@
+package lint_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// rule is a rule about imports. The name of a package or an import also stands
+// for all packages below that path: "processor" includes "processor/window".
+type rule struct {
+	text  string   // the rule in words, printed with each breach
+	in    []string // packages to which the rule applies; if the list is empty, the rule applies to every package
+	but   []string // packages to which the rule does not apply
+	alone string   // a single package that is exempt; the rule still applies to the packages below it
+	never []string // what must not be imported
+	may   []string // exceptions: what may be imported although it is listed in rule.never
+	mains bool     // whether main packages are exempt
+	tests bool     // whether the rule also applies to tests
+
+	example example
+}
+
+// example is an import that breaks a rule.
+type example struct{ dir, imports string }
+
+// Each of these constants stands for a group of imports.
+const (
+	ours       = module
+	thirdParty = "…" // every import path that begins with a domain name, that is, whose first element has a dot
+)
+
+// fleettest runs whole programs inside tests, so it may wire them as a main function does.
+const fleettest = "internal/testing/fleettest"
+
+var rules = []rule{
+	{
+		text:    "Nothing but the standard library is imported by `likes`.",
+		in:      []string{"likes"},
+		never:   []string{ours, thirdParty},
+		example: example{"likes", "github.com/twmb/franz-go/pkg/kgo"},
+	},
+	apart("functions", "processor", "gateway"),
+	apart("processor", "functions", "gateway"),
+	apart("gateway", "functions", "processor"),
+	{
+		text: "The core, `processor/window`, has no I/O, clock, goroutine or logger; besides the standard library it imports `likes` only.",
+		in:   []string{"processor/window"},
+		never: []string{ours, thirdParty, "bufio", "context", "crypto/rand", "io", "log", "math/rand", "net", "os",
+			"runtime", "sync", "syscall", "testing"},
+		may:     []string{ours + "/likes"},
+		example: example{"processor/window", "log/slog"},
+	},
+	{
+		text:    "Only `processor/state` and `processor/internal/pairstore` import RocksDB.",
+		alone:   "processor/state",
+		but:     []string{"processor/internal/pairstore"},
+		never:   []string{"github.com/linxGnu/grocksdb"},
+		example: example{"processor/pipeline", "github.com/linxGnu/grocksdb"},
+		tests:   true,
+	},
+	{
+		text:    "Only `gateway/store` imports Pebble.",
+		alone:   "gateway/store",
+		never:   []string{"github.com/cockroachdb/pebble"},
+		example: example{"gateway/feed", "github.com/cockroachdb/pebble/v2"},
+		tests:   true,
+	},
+	{
+		text:    "Only the main package of `gateway` imports `gateway/store`.",
+		alone:   "gateway",
+		never:   []string{ours + "/gateway/store"},
+		example: example{"standalone/stack", ours + "/gateway/store"},
+	},
+	{
+		text:    "Only the main package of `functions` imports Lambda's library.",
+		alone:   "functions",
+		never:   []string{"github.com/aws/aws-lambda-go", "github.com/awslabs"},
+		example: example{"functions/api", "github.com/aws/aws-lambda-go/lambda"},
+		tests:   true,
+	},
+	{
+		text:    "Only `settings/iam` imports the SDK of AWS.",
+		alone:   "settings/iam",
+		never:   []string{"github.com/aws/aws-sdk-go-v2"},
+		example: example{"functions", "github.com/aws/aws-sdk-go-v2/aws"},
+		tests:   true,
+	},
+	{
+		text:    "Only `internal/trace` imports OpenTelemetry.",
+		but:     []string{"internal/trace"},
+		never:   []string{"go.opentelemetry.io"},
+		example: example{"functions/api", "go.opentelemetry.io/otel"},
+		tests:   true,
+	},
+	{
+		text:    "The embedded broker, kfake, is linked into `standalone` and `simulation` only; tests start it with `internal/testing/kafkatest`.",
+		but:     []string{"standalone", "simulation", "internal/testing/kafkatest", fleettest, harness},
+		never:   []string{"github.com/twmb/franz-go/pkg/kfake", ours + "/internal/testing/kafkatest"},
+		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
+	},
+	{
+		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `standalone`, `simulation` and `internal/testing/fleettest`; every other package gets a Config.",
+		but:     []string{"settings", "standalone", "simulation", "process", "functions/setup", "processor/setup", "gateway/setup", fleettest},
+		mains:   true,
+		never:   []string{ours + "/settings"},
+		example: example{"functions/api", ours + "/settings"},
+	},
+	{
+		text:    "The Socket.IO server, `gateway/socketio`, depends on neither likes nor Kafka.",
+		in:      []string{"gateway/socketio"},
+		never:   []string{ours, "github.com/twmb"},
+		may:     []string{ours + "/gateway/socketio"},
+		example: example{"gateway/socketio/engineio", ours + "/likes"},
+	},
+	{
+		text:    "The judge must not share the mistakes of the programs that it checks: of our packages, `chaos` and `internal/format/record` import `internal/format/record` and `chaos` only, even in tests. They may start programs with `internal/testing/program`, which has none of their logic.",
+		in:      []string{"chaos", "internal/format/record"},
+		never:   []string{ours},
+		may:     []string{ours + "/chaos", ours + "/internal/format/record", ours + "/internal/testing/program"},
+		tests:   true,
+		example: example{"chaos/judge/cmd/judge", ours + "/likes"},
+	},
+	{
+		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/reader` only.",
+		in:    []string{"counter/internal/audit"},
+		never: []string{ours},
+		may: []string{
+			ours + "/internal/format/record", ours + "/internal/spool", ours + "/internal/terminal", ours + "/internal/wait",
+			ours + "/internal/procedure", ours + "/counter/reader",
+		},
+		tests:   true,
+		example: example{"counter/internal/audit", ours + "/processor/window"},
+	},
+	{
+		text:    "Nothing is imported from `standalone`, `simulation` or `counter`: they are at the top, below only `stacktest`, which runs a stack for their tests.",
+		but:     []string{"standalone", "simulation", "counter", fleettest + "/stacktest"},
+		never:   []string{ours + "/standalone", ours + "/simulation", ours + "/counter"},
+		tests:   true,
+		example: example{"processor/pipeline", ours + "/simulation"},
+	},
+	{
+		text:    "`counter` imports neither `standalone` nor `simulation`; its tests may.",
+		in:      []string{"counter"},
+		never:   []string{ours + "/standalone", ours + "/simulation"},
+		example: example{"counter", ours + "/standalone/show"},
+	},
+	{
+		text:    "Only tests and their harnesses import `internal/testing/fleettest`, since it links kfake.",
+		but:     []string{fleettest, harness, "processor/setup/counttest"},
+		never:   []string{ours + "/" + fleettest},
+		example: example{"processor/setup", ours + "/" + fleettest},
+	},
+	{
+		text:    "`internal/testing/program` imports only the standard library, so that `chaos` and the benchmarks get no logic of the programs through it.",
+		in:      []string{"internal/testing/program"},
+		never:   []string{ours, thirdParty},
+		example: example{"internal/testing/program", ours + "/likes"},
+	},
+	{
+		text:    "No shipped program imports `chaos`.",
+		but:     []string{"chaos", "bench", "simulation"},
+		never:   []string{ours + "/chaos"},
+		example: example{"counter/internal/audit", ours + "/chaos/record"},
+	},
+}
+
+// apart returns the rule that one part of the system does not import the others.
+func apart(stage string, others ...string) rule {
+	r := rule{
+		text:    "`functions`, `processor` and `gateway` never import each other: what they share, they share through topics.",
+		in:      []string{stage},
+		tests:   true,
+		example: example{stage + "/x", ours + "/" + others[0]},
+	}
+	for _, o := range others {
+		r.never = append(r.never, ours+"/"+o)
+	}
+	return r
+}
+
+// breaches returns a line for each import that the rule forbids.
+func (r rule) breaches(all []pkg) []string {
+	var found []string
+	for _, p := range all {
+		if !r.binds(p) {
+			continue
+		}
+		imports := p.Imports
+		if r.tests {
+			imports = slices.Concat(p.Imports, p.Tests)
+		}
+		for _, i := range imports {
+			if under(i, r.never) && !under(i, r.may) {
+				found = append(found, fmt.Sprintf("%s imports %s", p.Dir, i))
+			}
+		}
+	}
+	return found
+}
+
+func (r rule) binds(p pkg) bool {
+	if r.mains && p.Name == "main" || r.alone == p.Dir || under(p.Dir, r.but) {
+		return false
+	}
+	return len(r.in) == 0 || under(p.Dir, r.in)
+}
+
+// under reports whether a path equals one of the prefixes or lies below one of them.
+func under(name string, prefixes []string) bool {
+	first, _, _ := strings.Cut(name, "/")
+	return slices.ContainsFunc(prefixes, func(prefix string) bool {
+		if prefix == thirdParty {
+			return strings.Contains(first, ".")
+		}
+		return name == prefix || strings.HasPrefix(name, prefix+"/")
+	})
+}

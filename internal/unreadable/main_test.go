@@ -1,9 +1,0 @@
-package unreadable_test
-
-import (
-	"testing"
-
-	"distributed-counter/internal/faketime"
-)
-
-func TestMain(m *testing.M) { faketime.Main(m) }
