@@ -38,7 +38,7 @@ func (c *countRun) nextPart() {
 		c.Log.Info("the videos of the open panes do not fit into memory: counting them in several parts, while running counts wait", "remedy", health.RemedyMemory)
 	}
 	c.inParts = true
-	c.Stall.SetMemoryFull(true)
+	c.Progress.SetMemoryFull(true)
 	c.Metrics.Parts.Inc()
 	c.runningFrom = max(c.runningFrom, c.folded)
 	c.batches.Close()
@@ -50,10 +50,10 @@ func (c *countRun) nextPart() {
 func (c *countRun) advance(first int64) {
 	c.leaveParts()
 	if !c.inParts {
-		c.Stall.Advance(c.folded)
+		c.Progress.Advance(c.folded)
 	}
 	if c.inParts || first < c.runningFrom {
-		c.Stall.NoteRestore(c.Topics.Repartition, first, c.folded, max(c.folded, c.runningFrom))
+		c.Progress.NoteRestore(c.Topics.Repartition, first, c.folded, max(c.folded, c.runningFrom))
 	}
 }
 
@@ -62,7 +62,7 @@ func (c *countRun) advance(first int64) {
 func (c *countRun) leaveParts() {
 	if c.inParts && !c.counter.Partial() && c.folded >= c.runningFrom {
 		c.inParts = false
-		c.Stall.SetMemoryFull(false)
+		c.Progress.SetMemoryFull(false)
 	}
 }
 

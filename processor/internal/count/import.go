@@ -67,7 +67,7 @@ func (c *countRun) finishImport(ctx context.Context) error {
 		return fmt.Errorf("apply imported totals: %w", err)
 	}
 	c.counter.ApplyImport(step)
-	c.Stall.NoteResult()
+	c.Progress.NoteResult()
 	if len(step.Running) < len(step.Values) {
 		c.allUpTo = "" // a resend under way may have passed these videos
 	}

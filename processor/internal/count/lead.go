@@ -62,7 +62,7 @@ type countRun struct {
 func (c *countRun) lead(ctx context.Context) error {
 	c.limitVideos()
 	defer func() { c.batches.Close() }() // in a closure, because nextPart may replace c.batches
-	defer c.Stall.NoteWaiting(time.Time{})
+	defer c.Progress.NoteWaiting(time.Time{})
 	tick := time.NewTicker(c.stage.LiveInterval)
 	defer tick.Stop()
 	due := time.NewTimer(0) // fires when running counts are due
@@ -230,10 +230,10 @@ func (c *countRun) reportProgress() {
 		}
 	}
 	if !done.IsZero() {
-		c.Stall.DoneUpTo(done, waits)
+		c.Progress.DoneUpTo(done, waits)
 	}
 	if f := c.counter.Frontier(); f != likes.Never {
-		c.Stall.Reached(c.Clock.ToOurs(f.Start(c.Pane)))
+		c.Progress.Reached(c.Clock.ToOurs(f.Start(c.Pane)))
 	}
 }
 
@@ -339,7 +339,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.Committed(time.Since(c.txnBegan))
 	c.rested = time.Now().Add(c.Tempo.Rest(time.Since(c.txnBegan)))
 	c.traced.Committed()
-	c.Stall.NoteSent(c.taken)
+	c.Progress.NoteSent(c.taken)
 	if mended := c.repair.mended; mended != nil {
 		c.repair.mended = nil
 		c.producer.Locate(mended[len(mended)-1])
@@ -375,7 +375,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		return fmt.Errorf("apply publication: %w", err)
 	}
 	c.counter.Apply(chunk)
-	c.Stall.NoteResult()
+	c.Progress.NoteResult()
 	c.Metrics.Published.Add(float64(finals))
 	c.deleteOldSums(ctx)
 	return c.checkChangelog(ctx, c.last, values+1)

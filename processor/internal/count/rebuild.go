@@ -226,7 +226,7 @@ func (t *countTask) rewrite(
 					return written, err
 				}
 				next := last.Offset + 1
-				t.Stall.NoteRestore(topic, next, next, next)
+				t.Progress.NoteRestore(topic, next, next, next)
 			}
 			records = append(records, &kgo.Record{
 				Topic: topic, Partition: t.Partition, Key: []byte(after), Value: page[i].Video.Append(nil),
@@ -321,7 +321,7 @@ func (t *countTask) checkReplaceable(ctx context.Context, store *state.LayoutErr
 	}
 	var last window.Position // incomplete, unless the changelog has a position
 	err = t.Kafka.ReadCommitted(ctx, topic, t.Partition, start, func(rec *kgo.Record) (err error) {
-		t.Stall.NoteRestore(topic, start, rec.Offset+1, end)
+		t.Progress.NoteRestore(topic, start, rec.Offset+1, end)
 		switch {
 		case rec.Attrs.IsControl() || !task.IsOurValue(rec.Value):
 		case string(rec.Key) == string(task.PositionKey):

@@ -181,7 +181,7 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 		runningFrom: runningFrom, runningSentAt: time.Now(), deleteTo: r.position.Replay,
 		allowance: allowance{perSecond: t.stage.LiveBudget}, traced: task.TracedLikes{Tracer: t.Tracer},
 	}
-	t.Stall.NoteSent(0) // nothing says which running counts the predecessor has sent
+	t.Progress.NoteSent(0) // nothing says which running counts the predecessor has sent
 	t.Resume("counting", from.next)
 	c.subscribe(kgo.NewOffset().At(from.next).WithEpoch(from.epoch))
 	return c.lead(ctx)

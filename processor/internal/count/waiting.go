@@ -20,9 +20,9 @@ func (c *countRun) noteTaken() {
 		c.unsent = nil // a higher setting would not help
 	}
 	c.unsent.sent(c.taken)
-	c.Stall.NoteWaiting(c.unsent.since())
+	c.Progress.NoteWaiting(c.unsent.since())
 	if c.txnDone == nil {
-		c.Stall.NoteSent(c.taken)
+		c.Progress.NoteSent(c.taken)
 	}
 }
 

@@ -154,11 +154,11 @@ func (m *TaskMetrics) SetStandbyLag(stage string, partition int32, lag int64) {
 
 // Observe sets the gauges of a task. The argument l holds the offsets that the brokers have reported. If the brokers do
 // not report the partition's end, the gauges m.lag and m.unstable keep their values.
-func (m *TaskMetrics) Observe(stage, topic string, partition int32, stall *Stall, l *OffsetSnapshot) {
+func (m *TaskMetrics) Observe(stage, topic string, partition int32, progress *Progress, l *OffsetSnapshot) {
 	p := fmt.Sprint(partition)
 	end, known := OffsetOf(l.Ends, topic, partition)
 	if known {
-		next, ok := stall.Position()
+		next, ok := progress.Position()
 		if !ok {
 			next = end
 		}
@@ -167,16 +167,16 @@ func (m *TaskMetrics) Observe(stage, topic string, partition int32, stall *Stall
 	if stable, ok := OffsetOf(l.Stable, topic, partition); ok && known {
 		m.unstable.WithLabelValues(stage, p).Set(float64(max(end-stable, 0)))
 	}
-	if kept, short := stall.KeyWindow(); short {
+	if kept, short := progress.KeyWindow(); short {
 		m.keys.WithLabelValues(stage, p).Set(kept.Seconds())
 	} else {
 		m.keys.DeleteLabelValues(stage, p)
 	}
-	m.waited.WithLabelValues(stage, p).Set(stall.Waited().Seconds())
-	records, rest := stall.remaining()
+	m.waited.WithLabelValues(stage, p).Set(progress.Waited().Seconds())
+	records, rest := progress.remaining()
 	m.restoring.WithLabelValues(stage, p).Set(float64(records))
 	m.estimate.WithLabelValues(stage, p).Set(rest.Seconds())
-	if age, ok := stall.watermarkAge(); ok {
+	if age, ok := progress.watermarkAge(); ok {
 		m.age.WithLabelValues(stage, p).Set(age.Seconds())
 	}
 }

@@ -34,7 +34,7 @@ func (m *member) offsets() map[int32]int64 {
 	defer m.mu.Unlock()
 	all := make(map[int32]int64, len(m.running))
 	for p, r := range m.running {
-		if at, ok := r.task.Stall.Position(); ok && !r.revoked && !r.task.Relieved.Load() {
+		if at, ok := r.task.Progress.Position(); ok && !r.revoked && !r.task.Relieved.Load() {
 			all[p] = at
 		}
 	}
@@ -44,13 +44,13 @@ func (m *member) offsets() map[int32]int64 {
 // taskNotes returns the notes of a task that can change while its offset does not.
 func taskNotes(t *task.Task) offsetmeta.Offset {
 	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind()}
-	if kept, short := t.Stall.KeyWindow(); short {
+	if kept, short := t.Progress.KeyWindow(); short {
 		noted.Keys = &kept
 	}
-	if sent, ok := t.Stall.Sent(); ok {
+	if sent, ok := t.Progress.Sent(); ok {
 		noted.Sent = &sent
 	}
-	if waited := t.Stall.Waited(); waited >= offsetmeta.LongWait {
+	if waited := t.Progress.Waited(); waited >= offsetmeta.LongWait {
 		noted.Waits = waited.Truncate(time.Second)
 	}
 	return noted

@@ -35,10 +35,10 @@ func (m *member) report() {
 	}
 	m.warnIfOutside(unready)
 	for _, t := range m.tasksOf() {
-		if t.Stall.Recovered() {
+		if t.Progress.Recovered() {
 			t.Log.Info("the task has recovered from repeated failures, and works again")
 		}
-		trouble := t.Stall.Problem()
+		trouble := t.Progress.Problem()
 		if trouble == nil {
 			continue
 		}
@@ -50,7 +50,7 @@ func (m *member) report() {
 		if unready == nil {
 			unready = fmt.Errorf("partition %d %w", t.Partition, trouble)
 		}
-		if t.Stall.Late() && !m.explained(t, h) && m.logged.Due(h.Cause) {
+		if t.Progress.Late() && !m.explained(t, h) && m.logged.Due(h.Cause) {
 			t.Log.Warn("counting is held up", "cause", h.Cause, "err", trouble)
 		}
 	}
@@ -81,7 +81,7 @@ func (m *member) report() {
 // explained reports whether the log already shows why t is held up. A task logs the errors of its failed attempts.
 // But these errors do not always show the cause, and a task that waits for the group logs nothing.
 func (m *member) explained(t *task.Task, h health.HoldUp) bool {
-	err := t.Stall.Failure()
+	err := t.Progress.Failure()
 	if err == nil || h.Cause == health.CauseLink {
 		return h.Cause == health.CauseLink
 	}
@@ -112,16 +112,16 @@ func (m *member) holdUpOf(t *task.Task) health.HoldUp {
 	if h, ok := m.groups.holdUps.Of(t.Partition, m.info.Topic, m.info.Positions); ok {
 		return h
 	}
-	if p, waits := t.Stall.WaitsFor(); waits {
+	if p, waits := t.Progress.WaitsFor(); waits {
 		if h, ok := m.groups.holdUps.Of(p, m.env.Topics.Ingestion); ok {
 			return h
 		}
 		return health.HoldUp{Cause: health.CauseUpstream, Text: "run counter status to see which processor sums that partition, and what is wrong there"}
 	}
-	if err := t.Stall.Failure(); err != nil {
+	if err := t.Progress.Failure(); err != nil {
 		return m.env.Throttle.CauseOf(err)
 	}
-	if t.Stall.MemoryFull() {
+	if t.Progress.MemoryFull() {
 		return health.HoldUp{Cause: health.CauseMemory, Text: "the videos of the open windows are counted in several parts: " + health.RemedyMemory}
 	}
 	if h, ok := m.env.Throttle.HoldUp(); ok {
@@ -164,12 +164,12 @@ func (m *member) watch(l *health.OffsetSnapshot) error {
 			default: // the task has not taken the previous end offset yet
 			}
 		}
-		m.env.Metrics.Tasks.Observe(m.info.Name, m.info.Topic, t.Partition, &t.Stall, l)
-		stuck := t.Stall.Observe(m.info.Topic,
+		m.env.Metrics.Tasks.Observe(m.info.Name, m.info.Topic, t.Partition, &t.Progress, l)
+		stuck := t.Progress.Observe(m.info.Topic,
 			func(topic string) (int64, bool) { return health.OffsetOf(l.Stable, topic, t.Partition) })
 		if stuck > health.ExitAfter && !m.info.Optional {
 			why := ""
-			if trouble := t.Stall.Problem(); trouble != nil {
+			if trouble := t.Progress.Problem(); trouble != nil {
 				why = fmt.Sprintf(" (it %v)", trouble)
 			}
 			return fmt.Errorf("stage %s, partition %d has not moved for %v%s: restart the process; if that does not help, look for the cause in the log of the broker that leads the partition", m.info.Name, t.Partition, stuck.Round(time.Second), why)

@@ -38,12 +38,12 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	from, next = max(from, start), min(next, end) // Kafka may have lost records that were read
 	single := r.Kafka.Reader.Requests(health.TopicPartition{Topic: topic, Partition: r.Partition})
 	records := r.Kafka.CommittedReader(health.TopicPartition{Topic: topic, Partition: r.Partition})
-	for at := from; at < next; r.Stall.NoteRestore(topic, from, at, next) {
+	for at := from; at < next; r.Progress.NoteRestore(topic, from, at, next) {
 		keys := keyReader{
 			requests: single, memory: r.Kafka.Reader.Memory, fetch: r.stage.KeyFetch,
 			combiner: r.combiner, from: at, next: next, epoch: epoch,
 		}
-		at = keys.read(ctx, func(at int64) { r.Stall.NoteRestore(topic, from, at, next) })
+		at = keys.read(ctx, func(at int64) { r.Progress.NoteRestore(topic, from, at, next) })
 		if at >= next || r.combiner.KeysErr() != nil {
 			break
 		}
@@ -121,7 +121,7 @@ func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 		return r.combiner.Add(rec.Offset, at, rec.Value)
 	}
 	if rec.Offset >= r.expected {
-		r.expected = r.expectKeys(r.rest)
+		r.expected = r.expectKeys(r.remaining)
 	}
 	h, err := keyAndCount(rec)
 	if err != nil {
@@ -139,7 +139,7 @@ func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 func (r *partitionRun) reportKeyWindow() {
 	kept, keys := r.combiner.KeyWindow(), &r.stage.Keys
 	short := kept < keys.Window
-	r.Stall.NoteKeyWindow(kept, short)
+	r.Progress.NoteKeyWindow(kept, short)
 	if !short {
 		return
 	}

@@ -27,8 +27,8 @@ type partitionRun struct {
 	producer   *commit.Producer
 	combiner   *window.Combiner
 	sub        *fetch.Subscription
-	rest       []*kgo.Record          // the records of the last fetch that have not been passed to the combiner yet
-	unreadable *fetch.UnreadableBatch // an unreadable batch that follows the records in r.rest; nil if there is none
+	remaining  []*kgo.Record          // the records of the last fetch that have not been passed to the combiner yet
+	unreadable *fetch.UnreadableBatch // an unreadable batch that follows the records in r.remaining; nil if there is none
 	caughtUpAt health.EndOffset       // the watermark follows the clock once the task has read up to this end offset
 	caughtUpTo time.Time              // the combiner has every record that was in the partition at this instant
 
@@ -48,7 +48,7 @@ type partitionRun struct {
 	txnBegan  time.Time   // when the transaction began
 	readAt    time.Time   // when the last transaction began that had read records; a watermark must not delay a like
 	txnEnded  time.Time   // when the previous one ended
-	rested    time.Time   // when the rest after it ends
+	restEnds  time.Time   // when the rest after it ends
 	upTo      time.Time   // all records from before this instant are in this transaction or an earlier one
 	watermark time.Time   // the watermark in the position record
 	sums      int         // how many sums the transaction writes
@@ -70,7 +70,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	from := kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch)
 	r.sub = r.Kafka.LikesReader.SubscribeBriefly(topic, r.Partition, from, r.Kafka.Unread(topic, r.Partition, pos.Next))
 	defer r.sub.Close()
-	r.rest, r.unreadable, r.expected = nil, nil, 0
+	r.remaining, r.unreadable, r.expected = nil, nil, 0
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -108,10 +108,10 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 			}
 			r.advanceWatermark()
 			if r.txnDone == nil && !r.due() && !r.caughtUpTo.IsZero() {
-				r.Stall.DoneUpTo(r.caughtUpTo, nil)
-				r.Stall.Reached(r.Clock.ToOurs(time.UnixMilli(r.combiner.Position().Watermark)))
+				r.Progress.DoneUpTo(r.caughtUpTo, nil)
+				r.Progress.Reached(r.Clock.ToOurs(time.UnixMilli(r.combiner.Position().Watermark)))
 			}
-			if at := r.caughtUpAt.Time; !at.IsZero() && len(r.rest) == 0 {
+			if at := r.caughtUpAt.Time; !at.IsZero() && len(r.remaining) == 0 {
 				r.sub.Expect(at)
 			}
 		case <-timer.C:
@@ -135,7 +135,7 @@ func (r *partitionRun) interval() time.Duration {
 
 // untilCommit returns how long a commit that is due has to wait.
 func (r *partitionRun) untilCommit() time.Duration {
-	return max(time.Until(commit.NextBeat(r.readAt, r.interval())), time.Until(r.rested))
+	return max(time.Until(commit.NextBeat(r.readAt, r.interval())), time.Until(r.restEnds))
 }
 
 // due reports whether the task has to commit. Without likes, that is once a pane.
@@ -150,13 +150,13 @@ func (r *partitionRun) full() bool {
 
 // fetch adds the remaining records of the last fetch. If none remain, it adds the records of the next fetch.
 func (r *partitionRun) fetch() error {
-	if len(r.rest) > 0 || r.unreadable != nil {
+	if len(r.remaining) > 0 || r.unreadable != nil {
 		r.add()
 		r.sub.Signal()
 		return r.combiner.KeysErr()
 	}
 	f := r.sub.Take()
-	r.rest, r.unreadable = f.Records, f.Unreadable
+	r.remaining, r.unreadable = f.Records, f.Unreadable
 	r.add()
 	return cmp.Or(r.combiner.KeysErr(), r.sub.Failed(f))
 }
@@ -169,17 +169,17 @@ func (r *partitionRun) add() {
 		most = now.Add(r.Clock.Behind() + r.MaxJump()).UnixMilli()
 	}
 	epoch := r.combiner.Position().Epoch
-	for ahead := 0; len(r.rest) > 0 && !r.full(); ahead-- {
+	for ahead := 0; len(r.remaining) > 0 && !r.full(); ahead-- {
 		if ahead == 0 {
-			ahead = r.combiner.Prefetch(len(r.rest), func(i int) []byte { return r.rest[i].Value })
+			ahead = r.combiner.Prefetch(len(r.remaining), func(i int) []byte { return r.remaining[i].Value })
 		}
-		rec := r.rest[0]
+		rec := r.remaining[0]
 		if rec.LeaderEpoch != epoch {
 			epoch = rec.LeaderEpoch
 			r.combiner.ReadEpoch(epoch)
 		}
 		if rec.Attrs.IsControl() {
-			r.rest = r.rest[1:]
+			r.remaining = r.remaining[1:]
 			r.combiner.Skip(rec.Offset)
 			continue
 		}
@@ -197,7 +197,7 @@ func (r *partitionRun) add() {
 		if errors.Is(err, window.ErrKeysFull) {
 			break // the disk has failed; fetch ends the attempt
 		}
-		r.rest = r.rest[1:]
+		r.remaining = r.remaining[1:]
 		switch {
 		case err == nil:
 			n++
@@ -210,13 +210,13 @@ func (r *partitionRun) add() {
 			r.addDeadLetter(rec, err)
 		}
 	}
-	if r.unreadable != nil && len(r.rest) == 0 && !r.full() {
+	if r.unreadable != nil && len(r.remaining) == 0 && !r.full() {
 		r.combiner.ReadEpoch(r.unreadable.Epoch)
 		r.combiner.Skip(r.unreadable.Next - 1)
 		r.addDeadBatch(r.unreadable)
 		r.unreadable = nil
 	}
-	if len(r.rest) == 0 && r.unreadable == nil {
+	if len(r.remaining) == 0 && r.unreadable == nil {
 		r.sub.Processed()
 	}
 	r.Metrics.Read.Add(float64(n))
@@ -285,11 +285,11 @@ func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
 		return err
 	}
 	r.locate()
-	r.rested = r.txnEnded.Add(r.Tempo.Rest(r.txnEnded.Sub(r.txnBegan)))
+	r.restEnds = r.txnEnded.Add(r.Tempo.Rest(r.txnEnded.Sub(r.txnBegan)))
 	r.traced.Committed()
-	r.Stall.Advance(r.next)
-	r.Stall.NoteResult()
-	r.Stall.Reached(r.Clock.ToOurs(r.watermark))
+	r.Progress.Advance(r.next)
+	r.Progress.NoteResult()
+	r.Progress.Reached(r.Clock.ToOurs(r.watermark))
 	if time.Since(r.clockAt) >= commit.ClockInterval {
 		r.clockAt = time.Now()
 		position, before, after := r.position, r.txnBegan, r.clockAt
@@ -298,7 +298,7 @@ func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
 		}
 	}
 	if !r.upTo.IsZero() {
-		r.Stall.DoneUpTo(r.upTo, nil)
+		r.Progress.DoneUpTo(r.upTo, nil)
 	}
 	if time.Since(r.deletedAt) >= deletePositionsInterval {
 		r.deletedAt = time.Now()

@@ -129,7 +129,7 @@ func (t *Task) commitNotes(ctx context.Context) error {
 	if err := Recall(ctx, t); err != nil {
 		return err
 	}
-	next, known := t.Stall.Position()
+	next, known := t.Progress.Position()
 	if before, _ := t.Losses.predecessor(); !known {
 		next = before.At
 	}

@@ -60,7 +60,7 @@ func (t *Task) ReadToBarrier(
 			return err
 		}
 		if n := len(f.Records); n > 0 {
-			t.Stall.NoteRestore(barrier.Topic, f.Records[0].Offset, f.Records[n-1].Offset+1, barrier.Offset)
+			t.Progress.NoteRestore(barrier.Topic, f.Records[0].Offset, f.Records[n-1].Offset+1, barrier.Offset)
 		}
 		for _, r := range f.Records {
 			switch {

@@ -24,7 +24,7 @@ const AgainInterval = 2 * time.Second
 
 // Task is the work on one partition in one stage, for as long as the group assigns that
 // partition to this process. While the task runs, other goroutines use only the atomic fields,
-// the fields that never change, and the fields named Stall, Losses, EndOffsets, Standby and Lead.
+// the fields that never change, and the fields named Progress, Losses, EndOffsets, Standby and Lead.
 type Task struct {
 	*Env
 	stage      string // the name of the stage
@@ -32,7 +32,7 @@ type Task struct {
 	work       Work
 	Partition  int32
 	Log        *slog.Logger
-	Stall      health.Stall
+	Progress   health.Progress
 	EndOffsets chan health.EndOffset // gets end offsets from the member, which drops them if the channel is full
 	report     func()                // updates the health of the stage
 	Size       commit.Size
@@ -70,7 +70,7 @@ func (e *Env) NewTask(s Stage, partition int32, report func()) *Task {
 		EndOffsets: make(chan health.EndOffset, 1), report: report, info: s.Describe(),
 		Lead: make(chan struct{}), Standby: Standby{EndOffsets: make(chan health.EndOffset, 1)},
 	}
-	t.Stall.Assigned()
+	t.Progress.Assigned()
 	t.work = s.NewWork(t)
 	return t
 }
@@ -96,7 +96,7 @@ func (t *Task) Leads() bool {
 
 // TakeOver makes the task lead. It is called once at most.
 func (t *Task) TakeOver() {
-	t.Stall.Assigned()
+	t.Progress.Assigned()
 	t.Metrics.Tasks.Forget(t.stage, t.Partition)
 	t.work.Promoted()
 	close(t.Lead)
@@ -135,7 +135,7 @@ func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 		// follow fail in the same way. A refusal of one topic is the same outage, even if others were written since.
 		level := slog.LevelDebug
 		refusedAgain := errors.Is(err, kerr.TopicAuthorizationFailed) && err.Error() == last
-		if last = fmt.Sprint(err); t.Stall.Interrupted(err) && !refusedAgain {
+		if last = fmt.Sprint(err); t.Progress.Interrupted(err) && !refusedAgain {
 			logged = time.Time{}
 		}
 		if time.Since(logged) >= health.LogAgain {
@@ -202,7 +202,7 @@ func (t *Task) pause(ctx context.Context, d time.Duration) bool {
 // second is the offset at which the task begins its work.
 func (t *Task) Resume(what string, from int64) {
 	level := slog.LevelInfo
-	if t.Stall.Resume(from) {
+	if t.Progress.Resume(from) {
 		level = slog.LevelDebug // the last attempt failed; a task that keeps failing must not flood the log
 	}
 	t.Working.Store(true)

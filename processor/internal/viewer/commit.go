@@ -44,8 +44,8 @@ func (r *leader) commit(ctx context.Context) error {
 		return err
 	}
 	r.stage.Service.count(c)
-	r.Stall.Advance(c.Position.Next)
-	r.Stall.NoteResult()
+	r.Progress.Advance(c.Position.Next)
+	r.Progress.NoteResult()
 	if at := r.Clock.ToOurs(time.UnixMilli(r.newest)); at.After(r.asOf) && !at.After(time.Now()) {
 		r.asOf, r.handled = at, at
 	}

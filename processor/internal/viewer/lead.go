@@ -192,7 +192,7 @@ func (r *leader) tick(ctx context.Context, end health.EndOffset) error {
 // noteProgress tells readers and the health check how recent the committed state is.
 func (r *leader) noteProgress() {
 	if !r.goal.Time.IsZero() && r.shown.next >= r.goal.Offset {
-		r.Stall.DoneUpTo(r.goal.Time, nil)
+		r.Progress.DoneUpTo(r.goal.Time, nil)
 		if r.goal.Time.After(r.asOf) {
 			r.asOf = r.goal.Time
 		}

@@ -92,7 +92,7 @@ func (r *leader) findRemoved(ctx context.Context, add func(...pairs.Row) error) 
 }
 
 func (r *leader) noteRefill(offset int64) {
-	r.Stall.NoteRestore(r.likes, offset, offset+1, r.written+1)
+	r.Progress.NoteRestore(r.likes, offset, offset+1, r.written+1)
 	if time.Since(r.logged) >= progressEvery {
 		r.logged = time.Now()
 		r.Log.Info("refilling the topic of likes", "offset", offset)

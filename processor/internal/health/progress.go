@@ -30,9 +30,9 @@ const (
 	LogAgain = time.Minute
 )
 
-// Stall records the results of a task, and decides whether the task is behind, failing or stuck. It is safe for
+// Progress records the results of a task, and decides whether the task is behind, failing or stuck. It is safe for
 // concurrent use.
-type Stall struct {
+type Progress struct {
 	mu      sync.Mutex // guards the other fields
 	known   bool       // whether the field next was ever set
 	next    int64      // the next offset of the stage's topic to commit (in PARTITION) or to fold (in COUNT)
@@ -59,7 +59,7 @@ type Stall struct {
 	keysShort bool          // whether that is less than configured
 
 	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
-	failures int   // number of attempts that have failed since the last result; see [Stall.NoteResult]
+	failures int   // number of attempts that have failed since the last result; see [Progress.NoteResult]
 	failed   error // the error of the last failed attempt; the next result clears it
 	results  bool  // there was a result since the last failure
 	settled  bool  // the task has recovered from repeated failures, and the recovery is not logged yet
@@ -94,42 +94,42 @@ type restoring struct {
 }
 
 // Assigned notes that the task has to lead from now on.
-func (d *Stall) Assigned() {
+func (d *Progress) Assigned() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.done, d.failures, d.failed, d.restoring = time.Now(), 0, nil, restoring{}
 }
 
 // Advance notes that everything before an offset has been processed.
-func (d *Stall) Advance(next int64) {
+func (d *Progress) Advance(next int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.known, d.next = true, next
 }
 
 // NoteSent notes that committed running counts include all batches before an offset.
-func (d *Stall) NoteSent(next int64) {
+func (d *Progress) NoteSent(next int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.sends, d.sent = true, next
 }
 
-// Sent returns the offset of [Stall.NoteSent], and whether that was called.
-func (d *Stall) Sent() (int64, bool) {
+// Sent returns the offset of [Progress.NoteSent], and whether that was called.
+func (d *Progress) Sent() (int64, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.sent, d.sends
 }
 
 // NoteWaiting notes since when running counts have waited for their turn. The zero time means that none does.
-func (d *Stall) NoteWaiting(since time.Time) {
+func (d *Progress) NoteWaiting(since time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.waiting = since
 }
 
 // Waited returns how long the oldest running counts have waited for their turn.
-func (d *Stall) Waited() time.Duration {
+func (d *Progress) Waited() time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.waiting.IsZero() {
@@ -140,7 +140,7 @@ func (d *Stall) Waited() time.Duration {
 
 // Resume notes that the task has been restored, and begins its work at the given offset. It reports whether the
 // previous attempt failed.
-func (d *Stall) Resume(next int64) (failing bool) {
+func (d *Progress) Resume(next int64) (failing bool) {
 	d.Advance(next)
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -149,22 +149,22 @@ func (d *Stall) Resume(next int64) (failing bool) {
 }
 
 // NoteResult notes that the task has had a result, which means that it has committed some of its work.
-func (d *Stall) NoteResult() {
+func (d *Progress) NoteResult() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.hasResult()
 }
 
 // hasResult does the work of the method result, for a caller that holds mu.
-func (d *Stall) hasResult() {
+func (d *Progress) hasResult() {
 	d.settled = d.settled || d.failures >= failsAfter
 	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
 }
 
 // DoneUpTo notes that the task has finished all work that was due before the given instant. It also notes which
 // ingestion partition the task waits for, if any. The attempt counts as successful if the given instant is at least
-// settledAfter later than the end of the attempt's restore. In that case, upTo has the effect of [Stall.NoteResult].
-func (d *Stall) DoneUpTo(done time.Time, waits *Upstream) {
+// settledAfter later than the end of the attempt's restore. In that case, upTo has the effect of [Progress.NoteResult].
+func (d *Progress) DoneUpTo(done time.Time, waits *Upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.waits = waits
@@ -178,7 +178,7 @@ func (d *Stall) DoneUpTo(done time.Time, waits *Upstream) {
 
 // Interrupted notes that the attempt ended with an error, and reports whether
 // there had been a result since the previous error.
-func (d *Stall) Interrupted(reason error) bool {
+func (d *Progress) Interrupted(reason error) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	fresh := d.results
@@ -189,34 +189,34 @@ func (d *Stall) Interrupted(reason error) bool {
 }
 
 // NoteKeyWindow notes for how long the task remembers idempotency keys, and whether that is less than configured.
-func (d *Stall) NoteKeyWindow(kept time.Duration, short bool) {
+func (d *Progress) NoteKeyWindow(kept time.Duration, short bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.keyWindow, d.keysShort = kept, short
 }
 
-// KeyWindow returns what [Stall.NoteKeyWindow] has noted.
-func (d *Stall) KeyWindow() (kept time.Duration, short bool) {
+// KeyWindow returns what [Progress.NoteKeyWindow] has noted.
+func (d *Progress) KeyWindow() (kept time.Duration, short bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.keyWindow, d.keysShort
 }
 
 // SetMemoryFull notes whether the task lacks memory for all videos.
-func (d *Stall) SetMemoryFull(full bool) {
+func (d *Progress) SetMemoryFull(full bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.parts = full
 }
 
-func (d *Stall) MemoryFull() bool {
+func (d *Progress) MemoryFull() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.parts
 }
 
 // Recovered reports whether, since the last call of settle, the task has recovered from repeated failures.
-func (d *Stall) Recovered() bool {
+func (d *Progress) Recovered() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	settled := d.settled
@@ -225,7 +225,7 @@ func (d *Stall) Recovered() bool {
 }
 
 // Problem returns why the task cannot be relied on, or nil if it works.
-func (d *Stall) Problem() error {
+func (d *Progress) Problem() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	late := time.Since(d.done)
@@ -251,14 +251,14 @@ func (d *Stall) Problem() error {
 }
 
 // Late reports whether the task's work is overdue by more than LateAfter.
-func (d *Stall) Late() bool {
+func (d *Progress) Late() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Since(d.done) > LateAfter
 }
 
 // Failure returns the error of the last failed attempt, or nil if the task has had a result after that attempt.
-func (d *Stall) Failure() error {
+func (d *Progress) Failure() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.failed
@@ -266,7 +266,7 @@ func (d *Stall) Failure() error {
 
 // WaitsFor returns the ingestion partition that a task of COUNT waits for. It returns false if the task waits for no
 // partition.
-func (d *Stall) WaitsFor() (int32, bool) {
+func (d *Progress) WaitsFor() (int32, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.waits == nil {
@@ -295,7 +295,7 @@ func (r restoring) rest() time.Duration {
 // videos at a time. The arguments are the topic that the task reads, the offset at which it
 // began, the next offset, and the offset that it has to reach. Because the task has made
 // progress, read resets the time for which it has been stuck.
-func (d *Stall) NoteRestore(topic string, from, next, end int64) {
+func (d *Progress) NoteRestore(topic string, from, next, end int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.restoring.topic != topic || d.restoring.end != end {
@@ -305,14 +305,14 @@ func (d *Stall) NoteRestore(topic string, from, next, end int64) {
 }
 
 // Reached notes the watermark that the task has reached.
-func (d *Stall) Reached(watermark time.Time) {
+func (d *Progress) Reached(watermark time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.watermark = watermark
 }
 
 // watermarkAge returns the age of the watermark, and whether a watermark is known.
-func (d *Stall) watermarkAge() (time.Duration, bool) {
+func (d *Progress) watermarkAge() (time.Duration, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Since(d.watermark), !d.watermark.IsZero()
@@ -320,14 +320,14 @@ func (d *Stall) watermarkAge() (time.Duration, bool) {
 
 // remaining returns how many records a restoring task still has to read, and about how long
 // that will take.
-func (d *Stall) remaining() (int64, time.Duration) {
+func (d *Progress) remaining() (int64, time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return max(d.restoring.end-d.restoring.next, 0), d.restoring.rest()
 }
 
 // Position returns the next offset, and whether it is known.
-func (d *Stall) Position() (int64, bool) {
+func (d *Progress) Position() (int64, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.next, d.known
@@ -336,7 +336,7 @@ func (d *Stall) Position() (int64, bool) {
 // Observe is called once a second, and returns how long the task has been stuck. The argument topic
 // is the stage's topic. Given a topic, the function readable returns the offset up to which the task's
 // partition of that topic can be read. It returns false if the brokers do not report the offset.
-func (d *Stall) Observe(topic string, readable func(topic string) (int64, bool)) time.Duration {
+func (d *Progress) Observe(topic string, readable func(topic string) (int64, bool)) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := time.Now()

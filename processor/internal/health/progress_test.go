@@ -17,30 +17,30 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 	const topic = "likes"
 	for _, tc := range []struct {
 		name   string
-		before func(d *Stall) // what the task did before it came to a halt
-		end    int64          // the offset up to which the task can read; -1 if no broker reports it
+		before func(d *Progress) // what the task did before it came to a halt
+		end    int64             // the offset up to which the task can read; -1 if no broker reports it
 		exits  bool
 	}{
-		{"the task does not read the waiting records", func(d *Stall) { d.Resume(5) }, 9, true},
-		{"nothing to read", func(d *Stall) { d.Resume(9) }, 9, false},
-		{"no leader", func(d *Stall) { d.Resume(5) }, -1, false},
-		{"each attempt is refused", func(d *Stall) { d.Resume(5); d.Interrupted(kerr.TopicAuthorizationFailed) }, 9, false},
-		{"the topic was created again", func(d *Stall) {
+		{"the task does not read the waiting records", func(d *Progress) { d.Resume(5) }, 9, true},
+		{"nothing to read", func(d *Progress) { d.Resume(9) }, 9, false},
+		{"no leader", func(d *Progress) { d.Resume(5) }, -1, false},
+		{"each attempt is refused", func(d *Progress) { d.Resume(5); d.Interrupted(kerr.TopicAuthorizationFailed) }, 9, false},
+		{"the topic was created again", func(d *Progress) {
 			d.Resume(5)
 			d.Interrupted(fmt.Errorf("read: %w", kerr.UnknownTopicID))
 			d.Resume(5)
 		}, 9, true},
 		{"a pass for some of the videos has reached the end offset",
-			func(d *Stall) { d.Resume(5); d.NoteRestore(topic, 5, 9, 9) }, 9, false},
+			func(d *Progress) { d.Resume(5); d.NoteRestore(topic, 5, 9, 9) }, 9, false},
 		{"a pass for some of the videos stops halfway",
-			func(d *Stall) { d.Resume(5); d.NoteRestore(topic, 5, 7, 9) }, 9, true},
-		{"the task is still opening its store", func(*Stall) {}, 9, false},
-		{"a restore stands still", func(d *Stall) { d.NoteRestore(topic, 1, 5, 9) }, 9, true},
-		{"a restore waits for a transaction", func(d *Stall) { d.NoteRestore(topic, 1, 5, 9) }, 5, false},
+			func(d *Progress) { d.Resume(5); d.NoteRestore(topic, 5, 7, 9) }, 9, true},
+		{"the task is still opening its store", func(*Progress) {}, 9, false},
+		{"a restore stands still", func(d *Progress) { d.NoteRestore(topic, 1, 5, 9) }, 9, true},
+		{"a restore waits for a transaction", func(d *Progress) { d.NoteRestore(topic, 1, 5, 9) }, 5, false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				d := Stall{done: time.Now()}
+				d := Progress{done: time.Now()}
 				tc.before(&d)
 				var stuck time.Duration
 				for range 2 * ExitAfter / EndsInterval {
@@ -62,7 +62,7 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 // reported until the task has a result.
 func TestFailuresInARow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := Stall{done: time.Now()}
+		d := Progress{done: time.Now()}
 		d.Resume(0)
 		d.NoteResult()
 		reason := errors.New("no")
@@ -88,7 +88,7 @@ func TestFailuresInARow(t *testing.T) {
 // A task that is being restored is not ready, and reports its progress.
 func TestRestoreShowsItsProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := Stall{done: time.Now()}
+		d := Progress{done: time.Now()}
 		d.NoteRestore("changelog", 1000, 1010, 2000)
 		time.Sleep(10 * time.Second)
 		d.NoteRestore("changelog", 1010, 1250, 2000)
@@ -105,7 +105,7 @@ func TestRestoreShowsItsProgress(t *testing.T) {
 // failure. Once the task is late, its problem must name the failure.
 func TestLateTaskNamesItsLastFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := Stall{done: time.Now()}
+		d := Progress{done: time.Now()}
 		for range 2 {
 			d.Resume(5)
 			d.NoteResult()
