@@ -45,7 +45,7 @@ in_module() {
 go='[.]go$|go[.](mod|sum)$' scripts='^(scripts|deploy|config|[.]ci|[.]git[a-z]+)[/-]|^Makefile$|[.]yml$'
 step format "$go" formatted
 if [ ${#packages[@]} != 0 ]; then
-  step vet "$go" go vet -tags synctests "${packages[@]}"
+  step vet "$go" go vet -tags synctests,pebblegozstd "${packages[@]}"
   step lint "$go|golangci" scripts/test/lint-go.sh "${packages[@]}"
 fi
 step tidy "$go" in_module . go mod tidy -diff
@@ -63,7 +63,7 @@ step starting "$scripts" scripts/run/start_test.sh
 step settings "$scripts" scripts/run/env_test.sh
 step installing "$scripts" scripts/build/install_test.sh
 step "one server" "$scripts" scripts/test/one_server_test.sh
-step "import rules and manual" . go test -tags synctests -vet=off ./internal/testing/lint ./internal/testing/manual
+step "import rules and manual" . go test -tags synctests,pebblegozstd -vet=off ./internal/testing/lint ./internal/testing/manual
 if [ $target = check-changed ]; then
   [ ${#packages[@]} = 0 ] || step tests . scripts/test/test.sh quick "${packages[@]}"
   step "the committed page" ^web/ scripts/build/web.sh check

@@ -3,7 +3,9 @@
 #   quick  the tests that -short leaves in
 #   race   the tests that are not too slow for the race detector, with the detector
 #   all    the tier "race", and then the tests that it has left out
-# The events of each pass, with the time of each test, go to dist/tests/. Package internal/testing/faketime explains the tag.
+# The events of each pass, with the time of each test, go to dist/tests/.
+# Package internal/testing/faketime explains the tag synctests. With pebblegozstd, Pebble uses the zstd that the gateway
+# ships with, although tests have cgo.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -28,14 +30,14 @@ status=0
 # cores. make check vets the packages.
 pass() {
   "$tool" --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "dist/tests/$1.json" -- \
-    -tags synctests -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
+    -tags synctests,pebblegozstd -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
 }
 
 # compile FLAG… shows the progress of compiling what the tests import.
 compile() {
   # shellcheck disable=SC2046 # one word for each package; go build refuses those that have only tests
   scripts/build/progress.sh "compiling, before the first test can run" \
-    go build -v -tags synctests "$@" ./internal/testing/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
+    go build -v -tags synctests,pebblegozstd "$@" ./internal/testing/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
 }
 
 # The packages that take longest start first, so that the others run beside them.

@@ -15,6 +15,9 @@ import (
 	"testing"
 )
 
+// shippedZstd is the build tag with which Pebble uses the zstd of a gateway that is built without cgo, as it ships.
+const shippedZstd = "pebblegozstd"
+
 // shared holds the programs that the tests of one package share.
 var shared struct {
 	sync.Mutex
@@ -52,7 +55,7 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 	dir = filepath.Join(shared.dir, "with-"+tag)
 	for _, pkg := range packages {
 		if key := [2]string{tag, pkg}; !shared.built[key] {
-			Go(t, "build", "-buildvcs=false", "-tags="+tag, "-o", dir+"/", pkg)
+			Go(t, "build", "-buildvcs=false", "-tags="+shippedZstd+","+tag, "-o", dir+"/", pkg)
 			shared.built[key] = true
 		}
 	}
@@ -64,7 +67,7 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 func Build(t testing.TB, args ...string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	Go(t, slices.Concat([]string{"build", "-buildvcs=false", "-o", dir + "/"}, args)...)
+	Go(t, slices.Concat([]string{"build", "-buildvcs=false", "-tags=" + shippedZstd, "-o", dir + "/"}, args)...)
 	return dir
 }
 
