@@ -24,7 +24,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/rocksdb.sh
 
 go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
-go_patched=1.26.8 # the newest patch release of that version
+go_patched=1.26.12 # the newest patch release of that version
 packages="g++ librocksdb-dev"
 stamp=dist/.store
 

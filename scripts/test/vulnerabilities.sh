@@ -2,6 +2,7 @@
 # Looks for known vulnerabilities in what is shipped. govulncheck checks Go and its modules, and reports only
 # vulnerabilities in functions that the programs call. npm audit checks the page's packages. Both tools ask databases on
 # the internet, so "make check" does not run this script.
+# It also fails if make builds with an outdated patch release of Go.
 #   scripts/test/vulnerabilities.txt  lists the vulnerabilities that are accepted, each with a reason
 #   GOVULNDB                    another database for govulncheck, such as a mirror
 set -euo pipefail
@@ -33,6 +34,8 @@ check() {
     say "$what: only vulnerabilities that scripts/test/vulnerabilities.txt accepts"
   fi
 }
+
+scripts/test/go-release.sh || failed=1
 
 version=v1.10.0
 tool=dist/tools/govulncheck-$version
