@@ -68,6 +68,8 @@ linters:
           msg: it has no context and no timeout; use a client of your own
         - pattern: ^log\.(Print|Fatal|Panic).*$
           msg: logs go through log/slog
+        - pattern: ^kgo\.NewClient$
+          msg: base.NewClient adds the options that all clients share
     lll:
       line-length: 120
       tab-width: 4
@@ -86,6 +88,10 @@ linters:
       # Requests of benchmarks and of the judge may last until the process ends.
       - path: ^(bench|chaos)/
         linters: [noctx]
+      # These share no code with the programs, or only serve tests.
+      - path: ^(bench|chaos|docs|internal/(format/record|kafka/base|testing))/
+        text: kgo\.NewClient
+        linters: [forbidigo]
       # A message stays in one piece, so that a search for its text finds it.
       - source: '"[^"]{60,}|`[^`]{60,}'
         linters: [lll]

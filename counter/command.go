@@ -131,9 +131,6 @@ func (c *console) load() (err error) {
 		return err
 	}
 	c.kafka, err = c.settings.KafkaOptions()
-	// A command makes many short-lived clients. Each would compress its metrics for the brokers, in a megabyte that
-	// outlives the next garbage collection.
-	c.kafka = append(c.kafka, kgo.DisableClientMetrics())
 	c.kafka = append(c.kafka, c.network...)
 	return err
 }

@@ -90,8 +90,7 @@ func (h *host) start() *life {
 	cfg := h.w.cfg
 	cfg.Member = h.name
 	cfg.ClockWrong = h.clockWrong
-	// The Kafka client's metrics are disabled, because they would take a tenth of a run's time.
-	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial), kgo.DisableClientMetrics()}
+	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial)}
 	cfg.Stores = stores{l}
 	if h.pairs == nil {
 		h.pairs = pipeline.NewMemoryPairStores()

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/unreadable"
 )
 
@@ -120,7 +121,7 @@ func (r *Reader) poll(ctx context.Context) (records []*kgo.Record, err error) {
 	}
 	if r.cl == nil {
 		from := map[string]map[int32]kgo.Offset{r.r.Topic: {r.r.Partition: kgo.NewOffset().At(r.next)}}
-		if r.cl, err = kgo.NewClient(append(r.kafka[:len(r.kafka):len(r.kafka)],
+		if r.cl, err = base.NewClient(append(r.kafka[:len(r.kafka):len(r.kafka)],
 			kgo.ConsumePartitions(from))...); err != nil {
 			return nil, fmt.Errorf("create client: %w", err)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"distributed-counter/functions/internal/queuedial"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/login"
 )
@@ -34,7 +35,7 @@ func (k *kafka) newClient() (*kgo.Client, error) {
 // newDialer returns the dialer of a Lambda. Servers do without it: they are too few to fill a broker's queue, and
 // dialing anew gets them past a proxy that has swallowed a connection.
 func (k *kafka) newDialer() (*queuedial.Dialer, error) {
-	client, err := kgo.NewClient(k.options(queuedial.Patience)...) // only turns the options into a function that dials
+	client, err := base.NewClient(k.options(queuedial.Patience)...) // only turns the options into a function that dials
 	if err != nil {
 		return nil, fmt.Errorf("make Kafka client: %w", err)
 	}
@@ -84,7 +85,6 @@ func (k *kafka) options(dialTimeout time.Duration) []kgo.Opt {
 		// API has started.
 		kgo.MetadataMinAge(max(quarter/4, 10*time.Millisecond)),
 		kgo.MetadataMaxAge(10 * time.Second),
-		kgo.DisableClientMetrics(), // do not send metrics to the brokers
 		kgo.WithHooks(&k.dial),
 	}
 	opts = append(opts, k.cfg.Kafka...)

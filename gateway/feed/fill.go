@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/history"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -66,7 +67,7 @@ func (f *Feed) fillHistory(ctx context.Context) {
 // readPast reads what is left of the past with a separate Kafka client, since one
 // client cannot read a partition at two offsets at once.
 func (f *Feed) readPast(ctx context.Context) error {
-	client, err := kgo.NewClient(f.options()...)
+	client, err := base.NewClient(f.options()...)
 	if err != nil {
 		return fmt.Errorf("make Kafka client: %w", err)
 	}

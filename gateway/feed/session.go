@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/internal/wait"
@@ -30,7 +31,7 @@ const (
 // session reads with one Kafka client, until ctx is done, the topics change, the store
 // fails, or the client has an error from which it does not recover.
 func (f *Feed) session(ctx context.Context) error {
-	client, err := kgo.NewClient(f.options()...)
+	client, err := base.NewClient(f.options()...)
 	if err != nil {
 		return fmt.Errorf("make Kafka client: %w", err)
 	}
@@ -137,7 +138,6 @@ func (f *Feed) options() []kgo.Opt {
 		kgo.RetryBackoffFn(func(tries int) time.Duration {
 			return min(firstBackoff<<min(max(tries-1, 0), 10), lastBackoff)
 		}),
-		kgo.DisableClientMetrics(),
 	}, f.cfg.Kafka...)
 }
 

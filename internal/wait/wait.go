@@ -1,8 +1,9 @@
-// Package wait has the one way to sleep that ends with a context.
+// Package wait sleeps and polls, until a context ends.
 package wait
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -16,4 +17,24 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	case <-timer.C:
 	}
 	return ctx.Err() == nil
+}
+
+// ErrTooLong means that [Until] has lost its patience.
+var ErrTooLong = errors.New("waited too long")
+
+// Until calls done, with a pause between the calls, until it reports true or fails. If that takes longer than
+// patience, Until returns [ErrTooLong].
+func Until(ctx context.Context, pause, patience time.Duration, done func() (bool, error)) error {
+	began := time.Now()
+	for {
+		ok, err := done()
+		switch {
+		case ok || err != nil:
+			return err
+		case time.Since(began) > patience:
+			return ErrTooLong
+		case !Sleep(ctx, pause):
+			return ctx.Err()
+		}
+	}
 }

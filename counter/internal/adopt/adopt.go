@@ -14,6 +14,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -109,7 +110,7 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	if have, want := c.partitions(t.Positions), c.partitions(t.Ingestion); have < want {
 		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
-	if c.starts, err = cluster.Checked(cl.Admin.ListStartOffsets(ctx, c.plan.topics...)); err != nil {
+	if c.starts, err = lookup.Checked(cl.Admin.ListStartOffsets(ctx, c.plan.topics...)); err != nil {
 		return nil, err
 	}
 	if c.plan.ends, err = cl.SettledEnds(ctx, c.plan.topics...); err != nil {
@@ -195,7 +196,7 @@ func (c *copies) read(ctx context.Context, topic string, partition int32, from i
 
 // after returns, for each partition of a topic, the offset of the first record at or after a time.
 func (c *copies) after(ctx context.Context, topic string, at time.Time) (map[int32]kadm.ListedOffset, error) {
-	listed, err := cluster.Checked(c.Admin.ListOffsetsAfterMilli(ctx, max(at.UnixMilli(), 0), topic))
+	listed, err := lookup.Checked(c.Admin.ListOffsetsAfterMilli(ctx, max(at.UnixMilli(), 0), topic))
 	return listed[topic], err
 }
 

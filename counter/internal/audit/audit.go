@@ -3,14 +3,14 @@ package audit
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/record"
+	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/lookup"
 )
 
 // Config describes what to audit.
@@ -96,7 +96,7 @@ type auditor struct {
 // newAuditor returns an auditor. The caller must close the auditor's admin client.
 func newAuditor(cfg Config) (*auditor, error) {
 	opts := []kgo.Opt{kgo.SeedBrokers(cfg.Brokers...), kgo.ClientID("distributed-counter-operator")}
-	cl, err := kgo.NewClient(append(opts, cfg.Kafka...)...)
+	cl, err := base.NewClient(append(opts, cfg.Kafka...)...)
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
@@ -140,18 +140,13 @@ func (a *auditor) whileSame(ctx context.Context, audit func() error, topics ...s
 }
 
 // topicIDs returns the ids that topics have now, which are zero for those that do not exist.
-// It does not use the admin client, whose answer may be some seconds old.
 func (a *auditor) topicIDs(ctx context.Context, topics []string) (map[string][16]byte, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	for _, topic := range topics {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
-	}
-	resp, err := req.RequestWith(ctx, a.cl)
+	listed, err := lookup.Topics(ctx, a.cl, topics)
 	if err != nil {
-		return nil, fmt.Errorf("list topic %s: %w", strings.Join(topics, ", "), err)
+		return nil, err
 	}
 	ids := make(map[string][16]byte)
-	for _, topic := range resp.Topics {
+	for _, topic := range listed {
 		if topic.Topic != nil {
 			ids[*topic.Topic] = topic.TopicID
 		}

@@ -12,6 +12,7 @@ import (
 
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/record"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/spool"
 	"distributed-counter/internal/wait"
 )
@@ -270,24 +271,13 @@ func (b *Books) readErasures(ctx context.Context) error {
 
 // settled is like [auditor.offsets], but first waits until the transactions that are open in the topic have ended.
 func (a *auditor) settled(ctx context.Context, topic string) ([]reader.Range, error) {
-	const patience, pause = time.Minute, 50 * time.Millisecond
-	ends, err := a.admin.ListEndOffsets(ctx, topic)
-	if err = errors.Join(err, ends.Error()); err != nil {
-		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
+	const patience = time.Minute
+	_, _, err := lookup.SettledEnds(ctx, a.admin, patience, topic)
+	if errors.Is(err, wait.ErrTooLong) {
+		return nil, fmt.Errorf(`a transaction in %s has been open for over %v: see "counter transactions"`, topic, patience)
 	}
-	for began := time.Now(); ; {
-		ranges, err := a.offsets(ctx, topic)
-		open := false
-		for _, r := range ranges {
-			open = open || r.To < ends[topic][r.Partition].Offset
-		}
-		switch {
-		case err != nil || !open:
-			return ranges, err
-		case time.Since(began) > patience:
-			return nil, fmt.Errorf(`a transaction in %s has been open for over %v: see "counter transactions"`, topic, patience)
-		case !wait.Sleep(ctx, pause):
-			return nil, ctx.Err()
-		}
+	if err != nil {
+		return nil, fmt.Errorf("wait for the transactions in %s: %w", topic, err)
 	}
+	return a.offsets(ctx, topic)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/login"
@@ -58,7 +59,7 @@ func Open(cfg Config) (*Cluster, error) {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
 	c.Kafka = slices.Concat(c.Kafka, c.Links.Options())
-	cl, err := kgo.NewClient(c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))...)
+	cl, err := base.NewClient(c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))...)
 	if err != nil {
 		c.Links.Close()
 		return nil, fmt.Errorf("create client: %w", err)

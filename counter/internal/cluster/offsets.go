@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 )
 
@@ -72,43 +72,13 @@ func (c *Cluster) Last(ctx context.Context, r reader.Range, match func(*kgo.Reco
 	return reader.Last(ctx, c.Kafka, c.Brokers, r, match)
 }
 
-// Checked fails unless every partition has answered: a missing offset would look like 0.
-func Checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
-	if err == nil {
-		err = listed.Error()
-	}
-	if err != nil {
-		return nil, fmt.Errorf("list offsets: %w", err)
-	}
-	return listed, nil
-}
-
 // SettledEnds returns the end offsets of topics, once no open transaction hides a record before them.
 func (c *Cluster) SettledEnds(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-	ends, err := Checked(c.Admin.ListEndOffsets(ctx, topics...))
-	if err != nil {
-		return nil, err
+	ends, open, err := lookup.SettledEnds(ctx, c.Admin, 2*takeoverWithin, topics...)
+	if errors.Is(err, wait.ErrTooLong) {
+		return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop any copying, run counter transactions --abort, and try again", open)
 	}
-	for began := time.Now(); ; {
-		stable, err := Checked(c.Admin.ListCommittedOffsets(ctx, topics...))
-		if err != nil {
-			return nil, err
-		}
-		open := ""
-		stable.Each(func(o kadm.ListedOffset) {
-			if o.Offset < ends[o.Topic][o.Partition].Offset {
-				open = o.Topic
-			}
-		})
-		switch {
-		case open == "":
-			return ends, nil
-		case time.Since(began) > 2*takeoverWithin:
-			return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop any copying, run counter transactions --abort, and try again", open)
-		case !wait.Sleep(ctx, takeoverPause):
-			return nil, ctx.Err()
-		}
-	}
+	return ends, err
 }
 
 // UnlessDeleted returns err, unless it means that records were deleted after their offsets had been listed.

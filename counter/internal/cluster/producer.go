@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/processor/transaction"
 )
@@ -29,7 +30,7 @@ type Producer struct {
 // NewProducer takes a transactional id from its owner, and waits until Kafka has ended the owner's open
 // transaction. It halves the timeout of its own transactions until the brokers allow it.
 func NewProducer(ctx context.Context, client []kgo.Opt, id string, timeout time.Duration) (*Producer, error) {
-	cl, err := kgo.NewClient(client...)
+	cl, err := base.NewClient(client...)
 	if err != nil {
 		return nil, fmt.Errorf("create producer: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -50,7 +51,7 @@ func (c *Cluster) newestTime(ctx context.Context, topic string) (time.Time, erro
 	if offered, err := c.Offer(ctx); err != nil || !offered.HasNewestTime() {
 		return time.Time{}, err
 	}
-	times, err := Checked(c.Admin.ListMaxTimestampOffsets(ctx, topic))
+	times, err := lookup.Checked(c.Admin.ListMaxTimestampOffsets(ctx, topic))
 	if features.MayRefuse(err) {
 		return time.Time{}, nil
 	}

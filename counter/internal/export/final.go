@@ -39,20 +39,20 @@ func AwaitFinal(ctx context.Context, c *cluster.Cluster) error {
 		target = max(target, pos.Unpublished([]byte{0})) // of the lowest id, so a pane that is begun counts
 	}
 	// A partition without new likes was ready at once, and may be a pane behind the others.
-	for p, began := int32(0), time.Now(); p < int32(owners); {
-		pos, err := c.Position(ctx, p)
-		switch {
-		case err != nil:
-			return err
-		case pos != nil && pos.Published >= target:
-			p++
-		case time.Since(began) > c.Pane+cluster.OverdueAfter:
-			return cluster.ErrOverdue
-		case !wait.Sleep(ctx, min(c.Pane/10, time.Second)):
-			return ctx.Err()
+	var p int32
+	err = wait.Until(ctx, min(c.Pane/10, time.Second), c.Pane+cluster.OverdueAfter, func() (bool, error) {
+		for ; p < int32(owners); p++ {
+			pos, err := c.Position(ctx, p)
+			if err != nil || pos == nil || pos.Published < target {
+				return false, err
+			}
 		}
+		return true, nil
+	})
+	if errors.Is(err, wait.ErrTooLong) {
+		return cluster.ErrOverdue
 	}
-	return nil
+	return err
 }
 
 var errFound = errors.New("found")

@@ -11,6 +11,7 @@ import (
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
@@ -140,7 +141,7 @@ func unchecked(err error) []string {
 // forgotten warns if Kafka has deleted intents that may have removed a pair of the given time, in Unix milliseconds.
 func forgotten(ctx context.Context, t *viewers.Topics, oldest int64) []string {
 	c, topic := t.Cluster, t.Pairs.Intents
-	firsts, err := cluster.Checked(c.Admin.ListOffsetsAfterMilli(ctx, 0, topic))
+	firsts, err := lookup.Checked(c.Admin.ListOffsetsAfterMilli(ctx, 0, topic))
 	if err != nil {
 		return unchecked(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/likes"
 )
@@ -44,7 +45,7 @@ type Resizer struct {
 // Open returns a Resizer. It does not wait for Kafka.
 func Open(cfg Config) (*Resizer, error) {
 	r := &Resizer{cfg: cfg}
-	cl, err := kgo.NewClient(r.options(kgo.RetryTimeout(requestTimeout), kgo.MetadataMinAge(100*time.Millisecond))...)
+	cl, err := base.NewClient(r.options(kgo.RetryTimeout(requestTimeout), kgo.MetadataMinAge(100*time.Millisecond))...)
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
@@ -106,43 +107,29 @@ func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...str
 			}
 		}
 	}
-	for began := time.Now(); ; {
+	var left []string
+	err = wait.Until(ctx, 50*time.Millisecond, deletePatience, func() (bool, error) {
 		now, err := r.identify(ctx, names)
-		if err != nil {
-			return err
-		}
-		left := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		left = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 			id, there := old[name]
 			return !there || now[name] != id
 		})
-		if len(left) == 0 {
-			return nil
-		}
-		if time.Since(began) > deletePatience {
-			return fmt.Errorf("topic %s was deleted, but Kafka still lists it after %v", left[0], deletePatience)
-		}
-		if !wait.Sleep(ctx, 50*time.Millisecond) {
-			return ctx.Err()
-		}
+		return len(left) == 0, err
+	})
+	if errors.Is(err, wait.ErrTooLong) {
+		return fmt.Errorf("topic %s was deleted, but Kafka still lists it after %v", left[0], deletePatience)
 	}
+	return err
 }
 
 // identify returns the identities of the given topics, without those that do not exist.
-// It sends its own metadata request, because kadm may return a cached list that lacks
-// the newest topic.
 func (r *Resizer) identify(ctx context.Context, names []string) (map[string]window.TopicID, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	for _, name := range names {
-		topic := kmsg.NewMetadataRequestTopic()
-		topic.Topic = &name
-		req.Topics = append(req.Topics, topic)
-	}
-	resp, err := req.RequestWith(ctx, r.cl)
+	listed, err := lookup.Topics(ctx, r.cl, names)
 	if err != nil {
-		return nil, fmt.Errorf("list topics: %w", err)
+		return nil, err
 	}
 	ids := make(map[string]window.TopicID)
-	for _, t := range resp.Topics {
+	for _, t := range listed {
 		if err := kerr.ErrorForCode(t.ErrorCode); err == nil {
 			ids[*t.Topic] = t.TopicID
 		} else if !errors.Is(err, kerr.UnknownTopicOrPartition) {

@@ -14,6 +14,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/wait"
 )
 
@@ -53,13 +54,12 @@ func (d directory) check(viewer string, after *pairs.Receipt) error {
 // Run keeps track of the owners until ctx ends. It fails only if the options for Kafka are invalid.
 func (c *Client) Run(ctx context.Context) error {
 	defer c.transport.closeIdle()
-	client, err := kgo.NewClient(slices.Concat([]kgo.Opt{
+	client, err := base.NewClient(slices.Concat([]kgo.Opt{
 		kgo.SeedBrokers(c.cfg.Brokers...),
 		kgo.ClientID("distributed-counter-gateway"),
 		kgo.DialTimeout(lookupTimeout / 2),
 		kgo.RequestTimeoutOverhead(lookupTimeout / 2),
 		kgo.MetadataMinAge(lookupPause / 2), // how long kadm answers from its cache
-		kgo.DisableClientMetrics(),
 	}, c.cfg.Kafka)...)
 	if err != nil {
 		return fmt.Errorf("make Kafka client: %w", err)

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafka/base"
 )
 
 // Func opens a connection, as [kgo.Dialer] expects.
@@ -156,12 +158,12 @@ func Options(open Func) []kgo.Opt {
 
 // NewClient is like [kgo.NewClient], for a client that connects as [Of] does. It must not be a consumer.
 func NewClient(opts ...kgo.Opt) (*kgo.Client, error) {
-	cl, err := kgo.NewClient(opts...)
+	cl, err := base.NewClient(opts...)
 	if err != nil || tlsOf(cl) == nil {
 		return cl, err
 	}
 	defer cl.Close() // only a client can read its options
-	return kgo.NewClient(slices.Concat(opts, Options(Of(cl)))...)
+	return base.NewClient(slices.Concat(opts, Options(Of(cl)))...)
 }
 
 func tlsOf(cl *kgo.Client) *tls.Config {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/wait"
 )
@@ -19,7 +20,7 @@ import (
 func Await(ctx context.Context, from Source, w io.Writer) bool {
 	brokers := strings.Join(from.Brokers, ", ")
 	fmt.Fprintf(w, "reading %s at %s; press Ctrl-C to stop\n", strings.Join(from.Topics, ", "), brokers)
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(from.Brokers...)}, from.Client...)...)
+	cl, err := base.NewClient(append([]kgo.Opt{kgo.SeedBrokers(from.Brokers...)}, from.Client...)...)
 	if err != nil {
 		return true // Follow will report the error
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/likes"
@@ -41,7 +42,7 @@ type Event struct {
 // permission to read a topic. It skips a batch that nobody can read, and reports that as an event.
 // The function handle runs on the caller's goroutine.
 func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(Event)) error {
-	cl, err := kgo.NewClient(append([]kgo.Opt{
+	cl, err := base.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(from.Brokers...),
 		kgo.ClientID("distributed-counter-show"),
 		kgo.ConsumeTopics(from.Topics...),

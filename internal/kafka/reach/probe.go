@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/wait"
 )
@@ -162,7 +163,7 @@ func (l *Links) serve(ctx context.Context, k *link) {
 		return c, nil
 	}
 	// Each link has a client of its own, which need not ask another broker to find this one.
-	cl, err := kgo.NewClient(slices.Concat(l.opts, dial.Options(connect), []kgo.Opt{kgo.SeedBrokers(k.Addr)})...)
+	cl, err := base.NewClient(slices.Concat(l.opts, dial.Options(connect), []kgo.Opt{kgo.SeedBrokers(k.Addr)})...)
 	if err != nil {
 		l.update(func() { k.err = err }) // the broker advertises something that is no address
 		return

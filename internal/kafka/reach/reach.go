@@ -20,6 +20,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/wait"
 )
@@ -69,7 +70,7 @@ type Links struct {
 // Watch begins to watch the brokers that a client with these options would use. The options must not make that client
 // consume. The caller must call [Links.Close].
 func Watch(opts ...kgo.Opt) (*Links, error) {
-	cl, err := kgo.NewClient(opts...) // checks the options, and turns them into one function that dials
+	cl, err := base.NewClient(opts...) // checks the options, and turns them into one function that dials
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +80,7 @@ func Watch(opts ...kgo.Opt) (*Links, error) {
 		dial: dial.Of(cl), rack: cl.OptValue(kgo.Rack).(string), stop: stop,
 		links: make(map[string]*link), clients: make(map[*kgo.Client]bool), changed: make(chan struct{}),
 	}
-	l.opts = slices.Concat(opts, []kgo.Opt{kgo.WithLogger(nil), kgo.DisableClientMetrics()})
+	l.opts = slices.Concat(opts, []kgo.Opt{kgo.WithLogger(nil)})
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, addr := range cl.OptValue(kgo.SeedBrokers).([]string) {

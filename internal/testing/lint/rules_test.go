@@ -122,12 +122,12 @@ var rules = []rule{
 		example: example{"chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/reader` only.",
+		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/kafka/base`, `internal/kafka/lookup`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/reader` only.",
 		in:    []string{"counter/internal/audit"},
 		never: []string{ours},
 		may: []string{
 			ours + "/internal/format/record", ours + "/internal/spool", ours + "/internal/terminal", ours + "/internal/wait",
-			ours + "/internal/procedure", ours + "/counter/reader",
+			ours + "/internal/procedure", ours + "/internal/kafka/base", ours + "/internal/kafka/lookup", ours + "/counter/reader",
 		},
 		tests:   true,
 		example: example{"counter/internal/audit", ours + "/processor/window"},

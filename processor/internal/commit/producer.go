@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
@@ -78,7 +79,7 @@ func (s *Producers) Open(ctx context.Context, stage, id string) (*Producer, erro
 		}
 		return limits.of(topic, maxBatch)
 	}
-	cl, err := kgo.NewClient(s.ClientOptions(stage)...)
+	cl, err := base.NewClient(s.ClientOptions(stage)...)
 	if err != nil {
 		return nil, fmt.Errorf("create producer %s: %w", id, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafka/base"
 )
 
 // A broker accepts a batch of a few kilobytes even if it grows to gigabytes when it is decompressed. So a limit on the
@@ -45,7 +47,7 @@ type Memory struct {
 
 func newReaderMemory(most int64) (*Memory, error) {
 	// Package kgo has a decompressor with a size limit, but the only way to get one is to create a client.
-	cl, err := kgo.NewClient(kgo.MaxDecompressBatchBytes(maxBatchInflated))
+	cl, err := base.NewClient(kgo.MaxDecompressBatchBytes(maxBatchInflated))
 	if err != nil {
 		return nil, fmt.Errorf("create decompressor: %w", err)
 	}

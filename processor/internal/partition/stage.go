@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
@@ -166,7 +167,7 @@ var devVideos = [...]string{
 // ingestion partition 0 calls createLikes, so the rate of likes does not grow with the number of processors. These
 // likes go through the ingestion topic, just as real likes do.
 func (t *partitionTask) createLikes(ctx context.Context) {
-	cl, err := kgo.NewClient(append(t.stage.ClientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
+	cl, err := base.NewClient(append(t.stage.ClientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
 	if err != nil {
 		t.Log.Warn("cannot create likes for development", "err", err)
 		return

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/kafka/tombstones"
 	"distributed-counter/internal/wait"
@@ -62,7 +63,7 @@ type copier struct {
 
 // copyMirror copies a mirror's topic until this instance no longer leads, or until something fails.
 func (s *sink) copyMirror(ctx context.Context, m mirror, st *status) error {
-	client, err := kgo.NewClient(append(slices.Clip(s.kafka),
+	client, err := base.NewClient(append(slices.Clip(s.kafka),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.KeepControlRecords(), // a partition ends with one
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/follow"
 )
 
@@ -38,7 +39,7 @@ func (s *sink) copyFinals(ctx context.Context) error {
 	}
 	defer admin.Close()
 	m := &member{sink: s, admin: admin, stored: make(map[partition]int64)}
-	client, err := kgo.NewClient(append(slices.Clip(s.kafka),
+	client, err := base.NewClient(append(slices.Clip(s.kafka),
 		kgo.ConsumeTopics(s.topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		// The group serves only to divide the work among instances of this program. The offsets come

@@ -1,0 +1,63 @@
+// Package lookup asks brokers for the ids and the ends of topics. It knows nothing of the counter, so the audit may
+// use it.
+package lookup
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/wait"
+)
+
+// Topics returns what the brokers say now about each topic: its id, or an error code. An admin client would answer
+// from its cache, which may be some seconds old.
+func Topics(ctx context.Context, cl *kgo.Client, names []string) ([]kmsg.MetadataResponseTopic, error) {
+	req := kmsg.NewPtrMetadataRequest()
+	for _, name := range names {
+		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	}
+	resp, err := req.RequestWith(ctx, cl)
+	if err != nil {
+		return nil, fmt.Errorf("list topic %s: %w", strings.Join(names, ", "), err)
+	}
+	return resp.Topics, nil
+}
+
+// Checked fails unless every partition has answered: a missing offset would look like 0.
+func Checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
+	if err == nil {
+		err = listed.Error()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list offsets: %w", err)
+	}
+	return listed, nil
+}
+
+// SettledEnds returns the end offsets of topics, once no open transaction hides a record before them. If one still
+// does after patience, it returns [wait.ErrTooLong], and that transaction's topic.
+func SettledEnds(
+	ctx context.Context, admin *kadm.Client, patience time.Duration, topics ...string,
+) (ends kadm.ListedOffsets, open string, err error) {
+	ends, err = Checked(admin.ListEndOffsets(ctx, topics...))
+	if err != nil {
+		return nil, "", err
+	}
+	err = wait.Until(ctx, 50*time.Millisecond, patience, func() (bool, error) {
+		stable, err := Checked(admin.ListCommittedOffsets(ctx, topics...))
+		open = ""
+		stable.Each(func(o kadm.ListedOffset) {
+			if o.Offset < ends[o.Topic][o.Partition].Offset {
+				open = o.Topic
+			}
+		})
+		return open == "", err
+	})
+	return ends, open, err
+}
