@@ -34,6 +34,10 @@ func Settings(t *testing.T, dir string, more ...string) settings.Settings {
 	return s
 }
 
+// InMemory returns the configuration of a stack that keeps its topics and stores in memory. A broker with files syncs
+// them before each answer, so use this configuration unless the test is about what the data folder holds.
+func InMemory() stack.Config { return stack.Config{MemoryBytes: 256 << 20} }
+
 // Run runs a stack as the main function does. If cfg.Process is nil, Run starts a process with the settings and log.
 func Run(ctx context.Context, s settings.Settings, log *slog.Logger, cfg stack.Config) (err error) {
 	if cfg.Process == nil {
