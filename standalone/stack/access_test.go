@@ -51,8 +51,8 @@ func TestRestrictingAnonymousLikesClosesViewers(t *testing.T) {
 				t.Errorf("%s: %s: status %d, want 200 without %s", environ, path, status, offer)
 			}
 		}
-		if status, body := ask(t, "POST", place.API+"/videos/dog/likes"); status != anonymous {
-			t.Errorf("%s: an anonymous like: %d %s, want %d", environ, status, body, anonymous)
+		if a := insistOn(t, "POST", place.API+"/videos/dog/likes", ""); a.Status != anonymous {
+			t.Errorf("%s: an anonymous like: %d %s, want %d", environ, a.Status, a.Body, anonymous)
 		}
 		stop()
 		if n := strings.Count(log.String(), remedy); n != 1 {

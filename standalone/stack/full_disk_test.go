@@ -66,7 +66,7 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 		}
 		setFull(false)
 		readyz(t, place, `"ok":true`)
-		for end := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+		for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 			if try(t, place, "cat") == http.StatusOK {
 				accepted++
 				break

@@ -63,7 +63,7 @@ func TestGuests(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	s := small(t, t.TempDir(), slices.Concat(guests, tokens)...)
-	place, _ := start(t, s)
+	place, _ := startInMemory(t, s)
 	var config struct{ Guests bool }
 	if (&visitor{t: t}).send("GET", place.Page+"/config.json", 200, &config); !config.Guests {
 		t.Error("/config.json does not announce guests")

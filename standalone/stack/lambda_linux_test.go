@@ -25,7 +25,7 @@ func TestViewersThroughTheLambda(t *testing.T) {
 	for _, name := range []string{"sam", "serverless"} {
 		t.Run(name, func(t *testing.T) {
 			s := small(t, t.TempDir(), slices.Concat(guests, tokens)...)
-			place, _ := start(t, s)
+			place, _ := startInMemory(t, s)
 			ports := freePorts(t, 3)
 			api := "127.0.0.1:" + ports[0]
 			// The secret is a variable, since there is no Secrets Manager. All else is a parameter of the template.

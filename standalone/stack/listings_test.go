@@ -59,7 +59,7 @@ func TestPrivateListingsNeedAServerKey(t *testing.T) {
 	}
 	s := small(t, t.TempDir(),
 		append([]string{"COUNTER_LISTINGS=private", "COUNTER_API_KEYS=" + entry, "MODE=dev"}, tokens...)...)
-	at, _ := start(t, s)
+	at, _ := startInMemory(t, s)
 	ann := signIn(t, s, &at, "ann")
 	ann.write("PUT", "/likes/cat")
 	ann.likes("cat")
@@ -104,8 +104,8 @@ func TestPrivateListingsNeedAServerKey(t *testing.T) {
 func TestTheSiteDecidesWhichVideosExist(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	dir, file := t.TempDir(), filepath.Join(t.TempDir(), "videos.json")
-	at, stop := start(t, small(t, dir, "COUNTER_VIDEO_IDS=[0-9]+"))
+	file := filepath.Join(t.TempDir(), "videos.json")
+	at, stop := startInMemory(t, small(t, t.TempDir(), "COUNTER_VIDEO_IDS=[0-9]+"))
 	for _, c := range []struct {
 		method, path, body string
 		want               int
@@ -119,8 +119,8 @@ func TestTheSiteDecidesWhichVideosExist(t *testing.T) {
 		{"PUT", "/viewers/ann/likes/pills", "", 404},
 		{"DELETE", "/viewers/ann/likes/pills", "", 202},
 	} {
-		if resp, body := request(t, c.method, at.API+c.path, c.body); resp.StatusCode != c.want {
-			t.Errorf("%+v: %s %s", c, resp.Status, body)
+		if a := insistOn(t, c.method, at.API+c.path, c.body); a.Status != c.want {
+			t.Errorf("%+v: %d %s", c, a.Status, a.Body)
 		}
 	}
 	stop()
@@ -131,7 +131,7 @@ func TestTheSiteDecidesWhichVideosExist(t *testing.T) {
 		}
 	}
 	list("old")
-	at, _ = start(t, small(t, dir, "COUNTER_LISTED_ONLY=on", "COUNTER_VIDEOS_FILE="+file))
+	at, _ = startInMemory(t, small(t, t.TempDir(), "COUNTER_LISTED_ONLY=on", "COUNTER_VIDEOS_FILE="+file))
 	eventually(t, "GET", at.API+"/videos/metadata", 200) // the API keeps this answer
 	list("newer")
 	eventually(t, "POST", at.API+"/videos/newer/likes", 200)

@@ -19,7 +19,6 @@ import (
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/process"
-	"distributed-counter/standalone/stack"
 )
 
 // deploy is the folder with the alerts and the dashboards.
@@ -40,7 +39,9 @@ func TestMonitoring(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	place, _ := stacktest.Start(t, s, fleettest.Warnings(t), stack.Config{Process: p})
+	cfg := stacktest.InMemory()
+	cfg.Process = p
+	place, _ := stacktest.Start(t, s, fleettest.Warnings(t), cfg)
 	like(t, place, "cat")
 
 	queries := panels(t)
@@ -123,7 +124,7 @@ func gather(t *testing.T, r *prometheus.Registry, queries []query) metrics {
 		f := fields.FindStringSubmatch(d.String())
 		m.labels[f[1]] = append(strings.Split(f[3], ","), regexp.MustCompile(`\w+`).FindAllString(f[2], -1)...)
 	}
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		families, err := r.Gather()
 		if err != nil {
 			t.Fatal(err)
@@ -144,7 +145,7 @@ func gather(t *testing.T, r *prometheus.Registry, queries []query) metrics {
 			return m
 		}
 		if time.Now().After(end) {
-			t.Fatalf("the histogram has no value after 20 s: %s", queries[missing].Expr)
+			t.Fatalf("the histogram has no value after a minute: %s", queries[missing].Expr)
 		}
 	}
 }

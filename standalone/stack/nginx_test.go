@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/standalone/stack"
@@ -29,32 +30,13 @@ func TestBehindNginx(t *testing.T) {
 		tool.Missing(t, "nginx")
 	}
 	t.Parallel()
-	place, _ := start(t, small(t, t.TempDir()))
+	place, _ := startInMemory(t, small(t, t.TempDir()))
 	proxy := startNginx(t, program, place)
-	ask := func(method, path string) string {
-		t.Helper()
-		r, err := http.NewRequestWithContext(t.Context(), method, "http://"+proxy+path, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		resp, err := http.DefaultClient.Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer resp.Body.Close()
-		body, err := io.ReadAll(resp.Body)
-		if err != nil || resp.StatusCode != http.StatusOK {
-			t.Fatalf("%s %.100s: got %d %s and error %v, want 200", method, path, resp.StatusCode, body, err)
-		}
-		return string(body)
-	}
-
 	wantCachedForEverySite(t, proxy)
 
 	ids := []string{"/about/", "/blog/post/", "a/b", "a%2Fb", "//a/../b?c=d#e", "猫 +"}
 	for _, id := range ids {
-		video := "/videos/" + url.PathEscape(id)
-		if got, want := ask("POST", "/likes-api"+video+"/likes"), fmt.Sprintf(`{"new video":%q}`, id); got != want {
+		if got, want := stacktest.Like(t, proxy+"/likes-api", url.PathEscape(id)).Body, fmt.Sprintf(`{"new video":%q}`, id); got != want {
 			t.Errorf("like: got %s, want %s", got, want)
 		}
 	}
@@ -67,8 +49,8 @@ func TestBehindNginx(t *testing.T) {
 			video + "/badge.svg":               "1 like",
 			"/likes/v/" + url.PathEscape(id):   "<html",
 		} {
-			if got := ask("GET", path); !strings.Contains(got, want) {
-				t.Errorf("%s: got %.200s, want %s in it", path, got, want)
+			if status, got := ask(t, "GET", proxy+path); status != http.StatusOK || !strings.Contains(got, want) {
+				t.Errorf("%s: got %d %.200s, want 200 with %s", path, status, got, want)
 			}
 		}
 	}
@@ -78,8 +60,9 @@ func TestBehindNginx(t *testing.T) {
 	}
 	list := url.Values{"id": ids}.Encode()
 	var many struct{ Videos []any }
-	if err := json.Unmarshal([]byte(ask("GET", "/likes/videos/likes?"+list)), &many); err != nil || len(many.Videos) != 200 {
-		t.Errorf("a long list: got %d videos and error %v, want 200 videos", len(many.Videos), err)
+	status, body := ask(t, "GET", proxy+"/likes/videos/likes?"+list)
+	if err := json.Unmarshal([]byte(body), &many); status != http.StatusOK || err != nil || len(many.Videos) != 200 {
+		t.Errorf("a long list: got status %d, %d videos and error %v, want 200 videos", status, len(many.Videos), err)
 	}
 	watch(t, "http://"+proxy+"/likes/videos/likes/stream?"+list)
 

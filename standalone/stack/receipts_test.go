@@ -12,8 +12,8 @@ func TestReceiptsOfAnotherCluster(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	s := small(t, t.TempDir(), tokens...)
-	from, _ := start(t, s)
-	to, _ := start(t, small(t, t.TempDir(), tokens...))
+	from, _ := startInMemory(t, s)
+	to, _ := startInMemory(t, small(t, t.TempDir(), tokens...))
 	before, after := signIn(t, s, &from, "ann"), signIn(t, s, &to, "ann")
 	for range 3 {
 		before.write("PUT", "/likes/cat")

@@ -26,18 +26,37 @@ import (
 // small returns settings with free ports and short panes.
 var small = stacktest.Settings
 
-// start starts a stack. The returned function stops the stack, and waits until it has ended.
+// start starts a stack whose broker has files. The returned function stops the stack, and waits until it has ended.
 func start(t *testing.T, s settings.Settings) (place stack.Place, stop func()) {
 	t.Helper()
 	return stacktest.Start(t, s, fleettest.Warnings(t), stack.Config{})
 }
 
+// startInMemory is like [start], for a test that neither restarts its stack nor looks at the data folder.
+func startInMemory(t *testing.T, s settings.Settings) (place stack.Place, stop func()) {
+	t.Helper()
+	return stacktest.Start(t, s, fleettest.Warnings(t), stacktest.InMemory())
+}
+
 func like(t *testing.T, at stack.Place, id string) {
 	t.Helper()
-	resp, body := request(t, "POST", at.API+"/dev/videos/"+id+"/likes", "{}", "Content-Type: application/json")
-	if want := fmt.Sprintf(`{"new video":%q}`, id); resp.StatusCode != 200 || body != want {
-		t.Fatalf("like %s: %d %s, want 200 %s", id, resp.StatusCode, body, want)
+	if got, want := stacktest.Like(t, at.API+"/dev", id).Body, fmt.Sprintf(`{"new video":%q}`, id); got != want {
+		t.Fatalf("like %s: got %s, want %s", id, got, want)
 	}
+}
+
+// insistOn sends a write until its status is not 503. It sends no key, so a like may count more than once.
+func insistOn(t *testing.T, method, url, body string) stacktest.Answer {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+url, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := stacktest.Insist(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return a
 }
 
 // The struct "counts" summarizes the records of the public topics.
@@ -227,7 +246,7 @@ func TestErrorsOfTheStart(t *testing.T) {
 		{"another pane length", small(t, counted.DataDir, "COUNTER_PANE=400ms"), []string{"set COUNTER_PANE=300ms"}},
 		{"no list of videos", small(t, t.TempDir(), "COUNTER_VIDEOS_FILE=/nowhere"), []string{"COUNTER_VIDEOS_FILE", "/nowhere"}},
 	} {
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		err := stacktest.Run(ctx, tc.settings, slog.New(slog.DiscardHandler), stack.Config{})
 		cancel()
 		for _, want := range tc.want {

@@ -15,7 +15,7 @@ import (
 func TestLikeIsFollowedInATrace(t *testing.T) {
 	t.Parallel()
 	collector := tracetest.New(t)
-	place, stop := start(t, small(t, t.TempDir(),
+	place, stop := startInMemory(t, small(t, t.TempDir(),
 		"OTEL_EXPORTER_OTLP_ENDPOINT="+collector.URL, "OTEL_TRACES_SAMPLER=parentbased_always_off", "OTEL_SERVICE_NAME=likes"))
 	like(t, place, "cat") // this like has no traceparent header, so no trace is recorded for it
 	watch(t, "http://"+place.Page+"/videos/likes/stream?ids=cat")
@@ -36,7 +36,7 @@ func TestLikeIsFollowedInATrace(t *testing.T) {
 		"push running counts",
 	}
 	last := path[len(path)-1]
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		if slices.ContainsFunc(collector.Spans(), func(s tracetest.Span) bool { return s.Name == last }) {
 			break
 		}

@@ -165,7 +165,7 @@ func TestCountsWithAReceipt(t *testing.T) {
 	t.Parallel()
 	// The end of a short pane would send all running counts, whatever the budget.
 	s := small(t, t.TempDir(), append([]string{"COUNTER_LIVE_BUDGET=5", "COUNTER_PANE=1m"}, tokens...)...)
-	place, _ := start(t, s)
+	place, _ := startInMemory(t, s)
 	type counts struct {
 		Videos  []struct{ Total int }
 		Counted bool
