@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/likes"
 )
 
@@ -33,6 +34,7 @@ func replace(member string, by int) func(*kgo.Record) bool {
 // "counter audit" finds nothing wrong while a correct processor is counting.
 // If the final counts have even one mistake, the command finds it.
 func TestAudit(t *testing.T) {
+	t.Parallel()
 	const finals = "video_aggregations_1"
 	for _, tc := range []struct {
 		name   string
@@ -58,7 +60,7 @@ func TestAudit(t *testing.T) {
 			if tc.tamper != nil {
 				options = append(options, kgo.Dialer(tc.tamper.dial))
 			}
-			s := startStackWith(t, options)
+			s := startStackWith(t, stacktest.InMemory(), options)
 			s.produce("video_clicks_ingestion", "not a like\n")
 			if tc.want == "" {
 				const gzip, snappy = 1, 2
@@ -98,7 +100,9 @@ func TestAudit(t *testing.T) {
 				return report.Likes == 17 && report.Open == 0
 			})
 			if tc.want == "" {
-				if report.Counted != 17 || report.Dead != 1 || report.Repeated != 1 || report.PassedOver != 6 || report.Videos != 2 || report.Waiting != 0 {
+				// Kafka may or may not have stored a like that got the status 503.
+				repeated := report.Repeated >= 1 && int(report.Repeated) <= 1+s.repeats
+				if report.Counted != 17 || report.Dead != 1 || !repeated || report.PassedOver != 6 || report.Videos != 2 || report.Waiting != 0 {
 					t.Errorf("%+v, want 17 counted likes, 1 repeated like, 1 dead letter, "+
 						"and 6 skipped records in unreadable batches", report)
 				}

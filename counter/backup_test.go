@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"distributed-counter/internal/testing/race"
 )
 
 // ends runs a command once, and checks its exit status.
@@ -88,9 +86,10 @@ func TestRestoreWarns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	race.SkipShort(t)
-	s, file := startStack(t), writeFile(t, string(text)+"Warning: a terminal caught this.\n")
-	s.must(exitGood, "a terminal caught this", "restore", "--dry-run", file)
-	s.must(exitGood, "erased after 2026-12-27T12:00:00Z", "restore", "--dry-run", file)
-	s.must(exitGood, "erased after 2026-12-27T12:00:00Z", "restore", "--dry-run", "--only-pairs", file)
+	t.Chdir(filepath.Dir(writeFile(t, string(text)+"Warning: a terminal caught this.\n")))
+	inEmptySite(t, func(s *site) {
+		s.says(exitGood, "restore --dry-run file.csv", "a terminal caught this")
+		s.says(exitGood, "restore --dry-run file.csv", "erased after 2026-12-27T12:00:00Z")
+		s.says(exitGood, "restore --dry-run --only-pairs file.csv", "erased after 2026-12-27T12:00:00Z")
+	})
 }

@@ -37,8 +37,8 @@ func TestReadersOfCompressedTopics(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	const videos = 300
-	dir, topics := "COUNTER_DATA_DIR="+t.TempDir(), likes.DefaultTopics()
-	r := startStackWith(t, nil, dir, "COUNTER_COMPRESSION=lz4")
+	dir, topics := t.TempDir(), likes.DefaultTopics()
+	r := startStackIn(t, dir, nil, "COUNTER_COMPRESSION=lz4")
 	var file strings.Builder
 	var anonymous []*kgo.Record
 	want := make(map[string]int64)
@@ -56,7 +56,7 @@ func TestReadersOfCompressedTopics(t *testing.T) {
 	r.stop()
 
 	var fetched lz4Topics
-	r = startStackWith(t, []kgo.Opt{kgo.WithHooks(&fetched)}, dir)
+	r = startStackIn(t, dir, []kgo.Opt{kgo.WithHooks(&fetched)})
 	for _, topic := range []string{topics.Live, topics.Aggregations[0], pairs.DefaultLikes} {
 		r.eventually("lz4 is fetched from "+topic, func() bool { return fetched.have(topic) })
 	}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/testing/race"
@@ -31,6 +32,7 @@ func (r *running) total(video string) int {
 // total starts from zero. The counts of other videos do not change.
 func TestErase(t *testing.T) {
 	race.SkipShort(t)
+	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 5)
 	s.like("dog", 3)
@@ -71,30 +73,28 @@ func TestErase(t *testing.T) {
 
 // "counter republish" makes the processors write the running counts of all videos again.
 func TestRepublish(t *testing.T) {
-	race.SkipShort(t)
-	s := startStack(t)
-	for _, video := range []string{"cat", "dog", "owl", "fox"} {
-		s.like(video, 1)
-	}
-	s.eventually("the likes are published", func() bool {
-		_, out, _ := execute(t, s.environ, "audit", "--output", "json")
-		return strings.Contains(out, `"likes":4,"counted":4`)
-	})
-	var before map[string]int64
-	s.eventually("there are running counts of each video", func() bool {
-		before = s.newest("video_likes_live")
-		return len(before) == 4
-	})
-	if status, _, errOut := execute(t, s.environ, "republish", "--yes"); status != exitGood {
-		t.Fatalf("status %d, %s", status, errOut)
-	}
-	s.eventually("each video has newer running counts", func() bool {
-		after := s.newest("video_likes_live")
+	inEmptySite(t, func(s *site) {
+		newest := func() map[string]int64 {
+			offsets := make(map[string]int64)
+			for _, rec := range s.read(s.topics.Live) {
+				offsets[string(rec.Key)] = rec.Offset
+			}
+			return offsets
+		}
+		s.likeEach("cat", "dog", "owl", "fox")
+		s.prints("audit --output json", `"likes":4,"counted":4`)
+		time.Sleep(15 * time.Second) // the end of a window with likes would also cause new running counts
+		before := newest()
+		s.ends(exitGood, "republish --yes")
+		time.Sleep(5 * time.Second)
+		after := newest()
+		if len(before) != 4 || len(after) != 4 {
+			s.Fatalf("the videos with running counts are %v and then %v, want all four", before, after)
+		}
 		for video, offset := range before {
 			if after[video] <= offset {
-				return false
+				s.Errorf("%s has no newer running counts", video)
 			}
 		}
-		return len(after) == 4
 	})
 }

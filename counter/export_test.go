@@ -2,18 +2,15 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
-	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -41,38 +38,35 @@ func (r *running) exported() map[string]int64 {
 }
 
 func TestExport(t *testing.T) {
-	race.SkipShort(t)
-	s := startStack(t)
-	s.like("cat", 2)
-	s.like("dog", 1)
-	file := filepath.Join(t.TempDir(), "totals.csv")
-	liked := time.Now()
-	status, out, errOut := execute(t, s.environ, "export", "--wait", "-o", "json", file)
-	var manifest struct {
-		AsOf time.Time `json:"as_of"`
-		Rows int
-	}
-	if err := json.Unmarshal([]byte(out), &manifest); status != exitGood || err != nil || manifest.Rows != 2 || manifest.AsOf.Before(liked.Add(-time.Second)) {
-		t.Fatalf("status %d, %v: %s%s", status, err, out, errOut)
-	}
-	if got, err := os.ReadFile(file); string(got) != "video,total\ncat,2\ndog,1\n" {
-		t.Errorf("the file has %q, %v", got, err)
-	}
-	if status, _, errOut := execute(t, s.environ, "erase", "--yes", "dog"); status != exitGood {
-		t.Fatal(errOut)
-	}
-	const onlyCat = "video,total\ncat,2\n"
-	if status, out, errOut := execute(t, s.environ, "export"); status != exitGood || out != onlyCat || !strings.Contains(errOut, "--wait") {
-		t.Errorf("after an erasure: status %d, %s%s", status, out, errOut)
-	}
+	inEmptySite(t, func(s *site) {
+		s.likeEach("cat", "cat", "dog")
+		file := filepath.Join(s.TempDir(), "totals.csv")
+		liked := time.Now()
+		status, out, errOut := s.executeApart("export", "--wait", "-o", "json", file)
+		var manifest struct {
+			AsOf time.Time `json:"as_of"`
+			Rows int
+		}
+		err := json.Unmarshal([]byte(out), &manifest)
+		if status != exitGood || err != nil || manifest.Rows != 2 || manifest.AsOf.Before(liked.Add(-time.Second)) {
+			s.Fatalf("status %d, %v: %s%s", status, err, out, errOut)
+		}
+		if got, err := os.ReadFile(file); string(got) != "video,total\ncat,2\ndog,1\n" {
+			s.Errorf("the file has %q, %v", got, err)
+		}
+		if status, _, errOut := s.executeApart("erase", "--yes", "dog"); status != exitGood {
+			s.Fatal(errOut)
+		}
+		const onlyCat = "video,total\ncat,2\n"
+		if status, out, errOut := s.executeApart("export"); status != exitGood || out != onlyCat || !strings.Contains(errOut, "--wait") {
+			s.Errorf("after an erasure: status %d, %s%s", status, out, errOut)
+		}
 
-	cl := s.client(kgo.TransactionalID("open"), kgo.DefaultProduceTopic(likes.DefaultTopics().Changelog))
-	if err := errors.Join(cl.BeginTransaction(), cl.ProduceSync(t.Context(), kgo.KeyStringRecord("cat", "x")).FirstErr()); err != nil {
-		t.Fatal(err)
-	}
-	if status, out, errOut := execute(t, s.environ, "export"); status != exitGood || out != onlyCat {
-		t.Errorf("with an open transaction: status %d, %s%s", status, out, errOut)
-	}
+		s.leaveOpen(s.topics.Changelog)
+		if status, out, errOut := s.executeApart("export"); status != exitGood || out != onlyCat {
+			s.Errorf("with an open transaction: status %d, %s%s", status, out, errOut)
+		}
+	})
 }
 
 func TestExportDuringAResizeKeepsTheEarlierFile(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 // Viewers see imported totals, once, and only after a confirmation.
 func TestImport(t *testing.T) {
 	race.SkipShort(t)
+	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 2)
 	file := filepath.Join(t.TempDir(), "totals.csv")

@@ -40,6 +40,7 @@ func writeFile(t *testing.T, text string) string {
 
 func TestLifeCycleOfPairs(t *testing.T) {
 	race.SkipShort(t)
+	t.Parallel()
 	s := startStack(t)
 	first := writeFile(t, "user_id,video_id,created_at\nann,cat,2024-01-31 23:59:00+00\nbob,cat,\n")
 	s.must(exitUnknown, "needs --pairs", "import", "--keep-totals", first)
@@ -112,6 +113,7 @@ func TestKilledResizeOfViewers(t *testing.T) {
 // The longest ids fill whole parcels, and the largest erasure is one transaction.
 func TestLongestViewer(t *testing.T) {
 	race.SkipSlow(t)
+	t.Parallel()
 	longest := strings.Repeat("猫", pairs.MaxViewer/3)
 	alike := longest[:len(longest)-3] + "犬"
 	video := func(i int) string { return fmt.Sprintf("%s%06d", strings.Repeat("v", 122), i) }

@@ -61,10 +61,11 @@ func exposed(t *testing.T, folder, text string) (files []string) {
 
 func TestOnlyTheOwnerReadsViewers(t *testing.T) {
 	race.SkipShort(t)
+	t.Parallel()
 	const viewer = "ann-4711"
 	folder := t.TempDir()
 	work := func() {
-		s := startStackWith(t, nil, "COUNTER_DATA_DIR="+folder, "COUNTER_STORE=auto")
+		s := startStackIn(t, folder, nil, "COUNTER_STORE=auto")
 		s.must(exitGood, "", "import", "--pairs", "--yes", writeFile(t, "viewer,video\n"+viewer+",cat\n"))
 		s.must(exitGood, "1 pair,", "backup", folder)
 		s.stop()

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"flag"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/tool"
 )
@@ -109,15 +109,7 @@ func fromManual(t *testing.T, name string) string {
 
 func (r *running) likeWithKey(video, key string) {
 	r.t.Helper()
-	req, _ := http.NewRequest(http.MethodPost, "http://"+r.at.API+"/videos/"+video+"/likes", nil)
-	req.Header.Set("Idempotency-Key", `"`+key+`"`)
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	if resp.Body.Close(); resp.StatusCode != http.StatusOK {
-		r.t.Fatalf("like %s: %s", video, resp.Status)
-	}
+	stacktest.LikeWithKey(r.t, r.at.API, video, `"`+key+`"`)
 }
 
 // decode runs a command, and decodes its JSON output.

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	mathrand "math/rand/v2"
 	"net/http"
@@ -16,6 +15,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/testing/fleettest/stacktest"
 )
 
 // The crowd has this many viewers, and clicks on these videos. Only the first two get anonymous likes.
@@ -44,19 +45,11 @@ func (c click) send(api string) error {
 	if c.viewer == "" {
 		req.Header.Set("Idempotency-Key", rand.Text())
 	}
-	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return err
-		}
-		body, _ := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if resp.StatusCode/100 == 2 {
-			return nil
-		} else if resp.StatusCode != http.StatusServiceUnavailable || time.Now().After(end) {
-			return fmt.Errorf("%s %s: %d %s", c.method, path, resp.StatusCode, body)
-		}
+	a, err := stacktest.Insist(req)
+	if err == nil && a.Status/100 != 2 {
+		return fmt.Errorf("%s %s: %d %s", c.method, path, a.Status, a.Body)
 	}
+	return err
 }
 
 // likeState is who likes what, and the other likes of each video.

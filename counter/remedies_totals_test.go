@@ -55,6 +55,7 @@ func TestRemediesLoadTheSavedTotals(t *testing.T) {
 
 func TestImportReadsWhatKcatSaves(t *testing.T) {
 	race.SkipShort(t)
+	t.Parallel()
 	if _, err := exec.LookPath("kcat"); err != nil {
 		t.Skip("kcat is not installed")
 	}

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/testing/race"
@@ -22,6 +21,7 @@ func (r *running) totalsAre(want map[string]int64) {
 
 func TestMistakesAreMended(t *testing.T) {
 	race.SkipShort(t)
+	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 2)
 	s.must(exitGood, "imported 3 pairs", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\nbob,cat\nann,dog\n"))
@@ -54,26 +54,22 @@ func TestMistakesAreMended(t *testing.T) {
 
 // An import from a pipe was killed, and its content is gone.
 func TestKilledImportBlocksNothing(t *testing.T) {
-	race.SkipShort(t)
-	s := startStack(t)
-	s.like("cat", 1)
-	cl := s.client()
-	topic := likes.DefaultTopics().Repartition
-	details, err := kadm.NewClient(cl).ListTopics(t.Context(), topic)
-	if err != nil {
-		t.Fatal(err)
-	}
-	part := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{1}, Partitions: len(details[topic].Partitions), Through: "m"}}
-	s.send(&kgo.Record{Topic: topic, Key: []byte(window.ParcelKey), Value: part.Append(nil)})
-	s.must(exitGood, "Warning: an import", "export", "--wait")
-	s.must(exitGood, "Warning: an import", "backup", "-")
-	s.must(exitGood, "ends import 0100", "import", "--abandon", "--yes")
-	s.must(exitUnknown, "no import is unfinished", "import", "--abandon", "--yes")
+	inEmptySite(t, func(s *site) {
+		s.like(1)
+		partitions := len(s.Kafka.PartitionInfos(s.topics.Repartition))
+		part := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{1}, Partitions: partitions, Through: "m"}}
+		s.Produce(&kgo.Record{Topic: s.topics.Repartition, Key: []byte(window.ParcelKey), Value: part.Append(nil)})
+		s.says(exitGood, "export --wait", "Warning: an import")
+		s.says(exitGood, "backup -", "Warning: an import")
+		s.says(exitGood, "import --abandon --yes", "ends import 0100")
+		s.says(exitUnknown, "import --abandon --yes", "no import is unfinished")
+	})
 }
 
 // The recorded backup is restored, with its total beyond what an export can hold.
 func TestRestoreRecordedBackup(t *testing.T) {
 	race.SkipSlow(t)
+	t.Parallel()
 	s := startStack(t)
 	const file = "internal/backup/testdata/v1.backup"
 	s.must(exitGood, `"result":"planned"`, "restore", "--dry-run", "-o", "json", file)

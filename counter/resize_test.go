@@ -12,6 +12,7 @@ import (
 // "counter resize" changes nothing while processors run. It also changes nothing if nobody
 // answers its request for confirmation.
 func TestResizeAsksFirst(t *testing.T) {
+	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 1)
 	status, _, errOut := execute(t, s.environ, "resize", "--partitions", "5", "--yes")

@@ -10,6 +10,7 @@ import (
 // "counter settings --check" finds no difference between a processor's settings and the topics
 // that the processor has created. When the two differ, it prints each difference with a remedy.
 func TestCheckSettings(t *testing.T) {
+	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 1)
 	s.eventually("the topics match the settings", func() bool {

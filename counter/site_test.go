@@ -70,6 +70,21 @@ func inSite(t *testing.T, test func(*site), kafka ...kfake.Opt) {
 	})
 }
 
+// inEmptySite runs a test in a site without likes, whose running processor has the stage VIEWER. It is for tests in
+// which little time passes, so the race detector sees them too.
+func inEmptySite(t *testing.T, test func(*site)) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.set("COUNTER_PANE=1s")
+		s.startKafka()
+		defer s.close()
+		pairSite{s}.launchWithViewers(time.Second)
+		time.Sleep(5 * time.Second)
+		test(s)
+	})
+}
+
 func newSite(t *testing.T) *site {
 	return &site{Fleet: fleettest.Fleet{T: t}, topics: likes.DefaultTopics(), environ: []string{
 		"KAFKA_BROKERS=localhost:9092", "COUNTER_PANE=10s", "COUNTER_ADMIN_ADDR=127.0.0.1:0",
@@ -230,9 +245,17 @@ func (s *site) like(n int) {
 	}
 }
 
+// likeEach gives each of the videos a like.
+func (s *site) likeEach(videos ...string) {
+	s.Helper()
+	for _, video := range videos {
+		s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte(video)})
+	}
+}
+
 // likeDog gives a second video a like, and waits until it is summed.
 func (s *site) likeDog() {
-	s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog")})
+	s.likeEach("dog")
 	time.Sleep(2 * time.Second)
 }
 
@@ -267,11 +290,20 @@ func (s *site) execute(command string) (status int, printed string) {
 		return watchedConn{conn, sends}, nil
 	}
 	c := &console{in: s.input, out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(dial), kgo.WithHooks(s.hooks...)}}
-	if s.input, s.hooks, s.sends = nil, nil, nil; c.in == nil {
+	s.input, s.hooks, s.sends = nil, nil, nil
+	if c.in == nil {
 		c.in = strings.NewReader("yes\n")
 	}
 	status = run(ctx, strings.Fields(command), c)
 	return status, strings.Join(strings.Fields(out.All()), " ")
+}
+
+// executeApart runs a command without an input, and returns its output and its error output as they were printed.
+func (s *site) executeApart(args ...string) (status int, out, errOut string) {
+	var stdout, stderr fleettest.Log
+	c := &console{in: strings.NewReader(""), out: &stdout, err: &stderr, environ: s.environ, network: []kgo.Opt{kgo.Dialer(s.dial)}}
+	status = run(s.Context(), args, c)
+	return status, stdout.All(), stderr.All()
 }
 
 // await repeats a command for up to five minutes, until the given function returns true.

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -18,22 +16,30 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// running is the whole system in this process, on an embedded broker.
+// running is the whole system in this process, on an embedded broker and in real time. It is for tests that need real
+// sockets, or that try the commands on that broker. They mostly wait, so they run in parallel. Others use a [site].
 type running struct {
 	t       *testing.T
 	at      stack.Place
 	environ []string // the environment with which commands find the system
+	repeats int      // how many likes were sent again after the status 503
 	stop    func()   // stops the system, including the broker
 }
 
-// startStack starts everything, with panes of a second.
+// startStack starts everything in memory, with panes of a second.
 func startStack(t *testing.T) *running {
 	t.Helper()
-	return startStackWith(t, nil)
+	return startStackWith(t, stacktest.InMemory(), nil)
 }
 
-// startStackWith is startStack with more options for all Kafka clients, and more settings.
-func startStackWith(t *testing.T, kafka []kgo.Opt, more ...string) *running {
+// startStackIn is like startStackWith, with a broker that keeps its files in the given data folder.
+func startStackIn(t *testing.T, dir string, kafka []kgo.Opt, more ...string) *running {
+	t.Helper()
+	return startStackWith(t, stack.Config{}, kafka, append(more, "COUNTER_DATA_DIR="+dir)...)
+}
+
+// startStackWith starts a stack with more options for all Kafka clients, and more settings.
+func startStackWith(t *testing.T, cfg stack.Config, kafka []kgo.Opt, more ...string) *running {
 	t.Helper()
 	times := []string{"COUNTER_PANE=1s", "COUNTER_GRACE=5s", "COUNTER_API_DEADLINE=4900ms", "COUNTER_IDLE_AFTER=100ms"}
 	s := stacktest.Settings(t, t.TempDir(), slices.Concat([]string{"COUNTER_STORE=memory"}, times, more)...)
@@ -42,7 +48,8 @@ func startStackWith(t *testing.T, kafka []kgo.Opt, more ...string) *running {
 		t.Fatal(err)
 	}
 	p.Observe = append(p.Observe, kafka...)
-	at, stop := stacktest.Start(t, s, p.Log, stack.Config{Process: p})
+	cfg.Process = p
+	at, stop := stacktest.Start(t, s, p.Log, cfg)
 	return &running{t: t, at: at, stop: stop, environ: append(times, "KAFKA_BROKERS="+strings.Join(at.Kafka, ","))}
 }
 
@@ -60,15 +67,7 @@ func (r *running) client(more ...kgo.Opt) *kgo.Client {
 func (r *running) like(video string, n int) {
 	r.t.Helper()
 	for range n {
-		resp, err := http.Post("http://"+r.at.API+"/videos/"+video+"/likes", "", nil)
-		if err != nil {
-			r.t.Fatal(err)
-		}
-		body, _ := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if resp.StatusCode != http.StatusOK {
-			r.t.Fatalf("like %s: %d %s", video, resp.StatusCode, body)
-		}
+		r.repeats += stacktest.Like(r.t, r.at.API, video).Repeats
 	}
 }
 
@@ -101,16 +100,6 @@ func (r *running) send(rec *kgo.Record) {
 func (r *running) poison(topic string, codec int16, records string) {
 	r.t.Helper()
 	kafkatest.Poison{Codec: codec, Claimed: 3, Records: []byte(records)}.Produce(r.t, r.client(), topic, 0)
-}
-
-// newest returns the offset of the last record of each video in a topic.
-func (r *running) newest(topic string) map[string]int64 {
-	r.t.Helper()
-	cl := r.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	defer cl.Close()
-	offsets := make(map[string]int64)
-	kafkatest.Poll(r.t, cl, 500*time.Millisecond, func(rec *kgo.Record) { offsets[string(rec.Key)] = rec.Offset })
-	return offsets
 }
 
 // copyFirst finds the first record of the video "cat" in a topic, and writes its value to that

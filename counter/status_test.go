@@ -14,6 +14,7 @@ import (
 
 // While a fleet is counting, "counter status" reports no problems and lists the fleet's processor.
 func TestStatusOfAStack(t *testing.T) {
+	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 3)
 	var st fleet.Status

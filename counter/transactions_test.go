@@ -11,6 +11,7 @@ import (
 
 // Another program's open transaction is listed, and is aborted only after the user confirms.
 func TestAbortTransaction(t *testing.T) {
+	t.Parallel()
 	s := startStack(t)
 	cl := s.client(kgo.TransactionalID("stranger"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err := cl.BeginTransaction(); err != nil {
