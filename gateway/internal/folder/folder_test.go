@@ -155,7 +155,7 @@ func TestRecordedCopy(t *testing.T) {
 	run(t, put(t, t.TempDir(), pack(string(text))), newFleet(t, 1, 2), 7)
 }
 
-var record = flag.String("record", "", "save a copy of a history as testdata/`VERSION`.history.gz")
+var record = flag.String("record", "", "save a copy of a history, and a folder, as testdata/`VERSION`.*")
 
 // Each file is as the gateway of that release has served it.
 func TestCopiesOfReleases(t *testing.T) {
