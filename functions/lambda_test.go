@@ -210,21 +210,30 @@ func TestLambdaOtherEvents(t *testing.T) {
 	}
 }
 
-// Without Kafka, a like is answered 503 before the invocation's own deadline, and the line that
-// logs this refusal has the invocation's id. The list of videos is still served.
+// The invocation's deadline overrides COUNTER_API_DEADLINE. So an invocation with no time left is answered 503, although
+// Kafka works. TestDeadlineOfTheRequest, in package api, checks under fake time when that answer comes.
+func TestLambdaKeepsTheInvocationsDeadline(t *testing.T) {
+	kafka, lambda := broker(t), newRuntime(t)
+	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+	if a := lambda.invoke("in time", event(t, "http-api.json", nil), time.Minute); a.StatusCode != 200 {
+		t.Errorf("with a minute left: %d %s, error %q; want 200", a.StatusCode, a.Body, a.failed)
+	}
+	if a := lambda.invoke("too late", event(t, "http-api.json", nil), 0); a.StatusCode != 503 {
+		t.Errorf("with no time left: %d %s, error %q; want 503", a.StatusCode, a.Body, a.failed)
+	}
+}
+
+// Without Kafka, a like is answered 503, and the line that logs this refusal has the invocation's id. The list of videos
+// is still served.
 func TestLambdaWithoutKafka(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	if a := lambda.invoke("list", event(t, "rest-api.json", withMethod("GET", "/videos/metadata")), time.Minute); a.StatusCode != 200 {
 		t.Errorf("the list: %d, error %q; want 200", a.StatusCode, a.failed)
 	}
-	begun := time.Now()
 	a := lambda.invoke("the-invocation", event(t, "http-api.json", nil), 3*time.Second)
 	if a.StatusCode != 503 || a.header("Retry-After") == "" || !strings.Contains(a.Body, "may or may not be stored") {
 		t.Errorf("a like: %d %s, Retry-After %q, error %q; want 503 with Retry-After", a.StatusCode, a.Body, a.header("Retry-After"), a.failed)
-	}
-	if took := time.Since(begun); took > 20*time.Second { // the invocation's deadline overrides COUNTER_API_DEADLINE
-		t.Errorf("the answer took %s, although the invocation had only 3s left", took)
 	}
 	if id := field(t, p.Line(t, `"message":"likes are refused"`), "requestId"); id != "the-invocation" {
 		t.Errorf("request id in the log: %q, want that of the invocation", id)
