@@ -18,6 +18,9 @@ import (
 // shippedZstd is the build tag with which Pebble uses the zstd of a gateway that is built without cgo, as it ships.
 const shippedZstd = "pebblegozstd"
 
+// noDebugInfo leaves out what only a debugger reads. Writing it takes two fifths of the linker's time.
+const noDebugInfo = "-ldflags=-w"
+
 // shared holds the programs that the tests of one package share.
 var shared struct {
 	sync.Mutex
@@ -55,7 +58,7 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 	dir = filepath.Join(shared.dir, "with-"+tag)
 	for _, pkg := range packages {
 		if key := [2]string{tag, pkg}; !shared.built[key] {
-			Go(t, "build", "-buildvcs=false", "-tags="+shippedZstd+","+tag, "-o", dir+"/", pkg)
+			Go(t, "build", "-buildvcs=false", noDebugInfo, "-tags="+shippedZstd+","+tag, "-o", dir+"/", pkg)
 			shared.built[key] = true
 		}
 	}
@@ -67,7 +70,7 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 func Build(t testing.TB, args ...string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	Go(t, slices.Concat([]string{"build", "-buildvcs=false", "-tags=" + shippedZstd, "-o", dir + "/"}, args)...)
+	Go(t, slices.Concat([]string{"build", "-buildvcs=false", noDebugInfo, "-tags=" + shippedZstd, "-o", dir + "/"}, args)...)
 	return dir
 }
 
