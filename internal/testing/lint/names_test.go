@@ -42,7 +42,11 @@ func namesInFiles(t *testing.T, dir string) (lines []string) {
 		Components struct{ Messages map[string]any }
 	}
 	for _, name := range []string{"api.json", "events.json"} {
-		if content := text("internal/http/reference/" + name); content != nil {
+		content := text("internal/http/reference/" + name)
+		if content == nil {
+			content = text("internal/reference/" + name) // in the releases up to 62d1c265
+		}
+		if content != nil {
 			if err := json.Unmarshal(content, &reference); err != nil {
 				t.Fatal(name, err)
 			}
