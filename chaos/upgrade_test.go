@@ -20,7 +20,7 @@ import (
 )
 
 // beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.
-const beforeReleases = "7e2532108fe2de3bcb956b0dbefe05ee37bf1245"
+const beforeReleases = "62d1c2650f2a772c923491f2044535f338c6280d"
 
 // lastRelease returns the tag of the newest release before the present commit. If there
 // is no such tag, it returns beforeReleases.

@@ -95,6 +95,9 @@ func TestBackupsOfReleases(t *testing.T) {
 		"7e253210": "2026-12-30T03:11:42Z [09e62801b5a7 136190fcf5a5] 4 3 998; " +
 			"007//héllo//1706745600000; ann//héllo//1709251200000; bob/cat/1798600299685; cy/owl/0; " +
 			"/héllo/=5; owl=1000; yak=-7",
+		"62d1c265": "2026-12-31T08:53:58Z [6e13f1834772 cd4f7c73cfa9] 4 3 1002; " +
+			"007//héllo//1706745600000; ann//héllo//1709251200000; cy/owl/0; " +
+			"guest:99ebb604216398bcd7ddc5c4e430c6f0/cat/1798707213756; /héllo/=5; owl=1000; yak=-3",
 	} {
 		text, err := os.ReadFile("testdata/" + release + ".backup")
 		if err != nil {

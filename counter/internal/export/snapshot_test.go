@@ -259,7 +259,7 @@ func TestOddChangelogs(t *testing.T) {
 }
 
 func TestChangelogsOfReleases(t *testing.T) {
-	for _, release := range []string{"e56359cd", "v1.0.0", "bbed283f", "3b7bb7e1", "82bfbe39", "7e253210"} {
+	for _, release := range []string{"e56359cd", "v1.0.0", "bbed283f", "3b7bb7e1", "82bfbe39", "7e253210", "62d1c265"} {
 		recorded := func(name string) []byte {
 			dump, err := os.ReadFile("../../../processor/window/testdata/" + release + "/" + name + ".hex")
 			digits := regexp.MustCompile(`(?m)^\w+|\|.*|\s`).ReplaceAllString(string(dump), "")

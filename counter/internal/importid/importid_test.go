@@ -30,6 +30,8 @@ var recorded = []struct {
 	{"7e253210: lock", unhex("f1dc9ea7936900000000000000ff6d67"), ID{Kind: Merge, Videos: oldToNew, Serial: 0xa79369}},
 	{"7e253210: restored totals", unhex("8091b97c685198eaecda239f744076cc"), ID{Kind: Totals, Hash: [16]byte(unhex("8091b97c685198eaecda239f744076cc"))}},
 	{"7e253210: restored fleet", unhex("6609e62801b5a78091b97c68ff746167"), ID{Kind: Fleet, Name: [6]byte(unhex("09e62801b5a7")), Source: [5]byte(unhex("8091b97c68"))}},
+	{"62d1c265: first step of a journal", unhex("6a6e316b0000000000000000ff746167"), ID{Kind: Journal, State: 'k'}},
+	{"62d1c265: later step of a journal", unhex("6a6e314b0000000000000003ff746167"), ID{Kind: Journal, State: 'K', Serial: 3}},
 	{"negative merge", unhex("f1dc9e000102e0000000000000ff6d67"), ID{Kind: Merge, Videos: oldToNew, Serial: 258, Likes: -window.MaxImported}},
 	{"shares", []byte("shares known\xfftag"), ID{Kind: SharesKnown}},
 	{"journal", []byte("jn1k\x00\x00\x00\x00\x00\x00\x01\x02\xfftag"), ID{Kind: Journal, State: 'k', Serial: 258}},

@@ -18,6 +18,7 @@ func TestRecordedGuests(t *testing.T) {
 		"3b7bb7e1.json":    "guest:c5eb77efca2f816bd26a5422d4e39f25",
 		"82bfbe39.json":    "guest:8a223cee8c33a355f330a07b2543d263",
 		"7e253210.json":    "guest:2c99e3546653c8de5c57e2d4dcdcc7dc",
+		"62d1c265.json":    "guest:99ebb604216398bcd7ddc5c4e430c6f0",
 		"with-secret.json": "guest:e0359f4a25a0a19e0a3d48f3c31f8e5b",
 	} {
 		var storage struct {

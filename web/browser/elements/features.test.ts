@@ -87,7 +87,7 @@ inBrowsers({ main: true }, (browser) => {
   })
 
   // These need the repository's history.
-  const earlier = ['3b7bb7e1', '82bfbe39', '7e253210'].flatMap((release) => ['button', 'counter', 'button counter'].map((names) => [release, names] as const))
+  const earlier = ['3b7bb7e1', '82bfbe39', '7e253210', '62d1c265'].flatMap((release) => ['button', 'counter', 'button counter'].map((names) => [release, names] as const))
   test.runIf(nightly).for(earlier)('a guest stays the same with the scripts of %s for: %s', async ([release, names]) => {
     const faults = names.split(' ').map((name) =>
       answering(new RegExp(`like-${name}.js`), 200, execFileSync('git', ['show', `${release}:web/dist/like-${name}.js`], { encoding: 'utf8' }), 'text/javascript'))
