@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
@@ -10,8 +11,12 @@ import (
 	"distributed-counter/internal/format/record"
 )
 
-// TestClocks runs a broker whose clock is a minute ahead of the processor's, and one whose clock
-// is a minute behind. Only the broker's clock may matter: each like must be counted in the window
+// skew is longer than a tenant waits for its counts. So the test fails if a window stays open until the slower of the
+// two clocks has reached its end.
+const skew = patience + time.Minute
+
+// TestClocks runs a broker whose clock is ahead of the processor's by [skew], and one whose clock
+// is as far behind. Only the broker's clock may matter: each like must be counted in the window
 // of its timestamp, and the difference between the clocks must not delay the close of a window.
 func TestClocks(t *testing.T) {
 	needLong(t)
@@ -20,22 +25,18 @@ func TestClocks(t *testing.T) {
 		t.Fatal("libfaketime is missing: apt-get install libfaketime")
 	}
 	bin := build(t, nil, "./processor", "./counter")
-	for _, c := range []struct{ name, offset string }{{"ahead", "+60s"}, {"behind", "-60s"}} {
-		t.Run(c.name, func(t *testing.T) {
+	for name, offset := range map[string]time.Duration{"ahead": skew, "behind": -skew} {
+		t.Run(name, func(t *testing.T) {
 			// Java's timers need the real monotonic clock. Without FAKETIME_FORCE_MONOTONIC_FIX=0,
 			// the timers fire at once, and Kafka takes minutes to start.
-			b := startBroker(t, workDir(t), true, "LD_PRELOAD="+found[0], "FAKETIME="+c.offset,
+			b := startBroker(t, workDir(t), true, "LD_PRELOAD="+found[0], fmt.Sprintf("FAKETIME=%+.0fs", offset.Seconds()),
 				"FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0")
 			w := newTenant(t, b, bin)
 			began := time.Now()
 			w.begin()
 			w.awaitLine(began, "the clock of this machine differs")
 			for range 5 {
-				began := time.Now()
 				w.count(10)
-				if took := time.Since(began); took > 30*time.Second {
-					t.Errorf("final counts came after %v, want at most 30s", took)
-				}
 			}
 			w.restart()
 			w.count(10)
