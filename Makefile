@@ -324,8 +324,8 @@ bench-growth: build ## 10,000 to 10,000,000 videos, 3 to 48 partitions: the cost
 	@scripts/bench/bench.sh bench -growth $(BENCH)
 
 .PHONY: bench-gateway
-bench-gateway: build ## 10,000 viewers: memory, CPU and latency, compared with the reference server
-	@scripts/build/deps.sh clients
+bench-gateway: build ## a viral video with up to 18,000 followers: delays, CPU and memory; BENCH="-who ours,reference" compares with the reference server
+	@$(GO) build -o dist/bench-crowd ./bench/crowd
 	@$(GO) build -o dist/bench-gateway ./bench/viewers
 	@scripts/bench/bench-gateway.sh $(BENCH)
 

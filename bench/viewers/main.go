@@ -4,7 +4,8 @@
 // of a hundred videos, while likes come in and a processor counts the likes. The command reports
 // memory per viewer, CPU, the share of the expected events that arrived, and the latency. The
 // latency is the time from the acknowledgement of a like until a viewer of the video has read a
-// total that includes the like. `make bench-gateway` starts a broker and runs this command.
+// total that includes the like. `make bench-gateway` starts a broker, and runs this command if BENCH has
+// a flag that bench/crowd lacks, such as -who.
 //
 // The command compares the gateway with the reference server, which offers the same rooms
 // but uses the reference implementation of Socket.IO in JavaScript. To keep the comparison fair,
@@ -25,7 +26,6 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"syscall"
 	"time"
 
 	"distributed-counter/bench/internal/rig"
@@ -84,9 +84,13 @@ func run(ctx context.Context, o options) error {
 	if o.attack != "" {
 		return attack(ctx, o)
 	}
-	var err error
-	if o.viewers, err = limitViewers(o.viewers); err != nil {
+	most, err := rig.MostClients()
+	if err != nil {
 		return err
+	}
+	if o.viewers > most {
+		fmt.Printf("the limit on open files allows only %d viewers instead of %d\n", most, o.viewers)
+		o.viewers = most
 	}
 	if o.viewers < o.videos {
 		return fmt.Errorf("the limit on open files allows only %d viewers, fewer than the %d videos: "+
@@ -120,23 +124,4 @@ func (o *options) applyHostileDefaults() {
 			_ = flag.Set(name, value) // cannot fail: the value is a number
 		}
 	}
-}
-
-// limitViewers raises the limit on open files as far as allowed, and returns how
-// many of the wanted viewers fit within that limit. It prints a notice if some do not fit.
-func limitViewers(wanted int) (int, error) {
-	const others = 500 // descriptors reserved for everything but the viewers' sockets
-	var limit syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-		return 0, fmt.Errorf("read the limit on open files: %w", err)
-	}
-	limit.Cur = limit.Max
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-		return 0, fmt.Errorf("raise the limit on open files: %w", err)
-	}
-	most := int(min(limit.Max, 1<<30)) - others
-	if wanted > most {
-		fmt.Printf("the limit on open files is %d, so only %d viewers connect instead of %d\n", limit.Max, most, wanted)
-	}
-	return min(wanted, most), nil
 }

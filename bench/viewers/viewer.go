@@ -4,9 +4,10 @@ package main
 
 import (
 	"bytes"
-	"encoding/binary"
 	"strconv"
 	"syscall"
+
+	"distributed-counter/bench/internal/probe"
 )
 
 // viewer is a WebSocket client that understands only what the benchmark needs: whole
@@ -31,7 +32,7 @@ func (v *viewer) read(buffer []byte, event func(v *viewer, total int)) bool {
 	}
 	left := buffer[:begun+n]
 	for {
-		payload, rest, whole := frame(left)
+		payload, rest, whole := probe.CutFrame(left)
 		if !whole {
 			break
 		}
@@ -45,24 +46,6 @@ func (v *viewer) read(buffer []byte, event func(v *viewer, total int)) bool {
 	}
 	v.rest = append(v.rest[:0], left...)
 	return true
-}
-
-// frame splits off the first frame, and reports whether it is complete.
-func frame(b []byte) (payload, rest []byte, whole bool) {
-	const short, medium = 125, 126
-	if len(b) < 3 { // a whole frame has a header of at least two bytes, and no server sends an empty payload
-		return nil, b, false
-	}
-	size, head := int(b[1]), 2
-	if size == medium && len(b) >= 4 {
-		size, head = int(binary.BigEndian.Uint16(b[2:])), 4
-	} else if size > short {
-		return nil, b, false // the header is incomplete; frames of 64 KiB or more do not occur
-	}
-	if len(b) < head+size {
-		return nil, b, false
-	}
-	return b[head : head+size], b[head+size:], true
 }
 
 // totalOf returns the total in an event of running counts.

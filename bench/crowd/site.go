@@ -1,0 +1,217 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"distributed-counter/bench/internal/probe"
+	"distributed-counter/internal/wait"
+)
+
+// These constants describe what goes on beside the crowd. Rates are per second.
+const (
+	pages         = 100
+	videosPerPage = 30
+	listedVideos  = 300 // the videos that pages show
+	listedRate    = 100 // so a page changes ten times a second, which is more often than it may get an event
+	quietVideos   = 50  // each has one follower
+	quietRate     = 20  // so a quiet video rests for 2.5 seconds, and its next like need not wait for its turn
+	readRate      = 50
+)
+
+const (
+	timedFollowers = 100 // of the crowd; timing all would take more CPU time than serving them
+	viralBatches   = 50  // per second; a request for each like would load the API, which is not measured here
+	listedBatches  = 20
+	largestBatch   = 500 // the API's bound
+
+	patience  = time.Minute // for a request, and for a total to arrive
+	pollEvery = 50 * time.Millisecond
+)
+
+// site holds the videos of one case. It likes them, and reads their totals.
+type site struct {
+	viral         *video
+	listed, quiet []*video
+
+	to     route
+	client *http.Client
+	tally  *tally
+}
+
+func newSite(name string, to route, t *tally) *site {
+	return &site{
+		viral:  &video{id: name + "-viral"},
+		listed: newVideos(name+"-listed", listedVideos),
+		quiet:  newVideos(name+"-quiet", quietVideos),
+		to:     to,
+		client: &http.Client{Transport: to.transport(), Timeout: patience},
+		tally:  t,
+	}
+}
+
+func (s *site) videos() []*video { return slices.Concat(s.listed, s.quiet, []*video{s.viral}) }
+
+// followers returns the clients of a case. The timed members of the crowd are spread evenly over it, since a gateway
+// may serve clients in the order in which they have joined.
+func (s *site) followers(sc scene) []*follower {
+	var all []*follower
+	for _, v := range s.quiet {
+		all = append(all, newFollower(sc.kind, s.tally, &s.tally.quiet, v))
+	}
+	ring := slices.Concat(s.listed, s.listed)
+	for i := range pages {
+		first := i * listedVideos / pages
+		all = append(all, newFollower(sc.kind, s.tally, &s.tally.pages, ring[first:first+videosPerPage]...))
+	}
+	for i := range sc.followers {
+		f := newFollower(sc.kind, s.tally, nil, s.viral)
+		f.inCrowd = true
+		if i%max(sc.followers/timedFollowers, 1) == 0 {
+			f.delays = &s.tally.crowd
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+// prepare gives each video a like, and waits until the gateway shows these as fresh counts. A client has then joined
+// once it has the exact totals.
+func (s *site) prepare(ctx context.Context) error {
+	if err := s.like(ctx, s.videos()...); err != nil {
+		return err
+	}
+	var obstacle error
+	err := wait.Until(ctx, pollEvery, patience, func() (bool, error) {
+		s.tally.stale.Store(false) // a gateway is stale while it starts
+		obstacle = s.checkTotals(ctx)
+		if obstacle == nil && s.tally.stale.Load() {
+			obstacle = errors.New("the counts are stale")
+		}
+		return obstacle == nil, nil
+	})
+	if err != nil {
+		return fmt.Errorf("wait for the first likes: %w", errors.Join(err, obstacle))
+	}
+	return nil
+}
+
+// startVisits sends likes and reads in the background. The function that it returns ends that, and waits for the
+// outstanding answers.
+func (s *site) startVisits(ctx context.Context, fail func(error), viralRate int) (stop func()) {
+	sending, stopSending := context.WithCancel(ctx)
+	var requests sync.WaitGroup
+	// A request never waits for an earlier one, or a slow server would be asked less often.
+	every := func(pause time.Duration, request func(i int) error) {
+		requests.Go(func() {
+			began := time.Now()
+			for i := 0; wait.Sleep(sending, time.Until(began.Add(time.Duration(i)*pause))); i++ {
+				requests.Go(func() {
+					if err := request(i); err != nil {
+						fail(err)
+					}
+				})
+			}
+		})
+	}
+	size := min(max(viralRate/viralBatches, 1), largestBatch)
+	batch := slices.Repeat([]*video{s.viral}, size)
+	every(time.Duration(size)*time.Second/time.Duration(viralRate), func(int) error { return s.like(ctx, batch...) })
+	every(time.Second/listedBatches, func(i int) error { return s.like(ctx, s.listedBatch(i)...) })
+	every(time.Second/quietRate, func(i int) error { return s.like(ctx, s.quiet[i%quietVideos]) })
+	every(time.Second/readRate, func(i int) error {
+		_, err := s.read(ctx, s.quiet[i%quietVideos])
+		return err
+	})
+	return func() {
+		stopSending()
+		requests.Wait()
+	}
+}
+
+// listedBatch returns the videos of the i-th batch of likes for the pages.
+func (s *site) listedBatch(i int) []*video {
+	const stride = 37 // coprime to listedVideos, so all videos take turns, and a page's changes are spread over time
+	batch := make([]*video, listedRate/listedBatches)
+	for j := range batch {
+		batch[j] = s.listed[(i*len(batch)+j)*stride%listedVideos]
+	}
+	return batch
+}
+
+// like sends one request, with a like for each element of videos.
+func (s *site) like(ctx context.Context, videos ...*video) error {
+	began, measured := time.Now(), s.tally.measuring.Load()
+	entries := make([]string, len(videos))
+	for i, v := range videos {
+		v.noteLike(began, measured)
+		entries[i] = `{"video":"` + v.id + `"}`
+	}
+	body := []byte(`{"likes":[` + strings.Join(entries, ",") + `]}`)
+	if err := probe.Send(ctx, s.client, http.MethodPost, s.to.url(s.to.api, "/api/likes"), "", body); err != nil {
+		return fmt.Errorf("send likes: %w", err)
+	}
+	if measured {
+		s.tally.posts.add(time.Since(began))
+	}
+	return nil
+}
+
+// read returns a video's total from /totals. It fails if a read that had ended before has seen a higher one.
+func (s *site) read(ctx context.Context, v *video) (int64, error) {
+	began, measured, earlier := time.Now(), s.tally.measuring.Load(), v.lastRead.Load()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.to.url(s.to.gateway, "/totals?ids="+v.id), nil)
+	if err != nil {
+		return 0, err
+	}
+	resp, err := s.client.Do(req)
+	if err != nil {
+		return 0, fmt.Errorf("read a total: %w", err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return 0, fmt.Errorf("read the total of %s: %s", v.id, resp.Status)
+	}
+	var answer struct {
+		Totals map[string]int64
+		Stale  bool
+	}
+	if err := json.NewDecoder(resp.Body).Decode(&answer); err != nil {
+		return 0, fmt.Errorf("read the total of %s: %w", v.id, err)
+	}
+	if measured {
+		s.tally.reads.add(time.Since(began))
+	}
+	if answer.Stale {
+		s.tally.stale.Store(true)
+	}
+	total := answer.Totals[v.id]
+	if total < earlier {
+		return 0, fmt.Errorf("the total of %s in /totals fell from %d to %d", v.id, earlier, total)
+	}
+	v.lastRead.Store(total)
+	return total, nil
+}
+
+// checkTotals fails unless /totals has exactly the likes that were sent, for every video.
+func (s *site) checkTotals(ctx context.Context) error {
+	for _, v := range s.videos() {
+		total, err := s.read(ctx, v)
+		if err != nil {
+			return err
+		}
+		if want := v.sent.Load(); total != want {
+			return fmt.Errorf("/totals has %d likes of %s, but %d were sent", total, v.id, want)
+		}
+	}
+	return nil
+}
