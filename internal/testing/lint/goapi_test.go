@@ -33,8 +33,9 @@ func load(t *testing.T, dir string) program {
 		DepOnly           bool
 	}
 	var own []listed
-	args := []string{"-C", dir, "list", "-export", "-f", "{{.ImportPath}}={{.Export}}"}
-	all := goCommand(t, "-C", dir, "list", "-deps", "-json=ImportPath,Dir,GoFiles,CgoFiles,DepOnly", "./...")
+	const tags = "-tags=pebblegozstd" // as in all tests, or Pebble would be compiled again, with a zstd in C
+	args := []string{"-C", dir, "list", tags, "-export", "-f", "{{.ImportPath}}={{.Export}}"}
+	all := goCommand(t, "-C", dir, "list", tags, "-deps", "-json=ImportPath,Dir,GoFiles,CgoFiles,DepOnly", "./...")
 	for out := json.NewDecoder(bytes.NewReader(all)); out.More(); {
 		var p listed
 		if err := out.Decode(&p); err != nil {

@@ -131,7 +131,9 @@ func TestRoot(t *testing.T) {
 // the compiler reports what is wrong with them.
 func packages(t *testing.T) []pkg {
 	t.Helper()
-	out := json.NewDecoder(strings.NewReader(string(goCommand(t, "list", "-e", "-json", "./..."))))
+	// Naming the fields spares the go command the work of finding out which packages are stale.
+	listed := goCommand(t, "list", "-e", "-json=ImportPath,Name,Doc,Imports,TestImports,XTestImports", "./...")
+	out := json.NewDecoder(strings.NewReader(string(listed)))
 	var all []pkg
 	for {
 		var p struct {
