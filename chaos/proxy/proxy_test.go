@@ -113,6 +113,9 @@ func TestPassesThrough(t *testing.T) {
 // If the request is lost, the transaction is not committed. If only the answer
 // is lost, it is committed. The owner gets an error in both cases.
 func TestLose(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for _, c := range []struct {
 		name string
 		kind int
@@ -122,6 +125,7 @@ func TestLose(t *testing.T) {
 		{"the answer to the commit is lost", proxy.LoseAnswer, []string{"doubtful", "after"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel() // each case waits for a commit to time out
 			p, addr := network(t)
 			a := producer(t, addr, "a")
 			fence(t, a)

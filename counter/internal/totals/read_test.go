@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"distributed-counter/counter/internal/totals"
+	"distributed-counter/internal/testing/race"
 )
 
 // read returns the totals of a text as "id=total id=total".
@@ -141,6 +142,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestRowsAcrossBuffers(t *testing.T) {
+	race.SkipSlow(t)
 	var text strings.Builder
 	text.WriteString("video,title,total\r\n")
 	for i := range 30000 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -24,6 +25,7 @@ func (c slowClient) Write(body []byte) (int, error) {
 }
 
 func TestUnreadPagesAreBounded(t *testing.T) {
+	race.SkipSlow(t)
 	videos := make([]Video, 2000)
 	for i := range videos {
 		videos[i] = Video{ID: likes.VideoID(fmt.Sprint(i)), Title: strings.Repeat("x", maxTitle)}

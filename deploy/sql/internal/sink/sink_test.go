@@ -19,6 +19,7 @@ import (
 
 	"distributed-counter/admin"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/likes"
 	"distributed-counter/process"
@@ -46,6 +47,9 @@ func TestMain(m *testing.M) {
 func TestCountsAreCopiedOnce(t *testing.T) {
 	for name, start := range databases {
 		t.Run(name, func(t *testing.T) {
+			if name != "sqlite" {
+				race.SkipShort(t)
+			}
 			db, err := open(start(t))
 			if err != nil {
 				t.Fatal(err)
@@ -70,6 +74,7 @@ func TestCountsAreCopiedOnce(t *testing.T) {
 
 // The export command in docs/sql.md writes a Parquet file with all counts.
 func TestParquet(t *testing.T) {
+	race.SkipShort(t)
 	file := inFile(t, "duckdb", "likes.duckdb")
 	db, err := open(file)
 	if err != nil {
