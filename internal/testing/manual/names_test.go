@@ -53,14 +53,16 @@ func TestNamedPackagesExist(t *testing.T) {
 }
 
 func TestArchitectureHasEverySharedPackage(t *testing.T) {
-	named := grep(t, "`[a-z]+`", "docs/architecture.md")
-	packages, err := os.ReadDir(root + "/internal")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range packages {
-		if p.IsDir() && !slices.Contains(named, "`"+p.Name()+"`") {
-			t.Errorf("the table of internal in docs/architecture.md lacks %s", p.Name())
+	named := grep(t, "`[a-z]+/?`", "docs/architecture.md")
+	for _, group := range []string{".", "format", "http", "kafka", "testing"} {
+		packages, err := os.ReadDir(root + "/internal/" + group)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range packages {
+			if p.IsDir() && !slices.Contains(named, "`"+p.Name()+"`") && !slices.Contains(named, "`"+p.Name()+"/`") {
+				t.Errorf("the table of internal in docs/architecture.md lacks %s", p.Name())
+			}
 		}
 	}
 }
