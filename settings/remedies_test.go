@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )
@@ -18,6 +19,7 @@ import (
 // If the settings for the login contradict each other, the error names a remedy. Once the
 // remedy has been applied, a processor can log in and count likes.
 func TestRemediesForLogins(t *testing.T) {
+	race.SkipShort(t)
 	var secret atomic.Value
 	secret.Store(fmt.Sprintf(`{"username":%q,"password":%q}`, user, password))
 	extension(t, &secret)

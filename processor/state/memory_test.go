@@ -92,6 +92,7 @@ func TestDiskDamage(t *testing.T) {
 // The cost of a write batch does not depend on the size of the store. This holds
 // even for a simulated disk, which takes a snapshot before each batch.
 func TestBatchCostDoesNotDependOnStoreSize(t *testing.T) {
+	race.SkipSlow(t)
 	const videos, batches = 100_000, 100
 	for name, open := range map[string]func() (state.Store, error){
 		"simulated disk":     func() (state.Store, error) { return new(state.Disk).Open() },

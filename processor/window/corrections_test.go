@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -249,6 +250,7 @@ func (f *forgetting) run(n int, killed bool) {
 // Killed imports make partitions forget old ones at different moments. An old import must look finished as long as
 // any partition knows it, so that it is added again everywhere or nowhere. A killed one must look unfinished.
 func TestForgettingImports(t *testing.T) {
+	race.SkipSlow(t)
 	uneven := 0
 	for seed := range uint64(25) {
 		f := newForgetting(t, seed)

@@ -171,7 +171,7 @@ func (w *roomWorld) run(n, keys, every int) {
 }
 
 func TestKeysAreForgottenByTheRule(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	rapid.Check(t, func(t *rapid.T) {
 		w := roomWorld{T: t, disk: new(fakeDisk), cfg: window.KeyConfig{
 			Window: time.Duration(rapid.IntRange(20, 100_000).Draw(t, "window")) * time.Millisecond,

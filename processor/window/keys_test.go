@@ -288,6 +288,7 @@ func TestKeysFull(t *testing.T) {
 
 // A remembered key takes at most KeyBytes, even while keys come and go.
 func TestKeysMemory(t *testing.T) {
+	race.SkipSlow(t)
 	const (
 		perWindow = 500_000
 		most      = 2 * perWindow

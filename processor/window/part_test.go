@@ -5,12 +5,14 @@ import (
 	"runtime"
 	"testing"
 
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
 )
 
 // A counter is full when its videos take about as much memory as its limit, however
 // long their ids are.
 func TestLimitIsMemory(t *testing.T) {
+	race.SkipSlow(t)
 	const limit = 20 << 20
 	for _, length := range []int{10, 36, 128} {
 		t.Run(fmt.Sprintf("ids of %d bytes", length), func(t *testing.T) {

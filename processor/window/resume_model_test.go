@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -16,6 +17,7 @@ import (
 // still in the ingestion partition is in its repartition partition exactly once. A like that the ingestion
 // partition has lost is in its repartition partition at most once.
 func TestResume(t *testing.T) {
+	race.SkipSlow(t)
 	var seen happened
 	for seed := range uint64(3000) {
 		r := &resumed{happened: &seen, t: t, rng: rand.New(rand.NewPCG(seed, 0)), sparse: seed%3 > 0}

@@ -218,6 +218,7 @@ func (s *skewed) turn(n, limit int) int64 {
 
 // Each turn changes more videos than the limit, but 20 turns change fewer than 20 times the limit.
 func TestBusyVideosLeaveRoomForQuietOnes(t *testing.T) {
+	race.SkipSlow(t)
 	s := newSkewed(t)
 	s.turn(20_000, 0) // a burst must not leave the queue long for good
 	for turn := range 400 {
