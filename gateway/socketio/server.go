@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"distributed-counter/gateway/internal/clients"
 	"distributed-counter/gateway/socketio/engineio"
 )
 
@@ -70,6 +71,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.engine.Se
 
 // Namespace returns the namespace with this name, or nil if Config has none.
 func (s *Server) Namespace(name string) *Namespace { return s.namespaces[name] }
+
+// Roster returns the limits and the counters of the server, for the gateway's streams to share.
+func (s *Server) Roster() *clients.Roster { return s.engine.Roster() }
 
 // Stats returns the counters of the server.
 func (s *Server) Stats() engineio.Stats { return s.engine.Stats() }

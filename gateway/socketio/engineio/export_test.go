@@ -4,6 +4,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+
+	"distributed-counter/gateway/internal/clients"
 )
 
 // The packet codec is exported here so that tests can call it.
@@ -29,7 +31,7 @@ type Wire struct{ w wire }
 // NewWire returns a wire on a connection.
 func NewWire(conn net.Conn) *Wire {
 	buffers := &sync.Pool{New: func() any { return new([]byte) }}
-	return &Wire{wire{Conn: conn, fd: descriptor(conn), in: new(atomic.Uint64), out: new(atomic.Uint64), buffers: buffers}}
+	return &Wire{wire{Conn: conn, fd: clients.Descriptor(conn), in: new(atomic.Uint64), out: new(atomic.Uint64), buffers: buffers}}
 }
 
 // Descriptor returns the file descriptor that Try writes to, or a negative number if there is none.

@@ -56,7 +56,7 @@ func (s *Session) pong() {
 // handle handles a packet from the client. It returns the reason why the session must end, or "" if the session
 // goes on.
 func (s *Session) handle(p packet) Reason {
-	s.server.counters.packetsIn.Add(1)
+	s.server.roster.PacketsIn.Add(1)
 	if !s.allow() {
 		return TooManyPackets
 	}

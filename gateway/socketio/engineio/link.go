@@ -46,7 +46,7 @@ func (s *Server) openWebSocket(w http.ResponseWriter, r *http.Request) {
 	}
 	l, err := s.upgrade(w, r)
 	if err != nil {
-		s.release(session, true)
+		s.roster.Release(session.address, true)
 		s.running.Done()
 		return
 	}
@@ -65,7 +65,7 @@ func (s *Server) openWebSocket(w http.ResponseWriter, r *http.Request) {
 func (s *Session) kick() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.closed && !s.out.empty() {
+	if !s.closed && !s.out.Empty() {
 		s.deliver()
 	}
 }
@@ -122,7 +122,7 @@ func (s *Session) write(l *link) {
 	defer s.server.running.Done()
 	for {
 		s.mu.Lock()
-		batch, closed, reason := s.out.take(batchBytes), s.closed, s.reason
+		batch, closed, reason := s.out.Take(batchBytes), s.closed, s.reason
 		if len(batch) == 0 && !closed && !l.wire.behind() {
 			s.writing = false
 			s.mu.Unlock()
@@ -153,7 +153,7 @@ func (s *Session) write(l *link) {
 // only if nothing is queued, the message is one small frame, and the kernel accepts at
 // least some of its bytes without waiting. [Session.write] sends any remaining bytes. The caller holds mu.
 func (s *Session) direct(m *Message) bool {
-	if s.link == nil || s.writing || !s.out.empty() || len(m.parts) != 1 {
+	if s.link == nil || s.writing || !s.out.Empty() || len(m.parts) != 1 {
 		return false
 	}
 	p, w := &m.parts[0], &s.link.wire
@@ -164,7 +164,7 @@ func (s *Session) direct(m *Message) bool {
 	if n == 0 {
 		return false
 	}
-	s.server.counters.packetsOut.Add(1)
+	s.server.roster.PacketsOut.Add(1)
 	if n < len(p.frame) {
 		_, _ = w.Write(p.frame[n:])
 		s.deliver()
@@ -186,7 +186,7 @@ func (s *Server) writeBatch(l *link, batch []*Message, timeout time.Duration) er
 			} else if err := p.deflate(l.ws); err != nil {
 				return err
 			}
-			s.counters.packetsOut.Add(1)
+			s.roster.PacketsOut.Add(1)
 		}
 	}
 	return l.wire.flush(timeout)

@@ -114,8 +114,8 @@ func (s *Session) pollOnce(due bool) polled {
 		s.last = "" // only one GET receives the last packet
 	case s.link != nil:
 		found.outcome = pollMoved
-	case !s.out.empty():
-		found.outcome, found.batch = pollBatch, s.out.take(batchBytes)
+	case !s.out.Empty():
+		found.outcome, found.batch = pollBatch, s.out.Take(batchBytes)
 	case s.probed && due:
 		found.outcome = pollNoop
 	default:
@@ -145,7 +145,7 @@ func (s *Session) answer(w http.ResponseWriter, batch []*Message) {
 	var payload []byte
 	for _, m := range batch {
 		payload = m.appendTo(payload)
-		s.server.counters.packetsOut.Add(uint64(len(m.parts)))
+		s.server.roster.PacketsOut.Add(uint64(len(m.parts)))
 	}
 	if err := s.respond(w, payload); err != nil {
 		s.Close(TransportError) // the messages are lost
@@ -171,7 +171,7 @@ func (s *Session) respond(w http.ResponseWriter, body []byte) error {
 	h.Set("Cache-Control", "no-store")
 	s.server.limitAnswer(w)
 	n, err := w.Write(body)
-	s.server.counters.bytesOut.Add(uint64(n))
+	s.server.roster.BytesOut.Add(uint64(n))
 	if err != nil {
 		return err
 	}

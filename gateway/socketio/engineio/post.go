@@ -59,7 +59,7 @@ func (s *Session) readPost(w http.ResponseWriter, r *http.Request) Reason {
 		return readReason(err)
 	}
 	http.NewResponseController(w).SetReadDeadline(time.Time{})
-	s.server.counters.bytesIn.Add(uint64(len(body)))
+	s.server.roster.BytesIn.Add(uint64(len(body)))
 	packets, err := parsePayload(body)
 	if err != nil {
 		return ParseError

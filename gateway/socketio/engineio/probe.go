@@ -109,7 +109,7 @@ func (s *Session) adopt(l *link) bool {
 	}
 	s.link, s.probe, s.probing, s.probed = l, nil, false, false
 	s.wake()
-	if !s.out.empty() {
+	if !s.out.Empty() {
 		s.deliver()
 	}
 	s.server.running.Done() // matches the Add in claim; upgradeSession counts the goroutine that reads from l

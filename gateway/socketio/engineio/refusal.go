@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"slices"
 	"time"
+
+	"distributed-counter/gateway/internal/clients"
 )
 
 // refusal is an error response of the protocol.
@@ -25,14 +27,14 @@ var (
 	errBadRequest   = refusal{http.StatusBadRequest, 3, "Bad request"}
 	errForbidden    = refusal{http.StatusForbidden, 4, "Forbidden"}
 	errProtocol     = refusal{http.StatusBadRequest, 5, "Unsupported protocol version"}
-	errFull         = refusal{http.StatusServiceUnavailable, 4, "Too many connections"}
-	errAddress      = refusal{http.StatusTooManyRequests, 4, "Too many connections from this address"}
+	errFull         = refusal{http.StatusServiceUnavailable, 4, clients.ErrFull.Error()}
+	errAddress      = refusal{http.StatusTooManyRequests, 4, clients.ErrAddress.Error()}
 	errPayloadLarge = refusal{http.StatusRequestEntityTooLarge, 3, "Payload too large"}
 )
 
 // refuse answers a request with a refusal and counts it.
 func (s *Server) refuse(w http.ResponseWriter, f refusal) {
-	s.counters.refused(f.Message)
+	s.roster.CountRefused(f.Message)
 	body, err := json.Marshal(f)
 	if err != nil {
 		panic("engineio: cannot encode an error response as JSON: " + err.Error())

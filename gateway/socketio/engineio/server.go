@@ -4,12 +4,15 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/base64"
+	"errors"
 	"net/http"
 	"strings"
 	"sync"
 	"sync/atomic"
 
 	"github.com/gorilla/websocket"
+
+	"distributed-counter/gateway/internal/clients"
 )
 
 // Receiver receives the messages of one session. Its methods are called one at a time.
@@ -27,19 +30,15 @@ type Server struct {
 	cfg      Config
 	upgrader websocket.Upgrader
 	ping     *Message
-	counters counters
+	roster   *clients.Roster
 	reading  atomic.Int64 // bytes of partly read messages, see Config.MaxReadBytes
-	queued   atomic.Int64 // bytes of messages for clients, see Config.MaxQueuedBytes
 
 	writeBuffers sync.Pool      // of *[]byte, see wire
 	running      sync.WaitGroup // sessions and their goroutines
 
-	mu        sync.Mutex // guards what follows; no other lock is taken while it is held
-	closing   bool
-	sessions  map[string]*Session // by sid; an ended session may stay here briefly, see Session.last
-	addresses map[string]int      // the number of sessions of each client address
-	live      int
-	pending   int // the number of live sessions that are not established
+	mu       sync.Mutex // guards what follows; only the roster's lock is taken while it is held
+	closing  bool
+	sessions map[string]*Session // by sid; an ended session may stay here briefly, see Session.last
 }
 
 // New returns a Server. It starts no goroutine before the first request. It panics if cfg.Open
@@ -49,11 +48,14 @@ func New(cfg Config) *Server {
 		panic("engineio: Config.Open is nil")
 	}
 	s := &Server{
-		cfg:       cfg.withDefaults(),
-		ping:      control(typePing, ""),
-		sessions:  make(map[string]*Session),
-		addresses: make(map[string]int),
+		cfg:      cfg.withDefaults(),
+		ping:     control(typePing, ""),
+		sessions: make(map[string]*Session),
 	}
+	s.roster = clients.NewRoster(clients.Limits{
+		Clients: s.cfg.MaxSessions, Pending: s.cfg.MaxPending, PerAddress: s.cfg.MaxPerAddress,
+		Queue: s.cfg.MaxQueue, QueueBytes: s.cfg.MaxQueueBytes, QueuedBytes: s.cfg.MaxQueuedBytes,
+	})
 	s.ping.share()
 	s.writeBuffers.New = func() any { return new([]byte) }
 	s.upgrader = websocket.Upgrader{
@@ -68,6 +70,9 @@ func New(cfg Config) *Server {
 	}
 	return s
 }
+
+// Roster returns the limits and the counters of the server, for the gateway's streams to share.
+func (s *Server) Roster() *clients.Roster { return s.roster }
 
 // ServeHTTP serves polling requests and WebSockets. For a WebSocket, it returns at once.
 // For a polling GET, it returns at the latest when the next ping is sent.
@@ -145,15 +150,15 @@ func (s *Server) admit(r *http.Request) (*Session, *refusal) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch {
-	case s.closing, s.live >= s.cfg.MaxSessions, s.pending >= s.cfg.MaxPending:
+	if s.closing {
 		return nil, &errFull
-	case s.cfg.MaxPerAddress > 0 && s.addresses[session.address] >= s.cfg.MaxPerAddress:
-		return nil, &errAddress
 	}
-	s.live++
-	s.pending++
-	s.addresses[session.address]++
+	switch err := s.roster.Admit(session.address); {
+	case errors.Is(err, clients.ErrAddress):
+		return nil, &errAddress
+	case err != nil:
+		return nil, &errFull
+	}
 	s.running.Add(1)
 	return session, nil
 }
@@ -170,32 +175,11 @@ func (s *Server) register(session *Session) bool {
 	return true
 }
 
-// release decrements the numbers that [Server.admit] has incremented for a session. The last argument reports
-// whether the session was still pending, that is, not established.
-func (s *Server) release(session *Session, pending bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.live--
-	if pending {
-		s.pending--
-	}
-	if s.addresses[session.address]--; s.addresses[session.address] == 0 {
-		delete(s.addresses, session.address)
-	}
-}
-
 // forget removes the session from s.sessions.
 func (s *Server) forget(session *Session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.sessions, session.id)
-}
-
-// countPending adjusts the number of pending sessions when a session becomes established (-1) or pending again (1).
-func (s *Server) countPending(change int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.pending += change
 }
 
 // Close refuses new sessions, ends the existing ones with ServerShutdown, and waits until their

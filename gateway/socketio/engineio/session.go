@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"sync"
 	"time"
+
+	"distributed-counter/gateway/internal/clients"
 )
 
 // Session is one client, on any transport. Its methods may be called at any time and from any
@@ -16,7 +18,7 @@ type Session struct {
 	link    *link // the WebSocket; nil while polling
 	writing bool  // a goroutine writes to the link
 	closed  bool
-	out     outbox
+	out     clients.Outbox[*Message]
 
 	id       string
 	address  string
@@ -65,7 +67,7 @@ func (s *Session) start(l *link, open func(*Session) Receiver) {
 	s.connect = time.AfterFunc(cfg.ConnectTimeout, s.connectLate)
 	s.mu.Unlock()
 	s.receiver = open(s)
-	s.server.counters.opened.Add(1)
+	s.server.roster.Opened.Add(1)
 	if !s.server.register(s) {
 		s.Close(ServerShutdown)
 	}
@@ -115,16 +117,13 @@ func (s *Session) Send(m *Message) {
 		s.mu.Unlock()
 		return
 	}
-	replaced, ok := s.queue(m)
+	ok := s.queue(m)
 	if ok {
 		s.deliver()
 	}
 	s.mu.Unlock()
-	switch {
-	case !ok:
+	if !ok {
 		s.Close(SlowClient)
-	case replaced:
-		s.server.counters.coalesced.Add(1)
 	}
 }
 
@@ -157,9 +156,9 @@ func (s *Session) Establish(yes bool) {
 	}
 	s.mu.Unlock()
 	if yes {
-		s.server.countPending(-1)
+		s.server.roster.CountPending(-1)
 	} else {
-		s.server.countPending(1)
+		s.server.roster.CountPending(1)
 	}
 }
 
@@ -211,8 +210,8 @@ func (s *Session) Close(reason Reason) {
 	} else {
 		time.AfterFunc(linger, func() { s.server.forget(s) })
 	}
-	s.server.release(s, pending)
-	s.server.counters.closed(reason)
+	s.server.roster.Release(s.address, pending)
+	s.server.roster.CountClosed(string(reason))
 	go func() {
 		defer s.server.running.Done()
 		s.receiving.take()

@@ -1,41 +1,5 @@
 package engineio
 
-import (
-	"maps"
-	"sync"
-	"sync/atomic"
-)
-
-// counters holds the counters of a server.
-type counters struct {
-	opened, coalesced     atomic.Uint64
-	packetsIn, packetsOut atomic.Uint64
-	bytesIn, bytesOut     atomic.Uint64
-	streams               atomic.Int64
-
-	mu        sync.Mutex // guards the maps
-	byReason  map[Reason]uint64
-	byRefusal map[string]uint64
-}
-
-func (c *counters) closed(r Reason) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.byReason == nil {
-		c.byReason = make(map[Reason]uint64)
-	}
-	c.byReason[r]++
-}
-
-func (c *counters) refused(message string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.byRefusal == nil {
-		c.byRefusal = make(map[string]uint64)
-	}
-	c.byRefusal[message]++
-}
-
 // Stats holds the current state of a server, and counters since its start.
 type Stats struct {
 	Sessions int   // sessions that have not ended
@@ -54,22 +18,22 @@ type Stats struct {
 
 // Stats returns the counters. The caller owns the maps.
 func (s *Server) Stats() Stats {
-	c := &s.counters
+	r := s.roster
 	stats := Stats{
-		Opened:     c.opened.Load(),
-		Queued:     s.queued.Load(),
-		Streams:    int(c.streams.Load()),
-		Coalesced:  c.coalesced.Load(),
-		PacketsIn:  c.packetsIn.Load(),
-		PacketsOut: c.packetsOut.Load(),
-		BytesIn:    c.bytesIn.Load(),
-		BytesOut:   c.bytesOut.Load(),
+		Opened:     r.Opened.Load(),
+		Queued:     r.Queued.Load(),
+		Streams:    int(r.Streams.Load()),
+		Coalesced:  r.Coalesced.Load(),
+		PacketsIn:  r.PacketsIn.Load(),
+		PacketsOut: r.PacketsOut.Load(),
+		BytesIn:    r.BytesIn.Load(),
+		BytesOut:   r.BytesOut.Load(),
 	}
-	c.mu.Lock()
-	stats.Closed, stats.Refused = maps.Clone(c.byReason), maps.Clone(c.byRefusal)
-	c.mu.Unlock()
-	s.mu.Lock()
-	stats.Sessions, stats.Pending = s.live, s.pending
-	s.mu.Unlock()
+	stats.Sessions, stats.Pending = r.Clients()
+	closed, refused := r.Counts()
+	stats.Closed, stats.Refused = make(map[Reason]uint64, len(closed)), refused
+	for reason, n := range closed {
+		stats.Closed[Reason(reason)] = n
+	}
 	return stats
 }

@@ -29,7 +29,7 @@ func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*
 	appendEvent func(dst, text []byte) []byte) error {
 	session, refused := s.admit(r)
 	if refused != nil {
-		s.counters.refused(refused.Message)
+		s.roster.CountRefused(refused.Message)
 		return &RefusedError{refused.Status, refused.Message}
 	}
 	session.stream = true
@@ -43,8 +43,8 @@ func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*
 		session.Close(ForcedClose)
 		return failed
 	}
-	s.counters.streams.Add(1)
-	defer s.counters.streams.Add(-1)
+	s.roster.Streams.Add(1)
+	defer s.roster.Streams.Add(-1)
 	session.writeEvents(w, r, appendEvent)
 	return nil
 }
@@ -70,13 +70,13 @@ func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEven
 	err := s.flushEvents(w, retry())
 	for err == nil {
 		s.mu.Lock()
-		batch, closed := s.out.take(batchBytes), s.closed
+		batch, closed := s.out.Take(batchBytes), s.closed
 		s.mu.Unlock()
 		if len(batch) > 0 {
 			var events []byte
 			for _, m := range batch {
 				events = m.appendEvents(events, appendEvent)
-				s.server.counters.packetsOut.Add(uint64(len(m.parts)))
+				s.server.roster.PacketsOut.Add(uint64(len(m.parts)))
 			}
 			err = s.flushEvents(w, events)
 			s.server.sent(batch)
@@ -105,7 +105,7 @@ func retry() []byte {
 func (s *Session) flushEvents(w http.ResponseWriter, events []byte) error {
 	s.server.limitAnswer(w)
 	n, err := w.Write(events)
-	s.server.counters.bytesOut.Add(uint64(n))
+	s.server.roster.BytesOut.Add(uint64(n))
 	if err != nil {
 		return err
 	}

@@ -6,8 +6,9 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
+
+	"distributed-counter/gateway/internal/clients"
 )
 
 // keepBytes is the size up to which a write buffer is reused.
@@ -22,7 +23,7 @@ const keepBytes = 2 * batchBytes
 // a message is sent to 10,000 clients.
 type wire struct {
 	mu      sync.Mutex // guards fd, pending and last; held during the write in wire.try, but not in wire.flush
-	fd      int        // the descriptor that wire.try writes to, or -1 (the constant none)
+	fd      int        // the descriptor that wire.try writes to, or clients.NoDescriptor
 	pending *[]byte    // bytes to flush; nil if there are none
 	in, out *atomic.Uint64
 
@@ -32,9 +33,6 @@ type wire struct {
 	message int64      // bytes read since the last message; only the reader uses it
 	most    int64      // Read fails if w.message exceeds this number
 }
-
-// none is the value of the field fd in a wire that is closed or has no descriptor.
-const none = -1
 
 // frameCost is the number of network bytes allowed per byte of a message. It is enough even for a client that
 // sends each byte in its own frame. Such a frame takes seven bytes: six for the header, and one for the data.
@@ -78,10 +76,10 @@ func (w *wire) behind() bool {
 func (w *wire) try(p []byte) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.fd == none || w.pending != nil {
+	if w.fd == clients.NoDescriptor || w.pending != nil {
 		return 0
 	}
-	n := sendNow(w.fd, p)
+	n := clients.SendNow(w.fd, p)
 	w.out.Add(uint64(n))
 	return n
 }
@@ -89,28 +87,8 @@ func (w *wire) try(p []byte) int {
 // Close closes the connection. The kernel may then give the same descriptor to another
 // connection, so Close first makes sure that [wire.try] no longer uses the descriptor.
 func (w *wire) Close() error {
-	w.mu.Lock()
-	w.fd = none
-	w.mu.Unlock()
+	w.forgetDescriptor()
 	return w.Conn.Close()
-}
-
-// descriptor returns the file descriptor of a connection. It returns -1 (the constant none) if there is no
-// descriptor, as with a TLS connection. The descriptor is valid until the wire closes the connection.
-func descriptor(conn net.Conn) int {
-	c, ok := conn.(syscall.Conn)
-	if !ok {
-		return none
-	}
-	raw, err := c.SyscallConn()
-	if err != nil {
-		return none
-	}
-	own := none
-	if err := raw.Control(func(fd uintptr) { own = int(fd) }); err != nil {
-		return none
-	}
-	return own
 }
 
 // end sets one deadline for all further writes. The deadline also applies to a flush that has already begun.
@@ -142,14 +120,16 @@ func (w *wire) flush(timeout time.Duration) error {
 	return err
 }
 
-// cut resets the connection. The kernel drops the bytes that the client has not read. Without the reset,
-// the kernel would keep trying to send these bytes for minutes after the session has ended. During that
-// time, the client would not notice that the server has disconnected it.
+// cut resets the connection. Like Close, it first makes sure that [wire.try] no longer uses the descriptor.
 func (w *wire) cut() {
-	if c, ok := w.Conn.(interface{ SetLinger(sec int) error }); ok {
-		_ = c.SetLinger(0)
-	}
-	_ = w.Close()
+	w.forgetDescriptor()
+	clients.Reset(w.Conn)
+}
+
+func (w *wire) forgetDescriptor() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.fd = clients.NoDescriptor
 }
 
 // hijacker puts the wire of a link between the WebSocket library and the connection.
@@ -168,9 +148,9 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	if c, ok := conn.(interface{ SetWriteBuffer(bytes int) error }); ok {
 		_ = c.SetWriteBuffer(sendBuffer) // limits the kernel memory used for a client that does not read
 	}
-	w, c := &h.link.wire, &h.server.counters
-	w.Conn, w.fd, w.buffers = conn, descriptor(conn), &h.server.writeBuffers
-	w.in, w.out = &c.bytesIn, &c.bytesOut
+	w, c := &h.link.wire, h.server.roster
+	w.Conn, w.fd, w.buffers = conn, clients.Descriptor(conn), &h.server.writeBuffers
+	w.in, w.out = &c.BytesIn, &c.BytesOut
 	w.most = frameCost*int64(h.server.cfg.MaxPayload) + batchBytes
 	return w, buffered, nil
 }

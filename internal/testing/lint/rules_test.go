@@ -108,9 +108,9 @@ var rules = []rule{
 	},
 	{
 		text:    "The Socket.IO server, `gateway/socketio`, depends on neither likes nor Kafka.",
-		in:      []string{"gateway/socketio"},
+		in:      []string{"gateway/socketio", "gateway/internal/clients"},
 		never:   []string{ours, "github.com/twmb"},
-		may:     []string{ours + "/gateway/socketio"},
+		may:     []string{ours + "/gateway/socketio", ours + "/gateway/internal/clients"},
 		example: example{"gateway/socketio/engineio", ours + "/likes"},
 	},
 	{
