@@ -9,6 +9,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
+	"distributed-counter/internal/openfiles"
 	"distributed-counter/processor/state"
 )
 
@@ -137,7 +138,7 @@ func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	o.SetMaxCompactionBytes(compactionBytes)
 	o.SetMemTablePrefixBloomSizeRatio(bufferFilter)
 	o.SetArenaBlockSize(bufferBlock)
-	o.SetMaxOpenFiles(openFiles(fileLimit()))
+	o.SetMaxOpenFiles(openFiles(openfiles.Limit()))
 	o.SetTableCacheNumshardbits(0) // or each of 64 shards would keep just one file open
 	// The manifest names the first and last key of each table. Written anew at each change, it forgets erased viewers.
 	o.SetMaxManifestFileSize(1)

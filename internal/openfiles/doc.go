@@ -1,0 +1,2 @@
+// Package openfiles knows how many files the process may open. Connections count as files.
+package openfiles

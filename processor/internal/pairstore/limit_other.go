@@ -1,5 +1,0 @@
-//go:build cgo && !unix
-
-package pairstore
-
-func fileLimit() uint64 { return 0 }
