@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/socketio/engineio"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
@@ -72,11 +73,12 @@ type Config struct {
 	Generator bool
 
 	MaxRooms int // how many videos a client can register for; the default is 200
-	// MaxClients bounds the number of clients that are connected at once; the default is 20,000.
-	// Connections that are not WebSockets have a separate bound: twice MaxClients.
+	// MaxClients bounds the number of clients that are connected at once; the default is 20,000. It is lowered to
+	// what the limit on open files allows. Connections that are neither WebSockets nor streams have a separate
+	// bound: twice MaxClients.
 	MaxClients int
 	// MaxPerAddress bounds the number of clients that share an IPv4 address or an IPv6 /64 network.
-	// For connections that are not WebSockets, the bound is twice MaxPerAddress. If
+	// For those other connections, the bound is twice MaxPerAddress. If
 	// MaxPerAddress is 0, neither bound applies.
 	MaxPerAddress int
 	MaxPayload    int // the most bytes in one message from a client; the default is 1,000,000
@@ -137,6 +139,32 @@ func (c Config) withDefaults() (Config, error) {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	return c, nil
+}
+
+// fitInto lowers MaxClients to what a limit on open files allows, and returns how many connections fit.
+func (c *Config) fitInto(limit uint64) (connections int) {
+	files := limits.FilesWithin(limit)
+	if files.Clients >= c.MaxClients {
+		return files.Connections
+	}
+	level := slog.LevelInfo
+	if files.Clients < c.MaxClients/2 {
+		level = slog.LevelWarn
+	}
+	c.Log.Log(context.Background(), level,
+		"the limit on open files admits fewer clients than COUNTER_GATEWAY_CLIENTS: for more, raise it with ulimit -n or LimitNOFILE",
+		"open_files", limit, "clients", files.Clients, "configured", c.MaxClients)
+	c.MaxClients = files.Clients
+	return files.Connections
+}
+
+// connections returns the bounds of connections, of which so many fit into the limit on open files.
+func (c *Config) connections(files int) limits.Bounds {
+	b := limits.Bounds{Clients: c.MaxClients, PerAddress: c.MaxPerAddress, Files: files}
+	if c.AddressHeader != "" {
+		b.PerAddress = 0 // all connections come from a proxy, which itself must bound those of each client
+	}
+	return b
 }
 
 // engine returns the configuration of the Engine.IO server. A client can register for many rooms in one burst, and

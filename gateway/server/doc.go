@@ -12,6 +12,8 @@
 //	GET /videos/{id}/badge.svg        the total of one video as a picture
 //	GET /videos/trending?window=1min  the videos with the most likes
 //	GET /videos/trending/stream       that ranking and its changes as server-sent events
+//	GET /likes/history, /likes/sum    the history and its sums for all videos together
+//	GET /whoami                       who the gateway takes the caller for
 //	GET /viewers/{viewer}/likes       which of some videos a viewer likes, or all of them; a processor is asked
 //	GET /docs                         the reference of all requests, events and topics; also available as
 //	                                  OpenAPI and AsyncAPI: /docs/openapi.json and /docs/events.json
@@ -25,7 +27,8 @@
 //
 // This package has the routes, their handlers and the streams. It leaves the jobs that need no running gateway to
 // packages in gateway/internal: query parses requests, response encodes counts and errors, page serves the page and
-// the reference, and limits bounds connections and bodies.
+// the reference, limits bounds connections and bodies, followers sends changes to those who follow them, and sse writes
+// server-sent events.
 //
 // A client sends register_room with the list of all videos that it watches, and sends the event again
 // whenever the list changes. The client receives the current counts of each video at once, and then every
@@ -78,7 +81,6 @@
 //
 // # Locks
 //
-// Locks are taken in this order: a shard of the feed's table, a socket in socketio, a session in engineio, the
-// session's wire. A namespace's lock is always held alone. The streams of totals take their lock "sending" before a
-// shard, and "mu" after it.
+// Package followers has the order of locks up to a transport. Those of Socket.IO follow in this order: a socket in
+// socketio, a session in engineio, the session's wire.
 package server

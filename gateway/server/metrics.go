@@ -17,7 +17,6 @@ type metrics struct {
 type roomMetrics struct {
 	events    *prometheus.CounterVec
 	malformed prometheus.Counter
-	sent      prometheus.Counter
 }
 
 func newRoomMetrics() *roomMetrics {
@@ -27,9 +26,6 @@ func newRoomMetrics() *roomMetrics {
 		}, []string{"event"}),
 		malformed: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "likes_gateway_malformed_total", Help: "Events refused because of their payload.",
-		}),
-		sent: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "likes_gateway_changes_total", Help: "Changes queued for clients.",
 		}),
 	}
 }
@@ -51,7 +47,7 @@ func newMetrics(r prometheus.Registerer, g *gateway) (*metrics, error) {
 	}
 	rooms := g.rooms.metrics
 	for _, c := range append(g.conns.Metrics(),
-		m.requests, m.duration, rooms.events, rooms.malformed, rooms.sent, sessions{g}) {
+		m.requests, m.duration, rooms.events, rooms.malformed, sessions{g}) {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics of the gateway: %w", err)
 		}
@@ -87,7 +83,8 @@ func (s sessions) Collect(ch chan<- prometheus.Metric) {
 		{"clients_pending", "Sessions that have not entered a namespace.", prometheus.GaugeValue,
 			float64(stats.Pending)},
 		{"queued_bytes", "Bytes queued for clients.", prometheus.GaugeValue, float64(stats.Queued)},
-		{"rooms", "Videos with at least one client.", prometheus.GaugeValue, float64(len(s.g.rooms.videos()))},
+		{"rooms", "Videos with at least one client.", prometheus.GaugeValue, float64(s.g.hub.Videos())},
+		{"changes_total", "Changes queued for clients.", prometheus.CounterValue, float64(s.g.hub.Sent())},
 		{"clients_opened_total", "Sessions opened.", prometheus.CounterValue, float64(stats.Opened)},
 		{"coalesced_total", "Changes replaced by a newer one in a client's queue.", prometheus.CounterValue,
 			float64(stats.Coalesced)},

@@ -71,7 +71,7 @@ func (p *pace) take(bytes int, stopping <-chan struct{}) {
 // registration is still waiting, the new registration takes its place, and the older one is acknowledged as
 // replaced.
 func (r *rooms) request(s *socketio.Socket, asked registration) {
-	p := s.Value.(*pace)
+	p := clientOf(s)
 	if old := p.waiting; old != nil {
 		p.waiting = &asked
 		reply(old.event, map[string]any{"rooms": len(old.list), "replaced": true})
@@ -95,8 +95,8 @@ func (r *rooms) request(s *socketio.Socket, asked registration) {
 
 // apply applies a registration and acknowledges it.
 func (r *rooms) apply(s *socketio.Socket, asked registration) {
-	s.Value.(*pace).sent.add(costOfRoom * int64(len(asked.list)))
-	r.register(s, asked.list)
+	clientOf(s).sent.add(costOfRoom * int64(len(asked.list)))
+	clientOf(s).FollowCounts(asked.list)
 	reply(asked.event, map[string]any{"rooms": len(asked.list)})
 }
 

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
@@ -75,7 +76,7 @@ type pageWindow struct {
 
 // serveConfig answers with the settings that the page needs.
 func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
-	config := pageConfig{API: g.apiURL(r), Live: liveEvent, MaxRooms: g.cfg.MaxRooms, Generator: g.cfg.Generator,
+	config := pageConfig{API: g.apiURL(r), Live: followers.LiveEvent, MaxRooms: g.cfg.MaxRooms, Generator: g.cfg.Generator,
 		Viewers: g.viewersMode(), Guests: g.cfg.Auth.Guests}
 	if g.cfg.Anonymous.Restricts() {
 		config.Anonymous = string(g.cfg.Anonymous)

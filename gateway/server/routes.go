@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/auth"
@@ -196,7 +197,7 @@ var ownRoutes = []route{
 			"The member 'guests' is left out unless the API gives tokens to guests. " +
 			"The member 'anonymous' is 'single' or 'off' if COUNTER_ANONYMOUS is, " +
 			"and 'listings' is 'private' if COUNTER_LISTINGS is; otherwise they are left out.",
-		example: pageConfig{API: "http://localhost:3000/dev", Live: liveEvent, MaxRooms: 200, Generator: true,
+		example: pageConfig{API: "http://localhost:3000/dev", Live: followers.LiveEvent, MaxRooms: 200, Generator: true,
 			Viewers: "token", Guests: true,
 			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
 				{"10min", "live_aggregations_10", 600_000}}},

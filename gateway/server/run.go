@@ -6,22 +6,24 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"runtime"
 	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/owners"
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/ranker"
+	"distributed-counter/gateway/internal/sse"
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/openfiles"
 )
 
 // shutdownTimeout is how long a stopping gateway waits for running requests to end.
@@ -32,6 +34,8 @@ type gateway struct {
 	cfg      Config
 	feed     *feed.Feed
 	io       *socketio.Server
+	streams  *sse.Server
+	hub      *followers.Hub
 	rooms    *rooms
 	trends   *trends
 	ranker   *ranker.Ranker
@@ -69,7 +73,8 @@ func Run(ctx context.Context, cfg Config) error {
 	g.rooms.stopping = ctx.Done()
 	parts.Go(func() error { return g.feed.Run(ctx) })
 	parts.Go(func() error { return g.trends.run(ctx) })
-	parts.Go(func() error { return g.rooms.totals.run(ctx) })
+	parts.Go(func() error { return g.hub.Run(ctx) })
+	parts.Go(func() error { return g.streams.Run(ctx) })
 	parts.Go(func() error { g.ranker.Run(ctx); return nil })
 	parts.Go(func() error { return g.io.Run(ctx) })
 	parts.Go(func() error { return g.replicas.Run(ctx) })
@@ -101,6 +106,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	if err != nil {
 		return nil, err
 	}
+	files := cfg.fitInto(openfiles.Limit())
 	g := &gateway{cfg: cfg, cors: cors{remote.NewOrigins(cfg.Origins)}}
 	if g.verifier, err = auth.New(cfg.Auth); err != nil {
 		return nil, err
@@ -118,13 +124,9 @@ func newGateway(cfg Config) (*gateway, error) {
 			CommitInterval: cfg.CommitInterval,
 		})
 	}
-	perAddress := cfg.MaxPerAddress
-	if cfg.AddressHeader != "" {
-		perAddress = 0 // all connections come from a proxy, which itself must bound those of each client
-	}
-	g.conns = limits.NewConnections(cfg.MaxClients, perAddress, g.replicas.IsPeer)
-	g.rooms = newRooms(cfg)
-	g.trends = newTrends(g.rooms, g.trending)
+	g.hub = followers.NewHub(cfg.EventNames)
+	g.rooms = &rooms{maxRooms: cfg.MaxRooms, hub: g.hub, metrics: newRoomMetrics()}
+	g.trends = newTrends(g.hub, g.trending)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward
 	g.io, err = socketio.New(socketio.Config{
@@ -134,8 +136,10 @@ func newGateway(cfg Config) (*gateway, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make the Socket.IO server: %w", err)
 	}
+	g.streams = sse.NewServer(g.io.Roster(), pingInterval)
+	g.conns = limits.NewConnections(cfg.connections(files), g.io.Roster(), g.replicas.IsPeer)
 	feedConfig := feed.Config{
-		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.rooms,
+		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.hub,
 		Group: cfg.Group, Changed: g.stateChanged, Log: cfg.Log, Metrics: cfg.Metrics, Kafka: cfg.Kafka,
 		HistoryBytes: cfg.HistoryBytes, Store: cfg.Store, Tracer: cfg.Tracer, Viewers: cfg.Viewers,
 		CommitInterval: cfg.CommitInterval,
@@ -148,7 +152,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	if err != nil {
 		return nil, err
 	}
-	g.rooms.feed, g.rooms.all = g.feed, g.io.Namespace("/")
+	g.hub.Source, g.rooms.all = g.feed, g.io.Namespace("/")
 	g.ranker = ranker.New(ranker.Config{Source: g.feed, Pane: cfg.Pane, Now: func() (now, asOf time.Time) {
 		state := g.feed.State()
 		return moment(state), state.AsOf
@@ -159,8 +163,7 @@ func newGateway(cfg Config) (*gateway, error) {
 
 // stateChanged reports a change of the feed's state to the clients and to the health check.
 func (g *gateway) stateChanged() {
-	g.rooms.stateChanged()
-	g.rooms.totals.schedule()
+	g.hub.StateChanged()
 	if g.ready != nil {
 		g.ready.stateChanged()
 	}
@@ -198,8 +201,3 @@ func (g *gateway) serve(ctx context.Context) error {
 	}
 	return nil
 }
-
-// turns returns the number of clients that may receive current counts at the same time. That number is half the
-// number of CPUs, but at least 1. The remaining CPUs stay free for the feed and for other clients, no matter how
-// many clients register.
-func turns() int { return max(1, runtime.GOMAXPROCS(0)/2) }

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/query"
-	"distributed-counter/gateway/socketio"
 	"distributed-counter/internal/http/problem"
 )
 
@@ -22,14 +22,10 @@ const trendingEvent = "trending"
 // trendingPause is the interval at which the gateway checks whether the rankings have changed.
 const trendingPause = 500 * time.Millisecond
 
-// notVideo begins the names of the rooms for rankings. No video id contains this character, so these names cannot
-// collide with the names of the rooms for videos.
-const notVideo = "\x00"
-
 // trends sends rankings to the clients that follow them. Clients with the same query share a room and its
 // messages, so each ranking is computed and encoded once, however many clients follow it.
 type trends struct {
-	rooms  *rooms
+	hub    *followers.Hub
 	answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error) // see [gateway.trending]
 
 	mu       sync.Mutex // guards what follows, and orders the messages to each client; held for one query at a time
@@ -38,14 +34,13 @@ type trends struct {
 
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
-	clients map[string]int // the number of streams of each address
-	answer  trendingAnswer
-	lasting []byte            // JSON of the last answer sent, without as_of if it was fresh; nil at first
-	message *socketio.Message // the answer as an event; nil until a client needs it
+	clients map[string]int   // the number of streams of each address
+	lasting []byte           // JSON of the last answer sent, without as_of if it was fresh; nil at first
+	event   *followers.Event // the newest answer; nil at first
 }
 
-func newTrends(r *rooms, answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error)) *trends {
-	return &trends{rooms: r, answer: answer, followed: make(map[trendingQuery]*followedRanking)}
+func newTrends(hub *followers.Hub, answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error)) *trends {
+	return &trends{hub: hub, answer: answer, followed: make(map[trendingQuery]*followedRanking)}
 }
 
 // serveTrendingStream answers GET /videos/trending/stream with server-sent events.
@@ -54,21 +49,19 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 	if err != nil {
 		return err
 	}
-	leave := func() {}
-	defer func() { leave() }()
-	return g.stream(w, r, q, func(s *socketio.Socket) {
+	return g.stream(w, r, q, func(f *followers.Follower) (leave func()) {
 		if caughtUp(g.feed) == nil {
 			// Without a fresh ranking to begin with, a short wait usually saves the time until the next update.
 			if answer, err := g.trending(asked, g.client(r)); err != nil || answer.Stale {
 				_, _ = g.awaitTrending(r, asked, trendingPause)
 			}
 		}
-		leave = g.trends.enter(s, asked, g.cfg.address(r))
+		return g.trends.enter(f, asked, g.cfg.address(r))
 	})
 }
 
 func (q trendingQuery) room() string {
-	return fmt.Sprint(notVideo, trendingEvent, " ", q.window.Name, " ", q.zone, " ", q.of, " ", q.limit)
+	return fmt.Sprint(q.window.Name, " ", q.zone, " ", q.of, " ", q.limit)
 }
 
 // run sends the rankings that have changed, twice a second, until ctx is done.
@@ -100,7 +93,7 @@ func (t *trends) update() {
 
 // enter moves a client into the room of a query, and sends it the known rankings. If there are none yet, or the feed
 // is still reading old counts, [trends.update] sends them later. Call the result when the stream has ended.
-func (t *trends) enter(s *socketio.Socket, asked trendingQuery, address string) (leave func()) {
+func (t *trends) enter(f *followers.Follower, asked trendingQuery, address string) (leave func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	ranking := t.followed[asked]
@@ -108,17 +101,17 @@ func (t *trends) enter(s *socketio.Socket, asked trendingQuery, address string) 
 		ranking = &followedRanking{clients: make(map[string]int)}
 		t.followed[asked] = ranking
 	}
-	if ranking.clients[address]++; ranking.lasting == nil {
+	ranking.clients[address]++
+	if ranking.lasting == nil {
 		t.renew(asked, ranking)
 	}
-	s.SetRooms([]string{asked.room()})
-	if ranking.lasting != nil {
-		s.Send(t.message(ranking))
-	}
+	f.FollowRanking(asked.room(), ranking.event)
 	return func() {
+		f.Leave()
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		if ranking.clients[address]--; ranking.clients[address] == 0 {
+		ranking.clients[address]--
+		if ranking.clients[address] == 0 {
 			delete(ranking.clients, address)
 		}
 		if len(ranking.clients) == 0 {
@@ -130,28 +123,18 @@ func (t *trends) enter(s *socketio.Socket, asked trendingQuery, address string) 
 // renew looks up the response to a query, and sends it to the room if the rankings have changed. The caller
 // holds mu.
 func (t *trends) renew(asked trendingQuery, ranking *followedRanking) {
-	if caughtUp(t.rooms.feed) != nil {
+	if !t.hub.Ready() {
 		return
 	}
 	answer, err := t.answer(asked, maps.Keys(ranking.clients))
 	if err != nil {
 		return // the next update tries again; the store logs its errors
 	}
-	ranking.answer, ranking.message = answer, nil
-	lasting := problem.Encode(ranking.answer.lasting())
+	ranking.event = followers.NewEvent(trendingEvent, answer)
+	lasting := problem.Encode(answer.lasting())
 	if bytes.Equal(lasting, ranking.lasting) {
 		return
 	}
 	ranking.lasting = lasting
-	t.rooms.metrics.sent.Add(float64(t.rooms.all.Send(asked.room(), t.message(ranking))))
-}
-
-// message returns the event that carries a ranking. In the queue of a slow client, a newer event replaces an older
-// one. The caller holds mu.
-func (t *trends) message(ranking *followedRanking) socketio.Message {
-	if ranking.message == nil {
-		m := t.rooms.message("", trendingEvent, ranking.answer)
-		ranking.message = &m
-	}
-	return *ranking.message
+	t.hub.Publish(asked.room(), ranking.event)
 }

@@ -11,22 +11,25 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"distributed-counter/gateway/internal/clients"
 	"distributed-counter/internal/http/remote"
 )
 
 // connectionsPerClient is the factor by which the bounds for clients are multiplied to
-// get the bounds for connections that are not WebSockets. A polling client uses two
+// get the bounds for connections that serve requests. A polling client uses two
 // connections, one for a GET and one for a POST.
 const connectionsPerClient = 2
 
 // Connections bounds the number of accepted connections, in total and per address.
-// Once a connection becomes a WebSocket, it no longer counts toward these bounds; the
-// Socket.IO server has its own bounds for WebSockets. When a bound is reached, the
+// Once a connection becomes a WebSocket or a stream, it counts toward the bounds of the
+// roster instead. When a bound is reached, the
 // connection that has been idle for the longest time is closed. If none is idle, the new connection is
 // closed.
 type Connections struct {
 	most       int // in total
 	perAddress int // from one address; 0: no bound
+	files      int // as in Bounds
+	roster     *clients.Roster
 	isPeer     func(host string) bool
 	unserved   prometheus.Counter
 	refused    *prometheus.CounterVec
@@ -58,12 +61,19 @@ type connection struct {
 // connectionKey is the key of a request's connection in the context of the request.
 type connectionKey struct{}
 
-// NewConnections returns the bounds for a number of clients, in total and per address. A perAddress of 0 is no bound.
-// Connections from a peer carry the requests of many clients, so the bound per address does not apply to them.
-func NewConnections(clients, perAddress int, isPeer func(host string) bool) *Connections {
-	return &Connections{most: connectionsPerClient * clients, perAddress: connectionsPerClient * perAddress,
-		isPeer: isPeer,
-		open:   make(map[net.Conn]*connection), hosts: make(map[string]*host),
+// Bounds are the numbers from which the bounds of connections follow.
+type Bounds struct {
+	Clients    int
+	PerAddress int // clients of one address; 0 is no bound
+	Files      int // connections of all kinds together, including those of the roster's clients
+}
+
+// NewConnections returns bounded connections. Those from a peer carry the requests of many clients, so the bound per
+// address does not apply to them.
+func NewConnections(b Bounds, roster *clients.Roster, isPeer func(host string) bool) *Connections {
+	return &Connections{most: connectionsPerClient * b.Clients, perAddress: connectionsPerClient * b.PerAddress,
+		files: b.Files, roster: roster, isPeer: isPeer,
+		open: make(map[net.Conn]*connection), hosts: make(map[string]*host),
 		unserved: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "likes_gateway_connections_unserved_total",
 			Help: "Connections that ended before the headers of a request had arrived.",
@@ -91,6 +101,8 @@ func (c *Connections) Accept(ctx context.Context, conn net.Conn) context.Context
 		bounded = !c.isPeer(host)
 	}
 	k := &connection{conn: conn}
+	live, _ := c.roster.Clients()
+	most := min(c.most, c.files-live) // a polling client counts twice, which errs on the safe side
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := c.hosts[address]
@@ -98,7 +110,7 @@ func (c *Connections) Accept(ctx context.Context, conn net.Conn) context.Context
 	case bounded && h != nil && h.open >= c.perAddress && !c.evict(&h.idle):
 		c.refuse(conn, "address")
 		return ctx
-	case len(c.open) >= c.most && !c.evict(&c.idle):
+	case len(c.open) >= most && !c.evict(&c.idle):
 		c.refuse(conn, "all")
 		return ctx
 	}
