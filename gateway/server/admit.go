@@ -94,7 +94,7 @@ func (c cors) allowScript(h http.Header, r *http.Request) {
 
 // preflight sets the headers of the answer to a preflight request, which a browser sends before a
 // request with special headers, such as If-None-Match. It must be called after allow.
-func (c cors) preflight(h http.Header, r *http.Request) {
+func (c cors) preflight(h http.Header, r *http.Request, methods string) {
 	if r.Header.Get("Access-Control-Request-Method") == "" || h.Get("Access-Control-Allow-Origin") == "" {
 		return
 	}

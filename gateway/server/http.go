@@ -1,6 +1,8 @@
 package server
 
 import (
+	"errors"
+	"io"
 	"net/http"
 	"strconv"
 	"strings"
@@ -186,22 +188,43 @@ func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-const methods = "GET, HEAD, OPTIONS"
+// methods returns the methods that the resource takes. A stream also takes POST, which a site's service worker leaves
+// alone. A worker that caches the answer to a GET keeps the stream open after its page is gone.
+func (res resource) methods() string {
+	if res.stream {
+		return "GET, HEAD, OPTIONS, POST"
+	}
+	return "GET, HEAD, OPTIONS"
+}
 
 func (g *gateway) dispatch(w http.ResponseWriter, r *http.Request, found resource) error {
 	switch {
 	case r.Method == http.MethodGet, r.Method == http.MethodHead:
 		return found.serve(w, r)
+	case r.Method == http.MethodPost && found.stream:
+		if err := checkNoBody(r); err != nil {
+			return err
+		}
+		return found.serve(w, r)
 	case r.Method == http.MethodOptions:
-		g.cors.preflight(w.Header(), r)
-		w.Header().Set("Allow", methods)
+		g.cors.preflight(w.Header(), r, found.methods())
+		w.Header().Set("Allow", found.methods())
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	case found.none:
 		return found.serve(w, r)
 	}
-	w.Header().Set("Allow", methods)
-	return problem.New(http.StatusMethodNotAllowed, "this resource takes "+methods+found.hint)
+	w.Header().Set("Allow", found.methods())
+	return problem.New(http.StatusMethodNotAllowed, "this resource takes "+found.methods()+found.hint)
+}
+
+// checkNoBody refuses a request with a body. It reads to find out, because a proxy may send an empty body in chunks,
+// and net/http notices a closed connection only after the end of the body.
+func checkNoBody(r *http.Request) error {
+	if _, err := io.CopyN(io.Discard, r.Body, 1); !errors.Is(err, io.EOF) {
+		return problem.New(http.StatusBadRequest, "a stream takes no body: put its parameters into the URL")
+	}
+	return nil
 }
 
 // caughtUp returns an error until the feed has caught up. Before that, counts would be too low.

@@ -73,6 +73,9 @@ const documentText = "Likes are sent to the API, and counts are read from the ga
 	"The headers " + response.AsOfHeader + " and " + response.StaleHeader + " carry the values of as_of and stale, " +
 	"too. For CSV and pictures, only the headers carry them."
 
+const postedText = "POST without a body gets the same stream. Use it on a page with a service worker, " +
+	"which may keep a GET open after the page is gone."
+
 // apiPaths describes the API's routes.
 func apiPaths() object { return reference.API()["paths"].(object) }
 
@@ -111,6 +114,9 @@ func gatewayPaths() object {
 		}
 		get := object{"operationId": route.name, "summary": route.summary,
 			"parameters": parameters, "responses": responses}
+		if route.stream {
+			get["description"] = postedText // an operation of its own would only double the methods of generated clients
+		}
 		if route.listing {
 			get["security"] = []object{{}, {"serverKey": []string{}}}
 			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}

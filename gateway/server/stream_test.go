@@ -271,7 +271,8 @@ func TestStreamRequests(t *testing.T) {
 			{"GET", "", 400, "ids: expected 1 to 200 video ids"},
 			{"GET", "?ids=cat,..", 400, "ids[1]: "},
 			{"HEAD", "?ids=cat", 200, ""},
-			{"POST", "?ids=cat", 405, "this resource takes GET"},
+			{"POST", "", 400, "ids: expected 1 to 200 video ids"},
+			{"PUT", "?ids=cat", 405, "this resource takes GET, HEAD, OPTIONS, POST"},
 		} {
 			resp, body := g.get(tc.method, "/videos/likes/stream"+tc.query)
 			if resp.StatusCode != tc.status || !strings.Contains(body, tc.want) {
