@@ -2,9 +2,10 @@ import { defineConfig } from 'vitest/config'
 
 // These tests run browsers against the real gateway, API and processor. They mostly wait for windows to
 // close, so two files run at a time, with three concurrent tests in each. Each test has its own API and gateway.
-export default defineConfig({
+// The mode 'bench' runs the benchmarks instead.
+export default defineConfig(({ mode }) => ({
   test: {
-    include: ['browser/**/*.test.ts'],
+    include: [mode === 'bench' ? 'browser/**/*.bench.ts' : 'browser/**/*.test.ts'],
     environment: 'node',
     sequence: { concurrent: true },
     maxConcurrency: 3,
@@ -12,4 +13,4 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 120_000,
   },
-})
+}))

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, request, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -166,10 +167,18 @@ export class Place {
 
   /** Sends likes to the API directly. */
   async like(id: string, likes: number): Promise<void> {
-    for (let i = 0; i < likes; i++) {
-      const answer = await fetch(`${this.apiUrl}/videos/${id}/likes`, { method: 'POST', signal: AbortSignal.timeout(patience) })
-      if (!answer.ok) throw new Error(`like: ${answer.status} ${await answer.text()}`)
-      await answer.arrayBuffer()
+    for (let i = 0; i < likes; i++) await this.#likeOnce(id)
+  }
+
+  /** Repeats a like with one key while the API answers 503, which a slow disk or machine can cause at any time. */
+  async #likeOnce(id: string): Promise<void> {
+    const request = { method: 'POST', headers: { 'Idempotency-Key': randomUUID() }, signal: AbortSignal.timeout(patience) }
+    for (;;) {
+      const answer = await fetch(`${this.apiUrl}/videos/${id}/likes`, request)
+      const body = await answer.text()
+      if (answer.ok) return
+      if (answer.status !== 503) throw new Error(`like: ${answer.status} ${body}`)
+      await new Promise((done) => setTimeout(done, 50))
     }
   }
 

@@ -56,3 +56,18 @@ test('likes that came while a video was not watched are spread over that time', 
   push('a', 330)
   expect(rates().slice(-3)).toEqual([1, 2, 0])
 })
+
+test('counts that change every millisecond are published ten times a second, and the last one is not lost', async () => {
+  const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: false }, new Clock())
+  live.connect('http://gateway.example/')
+  await live.watch(['busy'])
+  await vi.advanceTimersByTimeAsync(1000)
+  let published = 0
+  live.of('busy').subscribe(() => published++)
+  for (let total = 1; total <= 1000; total++) {
+    push('busy', total)
+    await vi.advanceTimersByTimeAsync(1)
+  }
+  expect(published).toBe(10)
+  expect(live.of('busy').get().total).toBe(1000)
+})

@@ -8,7 +8,7 @@ import { createServer, request, type RequestListener, type Server, type ServerRe
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest'
 import { freePorts, Program } from '../program'
 import { eventually } from '../sight'
 import { browsers, type Tab } from './browsers'
@@ -51,6 +51,7 @@ class Site {
   user: string | undefined = `user-${Site.#made}`
   life = 600 // of a token, in seconds
   caching = 'no-store' // of the site's pages
+  worker = '' // the script at /worker.js
   fault: Fault | undefined
   gateway = ''
   origin = ''
@@ -67,6 +68,7 @@ class Site {
   }
 
   readonly serve: RequestListener = ({ url }, answer) => {
+    if (url === '/worker.js') return void answer.setHeader('content-type', 'text/javascript').end(this.worker)
     answer.setHeader('content-type', 'text/html; charset=utf-8').setHeader('cache-control', url === '/token' ? 'no-store' : this.caching)
     answer.end(url === '/token' ? this.user && this.token(this.user) : this.#pages[Number(url!.slice(1))])
   }
@@ -121,8 +123,9 @@ class Site {
     return release
   }
 
+  /** Repeats a viewer's like until it is accepted, because a slow disk or machine can cause the status 503 at any time. */
   async like(user: string, id = this.id): Promise<void> {
-    expect((await this.#ask(ports.api, `/viewers/me/likes/${id}`, user, 'PUT')).status).toBe(202)
+    await eventually(async () => (await this.#ask(ports.api, `/viewers/me/likes/${id}`, user, 'PUT')).status).toBe(202)
   }
 
   async likesOf(user: string): Promise<string[]> {
