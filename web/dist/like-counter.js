@@ -1,13 +1,13 @@
 // client/src/attempt.ts
-function ca(e) {
+function Y(e) {
 	try {
 		return e();
 	} catch {}
 }
 // client/src/dom.ts
-var ro = globalThis.HTMLElement ?? Object;
+var co = globalThis.HTMLElement ?? Object;
 function n(e, t, ...n) {
-	let r = ca(() => {
+	let r = Y(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
 	});
@@ -21,7 +21,7 @@ function r(e, t, n) {
 var i = (e) => e !== null && e !== "false", a = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
 function o(e) {
 	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? o(e.getRootNode().host));
-	return ca(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
+	return Y(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
 var ee = /* @__PURE__ */ new WeakMap(), s, te = /* @__PURE__ */ new Set(), ne = 1e4;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
@@ -110,7 +110,7 @@ function g(e) {
 	}, g(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function at(e, t, n) {
+function _(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
@@ -134,64 +134,96 @@ function at(e, t, n) {
 		writable: !0
 	}) : e[t] = n, e;
 }
+var at = /* @__PURE__ */ new WeakMap(), ot = /* @__PURE__ */ new WeakSet(), st = class extends EventTarget {
+	constructor(e) {
+		super(), h(this, ot), _(this, "readyState", 0), _(this, "onerror", void 0), c(this, at, new AbortController());
+		let t = () => {
+			this.readyState !== 2 && (this.close(), this.onerror?.());
+		};
+		l(ot, this, ct).call(this, e).then(t, t);
+	}
+	close() {
+		this.readyState = 2, u(at, this).abort();
+	}
+};
+async function ct(e) {
+	let t = await fetch(e, {
+		method: "POST",
+		headers: { accept: "text/event-stream" },
+		signal: u(at, this).signal
+	});
+	if (!t.ok) return;
+	let n = t.body.getReader(), r = new TextDecoder(), i = "";
+	for (;;) {
+		let { done: e, value: t } = await n.read();
+		if (e) return;
+		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
+		i = a.pop();
+		for (let e of a) l(ot, this, lt).call(this, e);
+	}
+}
+function lt(e) {
+	let [, t, n = ""] = /^event: (.*)\ndata: (.*)$/s.exec(e) ?? [];
+	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
+}
 // client/src/stream.ts
-var ot = 20, st = 5e3, ct = 3e4, lt = 2, ut = 2, _ = /* @__PURE__ */ new WeakMap(), dt = /* @__PURE__ */ new WeakMap(), v = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), en = /* @__PURE__ */ new WeakSet(), w = /* @__PURE__ */ new WeakMap(), tn = class {
+var ut = 20, dt = 5e3, en = 3e4, tn = 2, nn = () => !!Y(() => navigator.serviceWorker.controller), rn = (e) => JSON.parse(e.data), v = /* @__PURE__ */ new WeakMap(), an = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), on = /* @__PURE__ */ new WeakSet(), T = /* @__PURE__ */ new WeakMap(), sn = class {
 	constructor(e, t = 5e3) {
-		h(this, en), at(this, "works", !1), c(this, _, void 0), c(this, dt, void 0), c(this, v, new se()), c(this, y, !1), c(this, b, void 0), c(this, x, 1e400), c(this, S, void 0), c(this, C, void 0), c(this, w, () => {
-			d(S, this, void 0);
-			let e = u(_, this).wanted();
-			if (it?.removeEventListener("visibilitychange", u(w, this)), e && it?.addEventListener("visibilitychange", u(w, this)), e && !it?.hidden) return u(_, this).begin();
-			l(en, this, nn).call(this), clearTimeout(u(C, this)), d(C, this, void 0), u(_, this).end?.();
-		}), d(_, this, e), d(dt, this, t);
+		h(this, on), _(this, "works", !1), c(this, v, void 0), c(this, an, void 0), c(this, y, new se()), c(this, b, !1), c(this, x, void 0), c(this, S, 1e400), c(this, C, void 0), c(this, w, void 0), c(this, T, () => {
+			d(C, this, void 0);
+			let e = u(v, this).wanted();
+			if (it?.removeEventListener("visibilitychange", u(T, this)), e && it?.addEventListener("visibilitychange", u(T, this)), e && !it?.hidden) return u(v, this).begin();
+			l(on, this, cn).call(this), clearTimeout(u(w, this)), d(w, this, void 0), u(v, this).end?.();
+		}), d(v, this, e), d(an, this, t);
 	}
 	get opened() {
-		return u(C, this) !== void 0;
+		return u(w, this) !== void 0;
 	}
 	update() {
-		u(S, this) ?? d(S, this, setTimeout(u(w, this), ot));
+		u(C, this) ?? d(C, this, setTimeout(u(T, this), ut));
 	}
 	open() {
-		l(en, this, nn).call(this), this.opened || this.pollLater(), d(y, this, u(v, this).waits);
-		let e = u(_, this).url(), t = e && !u(y, this) && function() {
+		l(on, this, cn).call(this), this.opened || this.pollLater(), d(b, this, u(y, this).waits);
+		let e = u(v, this).url(), t = e && !u(b, this) && function() {
 			let e = globalThis.window?.top;
 			return !e || e === window || e.length > 0 && e[0] === window;
-		}() && ca(() => new EventSource(e));
+		}() && Y(() => ((e) => nn() ? new st(e) : new EventSource(e))(e));
 		if (!t) return !1;
-		d(b, this, t), d(x, this, Date.now() + ct);
-		let n = 1e400, r = () => d(x, this, Date.now() + lt * n);
-		t.addEventListener("heartbeat", ({ data: e }) => {
-			n = JSON.parse(e).every, r();
+		d(x, this, t), d(S, this, Date.now() + en);
+		let n = 1e400, r = () => d(S, this, Date.now() + tn * n);
+		t.addEventListener("heartbeat", (e) => {
+			n = rn(e).every, r();
 		});
-		for (let [e, n] of Object.entries(u(_, this).events)) t.addEventListener(e, ({ data: e }) => {
-			this.works = !0, u(v, this).worked(), r(), n(JSON.parse(e));
+		for (let [e, n] of Object.entries(u(v, this).events)) t.addEventListener(e, (e) => {
+			this.works = !0, u(y, this).worked(), r(), n(rn(e));
 		});
 		return t.onerror = () => {
-			t.readyState === ut && u(v, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(x, this, Date.now() + ct);
+			nn() && t.close(), t.readyState === 2 && u(y, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(S, this, Date.now() + en);
 		}, !0;
 	}
-	pollLater(e = u(dt, this) * (1 + Math.random() / 2)) {
+	pollLater(e = u(an, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(u(C, this)), d(C, this, setTimeout(() => {
+		clearTimeout(u(w, this)), d(w, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > u(x, this);
-			e && this.works && u(_, this).silent?.(), (e || u(y, this) || u(b, this)?.readyState === ut || Date.now() > t + st) && this.open(), u(_, this).poll();
+			let e = Date.now() > u(S, this);
+			e && this.works && u(v, this).silent?.(), (e || u(b, this) || u(x, this)?.readyState === 2 || Date.now() > t + dt) && this.open(), u(v, this).poll();
 		}, e));
 	}
 };
-function nn() {
-	u(b, this)?.close(), d(b, this, void 0), d(x, this, 1e400), this.works = !1;
+function cn() {
+	u(x, this)?.close(), d(x, this, void 0), d(S, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var rn = 100, an = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), on = class {
+var ln = 100, un = 5e3, E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), dn = /* @__PURE__ */ new WeakMap(), er = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), tr = class {
 	constructor(e) {
-		h(this, I), c(this, T, void 0), c(this, E, /* @__PURE__ */ new Map()), c(this, D, void 0), c(this, O, new se()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, /* @__PURE__ */ new Set()), c(this, M, 0), c(this, N, void 0), c(this, P, !1), c(this, F, 0), d(T, this, e), d(D, this, new tn({
-			wanted: () => un.call(l(I, this)),
-			begin: () => l(I, this, sn).call(this),
+		h(this, F), c(this, E, void 0), c(this, D, /* @__PURE__ */ new Map()), c(this, O, void 0), c(this, dn, new se()), c(this, er, /* @__PURE__ */ new Set()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, 0), c(this, M, void 0), c(this, N, !1), c(this, P, 0), d(E, this, e), d(O, this, new sn({
+			wanted: () => ar.call(l(F, this)),
+			begin: () => l(F, this, nr).call(this),
 			end: () => this.end(),
-			url: () => u(j, this).size > 0 ? e.url([...u(j, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(I, this, tr).call(this, t(e))])),
+			url: () => u(A, this).size > 0 ? e.url([...u(A, this)]) : void 0,
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(F, this, cr).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => l(I, this, er).call(this, (e) => !u(D, this).works || !u(j, this).has(e))
+			poll: () => l(F, this, sr).call(this, (e) => !u(O, this).works || !u(A, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -200,140 +232,140 @@ var rn = 100, an = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ar(i, e, t)))));
+		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ei(i, e, t)))));
 		for (let e of o) {
-			let n = u(E, this).get(e) ?? {
+			let n = u(D, this).get(e) ?? {
 				likes: void 0,
 				followers: /* @__PURE__ */ new Set(),
 				heard: -1e400
 			};
-			u(E, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
+			u(D, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
 		}
-		return u(D, this).update(), () => {
+		return u(O, this).update(), () => {
 			for (let e of a) clearTimeout(e);
 			for (let e of o) {
-				let t = u(E, this).get(e);
-				t?.followers.delete(i) && t.followers.size === 0 && u(E, this).delete(e);
+				let t = u(D, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && u(D, this).delete(e);
 			}
-			u(D, this).update();
+			u(O, this).update();
 		};
 	}
 	prefer(e) {
 		let t = { id: e };
-		return u(A, this).add(t), l(I, this, ln).call(this, rn), () => void u(A, this).delete(t);
+		return u(k, this).add(t), l(F, this, ir).call(this, ln), () => void u(k, this).delete(t);
 	}
 	end() {
-		clearTimeout(u(N, this)), d(N, this, void 0), d(M, this, 0);
+		clearTimeout(u(M, this)), d(M, this, void 0), d(j, this, 0);
 	}
 	async read(e, t) {
-		if (e.length === 0 || u(O, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : u(T, this).cachedFor), r = u(F, this);
-		for (let t of e) u(k, this).add(t);
+		if (e.length === 0 || u(dn, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : u(E, this).cachedFor), r = u(P, this);
+		for (let t of e) u(er, this).add(t);
 		try {
 			var i;
-			let r = await u(T, this).counts(e, (e, t) => l(I, this, nr).call(this, e, t), t);
-			return u(O, this).worked(), d(F, this, (i = u(F, this), ++i)), l(I, this, tr).call(this, r, n), un.call(l(I, this)) || u(D, this).update(), !r.stale;
+			let r = await u(E, this).counts(e, (e, t) => l(F, this, lr).call(this, e, t), t);
+			return u(dn, this).worked(), d(P, this, (i = u(P, this), ++i)), l(F, this, cr).call(this, r, n), ar.call(l(F, this)) || u(O, this).update(), !r.stale;
 		} catch (t) {
-			u(O, this).failed(t), !u(D, this).works && r === u(F, this) && this.fresh(!0);
-			for (let n of e) l(I, this, nr).call(this, t, n);
+			u(dn, this).failed(t), !u(O, this).works && r === u(P, this) && this.fresh(!0);
+			for (let n of e) l(F, this, lr).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) u(k, this).delete(t);
+			for (let t of e) u(er, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== u(P, this) && (d(P, this, e), this.showAll());
+		e !== u(N, this) && (d(N, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of u(E, this).values()) e.likes && l(I, this, rr).call(this, e, e.likes);
+		for (let e of u(D, this).values()) e.likes && l(F, this, ur).call(this, e, e.likes);
 	}
 };
-function sn() {
-	let e = !u(D, this).opened;
-	l(I, this, cn).call(this), l(I, this, er).call(this, () => e);
+function nr() {
+	let e = !u(O, this).opened;
+	l(F, this, rr).call(this), l(F, this, sr).call(this, () => e);
 }
-function cn() {
-	let { opened: e } = u(D, this), t = new Set([...u(A, this)].map(({ id: e }) => e)), n = l(I, this, dn).call(this, ir), r = u(T, this).streamable(function(e, t) {
+function rr() {
+	let { opened: e } = u(O, this), t = new Set([...u(k, this)].map(({ id: e }) => e)), n = l(F, this, or).call(this, dr), r = u(E, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => u(j, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => u(A, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !u(j, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < u(M, this)) return l(I, this, ln).call(this, Math.min(u(M, this) - Date.now(), an));
-		d(M, this, Date.now() + an);
+		if (!r.some((e) => !u(A, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < u(j, this)) return l(F, this, ir).call(this, Math.min(u(j, this) - Date.now(), un));
+		d(j, this, Date.now() + un);
 	}
-	d(j, this, new Set(r)), u(D, this).open();
+	d(A, this, new Set(r)), u(O, this).open();
 }
-function ln(e) {
-	u(D, this).opened && (u(N, this) ?? d(N, this, setTimeout(() => {
-		d(N, this, void 0), l(I, this, cn).call(this);
+function ir(e) {
+	u(O, this).opened && (u(M, this) ?? d(M, this, setTimeout(() => {
+		d(M, this, void 0), l(F, this, rr).call(this);
 	}, e)));
 }
-function un() {
-	return [...u(E, this).values()].some((e) => ir(e) || !e.likes);
+function ar() {
+	return [...u(D, this).values()].some((e) => dr(e) || !e.likes);
 }
-function dn(e) {
-	return [...u(E, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+function or(e) {
+	return [...u(D, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
-function er(e) {
-	let t = l(I, this, dn).call(this, (t, n) => !u(k, this).has(n) && (!t.likes || ir(t) && e(n)));
-	this.read(t, u(D, this).works && t.some((e) => u(j, this).has(e)));
+function sr(e) {
+	let t = l(F, this, or).call(this, (t, n) => !u(er, this).has(n) && (!t.likes || dr(t) && e(n)));
+	this.read(t, u(O, this).works && t.some((e) => u(A, this).has(e)));
 }
-function tr({ videos: e, stale: t = u(P, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && u(D, this).works ? u(P, this) : t, n);
+function cr({ videos: e, stale: t = u(N, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && u(O, this).works ? u(N, this) : t, n);
 	for (let t of e) {
-		let e = u(E, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(I, this, rr).call(this, e, t));
+		let e = u(D, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(F, this, ur).call(this, e, t));
 	}
 }
-function nr(e, t) {
-	let n = u(E, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) ar(r, e, t);
+function lr(e, t) {
+	let n = u(D, this).get(t);
+	if (n && !n.likes) for (let r of [...n.followers]) ei(r, e, t);
 }
-function rr(e, t) {
+function ur(e, t) {
 	let n = this.shown({
 		...t,
-		stale: u(P, this)
+		stale: u(N, this)
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var ir = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function ar({ failed: e, told: t }, n, r) {
+var dr = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function ei({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/requests.ts
-var or = 1e4, sr = (e) => String(e).replace(/\/+$/, ""), 
+var ti = 1e4, ni = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-cr = (e) => ({
+ri = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), dr = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakSet(), ei = class {
+}), ii = /* @__PURE__ */ new WeakMap(), ai = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), si = class {
 	constructor(e = "", t = 200, n) {
-		h(this, L), c(this, lr, void 0), c(this, ur, void 0), c(this, dr, void 0), d(lr, this, sr(e)), d(ur, this, t), d(dr, this, n);
+		h(this, I), c(this, ii, void 0), c(this, ai, void 0), c(this, oi, void 0), d(ii, this, ni(e)), d(ai, this, t), d(oi, this, n);
 	}
 	async counts(e, t = et) {
 		let n = m(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await l(L, this, R).call(this, `videos/likes?${rt(e)}`));
+		for (let e of this.groups(n)) r.push(await l(I, this, L).call(this, `videos/likes?${rt(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(ue(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...cr(r)
+			...ri(r)
 		};
 	}
 	async history(e, t = {}) {
 		m([e], et);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return l(L, this, R).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r?.toISOString(),
 			to: i?.toISOString(),
@@ -341,31 +373,31 @@ cr = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return m([e], et), l(L, this, R).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return m([e], et), l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t?.toISOString(),
 			to: n?.toISOString(),
 			tz: r
 		});
 	}
 	trending(e = {}) {
-		return l(L, this, R).call(this, "videos/trending", {
+		return l(I, this, L).call(this, "videos/trending", {
 			...e,
 			of: "both"
-		}, u(dr, this));
+		}, u(oi, this));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await l(L, this, R).call(this, `totals?${rt(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await l(I, this, L).call(this, `totals?${rt(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...cr(n)
+			...ri(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(L, this, ti).call(this, `${t}/stream?${rt(e)}&heartbeat=1`);
+		return l(I, this, ci).call(this, `${t}/stream?${rt(e)}&heartbeat=1`);
 	}
 	trendingStream({ window: e, limit: t, tz: n }) {
-		return l(L, this, ti).call(this, "videos/trending/stream", {
+		return l(I, this, ci).call(this, "videos/trending/stream", {
 			window: e,
 			limit: t,
 			tz: n,
@@ -381,81 +413,81 @@ cr = (e) => ({
 				(r + e > tt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(ur, this));
+		}(e, u(ai, this));
 	}
 };
-async function R(e, t, n) {
+async function L(e, t, n) {
 	let r = {
-		...ca(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
+		...Y(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(or)
-	}, i = await fetch(l(L, this, ti).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(ti)
+	}, i = await fetch(l(I, this, ci).call(this, e, t), r);
 	if (i.ok) return i.json();
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function ti(e, t = {}) {
+function ci(e, t = {}) {
 	let n = Object.entries(t).flatMap(([e, t]) => t === void 0 ? [] : [[e, String(t)]]);
-	return `${u(lr, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+	return `${u(ii, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ni = 1e3, z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakSet(), ri = class {
+var li = 1e3, R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakSet(), ui = class {
 	constructor(e) {
-		h(this, W), c(this, z, void 0), c(this, B, /* @__PURE__ */ new Set()), c(this, V, new tn({
-			wanted: () => u(B, this).size > 0,
-			begin: () => l(W, this, ii).call(this),
-			end: () => l(W, this, ai).call(this),
-			url: () => u(z, this).url,
+		h(this, U), c(this, R, void 0), c(this, z, /* @__PURE__ */ new Set()), c(this, B, new sn({
+			wanted: () => u(z, this).size > 0,
+			begin: () => l(U, this, di).call(this),
+			end: () => l(U, this, ea).call(this),
+			url: () => u(R, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(W, this, si).call(this, e),
-				trending: (e) => l(W, this, ci).call(this, e)
+				feed_state: ({ stale: e }) => l(U, this, na).call(this, e),
+				trending: (e) => l(U, this, ra).call(this, e)
 			},
-			silent: () => l(W, this, si).call(this, !0),
-			poll: () => void l(W, this, oi).call(this)
-		})), c(this, H, new se()), c(this, U, void 0), d(z, this, e);
+			silent: () => l(U, this, na).call(this, !0),
+			poll: () => void l(U, this, ta).call(this)
+		})), c(this, V, new se()), c(this, H, void 0), d(R, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return u(U, this) && t(u(U, this)), u(B, this).add(t), u(V, this).update(), () => {
-			u(B, this).delete(t), u(V, this).update();
+		return u(H, this) && t(u(H, this)), u(z, this).add(t), u(B, this).update(), () => {
+			u(z, this).delete(t), u(B, this).update();
 		};
 	}
 };
-function ii() {
-	u(V, this).opened || u(V, this).pollLater(u(V, this).open() ? ni : 0);
+function di() {
+	u(B, this).opened || u(B, this).pollLater(u(B, this).open() ? li : 0);
 }
-function ai() {
-	u(B, this).size === 0 && d(U, this, void 0);
+function ea() {
+	u(z, this).size === 0 && d(H, this, void 0);
 }
-async function oi() {
-	if (u(V, this).works && u(U, this) || u(H, this).waits) return;
-	let e = u(U, this);
+async function ta() {
+	if (u(B, this).works && u(H, this) || u(V, this).waits) return;
+	let e = u(H, this);
 	try {
-		let t = await u(z, this).request();
-		u(H, this).worked(), u(V, this).opened && (!u(V, this).works || u(U, this) === e) && l(W, this, ci).call(this, t);
+		let t = await u(R, this).request();
+		u(V, this).worked(), u(B, this).opened && (!u(B, this).works || u(H, this) === e) && l(U, this, ra).call(this, t);
 	} catch (e) {
-		u(H, this).failed(e), u(V, this).works || l(W, this, si).call(this, !0);
+		u(V, this).failed(e), u(B, this).works || l(U, this, na).call(this, !0);
 	}
 }
-function si(e) {
-	u(U, this) && l(W, this, ci).call(this, {
-		...u(U, this),
+function na(e) {
+	u(H, this) && l(U, this, ra).call(this, {
+		...u(H, this),
 		stale: e
 	});
 }
-function ci({ now: e, last: t, stale: n }) {
+function ra({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(u(U, this))) {
-		d(U, this, r);
-		for (let e of [...u(B, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(u(H, this))) {
+		d(H, this, r);
+		for (let e of [...u(z, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var li = {
+var ia = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -468,7 +500,7 @@ var li = {
 			windows: n
 		}]
 	})
-}, ui = ({ id: e, total: t, windows: n }) => ({
+}, aa = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -476,16 +508,16 @@ var li = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), di = class extends on {
+}), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), oa = class extends tr {
 	constructor(...e) {
-		super(...e), c(this, G, -1e400), c(this, K, void 0);
+		super(...e), c(this, W, -1e400), c(this, G, void 0);
 	}
 	fresh(e, t) {
-		!e && t && d(G, this, Math.max(u(G, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && d(W, this, Math.max(u(W, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + u(G, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + u(W, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -495,97 +527,97 @@ var li = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (u(K, this) ?? d(K, this, setTimeout(() => {
-			d(K, this, void 0), this.showAll();
+		return Number.isFinite(r) && (u(G, this) ?? d(G, this, setTimeout(() => {
+			d(G, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(u(K, this)), d(K, this, void 0);
+		super.end(), clearTimeout(u(G, this)), d(G, this, void 0);
 	}
 }, 
 // client/src/index.ts
-ea = (e) => console.error(e), ta = ({ totals: e, ...t }) => ({
+sa = (e) => console.error(e), ca = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), na = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), ra = /* @__PURE__ */ new WeakMap(), ia = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), aa = class extends ei {
+}), la = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), ua = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), da = class extends si {
 	constructor(...e) {
-		super(...e), h(this, J), c(this, na, new di({
-			counts: (e, t) => l(J, this, oa).call(this, e, t),
+		super(...e), h(this, J), c(this, la, new oa({
+			counts: (e, t) => l(J, this, eo).call(this, e, t),
 			cachedFor: 0,
-			events: li,
+			events: ia,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, q, new on({
-			counts: (e, t, n) => l(J, this, sa).call(this, e, t, n),
+		})), c(this, K, new tr({
+			counts: (e, t, n) => l(J, this, to).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...li,
-				totals: ta
+				...ia,
+				totals: ca
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => u(ra, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, ra, !0), c(this, ia, /* @__PURE__ */ new Map());
+			url: (e) => u(q, this) ? this.stream(e, "totals") : this.stream(e)
+		})), c(this, q, !0), c(this, ua, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = ea) {
-		return u(na, this).follow(e, t, n);
+	follow(e, t, n = sa) {
+		return u(la, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = ea, { live: r = !0 } = {}) {
-		return u(q, this).follow(e, t, n, r);
+	followTotals(e, t, n = sa, { live: r = !0 } = {}) {
+		return u(K, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return u(q, this).read([String(e)], !0);
+		return u(K, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(na, this), u(q, this)].map((t) => t.prefer(String(e)));
+		let t = [u(la, this), u(K, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
-		let n = this.trendingStream(e), r = u(ia, this).get(n) ?? new ri({
+		let n = this.trendingStream(e), r = u(ua, this).get(n) ?? new ui({
 			request: () => this.trending(e),
 			url: n
 		});
-		return u(ia, this).set(n, r), r.follow(t);
+		return u(ua, this).set(n, r), r.follow(t);
 	}
 };
-async function oa(e, t) {
+async function eo(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(ui)
+		videos: n.videos.map(aa)
 	};
 }
-async function sa(e, t, n) {
+async function to(e, t, n) {
 	try {
-		if (u(ra, this)) return ta(await this.totals(e, n));
+		if (u(q, this)) return ca(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(J, this, oa).call(this, e, t);
-	return d(ra, this, !1), r;
+	let r = await l(J, this, eo).call(this, e, t);
+	return d(q, this, !1), r;
 }
 // client/src/counters.ts
-var e = globalThis, la = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function ua(e) {
-	let t = sr(e), n = la.get(t) ?? new aa(t);
-	return la.set(t, n), n;
+var e = globalThis, no = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ro(e) {
+	let t = ni(e), n = no.get(t) ?? new da(t);
+	return no.set(t, n), n;
 }
 // client/src/like-counter-element.ts
-var da, eo = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", Y = /* @__PURE__ */ new WeakMap(), to = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), no = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), t = class extends ro {
+var io, ao = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), oo = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), so = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), t = class extends co {
 	constructor(...e) {
-		super(...e), h(this, Q), c(this, Y, void 0), c(this, to, {}), c(this, X, {}), c(this, Z, void 0), c(this, no, void 0);
+		super(...e), h(this, $), c(this, X, void 0), c(this, oo, {}), c(this, Z, {}), c(this, Q, void 0), c(this, so, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(no, this, e), r(this, "video", e);
+		d(so, this, e), r(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -599,7 +631,7 @@ var da, eo = ":host{position:relative;display:inline-flex;align-items:center;gap
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || n(this, eo, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || n(this, ao, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -615,29 +647,29 @@ var da, eo = ":host{position:relative;display:inline-flex;align-items:center;gap
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l(Q, this, io).call(this);
+		}("span", "count"), document.createElement("i")), l($, this, lo).call(this);
 	}
 	disconnectedCallback() {
-		u(Y, this)?.call(this), d(Y, this, void 0);
+		u(X, this)?.call(this), d(X, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, io).call(this) : n !== t && l(Q, this, $).call(this, u(X, this)));
+		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, lo).call(this) : n !== t && l($, this, uo).call(this, u(Z, this)));
 	}
 };
-function io() {
-	u(Y, this)?.call(this);
+function lo() {
+	u(X, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(no, this)), t = ua(this.gateway ?? da.gatewayOf(this)), n = u(to, this);
-	d(to, this, {
+	}(this, u(so, this)), t = ro(this.gateway ?? io.gatewayOf(this)), n = u(oo, this);
+	d(oo, this, {
 		id: e,
 		counter: t
-	}), n.id !== void 0 && e !== n.id && d(Z, this, void 0), l(Q, this, $).call(this, e === n.id && t === n.counter ? u(X, this) : {});
-	let i = t.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, $).call(this, e), (e) => {
-		l(Q, this, $).call(this, {
-			...u(X, this),
-			stale: (u(X, this).total ?? u(Z, this)) !== void 0,
+	}), n.id !== void 0 && e !== n.id && d(Q, this, void 0), l($, this, uo).call(this, e === n.id && t === n.counter ? u(Z, this) : {});
+	let i = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, uo).call(this, e), (e) => {
+		l($, this, uo).call(this, {
+			...u(Z, this),
+			stale: (u(Z, this).total ?? u(Q, this)) !== void 0,
 			error: e
 		}), function(e, t) {
 			let { message: n } = t;
@@ -658,21 +690,21 @@ function io() {
 			s.unobserve(e), ee.delete(e), r(!1);
 		};
 	}(this, () => t.prefer(e));
-	d(Y, this, () => {
+	d(X, this, () => {
 		i(), o?.();
 	});
 }
-function $(e) {
-	let { total: t = u(Z, this), stale: n, error: a } = d(X, this, e), [ee, s] = this.shadowRoot.querySelectorAll("span, i");
+function uo(e) {
+	let { total: t = u(Q, this), stale: n, error: a } = d(Z, this, e), [ee, s] = this.shadowRoot.querySelectorAll("span, i");
 	ee.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(o(e), i(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), s.textContent = t === void 0 ? "" : ` ${l(Q, this, ao).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), r(this, "error", a?.message);
+	}(this, t), s.textContent = t === void 0 ? "" : ` ${l($, this, es).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), r(this, "error", a?.message);
 }
-function ao(e) {
+function es(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(o(this)).select(e)}`) ?? t;
 }
-da = t, at(t, "observedAttributes", [
+io = t, _(t, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -687,8 +719,8 @@ da = t, at(t, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), at(t, "gatewayOf", () => ""), t.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
+]), _(t, "gatewayOf", () => ""), t.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", t);
-export { aa as LikeCounter, ua as counterOf };
+export { da as LikeCounter, ro as counterOf };

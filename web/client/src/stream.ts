@@ -1,6 +1,7 @@
 import { attempt } from './attempt.js'
 import { Backoff } from './backoff.js'
 import { page } from './page.js'
+import { closed, PostedSource } from './posted-source.js'
 
 /** The callbacks that a Stream needs from its user. */
 export type Reader = {
@@ -28,7 +29,16 @@ const sleptAfter = 5000 // milliseconds; if a timer is overdue by more than this
 const connectsIn = 30_000 // milliseconds; a stream that delivers no first event in this time is replaced
 const missedBeats = 2 // a stream is dead once it has been silent for this many intervals between heartbeats
 
-const closed = 2 // EventSource.CLOSED, which Node.js does not have
+/**
+ * Reports whether a service worker sees this page's requests. A worker that caches answers reads its copy of a stream
+ * to the end, so the connection would outlive the page. Such workers usually take only GET, so the page asks with POST.
+ * If that is refused, the page polls, since six leftover streams would block all its requests to the gateway.
+ */
+const hasServiceWorker = (): boolean => !!attempt(() => navigator.serviceWorker.controller)
+
+const connect = (url: string) => (hasServiceWorker() ? new PostedSource(url) : new EventSource(url))
+
+const dataOf = (event: Event): unknown => JSON.parse((event as MessageEvent<string>).data)
 
 /**
  * Reports whether this document may open a stream. A page and its first frame may; other frames only poll. Over
@@ -52,7 +62,7 @@ export class Stream {
   readonly #pollEvery: number
   readonly #backoff = new Backoff()
   #owed = false // whether a stream is to be opened when the backoff ends
-  #source: EventSource | undefined
+  #source: EventSource | PostedSource | undefined
   #deadAt = Infinity // when the stream counts as dead, unless an event arrives before
   #begins: ReturnType<typeof setTimeout> | undefined
   #polls: ReturnType<typeof setTimeout> | undefined
@@ -82,25 +92,26 @@ export class Stream {
     if (!this.opened) this.pollLater() // a new stream must not put off the poll of what it does not carry
     this.#owed = this.#backoff.waits
     const url = this.#reader.url()
-    const source = url && !this.#owed && mayStream() && attempt(() => new EventSource(url))
+    const source = url && !this.#owed && mayStream() && attempt(() => connect(url))
     if (!source) return false
     this.#source = source
     this.#deadAt = Date.now() + connectsIn
     let beatEvery = Infinity // an older gateway sends no heartbeats, so its silence means nothing
     const heard = () => (this.#deadAt = Date.now() + missedBeats * beatEvery)
-    source.addEventListener('heartbeat', ({ data }: MessageEvent<string>) => {
-      beatEvery = (JSON.parse(data) as { every: number }).every
+    source.addEventListener('heartbeat', (event) => {
+      beatEvery = (dataOf(event) as { every: number }).every
       heard()
     })
-    for (const [event, read] of Object.entries(this.#reader.events)) {
-      source.addEventListener(event, ({ data }: MessageEvent<string>) => {
+    for (const [name, read] of Object.entries(this.#reader.events)) {
+      source.addEventListener(name, (event) => {
         this.works = true
         this.#backoff.worked()
         heard()
-        read(JSON.parse(data) as never)
+        read(dataOf(event) as never)
       })
     }
     source.onerror = () => {
+      if (hasServiceWorker()) source.close() // an EventSource would reconnect through a worker that has taken over since
       if (source.readyState === closed) this.#backoff.failed()
       if (this.works) this.pollLater(Math.random() * 1000)
       this.works = false
