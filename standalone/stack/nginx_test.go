@@ -33,7 +33,12 @@ func TestBehindNginx(t *testing.T) {
 	place, _ := startInMemory(t, small(t, t.TempDir()))
 	proxy := startNginx(t, program, place)
 	wantCachedForEverySite(t, proxy)
+	wantEveryID(t, proxy)
+}
 
+// wantEveryID likes and reads awkward ids through a proxy, which has the gateway at /likes and the API at /likes-api.
+func wantEveryID(t *testing.T, proxy string) {
+	t.Helper()
 	ids := []string{"/about/", "/blog/post/", "a/b", "a%2Fb", "//a/../b?c=d#e", "猫 +"}
 	for _, id := range ids {
 		if got, want := stacktest.Like(t, proxy+"/likes-api", url.PathEscape(id)).Body, fmt.Sprintf(`{"new video":%q}`, id); got != want {
@@ -65,6 +70,15 @@ func TestBehindNginx(t *testing.T) {
 		t.Errorf("a long list: got status %d, %d videos and error %v, want 200 videos", status, len(many.Videos), err)
 	}
 	watch(t, "http://"+proxy+"/likes/videos/likes/stream?"+list)
+
+	if resp, err := http.Post("http://"+proxy+"/likes/totals/stream?id=cat", "", nil); err != nil {
+		t.Errorf("a stream by POST: %v", err)
+	} else {
+		resp.Body.Close()
+		if got := resp.Header.Get("Content-Type"); got != "text/event-stream" {
+			t.Errorf("a stream by POST: got %d with %s, want a stream", resp.StatusCode, got)
+		}
+	}
 
 	socket, err := sockettest.Connect(t.Context(), sockettest.Options{URL: "ws://" + proxy + "/likes/socket.io/"})
 	if err != nil {
@@ -119,23 +133,37 @@ func wantCachedForEverySite(t *testing.T, proxy string) {
 	}
 }
 
-func nginxBlock(t *testing.T, page string) string {
+// manualBlock returns the first block of code in a language on a page of the manual.
+func manualBlock(t *testing.T, page, language string) string {
 	t.Helper()
 	manual, err := os.ReadFile("../../docs/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, block, _ := strings.Cut(string(manual), "```nginx\n")
+	_, block, _ := strings.Cut(string(manual), "```"+language+"\n")
 	block, _, _ = strings.Cut(block, "```")
 	return block
+}
+
+// localized replaces texts in a block of the manual, each of which must occur once.
+func localized(t *testing.T, block string, replacements map[string]string) string {
+	t.Helper()
+	var pairs []string
+	for documented, local := range replacements {
+		if strings.Count(block, documented) != 1 {
+			t.Fatalf("the manual's block must have %q once:\n%s", documented, block)
+		}
+		pairs = append(pairs, documented, local)
+	}
+	return strings.NewReplacer(pairs...).Replace(block)
 }
 
 // startNginx starts nginx with the configuration and the cache in the manual, and returns its address.
 func startNginx(t *testing.T, program string, place stack.Place) string {
 	t.Helper()
 	dir := t.TempDir()
-	outside, inside, _ := strings.Cut(nginxBlock(t, "reading.md"), "# In the gateway's location:")
-	block := strings.Replace(outside, "/var/cache/likes", dir+"/cache", 1) + nginxBlock(t, "running.md")
+	outside, inside, _ := strings.Cut(manualBlock(t, "reading.md", "nginx"), "# In the gateway's location:")
+	block := strings.Replace(outside, "/var/cache/likes", dir+"/cache", 1) + manualBlock(t, "running.md", "nginx")
 	// nginx inherits the listener, so that nobody else can take the port, and early requests wait in the backlog.
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -148,15 +176,10 @@ func startNginx(t *testing.T, program string, place stack.Place) string {
 	}
 	defer inherited.Close()
 	address := listener.Addr().String()
-	for documented, local := range map[string]string{
+	block = localized(t, block, map[string]string{
 		"listen 80;": "listen " + address + ";", "127.0.0.1:8000$": place.Page + "$", "127.0.0.1:3000$": place.API + "$",
 		"location /likes/ {": "location /likes/ {" + inside + "add_header X-Cache $upstream_cache_status;",
-	} {
-		if strings.Count(block, documented) != 1 {
-			t.Fatalf("the manual's block must have %q once:\n%s", documented, block)
-		}
-		block = strings.Replace(block, documented, local, 1)
-	}
+	})
 	// Under root, the worker must stay root to reach the test's folder. Under other users, nginx ignores "user".
 	config := "daemon off; user root; pid pid; events {}\nhttp { access_log off;\n"
 	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
