@@ -296,7 +296,7 @@ func (c *wireTap) response() wireResponse {
 	c.mu.Lock()
 	raw, ended := bytes.Clone(c.raw), c.err
 	c.mu.Unlock()
-	if ended != nil && ended != io.EOF {
+	if ended != nil && !errors.Is(ended, io.EOF) {
 		c.t.Fatalf("%s: the connection has ended with %v, want EOF", c.name, ended)
 	}
 	r := wireResponse{closed: ended != nil}

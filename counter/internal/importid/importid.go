@@ -9,7 +9,7 @@
 //	Merge        videos (3) | serial (3) | likes, signed (7) | "\xffmg" 82bfbe39
 //	SharesKnown  "shares known" | "\xfftag"                             3b7bb7e1
 //	Fleet        "f" | name (6) | source (5) | "\xfftag"                3b7bb7e1
-//	Journal      "jn1" | state (1) | serial (8) | "\xfftag"             after 7e253210
+//	Journal      "jn1" | state (1) | serial (8) | "\xfftag"             62d1c265
 //
 // Processors know only the [window.Purpose], by which a Merge is an import of totals. A new fact is a tag that begins
 // like none of these, so not with "f". A hash can end like another kind, which one file in 16 million does.

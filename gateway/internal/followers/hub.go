@@ -27,6 +27,7 @@ type Hub struct {
 	Source Source // must be set before the hub is used; the feed is made after its audience
 
 	eventNames [len(likes.Windows)]string
+	singleCPU  bool
 	sent       atomic.Uint64
 	work       chan struct{} // wakes a worker
 	// turn bounds how many new followers get their current counts at the same time. The other CPUs stay free, however
@@ -47,6 +48,7 @@ func NewHub(eventNames [len(likes.Windows)]string) *Hub {
 	cpus := runtime.GOMAXPROCS(0)
 	return &Hub{
 		eventNames: eventNames,
+		singleCPU:  cpus == 1,
 		work:       make(chan struct{}, max(1, cpus-1)),
 		turn:       make(chan struct{}, max(1, cpus/2)),
 		rooms:      make(map[roomKey]*room),
@@ -100,8 +102,8 @@ func (h *Hub) serveSlice() bool {
 		h.returnTo(r)
 	}
 	h.mu.Unlock()
-	if len(slice) == sliceSize {
-		runtime.Gosched() // with a single CPU, a crowd must not keep it for a whole time slice
+	if h.singleCPU && len(slice) == sliceSize {
+		runtime.Gosched() // or else requests would wait until the worker is preempted
 	}
 	return true
 }
