@@ -70,7 +70,7 @@ services:
     image: caddy:2
     command: caddy run --config /opt/likes/Caddyfile
     cap_add: [NET_BIND_SERVICE]
-    environment: {LIKES_HOST: "${LIKES_HOST}", GOMEMLIMIT: 256MiB}
+    environment: {LIKES_HOST: "${LIKES_HOST}", GOMEMLIMIT: 512MiB}
     volumes:
       - /opt/likes/Caddyfile:/opt/likes/Caddyfile:ro
       - /var/lib/likes/caddy:/var/lib/likes/caddy
