@@ -10,6 +10,7 @@ import (
 	"net/http"
 
 	"distributed-counter/gateway/internal/folder"
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
 	"distributed-counter/gateway/store"
@@ -46,10 +47,12 @@ func run(ctx context.Context, p *process.Process) (err error) {
 // the store. Without a usable disk the gateway still works, but needs more memory.
 func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	dir := p.Settings.GatewayDir
-	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Open: func() (folder.Store, error) {
+	cache := p.Settings.GatewayCacheMiB << 20
+	room := kv.Room{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 4}
+	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Room: room, Open: func() (folder.Store, error) {
 		return store.Open(store.Config{
 			Dir:          dir,
-			MemoryBytes:  int64(p.Settings.GatewayCacheMiB) << 20,
+			MemoryBytes:  int64(cache - room.CacheBytes),
 			ReserveBytes: uint64(p.Settings.DiskReserveMiB) << 20,
 			Log:          p.Log,
 		})

@@ -106,6 +106,7 @@ type Settings struct {
 	GatewayClients       int      // the most clients of one gateway
 	GatewayPerAddress    int      // the most clients from one address; 0 sets no bound
 	GatewayMaxPayload    int      // the most bytes in one message from a client
+	GatewayKeepsDays     bool     // no bound was chosen for the history, so one in GatewayDir follows its disk
 	GatewayHistoryMiB    int      // space for the final counts of past windows, in memory or in GatewayDir
 	GatewayDir           string   // the folder for counts; empty: all counts stay in memory
 	GatewayCacheMiB      int      // memory for caching the counts that are in GatewayDir

@@ -36,7 +36,7 @@ func TestDefaults(t *testing.T) {
 		TokenViewer: "sub", GuestsPerHour: 60,
 		EventNames:     [3]string{"live_aggregations_1", "live_aggregations_5", "live_aggregations_10"},
 		GatewayOrigins: []string{"*"}, GatewayRooms: 200, GatewayClients: 20_000, GatewayPerAddress: 1000,
-		GatewayMaxPayload: 1_000_000, GatewayHistoryMiB: 64, GatewayCacheMiB: 64, PageAPI: ":3000/dev",
+		GatewayMaxPayload: 1_000_000, GatewayKeepsDays: true, GatewayHistoryMiB: 64, GatewayCacheMiB: 64, PageAPI: ":3000/dev",
 		Viewers: settings.Viewers{Mode: "auto", Intents: "viewer_intents", Likes: "viewer_likes", PerHour: 1000},
 		Traces:  settings.Traces{Sampler: "parentbased_traceidratio", Share: 0.01},
 	}

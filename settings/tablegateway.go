@@ -14,14 +14,15 @@ func gatewayRows() []setting {
 			origins(func(s *Settings) *[]string { return &s.GatewayOrigins })),
 		row("COUNTER_GATEWAY_ROOMS", "200", gateway, "the most videos that one client may watch at a time; a longer list is refused",
 			integer(func(s *Settings) *int { return &s.GatewayRooms }, 1, 10_000)),
-		row("COUNTER_GATEWAY_CLIENTS", "20000", gateway, "the most clients of one gateway; further clients are answered 503. Connections that are not WebSockets have a separate bound, which is twice this number: when that bound is reached, a new connection replaces an idle one, or is closed at once if none is idle",
+		row("COUNTER_GATEWAY_CLIENTS", "20000", gateway, "the most clients of one gateway; further clients are answered 503. A gateway admits fewer if its limit on open files is too low, and says so at its start. Connections that are neither WebSockets nor streams have a separate bound, which is twice this number: when that bound is reached, a new connection replaces an idle one, or is closed at once if none is idle",
 			integer(func(s *Settings) *int { return &s.GatewayClients }, 1, 1_000_000)),
-		row("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS", "1000", gateway, "how many clients may connect from one address; further clients are answered 429. Connections that are not WebSockets are bounded as described for COUNTER_GATEWAY_CLIENTS. An IPv6 /64 network counts as one address. 0 sets no bound; gateways behind a plain TCP balancer need the value 0, since all their clients have the balancer's address",
+		row("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS", "1000", gateway, "how many clients may connect from one address; further clients are answered 429. Other connections are bounded as described for COUNTER_GATEWAY_CLIENTS. An IPv6 /64 network counts as one address. 0 sets no bound; gateways behind a plain TCP balancer need the value 0, since all their clients have the balancer's address",
 			integer(func(s *Settings) *int { return &s.GatewayPerAddress }, 0, 1_000_000)),
 		row("COUNTER_GATEWAY_MAX_PAYLOAD", "1000000", gateway, "the most bytes in one message of a client; a client that sends more is disconnected",
 			byteSize(func(s *Settings) *int { return &s.GatewayMaxPayload }, 1024, 16<<20)),
-		row("COUNTER_GATEWAY_HISTORY_MIB", "64", gateway, "the size of the history, which has the final counts of past windows and their sums by hour and day, in memory or in COUNTER_GATEWAY_DIR; when it is full, the oldest counts are dropped, and each length of window keeps a share of its own; 64 MiB hold about 10 hours of minutes, 10 days of hours and 3 months of days for 3,000 videos that get likes every minute; with 0, there is no history, and the one in the folder is deleted",
-			mebibytes(func(s *Settings) *int { return &s.GatewayHistoryMiB }, 0, 64<<10)),
+		row("COUNTER_GATEWAY_HISTORY_MIB", "", gateway, "a bound for the history, which has the final counts of past windows and their sums by hour and day. When it is reached, the oldest of the shorter windows are dropped first, and days last. Unless you set it, a history in COUNTER_GATEWAY_DIR never drops a day, and its shorter windows share a sixteenth of the disk. With 0, there is no history, and the one in the folder is deleted",
+			mebibytes(func(s *Settings) *int { return &s.GatewayHistoryMiB }, 0, 64<<10)).
+			follows("64 in memory; in a folder, as the disk allows", historyBound),
 		row("COUNTER_GATEWAY_DIR", "", gatewayAlone, "the folder for all counts that are not changing at the moment; each gateway needs a folder of its own; without a folder, these counts stay in memory, which takes 350 MB for a million videos; the folder also has the history, and is the only copy of the part that is older than Kafka's retention, so keep it or copy the history (see reading.md)",
 			text(func(s *Settings) *string { return &s.GatewayDir }, 4096)),
 		row("COUNTER_GATEWAY_CACHE_MIB", "64", gatewayAlone, "the memory for counts that were recently read from COUNTER_GATEWAY_DIR or written there",
@@ -95,4 +96,10 @@ func pageAPI(field func(*Settings) *string) kind {
 			return nil
 		},
 	}
+}
+
+// historyBound returns the default of COUNTER_GATEWAY_HISTORY_MIB. Only with this default may a history outgrow it.
+func historyBound(s *Settings) string {
+	s.GatewayKeepsDays = true
+	return "64"
 }

@@ -52,7 +52,7 @@ type PeriodRanking struct {
 // each call reads all videos of the range, so keep the result while [Feed.HistoryVersion] and the pane stay the same.
 func (f *Feed) MostLiked(from, to, now time.Time) (PeriodRanking, error) {
 	var best top
-	s, err := f.history.SumAll(from, to, now, func(c likes.Final) {
+	s, err := f.history.SumAll(from, to, now, func() { best = top{} }, func(c likes.Final) {
 		best.insert(Ranked{c.Video, c.InTime(), c.Unlikes, c.Total})
 	})
 	if err != nil {

@@ -35,21 +35,23 @@ const (
 	restoreName = "restore.history.gz"
 )
 
-// Store is the database in a folder. Its Scan must list the rows of one moment, and its Close must save them.
+// Store is the database in a folder. Its Scan must list the rows of one moment, in the order of their keys, and its
+// Close must save them.
 type Store interface {
 	kv.Store
 	kv.Scanner
 	io.Closer
 }
 
-// Config configures a Folder. All fields are required.
+// Config configures a Folder. All fields but Room are required.
 type Config struct {
 	Dir  string
 	Open func() (Store, error) // opens and locks the store in Dir
 	Log  *slog.Logger
+	Room kv.Room
 }
 
-// Folder is an open COUNTER_GATEWAY_DIR. It implements [kv.Keeper].
+// Folder is an open COUNTER_GATEWAY_DIR. It implements [kv.Folder] and [kv.Keeper].
 type Folder struct {
 	Store
 	cfg Config
@@ -76,6 +78,9 @@ func Open(cfg Config) (*Folder, error) {
 	}
 	return f, nil
 }
+
+// Room implements [kv.Folder].
+func (f *Folder) Room() kv.Room { return f.cfg.Room }
 
 // restore replaces the store with a copy, and deletes the file once the rows are on the disk.
 func (f *Folder) restore(path string) error {

@@ -1,4 +1,4 @@
-// Package history keeps the final counts of past windows, and their sums by hour and day, within a bound of bytes.
+// Package history keeps the final counts of past windows, and their sums by hour and day, within the room that it has.
 // It hides how they are encoded, and which are dropped to make room. Its caller reads Kafka, and writes the store.
 package history
 
@@ -16,12 +16,13 @@ import (
 )
 
 // History keeps the final counts of closed windows. A row has the counts of one video in one period, which
-// is a series of 32 windows of one length. When the size of all rows exceeds the field 'bound', old windows
-// are dropped for all videos: see [History.makeRoom].
+// is a series of 32 windows of one length. When the rows exceed their room, old windows
+// are dropped for all videos: see room.go.
 //
 // With a store, only the rows that have changed since the last save are in memory.
 type History struct {
 	bound int // bytes; 0: nothing is kept
+	room  kv.Room
 	pane  time.Duration
 	store kv.Store // nil: everything stays in memory
 	log   *slog.Logger
@@ -31,20 +32,26 @@ type History struct {
 	mu      sync.Mutex // guards the rest
 	periods map[period]*videoRows
 	saving  map[period]map[likes.VideoID][]byte // rows that are being written to the store; read-only
-	size    int                                 // estimated bytes of all rows, including those in the store
+	sizes   [levels]int                         // estimated bytes of the rows, including those in the store
+	counts  [levels]int                         // periods that have a size
 	unsaved int                                 // rows in memory
 	filled  [len(likes.Windows)]int64           // each topic's windows since this instant have been read; in ms
 	done    bool                                // no older counts will be read, so the field 'filled' is final
 	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
 	lost    [levels]int64                       // sums that begin before this instant may lack counts; in ms
 
-	unsummed bool  // the rows of the Site are missing or outdated
-	began    int64 // as in State
+	siteHours int64 // as in State, if the room keeps days
+	warned    bool  // about days that nearly fill the bound
+	unsummed  bool  // the rows of the Site are missing or outdated
+	began     int64 // as in State
 }
 
-// New returns an empty History that takes up to 'bound' bytes. Without a store, everything stays in memory.
+// New returns an empty History that takes up to 'bound' bytes, or what the [kv.Room] of its store allows.
+// Without a store, everything stays in memory.
 func New(bound int, pane time.Duration, store kv.Store, log *slog.Logger) *History {
-	return &History{bound: bound, pane: pane, store: store, log: log, periods: make(map[period]*videoRows)}
+	return &History{
+		bound: bound, room: kv.RoomOf(store), pane: pane, store: store, log: log, periods: make(map[period]*videoRows),
+	}
 }
 
 // Version returns a number that grows with each change.
@@ -127,9 +134,9 @@ func (h *History) replace(p period, id likes.VideoID, before, after []byte) {
 	if r.inMemory[id] = after; len(after) == 0 && h.store == nil {
 		delete(r.inMemory, id)
 	}
-	grown := rowSize(id, after) - rowSize(id, before)
-	r.size += grown
-	h.size += grown
+	if !h.outlasts(p, id) {
+		h.resize(p, r, r.size+rowSize(id, after)-rowSize(id, before))
+	}
 }
 
 // row returns the row of a video, or nothing if it has none. The caller holds mu.
@@ -144,7 +151,7 @@ func (h *History) row(p period, id likes.VideoID) ([]byte, error) {
 // looked up in the store. The caller holds mu.
 func (h *History) known(p period, id likes.VideoID) ([]byte, bool) {
 	r := h.periods[p]
-	if r == nil {
+	if r == nil || h.isDropped(p, id) {
 		return nil, true
 	}
 	if row, is := r.inMemory[id]; is || h.store == nil {
@@ -152,6 +159,11 @@ func (h *History) known(p period, id likes.VideoID) ([]byte, bool) {
 	}
 	row, is := h.saving[p][id]
 	return row, is
+}
+
+// isDropped reports whether a period that the history still knows has lost a video's row. The caller holds mu.
+func (h *History) isDropped(p period, id likes.VideoID) bool {
+	return h.end(p) <= h.dropped[p.window] && !h.outlasts(p, id)
 }
 
 // load returns the row of a video in the store, or nothing if it has none.
@@ -199,7 +211,7 @@ func (h *History) each(rows rowSource, level int, id likes.VideoID, begin, end i
 // unsavedRows returns the rows of a period that are in memory, or nil if there is no such period. The caller holds mu.
 func (h *History) unsavedRows(p period) map[likes.VideoID][]byte {
 	r := h.periods[p]
-	if r == nil {
+	if r == nil || h.isDropped(p, anyVideo) {
 		return nil
 	}
 	rows := make(map[likes.VideoID][]byte, len(h.saving[p])+len(r.inMemory))
@@ -219,24 +231,37 @@ func (h *History) scan(p period, unsaved map[likes.VideoID][]byte, use func(like
 	if unsaved == nil || h.store == nil {
 		return nil
 	}
-	prefix := p.prefix()
-	return kv.Scan(h.store, prefix, period{p.window, p.number + 1}.prefix(), func(key, row []byte) {
-		id := likes.VideoID(key[len(prefix):])
+	return h.scanSaved(p, func(id likes.VideoID, row []byte) {
 		if _, newer := unsaved[id]; !newer {
 			use(id, row)
 		}
 	})
 }
 
-// since returns the instant from which on no window of a level lacks a count, in ms. The caller holds mu.
-func (h *History) since(level int) int64 {
-	return max(h.filled[min(level, source)], h.dropped[level], h.lost[level])
+// scanSaved calls the function 'use' with each video's row that the store has of a period.
+func (h *History) scanSaved(p period, use func(likes.VideoID, []byte)) error {
+	prefix := p.prefix()
+	return kv.Scan(h.store, prefix, period{p.window, p.number + 1}.prefix(), func(key, row []byte) {
+		use(likes.VideoID(key[len(prefix):]), row)
+	})
+}
+
+// since returns the instant from which on no window of a level lacks a count of a video, in ms. The caller holds mu.
+func (h *History) since(level int, id likes.VideoID) int64 {
+	dropped := h.dropped[level]
+	if h.outlasts(period{window: level}, id) {
+		dropped = h.siteHours
+	}
+	return max(h.filled[min(level, source)], dropped, h.lost[level])
 }
 
 // Erase deletes the counts of a video in windows that have ended by the given instant.
 func (h *History) Erase(id likes.VideoID, until time.Time) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if err := h.giveUpSiteHours(id, until.UnixMilli()); err != nil {
+		return err
+	}
 	for p := range h.periods {
 		ended := until.UnixMilli()/h.length(p.window) - p.number*perPeriod // how many of the period's windows ended
 		if ended <= 0 {
@@ -259,7 +284,7 @@ func (h *History) Erase(id likes.VideoID, until time.Time) error {
 func (h *History) Bytes() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.size
+	return h.sizeBelow(levels)
 }
 
 // SetFilled sets the instants since which the counts of each window length have been read.
@@ -278,7 +303,8 @@ func (h *History) SetFilled(since [len(likes.Windows)]time.Time, done bool) {
 func (h *History) Clear() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.periods, h.size, h.unsaved, h.unsummed = make(map[period]*videoRows), 0, 0, false
+	h.periods, h.sizes, h.counts = make(map[period]*videoRows), [levels]int{}, [levels]int{}
+	h.unsaved, h.unsummed, h.siteHours = 0, false, 0
 	h.filled, h.done, h.dropped, h.lost = [len(likes.Windows)]int64{}, false, [levels]int64{}, [levels]int64{}
 	h.began = time.Now().UnixMilli()
 	h.version.Add(1)

@@ -27,7 +27,7 @@ func (h *History) Windows(window int, id likes.VideoID, from, to time.Time) (Ser
 	number := func(ms int64) int64 { return int64(w.First(likes.PaneOf(ms, h.pane))) / int64(w.Panes) }
 	begin, end := number(from.UnixMilli()), number(to.UnixMilli()-1)+1
 	h.mu.Lock()
-	complete := number(h.since(window)-1) + 1
+	complete := number(h.since(window, id)-1) + 1
 	h.mu.Unlock()
 	s := Series{From: at(begin * length), To: at(end * length), CompleteSince: at(complete * length)}
 	err := h.each(h.lookUp, window, id, begin, end, func(n int64, c closedCount) {
@@ -49,7 +49,7 @@ type Sum struct {
 // Sum adds up the final counts of a video in [from, to), widened to the shortest windows that are kept there.
 func (h *History) Sum(id likes.VideoID, from, to, now time.Time) (Sum, error) {
 	var s Sum
-	err := h.withStock(now, func(stock *calendar.Stock) error {
+	err := h.withStock(id, now, func(stock *calendar.Stock) error {
 		cover := stock.Cover(from.UnixMilli(), to.Add(time.Millisecond-1).UnixMilli())
 		c, err := h.sum(id, cover, h.lookUp)
 		s = Sum{at(cover.From), at(cover.To), at(cover.Since), c.count, c.late, c.unlikes}
@@ -62,7 +62,7 @@ func (h *History) Sum(id likes.VideoID, from, to, now time.Time) (Sum, error) {
 // a window whose details are gone moves to the end of that window.
 func (h *History) Sums(id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
 	var s Series
-	err := h.withStock(now, func(stock *calendar.Stock) error {
+	err := h.withStock(id, now, func(stock *calendar.Stock) error {
 		start := stock.Snap(bounds[0].UnixMilli())
 		s = Series{From: at(start), To: at(start), CompleteSince: at(stock.Cover(start, start).Since)}
 		rows := remembering(h.lookUp)
@@ -102,23 +102,24 @@ func remembering(lookUp rowSource) rowSource {
 	}
 }
 
-// withStock calls read with a description of the history. It calls it again if counts were dropped meanwhile.
-func (h *History) withStock(now time.Time, read func(*calendar.Stock) error) error {
+// withStock calls read with a description of a video's history. It calls it again if counts were dropped
+// meanwhile.
+func (h *History) withStock(id likes.VideoID, now time.Time, read func(*calendar.Stock) error) error {
 	for {
-		stock := h.stock(now)
-		if err := read(&stock); err != nil || slices.Equal(stock.Levels, h.stock(now).Levels) {
+		stock := h.stock(id, now)
+		if err := read(&stock); err != nil || slices.Equal(stock.Levels, h.stock(id, now).Levels) {
 			return err
 		}
 	}
 }
 
-func (h *History) stock(now time.Time) calendar.Stock {
+func (h *History) stock(id likes.VideoID, now time.Time) calendar.Stock {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	// A final count is published a little after its window's end. The horizon allows for clocks that differ.
 	s := calendar.Stock{Settled: now.UnixMilli() - h.length(source), Horizon: now.UnixMilli() + h.length(source)}
 	for level := range levels {
-		s.Levels = append(s.Levels, calendar.Level{Length: h.length(level), Since: h.since(level)})
+		s.Levels = append(s.Levels, calendar.Level{Length: h.length(level), Since: h.since(level, id)})
 	}
 	return s
 }
@@ -133,45 +134,6 @@ func (h *History) sum(id likes.VideoID, cover calendar.Cover, rows rowSource) (c
 		}
 	}
 	return all, nil
-}
-
-// SumAll adds up the final counts of each video in [from, to), and calls the function 'use' for each video that has
-// any. The bounds move as in [History.Sums]. The result has only the instants.
-func (h *History) SumAll(from, to, now time.Time, use func(likes.Final)) (Sum, error) {
-	var cover calendar.Cover
-	var sums map[likes.VideoID]closedCount
-	err := h.withStock(now, func(stock *calendar.Stock) (err error) {
-		cover = stock.Cover(stock.Snap(from.UnixMilli()), stock.Snap(to.UnixMilli()))
-		sums, err = h.sumAll(cover)
-		return err
-	})
-	for id, c := range sums {
-		use(c.final(id, cover.From, cover.To))
-	}
-	return Sum{From: at(cover.From), To: at(cover.To), CompleteSince: at(cover.Since)}, err
-}
-
-// sumAll reads the rows of all videos in the pieces of a cover.
-func (h *History) sumAll(cover calendar.Cover) (map[likes.VideoID]closedCount, error) {
-	sums := make(map[likes.VideoID]closedCount)
-	for _, piece := range cover.Pieces {
-		begin, end := piece.From/h.length(piece.Level), piece.To/h.length(piece.Level)
-		for p := (period{piece.Level, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
-			h.mu.Lock()
-			unsaved := h.unsavedRows(p)
-			h.mu.Unlock()
-			err := h.scan(p, unsaved, func(id likes.VideoID, row []byte) {
-				s := sums[id]
-				if p.each(row, begin, end, func(_ int64, c closedCount) { s.add(c) }); s != (closedCount{}) {
-					sums[id] = s
-				}
-			})
-			if err != nil {
-				return nil, err
-			}
-		}
-	}
-	return sums, nil
 }
 
 // final returns the count as that of a video between two instants, in ms.

@@ -17,6 +17,9 @@ type State struct {
 	Periods       []savedPeriod             `json:"periods"`
 	// Site says that the rows of the [Site] are current. A release that does not keep them drops it when it saves.
 	Site bool `json:"site,omitempty"`
+	// SiteHours is the instant since which the hours of the [Site] are kept, in Unix milliseconds. Without it, they are
+	// dropped with those of the videos. A release that does not keep them drops it when it saves.
+	SiteHours *int64 `json:"site_hours,omitempty"`
 	// Began is when this history was begun, in Unix milliseconds. It tells copies of different histories apart.
 	Began int64 `json:"began,omitempty"`
 }
@@ -33,6 +36,9 @@ func (h *History) Changed() ([]kv.Row, State) {
 	h.mu.Lock()
 	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost, Site: !h.unsummed,
 		Began: h.began}
+	if h.room.KeepsDays {
+		s.SiteHours = new(h.siteHours)
+	}
 	h.saving = make(map[period]map[likes.VideoID][]byte)
 	for p, r := range h.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.window, p.number, r.size})
@@ -62,7 +68,7 @@ func (h *History) Saved(written bool) {
 			continue
 		}
 		for id, row := range videos {
-			if _, newer := r.inMemory[id]; !newer {
+			if _, newer := r.inMemory[id]; !newer && !h.isDropped(p, id) {
 				r.inMemory[id] = row
 				h.unsaved++
 			}
@@ -83,6 +89,9 @@ func (h *History) ClearDropped(before, now *State) error {
 		if err := h.store.Clear(period{i, 0}.prefix(), end.prefix()); err != nil {
 			return err
 		}
+		if h.outlasts(end, Site) {
+			continue
+		}
 		if err := h.store.Clear(period{i, 0}.key(Site), end.key(Site)); err != nil {
 			return err
 		}
@@ -100,14 +109,19 @@ func (h *History) Resume(s *State) {
 	for i := range h.filled {
 		h.filled[i] = max(s.Filled, s.FilledByTopic[i])
 	}
-	for _, p := range s.Periods {
-		h.periods[period{p.Window, p.Number}] = &videoRows{size: p.Size, inMemory: make(map[likes.VideoID][]byte)}
-		h.size += p.Size
+	h.siteHours = s.Dropped[hours]
+	if s.SiteHours != nil {
+		h.siteHours = *s.SiteHours
+	}
+	for _, saved := range s.Periods {
+		p, r := period{saved.Window, saved.Number}, &videoRows{inMemory: make(map[likes.VideoID][]byte)}
+		h.periods[p] = r
+		h.resize(p, r, saved.Size)
 	}
 }
 
 // IsFull reports whether too many rows are unsaved. While that is the case, the
-// feed stops reading the final counts of past windows from Kafka.
+// feed saves them, and stops reading final counts from Kafka if it cannot.
 func (h *History) IsFull() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -57,6 +57,37 @@ func (h *History) changeSite(p period, before, after []byte) error {
 	return nil
 }
 
+// outlasts reports whether a row stays when its period is dropped, and so takes no room. Where days are kept, the hours
+// of the [Site] are too: they are tiny, and give its days in other time zones.
+func (h *History) outlasts(p period, id likes.VideoID) bool {
+	return id == Site && p.window == hours && h.room.KeepsDays
+}
+
+// addToSiteHour follows a change of a video's day in an hour that only the [Site] still has. The caller holds mu.
+func (h *History) addToSiteHour(hour int64, before, after closedCount) error {
+	if before == after {
+		return nil
+	}
+	asRow := func(c closedCount) []byte { return append(c.append(nil, byte(hour%perPeriod)), 0, 0) }
+	err := h.changeSite(period{hours, hour / perPeriod}, asRow(before), asRow(after))
+	if err != nil { // the day has changed, so another attempt would find nothing to add
+		h.siteHours = max(h.siteHours, (hour+1)*h.length(hours))
+	}
+	return err
+}
+
+// giveUpSiteHours prepares the erasure of a video up to an instant. Where its hours are gone, they cannot be taken out
+// of those of the [Site], which are then complete only after the video's last such day. The caller holds mu.
+func (h *History) giveUpSiteHours(id likes.VideoID, until int64) error {
+	day, gone := h.length(days), min(until, h.dropped[hours])
+	if !h.room.KeepsDays || gone <= h.siteHours {
+		return nil
+	}
+	return h.each(h.row, days, id, h.siteHours/day, (gone+day-1)/day, func(n int64, _ closedCount) {
+		h.siteHours = min((n+1)*day, h.dropped[hours])
+	})
+}
+
 // SumSite makes the rows of the [Site], if the store was last written by a release that does not keep them. If the
 // store is no Scanner, reads of the Site fail instead.
 func (h *History) SumSite() error {
@@ -78,7 +109,7 @@ func (h *History) SumSite() error {
 		} else if err != nil {
 			return err
 		}
-		h.size, r.size = h.size-r.size+size, size
+		h.resize(p, r, size)
 		h.replace(p, Site, nil, t.row(p.window))
 	}
 	h.unsummed = false

@@ -108,17 +108,29 @@ func changeSum(row []byte, index byte, by func(*sum)) []byte {
 // addToSums adds the count of window n of the level 'source' to its hour and its day. See [sum.include] for 'old'.
 // The caller holds mu.
 func (h *History) addToSums(id likes.VideoID, n int64, c closedCount, old *closedCount) error {
-	for level := hours; level < levels && HasSums(h.pane); level++ {
+	if !HasSums(h.pane) {
+		return nil
+	}
+	var before, after closedCount // of the day
+	for level := hours; level < levels; level++ {
 		parts := h.length(level) / h.length(source)
 		if n/parts*h.length(level) < h.dropped[level] {
 			continue
 		}
 		err := h.change(period{level, n / parts / perPeriod}, id, func(row []byte) []byte {
-			return changeSum(row, byte(n/parts%perPeriod), func(s *sum) { s.include(int(n%parts), c, old) })
+			return changeSum(row, byte(n/parts%perPeriod), func(s *sum) {
+				before = s.closedCount
+				s.include(int(n%parts), c, old)
+				after = s.closedCount
+			})
 		})
 		if err != nil {
 			return err
 		}
+	}
+	hour := n * h.length(source) / h.length(hours)
+	if h.room.KeepsDays && hour*h.length(hours) < h.dropped[hours] {
+		return h.addToSiteHour(hour, before, after)
 	}
 	return nil
 }

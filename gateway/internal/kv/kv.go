@@ -26,6 +26,28 @@ type Scanner interface {
 	Scan(begin, end []byte, use func(key, value []byte)) error
 }
 
+// Folder is the Store in COUNTER_GATEWAY_DIR. Its Scan lists the rows in the order of their keys.
+type Folder interface {
+	Scanner
+	Room() Room
+}
+
+// Room says how much the users of a Store may keep.
+type Room struct {
+	// KeepsDays lets the history keep all its days, and take a share of DiskBytes for the shorter windows.
+	KeepsDays  bool
+	DiskBytes  uint64 // the size of the disk; 0 if it is not known
+	CacheBytes int    // memory for copies of rows
+}
+
+// RoomOf returns the Room of a Folder, and none for any other Store.
+func RoomOf(s Store) Room {
+	if f, is := s.(Folder); is {
+		return f.Room()
+	}
+	return Room{}
+}
+
 // Keeper is a Store that can keep a copy of its history when the feed has to begin a new one.
 type Keeper interface {
 	// SetAside makes the copy, and logs where it is.

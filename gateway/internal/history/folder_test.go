@@ -1,0 +1,192 @@
+package history_test
+
+import (
+	"bytes"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"distributed-counter/gateway/internal/history"
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/likes"
+)
+
+// folder is a kv.Folder in memory.
+type folder struct {
+	rows  map[string][]byte
+	room  kv.Room
+	state history.State
+}
+
+func (f *folder) Room() kv.Room                  { return f.room }
+func (f *folder) Get(key []byte) ([]byte, error) { return f.rows[string(key)], nil }
+
+func (f *folder) Write(rows []kv.Row) error {
+	for _, r := range rows {
+		f.rows[string(r.Key)] = r.Value
+		if r.Value == nil {
+			delete(f.rows, string(r.Key))
+		}
+	}
+	return nil
+}
+
+func (f *folder) Clear(begin, end []byte) error {
+	maps.DeleteFunc(f.rows, func(key string, _ []byte) bool { return key >= string(begin) && key < string(end) })
+	return nil
+}
+
+func (f *folder) Scan(begin, end []byte, use func(key, value []byte)) error {
+	for _, key := range slices.Sorted(maps.Keys(f.rows)) {
+		if key >= string(begin) && key < string(end) {
+			use([]byte(key), f.rows[key])
+		}
+	}
+	return nil
+}
+
+func newFolder(room kv.Room) *folder { return &folder{rows: make(map[string][]byte), room: room} }
+
+func (f *folder) open(bound int) *history.History {
+	h := history.New(bound, pane, f, slog.New(slog.DiscardHandler))
+	h.Resume(&f.state)
+	return h
+}
+
+func (f *folder) save(h *history.History) {
+	rows, state := h.Changed()
+	f.Write(rows)
+	h.Saved(true)
+	h.ClearDropped(&f.state, &state)
+	f.state = state
+}
+
+const day = 24 * time.Hour
+
+var firstDay = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+func tenMinutes(id likes.VideoID, start time.Time, count uint64) likes.Final {
+	return likes.Final{Type: "10min", Video: id, Start: start, End: start.Add(10 * pane), Count: count, Total: int64(count)}
+}
+
+// addToAll adds a count to each length of window, as if all its likes had come in the first minute.
+func addToAll(h *history.History, c likes.Final) {
+	for i, w := range likes.Windows {
+		c.Type, c.End = w.Name, c.Start.Add(time.Duration(w.Panes)*pane)
+		add(h, i, c)
+	}
+}
+
+// However little room the shorter windows have, a folder keeps every day exact, and so every ranking of days. The site
+// keeps its hours too, unless an erasure has made that impossible, which its answers then say.
+func TestFolderKeepsDays(t *testing.T) {
+	const span = 40 // days
+	videos := []likes.VideoID{"a", "cat", "cats", "dog", "é"}
+	rapid.Check(t, func(t *rapid.T) {
+		bound := rapid.SampledFrom([]int{100, 2_000, 1 << 20}).Draw(t, "bound")
+		f := newFolder(kv.Room{KeepsDays: true})
+		h, end := f.open(bound), firstDay.Add(span*day)
+		var all []likes.Final
+		erased := false
+		for range rapid.IntRange(1, 80).Draw(t, "steps") {
+			id := rapid.SampledFrom(videos).Draw(t, "video")
+			switch rapid.IntRange(0, 19).Draw(t, "step") {
+			case 0, 1:
+				f.save(h)
+			case 2:
+				f.save(h)
+				h = f.open(bound)
+			case 3:
+				h.Erase(id, end)
+				all, erased = slices.DeleteFunc(all, func(c likes.Final) bool { return c.Video == id }), true
+			default:
+				n := rapid.IntRange(0, span*144-1).Draw(t, "window")
+				c := tenMinutes(id, firstDay.Add(time.Duration(n)*10*pane), uint64(n+1))
+				addToAll(h, c)
+				if !slices.Contains(all, c) {
+					all = append(all, c)
+				}
+			}
+		}
+		between := func(id likes.VideoID, from, to time.Time) (sum uint64) {
+			for _, c := range all {
+				if (id == history.Site || id == c.Video) && !c.Start.Before(from) && c.Start.Before(to) {
+					sum += c.Count
+				}
+			}
+			return sum
+		}
+		now, ranked := end.Add(day), make(map[likes.VideoID]uint64)
+		if _, err := h.SumAll(firstDay, end, now, func() { clear(ranked) }, func(c likes.Final) {
+			if _, twice := ranked[c.Video]; twice {
+				t.Errorf("%s is ranked twice", c.Video)
+			}
+			ranked[c.Video] = c.Count
+		}); err != nil {
+			t.Fatal(err)
+		}
+		for _, id := range append(videos, history.Site) {
+			for from := firstDay; from.Before(end); from = from.Add(day) {
+				got, err := h.Sum(id, from, from.Add(day), now)
+				if want := between(id, from, from.Add(day)); err != nil || got.Likes != want || got.CompleteSince.After(from) {
+					t.Fatalf("%q on %v: %+v, %v, want %d", id, from, got, err, want)
+				}
+			}
+			if want := between(id, firstDay, end); id != history.Site && ranked[id] != want {
+				t.Errorf("%s is ranked with %d, want %d", id, ranked[id], want)
+			}
+		}
+		for _, c := range all {
+			hour := c.Start.Truncate(time.Hour)
+			got, err := h.Sum(history.Site, hour, hour.Add(time.Hour), now)
+			widened := got.To.Sub(got.From) > time.Hour
+			if want := between(history.Site, got.From, got.To); err != nil || got.Likes != want || widened && !erased {
+				t.Fatalf("the site at %v: %+v, %v, want %d in that hour", hour, got, err, want)
+			}
+		}
+	})
+}
+
+// In a folder, the shorter windows get their share of the disk, and hours go last of them.
+func TestShorterWindowsFollowTheDisk(t *testing.T) {
+	const bound, disk = 10_000, 16 * 100_000
+	h, now := newFolder(kv.Room{KeepsDays: true, DiskBytes: disk}).open(bound), firstDay
+	for ; now.Before(firstDay.Add(60 * day)); now = now.Add(time.Hour) {
+		addToAll(h, tenMinutes("cat", now, 1))
+		addVideos(h, 20, 8, now)
+	}
+	if got := h.Bytes(); got < 5*bound || got > disk/16+2_000 {
+		t.Errorf("the history has %d bytes, want nearly %d", got, disk/16)
+	}
+	if got, err := h.Sum("cat", firstDay, firstDay.Add(time.Hour), now); err != nil || got.Likes != 1 {
+		t.Errorf("the first hour: %+v, %v, want one like", got, err)
+	}
+}
+
+// Within a fixed bound, a flood of videos costs the shorter windows first. The operator hears of it before it costs a day.
+func TestDaysGoLastWithinABound(t *testing.T) {
+	var log bytes.Buffer
+	h := history.New(100_000, pane, nil, slog.New(slog.NewTextHandler(&log, nil)))
+	today := firstDay.Add(100 * day)
+	for at := firstDay; at.Before(today); at = at.Add(day) {
+		addToAll(h, tenMinutes("cat", at, 1))
+	}
+	for videos := 0; ; videos++ {
+		warned, ratio := strings.Contains(log.String(), "nearly fill"), h.DaysRatio()
+		if warned != (ratio >= 0.8) {
+			t.Fatalf("at a ratio of %.2f, the log has %q", ratio, &log)
+		}
+		addToAll(h, tenMinutes(likes.VideoID(strings.Repeat("x", videos%30)+string(rune('A'+videos/30))), today, 1))
+		if got, _ := h.Sum("cat", firstDay, today, today); got.Likes < 100 {
+			if ratio < 0.99 {
+				t.Errorf("a day was dropped after %d videos, at a ratio of %.2f", videos, ratio)
+			}
+			return
+		}
+	}
+}
