@@ -3,6 +3,8 @@ package feed
 import (
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -46,8 +48,9 @@ func (f *Feed) Recent(final likes.Final) bool {
 // Otherwise a feed that has fallen behind would spend its time passing on outdated counts,
 // and never catch up. The list is never longer than the number of records in one read.
 type changes struct {
-	list []change
-	at   map[changeKey]int // indexes of list
+	list    []change
+	at      map[changeKey]int // indexes of list
+	reached []*kgo.Record     // the last record of each batch that was taken
 }
 
 type changeKey struct {
@@ -77,6 +80,7 @@ func (n *changes) add(c change, recent bool) {
 // reset removes all changes. It keeps their memory for the next read, unless this read has left most of it unused:
 // clearing a large map would make every small read after a burst expensive.
 func (n *changes) reset() {
+	n.reached = nil
 	if len(n.list) < cap(n.list)/8 {
 		*n = changes{}
 		return
@@ -86,8 +90,12 @@ func (n *changes) reset() {
 	n.list = n.list[:0]
 }
 
-// passOn passes the collected changes on to the audience.
+// passOn passes the collected changes on to the audience. Only then do their records count as read, so that
+// [State.AsOf] never promises more than clients have been told.
 func (f *Feed) passOn() {
+	if len(f.changes.list)+len(f.changes.reached) == 0 {
+		return
+	}
 	defer f.changes.reset()
 	for _, c := range f.changes.list {
 		clients := 0
@@ -100,5 +108,11 @@ func (f *Feed) passOn() {
 		})
 		endSpans(c.spans, clients)
 		f.metrics.age.Observe(time.Since(c.written).Seconds())
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, r := range f.changes.reached {
+		at := partition{r.Topic, r.Partition}
+		f.next[at], f.epochs[at] = r.Offset+1, r.LeaderEpoch
 	}
 }

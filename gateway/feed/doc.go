@@ -15,6 +15,9 @@
 // [Feed.Recent]), and the newest of the older final counts for each window length. After an outage, a processor
 // publishes several windows at once, and clients need them all.
 //
+// Running counts go first. The final counts of a large window take the time that is left, so the history may lag
+// behind the totals: see [Feed.HistoryState]. If the store refuses the history's rows, final counts wait in Kafka.
+//
 // # Memory
 //
 // A video takes about 350 bytes: its last running counts and its last final count
@@ -24,11 +27,11 @@
 // With a [Store], the feed keeps what has changed in the last second. Every second or two, these changes are
 // written to the store atomically, together with the offsets up to which the topics were read. After a restart,
 // a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
-// store does not match the topics in Kafka, the feed reads all counts again. Beside the changes, up to 8 MiB hold
-// copies of the rows that were last read.
+// store does not match the topics in Kafka, the feed reads all counts again. Beside the changes, it keeps copies of
+// the rows that were lately read or saved, in 8 MiB and the memory that a gateway's folder grants.
 //
 // The history, which holds the final counts of past windows and their sums by hour and day, takes as much space
-// as Config.HistoryBytes allows.
+// as Config.HistoryBytes allows, or a gateway's folder.
 // After the start, the feed reads past windows from Kafka in the background until that
 // space is full. A feed with a store does not read these windows again after a restart.
 //

@@ -88,7 +88,7 @@ func (f *Feed) eraseHistory(r *kgo.Record) (id likes.VideoID, until time.Time, i
 // If the argument 'running' is true, erase also deletes the running counts.
 func (v *values) erase(until time.Time, running bool) {
 	if running {
-		left := values{finals: v.finals, stored: v.stored}
+		left := values{finals: v.finals, stored: v.stored, changed: v.changed}
 		if v.rare != nil {
 			left.rare = &rare{finalUnlikes: v.rare.finalUnlikes}
 		}

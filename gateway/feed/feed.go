@@ -76,6 +76,7 @@ type Config struct {
 	// Kafka holds more options for the client: a dialer, TLS, SASL, hooks.
 	Kafka []kgo.Opt
 	// HistoryBytes bounds the size of [Feed.History], in memory or in the store; if it is 0, there is no history.
+	// A gateway's folder may grant more.
 	HistoryBytes int
 	// Store keeps all counts that have not changed in the last seconds. If Store is
 	// nil, all counts stay in memory.
@@ -96,7 +97,8 @@ type Feed struct {
 	created time.Time
 	ready   chan struct{} // closed when the feed has caught up for the first time
 
-	filling atomic.Bool // the past is being read
+	filling   atomic.Bool // the past is being read
+	unsavable atomic.Bool // saving.failed, for the metrics
 
 	mu        sync.Mutex // guards the fields freshness, receipts, failure and next
 	freshness freshness
@@ -107,7 +109,7 @@ type Feed struct {
 	// Only Run uses the rest.
 	layout   layout              // the topics from which the counts in f.values were read
 	epochs   map[partition]int32 // the leader epoch of the last record read of each partition
-	caughtUp bool
+	caughtUp bool                // written with mu held, so that others may read it too
 	progress progress
 	changes  changes
 	past     past

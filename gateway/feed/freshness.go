@@ -48,6 +48,9 @@ type sample struct {
 	// the end offsets. The field 'readable' holds the last stable offsets, up to which the feed
 	// can read. The field 'read' holds the offset of the next record to read in each partition.
 	results, readable, read offsets
+	// finals holds the end offsets of the topics of final counts. Once the feed has caught up, these topics are in
+	// neither 'results' nor 'readable', since only the history waits for them.
+	finals offsets
 	// The fields below are about the processors. A field is nil if its topic or group
 	// does not exist yet, if the gateway has no permission to see it, or if Config.Group
 	// is empty.
@@ -79,7 +82,8 @@ func (s *sample) shown() offsets {
 // atRest reports whether nothing waits anywhere, so that no offset changes unless a topic grows.
 func (s *sample) atRest() bool {
 	return s.partitioned != nil && s.counted != nil && s.applied.cover(s.intents) && s.partitioned.cover(s.ingestion) &&
-		s.counted.cover(s.repartition) && s.sent.cover(s.repartition) && s.read.cover(s.results)
+		s.counted.cover(s.repartition) && s.sent.cover(s.repartition) && s.read.cover(s.results) &&
+		s.read.cover(s.finals)
 }
 
 // freshness decides from a series of samples whether counts are fresh. It reads no
@@ -96,6 +100,7 @@ type freshness struct {
 	answered    time.Time  // the time of the last sample
 	failing     bool       // a request has failed since the last sample
 	trackers    [4]tracker // one each for VIEWER, PARTITION, COUNT and the feed
+	finals      tracker    // for the feed in the topics of final counts
 	behind      bool       // the feed has not read all that it can read
 	runningWait bool       // COUNT has read sums a while ago, and has not sent their running counts
 	last        offsets    // the ends of the repartition topic, nil while they are not visible
@@ -108,6 +113,7 @@ type freshness struct {
 func (f *freshness) add(l sample) {
 	f.answeredOnly(l.at)
 	f.behind = !l.read.cover(l.readable)
+	f.finals.add(l.at, l.finals, l.read)
 	confirmed := l.at
 	arrived := l.at // the instant that the ends of the next stage's input stand for
 	for i, c := range [...]struct{ ends, done offsets }{
@@ -188,6 +194,25 @@ func (f *freshness) state(now time.Time) State {
 		s.Reason = GatewayBehind
 	default:
 		s.Reason = ProcessorsAway
+	}
+	return s
+}
+
+// historyLag is how far the history may lag behind the running counts before it is stale.
+const historyLag = time.Minute
+
+// historyState returns the State of the final counts at the given time.
+func (f *freshness) historyState(now time.Time) State {
+	s := f.state(now)
+	if !f.finals.reached.Before(f.confirmed) {
+		return s
+	}
+	s.AsOf = time.Time{}
+	if !f.finals.reached.IsZero() {
+		s.AsOf = f.finals.reached.Add(-f.settle())
+	}
+	if !s.Stale && f.confirmed.Sub(f.finals.reached) > historyLag {
+		s.Stale, s.Reason = true, GatewayBehind
 	}
 	return s
 }

@@ -50,14 +50,33 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 		Name: "likes_gateway_staleness_seconds",
 		Help: "Time since the instant up to which the counts are complete. " +
 			"While that instant is unknown, the time since the gateway started.",
-	}, func() float64 { return f.staleness().Seconds() })
+	}, func() float64 { return f.staleness(f.State()).Seconds() })
 	videos := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_videos", Help: "Videos that have counts.",
 	}, func() float64 { return float64(f.Videos()) })
 	past := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_history_bytes", Help: "Estimated size of the final counts of past windows.",
 	}, func() float64 { return float64(f.history.Bytes()) })
-	for _, c := range []prometheus.Collector{m.records, m.foreign, m.age, m.expiry, up, staleness, videos, past} {
+	pastStaleness := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "likes_gateway_history_staleness_seconds",
+		Help: "Like likes_gateway_staleness_seconds, for the final counts, which may lag behind the running counts.",
+	}, func() float64 { return f.staleness(f.HistoryState()).Seconds() })
+	days := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "likes_gateway_history_days_ratio",
+		Help: "How much of their room the days of the history take. At 1, the oldest are dropped. It is 0 if none ever are.",
+	}, f.history.DaysRatio)
+	failing := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "likes_gateway_folder_failing",
+		Help: "1 while counts cannot be written to COUNTER_GATEWAY_DIR, as when its disk is down to the reserve.",
+	}, func() float64 {
+		if f.unsavable.Load() {
+			return 1
+		}
+		return 0
+	})
+	for _, c := range []prometheus.Collector{
+		m.records, m.foreign, m.age, m.expiry, up, staleness, videos, past, pastStaleness, days, failing,
+	} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics of the feed: %w", err)
 		}

@@ -37,6 +37,14 @@ func (f *Feed) State() State {
 	return f.freshness.state(time.Now())
 }
 
+// HistoryState is like [Feed.State], for the history and its sums and rankings. After the end of a window with many
+// videos, they lag behind the running counts. They are stale if that exceeds a minute.
+func (f *Feed) HistoryState() State {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.freshness.historyState(time.Now())
+}
+
 // kafkaUp reports whether Kafka answers.
 func (f *Feed) kafkaUp() bool {
 	f.mu.Lock()
@@ -45,8 +53,8 @@ func (f *Feed) kafkaUp() bool {
 }
 
 // staleness returns the age of State.AsOf or, while AsOf is zero, the age of the feed.
-func (f *Feed) staleness() time.Duration {
-	if s := f.State(); !s.AsOf.IsZero() {
+func (f *Feed) staleness(s State) time.Duration {
+	if !s.AsOf.IsZero() {
 		return time.Since(s.AsOf)
 	}
 	return time.Since(f.created)
@@ -114,7 +122,7 @@ func (f *Feed) takeSample(ctx context.Context, kafka *kadm.Client) (observation,
 	})
 	if f.cfg.Group == "" {
 		err := results.Wait()
-		s.read = f.read()
+		f.addProgress(&s.sample)
 		return s, err
 	}
 	var processors errgroup.Group
@@ -152,7 +160,7 @@ func (f *Feed) takeSample(ctx context.Context, kafka *kadm.Client) (observation,
 			return s, err
 		}
 	}
-	s.read = f.read()
+	f.addProgress(&s.sample)
 	if hidden == nil && (s.partitioned == nil || s.counted == nil) {
 		hidden = fmt.Errorf("group %s or %[1]s-count has no offsets: start a processor, or set KAFKA_GROUP_ID_FOR_WORKER "+
 			"to the group of the processors, and COUNTER_PREFIX to their prefix", f.cfg.Group)
@@ -202,11 +210,21 @@ func topicID(metadata offsetNotes) (id string) {
 	return id
 }
 
-// read returns the offset of the next record to read in each partition.
-func (f *Feed) read() offsets {
+// addProgress adds to a sample how far the feed has read, and sets the final counts apart.
+func (f *Feed) addProgress(s *sample) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return maps.Clone(f.next)
+	s.read, s.finals = maps.Clone(f.next), make(offsets)
+	for at, end := range s.results {
+		if at.topic == f.cfg.Topics.Live {
+			continue
+		}
+		s.finals[at] = end
+		if f.caughtUp {
+			delete(s.results, at)
+			delete(s.readable, at)
+		}
+	}
 }
 
 // isHidden reports whether an error means that a topic does not exist, or that

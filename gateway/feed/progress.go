@@ -33,7 +33,8 @@ func (f *Feed) updateProgress(until map[partition]int64) error {
 		f.cfg.Log.Warn("a video was erased while this gateway was not reading from Kafka, so the counts on disk " +
 			"may be outdated: reading all counts from Kafka again")
 		f.saving.outdated = true // saved before the counts are cleared, so that a crash between the two does no harm
-		if f.save(); f.saving.failed {
+		f.save()
+		if f.saving.failed {
 			return errors.New("the counts on disk cannot be marked as outdated")
 		}
 		f.layout = nil
@@ -41,7 +42,9 @@ func (f *Feed) updateProgress(until map[partition]int64) error {
 	}
 	f.saving.resumed, f.values.written = false, nil
 	f.save()
+	f.mu.Lock()
 	f.caughtUp = true
+	f.mu.Unlock()
 	select {
 	case <-f.ready:
 	default:

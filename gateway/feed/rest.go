@@ -43,7 +43,7 @@ func (f *Feed) sameEnds(ctx context.Context, kafka *kadm.Client, s *sample) bool
 		topics = append(topics, f.cfg.Viewers.Intents)
 	}
 	before := make(offsets)
-	for _, ends := range []offsets{s.results, s.ingestion, s.repartition, s.intents} {
+	for _, ends := range []offsets{s.results, s.finals, s.ingestion, s.repartition, s.intents} {
 		maps.Copy(before, ends)
 	}
 	now, err := list(ctx, kafka.ListEndOffsets, topics...)

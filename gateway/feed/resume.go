@@ -164,7 +164,7 @@ func (f *Feed) resumeCounts(s *savedState) {
 			f.epochs[partition{name, n}] = epoch
 		}
 	}
-	f.values.clear(s.Videos)
+	f.values.saved.Store(s.Videos)
 	for i := range f.boards {
 		f.boards[i].restore(s.Boards[i])
 	}

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -91,6 +92,7 @@ func (w *world) editState(old, edited string) {
 // The cat's 5 likes and the dog's 20 are only in the history, and the cat's next 2 are also in Kafka. Then something
 // makes the gateway read all counts again. An hour after that, when it starts, the cat has got 1 more.
 func TestHistoryWhenCountsAreReadAgain(t *testing.T) {
+	race.SkipShort(t)
 	topics := likes.DefaultTopics()
 	finals := topics.Aggregations[:]
 	resize := func(w *world) { w.replace(topics.Live) }

@@ -141,54 +141,6 @@ func (f *Feed) options() []kgo.Opt {
 	}, f.cfg.Kafka...)
 }
 
-// poll reads records until ctx is done.
-func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition]int64) error {
-	for {
-		fetches := f.pollOnce(ctx, client)
-		if ctx.Err() != nil {
-			return nil
-		}
-		fetches.EachError(f.rewindAfterLoss)
-		var failed error
-		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
-			for _, r := range p.Records {
-				if failed == nil {
-					f.saving.newest = max(f.saving.newest, r.Timestamp.UnixMilli())
-					failed = f.take(r)
-				}
-			}
-			if n := len(p.Records); n > 0 && failed == nil {
-				at, last := partition{p.Topic, p.Partition}, p.Records[n-1]
-				f.saving.rewound = f.saving.rewound || p.Records[0].Offset < f.next[at]
-				f.mu.Lock()
-				f.next[at] = last.Offset + 1
-				f.mu.Unlock()
-				f.epochs[at] = last.LeaderEpoch
-			}
-		})
-		f.passOn()
-		if failed != nil {
-			return failed
-		}
-		if err := f.refillAllTime(); err != nil {
-			return err
-		}
-		f.saveIfDue()
-		if err := f.updateProgress(until); err != nil {
-			return err
-		}
-		fetches.EachError(func(topic string, n int32, err error) {
-			lost := (*kgo.ErrDataLoss)(nil)
-			if !errors.As(err, &lost) && !f.passOver(ctx, client, partition{topic, n}) {
-				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
-			}
-		})
-		if failed != nil {
-			return failed
-		}
-	}
-}
-
 // rewindAfterLoss handles kgo.ErrDataLoss, which means that Kafka has lost the last records of a partition. The
 // Kafka client has already gone back to the first lost offset, and the feed does the same. Other errors are
 // ignored.
@@ -204,24 +156,6 @@ func (f *Feed) rewindAfterLoss(topic string, n int32, err error) {
 	f.next[at] = lost.ResetTo
 	f.mu.Unlock()
 	f.epochs[at], f.saving.rewound = lost.ResetToEpoch, true
-}
-
-// pollOnce waits for records. If the feed has a store, it waits only briefly, so that changes are saved.
-func (f *Feed) pollOnce(ctx context.Context, client *kgo.Client) kgo.Fetches {
-	if f.cfg.Store == nil {
-		return client.PollFetches(ctx)
-	}
-	longest := f.pace().fetchWait()
-	if f.filling.Load() {
-		longest = pollEvery
-	}
-	short, cancel := context.WithTimeout(ctx, longest)
-	defer cancel()
-	fetches := client.PollFetches(short)
-	if errors.Is(fetches.Err0(), context.DeadlineExceeded) {
-		return nil
-	}
-	return fetches
 }
 
 // passOver skips a partition's next batch of records if that batch cannot be read. It reports whether it skipped a

@@ -31,8 +31,7 @@ const (
 	pollEvery   = 250 * time.Millisecond // the longest poll while the reader of the past may wait for a save
 )
 
-// A saved video must be read from the store at its next change, which is most of a busy gateway's work. So if
-// manyUnsaved videos have changed, they stay in memory for longer.
+// On a busy gateway, most videos that have changed soon change again. So if manyUnsaved have, they are saved less often.
 const (
 	manyUnsaved   = 5000
 	mostUnsaved   = 4 * kv.MaxUnsaved // at most 40 MiB
@@ -98,10 +97,10 @@ func (f *Feed) saveIfDue() {
 	wait, most := saveEvery, kv.MaxUnsaved
 	if f.saving.failed {
 		wait = saveAgain
-	} else if f.caughtUp && f.values.unsaved >= manyUnsaved {
+	} else if f.caughtUp && len(f.values.unsaved) >= manyUnsaved {
 		wait, most = saveManyEvery, mostUnsaved
 	}
-	full := f.values.unsaved >= most || f.history.IsFull()
+	full := len(f.values.unsaved) >= most || f.history.IsFull()
 	if time.Since(f.saving.at) >= wait || full && !f.saving.failed {
 		f.save()
 	}
@@ -122,7 +121,7 @@ func (f *Feed) save() {
 	err := f.cfg.Store.Write(rows)
 	f.history.Saved(err == nil)
 	if err == nil {
-		f.values.clear(videos)
+		f.values.markSaved(videos)
 		err = f.history.ClearDropped(&f.saving.past, &past)
 	}
 	if err == nil {
@@ -130,8 +129,9 @@ func (f *Feed) save() {
 	}
 	if failed := err != nil; failed != f.saving.failed {
 		f.saving.failed = failed
+		f.unsavable.Store(failed)
 		if failed {
-			f.cfg.Log.Warn("cannot write counts to disk: changes stay in memory", "err", err)
+			f.cfg.Log.Warn("cannot write counts to disk: changes stay in memory, and final counts may wait in Kafka", "err", err)
 		} else {
 			f.cfg.Log.Info("counts are written to disk again")
 		}

@@ -205,16 +205,17 @@ func (m *model) erase() {
 // their number; if it is negative, there is no limit.
 func (m *model) read(topic string, most int) {
 	at := partition{topic, 0}
+	var next []*kgo.Record
 	for _, r := range m.logs[topic] {
-		if r.Offset < m.stored.next[at] || most == 0 {
-			continue
+		if r.Offset >= m.stored.next[at] && most != 0 {
+			next = append(next, r)
+			most--
 		}
-		most--
-		if err := m.stored.take(r); err != nil {
-			m.Fatal(err)
-		}
-		m.stored.next[at] = r.Offset + 1
 	}
+	if err := m.stored.takeAll(next); err != nil {
+		m.Fatal(err)
+	}
+	m.stored.passOn()
 	if most > 0 {
 		m.stored.next[at] = m.ends[at]
 	}
@@ -284,6 +285,14 @@ func (m *model) compare() {
 			}
 		}
 	}
+	for _, id := range []likes.VideoID{"cat", "dog", ""} { // with the site
+		want, _ := m.memory.Sum(id, m.at(0), m.at(24*60), m.at(48*60))
+		got, err := m.stored.Sum(id, m.at(0), m.at(24*60), m.at(48*60))
+		complete := !want.CompleteSince.After(m.at(0)) && !got.CompleteSince.After(m.at(0))
+		if err != nil || complete && (got.Likes != want.Likes || got.Late != want.Late) {
+			m.Errorf("the day of %q: %+v, %v, want %+v", id, got, err, want)
+		}
+	}
 	if got, want := m.stored.Videos(), m.memory.Videos(); got != want {
 		m.Errorf("%d videos, want %d", got, want)
 	}
@@ -299,6 +308,11 @@ func TestStoreAgainstMemory(t *testing.T) {
 			"like": m.like, "like again": m.like, "publish": m.publish, "erase": m.erase, "crash": m.crash,
 			"read": func() {
 				m.read(rapid.SampledFrom(m.stored.topics()).Draw(t, "topic"), rapid.IntRange(1, 10).Draw(t, "records"))
+			},
+			"ten panes": func() {
+				for range likes.LongestWindow {
+					m.publish()
+				}
 			},
 			"save":  func() { m.stored.save() },
 			"flush": func() { m.disk.before = nil },

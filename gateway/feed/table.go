@@ -3,6 +3,7 @@ package feed
 import (
 	"fmt"
 	"hash/maphash"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -10,36 +11,48 @@ import (
 	"distributed-counter/likes"
 )
 
-// shards is the number of shards of a table. A shard is locked while a change is sent to all clients of a video, and
-// while a video is read from disk. With many shards, the lock seldom delays a reader of another video.
+// shards is the number of shards of a table. A shard is locked while a video is read from disk. With many shards, the
+// lock seldom delays a reader of another video.
 const shards = 1024
 
-// typicalRow is how many bytes a typical video takes in the store, with its id.
-const typicalRow = 128
+const (
+	typicalRow   = 128     // the bytes that a typical video takes in the store, with its id
+	bytesPerCopy = 400     // the memory that a video takes in a table, with a long id
+	copiesBytes  = 8 << 20 // the memory for copies, unless the store grants more
+)
 
-// table holds the values of all videos. With a store, only the values that have changed since the last save are in
-// memory, and copies of some that were read. Only Feed.Run changes values, in one goroutine at a time.
+// table holds the values of all videos. With a store, only those that have changed since the last save must be in
+// memory. Beside them, it keeps copies of rows that were lately read or saved, including rows that the store lacks.
+// Only Feed.Run changes values, in one goroutine at a time.
 type table struct {
-	seed    maphash.Seed
-	shards  *[shards]shard
-	store   Store        // nil: everything stays in memory
-	unsaved int          // videos in memory
-	saved   atomic.Int64 // videos in the store
+	seed       maphash.Seed
+	shards     *[shards]shard
+	store      Store // nil: everything stays in memory
+	mostCopies int   // of a shard
+	unsaved    []unsavedVideo
+	saved      atomic.Int64 // videos in the store
 	// written is a Bloom filter of all videos that the store may have. It is set only while
 	// the feed fills an empty store from Kafka. Without the filter, the feed would spend most of
 	// its time looking up videos that the store does not have.
 	written *filter
 }
 
+type unsavedVideo struct {
+	id    likes.VideoID
+	shard *shard
+	*values
+}
+
 type shard struct {
 	mu     sync.Mutex // guards the rest, and orders the calls to the audience about each video
 	videos map[likes.VideoID]*values
-	hot    hot // never has a video that is in videos
+	copies int // how many of the videos equal their rows in the store
 }
 
 func newTable(store Store) *table {
 	t := &table{seed: maphash.MakeSeed(), shards: new([shards]shard), store: store}
-	t.clear(0)
+	t.mostCopies = (copiesBytes + kv.RoomOf(store).CacheBytes) / bytesPerCopy / shards
+	t.clear()
 	return t
 }
 
@@ -47,11 +60,8 @@ func (t *table) hash(id likes.VideoID) uint64 { return maphash.String(t.seed, st
 
 func (t *table) shard(hash uint64) *shard { return &t.shards[hash%shards] }
 
-// get returns the values of a video. They are empty if the video has no counts. The caller holds the lock of s.
-func (t *table) get(s *shard, id likes.VideoID) (*values, error) {
-	if v := s.videos[id]; v != nil {
-		return v, nil
-	}
+// load returns the values of a video in the store. They are empty if it has no row.
+func (t *table) load(id likes.VideoID) (*values, error) {
 	if t.store == nil {
 		return new(values), nil
 	}
@@ -67,22 +77,39 @@ func (t *table) get(s *shard, id likes.VideoID) (*values, error) {
 	return &v, nil
 }
 
+// trim drops copies until the shard has at most so many. They are chosen by chance: a popular video is soon back.
+func (s *shard) trim(most int) {
+	if s.copies <= most {
+		return
+	}
+	for id, v := range s.videos {
+		if !v.changed {
+			delete(s.videos, id)
+			s.copies--
+		}
+		if s.copies <= most {
+			return
+		}
+	}
+}
+
 // view calls the function 'use' with the values of a video. If they cannot be read, view returns an error.
 func (t *table) view(id likes.VideoID, use func(*values)) error {
-	hash := t.hash(id)
-	s := t.shard(hash)
+	s := t.shard(t.hash(id))
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if i := s.hot.index(hash, id); i >= 0 {
-		use(&s.hot.rows[i].values)
+	if v := s.videos[id]; v != nil {
+		use(v)
 		return nil
 	}
-	v, err := t.get(s, id)
+	v, err := t.load(id)
 	if err != nil {
 		return err
 	}
-	if t.store != nil && s.videos[id] == nil {
-		s.hot.add(hash, id, v)
+	if t.store != nil {
+		s.trim(t.mostCopies - 1)
+		s.videos[likes.VideoID(strings.Clone(string(id)))] = v // the id may be a part of a long request
+		s.copies++
 	}
 	use(v)
 	return nil
@@ -97,26 +124,34 @@ func (t *table) hold(id likes.VideoID, f func()) {
 }
 
 // change applies a function to the values of a video, and keeps the result.
-func (t *table) change(id likes.VideoID, by func(*values)) error {
+func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
 	hash := t.hash(id)
 	s := t.shard(hash)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, err := new(values), error(nil)
-	if t.written == nil || t.written.has(hash) {
-		v, err = t.get(s, id)
+	v, inMemory := s.videos[id]
+	switch {
+	case inMemory:
+	case t.written != nil && !t.written.has(hash):
+		v = new(values)
+	default:
+		if v, err = t.load(id); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
-	}
-	s.hot.remove(hash, id)
-	if by(v); v.empty() && !v.stored {
-		delete(s.videos, id)
-		return nil
-	}
-	if s.videos[id] == nil {
+	by(v)
+	if !inMemory {
 		s.videos[id] = v
-		t.unsaved++
+	}
+	switch {
+	case t.store == nil && v.empty():
+		delete(s.videos, id)
+	case t.store != nil && !v.changed:
+		v.changed = true
+		t.unsaved = append(t.unsaved, unsavedVideo{id, s, v})
+		if inMemory {
+			s.copies--
+		}
 		if t.written != nil {
 			t.written.add(hash)
 		}
@@ -124,52 +159,65 @@ func (t *table) change(id likes.VideoID, by func(*values)) error {
 	return nil
 }
 
-// changed returns the rows of all videos in memory, and how many videos the store will
+// changed returns the rows of the videos that have changed since the last save, and how many videos the store will
 // have once these rows are written.
 func (t *table) changed() (rows []Row, videos int64) {
 	videos = t.saved.Load()
-	rows = make([]Row, 0, t.unsaved+1)            // one more row is for the saved state
-	text := make([]byte, 0, typicalRow*t.unsaved) // one buffer for all rows is faster than an allocation per row
-	for i := range t.shards {
-		for id, v := range t.shards[i].videos { // without the lock, since only this goroutine writes
-			begin := len(text)
-			text = append(text, id...)
-			value := len(text)
-			text = v.append(text)
-			row := Row{Key: text[begin:value:value]}
-			if len(text) > value {
-				row.Value = text[value:len(text):len(text)]
-			}
-			if !v.stored {
-				videos++
-			} else if row.Value == nil {
-				videos--
-			}
-			rows = append(rows, row)
+	rows = make([]Row, 0, len(t.unsaved)+1)            // one more row is for the saved state
+	text := make([]byte, 0, typicalRow*len(t.unsaved)) // one buffer for all rows is faster than an allocation per row
+	for _, v := range t.unsaved {                      // without a lock, since only this goroutine writes
+		begin := len(text)
+		text = append(text, v.id...)
+		value := len(text)
+		text = v.append(text)
+		row := Row{Key: text[begin:value:value]}
+		if len(text) > value {
+			row.Value = text[value:len(text):len(text)]
+			videos++
 		}
+		if v.stored {
+			videos--
+		}
+		rows = append(rows, row)
 	}
 	return rows, videos
 }
 
-// eachTotal calls the function 'use' with the total in the running counts of each video, or 0.
+// markSaved notes that the results of [table.changed] are in the store. The videos stay as copies, while there is room.
+func (t *table) markSaved(videos int64) {
+	t.saved.Store(videos)
+	for _, v := range t.unsaved {
+		v.shard.mu.Lock()
+		v.changed, v.stored = false, !v.empty()
+		v.shard.copies++
+		v.shard.trim(t.mostCopies)
+		v.shard.mu.Unlock()
+	}
+	t.unsaved = nil
+}
+
+// eachTotal calls the function 'use' with the total in the running counts of each video, or 0. It needs no lock: only
+// this goroutine changes values, and readers add copies only if there is a store.
 func (t *table) eachTotal(use func(likes.VideoID, int64)) error {
-	if t.store != nil {
-		err := kv.Scan(t.store, []byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}, func(key, row []byte) {
-			id := likes.VideoID(key)
-			if v, err := parseRow(row); err == nil && t.shard(t.hash(id)).videos[id] == nil {
-				use(id, v.total) // a damaged row is reported when its video is read
+	if t.store == nil {
+		for i := range t.shards {
+			for id, v := range t.shards[i].videos {
+				use(id, v.total)
 			}
-		})
-		if err != nil {
-			return err
 		}
+		return nil
 	}
-	for i := range t.shards {
-		for id, v := range t.shards[i].videos { // without the lock, since only this goroutine writes
-			use(id, v.total)
+	newer := make(map[likes.VideoID]bool, len(t.unsaved))
+	for _, v := range t.unsaved {
+		newer[v.id] = true
+		use(v.id, v.total)
+	}
+	return kv.Scan(t.store, []byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}, func(key, row []byte) {
+		id := likes.VideoID(key)
+		if v, err := parseRow(row); err == nil && !newer[id] {
+			use(id, v.total) // a damaged row is reported when its video is read
 		}
-	}
-	return nil
+	})
 }
 
 // len returns the number of videos that have counts. With a store, it returns the number as of the last save.
@@ -187,24 +235,13 @@ func (t *table) len() int {
 	return n
 }
 
-// cool drops the copies of rows. Call it after the store was cleared.
-func (t *table) cool() {
+// clear drops everything in memory. Call it after the store was cleared, since readers may have made copies meanwhile.
+func (t *table) clear() {
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.Lock()
-		s.hot = hot{}
+		s.videos, s.copies = make(map[likes.VideoID]*values), 0
 		s.mu.Unlock()
 	}
-}
-
-// clear drops the changed values. The argument 'saved' is the number of videos in the store.
-func (t *table) clear(saved int64) {
-	t.saved.Store(saved)
-	for i := range t.shards {
-		s := &t.shards[i]
-		s.mu.Lock()
-		s.videos = make(map[likes.VideoID]*values)
-		s.mu.Unlock()
-	}
-	t.unsaved = 0
+	t.unsaved = nil
 }

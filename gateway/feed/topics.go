@@ -202,17 +202,19 @@ func (f *Feed) isReading(now layout, names []string) bool {
 // begin drops all counts in memory, and goes on from the store. Without a store, it keeps only the history, and
 // that only if the topics of final counts are the same, as after a resize. The caller holds mu.
 func (f *Feed) begin(p plan) error {
-	defer f.values.cool()
+	defer f.values.clear()
 	same, read := f.isReading(p.layout, f.cfg.Topics.Aggregations[:]), f.next
 	since := time.Now().Add(-recall * f.cfg.Pane)
 	f.layout = nil // if the store fails below, nothing may be saved
-	f.values.clear(0)
+	f.values.clear()
+	f.values.saved.Store(0)
 	f.values.written = nil
 	f.allTime.set(top{})
 	for i := range f.boards {
 		f.boards[i].clear()
 	}
 	f.caughtUp, f.progress, f.saving = false, progress{}, saving{newest: since.UnixMilli()}
+	f.unsavable.Store(false)
 	f.freshness = freshness{pace: f.pace()}
 	f.next, f.epochs = p.from, make(map[partition]int32)
 	switch {

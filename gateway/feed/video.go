@@ -57,6 +57,7 @@ type values struct {
 	finals  [len(likes.Windows)]final
 	live    bool // there are running counts
 	stored  bool // the store has a row for this video, perhaps with older counts
+	changed bool // since the last save
 	rare    *rare
 }
 

@@ -92,7 +92,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	if err != nil {
 		return err
 	}
-	state := g.feed.State()
+	state := g.feed.HistoryState()
 	from, to, err := g.period(q, window, zone, moment(state))
 	if err != nil {
 		return err
@@ -262,7 +262,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	if err != nil {
 		return err
 	}
-	state := g.feed.State()
+	state := g.feed.HistoryState()
 	now := moment(state)
 	from, err := query.Single(q, "from", time.Unix(0, 0), query.InstantIn(zone))
 	if err != nil {

@@ -154,8 +154,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	}
 	g.hub.Source, g.rooms.all = g.feed, g.io.Namespace("/")
 	g.ranker = ranker.New(ranker.Config{Source: g.feed, Pane: cfg.Pane, Now: func() (now, asOf time.Time) {
-		state := g.feed.State()
-		return moment(state), state.AsOf
+		return moment(g.feed.State()), g.feed.HistoryState().AsOf
 	}})
 	g.metrics, err = newMetrics(cfg.Metrics, g)
 	return g, err

@@ -17,7 +17,7 @@ func (d *countedDisk) Get(key []byte) ([]byte, error) {
 	return d.disk.Get(key)
 }
 
-func TestHotRowsFollowTheStore(t *testing.T) {
+func TestCopiesFollowTheStore(t *testing.T) {
 	d := &countedDisk{disk: disk{rows: make(map[string][]byte)}}
 	f, err := New(Config{Audience: nobody{}, Pane: modelPane, Store: d})
 	if err != nil {
@@ -32,7 +32,7 @@ func TestHotRowsFollowTheStore(t *testing.T) {
 		}
 	}
 	each := func(do func(likes.VideoID, int64)) {
-		for i := range 2 * shards * hotPerShard {
+		for i := range 2 * shards * f.values.mostCopies {
 			do(likes.VideoID(strconv.Itoa(i)), int64(i+1))
 		}
 	}
@@ -45,7 +45,14 @@ func TestHotRowsFollowTheStore(t *testing.T) {
 	})
 	rows, videos := f.values.changed()
 	d.Write(rows)
-	f.values.clear(videos)
+	f.values.markSaved(videos)
+	inMemory := 0
+	for i := range f.values.shards {
+		inMemory += len(f.values.shards[i].videos)
+	}
+	if most := copiesBytes / bytesPerCopy; inMemory > most || inMemory < most*9/10 {
+		t.Errorf("%d saved videos stay in memory, want nearly %d", inMemory, most)
+	}
 	each(expect)
 	expect("0", 1)
 	if err := f.begin(plan{}); err != nil { // as when the topics are replaced
