@@ -49,7 +49,7 @@ packages=($(grep -E "$longest" <<<"$listed" || true) $(grep -vE "$longest" <<<"$
 
 if [ "$tier" = quick ]; then
   compile
-  pass quick -short "${packages[@]}"
+  pass quick -short -parallel $((2 * cores)) "${packages[@]}"
 elif [ "$tier" = all ] && [ "$(go env CGO_ENABLED)" != 1 ]; then
   say "testing without the race detector, which needs cgo"
   compile
@@ -63,7 +63,7 @@ else
   if [ "$tier" = all ] && [ -n "$slow" ]; then
     say "testing what is too slow for the race detector"
     # shellcheck disable=SC2046 # one word for each package
-    pass slow -run "^($(cut -d ' ' -f 2 <<<"$slow" | sort -u | paste -s -d '|' -))\$" \
+    pass slow -parallel $((2 * cores)) -run "^($(cut -d ' ' -f 2 <<<"$slow" | sort -u | paste -s -d '|' -))\$" \
       $(printf '%s\n' "${packages[@]}" | grep -Fx "$(cut -d ' ' -f 1 <<<"$slow")")
   fi
 fi
