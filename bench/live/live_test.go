@@ -41,10 +41,11 @@ func TestSustainedRateHoldsAcrossAPane(t *testing.T) {
 	var tried []int
 	rows, err := s.climb(func(rate int, awaitPane bool) (row, error) {
 		tried = append(tried, rate)
-		r := row{Who: ours, Sent: float64(rate - 1), AwaitedPane: awaitPane, All: delay{P99: p99[rate]}}
+		r := row{Who: ours, Sent: float64(rate - 1), AwaitedPane: awaitPane, Gateway: &gatewayRow{All: delay{P99: p99[rate]}}}
+		r.All.P99 = p99[rate] * 2 / 3 // in Kafka
 		if awaitPane {
 			r.Finals = 1
-			r.All.P99 *= 2
+			r.Gateway.All.P99 *= 2
 		}
 		return r, nil
 	})
@@ -60,6 +61,14 @@ func TestShortRowsAvoidPanes(t *testing.T) {
 	for _, tc := range []struct{ now, span, want int64 }{{10, 14, 10}, {51, 14, 51}, {52, 14, 70}, {67, 1, 70}, {30, 60, 30}} {
 		if got := betweenPanes(time.Unix(tc.now, 0), time.Duration(tc.span)*time.Second).Unix(); got != tc.want {
 			t.Errorf("%+v: got %d", tc, got)
+		}
+	}
+}
+
+func TestRowsWithAPaneMeetTheEndOfTenMinutes(t *testing.T) {
+	for now, want := range map[int64]int64{0: 600, 519: 600, 521: 1200, 1100: 1200} {
+		if got := nextWindowEnd(time.Unix(now, 0)).Unix(); got != want {
+			t.Errorf("at %d: got %d, want %d", now, got, want)
 		}
 	}
 }

@@ -52,11 +52,20 @@ type sender struct {
 	ids    [videos][]byte
 	random *rand.Rand
 	stored atomic.Int64 // likes that the broker has acknowledged
+
+	acknowledged func(*kgo.Record, error) // made once, so that a like does not allocate it
 }
 
 func (s *sender) connect(r *rig.Rig, topic string) (err error) {
 	for video := range s.ids {
 		s.ids[video] = []byte(videoID(video))
+	}
+	s.acknowledged = func(_ *kgo.Record, err error) {
+		if err != nil {
+			s.fail(fmt.Errorf("send a like: %w", err))
+			return
+		}
+		s.stored.Add(1)
 	}
 	s.random = rand.New(rand.NewPCG(1, 2))
 	s.client, err = r.NewClient(kgo.DefaultProduceTopic(topic), kgo.RecordPartitioner(kgo.ManualPartitioner()),
@@ -70,13 +79,6 @@ func (s *sender) send(ctx context.Context, rate int, until time.Time) {
 	const slot = time.Second / burstsPerSecond
 	law := rand.NewZipf(s.random, 1.1, 1, videos-1)
 	stride := max(1, rate/timedPerSecond)
-	acknowledged := func(_ *kgo.Record, err error) {
-		if err != nil {
-			s.fail(fmt.Errorf("send a like: %w", err))
-			return
-		}
-		s.stored.Add(1)
-	}
 	began := time.Now()
 	sent := 0
 	for burst := 0; time.Now().Before(until); burst++ {
@@ -87,10 +89,20 @@ func (s *sender) send(ctx context.Context, rate int, until time.Time) {
 		}
 		now := time.Now()
 		for ; sent < (burst+1)*rate/burstsPerSecond; sent++ {
-			video := int(law.Uint64())
-			s.note(video, now, sent%stride == 0)
-			like := &kgo.Record{Partition: int32(s.random.IntN(s.partitions)), Timestamp: now, Value: s.ids[video]}
-			s.client.Produce(ctx, like, acknowledged)
+			s.like(ctx, int(law.Uint64()), now, sent%stride == 0)
 		}
 	}
+}
+
+// sweep sends one like for every video.
+func (s *sender) sweep(ctx context.Context) {
+	for video := range videos {
+		s.like(ctx, video, time.Now(), false)
+	}
+}
+
+func (s *sender) like(ctx context.Context, video int, now time.Time, timed bool) {
+	s.note(video, now, timed)
+	like := &kgo.Record{Partition: int32(s.random.IntN(s.partitions)), Timestamp: now, Value: s.ids[video]}
+	s.client.Produce(ctx, like, s.acknowledged)
 }

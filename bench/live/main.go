@@ -51,7 +51,8 @@ func main() {
 	flag.Func("partitions", "measure only these `numbers` of partitions, such as 3,96", numbers(&o.partitions))
 	flag.Func("rates", "measure only these `numbers` of likes per second, such as 500,20k", numbers(&o.rates))
 	flag.IntVar(&o.clients, "clients", 0, "with -partitions or -rates, also run a gateway with this many streams")
-	flag.BoolVar(&o.pane, "pane", false, "with -partitions or -rates, measure each row while a pane is published")
+	flag.BoolVar(&o.pane, "pane", false,
+		"with -partitions or -rates, measure each row across the end of a ten-minute window")
 	flag.BoolVar(&o.sustain, "sustain", false, "with -partitions or -rates, also find the sustained rate")
 	flag.DurationVar(&o.span, "for", 12*time.Second, "how long a row is measured; at least 30s if it waits for a pane")
 	flag.DurationVar(&o.settle, "settle", 2*time.Second, "how long a rate is sent before it is measured")

@@ -11,11 +11,30 @@ import (
 	"distributed-counter/internal/wait"
 )
 
-// A row that waits for a pane begins paneLead before a minute's end. The pane is due five seconds after that end.
+// A row that waits for a pane takes the worst one, with which a ten-minute window ends. It begins paneLead before that
+// end, and the pane is due five seconds after it.
 const (
-	paneLead = 10 * time.Second
-	paneSpan = 30 * time.Second
+	longestWindow = 10 * time.Minute
+	paneLead      = 10 * time.Second
+	paneSpan      = 30 * time.Second
+	loadLead      = time.Minute               // the rate is sent for the whole pane
+	sweepLead     = loadLead + 20*time.Second // before that, every video gets a like
 )
+
+// nextWindowEnd returns the end of the first ten-minute window for which there is enough time.
+func nextWindowEnd(now time.Time) time.Time {
+	return now.Add(sweepLead).Truncate(longestWindow).Add(longestWindow)
+}
+
+// fillWindow waits until the last pane of a window begins. By then, all videos are in the window, as they would be
+// after ten minutes at a high rate.
+func (t *trial) fillWindow(ctx context.Context, end time.Time) error {
+	fmt.Printf("  waiting for the ten-minute window that ends in %v\n", time.Until(end).Round(time.Second))
+	t.sender.send(ctx, baseRate, end.Add(-sweepLead))
+	t.sender.sweep(ctx)
+	t.sender.send(ctx, baseRate, end.Add(-loadLead))
+	return context.Cause(ctx)
+}
 
 // Other rows avoid this part of each minute, so that chance does not decide which points of a curve include a pane.
 const (
@@ -61,16 +80,24 @@ func (t *trial) measure(ctx context.Context, rate int, awaitPane bool) (row, err
 	from := time.Now().Add(t.o.settle)
 	span := t.o.span
 	if awaitPane {
-		from = from.Add(paneLead).Truncate(time.Minute).Add(time.Minute - paneLead)
-		span = max(span, paneSpan)
-		left := (time.Until(from) + span).Round(time.Second)
-		fmt.Printf("  sending %d likes/s for %v, across the end of a pane\n", rate, left)
+		end := nextWindowEnd(time.Now())
+		if err := t.fillWindow(ctx, end); err != nil {
+			return row{}, err
+		}
+		from, span = end.Add(-paneLead), max(span, paneSpan)
+		fmt.Printf("  sending %d likes/s across the window's end\n", rate)
 	}
 	to := from.Add(span)
 	var working sync.WaitGroup
 	// The load goes on a little longer, so that the last likes cannot be in time only because it has ended.
-	working.Go(func() { t.sender.send(ctx, rate, to.Add(inTimeMS*time.Millisecond)) })
+	working.Go(func() {
+		t.sender.send(ctx, rate, to.Add(inTimeMS*time.Millisecond))
+		for t.history.lags() && time.Since(from) < longestWindow && ctx.Err() == nil { // it must catch up under load
+			t.sender.send(ctx, rate, time.Now().Add(time.Second))
+		}
+	})
 	first := t.readAt(ctx, from)
+	t.history.worst.Store(0)
 	if t.o.profile && t.processor != nil {
 		working.Go(func() {
 			if err := t.processor.Profile(ctx, span, t.file(fmt.Sprintf("-%d.pprof", rate))); err != nil {
@@ -113,12 +140,14 @@ func (t *trial) between(first, last reading) row {
 	}
 	if t.series.clients > 0 {
 		r.Gateway = &gatewayRow{
-			Clients:  t.series.clients,
-			Busy:     t.audience.ledger.delay(first.at, last.at, isBusy),
-			Quiet:    t.audience.ledger.delay(first.at, last.at, isQuiet),
-			CPU:      percent(last.gateway - first.gateway),
-			PeakMiB:  program.Peak(t.gatewayPID) >> 20,
-			WasStale: first.stale || t.audience.alarms.Load() > first.alarms,
+			Clients:    t.series.clients,
+			All:        t.audience.ledger.delay(first.at, last.at, anyVideo),
+			Busy:       t.audience.ledger.delay(first.at, last.at, isBusy),
+			Quiet:      t.audience.ledger.delay(first.at, last.at, isQuiet),
+			CPU:        percent(last.gateway - first.gateway),
+			PeakMiB:    program.Peak(t.gatewayPID) >> 20,
+			HistoryLag: time.Duration(t.history.worst.Load()).Seconds(),
+			WasStale:   first.stale || t.audience.alarms.Load() > first.alarms,
 		}
 	}
 	return r

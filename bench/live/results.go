@@ -32,11 +32,12 @@ type row struct {
 
 // gatewayRow is the result of a gateway. Its delays end at the clients.
 type gatewayRow struct {
-	Clients     int
-	Busy, Quiet delay
-	CPU         float64
-	PeakMiB     int64
-	WasStale    bool
+	Clients          int
+	All, Busy, Quiet delay
+	HistoryLag       float64 // the greatest age of as_of in the history, in seconds
+	CPU              float64
+	PeakMiB          int64
+	WasStale         bool
 }
 
 // delay sums up how long likes took to show.
@@ -45,9 +46,20 @@ type delay struct {
 	P50, P99 int64 // milliseconds
 }
 
-func (r row) inTime() bool    { return r.All.P99 <= inTimeMS }
 func (r row) farBehind() bool { return r.All.P99 > farBehindMS }
-func (r row) sustained() bool { return r.AwaitedPane && r.Finals > 0 && r.inTime() }
+
+// inTime reports whether the likes showed in time: at the clients if there are any, and otherwise in Kafka.
+func (r row) inTime() bool {
+	if g := r.Gateway; g != nil {
+		return g.All.P99 <= inTimeMS && !g.WasStale && g.HistoryLag < longestWindow.Seconds()
+	}
+	return r.All.P99 <= inTimeMS
+}
+
+// sustained reports whether a row shows a sustained rate. Ours is measured at the clients. Kafka Streams has none.
+func (r row) sustained() bool {
+	return r.AwaitedPane && r.Finals > 0 && r.inTime() && (r.Who != ours || r.Gateway != nil)
+}
 
 const heading = `                    likes/s      all, ms     busy, ms    quiet, ms    CPU, % of a core  peak  running   final
 who     parts  asked   sent   p50    p99   p50    p99   p50    p99   own broker  bench   MiB counts/s  counts`
@@ -70,8 +82,9 @@ func (r row) String() string {
 		if g.WasStale {
 			state = "WAS STALE"
 		}
-		name := fmt.Sprintf("  its gateway, at %d clients", g.Clients)
-		line += fmt.Sprintf("\n%-40s %v %v %5.0f %19d %16s", name, g.Busy, g.Quiet, g.CPU, g.PeakMiB, state)
+		name := fmt.Sprintf("  at %d clients", g.Clients)
+		line += fmt.Sprintf("\n%-27s %v %v %v %5.0f %19d  %s, history up to %.0f s behind",
+			name, g.All, g.Busy, g.Quiet, g.CPU, g.PeakMiB, state, g.HistoryLag)
 	}
 	return line
 }
@@ -111,7 +124,8 @@ func (rs results) report(folder string) error {
 		fmt.Println(r)
 	}
 	fmt.Println("\nAfter each of these rows, the total of every video was exact.")
-	fmt.Println("The sustained rate, at which 99 of 100 likes showed within a second across the end of a pane:")
+	fmt.Println("The sustained rate, at which 99 of 100 likes showed within a second across the end of ten minutes,")
+	fmt.Println("ours at the clients of a gateway with a folder, and that of Kafka Streams in Kafka:")
 	for _, who := range []string{ours, streams} {
 		if best := rs.sustained(who); best.Sent > 0 {
 			fmt.Printf("  %-8s %.0f likes/s, with %d partitions\n", who, best.Sent, best.Partitions)

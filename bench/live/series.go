@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -12,6 +13,7 @@ import (
 const (
 	basePartitions = 3
 	baseRate       = 2000
+	baseClients    = 100
 )
 
 // series is what is measured with one start of a contestant.
@@ -49,6 +51,9 @@ func plan(o options, contestants []string) (all []series) {
 			if who == ours {
 				s.clients = o.clients
 			}
+			if who == ours && s.sustain {
+				s.clients = cmp.Or(s.clients, baseClients)
+			}
 			all = append(all, s)
 		}
 	}
@@ -58,15 +63,17 @@ func plan(o options, contestants []string) (all []series) {
 func fullPlan(contestants []string) (all []series) {
 	for _, s := range []series{
 		{partitions: basePartitions, rates: []int{baseRate, 10_000, 20_000, 50_000, 200_000, 400_000}, sustain: true},
-		{partitions: basePartitions, rates: []int{200_000}, clients: 100, pane: true},
+		{partitions: basePartitions, rates: []int{50_000, 100_000, 200_000}, clients: baseClients, sustain: true},
 		{partitions: 12, rates: []int{baseRate}},
 		{partitions: 48, rates: []int{baseRate}},
 		{partitions: 96, rates: []int{baseRate, 20_000}},
 	} {
 		for _, who := range contestants {
-			s.who = who
+			own := s
+			own.who = who
+			own.sustain = s.sustain && (who != ours || s.clients > 0) // ours is sustained only through a gateway
 			if who == ours || s.clients == 0 {
-				all = append(all, s)
+				all = append(all, own)
 			}
 		}
 	}
@@ -92,7 +99,8 @@ func (s series) measure(ctx context.Context, o options) (rows results, err error
 }
 
 // climb measures rising rates until the contestant is far behind. To find the sustained rate, it then repeats the rates
-// that were in time across the end of a pane, from the highest down, until one of them is in time again.
+// that were in time across the end of a ten-minute window, from the highest down, until one of them is in time
+// again.
 func (s series) climb(measure func(rate int, awaitPane bool) (row, error)) (rows results, _ error) {
 	var candidates []int
 	for _, rate := range s.rates {

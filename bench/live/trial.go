@@ -40,6 +40,7 @@ type trial struct {
 	sender          sender
 	ledger          ledger
 	audience        audience
+	history         history
 	running, finals atomic.Int64 // counts that were read
 }
 
@@ -116,6 +117,7 @@ func (t *trial) startOurs(ctx context.Context) (err error) {
 		return err
 	}
 	t.gatewayPID = gateway.PID()
+	t.keep("the reader of the history", func() error { return t.history.watch(ctx, url) })
 	for client := range t.series.clients {
 		t.keep("a client of the gateway", func() error { return t.audience.follow(ctx, url, client) })
 	}
