@@ -190,6 +190,29 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} shows counts that are {{ $value | humanizeDuration }} old'
           remedy: 'counter status shows whether brokers or processors are down, or a backlog is being counted.'
+      - alert: GatewayFolderFailing
+        expr: likes_gateway_folder_failing == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: '{{ $labels.instance }} cannot write to its folder: totals go on, but the history is not saved'
+          remedy: 'Its log gives the cause. Usually, the disk of COUNTER_GATEWAY_DIR is down to COUNTER_DISK_RESERVE_MIB. Make room within a week, while Kafka has the final counts.'
+      - alert: HistoryBehind
+        # Only the lag behind the totals counts, since GatewayStale reports the rest. A large window may cause such a
+        # lag, but it must be gone when the next ten-minute window ends.
+        expr: likes_gateway_history_staleness_seconds - likes_gateway_staleness_seconds > 60 unless likes_gateway_folder_failing == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: 'The history of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its totals, and does not catch up'
+          remedy: 'Give that gateway more CPU, or a faster disk for COUNTER_GATEWAY_DIR. More gateways do not help, because each reads all final counts.'
+      - alert: HistoryFillsUp
+        expr: likes_gateway_history_days_ratio >= 0.8
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: 'The days in the history of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their room: when it is full, the oldest are dropped'
+          remedy: 'Raise COUNTER_GATEWAY_HISTORY_MIB, or remove it and give the gateway a COUNTER_GATEWAY_DIR, where days are never dropped.'
       - alert: ViewerReadsFail
         expr: rate(likes_gateway_requests_total{resource=~"viewer.*",code="503"}[3m]) > 0
         for: 5m # so that the restart of a processor pages nobody

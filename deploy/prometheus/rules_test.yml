@@ -28,6 +28,9 @@ tests:
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0x75 90 0x4'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x80'}
+      - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '2x80'}
+      - {series: 'likes_gateway_history_days_ratio{instance="g"}', values: '0.79x80'}
+      - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '86400x80'}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 20m, exp_samples: []}
@@ -63,6 +66,10 @@ tests:
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0+15x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
+      - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '20+15x80'}
+      - {series: 'likes_gateway_history_days_ratio{instance="g"}', values: '0.8x80'}
+      - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
+      - {series: 'likes_gateway_folder_failing{instance="h"}', values: '1x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '3600x80'}
       - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="503"}', values: '0+1x80'}
     promql_expr_test:
@@ -75,8 +82,11 @@ tests:
           - {labels: '{alertname="DeadLetters"}', value: 1}
           - {labels: '{alertname="DiskFillsUp"}', value: 1}
           - {labels: '{alertname="FinalCountsLate"}', value: 1}
+          - {labels: '{alertname="GatewayFolderFailing"}', value: 1}
           - {labels: '{alertname="GatewayStale"}', value: 1}
           - {labels: '{alertname="GatewayWithoutKafka"}', value: 1}
+          - {labels: '{alertname="HistoryBehind"}', value: 1}
+          - {labels: '{alertname="HistoryFillsUp"}', value: 1}
           - {labels: '{alertname="KeysForgotten"}', value: 1}
           - {labels: '{alertname="LikesDeletedUnread"}', value: 1}
           - {labels: '{alertname="LikesExpireSoon"}', value: 1}
@@ -299,3 +309,28 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="NoProcessor",stage="partition"}', value: 1}
+  - name: the history lags after each large window but catches up, and the folder refuses writes for a moment
+    interval: 1m
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x30'}
+      - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x30'}
+      - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '2 62+60x7 2 2 62+60x7 2 2 62+60x7 2 2'}
+      - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x9 1 1 0x18'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: []}
+  - name: a history that lags for a cause with an alert of its own raises only that alert
+    interval: 1m
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x30'}
+      - {series: 'likes_gateway_staleness_seconds{instance="stale"}', values: '2+60x30'}
+      - {series: 'likes_gateway_history_staleness_seconds{instance="stale"}', values: '2+60x30'}
+      - {series: 'likes_gateway_folder_failing{instance="stale"}', values: '0x30'}
+      - {series: 'likes_gateway_staleness_seconds{instance="full"}', values: '2x30'}
+      - {series: 'likes_gateway_history_staleness_seconds{instance="full"}', values: '2+60x30'}
+      - {series: 'likes_gateway_folder_failing{instance="full"}', values: '1x30'}
+    promql_expr_test:
+      - expr: 'group by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="GatewayFolderFailing",instance="full"}', value: 1}
+          - {labels: '{alertname="GatewayStale",instance="stale"}', value: 1}

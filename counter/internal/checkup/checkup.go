@@ -10,12 +10,19 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
 
 // nearlyFull is the use of a disk, in percent, from which it is a problem.
 const nearlyFull = 90
+
+// daysNearlyFull is the part of their room from which the days of the history are a problem, as in the gateway's log.
+const daysNearlyFull = 0.8
+
+// gateway is the name of the program that keeps the history.
+const gateway = "gateway"
 
 // Program is a program with the URL of its admin port.
 type Program struct{ Name, URL string }
@@ -33,7 +40,7 @@ func Installed() Server {
 	return Server{
 		Programs: []Program{
 			{"processor", "http://127.0.0.1:9310"}, {"API", "http://127.0.0.1:9311"},
-			{"gateway", "http://127.0.0.1:9312"},
+			{gateway, "http://127.0.0.1:9312"},
 		},
 		Folders:      []string{"/var/lib/likes", "/var/lib/likes/kafka", "/var/backups/likes"},
 		FailedBackup: "/var/lib/likes/backup/failed",
@@ -54,6 +61,9 @@ func (s Server) Problems(ctx context.Context) []Problem {
 		if _, err := get(ctx, p.URL+"/readyz"); err != nil {
 			all = append(all, Problem{"the " + p.Name + " is not ready", err.Error()})
 		}
+		if p.Name == gateway {
+			all = append(all, historyProblems(ctx, p)...)
+		}
 	}
 	for _, folder := range s.Folders {
 		if percent, err := s.DiskUse(folder); err != nil {
@@ -64,6 +74,23 @@ func (s Server) Problems(ctx context.Context) []Problem {
 	}
 	if log, err := os.ReadFile(s.FailedBackup); !errors.Is(err, fs.ErrNotExist) {
 		all = append(all, Problem{"the last backup failed", "repeat it with \"sudo likes backup\"\n" + string(log)})
+	}
+	return all
+}
+
+// historyProblems returns what threatens a gateway's history. The gateway stays ready meanwhile, since totals go on.
+func historyProblems(ctx context.Context, p Program) []Problem {
+	metrics, _ := get(ctx, p.URL+"/metrics") // Problems reports a program that does not answer
+	var all []Problem
+	if valueOf(metrics, "likes_gateway_folder_failing") > 0 {
+		all = append(all, Problem{"the gateway cannot write to its folder",
+			"its log gives the cause. Usually, the disk of COUNTER_GATEWAY_DIR is down to COUNTER_DISK_RESERVE_MIB. " +
+				"Make room within a week, or the history will have a gap"})
+	}
+	if ratio := valueOf(metrics, "likes_gateway_history_days_ratio"); ratio >= daysNearlyFull {
+		all = append(all, Problem{"the history is nearly full",
+			fmt.Sprintf("its days take %.0f %% of their room, and at 100 %% the oldest are dropped. "+
+				"Remove or raise COUNTER_GATEWAY_HISTORY_MIB, and run \"sudo likes restart\"", 100*ratio)})
 	}
 	return all
 }
@@ -100,4 +127,12 @@ func get(ctx context.Context, url string) (string, error) {
 		err = fmt.Errorf("%s: %s", response.Status, strings.TrimSpace(string(body)))
 	}
 	return string(body), err
+}
+
+// valueOf returns the value of a series in an answer of /metrics, or 0 if it has none.
+func valueOf(metrics, series string) float64 {
+	_, rest, _ := strings.Cut(metrics, "\n"+series+" ")
+	text, _, _ := strings.Cut(rest, "\n")
+	value, _ := strconv.ParseFloat(text, 64)
+	return value
 }

@@ -52,6 +52,34 @@ func TestOnlyTheOwnerSeesPaths(t *testing.T) {
 	}
 }
 
+func TestAThreatenedHistoryIsAProblem(t *testing.T) {
+	for _, c := range []struct {
+		days, failing float64
+		status        int
+		word, remedy  string
+	}{
+		{0.79, 0, 200, "ok", ""},
+		{0.8, 0, 503, "history", "COUNTER_GATEWAY_HISTORY_MIB"},
+		{0, 1, 503, "folder", "COUNTER_DISK_RESERVE_MIB"},
+	} {
+		metrics := fmt.Sprintf(`# TYPE likes_gateway_folder_failing gauge
+likes_gateway_folder_failing %v
+# TYPE likes_gateway_history_days_ratio gauge
+likes_gateway_history_days_ratio %v`, c.failing, c.days)
+		s := checkup.Server{Programs: program(t, 200, metrics)}
+		s.Programs[0].Name = "gateway"
+		w := httptest.NewRecorder()
+		s.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/health", nil))
+		body := w.Body.String()
+		if w.Code != c.status || !strings.Contains(body, c.word) || strings.Contains(body, "COUNTER_") {
+			t.Errorf("%v: /health answers %d %q", c, w.Code, body)
+		}
+		if got := fmt.Sprint(s.Problems(t.Context())); !strings.Contains(got, c.remedy) {
+			t.Errorf("%v: the owner sees %s", c, got)
+		}
+	}
+}
+
 func TestRefusalsNameTheirSetting(t *testing.T) {
 	s := checkup.Server{Programs: program(t, 200, `# HELP
 likes_api_limited_total{limit="rate"} 0

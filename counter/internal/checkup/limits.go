@@ -3,8 +3,6 @@ package checkup
 import (
 	"context"
 	"fmt"
-	"strconv"
-	"strings"
 )
 
 // limits names, for each metric that counts refusals, the setting that causes them.
@@ -30,9 +28,7 @@ func (s Server) Refusals(ctx context.Context) []string {
 	for _, p := range s.Programs {
 		metrics, _ := get(ctx, p.URL+"/metrics") // Problems reports a program that does not answer
 		for _, limit := range limits {
-			_, rest, _ := strings.Cut(metrics, "\n"+limit.series+" ")
-			value, _, _ := strings.Cut(rest, "\n")
-			if n, _ := strconv.ParseFloat(value, 64); n > 0 {
+			if n := valueOf(metrics, limit.series); n > 0 {
 				lines = append(lines, fmt.Sprintf("%s has refused %s: %.0f since the %s started.",
 					limit.setting, limit.refused, n, p.Name))
 				perAddress = perAddress || limit.perAddress
