@@ -64,7 +64,8 @@
 //     handled the request
 //   - the leaders of partitions move among three brokers; the link from a processor to one of them is cut
 //   - ingestion partitions are added; a processor reads slowly
-//   - gateways are stopped, killed or cut off; they also hang or read slowly
+//   - gateways are stopped, killed or cut off; they also hang or read slowly. The first has a
+//     folder, which may lose its last writes at a kill
 //   - viewers change their rooms, disconnect without notice, or stop reading for a while
 //   - likes come late, in bursts, or with times in the future; some records are
 //     not likes at all; clients repeat a like that has an idempotency key until they get a
@@ -137,7 +138,8 @@
 //	    received each count, or a newer one, at most two seconds after the count becomes
 //	    visible to readers of committed records. If the gateway had a fault, the limit
 //	    is seven seconds after the end of the fault. A connected viewer misses no
-//	    window of the last ten panes
+//	    window of the last ten panes. At the end, a gateway with a folder has the same totals and
+//	    history as a new gateway that reads everything, also of erased videos (gateway_folder.go)
 //	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.

@@ -18,8 +18,10 @@ type gatewayHost struct {
 	w    *world
 	name string
 
-	mu  sync.Mutex   // guards the rest
-	run *gatewayLife // nil while no gateway runs
+	mu     sync.Mutex     // guards the rest
+	run    *gatewayLife   // nil while no gateway runs
+	folder *gatewayFolder // if it is nil, the gateways keep their counts in memory, and have no history
+	kills  int
 }
 
 // gatewayLife is one run of a gateway.
@@ -92,11 +94,17 @@ func (l *gatewayLife) setReady(at time.Time) {
 
 // startGateways starts n gateways. It may be called before any topic exists.
 func (w *world) startGateways(n int) {
-	for i := range n {
-		g := &gatewayHost{w: w, name: fmt.Sprintf("g%d", i+1)}
-		w.gateways = append(w.gateways, g)
-		g.start()
+	for range n {
+		w.addGateway(nil)
 	}
+}
+
+// addGateway starts a gateway on a new host. Only the first host of a world may have a folder.
+func (w *world) addGateway(folder *gatewayFolder) *gatewayHost {
+	g := &gatewayHost{w: w, name: fmt.Sprintf("g%d", len(w.gateways)+1), folder: folder}
+	w.gateways = append(w.gateways, g)
+	g.start()
+	return g
 }
 
 func (g *gatewayHost) start() {
@@ -111,13 +119,17 @@ func (g *gatewayHost) start() {
 	l.wire.mutate = g.w.mutateGateway
 	g.run = l
 	g.w.note("%s starts", g.name)
+	cfg := server.Config{
+		Listener: l.viewer, Brokers: g.w.cluster.ListenAddrs(), Topics: g.w.topics, Group: g.w.cfg.Group,
+		Health: l, Log: g.w.logger(g.name), Kafka: []kgo.Opt{kgo.Dialer(l.wire.dial)},
+		Pane: g.w.plan.pane, CommitInterval: g.w.cfg.CommitInterval,
+	}
+	if g.folder != nil {
+		cfg.Store, cfg.HistoryBytes = g.folder, gatewayHistory
+	}
 	g.w.background.Go(func() {
 		defer close(l.done)
-		err := server.Run(ctx, server.Config{
-			Listener: l.viewer, Brokers: g.w.cluster.ListenAddrs(), Topics: g.w.topics, Group: g.w.cfg.Group, Pane: g.w.plan.pane,
-			Health: l, Log: g.w.logger(g.name), Kafka: []kgo.Opt{kgo.Dialer(l.wire.dial)},
-			CommitInterval: g.w.cfg.CommitInterval,
-		})
+		err := server.Run(ctx, cfg)
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if !l.dead && (err != nil || ctx.Err() == nil) {
@@ -151,13 +163,14 @@ func (g *gatewayHost) stop() {
 }
 
 // kill simulates kill -9: from this instant on, the gateway reaches neither Kafka nor its
-// viewers.
+// viewers. Its folder may lose its last writes, as in a power cut.
 func (g *gatewayHost) kill() {
 	l := g.take()
 	if l == nil {
 		return
 	}
 	g.w.note("%s is killed", g.name)
+	g.crashFolder()
 	l.mu.Lock()
 	l.dead = true
 	l.mu.Unlock()
@@ -165,6 +178,19 @@ func (g *gatewayHost) kill() {
 	l.wire.cut()
 	l.wire.resume()
 	l.cancel()
+}
+
+func (g *gatewayHost) crashFolder() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.folder == nil {
+		return
+	}
+	g.kills++
+	lost := g.w.rand("folder of a gateway", g.kills).IntN(mostLostWrites + 1)
+	g.w.note("the folder of %s loses up to %d writes", g.name, lost)
+	g.w.counters.add("crashes of a gateway with a folder")
+	g.folder = g.folder.afterCrash(lost)
 }
 
 func (g *gatewayHost) take() *gatewayLife {

@@ -15,7 +15,10 @@ import (
 //   - The likes stop, and the world waits until the longest window has closed.
 func (w *world) runChaos() []string {
 	defer w.close()
-	w.startGateways(w.plan.gateways)
+	if w.plan.gateways > 0 {
+		w.addGateway(newGatewayFolder())
+		w.startGateways(w.plan.gateways - 1)
+	}
 	w.startViewers(w.plan.viewers, true)
 	for _, h := range w.hosts[:max(2, len(w.hosts)-1)] {
 		h.start()
@@ -75,6 +78,7 @@ func (w *world) verdict() []string {
 	w.readAllPairs()
 	w.calmSince.Store(nil)
 	w.stopProcessors()
+	w.compareGateways()
 	w.compareStores()
 	return w.judge()
 }

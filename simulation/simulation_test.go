@@ -166,7 +166,7 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"hostile batches", "dead letters of whole batches", "leaders that moved", "cut links", "unclean elections",
 		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
 		"frames on a narrow link", "waits for a slow disk", "floods", "tasks that began again",
-		"likes right after a hold-up", "worlds with a far broker",
+		"likes right after a hold-up", "worlds with a far broker", "folders of gateways compared with a new gateway",
 	)
 }
 
