@@ -36,6 +36,10 @@ const closeTimeout = 10 * time.Second
 // maxMemTable bounds the memory for changes between two flushes. Pebble refuses a size of 4 GiB or more.
 const maxMemTable = 256 << 20
 
+// mostSublevels bounds the flushes that pile up while compactions wait for room. Each makes Get dearer, and at
+// L0StopWritesThreshold, Write would wait in Pebble. So Write reports a full disk instead.
+const mostSublevels = 64
+
 // errRefused is returned by Write as long as Pebble cannot write its files. Without this error, Write would
 // wait in Pebble until the disk accepts files again, and the gateway would be blocked for that time.
 var errRefused = errors.New("files cannot be written to the disk; the log has the reason")
@@ -53,21 +57,25 @@ type Config struct {
 	// MemoryBytes limits the memory that holds recently read or written data.
 	MemoryBytes int64
 	// ReserveBytes is the space that must stay free on the disk. If less is free, Open and Write fail.
+	// Compactions wait rather than use it. Only the changes that Write has already accepted may go into it.
 	ReserveBytes uint64
 	Log          *slog.Logger // nil: nothing is logged
 
-	fs vfs.FS // nil: the file system of the operating system
+	fs   vfs.FS                // nil: the file system of the operating system
+	tune func(*pebble.Options) // lets a test change the options; may be nil
 }
 
 // Store implements [feed.Store] in a folder. Its methods may be called from any goroutine.
 type Store struct {
-	cfg  Config
-	lock *pebble.Lock
+	cfg         Config
+	lock        *pebble.Lock
+	compactions *scheduler
 
 	mu      sync.RWMutex   // only Close takes the write lock
 	db      *pebble.DB     // nil once closed
 	scans   sync.WaitGroup // they hold no lock, so that their callers may use the store
 	flushed time.Time      // used only by Write and Clear, which are called one at a time
+	cleared bool           // a Clear has not been flushed; used like the field 'flushed'
 	refused atomic.Int64   // when the disk last refused a file, in nanoseconds since the epoch
 	warned  atomic.Int64   // when Store.warn last logged, in nanoseconds since the epoch
 }
@@ -111,7 +119,7 @@ func (s *Store) open() error {
 	_, err := s.cfg.fs.Stat(s.damaged())
 	if err == nil {
 		err = errors.New("the database is damaged")
-	} else if s.db, err = pebble.Open(dir, s.options()); err == nil {
+	} else if err = s.openPebble(dir); err == nil {
 		return nil
 	}
 	aside := filepath.Join(s.cfg.Dir, kv.SetAside(time.Now())+".counts")
@@ -126,7 +134,17 @@ func (s *Store) open() error {
 	if err := s.cfg.fs.RemoveAll(s.damaged()); err != nil {
 		return err
 	}
-	s.db, err = pebble.Open(dir, s.options())
+	return s.openPebble(dir)
+}
+
+// openPebble opens or creates the database in a folder.
+func (s *Store) openPebble(dir string) (err error) {
+	s.compactions = newScheduler(&reserveFS{FS: s.cfg.fs, dir: s.cfg.Dir, reserve: s.cfg.ReserveBytes})
+	o := s.options()
+	if s.cfg.tune != nil {
+		s.cfg.tune(o)
+	}
+	s.db, err = pebble.Open(dir, o)
 	return err
 }
 
@@ -135,20 +153,34 @@ func (s *Store) damaged() string { return filepath.Join(s.cfg.Dir, "damaged") }
 
 func (s *Store) options() *pebble.Options {
 	o := &pebble.Options{
-		FS: s.cfg.fs, Logger: logger{s}, DisableWAL: true,
-		CacheSize:    s.cfg.MemoryBytes, // Pebble takes the memory of its memtables from the cache
-		MemTableSize: uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
-		// Merge files rarely: each merge rewrites most of the store, since the changed videos are spread
-		// all over it. While a new store is being filled, a merge takes CPU time away from reading Kafka.
-		// Later, a merge takes CPU time away from answering requests.
+		FS: s.compactions.fs, Logger: logger{s}, DisableWAL: true,
+		EventListener: &pebble.EventListener{BackgroundError: s.backgroundError},
+		CacheSize:     s.cfg.MemoryBytes, // Pebble takes the memory of its memtables from the cache
+		MemTableSize:  uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
+		// Compact rarely: while a new store is being filled, a compaction takes CPU time away from reading Kafka.
+		// Later, it takes CPU time away from answering requests.
 		L0CompactionThreshold: 16,
 		L0StopWritesThreshold: 1000,
-		LBaseMaxBytes:         256 << 20,
-		FormatMajorVersion:    pebble.FormatNewest,
+		// The changed videos are spread over all keys, so each compaction of flushed files rewrites the whole level
+		// below them, however few videos have changed. That level must be small.
+		LBaseMaxBytes:      8 << 20,
+		FormatMajorVersion: pebble.FormatNewest,
 	}
 	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit this policy
 	o.TargetFileSizes[0] = 16 << 20
+	// Small files keep a compaction small, so that it fits on a disk with little room. Each further level doubles this.
+	o.TargetFileSizes[1] = 4 << 20
+	o.Experimental.CompactionScheduler = s.compactions
 	return o
+}
+
+// backgroundError receives the error of a flush or a compaction. A compaction that lacks room does not stop writes.
+func (s *Store) backgroundError(err error) {
+	if errors.Is(err, errNoRoom) {
+		s.warn(err)
+		return
+	}
+	logger{s}.Errorf("%v", err)
 }
 
 // Get implements feed.Store.
@@ -197,7 +229,7 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 
 // Write implements feed.Store.
 func (s *Store) Write(rows []feed.Row) error {
-	if err := s.writable(); err != nil {
+	if err := s.admit(); err != nil {
 		return err
 	}
 	return s.apply(func(b *pebble.Batch) error {
@@ -216,8 +248,34 @@ func (s *Store) Write(rows []feed.Row) error {
 	})
 }
 
+// admit returns an error if a Write must be refused.
+func (s *Store) admit() error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.db == nil {
+		return errClosed
+	}
+	err := s.writable()
+	if err == nil && s.compactions.waiting.Load() && s.db.Metrics().Levels[0].Sublevels >= mostSublevels {
+		err = errFull
+	}
+	// Pebble frees the space of cleared rows only after a flush, and no Write starts one on a full disk.
+	if errors.Is(err, errFull) && s.cleared && s.flushFits() {
+		return errors.Join(err, s.startFlush())
+	}
+	return err
+}
+
+// flushFits reports whether a flush fits on the disk, with the reserve. If it does not, Pebble would retry it without
+// a pause. The caller holds mu.
+func (s *Store) flushFits() bool {
+	usage, err := s.cfg.fs.GetDiskUsage(s.cfg.Dir)
+	return err == nil && usage.AvailBytes > s.db.Metrics().MemTable.Size
+}
+
 // Clear implements feed.Store.
 func (s *Store) Clear(begin, end []byte) error {
+	s.cleared = true
 	return s.apply(func(b *pebble.Batch) error { return b.DeleteRange(begin, end, nil) })
 }
 
@@ -235,9 +293,15 @@ func (s *Store) apply(fill func(*pebble.Batch) error) error {
 	}
 	err = errors.Join(err, b.Close())
 	if err == nil && time.Since(s.flushed) >= flushEvery {
-		s.flushed = time.Now()
-		_, err = s.db.AsyncFlush()
+		err = s.startFlush()
 	}
+	return err
+}
+
+// startFlush starts a flush, and does not wait for it. The caller holds mu.
+func (s *Store) startFlush() error {
+	s.flushed, s.cleared = time.Now(), false
+	_, err := s.db.AsyncFlush()
 	return err
 }
 
