@@ -140,7 +140,7 @@ var fleet = dashboard{
 			{title: "Room that days take", width: 8, unit: "percentunit", alarm: 0.8,
 				text: "At 100 %, the oldest days are dropped, so raise `COUNTER_GATEWAY_HISTORY_MIB` before. " +
 					"A gateway with a folder and without that setting keeps all days, and shows 0.",
-				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_history_days_ratio)`}}},
+				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_history_fill_ratio)`}}},
 			{title: "Folders that refuse writes", width: 8, unit: "short", empty: "No folder refuses writes",
 				text: "The gateway's log gives the cause, which is usually a full disk. Totals go on. " +
 					"Make room within a week, while Kafka has the final counts.",

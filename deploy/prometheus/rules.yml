@@ -207,7 +207,7 @@ groups:
           summary: 'The history of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its totals, and does not catch up'
           remedy: 'Give that gateway more CPU, or a faster disk for COUNTER_GATEWAY_DIR. More gateways do not help, because each reads all final counts.'
       - alert: HistoryFillsUp
-        expr: likes_gateway_history_days_ratio >= 0.8
+        expr: likes_gateway_history_fill_ratio >= 0.8
         for: 5m
         labels: {severity: ticket}
         annotations:

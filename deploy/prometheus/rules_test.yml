@@ -29,7 +29,7 @@ tests:
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0x75 90 0x4'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '2x80'}
-      - {series: 'likes_gateway_history_days_ratio{instance="g"}', values: '0.79x80'}
+      - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.79x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '86400x80'}
     promql_expr_test:
@@ -67,7 +67,7 @@ tests:
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0+15x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '20+15x80'}
-      - {series: 'likes_gateway_history_days_ratio{instance="g"}', values: '0.8x80'}
+      - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.8x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="h"}', values: '1x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '3600x80'}

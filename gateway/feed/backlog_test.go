@@ -75,7 +75,7 @@ func siteLikes(f *feed.Feed, start time.Time) (sum uint64) {
 
 // While the history works through a large window, running counts go first, and the history says how far it has come.
 func TestFinalCountsGiveWay(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	inWorld(t, func(w *world) {
 		const videos = 50_000 // more than the backlog holds
 		w.history, w.store = 1<<30, &slowDisk{Store: feed.NewDisk(), read: time.Millisecond}
@@ -102,7 +102,7 @@ func TestFinalCountsGiveWay(t *testing.T) {
 
 // While the disk is full, the history stops growing, and totals go on. Nothing is lost.
 func TestFinalCountsWaitForTheDisk(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	inWorld(t, func(w *world) {
 		const videos = 80_000
 		disk := &slowDisk{Store: feed.NewDisk()}

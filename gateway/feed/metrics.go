@@ -62,7 +62,7 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 		Help: "Like likes_gateway_staleness_seconds, for the final counts, which may lag behind the running counts.",
 	}, func() float64 { return f.staleness(f.HistoryState()).Seconds() })
 	days := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "likes_gateway_history_days_ratio",
+		Name: "likes_gateway_history_fill_ratio",
 		Help: "How much of their room the days of the history take. At 1, the oldest are dropped. It is 0 if none ever are.",
 	}, f.history.DaysRatio)
 	failing := prometheus.NewGaugeFunc(prometheus.GaugeOpts{

@@ -87,7 +87,7 @@ func historyProblems(ctx context.Context, p Program) []Problem {
 			"its log gives the cause. Usually, the disk of COUNTER_GATEWAY_DIR is down to COUNTER_DISK_RESERVE_MIB. " +
 				"Make room within a week, or the history will have a gap"})
 	}
-	if ratio := valueOf(metrics, "likes_gateway_history_days_ratio"); ratio >= daysNearlyFull {
+	if ratio := valueOf(metrics, "likes_gateway_history_fill_ratio"); ratio >= daysNearlyFull {
 		all = append(all, Problem{"the history is nearly full",
 			fmt.Sprintf("its days take %.0f %% of their room, and at 100 %% the oldest are dropped. "+
 				"Remove or raise COUNTER_GATEWAY_HISTORY_MIB, and run \"sudo likes restart\"", 100*ratio)})

@@ -64,8 +64,8 @@ func TestAThreatenedHistoryIsAProblem(t *testing.T) {
 	} {
 		metrics := fmt.Sprintf(`# TYPE likes_gateway_folder_failing gauge
 likes_gateway_folder_failing %v
-# TYPE likes_gateway_history_days_ratio gauge
-likes_gateway_history_days_ratio %v`, c.failing, c.days)
+# TYPE likes_gateway_history_fill_ratio gauge
+likes_gateway_history_fill_ratio %v`, c.failing, c.days)
 		s := checkup.Server{Programs: program(t, 200, metrics)}
 		s.Programs[0].Name = "gateway"
 		w := httptest.NewRecorder()
