@@ -136,8 +136,10 @@ func TestRemediesOfTheGateway(t *testing.T) {
 			disk := new(unreadableDisk)
 			v := s.view(func(c *gateway.Config) { c.Store = disk })
 			disk.broken.Store(true)
-			v.gets(likeCat, 503, "cannot read the counts of this video at the moment: try again")
+			const notInMemory = "/videos/dog/likes"
+			v.gets(notInMemory, 503, "cannot read the counts of this video at the moment: try again")
 			disk.broken.Store(false)
+			v.gets(notInMemory, 200, `"total":0`)
 			return v
 		},
 		"stopped processors": func(s *site) *viewer {
