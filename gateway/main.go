@@ -48,7 +48,7 @@ func run(ctx context.Context, p *process.Process) (err error) {
 func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	dir := p.Settings.GatewayDir
 	cache := p.Settings.GatewayCacheMiB << 20
-	room := kv.Room{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 4}
+	room := kv.Room{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3}
 	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Room: room, Open: func() (folder.Store, error) {
 		return store.Open(store.Config{
 			Dir:          dir,

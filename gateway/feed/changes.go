@@ -49,8 +49,9 @@ func (f *Feed) Recent(final likes.Final) bool {
 // and never catch up. The list is never longer than the number of records in one read.
 type changes struct {
 	list    []change
-	at      map[changeKey]int // indexes of list
-	reached []*kgo.Record     // the last record of each batch that was taken
+	at      map[changeKey]int      // indexes of list
+	videos  map[likes.VideoID]bool // those in list
+	reached []*kgo.Record          // the last record of each batch that was taken
 }
 
 type changeKey struct {
@@ -71,8 +72,9 @@ func (n *changes) add(c change, recent bool) {
 		return
 	}
 	if n.at == nil {
-		n.at = make(map[changeKey]int)
+		n.at, n.videos = make(map[changeKey]int), make(map[likes.VideoID]bool)
 	}
+	n.videos[key.video] = true
 	n.at[key] = len(n.list)
 	n.list = append(n.list, c)
 }
@@ -87,7 +89,26 @@ func (n *changes) reset() {
 	}
 	clear(n.list)
 	clear(n.at)
+	clear(n.videos)
 	n.list = n.list[:0]
+}
+
+// selective is an Audience that knows which videos it has clients for. Most videos have none, and collecting their
+// changes would take a tenth of a busy gateway's time.
+type selective interface{ Follows(likes.VideoID) bool }
+
+// wanted reports whether the audience needs a change, which must be in the table already: a client that comes later
+// finds it there. A change that is not wanted counts as passed on.
+func (f *Feed) wanted(id likes.VideoID, r *kgo.Record) bool {
+	if !f.caughtUp {
+		return false
+	}
+	// A collected change must be replaced, or a client that comes meanwhile would get it after a newer one.
+	if s, is := f.cfg.Audience.(selective); !is || s.Follows(id) || f.changes.videos[id] {
+		return true
+	}
+	f.metrics.age.Observe(time.Since(r.Timestamp).Seconds())
+	return false
 }
 
 // passOn passes the collected changes on to the audience. Only then do their records count as read, so that

@@ -14,10 +14,8 @@ import (
 // the reads of running counts. One goroutine does both, so a save always has all records before its offsets, and no
 // others.
 const (
-	// A turn of final counts lasts this long, or a third as long as the running counts before it. So they go on even if
-	// running counts never pause.
-	shortestTurn = 10 * time.Millisecond
-	turnStep     = 64 // how many final counts are taken between two looks at the clock
+	turn     = 10 * time.Millisecond // final counts get one after each read, even if running counts never pause
+	turnStep = 64                    // how many final counts are taken between two looks at the clock
 	// While the backlog has this many records, further final counts wait in Kafka.
 	fullBacklog = 20_000
 )
@@ -110,7 +108,6 @@ func (f *Feed) takeFetched(fetches kgo.Fetches, finals *backlog) (err error) {
 		}
 		fetches.EachError(f.rewindAfterLoss)
 	}
-	began := time.Now()
 	fetches.EachPartition(func(p kgo.FetchTopicPartition) {
 		if p.Topic != f.cfg.Topics.Live {
 			finals.add(p.Records)
@@ -128,7 +125,7 @@ func (f *Feed) takeFetched(fetches kgo.Fetches, finals *backlog) (err error) {
 	case finals.records == 0 || now.Before(finals.restUntil) || f.isDiskFull():
 		return nil
 	}
-	err = f.takeFinals(finals, now.Add(max(shortestTurn, now.Sub(began)/3)))
+	err = f.takeFinals(finals, now.Add(turn))
 	if finals.records > 0 {
 		finals.restUntil = time.Now().Add(time.Since(now))
 	}

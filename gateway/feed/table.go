@@ -17,7 +17,7 @@ const shards = 1024
 
 const (
 	typicalRow   = 128     // the bytes that a typical video takes in the store, with its id
-	bytesPerCopy = 400     // the memory that a video takes in a table, with a long id
+	bytesPerCopy = 350     // the memory that such a video takes in a table
 	copiesBytes  = 8 << 20 // the memory for copies, unless the store grants more
 )
 

@@ -55,7 +55,7 @@ func (f *Feed) takeRunning(r *kgo.Record) error {
 	if err := f.changeTotal(live.Video, func(v *values) { v.setRunning(&live) }); err != nil {
 		return err
 	}
-	if f.caughtUp {
+	if f.wanted(live.Video, r) {
 		f.changes.add(change{running: live, window: runningCounts, written: r.Timestamp, spans: f.traces(r)}, false)
 	}
 	for i := range f.boards {
@@ -81,7 +81,7 @@ func (f *Feed) takeFinal(r *kgo.Record) error {
 	if err := f.history.Add(i, &final); err != nil {
 		return err
 	}
-	if f.caughtUp {
+	if f.wanted(final.Video, r) {
 		f.changes.add(change{final: final, window: i, written: r.Timestamp}, f.Recent(final))
 	}
 	return nil

@@ -173,6 +173,13 @@ func (h *Hub) StateChanged() {
 	h.publish(roomKey{kind: state}, func() *Event { return NewEvent(stateEvent, now) })
 }
 
+// Follows reports whether a video has followers. The feed leaves out the changes of those that have none.
+func (h *Hub) Follows(id likes.VideoID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.rooms[roomKey{totals, string(id)}] != nil || h.rooms[roomKey{counts, string(id)}] != nil
+}
+
 // Running implements feed.Audience.
 func (h *Hub) Running(l likes.RunningCounts) (clients int) {
 	h.mu.Lock()
