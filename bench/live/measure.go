@@ -92,7 +92,8 @@ func (t *trial) measure(ctx context.Context, rate int, awaitPane bool) (row, err
 	// The load goes on a little longer, so that the last likes cannot be in time only because it has ended.
 	working.Go(func() {
 		t.sender.send(ctx, rate, to.Add(inTimeMS*time.Millisecond))
-		for t.history.lags() && time.Since(from) < longestWindow && ctx.Err() == nil { // it must catch up under load
+		// The history must catch up under load. If the totals are stale too, the rate is too high anyway.
+		for t.history.lags() && !t.audience.stale.Load() && time.Since(from) < longestWindow && ctx.Err() == nil {
 			t.sender.send(ctx, rate, time.Now().Add(time.Second))
 		}
 	})
