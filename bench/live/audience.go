@@ -72,7 +72,9 @@ func (a *audience) seeState(data []byte) error {
 	if err := json.Unmarshal(data, &state); err != nil {
 		return fmt.Errorf("parse the gateway's state %q: %w", data, err)
 	}
-	a.stale.Store(state.Stale)
+	if was := a.stale.Swap(state.Stale); was != state.Stale {
+		fmt.Printf("  at %s, the gateway says %s\n", time.Now().Format(time.TimeOnly), data)
+	}
 	if state.Stale {
 		a.alarms.Add(1)
 	}
