@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/likes"
