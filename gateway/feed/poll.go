@@ -9,10 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Running counts are due at once, and final counts may wait. A window's end brings a final count for each of its videos,
-// and each costs several rows of the history. So final counts wait in a backlog, and are taken in short turns between
-// the reads of running counts. One goroutine does both, so a save always has all records before its offsets, and no
-// others.
+// Running counts are due at once, and final counts may wait. A window's end brings a final count for each of its
+// videos, and each costs several rows of the history. So final counts wait in a backlog, and are taken in short turns
+// between the reads of running counts. One goroutine does both, so a save always has all records before its offsets.
 const (
 	turn     = 10 * time.Millisecond // final counts get one after each read, even if running counts never pause
 	turnStep = 64                    // how many final counts are taken between two looks at the clock

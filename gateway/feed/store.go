@@ -31,7 +31,7 @@ const (
 	pollEvery   = 250 * time.Millisecond // the longest poll while the reader of the past may wait for a save
 )
 
-// On a busy gateway, most videos that have changed soon change again. So if manyUnsaved have, they are saved less often.
+// On a busy gateway, most changed videos soon change again. So if manyUnsaved have changed, they are saved less often.
 const (
 	manyUnsaved   = 5000
 	mostUnsaved   = 4 * kv.MaxUnsaved // at most 40 MiB

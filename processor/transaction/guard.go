@@ -223,7 +223,8 @@ func (g *guard) ask(ctx context.Context, broker int32, found *findings) (failed 
 				})
 			case errors.Is(err, kerr.TopicAuthorizationFailed):
 				g.Refused(t.Topic, err)
-			case failed == nil || features.MayRefuse(failed): // a refusal must not hide that another partition has moved
+			case failed == nil || features.MayRefuse(failed):
+				// A refusal must not hide that another partition has moved.
 				failed = &WriteError{t.Topic, answer.Partition, err}
 			}
 			for _, a := range answer.ActiveProducers {

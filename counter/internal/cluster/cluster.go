@@ -59,7 +59,8 @@ func Open(cfg Config) (*Cluster, error) {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
 	c.Kafka = slices.Concat(c.Kafka, c.Links.Options())
-	cl, err := base.NewClient(c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))...)
+	opts := c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))
+	cl, err := base.NewClient(opts...)
 	if err != nil {
 		c.Links.Close()
 		return nil, fmt.Errorf("create client: %w", err)

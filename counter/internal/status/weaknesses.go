@@ -26,7 +26,9 @@ func Probe(ctx context.Context, c *cluster.Cluster) []Problem {
 	})
 }
 
-func warningsOf(ctx context.Context, c *cluster.Cluster, find func(features.Offer) []features.Weakness) (warnings []Problem) {
+func warningsOf(
+	ctx context.Context, c *cluster.Cluster, find func(features.Offer) []features.Weakness,
+) (warnings []Problem) {
 	offered, err := c.Offer(ctx)
 	if err != nil {
 		return []Problem{{"it is not known whether the brokers lack anything: " + err.Error(), "run the command again"}}

@@ -91,7 +91,8 @@ func runningEvent(l likes.RunningCounts) *Event {
 }
 
 func (h *Hub) finalEvent(window int, f likes.Final) *Event {
-	e := NewEvent(h.eventNames[window], finalCount{f.Video, f.Count, f.Type, f.Start, f.End, f.Late, f.Total, f.Unlikes})
+	payload := finalCount{f.Video, f.Count, f.Type, f.Start, f.End, f.Late, f.Total, f.Unlikes}
+	e := NewEvent(h.eventNames[window], payload)
 	e.key = likes.Windows[window].Name + " " + string(f.Video) // the settings may give two lengths one name
 	if h.Source.Recent(f) {                                    // the count of a later window must not replace it
 		e.key = strconv.FormatInt(f.Start.UnixMilli(), 36) + " " + e.key

@@ -75,7 +75,8 @@ func (s *Server) release(stream *Stream, reason engineio.Reason) {
 	s.roster.CountClosed(string(reason))
 }
 
-// Run waits until ctx is done. Then it refuses new clients, ends each stream as a complete response, and waits for that.
+// Run waits until ctx is done. Then it refuses new clients, ends each stream as a complete response, and waits for
+// that.
 func (s *Server) Run(ctx context.Context) error {
 	<-ctx.Done()
 	s.mu.Lock()

@@ -1,4 +1,5 @@
-// Package chainends has the record in which a sparse commit of PARTITION says where each repartition partition's chain ends.
+// Package chainends has the record in which a sparse commit of PARTITION says where each repartition partition's
+// chain ends.
 //
 // The record follows the position in its transaction, unless all chains end at the position. It has the key of a
 // request to resume, whose value is otherwise empty. A processor that does not know the value therefore finds the ends

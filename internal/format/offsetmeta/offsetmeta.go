@@ -1,6 +1,6 @@
-// Package offsetmeta has what processors tell each other, and operators, in the metadata of their groups' offsets. That is
-// a place which every stage has, which needs no further permission, and which can be read before anything is fenced.
-// [Offset] has the format.
+// Package offsetmeta has what processors tell each other, and operators, in the metadata of their groups' offsets.
+// That is a place which every stage has, which needs no further permission, and which can be read before anything is
+// fenced. [Offset] has the format.
 package offsetmeta
 
 import (

@@ -46,7 +46,8 @@ func Find(
 		return Oldest{}, nil
 	}
 	configs, _ := admin.DescribeTopicConfigs(ctx, topic) // the note makes up for a failure
-	ms, _ := strconv.ParseInt(cmp.Or(Retention(configs, topic), offsetmeta.Parse(committed[0].Metadata).Retention), 10, 64)
+	retention := cmp.Or(Retention(configs, topic), offsetmeta.Parse(committed[0].Metadata).Retention)
+	ms, _ := strconv.ParseInt(retention, 10, 64)
 	if ms <= 0 || ms > math.MaxInt64/int64(time.Millisecond) {
 		return Oldest{}, nil
 	}

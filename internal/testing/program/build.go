@@ -70,7 +70,8 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 func Build(t testing.TB, args ...string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	Go(t, slices.Concat([]string{"build", "-buildvcs=false", noDebugInfo, "-tags=" + shippedZstd, "-o", dir + "/"}, args)...)
+	build := []string{"build", "-buildvcs=false", noDebugInfo, "-tags=" + shippedZstd, "-o", dir + "/"}
+	Go(t, slices.Concat(build, args)...)
 	return dir
 }
 

@@ -28,7 +28,7 @@ type partitionRun struct {
 	combiner   *window.Combiner
 	sub        *fetch.Subscription
 	remaining  []*kgo.Record          // the records of the last fetch that have not been passed to the combiner yet
-	unreadable *fetch.UnreadableBatch // an unreadable batch that follows the records in r.remaining; nil if there is none
+	unreadable *fetch.UnreadableBatch // an unreadable batch that follows r.remaining; nil if there is none
 	caughtUpAt health.EndOffset       // the watermark follows the clock once the task has read up to this end offset
 	caughtUpTo time.Time              // the combiner has every record that was in the partition at this instant
 

@@ -48,7 +48,9 @@ type stage struct {
 func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
 		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions,
-		Same: []offsetmeta.Setting{offsetmeta.Same("COUNTER_GRACE", e.Grace), offsetmeta.Same("COUNTER_DEDUPE_WINDOW", o.Keys.Window)},
+		Same: []offsetmeta.Setting{
+			offsetmeta.Same("COUNTER_GRACE", e.Grace), offsetmeta.Same("COUNTER_DEDUPE_WINDOW", o.Keys.Window),
+		},
 	}
 	o.Keys.Forget = o.Keys.Disk == nil
 	return &stage{Info: info, Env: e, Options: o}
@@ -167,7 +169,8 @@ var devVideos = [...]string{
 // ingestion partition 0 calls createLikes, so the rate of likes does not grow with the number of processors. These
 // likes go through the ingestion topic, just as real likes do.
 func (t *partitionTask) createLikes(ctx context.Context) {
-	cl, err := base.NewClient(append(t.stage.ClientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
+	opts := append(t.stage.ClientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	cl, err := base.NewClient(opts...)
 	if err != nil {
 		t.Log.Warn("cannot create likes for development", "err", err)
 		return

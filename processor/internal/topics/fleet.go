@@ -84,7 +84,8 @@ func (t *Set) compare(group string, other offsetmeta.Fleet, ingests bool) error 
 		switch n := offsetmeta.Name(i); {
 		case own == other[n] || own == "" || other[n] == "" || slices.Contains(t.NewNames, own):
 		case n == offsetmeta.Ingestion && !ingests:
-		case n == offsetmeta.Repartition || n == offsetmeta.Live: // COUNT fills such a topic from its stores, or refuses it
+		case n == offsetmeta.Repartition || n == offsetmeta.Live:
+			// COUNT fills such a topic from its stores, or refuses it
 			if t.logged.Changed(n.Setting(), other[n]) {
 				t.Log.Warn("this processor names another topic than the fleet has used",
 					"name", n.Setting(), "topic", own, "before", other[n])
