@@ -1,4 +1,4 @@
-package folder
+package store_test
 
 import (
 	"encoding/json"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/store"
@@ -22,6 +23,8 @@ import (
 )
 
 var videosADay = flag.Int("videos", 2000, "the new videos on each day of the busy week in TestBusyWeekKeepsAllDays")
+
+var firstDay = time.Date(2024, 12, 1, 0, 0, 0, 0, time.UTC)
 
 const (
 	quietDays     = 365
@@ -37,8 +40,8 @@ const (
 // year keeps a history in a folder as the feed does, and knows what the history must answer.
 type year struct {
 	t       *testing.T
-	cfg     Config
-	folder  *Folder
+	cfg     folder.Config
+	folder  *folder.Folder
 	history *history.History
 	saved   history.State
 
@@ -50,10 +53,10 @@ type year struct {
 // and the disk has 16 GB. Both shrink with the videos, so that shorter windows are always dropped.
 func newYear(t *testing.T) *year {
 	dir := t.TempDir()
-	y := &year{t: t, cfg: Config{
+	y := &year{t: t, cfg: folder.Config{
 		Dir: dir, Log: slog.New(slog.DiscardHandler),
 		Room: kv.Room{KeepsDays: true, DiskBytes: 16_000 * uint64(*videosADay), CacheBytes: 16 << 20},
-		Open: func() (Store, error) { return store.Open(store.Config{Dir: dir, MemoryBytes: 48 << 20}) },
+		Open: func() (folder.Store, error) { return store.Open(store.Config{Dir: dir, MemoryBytes: 48 << 20}) },
 	}}
 	y.start()
 	t.Cleanup(func() { must(t, y.folder.Close()) })
@@ -63,7 +66,7 @@ func newYear(t *testing.T) *year {
 // start opens the folder, and resumes its history if it has one.
 func (y *year) start() {
 	var err error
-	y.folder, err = Open(y.cfg)
+	y.folder, err = folder.Open(y.cfg)
 	must(y.t, err)
 	y.history = history.New(64**videosADay, time.Minute, y.folder, y.cfg.Log)
 	y.saved = history.State{}
@@ -257,4 +260,11 @@ func TestBusyWeekKeepsAllDays(t *testing.T) {
 	y.start()
 	y.checkDays()
 	y.checkRanking()
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
