@@ -61,6 +61,8 @@ type Combiner struct {
 
 	lags      []int64 // as of the last Flush; see [Combiner.Lags]
 	announced int     // the number of ingestion partitions in this Combiner's last batches; 0 before the first
+	// lateRepeat is set if, since the last Flush, a repeat was dropped while the watermark was ahead of all records.
+	lateRepeat bool
 
 	keysFrom int64 // set by TakeKeys: the keys of all records before this offset are already remembered
 
@@ -125,6 +127,7 @@ func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Head
 		if err := c.addKey(offset, eventTime, value, h.Key); errors.Is(err, ErrKeysFull) {
 			return err
 		} else if err != nil {
+			c.lateRepeat = c.lateRepeat || c.newest < c.flushed.Watermark
 			c.Refuse(offset, eventTime)
 			return err
 		}
@@ -333,6 +336,7 @@ func (c *Combiner) encode(partitions int, level bool) [][][]byte {
 func (c *Combiner) reset() {
 	c.sums.reset()
 	c.last = lastPane{}
+	c.lateRepeat = false
 	if c.videos.count >= c.known {
 		c.videos.forget()
 	}

@@ -23,8 +23,8 @@ type Resumption struct {
 // Resume returns where a PARTITION task goes on if its position is lost, or belongs to a
 // repartition topic that no longer exists. have[q] is the progress of the ingestion partition after
 // the last batch in repartition partition q. If the batches of q are gone, have[q] is taken from the position that
-// q's COUNT task has committed. The argument id names the current topics, and the argument start is the ingestion
-// partition's first offset. Resume returns false if no repartition partition knows the ingestion partition, which
+// q's COUNT task has committed. The argument id names the current topics, and the argument start is the first
+// ingestion offset that counts. Resume returns false if no repartition partition knows the ingestion partition, which
 // means that the task starts for the first time.
 //
 // Some repartition partitions may be behind others. Then the task reads from the earliest place on, and
@@ -33,6 +33,10 @@ type Resumption struct {
 // of the leader epochs that the partitions have reached. A Kafka client that begins to read at this position asks the
 // broker where that epoch ends. So the client notices if Kafka has lost ingestion records that any repartition
 // partition has already received.
+//
+// Batches do not have the greatest event time, so the position's Newest is only an upper bound: the watermark, which
+// also follows the clock. The caller must lower it to the greatest event time of the records before the position.
+// Otherwise idempotency keys expire sooner than they did for the task that first read these records.
 func Resume(
 	id Identity, have []IngestionProgress, start int64, grace time.Duration,
 ) (IngestionPosition, []Resumption, bool) {
@@ -59,7 +63,8 @@ func Resume(
 		resume[q] = r
 	}
 	if pos.Known {
-		pos.Newest, pos.Keys = pos.Watermark, pos.Next // the idempotency keys of all earlier records may be needed
+		pos.Newest = pos.Watermark
+		pos.Keys = max(0, pos.Next-start) // the idempotency keys of all earlier records may be needed
 	} else {
 		pos.Watermark = 0 // the likes that are read again will set the watermark
 	}

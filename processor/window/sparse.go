@@ -10,8 +10,10 @@ import "slices"
 //   - No like between its end and the position belongs to it.
 //   - Its watermark lies in the same pane as the position's, so all partitions have the same frontier.
 //   - It has the position's [Origin], so [Resume] maps its end to the right record.
+//   - No repeat between its end and the position would count if keys expired by its watermark. They do in an earlier
+//     release, which reads that range again.
 //
-// A commit that would break the last two rules writes to all partitions, and so levels the chains.
+// A commit that could break the last three rules writes to all partitions, and so levels the chains.
 
 // FlushSparse is like Flush, but returns no batch for a repartition partition without sums, unless that partition has
 // to learn something else. The transaction must also store [Combiner.Lags], for CombinerConfig.Lags of a successor.
@@ -24,6 +26,8 @@ func (c *Combiner) mustLevel(partitions int) bool {
 	case partitions != c.announced: // also in the first commit, whose grace may differ from the predecessor's
 		return true
 	case c.resume != nil:
+		return true
+	case c.lateRepeat:
 		return true
 	case c.pos.Origin() != c.flushed.Origin():
 		return true

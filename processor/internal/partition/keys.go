@@ -75,9 +75,7 @@ func (r *partitionRun) readKeysOfRecords(
 	hasher := r.combiner.KeyHasher()
 	var keys []window.OldKey
 	for _, rec := range records {
-		if rec.Offset >= next || epoch != window.NoEpoch && rec.LeaderEpoch > epoch {
-			// This record has not been counted yet. If its offset is before the position, Kafka has lost
-			// the record that was counted at that offset, and has reused the offset in a later epoch.
+		if !readBefore(rec, next, epoch) {
 			break
 		}
 		if h, err := keyAndCount(rec); err == nil {
@@ -88,6 +86,12 @@ func (r *partitionRun) readKeysOfRecords(
 	}
 	r.combiner.Remember(keys)
 	return reader.Next, nil
+}
+
+// readBefore reports whether a task had read a record when it reached the offset next in the given leader epoch. A
+// record of a later epoch is new, whatever its offset: it has taken the place of one that Kafka has lost.
+func readBefore(rec *kgo.Record, next int64, epoch int32) bool {
+	return rec.Offset < next && (epoch == window.NoEpoch || rec.LeaderEpoch <= epoch)
 }
 
 // keyAndCount parses the headers of an ingestion record.

@@ -226,8 +226,14 @@ func (t *partitionTask) resumeFromBatches(
 		}
 		t.NoteLoss(ctx, offsetmeta.Loss{Cause: offsetmeta.Replaced, From: time.UnixMilli(have[i].Watermark)})
 	}
-	pos, resume, known := window.Resume(id, have, max(start, first), t.Grace)
+	start = max(start, first)
+	pos, resume, known := window.Resume(id, have, start, t.Grace)
 	pos.First = first
+	if pos.Known {
+		if pos.Newest, err = t.newestBefore(ctx, pos, start); err != nil {
+			return window.IngestionPosition{}, nil, false, fmt.Errorf("find the greatest event time: %w", err)
+		}
+	}
 	return pos, resume, known, nil
 }
 
