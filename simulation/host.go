@@ -24,6 +24,7 @@ type host struct {
 	clockWrong time.Duration       // how far its clock is ahead of the world's clock
 	disks      map[int]*state.Disk // by repartition partition; disks are added only while no processor runs
 	dir        string              // the data folder's files beside the stores; "" if the world needs none
+	peerAddr   string              // where other processors connect to it, without faults; "" if they do not
 	slip       misconfiguration    // nil if the settings are right; changed only while no processor runs
 
 	mu    sync.Mutex          // guards the rest
@@ -91,6 +92,9 @@ func (h *host) start() *life {
 	cfg.Member = h.name
 	cfg.ClockWrong = h.clockWrong
 	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial)}
+	if h.peerAddr != "" {
+		cfg.PeerNetwork, cfg.PeerAddr = &h.w.net, h.peerAddr
+	}
 	cfg.Stores = stores{l}
 	if h.pairs == nil {
 		h.pairs = pipeline.NewMemoryPairStores()

@@ -56,12 +56,41 @@ type runningTask struct {
 // task that is still being restored, is stopped at once.
 //
 // The successor could tell the task to stop, but that would save only one request, and would need a new protocol.
-func (r *runningTask) handOver() {
-	r.task.Yields.Store(true)
+func (r *runningTask) handOver() yielding {
+	ready := r.task.Yield()
 	if r.task.Working.Load() {
 		time.AfterFunc(health.HandOverTimeout, r.stop)
 	} else {
 		r.stop() // a task that kept running could finish its restore, and fence its successor
+		ready = nil
+	}
+	return yielding{ready, r.done}
+}
+
+// yielding is a task that is being handed over.
+type yielding struct {
+	ready <-chan struct{} // see [task.Task.Yield]
+	done  <-chan struct{}
+}
+
+// yieldTimeout bounds how long successors wait for the last commits of the tasks. It allows for a transaction that is
+// under way, and one more.
+const yieldTimeout = 2 * health.HandOverTimeout
+
+// awaitReady waits until successors may fence the tasks. The caller must not hold mu, which the tasks need.
+func awaitReady(tasks []yielding) {
+	timeout := time.NewTimer(yieldTimeout)
+	defer timeout.Stop()
+	for _, y := range tasks {
+		if y.ready == nil {
+			continue
+		}
+		select {
+		case <-y.ready:
+		case <-y.done:
+		case <-timeout.C:
+			return
+		}
 	}
 }
 
@@ -112,7 +141,7 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 			m.assigned(ctx, got[s.Topic])
 		}),
 		kgo.OnPartitionsRevoked(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) {
-			m.revoked(lost[s.Topic])
+			awaitReady(m.revoked(lost[s.Topic])) // the group assigns the partitions only after this callback
 		}),
 		kgo.OnPartitionsLost(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) { m.lost(lost[s.Topic]) }),
 	)...)
@@ -185,19 +214,20 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task.Task)) {
 
 // revoked hands partitions over to the members that the group gives them to next.
 // Once the successor of a task has fenced it, Kafka refuses what the task still writes.
-func (m *member) revoked(partitions []int32) {
+func (m *member) revoked(partitions []int32) (tasks []yielding) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.leaving {
-		return // member.leave takes care of the tasks
+		return nil // member.leave takes care of the tasks
 	}
 	for _, p := range partitions {
 		if r := m.running[p]; r != nil {
 			r.revoked = true
-			r.handOver()
+			tasks = append(tasks, r.handOver())
 			m.env.Metrics.Tasks.Forget(m.info.Name, p)
 		}
 	}
+	return tasks
 }
 
 // lost handles partitions that were lost because the group has removed this
@@ -246,17 +276,19 @@ func (m *member) leave() {
 	alone := m.group.Alone()
 	m.mu.Lock()
 	m.leaving = true
+	var tasks []yielding
 	for p, r := range m.running {
 		if alone {
 			r.stop()
 		} else {
-			r.handOver()
+			tasks = append(tasks, r.handOver())
 		}
 		m.env.Metrics.Tasks.Forget(m.info.Name, p)
 	}
 	m.mu.Unlock()
 	ended := make(chan struct{})
 	go func() { m.tasks.Wait(); close(ended) }()
+	awaitReady(tasks)
 	id, generation := m.cl.GroupMetadata()
 	if !alone {
 		m.commitLast(ctx, id, generation)

@@ -74,8 +74,9 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
+		r.reportLeveled()
 		if r.txnDone == nil && r.due() {
-			if wait := r.untilCommit(); wait <= 0 || r.full() {
+			if wait := r.untilCommit(); wait <= 0 || r.full() || r.holdsUpSuccessor() {
 				if err := r.CheckHold(); err != nil {
 					return err
 				}
@@ -115,6 +116,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 				r.sub.Expect(at)
 			}
 		case <-timer.C:
+		case <-r.yielding:
 		case <-r.Kafka.LikesReader.Done:
 			return r.finish(ctx)
 		}
@@ -140,6 +142,9 @@ func (r *partitionRun) untilCommit() time.Duration {
 
 // due reports whether the task has to commit. Without likes, that is once a pane.
 func (r *partitionRun) due() bool {
+	if r.holdsUpSuccessor() {
+		return true
+	}
 	return r.combiner.Due() || len(r.dead) > 0 || r.combiner.Dirty() && !r.lastCommitStands()
 }
 

@@ -79,6 +79,34 @@ func (r *partitionRun) locate() {
 	}
 }
 
+// Yielding makes the successor wait until the chains are level. It implements task.Yielder.
+func (t *partitionTask) Yielding() <-chan struct{} {
+	if t.RepartitionPartitions <= mostDense {
+		return nil
+	}
+	select {
+	case t.yielding <- struct{}{}:
+	default:
+	}
+	return t.leveled
+}
+
+// holdsUpSuccessor reports whether a successor waits for a commit that levels the chains.
+func (r *partitionRun) holdsUpSuccessor() bool { return r.Yields.Load() && r.combiner.Lags() != nil }
+
+// reportLeveled lets the successor come once the task yields and has committed level chains. They stay level, because
+// a task that yields writes to all partitions.
+func (r *partitionRun) reportLeveled() {
+	if !r.Yields.Load() || r.txnDone != nil || r.combiner.Lags() != nil {
+		return
+	}
+	select {
+	case <-r.leveled:
+	default:
+		close(r.leveled)
+	}
+}
+
 // stop ends the task's work, and leaves its chains level if it can.
 func (r *partitionRun) stop(ctx context.Context) error {
 	if err := r.finish(ctx); err != nil || r.combiner.Lags() == nil {

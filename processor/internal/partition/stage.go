@@ -65,7 +65,9 @@ func (s *stage) DiskFull() bool {
 	return s.noSpace.Load()
 }
 
-func (s *stage) NewWork(t *task.Task) task.Work { return &partitionTask{Task: t, stage: s} }
+func (s *stage) NewWork(t *task.Task) task.Work {
+	return &partitionTask{Task: t, stage: s, yielding: make(chan struct{}, 1), leveled: make(chan struct{})}
+}
 
 // partitionTask is a task of PARTITION.
 type partitionTask struct {
@@ -75,6 +77,8 @@ type partitionTask struct {
 	shortAt       time.Time // when the window for keys was last seen to be shortened
 	deadLogged    health.Reminder
 	suspectLogged health.Reminders
+	yielding      chan struct{} // wakes the task when it has to yield
+	leveled       chan struct{} // closed once the task yields, and its chains are level for good
 }
 
 func (*partitionTask) Inherit(task.Work) {}

@@ -64,6 +64,13 @@ type Work interface {
 	Ended()
 }
 
+// A Yielder is a [Work] that may have something to commit before a successor fences it.
+type Yielder interface {
+	// Yielding is called, by another goroutine, after Task.Yields was set. It must not wait. It returns a channel that
+	// is closed once the successor may come, or nil if the successor may come at once.
+	Yielding() <-chan struct{}
+}
+
 // Info names a stage, its group and its topics. Its methods are the defaults of a [Stage].
 type Info struct {
 	Name          string // in logs and metrics
