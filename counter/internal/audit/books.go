@@ -233,7 +233,7 @@ func (b *Books) readTotalsOf(ctx context.Context, partition int) error {
 	b.cut.owners[partition].pos = pos // for another attempt
 	var open accounts                 // apart, since a failed attempt must leave nothing
 	defer open.close()
-	add := func(d *record.Delta) {
+	add := func(d *record.Delta, _ int64) {
 		open.of(d.Video).add(record.Effect{Count: d.Count, Imported: d.Imported, Share: d.Share})
 	}
 	if err := b.cutAt(ctx, &b.cut, partition, pos, add); err != nil {

@@ -109,7 +109,7 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 		return err
 	}
 	pending := make(map[videoPane]record.Count)
-	err = a.cutAt(ctx, c, partition, pos, func(d *record.Delta) {
+	err = a.cutAt(ctx, c, partition, pos, func(d *record.Delta, _ int64) {
 		if n := pending[videoPane{d.Video, d.Pane}]; d.Count != (record.Count{}) {
 			n.Add(d.Count)
 			pending[videoPane{d.Video, d.Pane}] = n
@@ -121,9 +121,10 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	return err
 }
 
-// cutAt cuts a repartition partition at a position, and passes the likes that the position does not cover to open.
+// cutAt cuts a repartition partition at a position. It passes the likes that the position does not cover to open, in
+// order, and with the offset of their record.
 func (a *auditor) cutAt(
-	ctx context.Context, c *cut, partition int, pos record.Position, open func(*record.Delta),
+	ctx context.Context, c *cut, partition int, pos record.Position, open func(*record.Delta, int64),
 ) error {
 	// List the repartition topic's offsets only after reading the position. Then the listed
 	// range includes all records that the position covers.
@@ -168,7 +169,7 @@ func errNoPosition(r reader.Range) error {
 // The deltas of a record are folded before its watermark is applied. The likes that
 // are not published are passed to open.
 func (a *auditor) fold(
-	ctx context.Context, c *cut, partition int, r reader.Range, open func(*record.Delta),
+	ctx context.Context, c *cut, partition int, r reader.Range, open func(*record.Delta, int64),
 ) error {
 	o := &c.owners[partition]
 	progress, frontier := append([]record.IngestionProgress(nil), o.pos.Ingestion...), o.pos.Frontier
@@ -181,7 +182,7 @@ func (a *auditor) fold(
 		}
 		for _, d := range b.Deltas {
 			if !c.published(d.Video, max(d.Pane, frontier)) {
-				open(&d)
+				open(&d, rec.Offset)
 			}
 		}
 		for len(progress) < b.IngestionPartitions {

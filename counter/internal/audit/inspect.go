@@ -2,9 +2,11 @@ package audit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
@@ -26,9 +28,10 @@ type Inspection struct {
 	// Imported is the part of Published that "counter import" has added.
 	Imported int64 `json:"imported,omitempty"`
 	// Open is the net count, likes minus unlikes, that is summed but not
-	// published yet.
+	// published yet. It includes the likes of imported pairs.
 	Open int64 `json:"open"`
 	// Running is the total that viewers see, or nil if the video has no running counts.
+	// While likes arrive, it is a little older than Open.
 	Running *int64 `json:"running"`
 	// Finals are the newest final counts, the shortest window first.
 	Finals []record.Final `json:"finals"`
@@ -38,10 +41,11 @@ type Inspection struct {
 	Unknown bool `json:"unknown,omitempty"`
 
 	importedSince int64 // the part of Imported that no final count has yet
+	runningFits   bool  // the sums have given the running total at some moment of the inspection
 }
 
-// Stages can disagree for a moment, because running counts lag slightly, and the fleet goes on
-// counting during an inspection. So an inspection that finds a disagreement is repeated.
+// Running counts lag slightly, and an import or an erasure may come between two readings. So an inspection that finds
+// a disagreement is repeated.
 const (
 	inspections     = 4
 	inspectionPause = time.Second
@@ -49,14 +53,21 @@ const (
 
 // Inspect reads the counts of a video from each stage. The older the video's
 // last like is, the more records Inspect has to read.
+//
+// Likes may arrive meanwhile, so the running total is right if the sums have given that total at any moment since
+// Inspect began. An error that is smaller than the changes during that time can go unnoticed.
 func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error) {
 	a, err := newAuditor(cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer a.admin.Close()
+	sums, err := a.rangeOf(ctx, cfg.Topics.Repartition, video)
+	if err != nil {
+		return nil, err
+	}
 	for n := 1; ; n++ {
-		i, err := a.inspect(ctx, video)
+		i, err := a.inspect(ctx, video, sums.To)
 		if err != nil || len(i.Disagreements) == 0 || n == inspections {
 			return i, err
 		}
@@ -66,17 +77,10 @@ func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error)
 	}
 }
 
-// inspect reads the stages from the last to the first. So the counts that it gets from a
-// later stage are never newer than the counts that it gets from an earlier stage.
-func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error) {
+// inspect reads the final and the running counts first, so they are never newer than the changelog and the sums with
+// which it compares them. The running total must include the sums before the repartition offset due.
+func (a *auditor) inspect(ctx context.Context, video string, due int64) (*Inspection, error) {
 	i := &Inspection{Video: video, Finals: []record.Final{}, Disagreements: []string{}, Unknown: true}
-	running, err := newest(ctx, a, a.cfg.Topics.Live, i, record.ParseRunning)
-	if err != nil {
-		return nil, err
-	}
-	if running != nil {
-		i.Running = &running.Total
-	}
 	for _, topic := range a.cfg.Topics.Finals {
 		final, err := newest(ctx, a, topic, i, record.ParseFinal)
 		if err != nil {
@@ -86,29 +90,106 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 			i.Finals = append(i.Finals, *final)
 		}
 	}
-	published, err := newest(ctx, a, a.cfg.Topics.Changelog, i, record.ParsePublished)
+	running, err := newest(ctx, a, a.cfg.Topics.Live, i, record.ParseRunning)
 	if err != nil {
 		return nil, err
 	}
-	c, err := a.cut(ctx)
-	if err != nil {
-		return nil, err
+	if running != nil {
+		i.Running = &running.Total
 	}
-	for at, n := range c.pending {
-		if at.video == video {
-			i.Open, i.Unknown = i.Open+n.Net(), false
+	totals := totalsReader{auditor: a, inspection: i, due: due}
+	for range cutAttempts {
+		if err = totals.read(ctx); !errors.Is(err, kerr.OffsetOutOfRange) {
+			break
 		}
 	}
-	i.Partition = record.Partition(video, len(c.owners))
-	if published != nil {
-		i.Imported, i.importedSince = published.Imported, published.ImportedSince
-		i.Published = published.Ever.Net() + i.Imported
-	}
-	if published != nil && published.Newest != record.Never {
-		i.Until = time.UnixMilli((published.Newest + 1) * c.pane.Milliseconds()).UTC()
+	if err != nil {
+		return nil, err
 	}
 	i.compare()
 	return i, nil
+}
+
+// totalsReader reads the published and the open likes of an inspection.
+type totalsReader struct {
+	*auditor
+	inspection *Inspection
+	due        int64 // see [auditor.inspect]
+
+	// The search of the changelog may take so long that the sums are deleted meanwhile. The next attempt then goes on
+	// from the offset searched, with the newest record before it.
+	searched  int64
+	published *record.Published
+}
+
+// read takes the position and the video's record from the same range of the changelog. Otherwise, the likes of a pane
+// that is published in between would be neither published nor open.
+func (t *totalsReader) read(ctx context.Context) error {
+	i := t.inspection
+	changelog, err := t.used(ctx, t.cfg.Topics.Changelog)
+	if err != nil {
+		return err
+	}
+	i.Partition = record.Partition(i.Video, len(changelog))
+	r := changelog[i.Partition]
+	pos, err := t.position(ctx, r)
+	if err != nil {
+		return err
+	}
+	r.From = max(r.From, t.searched)
+	published, err := newestIn(ctx, t.auditor, r, i, record.ParsePublished, t.published)
+	if err != nil {
+		return err
+	}
+	t.searched, t.published = r.To, published
+	i.setPublished(published, pos.PaneMS)
+	i.Open, i.runningFits = 0, false
+	c := &cut{owners: make([]owner, len(changelog))}
+	err = t.cutAt(ctx, c, i.Partition, pos, func(d *record.Delta, offset int64) {
+		if d.Video != i.Video {
+			return
+		}
+		if offset >= t.due {
+			i.matchRunning()
+		}
+		i.Open += d.Count.Net() + d.Imported
+		i.Unknown = false
+	})
+	i.matchRunning()
+	return err
+}
+
+// setPublished takes in the video's record in the changelog, which may be nil.
+func (i *Inspection) setPublished(p *record.Published, paneMS int64) {
+	if p == nil {
+		p = &record.Published{Newest: record.Never}
+	}
+	i.Imported, i.importedSince = p.Imported, p.ImportedSince
+	i.Published = p.Ever.Net() + p.Imported
+	i.Until = time.Time{}
+	if p.Newest != record.Never {
+		i.Until = time.UnixMilli((p.Newest + 1) * paneMS).UTC()
+	}
+}
+
+// matchRunning notes whether the running total equals the likes that are read so far.
+func (i *Inspection) matchRunning() {
+	running := int64(0)
+	if i.Running != nil {
+		running = *i.Running
+	}
+	if running == i.Published+i.Open {
+		i.runningFits = true
+	}
+}
+
+// rangeOf returns what can be read now of the partition of a topic that has a video's records.
+func (a *auditor) rangeOf(ctx context.Context, topic, video string) (reader.Range, error) {
+	ranges, err := a.used(ctx, topic)
+	if err != nil {
+		return reader.Range{}, err
+	}
+	return ranges[record.Partition(video, len(ranges))], nil
 }
 
 // newest returns the newest record of a video in a topic. It returns nil if there is
@@ -117,13 +198,19 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 func newest[T any](
 	ctx context.Context, a *auditor, topic string, i *Inspection, parse func([]byte) (T, error),
 ) (*T, error) {
-	ranges, err := a.used(ctx, topic)
+	r, err := a.rangeOf(ctx, topic, i.Video)
 	if err != nil {
 		return nil, err
 	}
-	var found *T
-	r := ranges[record.Partition(i.Video, len(ranges))]
-	_, err = reader.Last(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) bool {
+	return newestIn(ctx, a, r, i, parse, nil)
+}
+
+// newestIn is like [newest] for a range. It returns earlier if the range has no record of the video.
+func newestIn[T any](
+	ctx context.Context, a *auditor, r reader.Range, i *Inspection, parse func([]byte) (T, error), earlier *T,
+) (*T, error) {
+	found := earlier
+	_, err := reader.Last(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) bool {
 		if string(rec.Key) != i.Video {
 			return false
 		}
@@ -146,9 +233,10 @@ func (i *Inspection) compare() {
 		i.Disagreements = append(i.Disagreements, fmt.Sprintf(format, args...))
 	}
 	switch sum := i.Published + i.Open; {
-	case i.Running == nil && sum != 0:
+	case i.runningFits:
+	case i.Running == nil:
 		differ("there are no running counts, but %s published or open", terminal.Count(sum, "like[s] [is|are]"))
-	case i.Running != nil && *i.Running != sum:
+	default:
 		differ("the running total is %d, but %s published and %d open",
 			*i.Running, terminal.Count(i.Published, "like[s] [is|are]"), i.Open)
 	}
