@@ -14,6 +14,9 @@ import (
 const (
 	// maxSkew is how far the brokers' clock may differ from this machine's before that is a problem.
 	maxSkew = 5 * time.Second
+	// maxFuture is how far in the future counts may be final before that is a problem. It allows for clocks that
+	// differ, and for windows that close during the look.
+	maxFuture = time.Minute
 	// positionWithin is how long to wait for a new position.
 	positionWithin = 2 * time.Second
 	// positionEvery is the longest time between two positions of a processor at work.
@@ -61,7 +64,26 @@ func (f observer) compareClocks(ctx context.Context, s *sight) {
 	}
 }
 
+// futureProblem reports counts that are final in the future, and returns whether it did. It goes by this machine's
+// clock, because idle tasks write no position until then: their newest ones still show the brokers' wrong time.
+func (s *sight) futureProblem(add adder) bool {
+	ahead := s.FinalUntil.Sub(s.At)
+	if ahead <= maxFuture {
+		return false
+	}
+	add("check the clocks of the brokers, the processors and this machine; if they are right, wait: "+
+		"a closed window stays closed, so this ends by itself at "+date(s.FinalUntil),
+		"windows are final up to %s, which is %v in the future: a clock was ahead, or one is still wrong. "+
+			"Totals stay exact, but unless this machine's clock is behind, "+
+			"new likes appear in no ranking or sum until then",
+		date(s.FinalUntil), ahead.Round(time.Second))
+	return true
+}
+
 func (s *sight) clockProblems(add adder) {
+	if s.futureProblem(add) {
+		return
+	}
 	const remedy = "synchronize the clocks of the brokers and of this machine: the brokers' clock gives likes their minutes"
 	if s.skew > maxSkew {
 		add(remedy, "the brokers' clock is %v ahead of this machine's clock", s.skew.Round(time.Second))

@@ -3,6 +3,7 @@ package status
 import (
 	"encoding/binary"
 	"hash/crc32"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -67,4 +68,30 @@ func TestCompareClocks(t *testing.T) {
 			t.Errorf("the skew is %v, and windows are %v overdue; want -10m and 0", s.skew, s.overdue())
 		}
 	})
+}
+
+// Windows that are final in the future are one problem, which blocks nothing. Clocks that differ a little are not it.
+func TestFinalInTheFuture(t *testing.T) {
+	end := date(now.Add(2 * time.Hour))
+	for name, tc := range map[string]struct {
+		final, skew time.Duration
+		want        string
+	}{
+		"a window has just closed":                  {final: -5 * time.Second},
+		"this machine's clock is a little behind":   {final: 3 * time.Second, skew: 4 * time.Second},
+		"a window closes during a slow look":        {final: lookWithin},
+		"this machine's clock is 30s behind":        {final: 25 * time.Second, skew: 30 * time.Second, want: "30s ahead"},
+		"a clock was set right":                     {final: 2 * time.Hour, want: end},
+		"idle tasks have written no position since": {final: 2 * time.Hour, skew: 2 * time.Hour, want: end},
+	} {
+		s := healthy()
+		s.skew, s.published = tc.skew, map[int32]time.Time{0: now.Add(tc.final), 1: now.Add(tc.final)}
+		s.build()
+		got := s.diagnose()
+		if len(got) != min(len(tc.want), 1) || len(s.Blocking) > 0 {
+			t.Errorf("%s: got %+v, of which %d block; want %q", name, got, len(s.Blocking), tc.want)
+		} else if len(got) > 0 && !strings.Contains(got[0].What, tc.want) {
+			t.Errorf("%s: got %+v, want %q", name, got, tc.want)
+		}
+	}
 }
