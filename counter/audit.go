@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/terminal"
 )
 
@@ -56,15 +57,16 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 			if viewers && since+until != "" {
 				return errors.New("--viewers compares whole totals: leave out --since and --until")
 			}
-			if viewers {
-				return c.auditViewers(cmd.Context(), cfg)
-			}
 			f, err := c.fleet()
 			if err != nil {
 				return err
 			}
 			defer f.Close()
-			return c.audit(cmd.Context(), cfg)
+			c.auditable(f, &cfg)
+			if viewers {
+				return c.auditViewers(cmd.Context(), f, cfg)
+			}
+			return c.audit(cmd.Context(), f, cfg)
 		},
 	}
 	cmd.Flags().StringVar(&since, "since", "", "audit the likes from this time on")
@@ -74,10 +76,10 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 	return cmd
 }
 
-// auditable fills in those fields of cfg whose values come from the settings.
-func (c *console) auditable(cfg *audit.Config) {
+// auditable fills in those fields of cfg whose values come from the fleet and the settings.
+func (c *console) auditable(f *cluster.Cluster, cfg *audit.Config) {
 	t := c.settings.Topics
-	cfg.Brokers, cfg.Kafka, cfg.Keys = c.settings.Brokers, c.kafka, c.settings.DedupeWindow
+	cfg.Brokers, cfg.Kafka, cfg.Keys = f.Brokers, f.Kafka, c.settings.DedupeWindow
 	cfg.Topics = audit.Topics{
 		Ingestion: t.Ingestion, Repartition: t.Repartition, Changelog: t.Changelog, Live: t.Live, Dead: t.Dead,
 		Finals: t.Aggregations, Positions: t.Positions,
@@ -108,10 +110,9 @@ func parseTime(text string, now time.Time) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q is not a time: expected, for example, 2026-12-17T03:00:00Z, 03:00 or 2h", text)
 }
 
-func (c *console) audit(ctx context.Context, cfg audit.Config) error {
-	c.auditable(&cfg)
+func (c *console) audit(ctx context.Context, f *cluster.Cluster, cfg audit.Config) error {
 	if !cfg.Until.IsZero() { // see audit.Topics.Pairs
-		if err := c.findViewers(ctx, &cfg); err != nil {
+		if err := findViewers(ctx, f, &cfg); err != nil {
 			return fmt.Errorf("audit: %w", err)
 		}
 	}

@@ -8,18 +8,14 @@ import (
 	"time"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
 )
 
 // findViewers names the topics of viewers in cfg, if there are any.
-func (c *console) findViewers(ctx context.Context, cfg *audit.Config) error {
-	f, err := c.fleet()
-	if err != nil {
-		return err
-	}
-	defer f.Close()
+func findViewers(ctx context.Context, f *cluster.Cluster, cfg *audit.Config) error {
 	t, err := viewers.Find(ctx, f)
 	if t != nil {
 		cfg.Topics.Intents, cfg.Topics.Pairs = t.Pairs.Intents, t.Pairs.Likes
@@ -27,9 +23,8 @@ func (c *console) findViewers(ctx context.Context, cfg *audit.Config) error {
 	return err
 }
 
-func (c *console) auditViewers(ctx context.Context, cfg audit.Config) error {
-	c.auditable(&cfg)
-	if err := c.findViewers(ctx, &cfg); err != nil {
+func (c *console) auditViewers(ctx context.Context, f *cluster.Cluster, cfg audit.Config) error {
+	if err := findViewers(ctx, f, &cfg); err != nil {
 		return fmt.Errorf("audit: %w", err)
 	}
 	if cfg.Topics.Pairs == "" {
@@ -40,7 +35,7 @@ func (c *console) auditViewers(ctx context.Context, cfg audit.Config) error {
 	report, err := audit.Viewers(ctx, cfg)
 	end()
 	if err == nil {
-		err = c.findRestore(ctx, report, cfg.Topics.Pairs)
+		err = findRestore(ctx, f, report, cfg.Topics.Pairs)
 	}
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
@@ -56,12 +51,7 @@ func (c *console) auditViewers(ctx context.Context, cfg audit.Config) error {
 
 // findRestore puts an unfinished restore first among a report's findings. The audit cannot see it, because the pairs
 // that are back agree with the shares.
-func (c *console) findRestore(ctx context.Context, r *audit.ViewersReport, topic string) error {
-	f, err := c.fleet()
-	if err != nil {
-		return err
-	}
-	defer f.Close()
+func findRestore(ctx context.Context, f *cluster.Cluster, r *audit.ViewersReport, topic string) error {
 	last, err := journal.Read(ctx, f)
 	if last.Restoring() {
 		r.Findings++

@@ -40,7 +40,7 @@ type console struct {
 	network  []kgo.Opt // replaces TCP, in tests; may be nil
 
 	settings settings.Settings
-	kafka    []kgo.Opt    // how to reach the brokers
+	kafka    []kgo.Opt    // how to reach the brokers; only for [console.fleet]
 	links    *reach.Links // nil until the command has opened the fleet
 	saying   sync.Mutex
 	untold   []string // see [console.done]

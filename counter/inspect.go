@@ -21,6 +21,10 @@ published, the likes in windows that are still open, and the newest final counts
 Each count is read from its own topic. The exit status is 1 if the counts disagree,
 if the video has no likes, or if a problem keeps likes from being counted.
 
+Likes may arrive while the command reads. The running total may then differ from
+the published plus the open likes: it agrees if these have added up to it at any
+moment since the command began.
+
 The command searches the topics backwards from their ends, so it can be slow for
 a video that has no recent likes.`,
 		Args: cobra.ExactArgs(1),
@@ -46,7 +50,7 @@ func (c *console) inspect(ctx context.Context, video string) error {
 		return fmt.Errorf("inspect %s: %w", video, err)
 	}
 	var cfg audit.Config
-	c.auditable(&cfg)
+	c.auditable(f, &cfg)
 	i := inspection{Problems: st.Blocking}
 	if i.Inspection, err = audit.Inspect(ctx, cfg, video); err != nil {
 		if len(i.Problems) > 0 {

@@ -70,7 +70,7 @@ func (c *console) resize(ctx context.Context, partitions int, yes bool) error {
 	show, end := c.progress()
 	defer end()
 	r, err := resize.Open(resize.Config{
-		Brokers: c.settings.Brokers, Kafka: c.kafka, Topics: c.settings.Topics, Group: c.settings.Group,
+		Brokers: c.settings.Brokers, Kafka: f.Kafka, Topics: c.settings.Topics, Group: c.settings.Group,
 		User: c.user(), Fence: f.Fence, Progress: show,
 	})
 	if err != nil {

@@ -59,6 +59,7 @@ answers. A warning, such as one about a past loss, does not change it.`,
 }
 
 // fleet returns the fleet that the settings name. From now on, the command names the brokers that it misses.
+// Further clients must use the fleet's options, so that it watches their connections too.
 func (c *console) fleet() (*cluster.Cluster, error) {
 	s := c.settings
 	port := ""
@@ -74,7 +75,7 @@ func (c *console) fleet() (*cluster.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.Say, c.links, c.kafka = c.say, f.Links, f.Kafka
+	f.Say, c.links = c.say, f.Links
 	f.Place.OneServer = c.getenv("LIKES_RUNNER") != "" // the command "likes" passes the server's settings on
 	f.Links.OnMiss(func(b reach.Broker) { f.Sayf("%v does not answer", b) })
 	return f, nil
@@ -173,7 +174,7 @@ func headline(st *status.Status, s terminal.Screen) string {
 		final = "this status is incomplete"
 	}
 	if !st.FinalUntil.IsZero() {
-		final = fmt.Sprintf("counts are final up to %s, %s ago", st.FinalUntil.Local().Format(time.TimeOnly), age(st.At.Sub(st.FinalUntil)))
+		final = "counts are final up to " + timeAndAge(st.FinalUntil, st.At)
 	}
 	return fmt.Sprintf("%s  %s  %s", state, st.At.Local().Format(time.TimeOnly), final)
 }

@@ -112,7 +112,7 @@ func taskRow(st *status.Status, t status.Task) []terminal.Cell {
 	}
 	until := terminal.Cell{Text: "-"}
 	if !t.Until.IsZero() {
-		until.Text = fmt.Sprintf("%s, %s ago", t.Until.Local().Format(time.TimeOnly), age(st.At.Sub(t.Until)))
+		until.Text = timeAndAge(t.Until, st.At)
 	}
 	return []terminal.Cell{{Text: t.Stage}, {Text: fmt.Sprint(t.Partition)}, processor, waiting, heldBack, until}
 }
@@ -124,6 +124,15 @@ func count(n, many int64) terminal.Cell {
 		cell.Color = terminal.Yellow
 	}
 	return cell
+}
+
+// timeAndAge formats a time with its distance from now, such as "03:11:00, 7s ago" or "05:11:00, 2h 0m from now".
+func timeAndAge(t, now time.Time) string {
+	clock := t.Local().Format(time.TimeOnly)
+	if ahead := t.Sub(now); ahead >= time.Second {
+		return fmt.Sprintf("%s, %s from now", clock, age(ahead))
+	}
+	return fmt.Sprintf("%s, %s ago", clock, age(now.Sub(t)))
 }
 
 // age formats a duration with at most two units, such as "3s", "4m 5s", "2h 7m" or "3d 4h".

@@ -31,7 +31,7 @@ func (c *console) watch(ctx context.Context, videos []string) error {
 	}
 	defer f.Close()
 	topics := append([]string{c.settings.Topics.Live}, c.settings.Topics.Aggregations[:]...)
-	from := follow.Source{Brokers: c.settings.Brokers, Topics: topics, From: follow.Recent(recent), Client: c.kafka}
+	from := follow.Source{Brokers: c.settings.Brokers, Topics: topics, From: follow.Recent(recent), Client: f.Kafka}
 	if !follow.Await(ctx, from, c.err) {
 		return nil
 	}
