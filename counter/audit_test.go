@@ -2,17 +2,20 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
+	"net"
 	"regexp"
-	"strings"
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -32,96 +35,143 @@ func replace(member string, by int) func(*kgo.Record) bool {
 }
 
 // "counter audit" finds nothing wrong while a correct processor is counting.
-// If the final counts have even one mistake, the command finds it.
 func TestAudit(t *testing.T) {
-	t.Parallel()
-	const finals = "video_aggregations_1"
-	for _, tc := range []struct {
-		name   string
-		tamper *tamper
-		double bool
-		want   audit.Kind // "" if nothing is wrong
+	synctest.Test(t, func(t *testing.T) {
+		s := startAudited(t, nil)
+		defer s.close()
+		const gzip, snappy = 1, 2
+		s.poison(s.topics.Ingestion, gzip, "no gzip")
+		s.poison(s.topics.Ingestion, snappy, "\x80\x80\x80\x80\x08\x00") // 2 GiB
+		s.poison(s.topics.Aggregations[0], gzip, "no gzip")
+		s.likeInSeveralWindows()
+		report := s.auditUntilFinal(func(status int, out string) {
+			if status != exitGood {
+				t.Fatalf("status %d while likes are counted: %s", status, out)
+			}
+		})
+		if report.Counted != 17 || report.Dead != 1 || report.Repeated != 1 || report.PassedOver != 6 ||
+			report.Videos != 2 || report.Waiting != 0 {
+			t.Errorf("%+v, want 17 counted likes, 1 repeated like, 1 dead letter, "+
+				"and 6 skipped records in unreadable batches", report)
+		}
+		s.says(exitGood, "audit", "EXACT from the first like to ")
+		s.says(exitUnknown, "audit --since 0s", "begin earlier")
+	})
+}
+
+// If the final counts have even one mistake, "counter audit" finds it.
+func TestAuditFindsAMistake(t *testing.T) {
+	lose := func(r *kgo.Record) bool {
+		r.Value = bytes.Replace(r.Value, []byte(`"cat"`), []byte(`"dog"`), 1) // gives the record to another video
+		return string(r.Key) == "cat"
+	}
+	for name, tc := range map[string]struct {
+		tamper *tamper // if nil, a final count is written twice
+		want   audit.Kind
 	}{
-		{name: "no mistake"},
-		{name: "a final count changed by one", tamper: &tamper{change: replace("count", 1)}, want: audit.TooMany},
-		{name: "a total that is off", tamper: &tamper{change: replace("total", 1)}, want: audit.TotalOff},
-		{name: "a lost record", tamper: &tamper{change: func(r *kgo.Record) bool {
-			lost := string(r.Key) == "cat"
-			if lost { // simulate the loss by giving the record to another video
-				r.Value = bytes.Replace(r.Value, []byte(`"cat"`), []byte(`"dog"`), 1)
-			}
-			return lost
-		}}, want: audit.Lost},
-		{name: "a doubled window", double: true, want: audit.TooMany},
+		"a final count changed by one": {&tamper{change: replace("count", 1)}, audit.TooMany},
+		"a total that is off":          {&tamper{change: replace("total", 1)}, audit.TotalOff},
+		"a lost record":                {&tamper{change: lose}, audit.Lost},
+		"a doubled window":             {nil, audit.TooMany},
 	} {
-		t.Run(tc.name, func(t *testing.T) {
-			t.Parallel()
-			var options []kgo.Opt
-			if tc.tamper != nil {
-				options = append(options, kgo.Dialer(tc.tamper.dial))
-			}
-			s := startStackWith(t, stacktest.InMemory(), options)
-			s.produce("video_clicks_ingestion", "not a like\n")
-			if tc.want == "" {
-				const gzip, snappy = 1, 2
-				s.poison("video_clicks_ingestion", gzip, "no gzip")
-				s.poison("video_clicks_ingestion", snappy, "\x80\x80\x80\x80\x08\x00") // 2 GiB
-				s.poison(finals, gzip, "no gzip")
-			}
-			for range 2 { // one like, sent again
-				s.produce("video_clicks_ingestion", "dog", kgo.RecordHeader{Key: "idempotency-key", Value: []byte("x")})
-			}
-			// The producer's clock is ahead, so this like is counted in an earlier window than its own.
-			s.send(&kgo.Record{Topic: "video_clicks_ingestion", Value: []byte("cat"), Timestamp: time.Now().Add(3 * time.Second)})
-			for range 3 {
-				s.like("cat", 3)
-				s.like("dog", 2)
-				time.Sleep(400 * time.Millisecond) // so that there are several windows
-			}
-			if tc.double {
-				s.eventually("a final count", func() bool { return s.copyFirst(finals) })
-			}
-			var report audit.Report
-			s.eventually("all likes are final", func() bool {
-				status, out, errOut := execute(t, s.environ, "audit", "--output", "json")
-				if status == exitUnknown {
-					t.Fatal(errOut)
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := startAudited(t, tc.tamper)
+				defer s.close()
+				s.likeInSeveralWindows()
+				if tc.tamper == nil {
+					s.repeatFirstFinal("cat")
 				}
-				report = audit.Report{}
-				if err := json.Unmarshal([]byte(out), &report); err != nil {
-					t.Fatal(err)
+				report := s.auditUntilFinal(func(int, string) {})
+				if !slices.ContainsFunc(report.List, func(f audit.Finding) bool {
+					return f.What == tc.want && f.Video == "cat"
+				}) {
+					t.Errorf("findings %v, want the finding %q for the video cat", report.List, tc.want)
 				}
-				if tc.want == "" && status != exitGood {
-					t.Fatalf("status %d while likes are counted: %s", status, out)
-				}
-				if (status == exitFinding) != (report.Findings > 0) {
-					t.Errorf("status %d with %d findings", status, report.Findings)
-				}
-				return report.Likes == 17 && report.Open == 0
 			})
-			if tc.want == "" {
-				// Kafka may or may not have stored a like that got the status 503.
-				repeated := report.Repeated >= 1 && int(report.Repeated) <= 1+s.repeats
-				if report.Counted != 17 || report.Dead != 1 || !repeated || report.PassedOver != 6 || report.Videos != 2 || report.Waiting != 0 {
-					t.Errorf("%+v, want 17 counted likes, 1 repeated like, 1 dead letter, "+
-						"and 6 skipped records in unreadable batches", report)
-				}
-				if _, out, _ := execute(t, s.environ, "audit"); !strings.HasPrefix(out, "EXACT  from the first like to ") {
-					t.Errorf("printed %s, want the verdict EXACT for a period that begins at the first like", out)
-				}
-				if status, _, errOut := execute(t, s.environ, "audit", "--since", "0s"); status != exitUnknown || !strings.Contains(errOut, "begin earlier") {
-					t.Errorf("audit of windows that have not begun: status %d, %s", status, errOut)
-				}
-				return
-			}
-			for _, f := range report.List {
-				if f.What == tc.want && f.Video == "cat" {
-					return
-				}
-			}
-			t.Errorf("findings %v, want the finding %q for the video cat", report.List, tc.want)
 		})
 	}
+}
+
+// startAudited starts a site with a dead letter. If m is not nil, it sees the processor's requests.
+func startAudited(t *testing.T, m *tamper) *site {
+	s := newSite(t)
+	s.set("COUNTER_PANE=1s")
+	s.startKafka()
+	cfg := s.processor()
+	if m != nil {
+		cfg.Client = append(cfg.Client, kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
+			conn, err := s.dial(ctx, network, addr)
+			return tampered{conn, m}, err
+		}))
+	}
+	s.launch(cfg)
+	time.Sleep(5 * time.Second)
+	s.likeEach("not a like\n")
+	return s
+}
+
+// poison writes an unreadable batch into partition 0 of a topic. The caller passes records that
+// either are not compressed with the given codec, or decompress to gigabytes.
+func (s *site) poison(topic string, codec int16, records string) {
+	s.Helper()
+	kafkatest.Poison{Codec: codec, Claimed: 3, Records: []byte(records)}.Produce(s.T, s.Client, topic, 0)
+}
+
+// likeInSeveralWindows sends 17 likes, and repeats one of them.
+func (s *site) likeInSeveralWindows() {
+	key := []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("x")}}
+	for range 2 {
+		s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog"), Headers: key})
+	}
+	// The producer's clock is ahead, so this like is counted in an earlier window than its own.
+	s.Produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat"), Timestamp: time.Now().Add(3 * time.Second)})
+	for range 3 {
+		s.likeEach("cat", "cat", "cat", "dog", "dog")
+		time.Sleep(700 * time.Millisecond)
+	}
+}
+
+// repeatFirstFinal waits for a video's first final count of a minute, and writes its value again.
+func (s *site) repeatFirstFinal(video string) {
+	s.Helper()
+	topic := s.topics.Aggregations[0]
+	cl := s.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	defer cl.Close()
+	ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
+	defer cancel()
+	for ctx.Err() == nil {
+		for _, rec := range cl.PollFetches(ctx).Records() {
+			if string(rec.Key) == video {
+				s.Produce(&kgo.Record{Topic: topic, Value: rec.Value})
+				return
+			}
+		}
+	}
+	s.Fatalf("%s has no final count", video)
+}
+
+// auditUntilFinal repeats the audit until 17 likes are final, and shows each answer to a function.
+func (s *site) auditUntilFinal(see func(status int, out string)) audit.Report {
+	s.Helper()
+	for range 60 {
+		status, out, errOut := s.executeApart("audit", "--output", "json")
+		if status == exitUnknown {
+			s.Fatal(errOut)
+		}
+		see(status, out)
+		var report audit.Report
+		s.Must(json.Unmarshal([]byte(out), &report))
+		if (status == exitFinding) != (report.Findings > 0) {
+			s.Errorf("status %d with %d findings", status, report.Findings)
+		}
+		if report.Likes == 17 && report.Open == 0 {
+			return report
+		}
+		time.Sleep(time.Second)
+	}
+	s.Fatal("not all likes are final after a minute")
+	return audit.Report{}
 }
 
 func TestParseTime(t *testing.T) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -22,7 +21,6 @@ type running struct {
 	t       *testing.T
 	at      stack.Place
 	environ []string // the environment with which commands find the system
-	repeats int      // how many likes were sent again after the status 503
 	stop    func()   // stops the system, including the broker
 }
 
@@ -67,7 +65,7 @@ func (r *running) client(more ...kgo.Opt) *kgo.Client {
 func (r *running) like(video string, n int) {
 	r.t.Helper()
 	for range n {
-		r.repeats += stacktest.Like(r.t, r.at.API, video).Repeats
+		stacktest.Like(r.t, r.at.API, video)
 	}
 }
 
@@ -93,30 +91,4 @@ func (r *running) send(rec *kgo.Record) {
 	cl := r.client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	defer cl.Close()
 	kafkatest.Produce(r.t, cl, rec)
-}
-
-// poison writes an unreadable batch into partition 0 of a topic. The caller passes records that
-// either are not compressed with the given codec, or decompress to gigabytes.
-func (r *running) poison(topic string, codec int16, records string) {
-	r.t.Helper()
-	kafkatest.Poison{Codec: codec, Claimed: 3, Records: []byte(records)}.Produce(r.t, r.client(), topic, 0)
-}
-
-// copyFirst finds the first record of the video "cat" in a topic, and writes its value to that
-// topic again. It returns false if the topic has no such record yet.
-func (r *running) copyFirst(topic string) bool {
-	r.t.Helper()
-	cl := r.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	defer cl.Close()
-	ctx, cancel := context.WithTimeout(r.t.Context(), 500*time.Millisecond)
-	defer cancel()
-	for ctx.Err() == nil {
-		for _, rec := range cl.PollFetches(ctx).Records() {
-			if string(rec.Key) == "cat" {
-				r.produce(topic, string(rec.Value))
-				return true
-			}
-		}
-	}
-	return false
 }

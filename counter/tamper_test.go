@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"hash/crc32"
 	"net"
@@ -21,11 +20,6 @@ type tamper struct {
 }
 
 var ofAMinute = []byte(`{"type":"1min"`)
-
-func (m *tamper) dial(ctx context.Context, network, addr string) (net.Conn, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, network, addr)
-	return tampered{conn, m}, err
-}
 
 type tampered struct {
 	net.Conn

@@ -9,6 +9,7 @@ package faketime
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -29,6 +30,8 @@ func Main(m *testing.M) {
 			// The race detector can crash if two threads fire fake timers at the same instant
 			// (https://go.dev/issue/78156). So use only one thread; the detector still finds races.
 			runtime.GOMAXPROCS(1)
+			// Tests in real time would starve each other on that thread. The command line can override this.
+			_ = flag.Set("test.parallel", "1") // the testing package defines the flag
 		}
 		os.Exit(m.Run())
 	}

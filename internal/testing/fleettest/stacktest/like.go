@@ -11,18 +11,16 @@ import (
 
 // Answer is the last answer to a request that [Insist] has sent.
 type Answer struct {
-	Status  int
-	Body    string
-	Repeats int // how often the request was sent again
+	Status int
+	Body   string
 }
 
 // Insist repeats a request for up to a minute, while its answer has the status 503. A slow disk or machine can cause
 // that status at any time. The request may have taken effect all the same, so an anonymous like needs a key.
 func Insist(req *http.Request) (Answer, error) {
 	end := time.Now().Add(time.Minute)
-	for repeats := 0; ; repeats++ {
+	for {
 		a, err := send(req)
-		a.Repeats = repeats
 		if err != nil || a.Status != http.StatusServiceUnavailable || time.Now().After(end) {
 			return a, err
 		}
