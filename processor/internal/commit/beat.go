@@ -73,6 +73,12 @@ func (t *Tempo) Committed(took time.Duration) {
 	if t.Wide > 0 {
 		t.stretch.committed(time.Now(), took, t.Wide)
 	}
+	t.CommittedFull(took)
+}
+
+// CommittedFull is like Committed, for a transaction that is as large as it may be. Its time is due to its size, so it
+// does not show that transactions wait for each other.
+func (t *Tempo) CommittedFull(took time.Duration) {
 	usual := time.Duration(t.usual.Load())
 	took = min(took, 2*t.Short) // capped, so that a single pause of a broker is not mistaken for load
 	t.usual.Store(int64(usual + (took-usual)/16))

@@ -18,8 +18,10 @@ const (
 	retryAfter  = time.Minute
 	// longestRest bounds [Tempo.Rest].
 	longestRest = 2 * time.Second
-	// quickestFor is how long the quickest transaction is remembered, since the brokers may move.
-	quickestFor = 10 * time.Minute
+	// renewEvery is how often the quickest transaction may be replaced by a slower one, since the brokers may move.
+	renewEvery = 10 * time.Minute
+	// leastSample is the number of transactions that it takes to show that.
+	leastSample = 100
 )
 
 // stretch lengthens an interval while the transactions of many tasks wait for each other. A transaction has waited for
@@ -35,13 +37,25 @@ type stretch struct {
 	least    int // the doublings that a failed halving has shown to be needed
 	leastAt  time.Time
 
-	quickest   time.Duration
-	quickestAt time.Time
-
-	since time.Time // when the transactions that are not judged yet began to be collected
-	took  time.Duration
-	count int
+	quickest time.Duration
+	recent   sample // the transactions that are not judged yet
+	period   sample // those that may replace quickest
 }
+
+// sample sums up the transactions since some time.
+type sample struct {
+	since         time.Time
+	count         int
+	sum, quickest time.Duration
+}
+
+func (s *sample) add(took time.Duration) {
+	s.count++
+	s.sum += took
+	s.quickest = min(cmp.Or(s.quickest, took), took)
+}
+
+func (s *sample) average() time.Duration { return s.sum / time.Duration(s.count) }
 
 // interval returns what a configured interval is stretched to, or 0 if it is not.
 func (s *stretch) interval(now time.Time, configured time.Duration) time.Duration {
@@ -66,25 +80,33 @@ func (s *stretch) committed(now time.Time, took, configured time.Duration) {
 	defer s.mu.Unlock()
 	if now.Sub(s.last) > forgetAfter {
 		s.doublings = 0
-		s.collectFrom(now)
+		s.recent = sample{since: now}
 	}
 	s.last = now
-	if took <= cmp.Or(s.quickest, took) || now.Sub(s.quickestAt) > quickestFor {
-		s.quickest, s.quickestAt = took, now
-	}
-	s.took += took
-	s.count++
-	if now.Sub(s.since) >= judgeEvery {
+	s.learnQuickest(now, took, configured)
+	s.recent.add(took)
+	if now.Sub(s.recent.since) >= judgeEvery {
 		s.judge(now, configured<<s.doublings)
-		s.collectFrom(now)
+		s.recent = sample{since: now}
 	}
 }
 
-func (s *stretch) collectFrom(now time.Time) { s.since, s.took, s.count = now, 0, 0 }
+// learnQuickest takes a slower transaction for the quickest only after a whole period in which transactions hardly
+// waited for each other. Distant brokers delay all of them alike, and an overload does not.
+func (s *stretch) learnQuickest(now time.Time, took, configured time.Duration) {
+	if now.Sub(s.period.since) > renewEvery {
+		if s.period.count >= leastSample && s.period.average()-s.period.quickest <= configured/3 {
+			s.quickest = s.period.quickest
+		}
+		s.period = sample{since: now}
+	}
+	s.period.add(took)
+	s.quickest = min(cmp.Or(s.quickest, took), took)
+}
 
 // judge gives an interval room for a transaction of PARTITION, one of COUNT, and their markers.
 func (s *stretch) judge(now time.Time, interval time.Duration) {
-	waited := s.took/time.Duration(s.count) - s.quickest
+	waited := s.recent.average() - s.quickest
 	if now.Sub(s.leastAt) > retryAfter {
 		s.least = 0
 	}

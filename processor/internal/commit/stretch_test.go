@@ -53,3 +53,41 @@ func TestACrowdDoesNotShrinkTransactions(t *testing.T) {
 		t.Error("a failed transaction has not lowered the limit")
 	}
 }
+
+// commitFor lets 20 tasks commit in turn, for some time. The brokers are at a distance, and need a time for each.
+func commitFor(s *stretch, now time.Time, span, distance, each time.Duration) time.Time {
+	const configured = 100 * time.Millisecond
+	for end := now.Add(span); now.Before(end); {
+		beat := now
+		for n := range 20 {
+			now = beat.Add(distance + time.Duration(n)*each)
+			s.committed(now, now.Sub(beat), configured)
+		}
+		now = beat.Add(max(s.interval(now, configured), configured, now.Sub(beat)))
+	}
+	return now
+}
+
+// Under this overload, not even the first transaction of a beat is quick.
+func TestAnOverloadDoesNotEraseTheQuickestCommit(t *testing.T) {
+	const ms = time.Millisecond
+	for calm := time.Minute; calm < 12*time.Minute; calm += 50 * time.Second {
+		var s stretch
+		now := commitFor(&s, time.Unix(0, 0), calm, 2*ms, ms/10)
+		now = commitFor(&s, now, time.Hour, 500*ms, 10*ms)
+		if got := s.interval(now, 100*ms); got != 800*ms || s.quickest != 2*ms {
+			t.Errorf("after a calm %v and an hour of overload, the interval is %v and the quickest commit %v",
+				calm, got, s.quickest)
+		}
+	}
+}
+
+func TestBrokersThatMoveAwayLookBusyOnlyForAWhile(t *testing.T) {
+	const ms = time.Millisecond
+	var s stretch
+	now := commitFor(&s, time.Unix(0, 0), time.Minute, 2*ms, ms/10)
+	now = commitFor(&s, now, 2*renewEvery+time.Minute, 300*ms, ms/10)
+	if got := s.interval(now, 100*ms); got != 0 || s.quickest != 300*ms {
+		t.Errorf("the interval is stretched to %v, and the quickest commit is %v", got, s.quickest)
+	}
+}
