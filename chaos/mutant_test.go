@@ -27,10 +27,10 @@ func mutations() []mutation {
 	return []mutation{
 		{
 			name: "state written before the commit",
-			file: "processor/internal/count/lead.go",
-			from: `	c.last = c.addChunk(c.producer.Begin(), chunk)
+			file: "processor/internal/count/publish.go",
+			from: `	position := c.addChunk(c.producer.Begin(), chunk)
 `,
-			to: `	c.last = c.addChunk(c.producer.Begin(), chunk)
+			to: `	position := c.addChunk(c.producer.Begin(), chunk)
 	head, _, err := c.store.Head()
 	if err != nil {
 		return err

@@ -3,26 +3,130 @@ package count
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/window"
 )
 
+// input is how far a task has come in its repartition partition.
+type input struct {
+	batches   *fetch.Subscription
+	remaining fetch.Fetched  // of the last fetch, not yet folded
+	folded    int64          // all batches before this offset are folded
+	replayTo  int64          // the batches before this offset may have been folded before
+	inParts   bool           // the counter is partial, or was partial and has not caught up yet
+	parcel    *window.Parcel // imported totals that are not all applied yet, or nil
+	gaps      gaps
+
+	deleteTo  int64     // the replay offset at the last deletion; the next deletion stops there at the latest
+	deletedAt time.Time // the time of the last deletion
+}
+
+func (in *input) replaying() bool { return in.folded < in.replayTo }
+
 // subscribe starts to read the repartition partition.
 func (c *countRun) subscribe(from kgo.Offset) {
-	c.batches = c.Kafka.Reader.Subscribe(c.Topics.Repartition, c.Partition, from)
+	c.in.batches = c.env.Kafka.Reader.Subscribe(c.env.Topics.Repartition, c.task.Partition, from)
+}
+
+// fold folds what remains of the last fetch of the repartition topic or, if nothing
+// remains, the next fetch. It stops early if folding has to pause.
+func (c *countRun) fold() error {
+	topic, now := c.env.Topics.Repartition, time.Now()
+	f := c.in.remaining
+	if len(f.Records) > 0 {
+		c.in.remaining = fetch.Fetched{}
+		c.in.batches.Signal() // there may be another fetch
+	} else {
+		f = c.in.batches.Take()
+	}
+	var sum window.FoldResult
+	partitions := c.counter.IngestionPartitions()
+	for i, rec := range f.Records {
+		if c.paused() {
+			c.in.remaining, f = f, fetch.Fetched{Records: f.Records[:i]}
+			c.in.remaining.Records = c.in.remaining.Records[i:] // at least one
+			c.in.batches.Signal()
+			break
+		}
+		c.in.folded = rec.Offset + 1
+		if rec.Attrs.IsControl() {
+			continue
+		}
+		if string(rec.Key) == window.ParcelKey {
+			c.takeParcel(rec)
+			continue
+		}
+		folded, err := c.counter.Fold(rec.Offset, rec.Value)
+		if errors.Is(err, window.ErrGap) {
+			c.passGap(rec, err)
+			continue
+		}
+		if err != nil {
+			// Skip the record. If it was a batch from PARTITION after all, the next batch
+			// will not continue the chain, so the task will notice the gap.
+			if err := c.task.PassRecord(rec, err); err != nil {
+				return err
+			}
+			continue
+		}
+		c.closeGap(rec)
+		c.schedule.Folded(now, folded.From, folded.Likes+folded.Unlikes > 0)
+		c.traced.ReadBatch(rec)
+		sum.Likes += folded.Likes
+		sum.Late += folded.Late
+		sum.Unlikes += folded.Unlikes
+	}
+	if n := c.counter.IngestionPartitions(); n < partitions {
+		c.task.Log.Warn("the ingestion topic was created again with fewer partitions: windows no longer wait for the partitions that are gone", "topic", c.env.Topics.Ingestion, "partitions", n, "before", partitions)
+	}
+	if len(f.Records) > 0 {
+		c.env.Metrics.Counted.Add(float64(sum.Likes))
+		c.env.Metrics.Late.Add(float64(sum.Late))
+		c.env.Metrics.Unlikes.Add(float64(sum.Unlikes))
+		c.advance(f.Records[0].Offset)
+	}
+	if len(c.in.remaining.Records) == 0 {
+		c.in.batches.Processed()
+	}
+	if f.Unreadable != nil {
+		if err := c.task.PassBatch(topic, f.Unreadable); err != nil {
+			return err
+		}
+		// Count the skipped batch as progress. Otherwise the task would seem stuck until another batch
+		// arrives, which may take a while.
+		c.in.folded = f.Unreadable.Next
+		c.advance(f.Unreadable.First)
+	}
+	return c.in.batches.Failed(f)
+}
+
+// deletedUnread handles a repartition topic that no longer has the next record.
+// A successor that has fenced this task may have published the likes of that record,
+// and then deleted the record. In that case nothing is wrong. If this task is still the
+// active one, its next attempt asks the PARTITION tasks for the missing sums.
+func (c *countRun) deletedUnread(ctx context.Context) error {
+	if err := c.finish(ctx); err != nil {
+		return err
+	}
+	if err := c.task.stillOurs(ctx, c.producer, c.env.Topics.Changelog); err != nil {
+		return fmt.Errorf("the repartition topic no longer has offset %d: %w", c.counter.Next(), err)
+	}
+	return fmt.Errorf("%s/%d no longer has offset %d, although the likes from that offset on are not published yet",
+		c.env.Topics.Repartition, c.task.Partition, c.counter.Next())
 }
 
 // limitVideos gives the counter its share of the memory for videos with
 // unpublished likes. All active COUNT tasks of this process get the same share.
 // limitVideos also records the counter's memory use, which a metric reports.
 func (c *countRun) limitVideos() {
-	c.useMemory(c.counter.Memory())
+	c.task.useMemory(c.counter.Memory())
 	c.counter.Limit(c.stage.Videos / max(int(c.stage.counting.Load()), 1))
 }
 
@@ -34,118 +138,36 @@ func (c *countRun) nextPart() {
 	if next == nil {
 		return
 	}
-	if !c.inParts {
-		c.Log.Info("the videos of the open panes do not fit into memory: counting them in several parts, while running counts wait", "remedy", health.RemedyMemory)
+	if !c.in.inParts {
+		c.task.Log.Info("the videos of the open panes do not fit into memory: counting them in several parts, while running counts wait", "remedy", health.RemedyMemory)
 	}
-	c.inParts = true
-	c.Progress.SetMemoryFull(true)
-	c.Metrics.Parts.Inc()
-	c.runningFrom = max(c.runningFrom, c.folded)
-	c.batches.Close()
-	c.counter, c.folded, c.rest, c.parcel = next, 0, fetch.Fetched{}, nil
+	c.in.inParts = true
+	c.task.Progress.SetMemoryFull(true)
+	c.env.Metrics.Parts.Inc()
+	c.in.replayTo = max(c.in.replayTo, c.in.folded)
+	c.in.batches.Close()
+	c.counter, c.in.folded, c.in.remaining, c.in.parcel = next, 0, fetch.Fetched{}, nil
 	c.subscribe(kgo.NewOffset().At(next.Next()))
 }
 
-// advance notes that the records from the given offset up to c.folded have been folded.
+// advance notes that the records from the given offset up to c.in.folded have been folded.
 func (c *countRun) advance(first int64) {
 	c.leaveParts()
-	if !c.inParts {
-		c.Progress.Advance(c.folded)
+	if !c.in.inParts {
+		c.task.Progress.Advance(c.in.folded)
 	}
-	if c.inParts || first < c.runningFrom {
-		c.Progress.NoteRestore(c.Topics.Repartition, first, c.folded, max(c.folded, c.runningFrom))
+	if c.in.inParts || first < c.in.replayTo {
+		c.task.Progress.NoteRestore(c.env.Topics.Repartition, first, c.in.folded, max(c.in.folded, c.in.replayTo))
 	}
 }
 
 // leaveParts ends the counting in parts once the counter holds all videos again,
 // and has folded at least as far as the counters of all earlier parts.
 func (c *countRun) leaveParts() {
-	if c.inParts && !c.counter.Partial() && c.folded >= c.runningFrom {
-		c.inParts = false
-		c.Progress.SetMemoryFull(false)
+	if c.in.inParts && !c.counter.Partial() && !c.in.replaying() {
+		c.in.inParts = false
+		c.task.Progress.SetMemoryFull(false)
 	}
-}
-
-// The batches made from one ingestion partition form a chain: each batch begins where the previous one ended.
-// A batch that breaks the chain shows that Kafka has lost records: either earlier batches, or positions of
-// the PARTITION task. If positions are lost, that task sends likes that it has already sent.
-// In both cases, COUNT skips the batch and asks the PARTITION task to resume at the
-// end of the chain in the repartition partition. The PARTITION task then sends any
-// missing likes again.
-
-const (
-	// gapPatience is how long a chain must have been broken before the PARTITION task is
-	// asked to resume. The wait avoids needless requests after a restart: COUNT may then replay
-	// an old gap, and the batches that mend the chain may already be in the repartition topic.
-	gapPatience = 2 * time.Second
-	// askAgain is the pause between the first two requests to resume. The pause doubles after
-	// each request, up to askMost. A fixed pause could be too short: each request interrupts
-	// the PARTITION task, so the task might never finish sending the missing likes.
-	askAgain = 10 * time.Second
-	askMost  = 10 * time.Minute
-)
-
-// gaps holds the gap of each ingestion partition whose chain is broken.
-type gaps map[int]gap
-
-// A gap holds the time of the next request to resume, and the pause that follows that request.
-type gap struct {
-	due   time.Time
-	pause time.Duration
-}
-
-// passGap passes over a batch that does not continue its chain.
-func (c *countRun) passGap(rec *kgo.Record, why error) {
-	b, err := window.ParseBatch(rec.Value)
-	if err != nil || !c.gaps[b.IngestionPartition].due.IsZero() {
-		return
-	}
-	c.Log.Warn("passing over a record of sums: it repeats likes, or Kafka has lost an earlier one", "topic", rec.Topic, "offset", rec.Offset, "err", why)
-	c.gaps[b.IngestionPartition] = gap{time.Now().Add(gapPatience), askAgain}
-}
-
-// closeGap notes that a batch was folded, so the chain of its ingestion partition is
-// intact.
-func (c *countRun) closeGap(rec *kgo.Record) {
-	if len(c.gaps) == 0 {
-		return
-	}
-	if b, err := window.ParseBatch(rec.Value); err == nil && b.For(c.TopicID(rec.Topic)) {
-		delete(c.gaps, b.IngestionPartition)
-	}
-}
-
-// askForGaps sends a request to resume to each PARTITION task whose chain is broken.
-func (c *countRun) askForGaps(ctx context.Context) {
-	for ingestion, g := range c.gaps {
-		if time.Now().Before(g.due) {
-			continue
-		}
-		c.gaps[ingestion] = gap{time.Now().Add(g.pause), min(2*g.pause, askMost)}
-		c.Background(func() {
-			err := c.ask(ctx, ingestion)
-			switch {
-			case err == nil:
-				c.Log.Error("Kafka has lost the sums of some unpublished likes, or the record of how far likes were read: these likes are read again, all counts are kept; look for a broker that lost its disk",
-					"topic", c.Topics.Repartition, "ingestion_partition", ingestion)
-			case ctx.Err() == nil:
-				c.Log.Debug("cannot ask the PARTITION task to send the missing likes again",
-					"ingestion_partition", ingestion, "err", err)
-			}
-		})
-	}
-}
-
-// ask writes a request to resume, using the transactional id of the PARTITION task. This
-// fences the task, which then begins again.
-func (c *countRun) ask(ctx context.Context, ingestion int) error {
-	topic := c.Topics.Positions
-	p, err := c.Producers.Open(ctx, c.stage.Name, window.TransactionalID(topic, int32(ingestion)))
-	if err != nil {
-		return err
-	}
-	defer p.Close()
-	return p.Commit(ctx, []*kgo.Record{{Topic: topic, Partition: int32(ingestion), Key: task.ResumeKey}})
 }
 
 // Kafka can lose the end of the changelog. If the partition then moves to a processor that
@@ -161,19 +183,19 @@ func (c *countRun) ask(ctx context.Context, ingestion int) error {
 // publish, it can be the partition's end, and deleting up to there could remove the
 // newest records before other readers have read them.
 func (c *countRun) deleteOldSums(ctx context.Context) {
-	if time.Since(c.deletedAt) < c.Pane {
+	if time.Since(c.in.deletedAt) < c.env.Pane {
 		return
 	}
-	below, keep := c.deleteTo, cmp.Or(c.stage.KeepSums, keepSums)
-	c.deleteTo, c.deletedAt = c.counter.Position().Replay, time.Now()
-	c.CleanUp(ctx, func() {
-		topic := c.Topics.Repartition
-		old, err := c.Offset(ctx, fetch.AtTime(time.Now().Add(-keep).UnixMilli()), topic)
+	below, keep := c.in.deleteTo, cmp.Or(c.stage.KeepSums, keepSums)
+	c.in.deleteTo, c.in.deletedAt = c.counter.Position().Replay, time.Now()
+	c.task.CleanUp(ctx, func() {
+		topic := c.env.Topics.Repartition
+		old, err := c.task.Offset(ctx, fetch.AtTime(time.Now().Add(-keep).UnixMilli()), topic)
 		if err != nil {
-			c.Log.Debug("cannot find out which records of the repartition topic are old enough to delete",
+			c.task.Log.Debug("cannot find out which records of the repartition topic are old enough to delete",
 				"topic", topic, "err", err)
 			return
 		}
-		c.DeleteBefore(ctx, topic, min(below, old))
+		c.task.DeleteBefore(ctx, topic, min(below, old))
 	})
 }

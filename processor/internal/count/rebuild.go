@@ -163,7 +163,7 @@ func (c *countRun) rewriteAll(ctx context.Context) error {
 		return err
 	}
 	lost := errors.New("the offsets of the changelog went backward")
-	if err := c.complete(ctx, c.restored, head, likes.Never, lost); err != nil {
+	if err := c.task.complete(ctx, c.restored, head, likes.Never, lost); err != nil {
 		return err
 	}
 	return lost

@@ -16,6 +16,7 @@ import (
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/schedule"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
 )
@@ -170,16 +171,18 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 	// Until the repartition topic has been replayed to its end, running counts would be lower
 	// than those already published. So note the end offset now, and send no running counts until
 	// the replay has reached that offset.
-	runningFrom, err := t.Offset(ctx, fetch.AtStable, t.Topics.Repartition)
+	replayTo, err := t.Offset(ctx, fetch.AtStable, t.Topics.Repartition)
 	if err != nil {
 		return err
 	}
-	from := t.takeCounter(ctx, r, runningFrom)
+	from := t.takeCounter(ctx, r, replayTo)
 	c := &countRun{
-		countTask: t, restored: r, gaps: make(gaps), senders: make(busySenders),
-		counter: from.counter, folded: from.next,
-		runningFrom: runningFrom, runningSentAt: time.Now(), deleteTo: r.position.Replay,
-		allowance: allowance{perSecond: t.stage.LiveBudget}, traced: task.TracedLikes{Tracer: t.Tracer},
+		env: t.Env, stage: t.stage, task: t, restored: r, producer: r.producer, store: r.store, repair: r.repair,
+		counter:  from.counter,
+		schedule: schedule.Schedule{Budget: t.stage.LiveBudget, BacklogBudget: t.stage.BacklogBudget},
+		in:       input{folded: from.next, replayTo: replayTo, deleteTo: r.position.Replay, gaps: make(gaps)},
+		fresh:    freshness{runningSentAt: time.Now()},
+		traced:   task.TracedLikes{Tracer: t.Tracer},
 	}
 	t.Progress.NoteSent(0) // nothing says which running counts the predecessor has sent
 	t.Resume("counting", from.next)

@@ -1,0 +1,25 @@
+package schedule
+
+import (
+	"math"
+	"time"
+)
+
+// allowance is how many running counts may be sent now. It grows by the budget in each second, and holds one second's
+// budget at most. If transactions get slower, each carries more running counts, and the rate stays the same.
+type allowance struct {
+	left float64
+	at   time.Time // when left was computed
+}
+
+// refill returns how many running counts may be sent now or, if none, how long it takes until one may.
+func (a *allowance) refill(now time.Time, budget int) (allowed int, wait time.Duration) {
+	a.left = min(a.left+now.Sub(a.at).Seconds()*float64(budget), float64(budget))
+	a.at = now
+	if a.left >= 1 {
+		return int(a.left), 0
+	}
+	return 0, time.Duration(math.Ceil((1 - a.left) / float64(budget) * float64(time.Second)))
+}
+
+func (a *allowance) spend(n int) { a.left -= float64(n) }

@@ -1,0 +1,166 @@
+// Package schedule decides what a task of COUNT sends next, how much of it, and when. It has no clock and no I/O: the
+// task tells it the time and what has happened. Only speed depends on it, and no count does.
+//
+// A task has one transaction under way at most, so running counts and the chunks of a publication take turns. A chunk
+// is ready as soon as its pane is due. Running counts are ready once in each interval. Every turn is kept short, since
+// the other kind waits for it.
+package schedule
+
+import (
+	"time"
+
+	"distributed-counter/processor/internal/commit"
+)
+
+// State says what a task may send.
+type State int
+
+const (
+	// Counting is the usual state, in which running counts and chunks take turns.
+	Counting State = iota
+	// Replaying sends nothing. The task folds sums that were folded before, so its running counts would be lower than
+	// those that were sent. Chunks contain running counts too.
+	Replaying
+	// Draining sends only chunks. A replay has reached so many due panes that it must publish them in order to go on.
+	Draining
+	// Importing sends only the totals of a parcel. No position may pass a parcel that is still needed.
+	Importing
+	// Repairing sends only the counts that the changelog has lost, since no store can be restored without them.
+	Repairing
+)
+
+// Kind is what a transaction contains.
+type Kind int
+
+// The kinds of transaction.
+const (
+	Nothing Kind = iota
+	Running
+	Chunk
+	Import
+	Repair
+)
+
+// Facts is what a task knows when it is free to begin a transaction.
+type Facts struct {
+	State    State
+	Running  bool          // running counts wait
+	Pane     bool          // a pane is due
+	Behind   bool          // the task is in a backlog
+	Crowded  bool          // transactions are slow because of their number; see [commit.Tempo.Stretched]
+	Interval time.Duration // of the beat
+	Most     int           // records that are sure to commit in time; see [commit.Size]
+	Record   int           // bytes in an average record
+}
+
+// Turn is a transaction to begin. If its kind is Nothing, the task asks again when something has happened.
+type Turn struct {
+	Kind    Kind
+	Records int           // the most that the transaction may have; at least 1
+	Wait    time.Duration // with Nothing, the time until waiting running counts are ready; 0 if none wait for the time
+}
+
+// Result describes a committed transaction.
+type Result struct {
+	Running   int // running counts that use up the budget
+	Bytes     int
+	Took      time.Duration // from the first request to the commit
+	RoundTrip time.Duration // of the last request, which is small
+	Rest      time.Duration // see [commit.Tempo.Rest]
+}
+
+// Schedule is the schedule of one task. Set Budget before the first use.
+type Schedule struct {
+	Budget        int // running counts in a second
+	BacklogBudget int // caps Budget in a backlog; 0 means no cap
+
+	last      Kind      // of the last turn
+	lastAt    time.Time // when it began
+	runningAt time.Time // when the last turn of running counts began
+	restEnds  time.Time
+	senders   senders
+	allowance allowance
+	size      turnSize
+}
+
+// Folded notes that the task has folded sums from an ingestion partition.
+func (s *Schedule) Folded(now time.Time, from int, hadLikes bool) {
+	s.senders.folded(now, from, hadLikes)
+}
+
+// Next returns the next turn, and takes it as begun. The task may find that it has nothing to send, and ask again.
+func (s *Schedule) Next(now time.Time, f Facts) Turn {
+	t := s.choose(now, f)
+	if t.Kind == Nothing {
+		return t
+	}
+	s.last, s.lastAt = t.Kind, now
+	if t.Kind == Running {
+		s.runningAt = now
+	}
+	return t
+}
+
+// Done notes that the last turn has committed, and that the task has updated its store.
+func (s *Schedule) Done(now time.Time, r Result) {
+	s.allowance.spend(r.Running)
+	s.size.done(r.Bytes, r.Took, now.Sub(s.lastAt)-r.Took, r.RoundTrip)
+	s.restEnds = time.Time{}
+	if s.last == Running { // chunks do not rest, so a rest after each of them would never end
+		s.restEnds = now.Add(r.Rest)
+	}
+}
+
+// Capped reports whether a backlog lowers the budget. Running counts are old there, and delay its end.
+func (s *Schedule) Capped(behind bool) bool {
+	return behind && s.BacklogBudget > 0 && s.BacklogBudget < s.Budget
+}
+
+func (s *Schedule) choose(now time.Time, f Facts) Turn {
+	chunk := Turn{Kind: Chunk, Records: s.room(f)}
+	switch f.State {
+	case Repairing:
+		return Turn{Kind: Repair, Records: f.Most}
+	case Importing:
+		return Turn{Kind: Import, Records: s.room(f)}
+	case Draining:
+		return chunk
+	case Replaying:
+		return Turn{}
+	case Counting:
+	}
+	running := s.running(now, f)
+	if f.Pane && (running.Kind == Nothing || s.last == Running) {
+		return chunk
+	}
+	return running
+}
+
+// running returns a turn of running counts, or the wait for one.
+func (s *Schedule) running(now time.Time, f Facts) Turn {
+	if !f.Running {
+		return Turn{}
+	}
+	budget := s.Budget
+	if s.Capped(f.Behind) {
+		budget = s.BacklogBudget
+	}
+	allowed, untilAllowed := s.allowance.refill(now, budget)
+	wait := max(commit.NextBeat(s.runningAt, f.Interval).Sub(now), s.restEnds.Sub(now), untilAllowed)
+	if wait <= 0 && s.last != Chunk { // chunks that fill this wait could end in the next one, again and again
+		wait = s.senders.wait(now, f.Interval)
+	}
+	if wait > 0 {
+		return Turn{Wait: wait}
+	}
+	return Turn{Kind: Running, Records: min(allowed, s.room(f))}
+}
+
+// room returns how many records a turn may have. Turns need not be short in a backlog, where running counts are old
+// anyway, and large transactions catch up sooner. Nor are they in a crowd, where smaller ones would be even more.
+func (s *Schedule) room(f Facts) int {
+	if f.Behind || f.Crowded {
+		return f.Most
+	}
+	return min(f.Most, max(s.size.limit()/f.Record, 1))
+}
