@@ -65,6 +65,14 @@ func TestShortRowsAvoidPanes(t *testing.T) {
 	}
 }
 
+func TestWideRowsMeetTheEndOfAMinuteAlone(t *testing.T) {
+	for now, want := range map[int64]int64{0: 60, 49: 60, 51: 120, 240: 360} {
+		if got := nextPaneEnd(time.Unix(now, 0)).Unix(); got != want {
+			t.Errorf("at %d: got %d, want %d", now, got, want)
+		}
+	}
+}
+
 func TestRowsWithAPaneMeetTheEndOfTenMinutes(t *testing.T) {
 	for now, want := range map[int64]int64{0: 600, 519: 600, 521: 1200, 1100: 1200} {
 		if got := nextWindowEnd(time.Unix(now, 0)).Unix(); got != want {

@@ -53,6 +53,19 @@ func betweenPanes(now time.Time, span time.Duration) time.Time {
 	return gapBegan.Add(time.Minute)
 }
 
+// mostNarrow is the greatest number of partitions whose rows avoid a pane. In a wider fleet, the tasks that publish
+// crowd the brokers, so a row without them would flatter it.
+const mostNarrow = 12
+
+// nextPaneEnd returns the first end of a minute that leaves time for some load, and with which no longer window ends.
+func nextPaneEnd(now time.Time) time.Time {
+	end := now.Add(paneLead).Truncate(time.Minute).Add(time.Minute)
+	if end.Truncate(5 * time.Minute).Equal(end) {
+		return end.Add(time.Minute)
+	}
+	return end
+}
+
 // reading holds a trial's counters at one instant.
 type reading struct {
 	at                                 time.Time
@@ -74,7 +87,11 @@ func (t *trial) readAt(ctx context.Context, at time.Time) reading {
 
 // measure measures one rate, checks the totals, and prints the row.
 func (t *trial) measure(ctx context.Context, rate int, awaitPane bool) (row, error) {
-	if !awaitPane { // Kafka Streams publishes only while likes arrive
+	switch {
+	case awaitPane:
+	case t.series.partitions > mostNarrow:
+		t.sender.send(ctx, rate, nextPaneEnd(time.Now()).Add(-t.o.settle))
+	default: // Kafka Streams publishes only while likes arrive
 		t.sender.send(ctx, min(rate, baseRate), betweenPanes(time.Now(), t.o.settle+t.o.span))
 	}
 	from := time.Now().Add(t.o.settle)
