@@ -42,7 +42,7 @@ func TestLagsHideNoRepeatThatTheWatermarkWouldExpire(t *testing.T) {
 			w.remember(successor, pos.Next)
 			addKeyed(t, successor, w.records)
 			if n := successor.Sums(); n > 0 {
-				t.Fatalf("schedule %d: the successor has %d sums for the records from %d on, want none", seed, n, pos.Next)
+				t.Fatalf("schedule %d: the successor has %d sums from offset %d on, want none", seed, n, pos.Next)
 			}
 		}
 	}
