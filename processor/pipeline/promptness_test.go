@@ -97,3 +97,27 @@ func delays(t *testing.T, cfg pipeline.Config, kafka *kafkatest.Cluster, videos 
 	}
 	return final, running
 }
+
+// With more than 24 partitions, running counts rest after their transactions. That must not keep them back while
+// a pane is published.
+func TestAWideFleetStaysLiveWhileItPublishes(t *testing.T) {
+	race.SkipSlow(t)
+	wait := func(ingestion int) (running time.Duration) {
+		synctest.Test(t, func(t *testing.T) {
+			cfg, kafka := pipelinetest.New(t)
+			link := &pipelinetest.Link{VirtualNetwork: kafka.Net, Request: time.Millisecond, Bytes: 2_000_000}
+			cfg.Client, cfg.IngestionPartitions, cfg.RepartitionPartitions = link.Options(), ingestion, 1
+			end := time.Now().Add(10 * time.Minute)
+			time.Sleep(time.Until(end.Add(-30 * time.Second)))
+			defer pipelinetest.Start(t, cfg)()
+			time.Sleep(15 * time.Second)
+			_, running = delays(t, cfg, kafka, 10_000, end)
+		})
+		return running
+	}
+	narrow, wide := wait(23), wait(24)
+	t.Logf("a like waits up to %v with 23 ingestion partitions, and %v with 24", narrow, wide)
+	if wide > 2*narrow {
+		t.Error("the wide fleet is more than twice as slow")
+	}
+}

@@ -131,7 +131,7 @@ func (c *countRun) facts() schedule.Facts {
 	most := c.task.Size.Records()
 	return schedule.Facts{
 		State: c.state(), Running: c.counter.HasRunning() || c.resending(), Pane: c.counter.Due(),
-		Behind: c.inBacklog(), Crowded: c.env.Tempo.Stretched(), Interval: c.env.Tempo.Interval(c.stage.LiveInterval),
+		Behind: c.inBacklog(), Crowded: c.crowded(), Interval: c.env.Tempo.Interval(c.stage.LiveInterval),
 		Most: most, Record: c.task.Size.Record,
 	}
 }
@@ -156,6 +156,12 @@ func (c *countRun) full() bool { return c.counter.DuePanes() >= maxDuePanes }
 
 // paused reports whether folding has to wait for a transaction.
 func (c *countRun) paused() bool { return c.full() || c.counter.Full() || c.in.parcel != nil }
+
+// crowded reports whether transactions wait for each other, and those of COUNT are many enough to add to that.
+func (c *countRun) crowded() bool {
+	const few = 12
+	return c.env.RepartitionPartitions > few && c.env.Tempo.Stretched()
+}
 
 func (c *countRun) inBacklog() bool {
 	p := c.counter.Position().Published

@@ -47,7 +47,7 @@ type Facts struct {
 	Running  bool          // running counts wait
 	Pane     bool          // a pane is due
 	Behind   bool          // the task is in a backlog
-	Crowded  bool          // transactions are slow because of their number; see [commit.Tempo.Stretched]
+	Crowded  bool          // the transactions of COUNT are slow because of their number
 	Interval time.Duration // of the beat
 	Most     int           // records that are sure to commit in time; see [commit.Size]
 	Record   int           // bytes in an average record
