@@ -216,6 +216,10 @@ export class LiveCounts {
     for (const id of ids) {
       const v = this.#video(id)
       v.next = { ...v.next, received: true }
+      // The gateway sends nothing for a video without likes, but the page watches it from now on.
+      if (v.next.total === undefined && !this.#feed?.stale) {
+        v.history.observe({ known: v.next, at: this.#clock.now(), lostAt: undefined })
+      }
       if (this.#watched.includes(id)) v.leftAt = undefined // the page may have stopped watching it meanwhile
       this.#changed.add(id)
     }
@@ -319,7 +323,7 @@ export class LiveCounts {
     const v = this.#video(live.id)
     v.next = { ...runOn(v.next, live.windows), total: live.total }
     const lostAt = v.leftAt ?? this.#lostAt ?? this.#asOf()
-    v.history.observe({ total: live.total, at: this.#clock.now(), lostAt, known: v.next })
+    v.history.observe({ known: v.next, at: this.#clock.now(), lostAt })
     this.#change(live.id)
     for (const l of this.#listeners) l.running?.(live)
   }

@@ -14,6 +14,8 @@ vi.mock('socket.io-client', () => {
   return { io: () => ({ connected: true, on, onAny: () => undefined, io: { on: () => undefined }, timeout: () => ({ emitWithAck }) }) }
 })
 
+const pushed: Record<string, { at: number; n: number }[]> = {}
+
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 10) })
   vi.stubGlobal('addEventListener', () => undefined)
@@ -24,24 +26,27 @@ afterEach(() => {
   vi.unstubAllGlobals()
 })
 
-/** Sends a video's counts, as the gateway does. */
+/** Sends a video's counts, as the gateway does. What the total has gained counts as likes of this instant. */
 function push(id: string, total: number): void {
+  const likes = (pushed[id] ??= [])
+  likes.push({ at: Date.now(), n: total - likes.reduce((all, like) => all + like.n, 0) })
   const window = (n: number) => {
     const start = Math.floor(Date.now() / (n * minute)) * n * minute
-    return { count: 0, start: new Date(start).toISOString(), end: new Date(start + n * minute).toISOString() }
+    const count = likes.filter((like) => like.at >= start).reduce((all, like) => all + like.n, 0)
+    return { count, start: new Date(start).toISOString(), end: new Date(start + n * minute).toISOString() }
   }
   const byName = { '1min': window(1), '5min': window(5), '10min': window(10) }
   socket.on.get('live_counts')!({ video_uid: id, total, windows: byName, as_of: new Date().toISOString() })
 }
 
-test('likes that came while a video was not watched are spread over that time', async () => {
+test('likes that came while a video was not watched are spread over the windows that have them', async () => {
   const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: false }, new Clock())
   live.connect('http://gateway.example/')
   const rates = () => live.historyOf('a').until(Date.now() + 10_000).map((bar) => bar.rate)
   const away = async () => {
     await live.watch(['b'])
     push('a', socket.total) // these counts were already on their way when the page stopped watching `a`
-    await vi.advanceTimersByTimeAsync(5 * minute)
+    await vi.advanceTimersByTimeAsync(4 * minute)
   }
   await live.watch(['a', 'b'])
   await away()
@@ -50,11 +55,13 @@ test('likes that came while a video was not watched are spread over that time', 
   expect(rates().slice(-3), 'the video got no likes while it was not watched, so all new likes go to one bar').toEqual([0, 1, 0])
   socket.total = 10
   await away()
-  socket.total = 320
+  pushed['a']!.push({ at: Date.now() - 2 * minute, n: 180 })
+  socket.total = 190
   await live.watch(['a', 'b'])
-  expect(rates().slice(-32)).toEqual([2, ...Array.from({ length: 30 }, () => 1), 0])
-  push('a', 330)
-  expect(rates().slice(-3)).toEqual([1, 2, 0])
+  // The likes belong to the five minutes that began a minute after the page had left.
+  expect(rates().slice(-26)).toEqual([1, ...Array<number>(5).fill(0), ...Array<number>(18).fill(1), 0, 0])
+  push('a', 200)
+  expect(rates().slice(-3)).toEqual([1, 1, 0])
 })
 
 test('counts that change every millisecond are published ten times a second, and the last one is not lost', async () => {

@@ -13,9 +13,11 @@ const least = 1 // likes per second; the scale always reaches this rate, so that
 export const RateChart = memo(function RateChart({ history }: { history: History }) {
   const { address } = useServices()
   const span = length(useStore(address.config).windows[2]!.ms)
-  const shown = history.until(useCountsTime(true).at)
-  const peak = shown.reduce((most, bar) => Math.max(most, bar.rate ?? 0), 0)
-  const now = shown[bars - 1]?.rate ?? 0
+  const { at, frozen } = useCountsTime(true)
+  const shown = history.until(at)
+  const now = frozen ? undefined : history.rate(at)
+  const peak = Math.max(now ?? 0, ...shown.map((bar) => bar.rate))
+  const current = now === undefined ? '' : `${rate(now)} now, `
   const draw = (observed: boolean) =>
     shown.map((bar, i) => (bar.observed === observed && bar.rate ? stroke(i, bar.rate / Math.max(peak, least)) : '')).join('')
   return (
@@ -24,7 +26,7 @@ export const RateChart = memo(function RateChart({ history }: { history: History
         viewBox={`0 0 ${bars * step} ${height}`}
         preserveAspectRatio="none"
         role="img"
-        aria-label={`Likes per second over the last ${span}: ${rate(now)} now, ${rate(peak)} at most`}
+        aria-label={`Likes per second over the last ${span}: ${current}${rate(peak)} at most`}
       >
         <path className="chart-ground" d={`M0 ${height - 0.5}H${bars * step}`} />
         <path className="chart-inferred" d={draw(false)} />
@@ -33,7 +35,7 @@ export const RateChart = memo(function RateChart({ history }: { history: History
       <figcaption aria-hidden="true">
         <span>{span}</span>
         <span>
-          <b>{rate(now)}</b>/s now
+          <b>{now === undefined ? '–' : rate(now)}</b>/s now
         </span>
       </figcaption>
     </figure>
