@@ -92,8 +92,10 @@ func accessRows() []setting {
 		row("COUNTER_TOKEN_SECRET_ID", "", api, "a secret in AWS Secrets Manager whose whole value a Lambda uses instead of COUNTER_TOKEN_SECRET",
 			text(func(s *Settings) *string { return &s.TokenSecretID }, 2048)),
 		row("COUNTER_GUESTS", "off", both,
-			"whether POST /guests gives a browser the token of a new viewer; it needs viewers and COUNTER_TOKEN_SECRET",
-			boolean(func(s *Settings) *bool { return &s.Guests })),
+			"whether POST /guests gives a browser the token of a new viewer; it needs viewers and COUNTER_TOKEN_SECRET. "+
+				"`make run` sets local, which lets standalone admit guests from its own machine without a secret, "+
+				"as long as anybody may name any viewer; otherwise local means off",
+			guestsMode()),
 		row("COUNTER_GUESTS_PER_HOUR", "60", api,
 			"how many new guests one API server, or one instance of a Lambda, gives one client address in an hour; "+
 				"0 sets no limit",
@@ -107,6 +109,19 @@ func accessRows() []setting {
 				"COUNTER_GATEWAY_ADDRESS_HEADER, the client is the last entry that is not one of these, "+
 				"so each proxy must append to that header",
 			kind{"a list of addresses and ranges, such as 192.0.2.0/24,2001:db8::/32", setTrustedProxies}),
+	}
+}
+
+func guestsMode() kind {
+	k := boolean(func(s *Settings) *bool { return &s.Guests })
+	return kind{
+		accepts: k.accepts + ", or local",
+		set: func(s *Settings, v string) error {
+			if s.LocalGuests = strings.EqualFold(v, "local"); s.LocalGuests {
+				return nil
+			}
+			return k.set(s, v)
+		},
 	}
 }
 

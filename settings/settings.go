@@ -97,6 +97,7 @@ type Settings struct {
 	TokenSecondSecret string // accepted beside TokenSecret
 	TokenSecretIssuer string // the claim iss of the secret's tokens, if TokenIssuer belongs to TokenKeys
 	Guests            bool   // whether the API gives tokens to guests
+	LocalGuests       bool   // whether standalone gives them to this machine's browsers; Guests is then false
 	GuestsPerHour     int    // new guests per client address; 0 sets no limit
 
 	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, indexed like likes.Windows

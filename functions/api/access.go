@@ -7,6 +7,7 @@ import (
 
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/refusals"
 	"distributed-counter/internal/http/remote"
 )
 
@@ -18,7 +19,10 @@ type access struct {
 	tooFast   error
 	address   func(*http.Request) string
 	guests    bool
-	newGuests *remote.Limiter // nil if there is no limit
+	newGuests *remote.Limiter                    // nil if there is no limit
+	local     func(*http.Request) *auth.Verifier // see [Config.LocalGuests]; never nil
+
+	manyWrites, manyGuests *refusals.Log
 }
 
 func newAccess(cfg Config) (access, error) {
@@ -26,6 +30,14 @@ func newAccess(cfg Config) (access, error) {
 	verifier, err := auth.New(cfg.Auth)
 	a := access{verifier: verifier, anonymous: cfg.Anonymous, guests: cfg.Auth.Guests,
 		address: func(r *http.Request) string { return remote.Address(r, cfg.AddressHeader, cfg.TrustedProxies) }}
+	if a.local = cfg.LocalGuests; a.local == nil {
+		a.local = func(*http.Request) *auth.Verifier { return nil }
+	}
+	const orProxy = ", or set COUNTER_API_ADDRESS_HEADER if all requests come through a proxy"
+	a.manyWrites = refusals.New(cfg.Log, "writes are refused, because an address sends too many",
+		"if visitors share an address, raise COUNTER_API_RATE"+orProxy)
+	a.manyGuests = refusals.New(cfg.Log, "new guests are refused, because an address has made too many",
+		"if visitors share an address, raise COUNTER_GUESTS_PER_HOUR"+orProxy)
 	if cfg.Auth.GuestsPerHour > 0 {
 		a.newGuests = remote.NewQuota(cfg.Auth.GuestsPerHour, time.Hour)
 	}
@@ -38,14 +50,15 @@ func newAccess(cfg Config) (access, error) {
 }
 
 // writer returns the caller of a write, unless its origin, its rate or its credentials forbid the request.
-func (a *API) writer(r *http.Request) (auth.Caller, error) {
+func (a *API) writer(r *http.Request, verifier *auth.Verifier) (auth.Caller, error) {
 	// The origin comes first, so that a foreign page cannot use up the rate of its visitors.
 	if err := a.cors.checkWrite(r); err != nil {
 		return auth.Caller{}, err
 	}
-	caller, err := a.access.verifier.Identify(r)
+	caller, err := verifier.Identify(r)
 	if limiter := a.access.limiter; limiter != nil && caller.Server == "" && !limiter.Allow(a.access.address(r)) {
 		a.metrics.limited.WithLabelValues("rate").Inc()
+		a.access.manyWrites.Note()
 		return auth.Caller{}, a.access.tooFast
 	}
 	return caller, err
@@ -53,7 +66,7 @@ func (a *API) writer(r *http.Request) (auth.Caller, error) {
 
 // permit returns an error unless a request may store likes. The argument 'single' says that it is one like.
 func (a *API) permit(r *http.Request, single bool) error {
-	caller, err := a.writer(r)
+	caller, err := a.writer(r, a.access.verifier)
 	if err != nil {
 		return err
 	}

@@ -50,6 +50,9 @@ type Config struct {
 	Origins []string
 	// Auth configures server keys and tokens. By default, every caller is anonymous.
 	Auth auth.Config
+	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
+	// request from another machine. That verifier serves only /guests and /viewers/me, which are otherwise refused.
+	LocalGuests func(*http.Request) *auth.Verifier
 	// Anonymous says what callers without a server key may write; by default, everything.
 	Anonymous auth.Anonymous
 	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, anybody may name any viewer,
@@ -172,7 +175,7 @@ func New(cfg Config) (*API, error) {
 		stages[s] = true
 	}
 	return &API{
-		stages: stages, cors: cors{remote.NewOrigins(cfg.Origins)}, access: access,
+		stages: stages, cors: cors{remote.NewOrigins(cfg.Origins), access.local}, access: access,
 		videos:   catalog.NewServer(cfg.Catalog),
 		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, metrics: m,
 		producer: newProducer(cfg, k), intents: newIntents(cfg, k), answered: cfg.Answered, tracer: cfg.Tracer,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"distributed-counter/internal/http/refusals"
 	"distributed-counter/internal/http/remote"
 )
 
@@ -18,6 +19,7 @@ type connections struct {
 	most       int // in total
 	perAddress int // 0 means that there is no bound per address
 	refused    *prometheus.CounterVec
+	logs       map[string]*refusals.Log // by bound
 
 	mu        sync.Mutex // guards what follows
 	open      map[net.Conn]string
@@ -28,7 +30,14 @@ func newConnections(cfg Config, refused *prometheus.CounterVec) *connections {
 	if cfg.AddressHeader != "" {
 		cfg.ConnectionsPerAddress = 0 // all connections come from a proxy
 	}
-	return &connections{most: cfg.Connections, perAddress: cfg.ConnectionsPerAddress, refused: refused,
+	logs := map[string]*refusals.Log{
+		"all": refusals.New(cfg.Log, "the API refuses connections, because too many are open",
+			"raise COUNTER_API_CONNECTIONS, or add servers"),
+		"address": refusals.New(cfg.Log, "the API refuses connections, because an address has too many",
+			"if visitors share an address, raise COUNTER_API_CONNECTIONS_PER_ADDRESS, "+
+				"or set COUNTER_API_ADDRESS_HEADER if all requests come through a proxy"),
+	}
+	return &connections{most: cfg.Connections, perAddress: cfg.ConnectionsPerAddress, refused: refused, logs: logs,
 		open: make(map[net.Conn]string), byAddress: make(map[string]int)}
 }
 
@@ -58,6 +67,7 @@ func (c *connections) enter(conn net.Conn) {
 		return
 	}
 	c.refused.WithLabelValues(bound).Inc()
+	c.logs[bound].Note()
 	_ = conn.Close() // the server's first read then fails, and the server drops the connection
 }
 

@@ -3,9 +3,11 @@ package api
 import (
 	"fmt"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"strings"
 
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/content"
 	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/http/remote"
@@ -30,13 +32,33 @@ var requestHeaders = []string{
 // Allowing credentials is safe because the API reads no cookies, and a browser never adds
 // a token by itself. If a proxy in front of the API authenticates users by cookies,
 // operators should list the allowed origins instead of using "*".
-type cors struct{ origins remote.Origins }
+type cors struct {
+	origins remote.Origins
+	local   func(*http.Request) *auth.Verifier // see [Config.LocalGuests]
+}
+
+// admits reports whether a request's origin is allowed. For local guests, all names of this machine are one host.
+func (c cors) admits(origin string, r *http.Request) bool {
+	return c.origins.Has(origin) || sameHost(origin, r.Host) || c.local(r) != nil && onLoopback(origin)
+}
+
+// onLoopback reports whether a browser has loaded the pages of an origin from its own machine.
+func onLoopback(origin string) bool {
+	page, err := url.Parse(origin)
+	if err != nil {
+		return false
+	}
+	if ip, err := netip.ParseAddr(page.Hostname()); err == nil {
+		return ip.IsLoopback() || ip.IsUnspecified() // development servers print http://0.0.0.0
+	}
+	return strings.HasSuffix("."+page.Hostname(), ".localhost")
+}
 
 // checkWrite refuses a write from a page whose origin is not allowed. The headers of CORS alone would only hide
 // the answer: browsers send a plain POST without asking first.
 func (c cors) checkWrite(r *http.Request) error {
 	origin := r.Header.Get("Origin")
-	if origin == "" || c.origins.Has(origin) || sameHost(origin, r.Host) || ownPageBehindProxy(origin, r) {
+	if origin == "" || c.admits(origin, r) || ownPageBehindProxy(origin, r) {
 		return nil
 	}
 	remedy := "add the origin to COUNTER_API_ORIGINS, or let a proxy on that host pass on the header Host"
@@ -71,7 +93,7 @@ func (c cors) allow(h http.Header, r *http.Request) {
 	content.Vary(h, "Origin") // caches must not reuse the answer for another origin
 	origin := r.Header.Get("Origin")
 	switch {
-	case origin != "" && (c.origins.Has(origin) || sameHost(origin, r.Host)):
+	case origin != "" && c.admits(origin, r):
 		h.Set("Access-Control-Allow-Origin", origin)
 		h.Set("Access-Control-Allow-Credentials", "true")
 	case origin == "" && c.origins.All():

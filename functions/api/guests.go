@@ -26,10 +26,14 @@ type guestAnswer struct {
 // If the request has a like, it answers once that is durable.
 func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", private)
+	verifier := a.access.verifier
 	if !a.access.guests {
+		verifier = a.access.local(r)
+	}
+	if verifier == nil {
 		return problem.New(http.StatusNotFound, "guests are off in this API: set COUNTER_GUESTS to on")
 	}
-	caller, err := a.writer(r)
+	caller, err := a.writer(r, verifier)
 	if err != nil {
 		return err
 	}
@@ -51,12 +55,13 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	}
 	// The token comes first, so that attempts while the site's secret cannot be read do not use up the limit.
 	var answer guestAnswer
-	if answer.Token, err = a.access.verifier.GuestToken(r.Context(), guest); err != nil {
+	if answer.Token, err = verifier.GuestToken(r.Context(), guest); err != nil {
 		return err
 	}
 	if limiter := a.access.newGuests; limiter != nil && caller.Server == "" && caller.Viewer != guest {
 		if wait := limiter.Take(a.access.address(r)); wait > 0 {
 			a.metrics.limited.WithLabelValues("guests").Inc()
+			a.access.manyGuests.Note()
 			seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 			w.Header().Set("Retry-After", seconds)
 			return problem.New(http.StatusTooManyRequests,

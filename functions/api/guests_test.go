@@ -135,3 +135,23 @@ func TestBodiesOfGuests(t *testing.T) {
 		}
 	})
 }
+
+func TestLimitsOfAnAddressAreLogged(t *testing.T) {
+	for setting, change := range map[string]func(*api.Config){
+		"COUNTER_GUESTS_PER_HOUR": withGuests(1),
+		"COUNTER_API_RATE":        func(c *api.Config) { withGuests(0)(c); c.Rate = 1 },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, change)
+			for round := 1; round <= 2; round++ {
+				for range 150 {
+					serve(w.api, request("POST", "/guests", ""))
+				}
+				if got := strings.Count(w.log.String(), setting); got != round {
+					t.Errorf("%d lines name %s, want %d: %s", got, setting, round, w.log.String())
+				}
+				time.Sleep(10 * time.Minute)
+			}
+		})
+	}
+}

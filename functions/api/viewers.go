@@ -141,7 +141,11 @@ type intentAnswer struct {
 
 // intentOf returns the intent of a request, unless the caller may not have it.
 func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error) {
-	caller, err := a.writer(r)
+	verifier := a.access.verifier
+	if local := a.access.local(r); local != nil && segments[0] == "me" {
+		verifier = local
+	}
+	caller, err := a.writer(r, verifier)
 	if err != nil {
 		return pairs.Intent{}, err
 	}
@@ -150,7 +154,7 @@ func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error)
 		return pairs.Intent{}, problem.New(http.StatusBadRequest,
 			"the viewer id is not percent-encoded (RFC 3986)")
 	}
-	viewer, err := a.access.verifier.Viewer(caller, named)
+	viewer, err := verifier.Viewer(caller, named)
 	if err != nil || len(segments) == 1 {
 		return pairs.Intent{Op: pairs.Erase, Viewer: viewer}, err
 	}

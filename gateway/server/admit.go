@@ -2,14 +2,17 @@ package server
 
 import (
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
+	"distributed-counter/gateway/internal/clients"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/content"
 	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/refusals"
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/likes"
 )
@@ -43,6 +46,18 @@ func checkSize(r *http.Request) error {
 			"the URL and the headers have %d bytes, not counting a list of videos: at most %d are allowed", size, maxHeaders))
 	}
 	return nil
+}
+
+// logRefusals returns the function that reports the clients that a limit turns away.
+func logRefusals(log *slog.Logger) func(error) {
+	logs := map[error]*refusals.Log{
+		clients.ErrFull: refusals.New(log, "the gateway refuses clients, because it has too many",
+			"raise COUNTER_GATEWAY_CLIENTS and the limit on open files, or add gateways"),
+		clients.ErrAddress: refusals.New(log, "the gateway refuses clients, because an address has too many",
+			"if visitors share an address, raise COUNTER_GATEWAY_CLIENTS_PER_ADDRESS, "+
+				"or set COUNTER_GATEWAY_ADDRESS_HEADER if all requests come through a proxy"),
+	}
+	return func(why error) { logs[why].Note() }
 }
 
 // cors decides which pages may read the counts from a browser.

@@ -50,6 +50,9 @@ type Config struct {
 	Origins []string
 	// Auth configures server keys and tokens. Counts are public, whatever it says.
 	Auth auth.Config
+	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
+	// request from another machine. That verifier serves only /viewers/me, which is otherwise refused.
+	LocalGuests func(*http.Request) *auth.Verifier
 	// PrivateListings serves the page, the rankings and the site's history only to callers with a key.
 	PrivateListings bool
 	// Anonymous, VideoIDs and ListedOnly repeat the API's rules, so that the page and the reference offer only what the
@@ -134,6 +137,9 @@ func (c Config) withDefaults() (Config, error) {
 		if *n.value <= 0 {
 			*n.value = n.fallback
 		}
+	}
+	if c.LocalGuests == nil {
+		c.LocalGuests = func(*http.Request) *auth.Verifier { return nil }
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)

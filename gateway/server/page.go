@@ -77,7 +77,7 @@ type pageWindow struct {
 // serveConfig answers with the settings that the page needs.
 func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	config := pageConfig{API: g.apiURL(r), Live: followers.LiveEvent, MaxRooms: g.cfg.MaxRooms,
-		Generator: g.cfg.Generator, Viewers: g.viewersMode(), Guests: g.cfg.Auth.Guests}
+		Generator: g.cfg.Generator, Viewers: g.viewersMode(), Guests: g.cfg.Auth.Guests || g.cfg.LocalGuests(r) != nil}
 	if g.cfg.Anonymous.Restricts() {
 		config.Anonymous = string(g.cfg.Anonymous)
 	}

@@ -136,6 +136,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make the Socket.IO server: %w", err)
 	}
+	g.io.Roster().Refused = logRefusals(cfg.Log)
 	g.streams = sse.NewServer(g.io.Roster(), pingInterval)
 	g.conns = limits.NewConnections(cfg.connections(files), g.io.Roster(), g.replicas.IsPeer)
 	feedConfig := feed.Config{

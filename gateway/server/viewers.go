@@ -116,16 +116,20 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 
 // viewer returns the viewer whose likes a request asks for, unless the caller may not see them.
 func (g *gateway) viewer(r *http.Request) (string, error) {
-	caller, err := g.verifier.Identify(r)
+	segment, _ := viewerOf(sentPath(r))
+	verifier := g.verifier
+	if local := g.cfg.LocalGuests(r); local != nil && segment == "me" {
+		verifier = local
+	}
+	caller, err := verifier.Identify(r)
 	if err != nil {
 		return "", err
 	}
-	segment, _ := viewerOf(sentPath(r))
 	named, err := url.PathUnescape(segment)
 	if err != nil {
 		return "", query.BadRequest("the viewer in the path is not correctly percent-encoded")
 	}
-	return g.verifier.Viewer(caller, named)
+	return verifier.Viewer(caller, named)
 }
 
 // readProblem turns an error of [owners.Client.Read] into a problem, and returns other errors as they are.

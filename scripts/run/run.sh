@@ -22,4 +22,18 @@ case ${1:-} in
     ;;
   *) die "usage: scripts/run/run.sh [demo]" ;;
 esac
+# Guests let a like button work without a sign-in. A secret may change with each start, since a guest's id does not
+# depend on it. If tokens of the user's own need a secret, the program asks for that one.
+shopt -s nocasematch
+case ${COUNTER_GUESTS:-} in
+  "") export COUNTER_GUESTS=local ;;
+  on | true | yes | 1 | enabled)
+    secrets=${COUNTER_TOKEN_SECRET:-}${COUNTER_TOKEN_SECRET_ID:-}${COUNTER_TOKEN_SECOND_SECRET:-}
+    if [[ -z $secrets${COUNTER_TOKEN_SECRET_ISSUER:-} && (-z ${COUNTER_TOKEN_ISSUER:-} || -n ${COUNTER_TOKEN_KEYS:-}) ]]
+    then
+      COUNTER_TOKEN_SECRET=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
+      export COUNTER_TOKEN_SECRET
+    fi
+    ;;
+esac
 exec dist/standalone

@@ -138,6 +138,9 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 		return err
 	}
 	apiConfig.Kafka, apiConfig.Registerer, apiConfig.Tracer = p.Kafka, p.Registry, p.Tracer
+	if apiConfig.LocalGuests, err = localGuests(p.Settings); err != nil {
+		return err
+	}
 	likes, err := api.New(apiConfig)
 	if err != nil {
 		return err
@@ -149,6 +152,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	counter.Hold = guard.Err
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
+	gateway.LocalGuests = apiConfig.LocalGuests
 	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // port 0: fill in the port that the system chose
 		_, port, _ := net.SplitHostPort(on.api.Addr().String())
 		gateway.APIURL = ":" + port + "/" + rest

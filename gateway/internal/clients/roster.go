@@ -34,6 +34,9 @@ type Roster struct {
 	Streams               atomic.Int64 // clients of server-sent events
 	Queued                atomic.Int64 // bytes that are queued, or being written
 
+	// Refused is told of each client or connection that gets ErrFull or ErrAddress. Set it before the first comes.
+	Refused func(error)
+
 	limits Limits
 
 	mu        sync.Mutex // guards what follows; no other lock is taken while it is held
@@ -46,11 +49,19 @@ type Roster struct {
 
 // NewRoster returns a Roster without clients.
 func NewRoster(limits Limits) *Roster {
-	return &Roster{limits: limits, addresses: make(map[string]int)}
+	return &Roster{Refused: func(error) {}, limits: limits, addresses: make(map[string]int)}
 }
 
 // Admit adds a pending client, or returns ErrFull or ErrAddress.
 func (r *Roster) Admit(address string) error {
+	err := r.admit(address)
+	if err != nil {
+		r.Refused(err)
+	}
+	return err
+}
+
+func (r *Roster) admit(address string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {

@@ -108,10 +108,10 @@ func (c *Connections) Accept(ctx context.Context, conn net.Conn) context.Context
 	h := c.hosts[address]
 	switch {
 	case bounded && h != nil && h.open >= c.perAddress && !c.evict(&h.idle):
-		c.refuse(conn, "address")
+		c.refuse(conn, "address", clients.ErrAddress)
 		return ctx
 	case len(c.open) >= most && !c.evict(&c.idle):
-		c.refuse(conn, "all")
+		c.refuse(conn, "all", clients.ErrFull)
 		return ctx
 	}
 	c.open[conn] = k
@@ -124,7 +124,8 @@ func (c *Connections) Accept(ctx context.Context, conn net.Conn) context.Context
 // refuse closes a new connection that has not been added to c.open. The
 // http.Server notices the closed connection at its first read.
 // The caller holds mu.
-func (c *Connections) refuse(conn net.Conn, bound string) {
+func (c *Connections) refuse(conn net.Conn, bound string, why error) {
+	c.roster.Refused(why)
 	c.refused.WithLabelValues(bound).Inc()
 	_ = conn.Close()
 }
