@@ -55,6 +55,16 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 				t.Errorf("%s: got %s, want %s", path, got, want)
 			}
 		}
+		for window, want := range map[string]string{
+			"24h": "since midnight", "24+hours": "since midnight", "60m": "this hour", "168h": "six days", "720h": "29 days",
+			"1d": "", "day": "", "7+days": "", "1h": "", "5m": "", "all": "",
+		} {
+			resp, _ := g.get("GET", trending+"window="+window)
+			got := resp.Header.Get("Warning")
+			if resp.StatusCode != 200 || !strings.Contains(got, want) || (got == "") != (want == "") {
+				t.Errorf("window=%s: got %d with the warning %q, want 200 and %q", window, resp.StatusCode, got, want)
+			}
+		}
 		s := g.follow(trending[:len(trending)-1] + "/stream?window=1d&tz=Asia/Kolkata")
 		event := `event: trending` + "\n" + `data: {"window":"1d","start":"1999-12-31T18:30:00Z","end":"2000-01-01T18:30:00Z",` +
 			`"complete_since":"1970-01-01T00:00:00Z","videos":[`

@@ -73,6 +73,9 @@ func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
 	if t.window, err = query.WindowOf(q, query.TrendingWindows); err != nil {
 		return t, err
 	}
+	if err = query.DoubtSliding(q, t.window); err != nil {
+		return t, err
+	}
 	if t.zone, err = query.Single(q, "tz", time.UTC, query.ParseZone); err != nil {
 		return t, err
 	}

@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -56,6 +57,26 @@ func WindowOf(q Args, choices []Window) (Window, error) {
 		}
 		return Window{}, expected(names)
 	})
+}
+
+// DoubtSliding doubts a ranking's window that is written like one that slides, such as 24h for 1d. Such a ranking
+// begins anew with each period of the calendar.
+func DoubtSliding(q Args, w Window) error {
+	i := slices.IndexFunc(q, func(a Arg) bool { return a.Name == "window" })
+	if i < 0 || w.Unit == 0 {
+		return nil
+	}
+	written := lengthForm.FindStringSubmatch(strings.TrimSpace(q[i].Value))
+	if written == nil || written[1] == lengthForm.FindStringSubmatch(w.Name)[1] {
+		return nil
+	}
+	const text = "window: '%s' does not slide, but means %s: write '%s', and add of=both for the period before"
+	return q[i].doubt(fmt.Sprintf(text, written[0], periodWords[w.Unit], w.Name))
+}
+
+var periodWords = map[calendar.Unit]string{
+	calendar.Hour: "this hour of the clock", calendar.Day: "today, since midnight",
+	calendar.Week: "today and the six days before", calendar.Month: "today and the 29 days before",
 }
 
 // lengthForm matches a number and a unit. The submatches after the number correspond to lengthUnits. A capital M
