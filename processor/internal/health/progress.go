@@ -44,9 +44,10 @@ type Progress struct {
 	// all likes that the topic had at that instant are summed and committed. In COUNT,
 	// all batches that the topic had at that instant are folded, all windows that should
 	// have closed are published, and all running counts that were due are sent.
-	done   time.Time
-	judged bool      // whether upTo was called; if not, the field done holds the time when the task was assigned
-	waits  *Upstream // the ingestion partition that COUNT waits for; nil if it waits for none
+	done     time.Time
+	assigned time.Time // when the task began to lead
+	judged   bool      // whether upTo was called; if not, the field done holds the time when the task was assigned
+	waits    *Upstream // the ingestion partition that COUNT waits for; nil if it waits for none
 	// watermark is the watermark up to which PARTITION has nothing to commit, or the frontier of
 	// COUNT; zero until there is one.
 	watermark time.Time
@@ -98,6 +99,7 @@ func (d *Progress) Assigned() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.done, d.failures, d.failed, d.restoring = time.Now(), 0, nil, restoring{}
+	d.assigned = d.done
 }
 
 // Advance notes that everything before an offset has been processed.
@@ -250,11 +252,12 @@ func (d *Progress) Problem() error {
 	return fmt.Errorf("is %v behind%s%s", late.Round(time.Second), d.restoring, failure)
 }
 
-// Late reports whether the task's work is overdue by more than LateAfter.
+// Late reports whether the task's work is overdue by more than LateAfter, although the task has led for that long.
+// Work that fell due while no processor ran is no sign of trouble.
 func (d *Progress) Late() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return time.Since(d.done) > LateAfter
+	return time.Since(d.done) > LateAfter && time.Since(d.assigned) > LateAfter
 }
 
 // Failure returns the error of the last failed attempt, or nil if the task has had a result after that attempt.

@@ -120,3 +120,20 @@ func TestLateTaskNamesItsLastFailure(t *testing.T) {
 		}
 	})
 }
+
+// After a pause of the whole fleet, a task finds work that is long overdue. It is not ready, but has time to catch up.
+func TestWorkFromBeforeTheStartIsNotLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var d Progress
+		d.Assigned()
+		d.Resume(0)
+		d.DoneUpTo(time.Now().Add(-5*time.Minute), &Upstream{})
+		if d.Late() || d.Problem() == nil {
+			t.Errorf("at the start: late %v, problem %v; want a problem, but not late", d.Late(), d.Problem())
+		}
+		time.Sleep(LateAfter + time.Second)
+		if !d.Late() {
+			t.Error("a task that does not catch up is not late")
+		}
+	})
+}
