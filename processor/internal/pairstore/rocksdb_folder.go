@@ -117,8 +117,20 @@ func newShared(cacheBytes int) *shared {
 	s.compact.SetExclusiveManualCompaction(false)
 	s.compact.SetBottommostLevelCompaction(grocksdb.KForceOptimized)
 	s.options, s.table = state.DBOptions(s.cache, mostBuffer)
+	s.options = withoutManifestGrowth(s.options)
 	tune(s.options, s.table)
 	return s
+}
+
+// withoutManifestGrowth replaces o with options under which the limit on the manifest's size holds. From 10.9, RocksDB
+// otherwise lets the manifest grow to six times its first size. The binding has no setter for this option.
+func withoutManifestGrowth(o *grocksdb.Options) *grocksdb.Options {
+	changed, err := grocksdb.GetOptionsFromString(o, "max_manifest_space_amp_pct=0")
+	if err != nil {
+		return o // an older RocksDB has neither the option nor the growth
+	}
+	o.Destroy()
+	return changed
 }
 
 // tune adapts the options to pairs. Every level keeps its Bloom filters, because a new like looks for two rows that
