@@ -70,7 +70,7 @@ func TestRemediesOfCompile(t *testing.T) {
 	c.works(compile("memory", "riscv64"))
 	c.recountWith("qemu-riscv64-static dist/compiled/standalone")
 
-	c.works("mkdir dist/bin && ln -s $(type -P bash dirname mkdir go) dist/bin")
+	c.works("mkdir dist/bin && ln -s $(type -P bash awk dirname mkdir go) dist/bin")
 	const withoutApt = "PATH=$PWD/dist/bin "
 	c.prints(withoutApt+compile("rocksdb", runtime.GOARCH), "run this in a Debian 12 container, or with STORE=memory")
 	c.works(withoutApt + compile("memory", runtime.GOARCH))

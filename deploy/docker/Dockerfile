@@ -8,33 +8,44 @@
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.
 
+# Each program has a stage of its own, so that an image compiles only its program. The stages share one cache, and take
+# turns at it: stages that ran at the same time would each compile the packages that they have in common.
 FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS source
+ENV GOCACHE=/cache/build GOMODCACHE=/cache/modules
 WORKDIR /source
-COPY go.mod go.sum ./
-RUN go mod download
 COPY . .
 RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor /sbom/standalone && \
     install -d -m 1777 /temporary/tmp
-RUN --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=0 go build -trimpath -o /usr/local/bin/ ./scripts/release/sbom
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
+    scripts/build/compile.sh "linux/$(go env GOHOSTARCH)" /usr/local/bin ./scripts/release/sbom
 
-FROM source AS plain
+FROM source AS functions-build
 ARG TARGETARCH VERSION=development COMMIT=unknown
-RUN --mount=type=cache,target=/root/.cache/go-build \
-    scripts/build/compile.sh linux/$TARGETARCH /out ./functions ./gateway ./counter
-RUN sbom -version "$VERSION" /out/functions >/sbom/functions/sbom.cdx.json && \
-    sbom -version "$VERSION" -page web /out/gateway >/sbom/gateway/sbom.cdx.json && \
-    sbom -version "$VERSION" /out/counter >/sbom/counter/sbom.cdx.json
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
+    scripts/build/compile.sh linux/$TARGETARCH /out ./functions
+RUN sbom -version "$VERSION" /out/functions >/sbom/functions/sbom.cdx.json
 
-FROM source AS counting
+FROM source AS gateway-build
 ARG TARGETARCH VERSION=development COMMIT=unknown
-RUN --mount=type=cache,target=/root/.cache/go-build \
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
+    scripts/build/compile.sh linux/$TARGETARCH /out ./gateway
+RUN sbom -version "$VERSION" -page web /out/gateway >/sbom/gateway/sbom.cdx.json
+
+FROM source AS counter-build
+ARG TARGETARCH VERSION=development COMMIT=unknown
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
+    scripts/build/compile.sh linux/$TARGETARCH /out ./counter
+RUN sbom -version "$VERSION" /out/counter >/sbom/counter/sbom.cdx.json
+
+FROM source AS processor-build
+ARG TARGETARCH VERSION=development COMMIT=unknown
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH /out ./processor
 RUN sbom -version "$VERSION" /out/processor dist/static/$TARGETARCH/*.deb >/sbom/processor/sbom.cdx.json
 
-FROM counting AS everything
+FROM source AS standalone-build
 ARG TARGETARCH VERSION=development COMMIT=unknown
-RUN --mount=type=cache,target=/root/.cache/go-build \
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH /out ./standalone
 RUN sbom -version "$VERSION" -page web /out/standalone dist/static/$TARGETARCH/*.deb >/sbom/standalone/sbom.cdx.json
 
@@ -55,16 +66,16 @@ FROM base AS processor
 # This creates /data with the program's user as its owner. A new volume that is mounted there gets the same owner.
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DATA_DIR=/data
-COPY --from=counting /out/processor /usr/local/bin/
-COPY --from=counting /sbom/processor/sbom.cdx.json /
+COPY --from=processor-build /out/processor /usr/local/bin/
+COPY --from=processor-build /sbom/processor/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["processor", "healthcheck"]
 ENTRYPOINT ["processor"]
 
 FROM base AS functions
 # COUNTER_DRAIN gives load balancers time to stop sending requests before the listener closes.
 ENV COUNTER_DRAIN=5s
-COPY --from=plain /out/functions /usr/local/bin/
-COPY --from=plain /sbom/functions/sbom.cdx.json /
+COPY --from=functions-build /out/functions /usr/local/bin/
+COPY --from=functions-build /sbom/functions/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["functions", "healthcheck"]
 EXPOSE 3000
 ENTRYPOINT ["functions"]
@@ -74,8 +85,8 @@ FROM base AS gateway
 # keeps its counts in memory.
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DRAIN=5s COUNTER_GATEWAY_DIR=/data
-COPY --from=plain /out/gateway /usr/local/bin/
-COPY --from=plain /sbom/gateway/sbom.cdx.json /
+COPY --from=gateway-build /out/gateway /usr/local/bin/
+COPY --from=gateway-build /sbom/gateway/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["gateway", "healthcheck"]
 EXPOSE 8000
 ENTRYPOINT ["gateway"]
@@ -83,15 +94,15 @@ ENTRYPOINT ["gateway"]
 FROM base AS counter
 # counter sorts in /tmp. A new volume that is mounted there gets the same mode, so any --user can write to it.
 COPY --from=source /temporary /
-COPY --from=plain /out/counter /usr/local/bin/
-COPY --from=plain /sbom/counter/sbom.cdx.json /
+COPY --from=counter-build /out/counter /usr/local/bin/
+COPY --from=counter-build /sbom/counter/sbom.cdx.json /
 ENTRYPOINT ["counter"]
 
 FROM base AS standalone
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DATA_DIR=/data
-COPY --from=everything /out/standalone /usr/local/bin/
-COPY --from=everything /sbom/standalone/sbom.cdx.json /
+COPY --from=standalone-build /out/standalone /usr/local/bin/
+COPY --from=standalone-build /sbom/standalone/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["standalone", "healthcheck"]
 EXPOSE 3000 8000
 ENTRYPOINT ["standalone"]

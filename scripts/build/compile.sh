@@ -25,6 +25,7 @@ need_libraries() {
   local packages=(librocksdb-dev libsnappy-dev libbz2-dev zlib1g-dev liblz4-dev libzstd-dev libc6-dev "libstdc++-$gcc-dev")
   packages+=(libbz2-1.0 "gcc-$gcc-base") # these packages contain the license texts
   [ ! -e "$static/complete" ] || return 0
+  say "fetching the static libraries of RocksDB for $architecture"
   mkdir -p "$static/lists/partial" "$static/cache/archives/partial"
   "${apt[@]}" update
   (cd "$static" && "${apt[@]}" download "${packages[@]}")
@@ -71,4 +72,5 @@ mkdir -p "$folder"
 # The build tags make Go use its own code to look up hosts and users. The C library's code for these lookups
 # would load shared libraries at run time.
 GOOS=$system GOARCH=$architecture GOFLAGS='' \
-  go build -buildvcs=false -trimpath -tags netgo,osusergo -ldflags "$link" -o "$folder/" "$@"
+  scripts/build/progress.sh "building ${*##*/} for $target: a few minutes the first time" \
+  go build -v -buildvcs=false -trimpath -tags netgo,osusergo -ldflags "$link" -o "$folder/" "$@"

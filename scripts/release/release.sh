@@ -87,13 +87,13 @@ pack() {
 
 # image_files ARCHITECTURE collects the files of the images. Each stage that the Dockerfile copies from gets a folder.
 image_files() {
-  local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 stage program parts
+  local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 program parts
   mkdir -p "$root"/source/{empty/data,etc/ssl/certs} "$root/licenses"
   install -d -m 1777 "$root/source/temporary/tmp"
   # Do not use this machine's certificate bundle: the machine's owner may have added certificate authorities.
   (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
-  for stage in plain counting everything; do ln -s built "$root/$stage"; done
   for program in "${images[@]}"; do
+    ln -s built "$root/$program-build"
     parts=("$built/$program")
     case $program in gateway | standalone) parts=(-page web "${parts[@]}") ;; esac
     case $program/$store in processor/rocksdb | standalone/rocksdb) parts+=("dist/static/$1"/*.deb) ;; esac

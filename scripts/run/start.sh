@@ -151,16 +151,22 @@ note_skipped_brokers() {
   fi
 }
 
-# build_image SERVICE shows the steps only of a first build, and of one that fails.
+# build_image SERVICE shows all steps only of a first build, and of one that fails. Of a later build, it shows what the
+# steps print, such as the compiler's progress. Cached steps print nothing.
 build_image() {
-  local program=${1%-1} steps
-  if docker image inspect "distributed-counter/${program/api/functions}" >/dev/null 2>&1; then
-    say "updating the image of $1"
-    steps=$(scripts/run/compose.sh build "$1" 2>&1) || { say "$steps" >&2; return 1; }
-  else
+  local program=${1%-1} steps line printed='^#[0-9]+ [0-9]+\.[0-9]+ (.*)'
+  if ! docker image inspect "distributed-counter/${program/api/functions}" >/dev/null 2>&1; then
     say "building the image of $1: several minutes the first time"
     scripts/run/compose.sh build "$1"
+    return
   fi
+  say "updating the image of $1"
+  {
+    steps=$(scripts/run/compose.sh --progress plain build "$1" 2>&1 | while IFS= read -r line; do
+      say "$line"
+      [[ ! $line =~ $printed ]] || say "${BASH_REMATCH[1]}" >&3
+    done) || { say "$steps" >&2; return 1; }
+  } 3>&1
 }
 
 # note_open_ports PROGRAM says if its containers listen beyond this machine, and how to change that.

@@ -104,7 +104,7 @@ case $* in
   inspect*) awk -v id="${*: -1}" 'NR == id { print "KAFKA_BROKERS=" $3 "\nCOUNTER_PAGE_API=:3001" }' containers ;;
   "volume inspect"*) grep -qx "$3" volumes ;;
   compose*" logs "*) cat log ;;
-  compose*" build "*) echo step; [ ! -e broken ] ;;
+  compose*" build "*) echo step; [ ! -e slow ] || . ./slow; [ ! -e broken ] ;;
   compose*" up "*) [ -e ports ] ;;
   "image inspect distributed-counter/"*) grep -qx "${3#*/}" images ;;
   "exec "*" processor healthcheck") cat readyz; exit 1 ;;
@@ -135,6 +135,22 @@ test_only_a_first_or_failed_build_shows_its_steps() {
   want "a later build" "$(in_docker "" api)" "updating the image of api starting *"
   touch "$dir/broken"
   want "a failed build" "$(in_docker "" api)" "updating * step the image of api could not be built*"
+}
+
+# The build goes on only once its progress has reached the user.
+test_a_later_build_shows_its_progress_while_it_runs() {
+  fake_docker slow
+  say functions >"$dir/images"
+  cat >"$dir/slow" <<'END'
+printf '%s\n' '#7 CACHED' '#8 [source 4/5] RUN compile' '#8 10.25   40 packages compiled: net' >&2
+for ((i = 0; i < 600; i++)); do
+  ! grep -q 'packages compiled' seen || exit 0
+  sleep 0.1
+done
+exit 1
+END
+  script env -u BROKERS FLEET=f RUNNER=docker KAFKA_BROKERS= bash -c 'scripts/run/start.sh api >seen' >/dev/null
+  want "a slow build" "$(tr '\n' ' ' <"$dir/seen")" "updating the image of api   40 packages compiled: net starting *"
 }
 
 test_the_first_refusal_has_the_whole_move() {

@@ -52,15 +52,15 @@ func ourRelease(t *testing.T) *release {
 	r := &release{dockerfile: ourDockerfile(t), files: t.TempDir(), version: "v1.2.3", time: time.Unix(7, 0).UTC()}
 	for _, architecture := range []string{"amd64", "arm64"} {
 		err := os.CopyFS(filepath.Join(r.files, architecture), fstest.MapFS{
-			"source/etc/ssl/certs/ca-certificates.crt": {},
-			"source/empty/data":                        {Mode: os.ModeDir},
-			"counting/out/processor":                   {Mode: 0o700, Data: []byte(architecture)},
-			"counting/sbom/processor/sbom.cdx.json":    {},
-			"counting/out/other":                       {},
-			"source/temporary/tmp":                     {Mode: os.ModeDir},
-			"plain/out/counter":                        {Mode: 0o700},
-			"plain/sbom/counter/sbom.cdx.json":         {},
-			"licenses":                                 {Mode: os.ModeDir},
+			"source/etc/ssl/certs/ca-certificates.crt":     {},
+			"source/empty/data":                            {Mode: os.ModeDir},
+			"processor-build/out/processor":                {Mode: 0o700, Data: []byte(architecture)},
+			"processor-build/sbom/processor/sbom.cdx.json": {},
+			"processor-build/out/other":                    {},
+			"source/temporary/tmp":                         {Mode: os.ModeDir},
+			"counter-build/out/counter":                    {Mode: 0o700},
+			"counter-build/sbom/counter/sbom.cdx.json":     {},
+			"licenses": {Mode: os.ModeDir},
 		})
 		tmp := filepath.Join(r.files, architecture, "source/temporary/tmp")
 		if err = errors.Join(err, os.Chmod(tmp, os.ModeSticky|0o777)); err != nil {
