@@ -77,7 +77,7 @@ func TestRestoreOfPairsShowsBothReadings(t *testing.T) {
 		restore := "restore --only-pairs " + s.losePairs()
 		s.works("repair --force")
 		s.works("import --set " + writeFile(s.T, "cat,39\n"))
-		for _, text := range []string{"stays at 39", "rise to 47", "--assume kept", `3 rows match no video`} {
+		for _, text := range []string{"stays at 39", "rise to 47", "--assume kept", "new here, such as"} {
 			s.says(exitGood, restore+" --dry-run", text)
 		}
 		s.ends(exitGood, restore+" --assume kept")

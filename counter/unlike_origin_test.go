@@ -51,15 +51,16 @@ func TestPlansNameRowsThatMatchNothing(t *testing.T) {
 		right := writeFile(s.T, "viewer,video\nann,cat\nzoe,007\neve,007\n")
 		changed := writeFile(s.T, "viewer,video\nann,cat\nzoe,7\neve,7\n")
 		s.ends(exitGood, "import --pairs "+right)
-		for _, command := range []string{"unlike --dry-run --file ", "import --dry-run --pairs "} {
-			if printed := s.ends(exitGood, command+right); strings.Contains(printed, "match") {
+		for command, sign := range map[string]string{"unlike --dry-run --file ": "match", "import --dry-run --pairs ": "new here"} {
+			if printed := s.ends(exitGood, command+right); strings.Contains(printed, sign) {
 				s.Errorf("all rows match: %s", printed)
 			}
-			s.says(exitGood, command+changed, "2 rows match no")
 		}
+		s.says(exitGood, "import --dry-run --pairs "+changed, "1 video is new here, such as")
+		s.says(exitGood, "unlike --dry-run --file "+changed, "2 rows match no")
 		s.says(exitGood, "unlike --dry-run --file "+changed, `line 3, with the viewer "zoe"`)
 		for _, command := range []string{"import --dry-run ", "import --dry-run --set "} {
-			s.says(exitGood, command+writeFile(s.T, "video,total\ncat,9\n7,5\n"), "1 row matches no")
+			s.says(exitGood, command+writeFile(s.T, "video,total\ncat,9\n7,5\n"), "1 video is new here, such as")
 		}
 	})
 }

@@ -7,29 +7,29 @@ import (
 	"distributed-counter/internal/terminal"
 )
 
-// Unmatched counts the rows of a file whose video has no likes in the fleet. That is usual for a first import, but it
+// Unmatched counts the videos of a file that have no likes in the fleet. That is usual for a first import, but it
 // is also the only sign of an id that a spreadsheet has changed.
 type Unmatched struct {
-	rows  int64
-	first string
+	videos int64
+	first  string
 }
 
 // Add enters the rows of a video.
 func (u *Unmatched) Add(a audit.Account, rows int64) {
-	if a.Total != 0 || a.Share != 0 || a.Pairs != 0 {
+	if rows == 0 || a.Total != 0 || a.Share != 0 || a.Pairs != 0 {
 		return
 	}
-	if u.rows == 0 {
+	if u.videos == 0 {
 		u.first = a.Video
 	}
-	u.rows += rows
+	u.videos++
 }
 
-// Lines returns a line for the plan, or none if all rows match.
+// Lines returns a line for the plan, or none if no video is new.
 func (u *Unmatched) Lines() []string {
-	if u.rows == 0 {
+	if u.videos == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s no video that has likes here. The first such video is %s.",
-		terminal.Count(u.rows, "row[s] [matches|match]"), terminal.Quote(u.first))}
+	return []string{fmt.Sprintf("%s new here, such as %s.",
+		terminal.Count(u.videos, "video[s] [is|are]"), terminal.Quote(u.first))}
 }
