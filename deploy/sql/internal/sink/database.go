@@ -22,11 +22,15 @@ const (
 // client's usual settings, such as PGPASSFILE, apply.
 type database struct {
 	// client is a command that runs a script from its standard input. It prints each row as values separated
-	// by |, and stops with an error at the first statement that fails.
+	// by |, and stops with an error at the first statement that fails. It reads no start-up file, which could change
+	// what it prints.
 	client  []string
 	env     []string                         // is added to the client's environment
 	setup   string                           // precedes each script
 	begin   func(limit time.Duration) string // returns the statements that begin a transaction
+	commit  string                           // ends a transaction, and the script
+	index   string                           // creates the index of windows if it is missing; empty if none is needed
+	hasWAL  bool                             // it is SQLite's file, which can have a write-ahead log
 	columns string                           // selects the literal %s with each column of the table that it names
 	server  bool                             // it is no file, so a failover can undo transactions
 
@@ -54,7 +58,7 @@ func open(url string) (*database, error) {
 // harm if they have committed already. Each attempt gets twice the time, so that a long transaction ends too.
 func (db *database) transact(ctx context.Context, st *status, statements string) ([][]string, error) {
 	for limit := db.limit; ; limit = min(2*limit, longestLimit) {
-		rows, err := db.runWithin(ctx, limit, db.begin(limit)+statements+"COMMIT;\n")
+		rows, err := db.runWithin(ctx, limit, db.begin(limit)+statements+db.commit)
 		if !errors.Is(err, errSilent) {
 			return rows, err
 		}

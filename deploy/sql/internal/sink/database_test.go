@@ -2,6 +2,7 @@ package sink
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,5 +74,29 @@ func TestRoleWithPassword(t *testing.T) {
 		if _, err := owner.run(t.Context(), "SET ROLE anon;"+query); (err == nil) != readable {
 			t.Errorf("anon reads the schema %s: got the error %v", schema, err)
 		}
+	}
+}
+
+func TestStartUpFilesAreIgnored(t *testing.T) {
+	race.SkipShort(t)
+	for name, start := range databases {
+		t.Run(name, func(t *testing.T) {
+			db, home := mustOpen(t, start(t)), t.TempDir()
+			// sqlite3 takes the home folder from the list of users, but newer ones look in XDG_CONFIG_HOME first.
+			db.env = append(db.env, "HOME="+home, "XDG_CONFIG_HOME="+home)
+			os.Mkdir(filepath.Join(home, "sqlite3"), 0o700)
+			for _, file := range []string{".psqlrc", ".duckdbrc", "sqlite3/sqliterc"} {
+				if err := os.WriteFile(filepath.Join(home, file), []byte("SELECT 'noise';\n"), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			rows, err := db.transact(t.Context(), unwatched(), "SELECT 1, 2;\n")
+			if err != nil || len(rows) != 1 || !slices.Equal(rows[0], []string{"1", "2"}) {
+				t.Errorf("got the rows %q and the error %v, want only 1 and 2", rows, err)
+			}
+			if name == "sqlite" && !slices.Contains(db.client, "-init") {
+				t.Error("an older sqlite3 would read ~/.sqliterc")
+			}
+		})
 	}
 }

@@ -19,6 +19,14 @@ SET LOCAL idle_in_transaction_session_timeout = %d;
 SET LOCAL statement_timeout = %[1]d;
 `
 
+// postgresIndex looks for the index first, because only the table's owner may even say CREATE INDEX IF NOT EXISTS.
+const postgresIndex = `SELECT to_regclass(quote_ident(current_schema()) || '.` + windowIndex + `')
+  IS NULL AS missing \gset
+\if :missing
+` + createWindowIndex + `
+\endif
+`
+
 func postgres(c connection) *database {
 	env := []string{"LANGUAGE=en"} // for isOutage
 	if c.password != "" {
@@ -39,25 +47,47 @@ func postgres(c connection) *database {
 		begin:  func(limit time.Duration) string { return fmt.Sprintf(postgresBegin, limit.Milliseconds()) + schema },
 		columns: "SELECT %s, attname FROM pg_attribute " +
 			"WHERE attrelid = to_regclass(quote_ident(current_schema()) || '.' || %[1]s);\n",
+		commit:         "COMMIT;\n",
+		index:          postgresIndex,
 		server:         true,
 		mayQuoteSecret: c.mayQuoteSecret || passwordWord.MatchString(url),
 	}
 }
 
+// sqliteSetup keeps a client that ends from locking the file, and from deleting the two files of the write-ahead log.
+// A reader that may not write in the folder cannot create them. It also overwrites what is deleted.
+const sqliteSetup = ".output " + os.DevNull + `
+.dbconfig no_ckpt_on_close on
+PRAGMA secure_delete = on;
+.output
+`
+
+// sqliteCommit empties the write-ahead log into the main file, as far as it can without waiting for a reader.
+const sqliteCommit = "COMMIT;\n.output " + os.DevNull + `
+.timeout 0
+PRAGMA wal_checkpoint(TRUNCATE);
+`
+
 func sqlite(path string) *database {
 	return &database{
 		// With this timeout, a write waits up to ten seconds while other programs use the database.
-		client: []string{"sqlite3", "-cmd", ".timeout 10000", "-bail", "-list", "-noheader", path},
+		client: []string{"sqlite3", "-init", os.DevNull, "-cmd", ".timeout 10000", "-bail", "-list", "-noheader", path},
+		setup:  sqliteSetup,
 		// A transaction that begins as a reader would not wait for another writer.
 		begin:   func(time.Duration) string { return "BEGIN IMMEDIATE;\n" },
 		columns: "SELECT %s, lower(name) FROM pragma_table_info(%[1]s);\n",
+		commit:  sqliteCommit,
+		index:   createWindowIndex + "\n",
+		hasWAL:  true,
 	}
 }
 
+// duckDB returns a database without the index of windows. DuckDB skips the blocks of other times by itself.
 func duckDB(path string) *database {
 	return &database{
-		client: []string{"duckdb", "-bail", "-list", "-noheader", path},
+		client: []string{"duckdb", "-init", os.DevNull, "-bail", "-list", "-noheader", path},
 		begin:  func(time.Duration) string { return "BEGIN;\n" },
+		commit: "COMMIT;\n",
 		columns: "SELECT %s, lower(column_name) FROM information_schema.columns WHERE lower(table_name) = %[1]s " +
 			"AND table_schema = current_schema() AND table_catalog = current_database();\n",
 	}

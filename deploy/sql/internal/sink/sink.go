@@ -93,8 +93,9 @@ type sink struct {
 	metrics prometheus.Registerer
 	opened  func() // is called once health has all checks
 
-	finals *status     // of the table likes
-	leads  atomic.Bool // whether it is this instance that writes the mirrors
+	finals  *status     // of the table likes
+	leads   atomic.Bool // whether it is this instance that writes the mirrors
+	release func()      // ends the client of [database.keepOpen]; nil if there is none
 }
 
 // follow copies what is in Kafka, and then what arrives. It returns when ctx ends, when the database is unusable from
@@ -104,6 +105,7 @@ func (s *sink) follow(ctx context.Context) error {
 	defer mirrors.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	defer s.closeFile()
 
 	s.finals = s.newStatus(likesTable.name)
 	all := []*status{s.finals}
@@ -157,8 +159,9 @@ func (s *sink) retry(ctx context.Context, mayPass func(error) bool, attempt func
 	}
 }
 
-// prepare checks that no table is another program's, and then creates those for final counts.
+// prepare checks that no table is another program's, and then sets the database up for final counts.
 func (s *sink) prepare(ctx context.Context) error {
+	s.closeFile() // it may have been deleted, and its log does not fit a new one
 	ours := []layout{likesTable, offsetsTable, timesTable, progressTable}
 	for _, m := range s.mirrors {
 		ours = append(ours, m.layout())
@@ -166,12 +169,45 @@ func (s *sink) prepare(ctx context.Context) error {
 	if err := s.db.checkTables(ctx, s.finals, ours); err != nil {
 		return err
 	}
+	if s.db.hasWAL {
+		err := s.db.useWAL(ctx, s.finals)
+		if err == nil {
+			s.release, err = s.db.keepOpen(ctx)
+		}
+		if err != nil {
+			return fmt.Errorf("set up the write-ahead log: %w", err)
+		}
+	}
 	_, err := s.db.transact(ctx, s.finals, tables)
 	switch {
 	case err == nil:
-		return nil
+		return s.createIndex(ctx)
 	case strings.Contains(err.Error(), "no schema has been selected"):
 		return fmt.Errorf("create the schema that DATABASE_URL names, and grant USAGE and CREATE on it: %w", err)
 	}
 	return fmt.Errorf("create tables: %w", err)
+}
+
+// createIndex creates the index of windows. Copying does not need it, so a role that may not create it only warns.
+func (s *sink) createIndex(ctx context.Context) error {
+	if s.db.index == "" {
+		return nil
+	}
+	_, err := s.db.transact(ctx, s.finals, s.db.index)
+	switch {
+	case err == nil:
+	case isOutage(err) || ctx.Err() != nil:
+		return fmt.Errorf("create an index: %w", err)
+	default:
+		s.log.Warn("queries by window are slow until the table's owner creates an index",
+			"statement", createWindowIndex, "error", err)
+	}
+	return nil
+}
+
+func (s *sink) closeFile() {
+	if s.release != nil {
+		s.release()
+		s.release = nil
+	}
 }

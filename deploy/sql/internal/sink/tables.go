@@ -39,6 +39,12 @@ var (
 	tables = likesTable.create() + offsetsTable.create() + timesTable.create()
 )
 
+// The index of windows serves the queries for all videos of a time, since the primary key begins with the video.
+const (
+	windowIndex       = "likes_size_window_start"
+	createWindowIndex = "CREATE INDEX IF NOT EXISTS " + windowIndex + " ON likes (size, window_start);"
+)
+
 func (l layout) columns() []column { return slices.Concat(l.keys, l.values) }
 
 // create returns the statement that creates the table if it is missing.

@@ -1,6 +1,9 @@
 package sink
 
 import (
+	"fmt"
+	"log/slog"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -31,6 +34,7 @@ func TestWhoseTables(t *testing.T) {
 				s := k.sink(db)
 				s.mirrors = append(s.mirrors, viewerLikes("viewer_likes"))
 				s.finals = unwatched()
+				t.Cleanup(s.closeFile)
 				return s
 			}
 			for _, table := range []string{"viewer_likes", "Likes"} {
@@ -81,4 +85,72 @@ func TestOrderWithinTransaction(t *testing.T) {
 	if diff := cmp.Diff([][]string{{"cat", "1min", "1", "0", "1"}}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
+}
+
+// The manual's queries work on a copy that a release has made, and read neither all windows nor all totals for a join.
+func TestQueriesOfTheManual(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	manual, err := os.ReadFile("../../../../docs/sql.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const rows = `
+CREATE TABLE posts (id int PRIMARY KEY, title text);
+INSERT INTO posts WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000) SELECT i, 'a' FROM n;
+INSERT INTO likes_totals SELECT id, id, 1 FROM posts;
+INSERT INTO likes (video, size, window_start) SELECT id, '10min', '2026-12-01 12:00:00.000Z' FROM posts;
+INSERT INTO likes (video, size, window_start) VALUES ('cat', '10min', '2026-12-01 12:10:00.000Z');
+INSERT INTO viewer_likes (viewer, video) VALUES ('ann', 'cat');
+`
+	explain := map[string]string{
+		"sqlite":   "EXPLAIN QUERY PLAN ",
+		"postgres": "ANALYZE; SET enable_seqscan = off; EXPLAIN ",
+	}
+	for name, start := range databases {
+		t.Run(name, func(t *testing.T) {
+			db := mustOpen(t, start(t))
+			mustRun(t, db, firstRelease+laterReleases+rows)
+			mustPrepare(t, db)
+			var plans string
+			for _, query := range regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(string(manual), -1) {
+				if len(mustRun(t, db, query[1])) == 0 {
+					t.Errorf("no rows from %s", query[1])
+				}
+				plans += fmt.Sprintln(mustRun(t, db, explain[name]+query[1]))
+			}
+			joinByKey := regexp.MustCompile(`SEARCH likes_totals|likes_totals_pkey`)
+			if explain[name] != "" && (strings.Count(plans, windowIndex) != 2 || !joinByKey.MatchString(plans)) {
+				t.Errorf("an index is not used:\n%s", plans)
+			}
+		})
+	}
+}
+
+// A role that does not own the tables goes on without the index, and is quiet once the owner has created it.
+func TestIndexOfAnotherOwner(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	url := startPostgres(t)
+	owner, guest := mustOpen(t, url), mustOpen(t, url+"&user=guest")
+	mustRun(t, owner, tables+"CREATE ROLE guest LOGIN; GRANT ALL ON SCHEMA public TO guest;")
+	if !mustPrepare(t, guest).has(createWindowIndex) {
+		t.Error("no warning has the statement for the owner")
+	}
+	mustRun(t, owner, createWindowIndex)
+	if mustPrepare(t, guest).has("WARN") {
+		t.Error("it warns although the index exists")
+	}
+}
+
+// mustPrepare sets a database up as a start does, and returns the log.
+func mustPrepare(t *testing.T, db *database) *logged {
+	t.Helper()
+	log := new(logged)
+	s := &sink{db: db, finals: unwatched(), log: slog.New(slog.NewTextHandler(log, nil))}
+	t.Cleanup(s.closeFile)
+	if err := s.prepare(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return log
 }

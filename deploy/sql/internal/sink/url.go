@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -38,7 +39,8 @@ func parseURL(value string) (*database, error) {
 	case strings.HasPrefix(text, "file:"): // the clients read these URLs themselves
 		db := byExtension(text)
 		db.mayQuoteSecret = otherNotation.MatchString(text)
-		return db, nil
+		_, parameters, _ := strings.Cut(text, "?")
+		return db, checkSecrecy(parameters)
 	case fileScheme.MatchString(text):
 		return parseFileURL(text)
 	case anyScheme.MatchString(text):
@@ -61,7 +63,13 @@ func unquote(value string) string {
 // parseFileURL reads a URL as SQLAlchemy and Django do: after three slashes, the path is relative.
 func parseFileURL(url string) (*database, error) {
 	scheme := fileScheme.FindStringSubmatch(url)
-	path, _, _ := strings.Cut(url[len(scheme[0]):], "?") // the parameters are those of some driver
+	path, parameters, _ := strings.Cut(url[len(scheme[0]):], "?") // the parameters are those of some driver
+	if _, properties, found := strings.Cut(path, ";"); found && strings.Contains(properties, "=") {
+		parameters += ";" + properties // as for DuckDB's JDBC driver
+	}
+	if err := cmp.Or(checkSecrecy(scheme[0]+parameters), checkLimits(parameters)); err != nil {
+		return nil, err
+	}
 	err := checkPath(path)
 	if errors.Is(err, errNoFolder) && scheme[2] == "///" {
 		err = fmt.Errorf("%w; an absolute path needs four slashes, as in %s:////var/lib/likes.db", err, scheme[1])

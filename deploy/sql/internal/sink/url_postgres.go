@@ -2,6 +2,7 @@ package sink
 
 import (
 	"errors"
+	"fmt"
 	"net/url"
 	"regexp"
 	"slices"
@@ -10,7 +11,9 @@ import (
 
 // keywords are the usual parameters of libpq. Others reach psql too, which knows those of its version.
 var keywords = strings.Fields(`host hostaddr port dbname user password passfile service options application_name
-	connect_timeout client_encoding target_session_attrs channel_binding sslmode sslcert sslkey sslrootcert`)
+	connect_timeout client_encoding target_session_attrs channel_binding sslmode sslcert sslkey sslrootcert
+	sslpassword sslcertmode sslcrl sslcrldir sslsni sslnegotiation ssl_min_protocol_version ssl_max_protocol_version
+	requiressl requirepeer require_auth gssencmode krbsrvname gsslib gssdelegation`)
 
 // driverParameters tune the pools and sessions of other tools, and psql would refuse them. None concerns security.
 var driverParameters = strings.Fields(`pgbouncer connection_limit pool_timeout socket_timeout statement_cache_size
@@ -33,6 +36,7 @@ type connection struct {
 	parameters []string // name=value each, encoded
 	password   string
 	schema     string
+	protect    protections
 
 	afterPassword  bool // the password was one of the parameters so far
 	mayQuoteSecret bool // as in database
@@ -47,6 +51,9 @@ func parsePostgresURL(text string) (*database, error) {
 	var c connection
 	rest := text
 	if at := strings.IndexAny(text, "@/"); at >= 0 && text[at] == '@' {
+		if swallowed.MatchString(text[:at]) { // as in host?sslmode=require&user=ann@example
+			return nil, errSwallowed
+		}
 		user, password, _ := strings.Cut(text[:at], ":")
 		c.place = user + "@"
 		c.password = decode(password)
@@ -56,6 +63,9 @@ func parsePostgresURL(text string) (*database, error) {
 	c.mayQuoteSecret = strings.Contains(rest, "@") && strings.Contains(text, ":")
 
 	place, query, _ := strings.Cut(rest, "?")
+	if swallowed.MatchString(place) {
+		return nil, errSwallowed
+	}
 	c.place += place
 	hosts, _, _ := strings.Cut(place, "/")
 	for host := range strings.SplitSeq(hosts, ",") {
@@ -68,7 +78,9 @@ func parsePostgresURL(text string) (*database, error) {
 		if !complete {
 			return nil, errEncoding
 		}
-		c.set(decode(name), decode(value))
+		if err := c.set(decode(name), decode(value)); err != nil {
+			return nil, err
+		}
 	}
 	return postgres(c), nil
 }
@@ -94,15 +106,23 @@ func parseKeywords(text string) (*database, error) {
 		if name != "password" && strings.Contains(bare, ";") {
 			return nil, errors.New("DATABASE_URL has semicolons between its keywords: separate them with spaces")
 		}
-		c.set(name, escaped.ReplaceAllString(quoted+bare, "$1"))
+		if err := c.set(name, escaped.ReplaceAllString(quoted+bare, "$1")); err != nil {
+			return nil, err
+		}
 		text = text[len(pair[0]):]
 	}
 	return postgres(c), nil
 }
 
 // set takes a parameter, and translates those of other tools.
-func (c *connection) set(name, value string) {
+func (c *connection) set(name, value string) error {
 	switch {
+	case swallowed.MatchString(value):
+		return errSwallowed
+	case slices.Contains(foreignProtections, strings.ToLower(name)):
+		return fmt.Errorf("DATABASE_URL has the parameter %s, which psql cannot obey: "+
+			"replace it with PostgreSQL's own, such as sslmode and sslrootcert", name)
+	case c.protect.take(name, value):
 	case name == "password":
 		if value != "" {
 			c.password = value
@@ -112,27 +132,30 @@ func (c *connection) set(name, value string) {
 		c.schema = `"` + strings.ReplaceAll(value, `"`, `""`) + `"`
 	case name == "currentSchema" || name == "search_path":
 		c.schema = value
-	case name == "ssl" && value == "false":
-		c.set("sslmode", "disable")
-	case name == "ssl" && value == "true", name == "sslmode" && value == "no-verify":
-		c.set("sslmode", "require")
-	case name == "ssl":
-		c.set("sslmode", value)
+	case name == "requireAuth":
+		return c.set("require_auth", value)
+	case name == "sslNegotiation":
+		return c.set("sslnegotiation", value)
 	case slices.Contains(driverParameters, strings.ToLower(name)):
 	default:
 		if c.afterPassword && !slices.Contains(keywords, name) {
 			c.mayQuoteSecret = true // it may be the rest of the password
 		}
+		if name == "sslrootcert" && value == "system" {
+			c.protect.raise("sslmode", "verify-full") // before version 16, psql would find no such file, and go on
+		}
 		c.parameters = append(c.parameters, encode(name)+"="+encode(value))
 	}
+	return nil
 }
 
 // url returns the URL for psql.
 func (c *connection) url() string {
-	if len(c.parameters) == 0 {
+	parameters := slices.Concat(c.parameters, c.protect.parameters())
+	if len(parameters) == 0 {
 		return "postgres://" + c.place
 	}
-	return "postgres://" + c.place + "?" + strings.Join(c.parameters, "&")
+	return "postgres://" + c.place + "?" + strings.Join(parameters, "&")
 }
 
 // decode decodes a part of a URL whose percent signs were checked.
