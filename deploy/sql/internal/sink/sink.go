@@ -200,7 +200,7 @@ func (s *sink) createIndex(ctx context.Context) error {
 		return fmt.Errorf("create an index: %w", err)
 	default:
 		s.log.Warn("queries by window are slow until the table's owner creates an index",
-			"statement", createWindowIndex, "error", err)
+			"statement", createWindowIndex, "err", err)
 	}
 	return nil
 }
