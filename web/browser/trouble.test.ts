@@ -26,7 +26,7 @@ test.sequential('while the API is down, the page loads and shows failed likes; w
   await here.api.stop()
   const before = (await total(page, first))!
   await card(page, first).getByRole('button', { name: /^Like/ }).click()
-  await eventually(() => card(page, first).locator('.like-failed').innerText()).toContain(`Not confirmed yet: the API at ${here.apiUrl} does not answer.`)
+  await eventually(() => card(page, first).locator('.like-failed').innerText()).toContain(`Not confirmed yet: the API at ${here.apiUrl} does not answer;`)
   expect(await lamps(page)).toContain('No API, retrying')
   await page.reload()
   await eventually(() => page.locator('.card').count()).toBe(3)

@@ -30,6 +30,7 @@ const listTimeout = 10_000
 const probeTimeout = 3000
 const listEvery = 30_000
 const longestAdvice = 60_000 // milliseconds; the limit for Retry-After, because a proxy may ask for a wait of hours
+const redirect = 'restart the gateway with the right address in COUNTER_PAGE_API'
 const listRetry = { first: 1000, last: 10_000 }
 
 /**
@@ -164,10 +165,15 @@ export class Api {
       const trouble = await this.#whyNoAnswer()
       return trouble.is === 'refusing' ? { is: 'away', why: 'the list of videos did not come in time' } : trouble
     }
+    // SAM and API Gateway answer 403 for a path that they do not know, such as one with the wrong stage.
+    const ours = answer.headers.get('content-type') === 'application/problem+json'
+    if (answer.status === 404 || (answer.status === 403 && !ours)) {
+      return { is: 'away', why: `the API at ${this.#base()} answers ${answer.status}; ${redirect}` }
+    }
     if (!answer.ok) return { is: 'away', why: await detail(answer) }
     const list: unknown = await answer.json().catch(() => undefined)
     const videos = readVideos(list)
-    if (!videos) return { is: 'away', why: `the API at ${this.#base()} answers without a list of videos` }
+    if (!videos) return { is: 'away', why: `the API at ${this.#base()} answers without a list of videos; ${redirect}` }
     this.more.set(total(answer, videos) - videos.length)
     if (JSON.stringify(videos) !== JSON.stringify(this.videos.get())) this.videos.set(videos)
     remember('local', 'videos', this.#address.config.get().needsKey ? undefined : list) // a private list must not outlast its key
@@ -197,7 +203,7 @@ export class Api {
     if (readable) {
       return { is: 'refusing', why: 'this page got no readable answer to the like; perhaps a proxy limits the number of likes' }
     }
-    if (!anything) return { is: 'away', why: `the API at ${api} does not answer` }
+    if (!anything) return { is: 'away', why: `the API at ${api} does not answer; start it, or ${redirect}` }
     const { origin } = location
     return {
       is: 'blocked',

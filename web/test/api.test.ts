@@ -37,7 +37,7 @@ afterEach(() => {
 })
 
 test.each<[string, Answers, unknown]>([
-  ['the API does not answer', () => 'fails', { is: 'away', why: `the API at ${api} does not answer` }],
+  ['the API does not answer', () => 'fails', { is: 'away', why: expect.stringMatching(`${api} .*COUNTER_PAGE_API`) }],
   ['the API does not allow the origin of the page', (mode) => (mode === 'no-cors' ? opaque() : 'fails'), {
     is: 'blocked',
     why: `the API at ${api} answers, but does not allow pages from ${origin}: add ${origin} to COUNTER_API_ORIGINS where the API runs`,
@@ -69,6 +69,13 @@ test.each([
 ])('after a %d, the page gives a reason and does not try again', async (status, why) => {
   browser(() => new Response('{"detail":"the reason"}', { status, headers: { 'Content-Type': 'application/problem+json' } }))
   expect(await new Api(address).like({ id: 'v', key: 'k', back: true })).toEqual({ is: 'refused', why, again: undefined })
+})
+
+test.each([403, 404])('if the list gets a %d, the page names the address and the setting', async (status) => {
+  browser(() => Response.json({ message: 'Missing Authentication Token' }, { status }))
+  const it = new Api(address)
+  it.retry()
+  await vi.waitFor(() => expect(it.health.get()).toMatchObject({ why: expect.stringMatching(`${api} .*_PAGE_API`) }))
 })
 
 test('likes that fail together share one diagnosis', async () => {
