@@ -1,3 +1,4 @@
+import { expect } from 'vitest'
 import { eventually, ready, total } from './sight'
 import { storiesWith } from './story'
 
@@ -22,4 +23,14 @@ test('a liked video outside the list gets a card, and is ranked in every period 
     await Promise.all([page.waitForResponse(new RegExp(`trending\\?window=${window}`)), page.getByRole('radio', { name }).check()])
     await eventually(shown).toMatch(period)
   }
+
+  // The list keeps its order under the keyboard's focus, and catches up afterwards.
+  await page.getByRole('radio', { name: 'All time' }).check()
+  await eventually(shown).toMatch(/of all time cat 3$/)
+  await page.keyboard.press('Tab')
+  await here.like('dog', 4)
+  await eventually(() => total(page, 'dog')).toBe(4) // the ranking has come, because it gives the video its card
+  expect(await page.locator('.trending a:focus').innerText()).toBe('cat')
+  await page.keyboard.press('Shift+Tab')
+  await eventually(shown).toMatch(/dog 4 cat 3$/)
 })

@@ -1,7 +1,7 @@
-import { useEffect, useState, type CSSProperties } from 'react'
+import { useEffect, useState, type CSSProperties, type FocusEvent } from 'react'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
-import { net, periodNames, windowNames, type Ranked, type Trending as Ranking } from '../types'
+import { net, periodNames, windowNames, type Trending as Ranking } from '../types'
 import type { Counts } from '../windows'
 import { bounds, dayAndClock, length, number, reason } from '../format'
 import { Choice } from './choice'
@@ -18,6 +18,7 @@ export function Trending() {
   const { windows } = useStore(address.config)
   const [row, setRow] = useState(2)
   const [whole, setWhole] = useState(false)
+  const [held, hold] = useState<readonly string[]>()
   const newest = useStore(trending.list)
   useStore(videos)
   useStore(services.catalog.videos)
@@ -35,6 +36,13 @@ export function Trending() {
     .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))
     .sort((a, b) => b.count - a.count)
   const most = ranked[0]?.count ?? 1
+  // While the keyboard's focus is in the list, the videos keep their places, so that Enter opens the chosen one.
+  const ids = held ?? ranked.map(({ id }) => id)
+  const enter = ({ target }: FocusEvent) => target.matches(':focus-visible') && hold(ids)
+  const leave = ({ currentTarget, relatedTarget }: FocusEvent) => {
+    // If the whole window loses the focus, the link stays the active element.
+    if (!currentTarget.contains(relatedTarget ?? document.activeElement)) hold(undefined)
+  }
   const none = list && periodNames[list.window] === 'all' ? 'No video has a like yet.' : 'No likes in this time.'
   return (
     <aside className="trending" aria-labelledby="trending-title" data-whole={whole}>
@@ -49,11 +57,19 @@ export function Trending() {
       <Choice name="Period" options={[...windows.map((w) => length(w.ms)), ...longer]} chosen={row} choose={setRow} />
       <p className="quiet ranks-period">{list && period(list, now)}</p>
       <div className="ranks">
-        {ranked.length > 0 ? (
-          <ol>
-            {ranked.map((v, place) => (
+        {ids.length > 0 ? (
+          <ol onFocus={enter} onBlur={leave}>
+            {ids.map((id, place) => (
               // The key is the rank, not the video's id, so the rows stay where they are when the order changes.
-              <Rank key={place} ranked={v} row={shownRow} now={pushedUntil} most={most} title={services.titleOf(v.id)} />
+              <Rank
+                key={place}
+                id={id}
+                likes={ranked.find((v) => v.id === id)?.count}
+                row={shownRow}
+                now={pushedUntil}
+                most={most}
+                title={services.titleOf(id)}
+              />
             ))}
           </ol>
         ) : (
@@ -74,7 +90,8 @@ function period(ranking: Ranking & { row: number }, now: number): string {
   return `${dayAndClock(start)} to ${dayAndClock(end)}${since > start ? `; complete since ${dayAndClock(since)}` : ''}`
 }
 
-type RankProps = { ranked: Ranked; row: number; now: number; most: number; title: string }
+/** `likes` is undefined if the video has left the ranking, and only the focus keeps it in the list. */
+type RankProps = { id: string; likes: number | undefined; row: number; now: number; most: number; title: string }
 
 /** Returns the running count that was pushed for the current window, or 0. */
 function pushed({ running }: Counts, row: number, now: number): number {
@@ -83,13 +100,14 @@ function pushed({ running }: Counts, row: number, now: number): number {
 }
 
 /** A place in the list. Its count is updated at the same time as the count on the video's card. */
-function Rank({ ranked, row, now, most, title }: RankProps) {
+function Rank({ id, likes, row, now, most, title }: RankProps) {
   const { live } = useServices()
-  const count = Math.max(ranked.count, pushed(useStore(live.of(ranked.id)), row, now))
+  const counts = useStore(live.of(id))
+  const count = likes === undefined ? undefined : Math.max(likes, pushed(counts, row, now))
   return (
-    <li style={{ '--part': Math.min(1, count / most) } as CSSProperties}>
+    <li style={{ '--part': Math.min(1, (count ?? 0) / most) } as CSSProperties}>
       <span className="trending-title" dir="auto" title={title}>
-        <VideoLink id={ranked.id}>{title === ranked.id ? <LongId id={title} /> : title}</VideoLink>
+        <VideoLink id={id}>{title === id ? <LongId id={title} /> : title}</VideoLink>
       </span>
       <b>{number(count)}</b>
     </li>
