@@ -35,15 +35,22 @@ export function WindowNumber({ row, counts, connected, seen, heading: Heading = 
       <p className="before" data-settled={before.settled}>
         <span className="unseen">{before.settled ? 'finished: ' : 'not final: '}</span>
         <b data-finished>{finishedText}</b>
-        {before.count !== 0 && finishedText.length <= roomFor && !(frozen && !before.settled) && (
+        {finishedText.length <= roomFor && (
           <span className="state" aria-hidden="true">
-            {before.settled ? 'final' : 'closing'}
+            {label(before, frozen)}
           </span>
         )}
         <span className="bounds">{bounds(before)}</span>
       </p>
     </section>
   )
+}
+
+/** Names the count of the previous window. A window without likes gets no final count, so nothing is closing. */
+function label({ count, settled }: { count: number | undefined; settled: boolean }, frozen: boolean): string {
+  if (!count) return 'before'
+  if (settled) return 'final'
+  return frozen ? 'before' : 'closing'
 }
 
 /**
@@ -57,7 +64,7 @@ function useFlash(text: string, now: number): number {
   return flash.n + 1
 }
 
-/** A number of at most this many characters leaves room for the word “final” or “closing” beside it. */
+/** A number of at most this many characters leaves room for its label beside it. */
 const roomFor = 5
 
 /** The shortest time between two flashes, in milliseconds. It keeps a rapidly changing number from flickering. */
