@@ -16,6 +16,7 @@ export type LikeButtonProps = {
   /** A Viewer of 'like-counter/viewer'. */
   viewer?: { like(id: string): Promise<boolean> } | null | undefined
   pressed?: boolean | undefined
+  disabled?: boolean | undefined
   total?: number | string | undefined
   compact?: boolean | undefined
   label?: string | undefined

@@ -4,33 +4,45 @@ function Y(e) {
 		return e();
 	} catch {}
 }
-// client/src/dom.ts
-var co = globalThis.HTMLElement ?? Object;
+// client/src/log.ts
+var uo = /* @__PURE__ */ new Set();
 function n(e, t, ...n) {
+	uo.has(String(t)) || (uo.add(String(t)), console[e](t, ...n));
+}
+// client/src/dom.ts
+var r = globalThis.HTMLElement ?? Object;
+function i(e, t, ...n) {
 	let r = Y(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
 	});
 	r || n.push(Object.assign(document.createElement("style"), { textContent: t }));
-	let i = e.attachShadow({ mode: "open" });
-	i.append(...n), r && (i.adoptedStyleSheets = [r]);
+	let i = e.attachShadow({
+		mode: "open",
+		delegatesFocus: n[0]?.nodeName === "BUTTON"
+	});
+	i.append(...n), r && (i.adoptedStyleSheets = [r]), document.readyState === "loading" ? document.addEventListener("DOMContentLoaded", () => o(e)) : o(e);
 }
-function r(e, t, n) {
+var a = 30;
+function o(e) {
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && n("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+}
+function s(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
 }
-var i = (e) => e !== null && e !== "false", a = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
-function o(e) {
-	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? o(e.getRootNode().host));
+var ee = (e) => e !== null && e !== "false", te = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
+function ne(e) {
+	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ne(e.getRootNode().host));
 	return Y(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
-var ee = /* @__PURE__ */ new WeakMap(), s, te = /* @__PURE__ */ new Set(), ne = 1e4;
+var re = /* @__PURE__ */ new WeakMap(), ie;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
-function re(e, t) {
+function ae(e, t) {
 	if (t.has(e)) throw TypeError("Cannot initialize the same private elements twice on an object");
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldInitSpec.js
 function c(e, t, n) {
-	re(e, t), t.set(e, n);
+	ae(e, t), t.set(e, n);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/assertClassBrand.js
 function l(e, t, n) {
@@ -46,12 +58,12 @@ function d(e, t, n) {
 	return e.set(l(e, t), n), n;
 }
 // client/src/backoff.ts
-var ie = 5e3, ae = 6e4;
-function oe({ headers: e }) {
+var oe = 5e3, se = 6e4;
+function ce({ headers: e }) {
 	let t = e.get("retry-after");
 	return Number(t) * 1e3 || Date.parse(t ?? "") - Date.now() || 0;
 }
-var f = /* @__PURE__ */ new WeakMap(), p = /* @__PURE__ */ new WeakMap(), se = class {
+var f = /* @__PURE__ */ new WeakMap(), p = /* @__PURE__ */ new WeakMap(), le = class {
 	constructor() {
 		c(this, f, 0), c(this, p, 0);
 	}
@@ -60,23 +72,23 @@ var f = /* @__PURE__ */ new WeakMap(), p = /* @__PURE__ */ new WeakMap(), se = c
 	}
 	failed(e) {
 		var t, n;
-		let r = e instanceof Error && e.cause instanceof Response ? oe(e.cause) : 0;
-		d(p, this, Date.now() + Math.max(r, Math.min(ie * (2 ** (d(f, this, (t = u(f, this), n = t++, t)), n) - 1), ae)));
+		let r = e instanceof Error && e.cause instanceof Response ? ce(e.cause) : 0;
+		d(p, this, Date.now() + Math.max(r, Math.min(oe * (2 ** (d(f, this, (t = u(f, this), n = t++, t)), n) - 1), se)));
 	}
 	worked() {
 		d(f, this, d(p, this, 0));
 	}
 }, 
 // client/src/ids.ts
-ce = 128, le = (e) => typeof e == "object" && e ? [...e] : [e], ue = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
+ue = 128, de = (e) => typeof e == "object" && e ? [...e] : [e], et = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
 function m(e, t) {
-	return le(e).flatMap((e) => {
-		let n = de(e);
-		return n === void 0 ? [String(e)] : (t(ue(e, n), String(e)), []);
+	return de(e).flatMap((e) => {
+		let n = tt(e);
+		return n === void 0 ? [String(e)] : (t(et(e, n), String(e)), []);
 	});
 }
-function de(e) {
-	if (typeof e == "bigint" || Number.isSafeInteger(e)) return de(String(e));
+function tt(e) {
+	if (typeof e == "bigint" || Number.isSafeInteger(e)) return tt(String(e));
 	if (typeof e == "number") return "the number is not whole, or too large to be exact; pass the id as a string";
 	if (typeof e != "string") return "the id is neither a string nor a number";
 	if (e === "") return "the id is empty";
@@ -84,21 +96,21 @@ function de(e) {
 	if (/\p{Cs}/u.test(e)) return "the id has half of a surrogate pair";
 	if (/\p{Cc}/u.test(e)) return "the id has a control character";
 	let t = new TextEncoder().encode(e).length;
-	return t > ce ? `the id has ${t} bytes of UTF-8; the limit is ${ce}` : void 0;
+	return t > ue ? `the id has ${t} bytes of UTF-8; the limit is ${ue}` : void 0;
 }
-function et(e) {
+function nt(e) {
 	throw e;
 }
-var tt = 7e3, nt = (e) => encodeURIComponent(e).replaceAll("'", "%27");
-function rt(e) {
-	let t = e.filter((e) => !e.includes(",")).map(nt), n = e.filter((e) => e.includes(",")).map((e) => `id=${nt(e)}`);
+var rt = 7e3, it = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+function at(e) {
+	let t = e.filter((e) => !e.includes(",")).map(it), n = e.filter((e) => e.includes(",")).map((e) => `id=${it(e)}`);
 	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 }
 // client/src/page.ts
-var it = globalThis.document;
+var ot = globalThis.document;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
 function h(e, t) {
-	re(e, t), t.add(e);
+	ae(e, t), t.add(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
 function g(e) {
@@ -134,23 +146,23 @@ function _(e, t, n) {
 		writable: !0
 	}) : e[t] = n, e;
 }
-var at = /* @__PURE__ */ new WeakMap(), ot = /* @__PURE__ */ new WeakSet(), st = class extends EventTarget {
+var st = /* @__PURE__ */ new WeakMap(), ct = /* @__PURE__ */ new WeakSet(), lt = class extends EventTarget {
 	constructor(e) {
-		super(), h(this, ot), _(this, "readyState", 0), _(this, "onerror", void 0), c(this, at, new AbortController());
+		super(), h(this, ct), _(this, "readyState", 0), _(this, "onerror", void 0), c(this, st, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
-		l(ot, this, ct).call(this, e).then(t, t);
+		l(ct, this, ut).call(this, e).then(t, t);
 	}
 	close() {
-		this.readyState = 2, u(at, this).abort();
+		this.readyState = 2, u(st, this).abort();
 	}
 };
-async function ct(e) {
+async function ut(e) {
 	let t = await fetch(e, {
 		method: "POST",
 		headers: { accept: "text/event-stream" },
-		signal: u(at, this).signal
+		signal: u(st, this).signal
 	});
 	if (!t.ok) return;
 	let n = t.body.getReader(), r = new TextDecoder(), i = "";
@@ -159,71 +171,71 @@ async function ct(e) {
 		if (e) return;
 		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
 		i = a.pop();
-		for (let e of a) l(ot, this, lt).call(this, e);
+		for (let e of a) l(ct, this, dt).call(this, e);
 	}
 }
-function lt(e) {
+function dt(e) {
 	let [, t, n = ""] = /^event: (.*)\ndata: (.*)$/s.exec(e) ?? [];
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var ut = 20, dt = 5e3, en = 3e4, tn = 2, nn = () => !!Y(() => navigator.serviceWorker.controller), rn = (e) => JSON.parse(e.data), v = /* @__PURE__ */ new WeakMap(), an = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), on = /* @__PURE__ */ new WeakSet(), T = /* @__PURE__ */ new WeakMap(), sn = class {
+var en = 20, tn = 5e3, nn = 3e4, rn = 2, an = () => !!Y(() => navigator.serviceWorker.controller), on = (e) => JSON.parse(e.data), v = /* @__PURE__ */ new WeakMap(), sn = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), cn = /* @__PURE__ */ new WeakSet(), T = /* @__PURE__ */ new WeakMap(), ln = class {
 	constructor(e, t = 5e3) {
-		h(this, on), _(this, "works", !1), c(this, v, void 0), c(this, an, void 0), c(this, y, new se()), c(this, b, !1), c(this, x, void 0), c(this, S, 1e400), c(this, C, void 0), c(this, w, void 0), c(this, T, () => {
+		h(this, cn), _(this, "works", !1), c(this, v, void 0), c(this, sn, void 0), c(this, y, new le()), c(this, b, !1), c(this, x, void 0), c(this, S, 1e400), c(this, C, void 0), c(this, w, void 0), c(this, T, () => {
 			d(C, this, void 0);
 			let e = u(v, this).wanted();
-			if (it?.removeEventListener("visibilitychange", u(T, this)), e && it?.addEventListener("visibilitychange", u(T, this)), e && !it?.hidden) return u(v, this).begin();
-			l(on, this, cn).call(this), clearTimeout(u(w, this)), d(w, this, void 0), u(v, this).end?.();
-		}), d(v, this, e), d(an, this, t);
+			if (ot?.removeEventListener("visibilitychange", u(T, this)), e && ot?.addEventListener("visibilitychange", u(T, this)), e && !ot?.hidden) return u(v, this).begin();
+			l(cn, this, un).call(this), clearTimeout(u(w, this)), d(w, this, void 0), u(v, this).end?.();
+		}), d(v, this, e), d(sn, this, t);
 	}
 	get opened() {
 		return u(w, this) !== void 0;
 	}
 	update() {
-		u(C, this) ?? d(C, this, setTimeout(u(T, this), ut));
+		u(C, this) ?? d(C, this, setTimeout(u(T, this), en));
 	}
 	open() {
-		l(on, this, cn).call(this), this.opened || this.pollLater(), d(b, this, u(y, this).waits);
+		l(cn, this, un).call(this), this.opened || this.pollLater(), d(b, this, u(y, this).waits);
 		let e = u(v, this).url(), t = e && !u(b, this) && function() {
 			let e = globalThis.window?.top;
 			return !e || e === window || e.length > 0 && e[0] === window;
-		}() && Y(() => ((e) => nn() ? new st(e) : new EventSource(e))(e));
+		}() && Y(() => ((e) => an() ? new lt(e) : new EventSource(e))(e));
 		if (!t) return !1;
-		d(x, this, t), d(S, this, Date.now() + en);
-		let n = 1e400, r = () => d(S, this, Date.now() + tn * n);
+		d(x, this, t), d(S, this, Date.now() + nn);
+		let n = 1e400, r = () => d(S, this, Date.now() + rn * n);
 		t.addEventListener("heartbeat", (e) => {
-			n = rn(e).every, r();
+			n = on(e).every, r();
 		});
 		for (let [e, n] of Object.entries(u(v, this).events)) t.addEventListener(e, (e) => {
-			this.works = !0, u(y, this).worked(), r(), n(rn(e));
+			this.works = !0, u(y, this).worked(), r(), n(on(e));
 		});
 		return t.onerror = () => {
-			nn() && t.close(), t.readyState === 2 && u(y, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(S, this, Date.now() + en);
+			an() && t.close(), t.readyState === 2 && u(y, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(S, this, Date.now() + nn);
 		}, !0;
 	}
-	pollLater(e = u(an, this) * (1 + Math.random() / 2)) {
+	pollLater(e = u(sn, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
 		clearTimeout(u(w, this)), d(w, this, setTimeout(() => {
 			this.pollLater();
 			let e = Date.now() > u(S, this);
-			e && this.works && u(v, this).silent?.(), (e || u(b, this) || u(x, this)?.readyState === 2 || Date.now() > t + dt) && this.open(), u(v, this).poll();
+			e && this.works && u(v, this).silent?.(), (e || u(b, this) || u(x, this)?.readyState === 2 || Date.now() > t + tn) && this.open(), u(v, this).poll();
 		}, e));
 	}
 };
-function cn() {
+function un() {
 	u(x, this)?.close(), d(x, this, void 0), d(S, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var ln = 100, un = 5e3, E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), dn = /* @__PURE__ */ new WeakMap(), er = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), tr = class {
+var dn = 100, er = 5e3, E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakSet(), rr = class {
 	constructor(e) {
-		h(this, F), c(this, E, void 0), c(this, D, /* @__PURE__ */ new Map()), c(this, O, void 0), c(this, dn, new se()), c(this, er, /* @__PURE__ */ new Set()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, 0), c(this, M, void 0), c(this, N, !1), c(this, P, 0), d(E, this, e), d(O, this, new sn({
-			wanted: () => ar.call(l(F, this)),
-			begin: () => l(F, this, nr).call(this),
+		h(this, F), c(this, E, void 0), c(this, D, /* @__PURE__ */ new Map()), c(this, O, void 0), c(this, tr, new le()), c(this, nr, /* @__PURE__ */ new Set()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, 0), c(this, M, void 0), c(this, N, !1), c(this, P, 0), d(E, this, e), d(O, this, new ln({
+			wanted: () => sr.call(l(F, this)),
+			begin: () => l(F, this, ir).call(this),
 			end: () => this.end(),
 			url: () => u(A, this).size > 0 ? e.url([...u(A, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(F, this, cr).call(this, t(e))])),
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(F, this, ur).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => l(F, this, sr).call(this, (e) => !u(O, this).works || !u(A, this).has(e))
+			poll: () => l(F, this, lr).call(this, (e) => !u(O, this).works || !u(A, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -232,7 +244,7 @@ var ln = 100, un = 5e3, E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ei(i, e, t)))));
+		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ni(i, e, t)))));
 		for (let e of o) {
 			let n = u(D, this).get(e) ?? {
 				likes: void 0,
@@ -252,25 +264,25 @@ var ln = 100, un = 5e3, E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ n
 	}
 	prefer(e) {
 		let t = { id: e };
-		return u(k, this).add(t), l(F, this, ir).call(this, ln), () => void u(k, this).delete(t);
+		return u(k, this).add(t), l(F, this, or).call(this, dn), () => void u(k, this).delete(t);
 	}
 	end() {
 		clearTimeout(u(M, this)), d(M, this, void 0), d(j, this, 0);
 	}
 	async read(e, t) {
-		if (e.length === 0 || u(dn, this).waits) return !1;
+		if (e.length === 0 || u(tr, this).waits) return !1;
 		let n = Date.now() - (t ? 0 : u(E, this).cachedFor), r = u(P, this);
-		for (let t of e) u(er, this).add(t);
+		for (let t of e) u(nr, this).add(t);
 		try {
 			var i;
-			let r = await u(E, this).counts(e, (e, t) => l(F, this, lr).call(this, e, t), t);
-			return u(dn, this).worked(), d(P, this, (i = u(P, this), ++i)), l(F, this, cr).call(this, r, n), ar.call(l(F, this)) || u(O, this).update(), !r.stale;
+			let r = await u(E, this).counts(e, (e, t) => l(F, this, dr).call(this, e, t), t);
+			return u(tr, this).worked(), d(P, this, (i = u(P, this), ++i)), l(F, this, ur).call(this, r, n), sr.call(l(F, this)) || u(O, this).update(), !r.stale;
 		} catch (t) {
-			u(dn, this).failed(t), !u(O, this).works && r === u(P, this) && this.fresh(!0);
-			for (let n of e) l(F, this, lr).call(this, t, n);
+			u(tr, this).failed(t), !u(O, this).works && r === u(P, this) && this.fresh(!0);
+			for (let n of e) l(F, this, dr).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) u(er, this).delete(t);
+			for (let t of e) u(nr, this).delete(t);
 		}
 	}
 	fresh(e, t) {
@@ -280,15 +292,15 @@ var ln = 100, un = 5e3, E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ n
 		return e;
 	}
 	showAll() {
-		for (let e of u(D, this).values()) e.likes && l(F, this, ur).call(this, e, e.likes);
+		for (let e of u(D, this).values()) e.likes && l(F, this, ei).call(this, e, e.likes);
 	}
 };
-function nr() {
+function ir() {
 	let e = !u(O, this).opened;
-	l(F, this, rr).call(this), l(F, this, sr).call(this, () => e);
+	l(F, this, ar).call(this), l(F, this, lr).call(this, () => e);
 }
-function rr() {
-	let { opened: e } = u(O, this), t = new Set([...u(k, this)].map(({ id: e }) => e)), n = l(F, this, or).call(this, dr), r = u(E, this).streamable(function(e, t) {
+function ar() {
+	let { opened: e } = u(O, this), t = new Set([...u(k, this)].map(({ id: e }) => e)), n = l(F, this, cr).call(this, ti), r = u(E, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
@@ -297,38 +309,38 @@ function rr() {
 	}(n, t)), i = n.filter((e) => u(A, this).has(e)).length < r.length;
 	if (e) {
 		if (!r.some((e) => !u(A, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < u(j, this)) return l(F, this, ir).call(this, Math.min(u(j, this) - Date.now(), un));
-		d(j, this, Date.now() + un);
+		if (Date.now() < u(j, this)) return l(F, this, or).call(this, Math.min(u(j, this) - Date.now(), er));
+		d(j, this, Date.now() + er);
 	}
 	d(A, this, new Set(r)), u(O, this).open();
 }
-function ir(e) {
+function or(e) {
 	u(O, this).opened && (u(M, this) ?? d(M, this, setTimeout(() => {
-		d(M, this, void 0), l(F, this, rr).call(this);
+		d(M, this, void 0), l(F, this, ar).call(this);
 	}, e)));
 }
-function ar() {
-	return [...u(D, this).values()].some((e) => dr(e) || !e.likes);
+function sr() {
+	return [...u(D, this).values()].some((e) => ti(e) || !e.likes);
 }
-function or(e) {
+function cr(e) {
 	return [...u(D, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
-function sr(e) {
-	let t = l(F, this, or).call(this, (t, n) => !u(er, this).has(n) && (!t.likes || dr(t) && e(n)));
+function lr(e) {
+	let t = l(F, this, cr).call(this, (t, n) => !u(nr, this).has(n) && (!t.likes || ti(t) && e(n)));
 	this.read(t, u(O, this).works && t.some((e) => u(A, this).has(e)));
 }
-function cr({ videos: e, stale: t = u(N, this), as_of: n }, r) {
+function ur({ videos: e, stale: t = u(N, this), as_of: n }, r) {
 	this.fresh(r !== void 0 && u(O, this).works ? u(N, this) : t, n);
 	for (let t of e) {
 		let e = u(D, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(F, this, ur).call(this, e, t));
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(F, this, ei).call(this, e, t));
 	}
 }
-function lr(e, t) {
+function dr(e, t) {
 	let n = u(D, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) ei(r, e, t);
+	if (n && !n.likes) for (let r of [...n.followers]) ni(r, e, t);
 }
-function ur(e, t) {
+function ei(e, t) {
 	let n = this.shown({
 		...t,
 		stale: u(N, this)
@@ -338,32 +350,32 @@ function ur(e, t) {
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var dr = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function ei({ failed: e, told: t }, n, r) {
+var ti = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function ni({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/requests.ts
-var ti = 1e4, ni = (e) => String(e).replace(/\/+$/, ""), 
+var ri = 1e4, ii = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-ri = (e) => ({
+ai = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), ii = /* @__PURE__ */ new WeakMap(), ai = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), si = class {
+}), oi = /* @__PURE__ */ new WeakMap(), si = /* @__PURE__ */ new WeakMap(), ci = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), li = class {
 	constructor(e = "", t = 200, n) {
-		h(this, I), c(this, ii, void 0), c(this, ai, void 0), c(this, oi, void 0), d(ii, this, ni(e)), d(ai, this, t), d(oi, this, n);
+		h(this, I), c(this, oi, void 0), c(this, si, void 0), c(this, ci, void 0), d(oi, this, ii(e)), d(si, this, t), d(ci, this, n);
 	}
-	async counts(e, t = et) {
+	async counts(e, t = nt) {
 		let n = m(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await l(I, this, L).call(this, `videos/likes?${rt(e)}`));
+		for (let e of this.groups(n)) r.push(await l(I, this, L).call(this, `videos/likes?${at(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
-		for (let e of n) i.has(e) || t(ue(e, "the gateway left it out; it may be older than this client"), e);
+		for (let e of n) i.has(e) || t(et(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ri(r)
+			...ai(r)
 		};
 	}
 	async history(e, t = {}) {
-		m([e], et);
+		m([e], nt);
 		let { window: n, from: r, to: i, tz: a } = t;
 		return l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
@@ -373,7 +385,7 @@ ri = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return m([e], et), l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return m([e], nt), l(I, this, L).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t?.toISOString(),
 			to: n?.toISOString(),
 			tz: r
@@ -383,21 +395,21 @@ ri = (e) => ({
 		return l(I, this, L).call(this, "videos/trending", {
 			...e,
 			of: "both"
-		}, u(oi, this));
+		}, u(ci, this));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await l(I, this, L).call(this, `totals?${rt(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await l(I, this, L).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ri(n)
+			...ai(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(I, this, ci).call(this, `${t}/stream?${rt(e)}&heartbeat=1`);
+		return l(I, this, ui).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
 	}
 	trendingStream({ window: e, limit: t, tz: n }) {
-		return l(I, this, ci).call(this, "videos/trending/stream", {
+		return l(I, this, ui).call(this, "videos/trending/stream", {
 			window: e,
 			limit: t,
 			tz: n,
@@ -409,42 +421,42 @@ ri = (e) => ({
 		return function(e, t) {
 			let n = [], r = 1e400;
 			for (let i of e) {
-				let e = nt(i).length + (i.includes(",") ? "&id=" : ",").length;
-				(r + e > tt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
+				let e = it(i).length + (i.includes(",") ? "&id=" : ",").length;
+				(r + e > rt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(ai, this));
+		}(e, u(si, this));
 	}
 };
 async function L(e, t, n) {
 	let r = {
 		...Y(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ti)
-	}, i = await fetch(l(I, this, ci).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(ri)
+	}, i = await fetch(l(I, this, ui).call(this, e, t), r);
 	if (i.ok) return i.json();
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function ci(e, t = {}) {
+function ui(e, t = {}) {
 	let n = Object.entries(t).flatMap(([e, t]) => t === void 0 ? [] : [[e, String(t)]]);
-	return `${u(ii, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+	return `${u(oi, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var li = 1e3, R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakSet(), ui = class {
+var di = 1e3, R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakSet(), ea = class {
 	constructor(e) {
-		h(this, U), c(this, R, void 0), c(this, z, /* @__PURE__ */ new Set()), c(this, B, new sn({
+		h(this, U), c(this, R, void 0), c(this, z, /* @__PURE__ */ new Set()), c(this, B, new ln({
 			wanted: () => u(z, this).size > 0,
-			begin: () => l(U, this, di).call(this),
-			end: () => l(U, this, ea).call(this),
+			begin: () => l(U, this, ta).call(this),
+			end: () => l(U, this, na).call(this),
 			url: () => u(R, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(U, this, na).call(this, e),
-				trending: (e) => l(U, this, ra).call(this, e)
+				feed_state: ({ stale: e }) => l(U, this, ia).call(this, e),
+				trending: (e) => l(U, this, aa).call(this, e)
 			},
-			silent: () => l(U, this, na).call(this, !0),
-			poll: () => void l(U, this, ta).call(this)
-		})), c(this, V, new se()), c(this, H, void 0), d(R, this, e);
+			silent: () => l(U, this, ia).call(this, !0),
+			poll: () => void l(U, this, ra).call(this)
+		})), c(this, V, new le()), c(this, H, void 0), d(R, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
@@ -453,29 +465,29 @@ var li = 1e3, R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap
 		};
 	}
 };
-function di() {
-	u(B, this).opened || u(B, this).pollLater(u(B, this).open() ? li : 0);
+function ta() {
+	u(B, this).opened || u(B, this).pollLater(u(B, this).open() ? di : 0);
 }
-function ea() {
+function na() {
 	u(z, this).size === 0 && d(H, this, void 0);
 }
-async function ta() {
+async function ra() {
 	if (u(B, this).works && u(H, this) || u(V, this).waits) return;
 	let e = u(H, this);
 	try {
 		let t = await u(R, this).request();
-		u(V, this).worked(), u(B, this).opened && (!u(B, this).works || u(H, this) === e) && l(U, this, ra).call(this, t);
+		u(V, this).worked(), u(B, this).opened && (!u(B, this).works || u(H, this) === e) && l(U, this, aa).call(this, t);
 	} catch (e) {
-		u(V, this).failed(e), u(B, this).works || l(U, this, na).call(this, !0);
+		u(V, this).failed(e), u(B, this).works || l(U, this, ia).call(this, !0);
 	}
 }
-function na(e) {
-	u(H, this) && l(U, this, ra).call(this, {
+function ia(e) {
+	u(H, this) && l(U, this, aa).call(this, {
 		...u(H, this),
 		stale: e
 	});
 }
-function ra({ now: e, last: t, stale: n }) {
+function aa({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
@@ -487,7 +499,7 @@ function ra({ now: e, last: t, stale: n }) {
 	}
 }
 // client/src/windows.ts
-var ia = {
+var oa = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -500,7 +512,7 @@ var ia = {
 			windows: n
 		}]
 	})
-}, aa = ({ id: e, total: t, windows: n }) => ({
+}, sa = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -508,7 +520,7 @@ var ia = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), oa = class extends tr {
+}), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), ca = class extends rr {
 	constructor(...e) {
 		super(...e), c(this, W, -1e400), c(this, G, void 0);
 	}
@@ -539,91 +551,91 @@ var ia = {
 	}
 }, 
 // client/src/index.ts
-sa = (e) => console.error(e), ca = ({ totals: e, ...t }) => ({
+la = (e) => console.error(e), ua = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), la = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), ua = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), da = class extends si {
+}), da = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), eo = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakSet(), to = class extends li {
 	constructor(...e) {
-		super(...e), h(this, J), c(this, la, new oa({
-			counts: (e, t) => l(J, this, eo).call(this, e, t),
+		super(...e), h(this, J), c(this, da, new ca({
+			counts: (e, t) => l(J, this, no).call(this, e, t),
 			cachedFor: 0,
-			events: ia,
+			events: oa,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, K, new tr({
-			counts: (e, t, n) => l(J, this, to).call(this, e, t, n),
+		})), c(this, K, new rr({
+			counts: (e, t, n) => l(J, this, ro).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...ia,
-				totals: ca
+				...oa,
+				totals: ua
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => u(q, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, q, !0), c(this, ua, /* @__PURE__ */ new Map());
+		})), c(this, q, !0), c(this, eo, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = sa) {
-		return u(la, this).follow(e, t, n);
+	follow(e, t, n = la) {
+		return u(da, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = sa, { live: r = !0 } = {}) {
+	followTotals(e, t, n = la, { live: r = !0 } = {}) {
 		return u(K, this).follow(e, t, n, r);
 	}
 	refresh(e) {
 		return u(K, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(la, this), u(K, this)].map((t) => t.prefer(String(e)));
+		let t = [u(da, this), u(K, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
-		let n = this.trendingStream(e), r = u(ua, this).get(n) ?? new ui({
+		let n = this.trendingStream(e), r = u(eo, this).get(n) ?? new ea({
 			request: () => this.trending(e),
 			url: n
 		});
-		return u(ua, this).set(n, r), r.follow(t);
+		return u(eo, this).set(n, r), r.follow(t);
 	}
 };
-async function eo(e, t) {
+async function no(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(aa)
+		videos: n.videos.map(sa)
 	};
 }
-async function to(e, t, n) {
+async function ro(e, t, n) {
 	try {
-		if (u(q, this)) return ca(await this.totals(e, n));
+		if (u(q, this)) return ua(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(J, this, eo).call(this, e, t);
+	let r = await l(J, this, no).call(this, e, t);
 	return d(q, this, !1), r;
 }
 // client/src/counters.ts
-var e = globalThis, no = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function ro(e) {
-	let t = ni(e), n = no.get(t) ?? new da(t);
-	return no.set(t, n), n;
+var e = globalThis, io = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ao(e) {
+	let t = ii(e), n = io.get(t) ?? new to(t);
+	return io.set(t, n), n;
 }
 // client/src/like-counter-element.ts
-var io, ao = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), oo = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), so = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), t = class extends co {
+var oo, so = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), lo = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), t = class extends r {
 	constructor(...e) {
-		super(...e), h(this, $), c(this, X, void 0), c(this, oo, {}), c(this, Z, {}), c(this, Q, void 0), c(this, so, void 0);
+		super(...e), h(this, $), c(this, X, void 0), c(this, co, {}), c(this, Z, {}), c(this, Q, void 0), c(this, lo, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(so, this, e), r(this, "video", e);
+		d(lo, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
 	}
 	set gateway(e) {
-		r(this, "gateway", e);
+		s(this, "gateway", e);
 	}
 	connectedCallback() {
 		(function(e, t) {
@@ -631,7 +643,7 @@ var io, ao = ":host{position:relative;display:inline-flex;align-items:center;gap
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || n(this, ao, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, so, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -647,64 +659,64 @@ var io, ao = ":host{position:relative;display:inline-flex;align-items:center;gap
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l($, this, lo).call(this);
+		}("span", "count"), document.createElement("i")), l($, this, es).call(this);
 	}
 	disconnectedCallback() {
 		u(X, this)?.call(this), d(X, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, lo).call(this) : n !== t && l($, this, uo).call(this, u(Z, this)));
+		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, es).call(this) : n !== t && l($, this, ts).call(this, u(Z, this)));
 	}
 };
-function lo() {
+function es() {
 	u(X, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(so, this)), t = ro(this.gateway ?? io.gatewayOf(this)), n = u(oo, this);
-	d(oo, this, {
+	}(this, u(lo, this)), t = ao(this.gateway ?? oo.gatewayOf(this)), r = u(co, this);
+	d(co, this, {
 		id: e,
 		counter: t
-	}), n.id !== void 0 && e !== n.id && d(Q, this, void 0), l($, this, uo).call(this, e === n.id && t === n.counter ? u(Z, this) : {});
-	let i = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, uo).call(this, e), (e) => {
-		l($, this, uo).call(this, {
+	}), r.id !== void 0 && e !== r.id && d(Q, this, void 0), l($, this, ts).call(this, e === r.id && t === r.counter ? u(Z, this) : {});
+	let i = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, ts).call(this, e), (e) => {
+		l($, this, ts).call(this, {
 			...u(Z, this),
 			stale: (u(Z, this).total ?? u(Q, this)) !== void 0,
 			error: e
 		}), function(e, t) {
-			let { message: n } = t;
-			r(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
+			let { message: r } = t;
+			s(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
 				error: t,
-				message: n,
+				message: r,
 				cancelable: !0
-			})) && !te.has(n) && (te.add(n), setTimeout(() => te.delete(n), ne), console.error(t));
+			})) && n("error", t);
 		}(this, e);
-	}, { live: !a(this, "live") }), o = e === void 0 ? void 0 : function(e, t) {
+	}, { live: !te(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
 			n?.(), n = e ? t() : void 0;
 		};
-		return s ??= new IntersectionObserver((e) => {
-			for (let { target: t, isIntersecting: n } of e) ee.get(t)?.(n);
-		}, { rootMargin: "25%" }), ee.set(e, r), s.observe(e), () => {
-			s.unobserve(e), ee.delete(e), r(!1);
+		return ie ??= new IntersectionObserver((e) => {
+			for (let { target: t, isIntersecting: n } of e) re.get(t)?.(n);
+		}, { rootMargin: "25%" }), re.set(e, r), ie.observe(e), () => {
+			ie.unobserve(e), re.delete(e), r(!1);
 		};
 	}(this, () => t.prefer(e));
 	d(X, this, () => {
-		i(), o?.();
+		i(), a?.();
 	});
 }
-function uo(e) {
-	let { total: t = u(Q, this), stale: n, error: a } = d(Z, this, e), [ee, s] = this.shadowRoot.querySelectorAll("span, i");
-	ee.textContent = function(e, t) {
-		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(o(e), i(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), s.textContent = t === void 0 ? "" : ` ${l($, this, es).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), r(this, "error", a?.message);
+function ts(e) {
+	let { total: t = u(Q, this), stale: n, error: r } = d(Z, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = function(e, t) {
+		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l($, this, ns).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function es(e) {
+function ns(e) {
 	let t = this.getAttribute("label");
-	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(o(this)).select(e)}`) ?? t;
+	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-io = t, _(t, "observedAttributes", [
+oo = t, _(t, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -723,4 +735,4 @@ io = t, _(t, "observedAttributes", [
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", t);
-export { da as LikeCounter, ro as counterOf };
+export { to as LikeCounter, ao as counterOf };

@@ -105,6 +105,7 @@ export let servers: Servers
 export let storage: FakeStorage
 
 beforeEach(() => {
+  vi.spyOn(console, 'warn').mockReturnValue() // of the clicks that the tests delay
   vi.useFakeTimers()
   servers = new Servers()
   FakeChannel.all = []

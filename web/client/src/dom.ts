@@ -3,6 +3,7 @@
 import { attempt } from './attempt.js'
 import { heart } from './heart.js'
 import type { VideoId } from './ids.js'
+import { logOnce } from './log.js'
 
 /** HTMLElement, or Object outside a browser, for example in server-side rendering. */
 export const Element = (globalThis.HTMLElement ?? Object) as typeof HTMLElement
@@ -22,9 +23,21 @@ export function draw(host: HTMLElement, look: string, ...parts: Node[]): void {
     return sheet
   })
   if (!sheet) parts.push(Object.assign(document.createElement('style'), { textContent: look }))
-  const root = host.attachShadow({ mode: 'open' })
+  const root = host.attachShadow({ mode: 'open', delegatesFocus: parts[0]?.nodeName === 'BUTTON' })
   root.append(...parts)
   if (sheet) root.adoptedStyleSheets = [sheet]
+  if (document.readyState === 'loading') document.addEventListener('DOMContentLoaded', () => checkEndTag(host))
+  else checkEndTag(host)
+}
+
+const longestText = 30 // characters in an element's own text, such as "1,402 people like this", without spaces
+
+/** Warns of <like-button />. HTML ignores the slash, so the element takes in the rest of its parent, and hides it. */
+function checkEndTag(host: HTMLElement): void {
+  if (host.nextSibling) return
+  if (host.querySelector('p,[video]') || host.textContent!.replace(/\s/g, '').length > longestText) {
+    logOnce('warn', `like counter: this element hides its content; end it with </${host.localName}>, not with />`, host)
+  }
 }
 
 /** Returns a new element that a page can style with ::part(name). */
@@ -110,15 +123,9 @@ export function whileVisible(host: HTMLElement, begin: () => () => void): () => 
   }
 }
 
-const logged = new Set<string>()
-const quietFor = 10_000 // milliseconds for which a message is not logged again, since all elements may have it
-
 /** Sets the attribute `error` and fires the event `error`, which is logged unless a listener calls preventDefault. */
 export function report(host: HTMLElement, error: Error): void {
   const { message } = error
   reflect(host, 'error', message)
-  if (!host.dispatchEvent(new ErrorEvent('error', { error, message, cancelable: true })) || logged.has(message)) return
-  logged.add(message)
-  setTimeout(() => logged.delete(message), quietFor)
-  console.error(error)
+  if (host.dispatchEvent(new ErrorEvent('error', { error, message, cancelable: true }))) logOnce('error', error)
 }

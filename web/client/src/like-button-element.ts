@@ -1,6 +1,7 @@
 import { draw, Element, heartIcon, idOf, isOff, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeError, LikeErrorKind } from './like-error.js'
+import { logOnce } from './log.js'
 import { Message, messageLook } from './message.js'
 import type { InitialState, LikeState, Viewer } from './viewer.js'
 
@@ -9,10 +10,14 @@ import type { InitialState, LikeState, Viewer } from './viewer.js'
 const look =
   ':host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}' +
   ':host([hidden]),span:empty{display:none!important}' +
-  'button{display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;' +
+  'button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;' +
+  'padding-inline:.8em 1em;font:inherit;color:inherit;' +
   'background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);' +
   'border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}' +
-  'button:hover{border-color:currentColor}' +
+  // Test tools click an element's middle, which is in the gap before the number if the page reserves room.
+  'button:has(+:not(:empty)):after{content:"";position:absolute;inset:0;inset-inline-end:-.7em}' +
+  'button:hover:where(:enabled){border-color:currentColor}' +
+  'button:disabled{opacity:.5;cursor:default}' +
   ':host([delayed]) button{border-style:dashed}' +
   'button:focus-visible{outline:2px solid;outline-offset:2px}' +
   'svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}' +
@@ -20,7 +25,7 @@ const look =
   '[part=count]{font-variant-numeric:tabular-nums}' +
   ':host([stale]) [part=count]{opacity:.6}' +
   messageLook +
-  '@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:active svg{scale:.75}}' +
+  '@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}' +
   '@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}'
 
 const texts: Record<LikeErrorKind | 'delayed', string> = {
@@ -30,10 +35,21 @@ const texts: Record<LikeErrorKind | 'delayed', string> = {
   'signed-out': 'Sign in to like.',
 }
 
-type Parts = Record<'button' | 'label' | 'count', HTMLElement> & { heart: SVGElement; message: Message }
+type Parts = Record<'label' | 'count', HTMLElement> & { button: HTMLButtonElement; heart: SVGElement; message: Message }
 
 const connected = new Set<LikeButtonElement>()
 let shared: Viewer | undefined
+
+/**
+ * Keeps a click from also working a link or a control around the button, though every listener still gets it. Some
+ * routers follow a link despite preventDefault, but they leave a click with Ctrl to the browser.
+ */
+function keepFromAncestors(event: Event): void {
+  const outside = event.composedPath().filter((node) => node !== event.currentTarget) as Partial<HTMLElement>[]
+  const within = (selector: string) => outside.some((node) => node.matches?.(selector))
+  if (within('a,button,label,summary')) event.preventDefault()
+  if (within('a')) Object.defineProperty(event, 'ctrlKey', { value: true })
+}
 
 /** The `detail` of the event `likechange`. */
 export type LikeChange = { video: string; liked: boolean }
@@ -45,7 +61,9 @@ export type LikeChange = { video: string; liked: boolean }
  */
 export class LikeButtonElement extends Element {
   static readonly observedAttributes = ['video', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
-    'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'error']
+    'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'error', 'disabled', 'tabindex']
+  /** Lets the browser apply `disabled`, <fieldset disabled> and <label>. The button gives its form no value. */
+  static readonly formAssociated = true
   #viewer: Viewer | null | undefined
   #assigned: VideoId | null | undefined // kept as it came, so that a rounded number or an object is refused
   #parts: Parts | undefined
@@ -91,8 +109,33 @@ export class LikeButtonElement extends Element {
     reflect(this, 'video', id)
   }
 
+  /** The attribute `disabled`. */
+  get disabled(): boolean {
+    return this.hasAttribute('disabled')
+  }
+
+  set disabled(on: boolean | undefined) {
+    this.toggleAttribute('disabled', !!on)
+  }
+
+  // A script that validates a form asks each of `form.elements`. A button is always valid.
+
+  get validity(): ValidityState {
+    return document.createElement('button').validity
+  }
+
+  checkValidity(): boolean {
+    return true
+  }
+
+  reportValidity(): boolean {
+    return true
+  }
+
+  setCustomValidity(_message: string): void {}
+
   connectedCallback(): void {
-    upgrade(this, ['video', 'viewer'])
+    upgrade(this, ['video', 'viewer', 'disabled'])
     this.#parts ??= this.#draw()
     connected.add(this)
     this.#update()
@@ -103,8 +146,13 @@ export class LikeButtonElement extends Element {
     this.#plan()
   }
 
+  formDisabledCallback(): void {
+    if (this.#parts) this.#parts.button.disabled = this.disabled || this.matches(':disabled')
+  }
+
   attributeChangedCallback(name: string, _old: string | null, value: string | null): void {
     if (this.#showing) return
+    if (name === 'disabled' && !isOn(value)) this.disabled = false // the browser takes "false" for yes
     if (name === 'pressed') this.#given.liked = this.#givenPressed = isOn(value)
     if (name === 'total') this.#given.total = totalOf(value)
     this.#plan()
@@ -119,14 +167,18 @@ export class LikeButtonElement extends Element {
   }
 
   #draw(): Parts {
-    const button = part('button', 'button')
+    const button = part('button', 'button') as HTMLButtonElement
     const parts = { button, heart: heartIcon(), label: part('span', 'label'), count: part('span', 'count'), message: new Message(button) }
     button.append(parts.heart, parts.label)
-    button.onclick = (event) => {
-      event.preventDefault() // a link around the button would be followed
-      this.#click()
-    }
+    button.onclick = (event) => this.#click(event)
     draw(this, look, button, parts.count, parts.message.region)
+    // Scripts and labels click the element itself. So does a pointer in the empty room beside the button.
+    this.addEventListener('click', (event) => {
+      if (event.composedPath()[0] !== this || button.disabled) return
+      const root = this.getRootNode() as Document | ShadowRoot
+      const pointed = event.isTrusted && event.detail && root.elementFromPoint(event.x, event.y) === this
+      if (!pointed) this.#click(event)
+    })
     return parts
   }
 
@@ -168,6 +220,7 @@ export class LikeButtonElement extends Element {
     this.#initial = initial
     this.#given = {}
     this.#name()
+    this.formDisabledCallback()
     this.#show(same ? this.#state : initial)
     if (id !== undefined && viewer) {
       this.#stop = viewer.follow(id, (state) => this.#show(state), { count, live: !isOff(this, 'live'), initial })
@@ -191,6 +244,7 @@ export class LikeButtonElement extends Element {
     this.#showing = true
     for (const [name, on] of Object.entries({ pressed: liked, pending, delayed, stale, 'signed-out': signedOut })) reflect(this, name, on ? '' : null)
     reflect(this, 'error', error?.message)
+    if (!this.hasAttribute('tabindex')) this.tabIndex = 0 // a dialog's focus trap does not look into shadow roots
     this.#showing = false
     const flipped = !liked !== !last.liked
     if (flipped || !delayed !== !last.delayed) this.#say(delayed ? this.#text('delayed') : '')
@@ -199,7 +253,8 @@ export class LikeButtonElement extends Element {
     if (error && error.message !== last.error?.message) report(this, error)
   }
 
-  #click(): void {
+  #click(event: Event): void {
+    keepFromAncestors(event)
     if (this.#planned) this.#update()
     const { id, viewer } = this.#followed
     this.#say(this.#state.delayed ? this.#text('delayed') : '')
@@ -211,10 +266,13 @@ export class LikeButtonElement extends Element {
       const tells = !clicks.ended && liked !== clicks.before
       clicks.ended = true
       if (tells) this.dispatchEvent(new CustomEvent<LikeChange>('likechange', { bubbles: true, composed: true, detail: { video: String(id), liked } }))
-    }, ({ kind = 'failed' }: Partial<LikeError>) => {
+    }, (error: LikeError) => {
+      const { kind = 'failed', remedy } = error
       clicks.ended = true
       if (id !== this.#id) return
       if (kind === 'signed-out' && !this.dispatchEvent(new Event('signedout', { bubbles: true, composed: true, cancelable: true }))) return
+      if (remedy) logOnce('warn', remedy)
+      if (kind === 'failed' && this.#state.signedOut) report(this, error) // the state of nobody has no error
       this.#say(this.#text(kind))
     })
   }

@@ -11,6 +11,8 @@ export class LikeError extends Error {
   readonly retryAfter: number | undefined
   /** The HTTP status, if a server has answered. */
   readonly status: number | undefined
+  /** With 'signed-out': what the site lacks, if signing in would not help either. */
+  declare remedy?: string
 
   constructor(kind: LikeErrorKind, reason: string, retryAfter?: number, status?: number) {
     super(`like counter: ${reason}`)

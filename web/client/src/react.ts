@@ -1,7 +1,8 @@
 import { createContext, useContext, useEffect, useRef, useState } from 'react'
 import { listOf, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
 import { LikeCounter, type Likes, type Trending, type TrendingQuery } from './index.js'
-import type { InitialState, LikeState, Viewer } from './viewer.js'
+import { logOnce } from './log.js'
+import type { InitialState, LikeError, LikeState, Viewer } from './viewer.js'
 
 export type { LikeButtonProps, LikeCounterProps } from '../frameworks.js'
 
@@ -52,7 +53,8 @@ export function useLikeButton(viewer: Viewer, id: VideoId, initial: InitialState
   const [known, setKnown] = useState<{ viewer: Viewer; id: VideoId; state: LikeState }>()
   useEffect(() => viewer.follow(id, (state) => setKnown({ viewer, id, state }), { initial }), [viewer, id])
   const state = known?.viewer === viewer && known.id === id ? known.state : { ...unknown, liked: initial.liked, total: initial.total }
-  return { ...state, toggle: () => void viewer.toggle(id).catch(() => undefined) }
+  const explain = ({ remedy }: LikeError) => remedy && logOnce('warn', remedy)
+  return { ...state, toggle: () => void viewer.toggle(id).catch(explain) }
 }
 
 const unknown: LikeState = { liked: undefined, total: undefined, stale: false, pending: false, signedOut: false, error: undefined }

@@ -14,7 +14,9 @@ export async function send<T>(url: string, init: RequestInit, token?: string | n
     const headers = token ? { authorization: `Bearer ${token}` } : {}
     answer = await fetch(url, { ...init, headers, signal: AbortSignal.timeout?.(timeout) })
   } catch {
-    throw new LikeError('failed', `${url.split('/viewers/')[0]} does not answer, or does not allow this page's origin`, 0)
+    const setting = `COUNTER_${(init.method ?? 'GET') === 'GET' ? 'GATEWAY' : 'API'}_ORIGINS`
+    const reason = `${url.split('/viewers/')[0]} does not answer, or does not allow this page's origin (${setting})`
+    throw new LikeError('failed', reason, 0)
   }
   const { ok, status } = answer
   const body = (await answer.json().catch(() => undefined)) as { detail?: string } | undefined

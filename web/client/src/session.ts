@@ -124,7 +124,12 @@ export class Session {
 
   /** Returns the error for work whose viewer is no longer signed in. */
   gone(): LikeError {
-    return this.who === null ? new LikeError('signed-out', 'nobody is signed in') : new LikeError('failed', 'the viewer has changed')
+    if (this.who !== null) return new LikeError('failed', 'the viewer has changed')
+    const error = new LikeError('signed-out', 'nobody is signed in')
+    if (this.#options.token) return error
+    const guests = this.#guest.possible ? `COUNTER_GUESTS=on at ${this.gateway || 'the gateway'}` : 'localStorage'
+    error.remedy = `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${guests}`
+    return error
   }
 
   async #ask(): Promise<string | null | undefined> {

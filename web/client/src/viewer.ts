@@ -10,6 +10,7 @@ import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { Outbox, Recents } from './kept.js'
 import { LikeError } from './like-error.js'
+import { logOnce } from './log.js'
 import { page } from './page.js'
 import { Pairs } from './pairs.js'
 import { Session, type ViewerOptions } from './session.js'
@@ -350,6 +351,8 @@ export class Viewer {
             if (video.choice !== choice) return // the viewer has changed
             const news = choice.wrote(result, Date.now())
             if (news) this.#tell(id, news)
+            // A button's click is tried for an hour before it has an error.
+            if (page && choice.delayed && choice.unsent) logOnce('warn', (result as LikeError).message)
             this.#show(video)
           })
       } else if (step) {
