@@ -93,7 +93,7 @@ func accessRows() []setting {
 			text(func(s *Settings) *string { return &s.TokenSecretID }, 2048)),
 		row("COUNTER_GUESTS", "off", both,
 			"whether POST /guests gives a browser the token of a new viewer; it needs viewers and COUNTER_TOKEN_SECRET. "+
-				"`make run` sets local, which lets standalone admit guests from its own machine without a secret, "+
+				"With local, standalone admits guests from its own machine without a secret, "+
 				"as long as anybody may name any viewer; otherwise local means off",
 			guestsMode()),
 		row("COUNTER_GUESTS_PER_HOUR", "60", api,
