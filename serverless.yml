@@ -13,12 +13,12 @@ params:
     runtime: provided.al2 # AWS no longer supports this runtime; the binary also runs on provided.al2023
     memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
-    # How many instances of the function may run at the same time. Lambda allows ten requests a second for each, and a
-    # like with its preflight is two requests, so choose at least requestsPerSecond / 5, and twice the burst. The
-    # instances are reserved from the account's limit, of which 100 must stay free. If that limit is 10, as in a new
-    # account, choose 0, which reserves none. Each running instance has up to three connections to each broker.
-    # A deployed reservation grows only if you pass this parameter, or list it for the stage. See docs/aws.md.
-    concurrency: 500
+    # How many instances of the function are reserved, and may run at the same time. With 0, none are reserved, and the
+    # function shares the account's limit. Of that limit, 100 must stay free, so a new account may be unable to reserve
+    # any. Lambda allows ten requests a second for each instance, and a like with its preflight is two requests, so
+    # reserve at least requestsPerSecond / 5, and twice the burst. Each running instance has up to three connections to
+    # each broker. A deployed reservation stays unless you pass this parameter, or list it for the stage (docs/aws.md).
+    concurrency: 0
     # How many requests the API accepts per second, and at one instant (burst), for each method of each route. Further
     # requests get status 429. The account's quota for all requests together starts at 10000 a second and a burst of
     # 5000, but at 2500 and 1250 in some regions.

@@ -185,21 +185,21 @@ Parameters:
     Description: The function's time limit in seconds. The function answers a like within COUNTER_API_DEADLINE (4s).
   Concurrency:
     Type: Number
-    Default: 500
+    Default: 0 # a new account can reserve nothing, and a stack that tried would be rolled back
     MinValue: 0
     Description: >-
-      How many instances of the function may run at the same time. Lambda allows ten requests a second for each, and a
-      like with its preflight is two requests, so enter at least RequestsPerSecond / 5. The instances are reserved from
-      the account's limit, of which 100 must stay free. If that limit is 10, as in a new account, enter 0 to reserve
-      none. Each running instance has up to three connections to each broker. See docs/aws.md.
+      How many instances of the function are reserved, and may run at the same time. With 0, none are reserved, and
+      the function shares the account's limit. Of that limit, 100 must stay free. Lambda allows ten requests a second
+      for each instance, and a like with its preflight is two requests, so reserve at least RequestsPerSecond / 5. Each
+      running instance has up to three connections to each broker. See docs/aws.md.
   RequestsPerSecond:
     Type: Number
     Default: 2500
     MinValue: 1
     Description: >-
       How many requests per second the API accepts for each method of each route; excess requests get status 429. Enter
-      at most 5 times Concurrency, or Lambda refuses requests, which get status 500. The account's quota for all
-      requests together starts at 10000, but at 2500 in some regions.
+      at most 5 times Concurrency or, if that is 0, the account's limit. Otherwise Lambda refuses requests, which get
+      status 500. The account's quota for all requests together starts at 10000, but at 2500 in some regions.
   Burst:
     Type: Number
     Default: 100
@@ -243,7 +243,7 @@ Parameters:
     Type: Number
     Default: 0
     MinValue: 0
-    Description: How many instances are kept ready, so that no client waits for a cold start. It must not exceed Concurrency.
+    Description: How many instances are kept ready, so that no client waits for a cold start. It must not exceed a Concurrency above 0.
   GradualDeployment:
     Type: String
     Default: "false"
@@ -710,10 +710,16 @@ Outputs:
     Description: The address of the API. To send a like, POST to the path /videos/ID/likes under this address.
     Value: !Sub https://${Api}.execute-api.${AWS::Region}.${AWS::URLSuffix}/${Stage}
   Capacity:
-    Condition: HasConcurrency
-    Description: If the throttle lets more through than Lambda takes, the rest gets status 500. Then raise Concurrency.
+    Description: If the throttle lets more through than Lambda takes, the rest gets status 500. See docs/aws.md.
     # CloudFormation cannot calculate, but an appended 0 multiplies by ten.
-    Value: !Sub Lambda takes ${Concurrency}0 requests a second. The throttle lets ${RequestsPerSecond} likes through, and as many preflights.
+    Value: !If
+      - HasConcurrency
+      - !Sub >-
+        Lambda takes ${Concurrency}0 requests a second. The throttle lets ${RequestsPerSecond} likes through, and as
+        many preflights.
+      - !Sub >-
+        No instances are reserved, so the account's limit applies. In a new account, Lambda may take only 100 requests
+        a second. The throttle lets ${RequestsPerSecond} likes through, and as many preflights.
   Access:
     Description: Who may use the API now. Check it, because sam ignores a misspelled parameter.
     Value: !Sub Anonymous=${Anonymous} Listings=${Listings} Guests=${Guests} RequestsPerAddress=${RequestsPerAddress} Origin=${Origin} VideoIds=${VideoIds}

@@ -99,14 +99,16 @@ module.exports = class Parameters {
     );
   }
 
-  // keepReservation keeps the default from raising a deployed reservation. The account may have no room for more, and
-  // the update would then fail.
+  // keepReservation keeps the default from adding, raising or removing a reservation. The account may have no room for
+  // more, and without a reservation nothing bounds the connections to the brokers. A deployed 0 has switched the
+  // function off, and undefined means that nothing is reserved.
   keepReservation(deployed) {
     const { Resources } = this.serverless.service.provider.compiledCloudFormationTemplate;
     const lambda = Resources.VideosLambdaFunction.Properties;
-    if (!deployed || deployed >= (lambda.ReservedConcurrentExecutions ?? 0)) return;
+    const byDefault = lambda.ReservedConcurrentExecutions; // a number only if the user has edited the default
+    if (byDefault === deployed || byDefault < deployed) return;
     lambda.ReservedConcurrentExecutions = deployed;
-    this.log.warning(`parameter concurrency is not given, so it keeps its deployed value ${deployed}`);
+    this.log.warning(`parameter concurrency is not given, so the deployed reservation stays: ${deployed ?? 'none'}`);
   }
 
   async removesFirewall() {

@@ -72,7 +72,7 @@ test('without optional parameters', () => {
   assert.equal(lambda.Handler, 'bootstrap');
   assert.equal(lambda.Runtime, 'provided.al2');
   assert.deepEqual(lambda.Architectures, ['arm64']);
-  assert.equal(lambda.ReservedConcurrentExecutions, 500);
+  assert.equal(lambda.ReservedConcurrentExecutions, undefined); // a new account can reserve nothing
   assert.equal(lambda.Layers, undefined);
   assert.equal(lambda.VpcConfig, undefined);
   assert.deepEqual(resources.ApiGatewayRestApi.Properties.EndpointConfiguration, { Types: ['REGIONAL'] });
@@ -318,7 +318,7 @@ test('a deployment of the function alone, or of a package, is checked too', asyn
 test('a deployment that opens nothing only warns', async () => {
   const first = await deploys(true, { failure: 'ResourceNotFoundException' }, '--param anonymus=off --param=Listings=private');
   assert.deepEqual(first.match(/(?<=unknown parameter )\w+/g), ['anonymus']);
-  assert.doesNotMatch(first, /--param concurrency/, 'the default instances must serve the default throttle');
+  assert.doesNotMatch(first, /--param concurrency/, 'without a reservation, the limit is unknown');
   assert.match(await deploys(true, { Variables: { COUNTER_ANONYMOUS: 'open', COUNTER_API_KEYS: 'old:0a' } }), /apiKeys is not given/);
 });
 
@@ -329,6 +329,32 @@ test('a stack keeps its smaller reservation, and is told how to serve its thrott
   assert.deepEqual(remedies, ['--param concurrency=500', '--param requestsPerSecond=500 --param burst=50']);
   for (const remedy of remedies.toReversed()) assert.doesNotMatch(await deploys(true, deployed, remedy), /add: /);
   assert.equal(deployed.reserved, 500);
+});
+
+test('a deployment changes a reservation only if it says so', async () => {
+  for (const reserved of [undefined, 0, 500, 800]) {
+    const deployed = { Variables: {}, reserved };
+    await deploys(true, deployed);
+    assert.equal(deployed.reserved, reserved);
+  }
+  const deployed = { Variables: {}, reserved: 500 };
+  packaged();
+  await deploys(true, deployed, '--package packaged');
+  assert.equal(deployed.reserved, 500);
+  await deploys(true, deployed, '--param concurrency=0');
+  assert.equal(deployed.reserved, undefined);
+});
+
+test('an edited default lowers a reservation, but adds none', async (t) => {
+  const file = path.join(folder, 'serverless.yml');
+  const original = fs.readFileSync(file, 'utf8');
+  t.after(() => fs.writeFileSync(file, original));
+  fs.writeFileSync(file, original.replace('concurrency: 0', 'concurrency: 200'));
+  for (const [reserved, expected] of [[500, 200], [undefined, undefined]]) {
+    const deployed = { Variables: {}, reserved };
+    await deploys(true, deployed);
+    assert.equal(deployed.reserved, expected);
+  }
 });
 
 test('a deployment stops if it cannot see the deployed function', async () => {

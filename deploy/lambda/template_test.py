@@ -137,8 +137,9 @@ class Template(unittest.TestCase):
         self.assertLessEqual(throttle["ThrottlingRateLimit"], 2500)
         self.assertLessEqual(throttle["ThrottlingBurstLimit"], 1250)
 
-    def test_the_default_instances_serve_the_throttle_of_likes_and_of_preflights(self):
-        stack = Stack()
+    def test_the_advised_instances_serve_the_throttle_of_likes_and_of_preflights(self):
+        advised = re.search(r"default throttle, pass `Concurrency=(\d+)`", (ROOT / "docs/aws.md").read_text())
+        stack = Stack(Concurrency=int(advised[1]))
         instances = stack.function()["ReservedConcurrentExecutions"]
         (throttle,) = stack.of_type("AWS::ApiGateway::Stage")[0]["MethodSettings"]
         self.assertEqual(throttle["ThrottlingRateLimit"], 2500)

@@ -62,7 +62,11 @@ apiserver() {
 failed=()
 for step in "$@"; do
   case $step in
-    sam) { scripts/run/sam.sh validate && scripts/run/sam.sh python deploy/lambda/template_test.py; } || failed+=(sam) ;;
+    sam)
+      scripts/run/sam.sh validate &&
+        scripts/run/sam.sh python -m unittest discover --start-directory deploy/lambda --pattern '*_test.py' ||
+        failed+=(sam)
+      ;;
     checkov) risks || failed+=(checkov) ;;
     serverless) scripts/run/serverless.sh test || failed+=(serverless) ;;
     viewers) viewers || failed+=(viewers) ;;

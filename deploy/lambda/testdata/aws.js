@@ -40,7 +40,7 @@ module.exports = function mockAws(deployed, changes) {
   return http.createServer(async (request, response) => {
     const body = await text(request);
     if (request.method === 'PUT' && request.url.includes('compiled-cloudformation-template.json')) {
-      deployed.reserved = Number(body.match(/"ReservedConcurrentExecutions":\s*(\d+)/)?.[1]) || undefined;
+      deployed.reserved = JSON.parse(body).Resources.VideosLambdaFunction.Properties.ReservedConcurrentExecutions;
     }
     const form = new URLSearchParams(body);
     const action = form.get('Action');

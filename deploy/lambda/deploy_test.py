@@ -1,0 +1,134 @@
+"""Runs the manual's "sam deploy" against a mock of AWS:  scripts/run/sam.sh python deploy/lambda/deploy_test.py"""
+
+import http.server
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+import urllib.parse
+
+from template_test import ROOT, Stack
+
+# The stack in which "--resolve-s3" finds its bucket.
+BUCKET_STACK = {
+    "Tags": [{"Key": "ManagedStackSource", "Value": "AwsSamCli"}],
+    "Outputs": [{"OutputKey": "SourceBucket", "OutputValue": "bucket"}],
+}
+
+
+def xml(value):
+    if isinstance(value, list):
+        return "".join(xml({"member": each}) for each in value)
+    if isinstance(value, dict):
+        return "".join(f"<{name}>{xml(each)}</{name}>" for name, each in value.items())
+    return value
+
+
+class Aws(http.server.BaseHTTPRequestHandler):
+    """Knows a stack with the parameters server.deployed, if there are any, and notes a change set's in server.sent."""
+
+    protocol_version = "HTTP/1.1"
+
+    def answer(self, status, body=""):
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def body(self):
+        return self.rfile.read(int(self.headers["Content-Length"]))
+
+    def do_HEAD(self):
+        self.answer(404)
+
+    def do_PUT(self):
+        self.body()
+        self.answer(200)
+
+    def do_POST(self):
+        form = dict(urllib.parse.parse_qsl(self.body().decode(), keep_blank_values=True))
+        action = form["Action"]
+        deployed = self.server.deployed
+        result = {}
+        if action == "DescribeStacks" and form["StackName"] != "likes":
+            result = {"Stacks": [BUCKET_STACK]}
+        elif action == "DescribeStacks" and deployed:
+            result = {"Stacks": [{"StackStatus": "UPDATE_COMPLETE"}]}
+        elif action == "DescribeStacks":
+            error = {"Code": "ValidationError", "Message": "Stack with id likes does not exist"}
+            self.answer(400, xml({"ErrorResponse": {"Error": error}}))
+            return
+        elif action == "GetTemplateSummary":
+            result = {"Parameters": [{"ParameterKey": name} for name in deployed]}
+        elif action == "CreateChangeSet":
+            self.note_parameters(form)
+            result = {"Id": "change"}
+        elif action == "DescribeChangeSet":
+            result = {"Status": "CREATE_COMPLETE", "Changes": []}
+        self.answer(200, xml({f"{action}Response": {f"{action}Result": result}}))
+
+    def note_parameters(self, form):
+        for field, name in form.items():
+            member, _, kind = field.rpartition(".")
+            if kind != "ParameterKey":
+                continue
+            if form.get(f"{member}.UsePreviousValue") == "true":
+                self.server.sent[name] = self.server.deployed[name]
+            else:
+                self.server.sent[name] = form[f"{member}.ParameterValue"]
+
+    def log_message(self, *_):
+        pass
+
+
+class Deploy(unittest.TestCase):
+    def reserved(self, deployed, *parameters):
+        """Returns the reservation that the manual's command asks for, given the parameters of the deployed stack."""
+        folder = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, folder)
+        (folder / "dist/videos").mkdir(parents=True)
+        (folder / "dist/videos/bootstrap").touch()
+        template = (ROOT / "template.yaml").read_text().replace("CodeUri: dist/videos", "CodeUri: videos")
+        (folder / "dist/videos.yaml").write_text(template)
+        shutil.copy(ROOT / "samconfig.toml", folder)
+
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Aws)
+        server.deployed = deployed
+        server.sent = {}
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+
+        # Nothing is inherited, so no profile or proxy can lead to AWS.
+        env = {
+            "HOME": str(folder),
+            "AWS_ENDPOINT_URL": f"http://127.0.0.1:{server.server_port}",
+            "AWS_EC2_METADATA_DISABLED": "true",
+            "AWS_ACCESS_KEY_ID": "a",
+            "AWS_SECRET_ACCESS_KEY": "b",
+            "AWS_DEFAULT_REGION": "eu-central-1",
+            "SAM_CLI_TELEMETRY": "0",
+        }
+        manual = re.search(r"^    sam (deploy .*)", (ROOT / "docs/aws.md").read_text(), re.MULTILINE)[1]
+        arguments = manual.replace("HOST:PORT,…", "broker.example:9092").split()
+        command = [sys.executable, "-m", "samcli", *arguments, *parameters, "--no-execute-changeset"]
+        done = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("KafkaBrokers", server.sent)
+        return Stack(**server.sent).function().get("ReservedConcurrentExecutions")
+
+    def test_a_first_deployment_fits_an_account_that_can_reserve_nothing(self):
+        self.assertIsNone(self.reserved({}))
+
+    def test_an_update_changes_a_reservation_only_if_it_says_so(self):
+        self.assertIsNone(self.reserved({"Concurrency": "0"}))
+        self.assertEqual(self.reserved({"Concurrency": "500"}), "500")
+        self.assertIsNone(self.reserved({"Concurrency": "500"}, "Concurrency=0"))
+
+
+if __name__ == "__main__":
+    unittest.main()
