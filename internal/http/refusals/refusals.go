@@ -12,20 +12,20 @@ const pause = 10 * time.Minute
 
 // Log reports the refusals of one limit. It is safe for concurrent use.
 type Log struct {
-	log             *slog.Logger
-	message, remedy string
+	log           *slog.Logger
+	cause, remedy string
 
 	mu      sync.Mutex // guards what follows
 	logged  time.Time
 	refused int // since the last line
 }
 
-// New returns a Log that warns with the given message and remedy. If log is nil, nothing is logged.
-func New(log *slog.Logger, message, remedy string) *Log {
+// New returns a Log that warns with the given cause and remedy. If log is nil, nothing is logged.
+func New(log *slog.Logger, cause, remedy string) *Log {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	return &Log{log: log, message: message, remedy: remedy}
+	return &Log{log: log, cause: cause, remedy: remedy}
 }
 
 // Note counts a refusal. It logs the first one, and the first after each pause, with the number since the last line.
@@ -36,6 +36,6 @@ func (l *Log) Note() {
 	if !l.logged.IsZero() && time.Since(l.logged) < pause {
 		return
 	}
-	l.log.Warn(l.message, "refused", l.refused, "remedy", l.remedy)
+	l.log.Warn("a limit turns clients away", "cause", l.cause, "refused", l.refused, "remedy", l.remedy)
 	l.logged, l.refused = time.Now(), 0
 }
