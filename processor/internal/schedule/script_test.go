@@ -1,4 +1,4 @@
-package schedule_test
+package schedule
 
 import (
 	"fmt"
@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"distributed-counter/processor/internal/schedule"
 )
 
 // Each line of a script begins with a time in milliseconds. The interval is 100 ms, the budget 1,000 or, in a backlog,
@@ -119,7 +117,7 @@ var scripts = map[string]string{
 func TestScripts(t *testing.T) {
 	for name, script := range scripts {
 		t.Run(name, func(t *testing.T) {
-			s := schedule.Schedule{Budget: 1000, BacklogBudget: 100}
+			s := Schedule{Budget: 1000, BacklogBudget: 100}
 			for line := range strings.Lines(strings.TrimSpace(script)) {
 				command, want, _ := strings.Cut(strings.TrimSpace(line), " → ")
 				if got := run(t, &s, strings.Fields(command)); got != want {
@@ -133,7 +131,7 @@ func TestScripts(t *testing.T) {
 // start is the beginning of an interval.
 var start = time.UnixMilli(1_800_000_000_000)
 
-func run(t *testing.T, s *schedule.Schedule, words []string) string {
+func run(t *testing.T, s *Schedule, words []string) string {
 	now := start.Add(time.Duration(number(t, words[0])) * time.Millisecond)
 	switch args := words[2:]; words[1] {
 	case "sums":
@@ -156,30 +154,30 @@ func number(t *testing.T, text string) int {
 	return n
 }
 
-func result(t *testing.T, args []string) schedule.Result {
+func result(t *testing.T, args []string) Result {
 	n := make(map[string]int)
 	for _, arg := range args {
 		name, value, _ := strings.Cut(arg, "=")
 		n[name] = number(t, value)
 	}
-	return schedule.Result{
+	return Result{
 		Running: n["running"], Bytes: n["records"] * 256,
 		Took: time.Duration(n["took"]) * time.Millisecond, Rest: time.Duration(n["rest"]) * time.Millisecond,
 	}
 }
 
-func facts(t *testing.T, args []string) schedule.Facts {
-	f := schedule.Facts{Interval: 100 * time.Millisecond, Most: 5000, Record: 256}
+func facts(t *testing.T, args []string) Facts {
+	f := Facts{Interval: 100 * time.Millisecond, Most: 5000, Record: 256}
 	flags := map[string]*bool{"running": &f.Running, "pane": &f.Pane, "behind": &f.Behind, "crowded": &f.Crowded}
-	states := map[string]schedule.State{
-		"replaying": schedule.Replaying, "draining": schedule.Draining,
-		"importing": schedule.Importing, "repairing": schedule.Repairing,
+	states := map[string]State{
+		"replaying": Replaying, "draining": Draining,
+		"importing": Importing, "repairing": Repairing,
 	}
 	for _, arg := range args {
 		switch {
 		case flags[arg] != nil:
 			*flags[arg] = true
-		case states[arg] != schedule.Counting:
+		case states[arg] != Counting:
 			f.State = states[arg]
 		default:
 			t.Fatalf("unknown fact %s", arg)
@@ -188,11 +186,11 @@ func facts(t *testing.T, args []string) schedule.Facts {
 	return f
 }
 
-func describe(turn schedule.Turn) string {
+func describe(turn Turn) string {
 	switch {
-	case turn.Kind != schedule.Nothing:
-		names := map[schedule.Kind]string{
-			schedule.Running: "running", schedule.Chunk: "chunk", schedule.Import: "import", schedule.Repair: "repair",
+	case turn.Kind != Nothing:
+		names := map[Kind]string{
+			Running: "running", Chunk: "chunk", Import: "import", Repair: "repair",
 		}
 		return fmt.Sprint(names[turn.Kind], " ", turn.Records)
 	case turn.Wait > 0:

@@ -1,20 +1,18 @@
-package schedule_test
+package schedule
 
 import (
 	"testing"
 	"time"
 
 	"pgregory.net/rapid"
-
-	"distributed-counter/processor/internal/schedule"
 )
 
 // world is a task whose work, senders and brokers are random. It checks each answer of the schedule.
 type world struct {
 	t     *rapid.T
-	s     schedule.Schedule
+	s     Schedule
 	now   time.Time
-	facts schedule.Facts
+	facts Facts
 
 	runningSince time.Time     // since when running counts wait, or their last turn has ended
 	rest         time.Duration // after their last turn
@@ -48,10 +46,10 @@ func (w *world) patience() time.Duration {
 func (w *world) step() {
 	turn := w.s.Next(w.now, w.facts)
 	waited := w.now.Sub(w.runningSince)
-	if w.facts.Running && turn.Kind != schedule.Running && waited+turn.Wait > w.patience() {
+	if w.facts.Running && turn.Kind != Running && waited+turn.Wait > w.patience() {
 		w.t.Fatalf("running counts have waited for %v, and the next turn is %+v", waited, turn)
 	}
-	if turn.Kind == schedule.Nothing {
+	if turn.Kind == Nothing {
 		if w.facts.Pane || w.facts.Running && turn.Wait <= 0 {
 			w.t.Fatalf("the task would sleep, although it has %+v", w.facts)
 		}
@@ -64,15 +62,15 @@ func (w *world) step() {
 	w.commit(turn)
 }
 
-func (w *world) commit(turn schedule.Turn) {
+func (w *world) commit(turn Turn) {
 	records := rapid.IntRange(1, turn.Records).Draw(w.t, "records")
-	r := schedule.Result{
+	r := Result{
 		Bytes: records * w.facts.Record, Took: w.duration(2*w.facts.Interval, "took"),
 		RoundTrip: w.duration(time.Millisecond, "round trip"), Rest: w.duration(2*time.Second, "rest"),
 	}
 	w.now = w.now.Add(r.Took)
 	more := rapid.IntRange(0, 9).Draw(w.t, "more") > 0
-	if turn.Kind == schedule.Running {
+	if turn.Kind == Running {
 		r.Running = records
 		w.sent += records
 		w.facts.Running, w.runningSince, w.rest = more, w.now, r.Rest
