@@ -95,7 +95,7 @@ linters:
       # A message stays in one piece, so that a search for its text finds it.
       - source: '"[^"]{60,}|`[^`]{60,}'
         linters: [lll]
-      # A setting and its meaning stay on one line, which becomes a row of docs/settings.md.
+      # A setting and its meaning stay on one line, which becomes a row of docs/reference/settings.md.
       - path: ^settings/table
         source: '^\s+row\('
         linters: [lll]

@@ -25,7 +25,7 @@ WHAT   ?= throughput ## what bench-compare measures: throughput, pairs, latency,
 ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
 PEERS  ?= ## set to 1 to also measure the other systems in bench/peers, or those in PEERS_DIR:  make bench PEERS=1
 
-# The programs' settings (docs/settings.md) come from the environment and from config/.env. To create
+# The programs' settings (docs/reference/settings.md) come from the environment and from config/.env. To create
 # that file, run `cp config/.env.dev config/.env`. Only the targets that run programs use these settings.
 # Tests choose their own settings.
 ENV := scripts/run/env.sh

@@ -77,7 +77,7 @@ x-monitoring: &monitoring
 services:
   kafka:
     <<: *service
-    image: apache/kafka:${KAFKA_VERSION:-4.2.2} # not the newest: see docs/brokers.md
+    image: apache/kafka:${KAFKA_VERSION:-4.2.2} # not the newest: see docs/reference/brokers.md
     # Keep an older Kafka away from the data of 4.3 or newer. is_newer in deploy/kafka/nodes.sh explains the check.
     command:
       - bash
@@ -213,7 +213,7 @@ networks:
 volumes:
   kafka:
   processors:
-  gateway-1: # has the only copy of the history that Kafka no longer keeps: see docs/formats.md
+  gateway-1: # has the only copy of the history that Kafka no longer keeps: see docs/internals/formats.md
   gateway-2:
   counter: # empty between commands
   prometheus:

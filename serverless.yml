@@ -17,7 +17,7 @@ params:
     # function shares the account's limit. Of that limit, 100 must stay free, so a new account may be unable to reserve
     # any. Lambda allows ten requests a second for each instance, and a like with its preflight is two requests, so
     # reserve at least requestsPerSecond / 5, and twice the burst. Each running instance has up to three connections to
-    # each broker. A deployed reservation stays unless you pass this parameter, or list it for the stage (docs/aws.md).
+    # each broker. A deployed reservation stays unless you pass this parameter, or list it for the stage (docs/reference/aws.md).
     concurrency: 0
     # How many requests the API accepts per second, and at one instant (burst), for each method of each route. Further
     # requests get status 429. The account's quota for all requests together starts at 10000 a second and a burst of
@@ -45,7 +45,7 @@ params:
     # must be encrypted with the default key of Secrets Manager.
     tokenSecret: ""
     tokenSecretIssuer: "" # the claim iss of the tokens that tokenSecret signs, if tokenIssuer belongs to tokenKeys
-    # With "on", the routes under /viewers give each viewer one like per video (docs/viewers.md). They need apiKeys or
+    # With "on", the routes under /viewers give each viewer one like per video (docs/reference/viewers.md). They need apiKeys or
     # tokens, and processors with COUNTER_VIEWERS=on.
     viewers: "off"
     # With "on", POST /guests gives a browser the token of a new viewer. It needs viewers and tokenSecret.

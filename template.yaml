@@ -92,7 +92,7 @@ Parameters:
     AllowedValues: ["off", "on"]
     Description: >-
       If set to "on", the routes under /viewers give each viewer one like per video. They need ApiKeys or tokens, and
-      processors with COUNTER_VIEWERS=on. See docs/viewers.md.
+      processors with COUNTER_VIEWERS=on. See docs/reference/viewers.md.
   IntentsTopic:
     Type: String
     Default: viewer_intents
@@ -191,7 +191,7 @@ Parameters:
       How many instances of the function are reserved, and may run at the same time. With 0, none are reserved, and
       the function shares the account's limit. Of that limit, 100 must stay free. Lambda allows ten requests a second
       for each instance, and a like with its preflight is two requests, so reserve at least RequestsPerSecond / 5. Each
-      running instance has up to three connections to each broker. See docs/aws.md.
+      running instance has up to three connections to each broker. See docs/reference/aws.md.
   RequestsPerSecond:
     Type: Number
     Default: 2500
@@ -710,7 +710,7 @@ Outputs:
     Description: The address of the API. To send a like, POST to the path /videos/ID/likes under this address.
     Value: !Sub https://${Api}.execute-api.${AWS::Region}.${AWS::URLSuffix}/${Stage}
   Capacity:
-    Description: If the throttle lets more through than Lambda takes, the rest gets status 500. See docs/aws.md.
+    Description: If the throttle lets more through than Lambda takes, the rest gets status 500. See docs/reference/aws.md.
     # CloudFormation cannot calculate, but an appended 0 multiplies by ten.
     Value: !If
       - HasConcurrency

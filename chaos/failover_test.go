@@ -18,8 +18,8 @@ import (
 	"distributed-counter/chaos/judge"
 )
 
-// TestFailover follows docs/failover.md with MirrorMaker 2 and the shipped configuration. The first cluster has
-// an aborted final count, MirrorMaker is killed and started again, and the processor keeps a folder that is ahead
+// TestFailover follows docs/reference/failover.md with MirrorMaker 2 and the shipped configuration. The first cluster
+// has an aborted final count, MirrorMaker is killed and started again, and the processor keeps a folder that is ahead
 // of the copies.
 func TestFailover(t *testing.T) {
 	s := shortSetup(needLong(t))

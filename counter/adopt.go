@@ -28,7 +28,7 @@ timestamps. deploy/kafka/mirror-maker.properties configures MirrorMaker 2 that w
 Stop copying, and start a processor. It creates the remaining topics, and then
 ends with an error, because the copies are not adopted yet. Then run this command,
 start all processors and, if there are viewers, run counter repair.
-docs/failover.md has the details.
+docs/reference/failover.md has the details.
 
 If totals may come out wrong, the command says why and changes nothing, unless
 --accept-inexact is given. It also names final counts that are missing or repeated.
@@ -100,7 +100,7 @@ func adoptionText(plan *adopt.Adoption) string {
 			terminal.Count(plan.Repeated, "final count[s] [is|are] there")))
 	}
 	if plan.WithoutPairs {
-		lines = append(lines, "Viewers' likes stay in the totals, but who likes what was not copied. Before viewers return, and before any repair, run counter restore --only-pairs with the newest backup: see docs/failover.md.")
+		lines = append(lines, "Viewers' likes stay in the totals, but who likes what was not copied. Before viewers return, and before any repair, run counter restore --only-pairs with the newest backup: see docs/reference/failover.md.")
 	}
 	for _, risk := range plan.Risks {
 		lines = append(lines, "Totals may come out wrong: "+risk+".")

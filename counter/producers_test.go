@@ -18,14 +18,14 @@ import (
 	"distributed-counter/internal/testing/tool"
 )
 
-var clients = flag.Bool("clients", false, "run the examples of docs/topics.md: see scripts/test/topic-clients.sh")
+var clients = flag.Bool("clients", false, "run the examples of docs/reference/topics.md: see scripts/test/topic-clients.sh")
 
 // A like that is sent over HTTP, and repeated by an example of the manual, counts once.
 func TestProducersOfTheManual(t *testing.T) {
 	if !*clients {
 		t.Skip("needs other Kafka clients: run make test-clients")
 	}
-	kcat := regexp.MustCompile(`echo cat \| kcat .*`).FindString(fromManual(t, "topics.md"))
+	kcat := regexp.MustCompile(`echo cat \| kcat .*`).FindString(fromManual(t, "reference/topics.md"))
 	producers := []struct {
 		video, source, file string
 		command             []string

@@ -54,7 +54,7 @@ func TestRecipeFailover(t *testing.T) {
 	late, backup := primary.mirrored(), "FILE="+filepath.Join(sh.dir, "likes.backup")
 	primary.stop()
 
-	steps, names := recipes(t, "failover.md", "Fail over"), likes.DefaultTopics()
+	steps, names := recipes(t, "reference/failover.md", "Fail over"), likes.DefaultTopics()
 	for name, lags := range map[string]map[string]float64{
 		"pairs lag": {pairs.DefaultLikes: 0.5, names.Changelog: 0.5},
 		"totals lag": {

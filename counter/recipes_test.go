@@ -186,7 +186,7 @@ func TestRecipeCutOver(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
 	site, o, sh := startStack(t), newOracle(t), newShell(t)
-	cutOver := recipes(t, "import.md", "Cut over a site")[0]
+	cutOver := recipes(t, "reference/import.md", "Cut over a site")[0]
 	table := o.oldTable()
 	stopWatching := o.watch(site)
 
@@ -212,11 +212,11 @@ func TestRecipeCutOver(t *testing.T) {
 
 	site.must(exitGood, "imported", "import", "--yes", writeFile(t, "video,total\nowl,7000\n")) // a mistake
 	sh.write("totals.csv", "video,total\nowl,470\n")
-	sh.runKilled(site, recipes(t, "import.md", "Correct totals")[0])
+	sh.runKilled(site, recipes(t, "reference/import.md", "Correct totals")[0])
 
 	site.produce(likes.DefaultTopics().Ingestion, "emu", // a viewer's like whose pair is lost
 		kgo.RecordHeader{Key: likes.KindHeader, Value: []byte(likes.Clicked.String())})
-	sh.runKilled(site, recipes(t, "import.md", "Repair")[0])
+	sh.runKilled(site, recipes(t, "reference/import.md", "Repair")[0])
 	stop()
 	o.check(site)
 	site.checkWindows(1)

@@ -17,7 +17,7 @@ func settingsCommand(c *console) *cobra.Command {
 		Use:   "settings",
 		Short: "Show all settings with their values, and what is wrong with them",
 		Long: `Shows every setting with the value that a process with this environment would
-use, and the variable that sets it. docs/settings.md explains each setting. The exit
+use, and the variable that sets it. docs/reference/settings.md explains each setting. The exit
 status is 1 if a process would refuse to start.
 
 With --check it compares the settings with the topics instead, and prints each

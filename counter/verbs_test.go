@@ -12,11 +12,11 @@ func TestManualHasEveryVerb(t *testing.T) {
 		t.Fatalf("the help lists no verbs:\n%s", help)
 	}
 	verbs, _, _ = strings.Cut(verbs, "\n\n")
-	page := fromManual(t, "counter.md")
+	page := fromManual(t, "reference/counter.md")
 	for line := range strings.Lines(verbs) {
 		verb := strings.Fields(line)[0]
 		if !strings.Contains(page, "`"+verb+"`") {
-			t.Errorf("docs/counter.md lacks the verb %s", verb)
+			t.Errorf("docs/reference/counter.md lacks the verb %s", verb)
 		}
 	}
 }

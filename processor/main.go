@@ -1,5 +1,5 @@
 // Command processor counts the likes in Kafka. Any number of processors can share the
-// work. The settings come from the environment; see docs/settings.md.
+// work. The settings come from the environment; see docs/reference/settings.md.
 //
 // On SIGINT or SIGTERM it finishes its open transactions, gives its partitions
 // back and exits with status 0. If it fails, it prints one line and exits with

@@ -38,7 +38,7 @@ type Setting = setting
 // Table returns all settings, in the order in which -h prints them.
 func Table() []Setting { return table() }
 
-// Markdown prints all settings as one table. docs/settings.md has its rows, grouped by subject.
+// Markdown prints all settings as one table. docs/reference/settings.md has its rows, grouped by subject.
 func Markdown(w io.Writer) error {
 	var b strings.Builder
 	b.WriteString("| setting | default | read by | meaning | accepted |\n|---|---|---|---|---|\n")

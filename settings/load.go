@@ -171,7 +171,7 @@ func (l *loader) nearest(name string) string {
 		}
 	}
 	if best == "" {
-		return "expected one of the names in docs/settings.md"
+		return "expected one of the names in docs/reference/settings.md"
 	}
 	return "expected " + best + "?"
 }

@@ -12,9 +12,9 @@ import (
 	"distributed-counter/settings"
 )
 
-var rewrite = flag.Bool("rewrite", false, "rewrite docs/settings.md")
+var rewrite = flag.Bool("rewrite", false, "rewrite docs/reference/settings.md")
 
-const pageFile = "../docs/settings.md"
+const pageFile = "../docs/reference/settings.md"
 
 // introduction is the text above the tables, with ´ in place of a backtick.
 const introduction = `# Settings
@@ -49,7 +49,7 @@ A quoted value may span lines. ´make´ expands and executes nothing. Compose ex
 
 ## All settings
 
-The column "read by" names the programs that a setting is for; ´standalone´ has the API, a processor and a gateway. Run ´counter´ and ´counter-sql´ with the fleet's settings, because they also find the topics by them. ´counter´ takes the group, the numbers of partitions, the times and the settings of viewers and tokens from them too. Some settings come from [the original counter](design.md#the-original-counter).
+The column "read by" names the programs that a setting is for; ´standalone´ has the API, a processor and a gateway. Run ´counter´ and ´counter-sql´ with the fleet's settings, because they also find the topics by them. ´counter´ takes the group, the numbers of partitions, the times and the settings of viewers and tokens from them too. Some settings come from [the original counter](../internals/design.md#the-original-counter).
 
 `
 
@@ -96,21 +96,21 @@ var subjects = []subject{
 const oneServer = `
 ### One server
 
-Only the scripts of [one server](one-server.md#change-the-settings) read these, from ´/etc/likes/settings.env´. The set-up writes that file, with [values of its own](../deploy/one-server/settings.env) for many of the settings above. Behind a CDN, also set [´LIKES_TRUSTED_PROXIES´](#access).
+Only the scripts of [one server](../one-server.md#change-the-settings) read these, from ´/etc/likes/settings.env´. The set-up writes that file, with [values of its own](../../deploy/one-server/settings.env) for many of the settings above. Behind a CDN, also set [´LIKES_TRUSTED_PROXIES´](#access).
 
 | setting | default | meaning | accepted |
 |---|---|---|---|
 | ´LIKES_HOST´ | the first argument of ´setup.sh´ | the server's public name, for which Caddy gets a certificate; ´COUNTER_PAGE_API´ has the name too | a host name, such as likes.example.com |
 | ´LIKES_RUNNER´ | ´systemd´, or ´compose´ with ´setup.sh --compose´ | what runs the programs; it cannot change once the server is set up | systemd or compose |
-| ´LIKES_PROXY´ | ´caddy´, or ´own´ with ´setup.sh --behind-proxy´ | what listens publicly: Caddy, or [a proxy of yours](one-server.md#beside-your-nginx) | caddy or own |
-| ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](one-server.md#copy-the-backups) are kept; older ones are deleted only after a good backup of the same fleet that shows no great drop | a number of days |
+| ´LIKES_PROXY´ | ´caddy´, or ´own´ with ´setup.sh --behind-proxy´ | what listens publicly: Caddy, or [a proxy of yours](../one-server.md#beside-your-nginx) | caddy or own |
+| ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](../one-server.md#copy-the-backups) are kept; older ones are deleted only after a good backup of the same fleet that shows no great drop | a number of days |
 `
 
 func (s subject) has(name string) bool {
 	return regexp.MustCompile("^(" + strings.ReplaceAll(s.names, " ", "|") + ")$").MatchString(name)
 }
 
-// page returns the text of docs/settings.md.
+// page returns the text of docs/reference/settings.md.
 func page(t *testing.T) string {
 	t.Helper()
 	var table strings.Builder
@@ -148,7 +148,7 @@ func page(t *testing.T) string {
 	return strings.ReplaceAll(introduction+contents.String()+sections.String()+oneServer, "´", "`")
 }
 
-// docs/settings.md lists every setting; "go test ./settings -rewrite" writes it.
+// docs/reference/settings.md lists every setting; "go test ./settings -rewrite" writes it.
 func TestSettingsPageIsUpToDate(t *testing.T) {
 	want := page(t)
 	if *rewrite {

@@ -9,7 +9,7 @@ import (
 )
 
 // Settings holds the checked values of all settings. [Load] returns it. Bounds and
-// defaults are in docs/settings.md.
+// defaults are in docs/reference/settings.md.
 type Settings struct {
 	Dev       bool       // true with MODE=dev, the mode for development
 	LogLevel  slog.Level // the lowest level that is logged

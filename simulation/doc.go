@@ -120,7 +120,7 @@
 // The observer reads committed and uncommitted records, and reports every gap.
 // The oracle (oracle.go) shares no code with the processor: it works out
 // the final counts from the bytes of the repartition topic, and the judge
-// compares these counts with the output topics. docs/exactly-once.md gives the mechanism behind each rule.
+// compares these counts with the output topics. docs/internals/exactly-once.md gives the mechanism behind each rule.
 //
 //	I1  the final counts of a video add up to its acknowledged likes, plus at
 //	    most the likes that got no response

@@ -68,7 +68,7 @@ func (w *world) electUnclean(rng random) {
 
 // losesChangelog reports whether Kafka loses the changelog or its newest records in this world. In such
 // a world, the repartition topic keeps its newest records. The simulation never lets both topics lose records,
-// because late likes could then count twice or not at all, as docs/exactly-once.md states.
+// because late likes could then count twice or not at all, as docs/internals/exactly-once.md states.
 func (w *world) losesChangelog() bool {
 	return slices.Contains(w.plan.interferences, "delete-changelog") ||
 		w.plan.losesEnds() && w.rand("changelog", 0).oneIn(2)

@@ -25,8 +25,8 @@ func (j *judge) readUpTo() func(id [16]byte, partition int32) int64 {
 }
 
 // lost returns, by video, the likes that Kafka lost before they were summed. If Kafka has lost the
-// repartition topic, the result also includes the late likes, because docs/exactly-once.md allows an unpublished
-// late like to be lost in that case. The method also marks the record of each returned like as deleted
+// repartition topic, the result also includes the late likes, because docs/internals/exactly-once.md allows an
+// unpublished late like to be lost in that case. The method also marks the record of each returned like as deleted
 // or uncertain, and [judge.rebuilt] reads these marks.
 func (j *judge) lost() map[string]likesSent {
 	lost, upTo := make(map[string]likesSent), j.readUpTo()
@@ -48,7 +48,7 @@ func (j *judge) lost() map[string]likesSent {
 // copy of the ingestion topic. A like with a timestamp in the future is counted in the pane
 // in which it arrives. At the time of the move, that pane may be published, although the pane of the timestamp is not.
 // After the move, processors read all likes whose timestamps lie in unpublished panes, so
-// they may count this like a second time. docs/failover.md warns of this case.
+// they may count this like a second time. docs/reference/failover.md warns of this case.
 func (j *judge) mayCountAgain(r *seen) bool {
 	pane := j.w.plan.pane
 	return r.copied && !r.deleted && invalidReason(r) == "" && paneOf(r.Timestamp.UnixMilli(), pane) > paneOf(r.at.UnixMilli(), pane)

@@ -25,7 +25,7 @@ import (
 func TestFillingInOldLikes(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	section := read(t, "../docs/backfill.md")
+	section := read(t, "../docs/reference/backfill.md")
 	block := func(language string) string {
 		found := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section)
 		if found == nil {

@@ -2,7 +2,7 @@
 # Runs Kafka brokers as processes of this machine, from Kafka's own jars. Source this file after process.sh; do not run
 # it. $root must be the folder of the repository.
 
-# docker-compose.yml has the same two versions. docs/brokers.md says why they differ.
+# docker-compose.yml has the same two versions. docs/reference/brokers.md says why they differ.
 version=${KAFKA_VERSION:-4.2.2}
 newest=4.4.0
 host=${KAFKA_HOST:-127.0.0.1}

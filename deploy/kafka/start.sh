@@ -66,7 +66,7 @@ announce() {
   say "starting Kafka $1 ($2)"
   case $1 in 4.3.[012] | 4.4.0)
     say "warning: Kafka $1 can skip the marker that ends a transaction in a partition without a leader." \
-      "Processors then end that transaction, or stop until you do. See docs/brokers.md." >&2
+      "Processors then end that transaction, or stop until you do. See docs/reference/brokers.md." >&2
   esac
 }
 

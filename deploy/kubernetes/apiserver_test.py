@@ -171,7 +171,7 @@ class APIServer(unittest.TestCase):
                 self.dry_run(resources[kind] | {"spec": resources[kind]["spec"] | {"mistake": 1}})
 
     def test_the_manuals_egress_rules_reach_pod_identity(self):
-        manual = (ROOT / "docs/kubernetes.md").read_text()
+        manual = (ROOT / "docs/reference/kubernetes.md").read_text()
         rules = [yaml.safe_load(rule) for rule in re.findall(r"(?m)^    - (.*ports: .*)$", manual)]
         self.assertIn({"to": [{"ipBlock": {"cidr": "169.254.170.23/32"}}], "ports": [{"port": 80}]}, rules)
         policy = copy.deepcopy(named(built("production"), "NetworkPolicy", "likes"))

@@ -43,11 +43,11 @@ def rules():
 
 
 def permissions(viewers):
-    """Parses "Permissions" in docs/permissions.md, with or without the table for viewers.
+    """Parses "Permissions" in docs/reference/permissions.md, with or without the table for viewers.
 
     Returns a set of (kind, name, operation) per program.
     """
-    page = (ROOT / "docs/permissions.md").read_text()
+    page = (ROOT / "docs/reference/permissions.md").read_text()
     section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
     if not viewers:
         section = section.split("\nWith [viewers]")[0]
@@ -230,7 +230,7 @@ class Overlays(unittest.TestCase):
         resources = built("production")
         (ingress,) = of_kind(resources, "Ingress")
         paths = {each["backend"]["service"]["name"]: each["path"] for each in ingress["spec"]["rules"][0]["http"]["paths"]}
-        stages = re.search(r"`COUNTER_API_STAGES` \| `(.*?)`", (ROOT / "docs/settings.md").read_text())[1]
+        stages = re.search(r"`COUNTER_API_STAGES` \| `(.*?)`", (ROOT / "docs/reference/settings.md").read_text())[1]
         self.assertIn(paths["api"], [f"/{stage}" for stage in stages.split(",")])
         self.assertEqual(environment(resources, pods(resources)["gateway"])["COUNTER_PAGE_API"], f":443{paths['api']}")
 

@@ -113,7 +113,7 @@ class Deploy(unittest.TestCase):
             "AWS_DEFAULT_REGION": "eu-central-1",
             "SAM_CLI_TELEMETRY": "0",
         }
-        manual = re.search(r"^    sam (deploy .*)", (ROOT / "docs/aws.md").read_text(), re.MULTILINE)[1]
+        manual = re.search(r"^    sam (deploy .*)", (ROOT / "docs/reference/aws.md").read_text(), re.MULTILINE)[1]
         arguments = manual.replace("HOST:PORT,…", "broker.example:9092").split()
         command = [sys.executable, "-m", "samcli", *arguments, *parameters, "--no-execute-changeset"]
         done = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True)

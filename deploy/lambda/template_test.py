@@ -138,7 +138,7 @@ class Template(unittest.TestCase):
         self.assertLessEqual(throttle["ThrottlingBurstLimit"], 1250)
 
     def test_the_advised_instances_serve_the_throttle_of_likes_and_of_preflights(self):
-        advised = re.search(r"default throttle, pass `Concurrency=(\d+)`", (ROOT / "docs/aws.md").read_text())
+        advised = re.search(r"default throttle, pass `Concurrency=(\d+)`", (ROOT / "docs/reference/aws.md").read_text())
         stack = Stack(Concurrency=int(advised[1]))
         instances = stack.function()["ReservedConcurrentExecutions"]
         (throttle,) = stack.of_type("AWS::ApiGateway::Stage")[0]["MethodSettings"]
@@ -289,7 +289,7 @@ class Template(unittest.TestCase):
         self.assertIn("provided.al2023", stack.template["Parameters"]["LambdaRuntime"]["AllowedValues"])
 
     def test_documented_deployments_choose_a_supported_runtime(self):
-        text = "".join((ROOT / name).read_text() for name in ("docs/aws.md", "template.yaml", "serverless.yml"))
+        text = "".join((ROOT / name).read_text() for name in ("docs/reference/aws.md", "template.yaml", "serverless.yml"))
         for tool, choice in {"sam": "LambdaRuntime=provided.al2023", "npx serverless": "--param runtime=provided.al2023"}.items():
             commands = re.findall(rf"^#? +{tool} deploy [^…].*", text, re.MULTILINE)
             self.assertTrue(commands, tool)

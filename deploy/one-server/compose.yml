@@ -30,7 +30,7 @@ x-program: &program
 services:
   kafka:
     <<: *service
-    # Not the newest: see docs/brokers.md.
+    # Not the newest: see docs/reference/brokers.md.
     image: apache/kafka:4.2.2
     stop_grace_period: 60s
     environment:

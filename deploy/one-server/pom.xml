@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>4.2.2</version> <!-- not the newest: see docs/brokers.md -->
+      <version>4.2.2</version> <!-- not the newest: see docs/reference/brokers.md -->
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -1,4 +1,4 @@
-// This program prints the final counts of minutes, and resumes where it stopped. See docs/topics.md.
+// This program prints the final counts of minutes, and resumes where it stopped. See docs/reference/topics.md.
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

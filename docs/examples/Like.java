@@ -1,4 +1,4 @@
-// This program sends one like with an idempotency key. See docs/topics.md.
+// This program sends one like with an idempotency key. See docs/reference/topics.md.
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;

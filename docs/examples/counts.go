@@ -1,6 +1,6 @@
 //go:build ignore
 
-// This program prints the final counts of minutes, and resumes where it stopped. See docs/topics.md.
+// This program prints the final counts of minutes, and resumes where it stopped. See docs/reference/topics.md.
 package main
 
 import (

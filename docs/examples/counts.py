@@ -1,4 +1,4 @@
-# This program prints the final counts of minutes, and resumes where it stopped. See docs/topics.md.
+# This program prints the final counts of minutes, and resumes where it stopped. See docs/reference/topics.md.
 import json
 
 from confluent_kafka import Consumer  # type: ignore[import-not-found]

@@ -1,6 +1,7 @@
 //go:build ignore
 
-// This program creates the ingestion topic, and writes old likes from a CSV on standard input. See docs/backfill.md.
+// This program creates the ingestion topic, and writes old likes from a CSV on standard input. See
+// docs/reference/backfill.md.
 package main
 
 import (

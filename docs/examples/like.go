@@ -1,6 +1,6 @@
 //go:build ignore
 
-// This program sends one like with an idempotency key. See docs/topics.md.
+// This program sends one like with an idempotency key. See docs/reference/topics.md.
 package main
 
 import (

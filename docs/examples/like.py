@@ -1,4 +1,4 @@
-# This program sends one like with an idempotency key. See docs/topics.md.
+# This program sends one like with an idempotency key. See docs/reference/topics.md.
 from confluent_kafka import KafkaException, Producer  # type: ignore[import-not-found]
 
 

@@ -30,7 +30,7 @@ func permit(kind kmsg.ACLResourceType, name string, ops ...kmsg.ACLOperation) []
 }
 
 // permissions returns the permissions that a processor needs according to
-// docs/permissions.md.
+// docs/reference/permissions.md.
 func permissions() []kfake.ACL {
 	const (
 		topic, group, id      = kmsg.ACLResourceTypeTopic, kmsg.ACLResourceTypeGroup, kmsg.ACLResourceTypeTransactionalId

@@ -25,7 +25,7 @@
 // With [Config.Guard], a producer writes to no partition that lacks the marker of an earlier transaction.
 //
 // The package has no method to abort a failed transaction or to recover its producer: the next call
-// of [Fence] does both. See docs/design.md for the reasons. These sources describe the
+// of [Fence] does both. See docs/internals/design.md for the reasons. These sources describe the
 // protocol:
 //
 //   - https://kafka.apache.org/documentation/#recordbatch

@@ -74,7 +74,7 @@ need_docker() {
 }
 
 # outside_brokers LIST prints a list of brokers, unless containers take it to mean the Kafka of the compose project.
-# They do so if it names only that Kafka, or localhost: see COUNTER_LOCALHOST_BROKERS in docs/settings.md.
+# They do so if it names only that Kafka, or localhost: see COUNTER_LOCALHOST_BROKERS in docs/reference/settings.md.
 outside_brokers() {
   local broker brokers
   local bundled='^(kafka://)?(localhost|127\.[0-9.]+|0\.0\.0\.0|\[::1?\]|kafka\.broker\.[123]\.local)?(:[0-9]+)?$'

@@ -2,8 +2,8 @@
 # Runs a command with the settings of config/.env, if that file exists:
 #   scripts/run/env.sh COMMAND…
 # Variables that are already set take precedence over the file. The syntax is that of Docker Compose, which is given
-# the same file, but nothing is expanded or executed: docs/settings.md describes it. This is a shell script, since
-# it also runs before anything is built. Its messages never show a value, which may be a password.
+# the same file, but nothing is expanded or executed: docs/reference/settings.md describes it. This is a shell script,
+# since it also runs before anything is built. Its messages never show a value, which may be a password.
 # No line stops the start, because the first releases skip every line but NAME=value, and take its value literally.
 set -euo pipefail
 

@@ -11,7 +11,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 [ -n "${KUBECONFIG:-}" ] || die "set KUBECONFIG to the cluster to test on, or run scripts/test/kubernetes-kind.sh, which makes one"
 for tool in kubectl curl; do command -v $tool >/dev/null || die "make test-kubernetes needs $tool, which is missing"; done
-rows=${ROWS:-1000000} manual=$PWD/docs/kubernetes.md proxy="" sender=""
+rows=${ROWS:-1000000} manual=$PWD/docs/reference/kubernetes.md proxy="" sender=""
 # The test has its own copy of the configuration, since somebody may switch contexts meanwhile.
 configuration=$(kubectl config view --minify --flatten)
 dir=$(mktemp -d)

@@ -38,7 +38,7 @@ export FLEET=distributed-counter-test-$$ NETWORK=counter-test-$$ SUBNET=172.31.$
 compose() { scripts/run/compose.sh --file "$dir/loopback.yml" --progress quiet "$@"; }
 echo 'networks: {main-net: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}}' >"$dir/loopback.yml"
 
-untried=("AWS, the nodes and operators of Kubernetes, and Grafana: see \"What is untested\" in docs/guarantees.md")
+untried=("AWS, the nodes and operators of Kubernetes, and Grafana: see \"What is untested\" in docs/reference/guarantees.md")
 untried() { untried+=("$1"); }
 [ -n "${CRDS:-}" ] || untried "the fields of Strimzi's resources: CRDS is not set, see CONTRIBUTING.md"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the examples of docs/topics.md against the embedded broker. It needs kcat, a JDK, Maven and Python.
+# Runs the examples of docs/reference/topics.md against the embedded broker. It needs kcat, a JDK, Maven and Python.
 # The first time, it fetches Kafka's jars and confluent-kafka into dist/.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

@@ -1,4 +1,4 @@
-// Package chart draws the charts of docs/performance.md.
+// Package chart draws the charts of docs/reference/performance.md.
 package chart
 
 import (

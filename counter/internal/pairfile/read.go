@@ -1,4 +1,5 @@
-// Package pairfile reads and writes the files of counter import --pairs and counter export --pairs. See docs/files.md.
+// Package pairfile reads and writes the files of counter import --pairs and counter export --pairs. See
+// docs/reference/files.md.
 package pairfile
 
 import (

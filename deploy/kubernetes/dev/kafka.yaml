@@ -3,7 +3,7 @@ kind: Kafka
 metadata: {name: likes}
 spec:
   kafka:
-    version: 4.2.1 # if your cluster already runs a newer one, enter that: see "Kafka's version" in docs/kubernetes.md
+    version: 4.2.1 # if your cluster already runs a newer one, enter that: see "Kafka's version" in docs/reference/kubernetes.md
     listeners: [{name: plain, port: 9092, type: internal, tls: false}]
     config: # as in docker-compose.yml
       default.replication.factor: 1

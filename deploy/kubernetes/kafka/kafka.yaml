@@ -3,7 +3,7 @@ kind: Kafka
 metadata: {name: likes}
 spec:
   kafka:
-    version: 4.2.1 # if your cluster already runs a newer one, enter that: see "Kafka's version" in docs/kubernetes.md
+    version: 4.2.1 # if your cluster already runs a newer one, enter that: see "Kafka's version" in docs/reference/kubernetes.md
     # Kafka puts the copies of a record into different zones, if it has brokers there. Strimzi does not spread the
     # pods over zones: the constraints of the node pools do.
     rack: {type: topology-label, topologyKey: topology.kubernetes.io/zone}

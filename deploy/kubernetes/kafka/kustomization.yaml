@@ -1,5 +1,5 @@
 # This component makes Strimzi run three Kafka brokers with TLS, and create a user for each program. Each user may do
-# only what docs/permissions.md lists.
+# only what docs/reference/permissions.md lists.
 # Strimzi makes the passwords and certificates, and keeps them in Secrets.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

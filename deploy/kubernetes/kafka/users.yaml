@@ -1,4 +1,4 @@
-# The users of the table in docs/permissions.md. deploy/kubernetes/kubernetes_test.py compares this
+# The users of the table in docs/reference/permissions.md. deploy/kubernetes/kubernetes_test.py compares this
 # file with that table.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser

@@ -1,4 +1,4 @@
-# The controller must pass WebSockets, and must not limit how long a response takes. docs/kubernetes.md has the settings
+# The controller must pass WebSockets, and must not limit how long a response takes. docs/reference/kubernetes.md has the settings
 # for each controller.
 apiVersion: networking.k8s.io/v1
 kind: Ingress

@@ -1,4 +1,4 @@
-# This overlay is for production, and runs three brokers. docs/kubernetes.md explains what to change before the first
+# This overlay is for production, and runs three brokers. docs/reference/kubernetes.md explains what to change before the first
 # start.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,4 +1,4 @@
-# This component switches on one like per viewer. It needs ../access, and the Secret "viewers": see docs/kubernetes.md.
+# This component switches on one like per viewer. It needs ../access, and the Secret "viewers": see docs/reference/kubernetes.md.
 # List it after ../kafka, whose users it extends.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -10,7 +10,7 @@ patches:
   - target: {kind: Deployment|StatefulSet, name: processor|gateway}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/envFrom/-, value: {secretRef: {name: viewers}}}
-  # The second table in docs/permissions.md. With brokers of your own, these patches find no target.
+  # The second table in docs/reference/permissions.md. With brokers of your own, these patches find no target.
   - target: {kind: KafkaUser, name: api}
     patch: |-
       - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: topic, name: viewer_intents}, operations: [Write]}}

@@ -2,7 +2,7 @@
 //
 //	DATABASE_URL=postgres://localhost/likes counter-sql
 //
-// docs/sql.md shows how to use it.
+// docs/reference/sql.md shows how to use it.
 package main
 
 import "distributed-counter/deploy/sql/internal/sink"

@@ -47,7 +47,7 @@ func (o Offer) has(key kmsg.Key, version int16) bool {
 func (o Offer) HasNewestTime() bool { return o.has(kmsg.ListOffsets, 7) }
 
 // otherBrokers is the remedy for whatever no setting of the cluster can add.
-const otherBrokers = "use brokers that offer this, such as those of Apache Kafka 4: see docs/brokers.md"
+const otherBrokers = "use brokers that offer this, such as those of Apache Kafka 4: see docs/reference/brokers.md"
 
 // LackError names requests that the brokers do not offer.
 type LackError struct{ names []string }

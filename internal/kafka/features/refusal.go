@@ -100,7 +100,7 @@ func (r *Refusals) Warn(log *slog.Logger, key kmsg.Key, err error) {
 }
 
 // Allow is the remedy for a refusal.
-const Allow = "allow this user that request, or ask the provider of the brokers to: see docs/brokers.md"
+const Allow = "allow this user that request, or ask the provider of the brokers to: see docs/reference/brokers.md"
 
 func refusal(key kmsg.Key, err error) Weakness {
 	why := err.Error()

@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// namesInFiles returns a line for each name that files other than Go's define. Other tests keep docs/settings.md
-// and internal/http/reference true to the programs. A file that is missing defines nothing.
+// namesInFiles returns a line for each name that files other than Go's define. Other tests keep the page of
+// settings and internal/http/reference true to the programs. A file that is missing defines nothing.
 func namesInFiles(t *testing.T, dir string) (lines []string) {
 	t.Helper()
 	text := func(name string) []byte {
@@ -24,7 +24,8 @@ func namesInFiles(t *testing.T, dir string) (lines []string) {
 		return content
 	}
 	for _, source := range []struct{ kind, file, part, name string }{
-		{"setting", "docs/settings.md", `(?m)^\| [^|]*`, "`(\\w+)`"},
+		{"setting", "docs/reference/settings.md", `(?m)^\| [^|]*`, "`(\\w+)`"},
+		{"setting", "docs/settings.md", `(?m)^\| [^|]*`, "`(\\w+)`"}, // in the releases up to 62d1c265
 		{"target", "Makefile", `(?m)^[a-z][a-z -]*:`, `([a-z-]+)`},
 		{"variable", "Makefile", `(?m)^\w+ *\?=`, `(\w+)`},
 		{"sam-parameter", "template.yaml", `(?ms)^Parameters:.*?^\w`, `(?m)^  (\w+):`},

@@ -18,7 +18,7 @@ func init() {
 	var below []string
 	for _, layer := range layers {
 		rules = append(rules, rule{
-			text:    "The packages in `processor/internal` import in one direction: see docs/architecture.md.",
+			text:    "The packages in `processor/internal` import in one direction: see docs/internals/architecture.md.",
 			in:      []string{rooms + layer},
 			never:   []string{ours + "/processor/internal"}, // only tests can import pipeline without a cycle
 			may:     append(slices.Clone(below), ours+"/"+harness),

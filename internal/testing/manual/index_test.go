@@ -17,7 +17,11 @@ func TestIndexHasEveryPage(t *testing.T) {
 	}
 	listed := targets(index, string(text))
 	err = fs.WalkDir(docs, ".", func(name string, _ fs.DirEntry, err error) error {
-		if path.Ext(name) == ".md" && name != index && !slices.Contains(listed, name) {
+		if path.Ext(name) != ".md" || name == index || slices.Contains(listed, name) {
+			return err
+		}
+		text, err := fs.ReadFile(docs, name)
+		if err == nil && !isPointer(string(text)) {
 			t.Errorf("the index lacks %s: add a line to docs/README.md that says what the page answers", name)
 		}
 		return err

@@ -37,15 +37,15 @@ func TestNamedTestsExist(t *testing.T) {
 func TestEveryInvariantIsExplained(t *testing.T) {
 	const name = `I[0-9]+`
 	checked := grep(t, name, "simulation/*.go", "chaos/judge/*.go")
-	explained := grep(t, name, "docs/exactly-once.md")
+	explained := grep(t, name, "docs/internals/exactly-once.md")
 	if !slices.Equal(checked, explained) {
-		t.Errorf("the tests have the invariants %v, but docs/exactly-once.md has %v", checked, explained)
+		t.Errorf("the tests have the invariants %v, but docs/internals/exactly-once.md has %v", checked, explained)
 	}
 }
 
 func TestNamedPackagesExist(t *testing.T) {
 	const folder = "`(counter|deploy|gateway|internal|processor|scripts|standalone|web)/[a-z/.-]+`"
-	for _, name := range grep(t, folder, "docs/formats.md", "docs/design.md") {
+	for _, name := range grep(t, folder, "docs/internals/formats.md", "docs/internals/design.md") {
 		if _, err := os.Stat(root + "/" + strings.Trim(name, "`")); err != nil {
 			t.Error(err)
 		}
@@ -53,7 +53,7 @@ func TestNamedPackagesExist(t *testing.T) {
 }
 
 func TestArchitectureHasEverySharedPackage(t *testing.T) {
-	named := grep(t, "`[a-z]+/?`", "docs/architecture.md")
+	named := grep(t, "`[a-z]+/?`", "docs/internals/architecture.md")
 	for _, group := range []string{".", "format", "http", "kafka", "testing"} {
 		packages, err := os.ReadDir(root + "/internal/" + group)
 		if err != nil {
@@ -61,7 +61,7 @@ func TestArchitectureHasEverySharedPackage(t *testing.T) {
 		}
 		for _, p := range packages {
 			if p.IsDir() && !slices.Contains(named, "`"+p.Name()+"`") && !slices.Contains(named, "`"+p.Name()+"/`") {
-				t.Errorf("the table of internal in docs/architecture.md lacks %s", p.Name())
+				t.Errorf("the table of internal in docs/internals/architecture.md lacks %s", p.Name())
 			}
 		}
 	}

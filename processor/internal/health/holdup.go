@@ -74,7 +74,7 @@ func HoldUpOf(err error) HoldUp {
 		return HoldUp{CauseKeys, "repair the disk, or raise COUNTER_DEDUPE_MIB until the idempotency keys fit into memory"}
 	case is(kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed,
 		kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed):
-		return HoldUp{causePermission, "grant this user the missing permission: docs/permissions.md lists what a processor needs"}
+		return HoldUp{causePermission, "grant this user the missing permission: docs/reference/permissions.md lists what a processor needs"}
 	case is(kerr.UnknownTopicOrPartition, kerr.UnknownTopicID):
 		return HoldUp{causeTopic, "a topic was deleted: the processors create it again within half a minute"}
 	case is(kerr.LeaderNotAvailable, kerr.NotLeaderForPartition):

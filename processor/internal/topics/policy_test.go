@@ -18,7 +18,7 @@ import (
 	"distributed-counter/processor/internal/pipelinetest"
 )
 
-// manualsPolicy returns the IAM policy in docs/aws.md as the ACLs that AWS calls equivalent.
+// manualsPolicy returns the IAM policy in docs/reference/aws.md as the ACLs that AWS calls equivalent.
 func manualsPolicy(t *testing.T) (acls []kfake.ACL) {
 	operations := map[string]kmsg.ACLOperation{
 		"Connect": kmsg.ACLOperationDescribe, "DescribeCluster": kmsg.ACLOperationDescribe, "WriteDataIdempotently": kmsg.ACLOperationIdempotentWrite,
@@ -28,7 +28,7 @@ func manualsPolicy(t *testing.T) (acls []kfake.ACL) {
 		"DescribeGroup": kmsg.ACLOperationDescribe, "AlterGroup": kmsg.ACLOperationRead,
 		"DescribeTransactionalId": kmsg.ACLOperationDescribe, "AlterTransactionalId": kmsg.ACLOperationWrite,
 	}
-	page, _ := os.ReadFile("../../../docs/aws.md")
+	page, _ := os.ReadFile("../../../docs/reference/aws.md")
 	_, text, _ := strings.Cut(string(page), "```json")
 	var policy struct {
 		Statement []struct{ Action, Resource []string }

@@ -38,7 +38,7 @@ func TestRoleWithPassword(t *testing.T) {
 	}
 	must(owner, "SET password_encryption = 'scram-sha-256'; CREATE ROLE counter LOGIN PASSWORD 'se@cret';"+
 		"REVOKE ALL ON SCHEMA public FROM PUBLIC; SELECT pg_reload_conf();")
-	manual, err := os.ReadFile("../../../../docs/sql.md")
+	manual, err := os.ReadFile("../../../../docs/reference/sql.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,7 @@ func TestCountsAreCopiedOnce(t *testing.T) {
 	}
 }
 
-// The export command in docs/sql.md writes a Parquet file with all counts.
+// The export command in docs/reference/sql.md writes a Parquet file with all counts.
 func TestParquet(t *testing.T) {
 	race.SkipShort(t)
 	file := inFile(t, "duckdb", "likes.duckdb")

@@ -91,7 +91,7 @@ func TestOrderWithinTransaction(t *testing.T) {
 func TestQueriesOfTheManual(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	manual, err := os.ReadFile("../../../../docs/sql.md")
+	manual, err := os.ReadFile("../../../../docs/reference/sql.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import likes.api.model.GuestRequest;
 import likes.api.model.LikeManyRequest;
 import likes.api.model.LikeManyRequestLikesInner;
 
-/** Likes the video $VIDEO in three ways with the clients of docs/clients.md, and prints its counts. */
+/** Likes the video $VIDEO in three ways with the clients of docs/reference/clients.md, and prints its counts. */
 public class Main {
   public static void main(String[] args) throws Exception {
     var video = System.getenv("VIDEO");
