@@ -162,7 +162,7 @@ func localized(t *testing.T, block string, replacements map[string]string) strin
 func startNginx(t *testing.T, program string, place stack.Place) string {
 	t.Helper()
 	dir := t.TempDir()
-	outside, inside, _ := strings.Cut(manualBlock(t, "reading.md", "nginx"), "# In the gateway's location:")
+	outside, inside, _ := strings.Cut(manualBlock(t, "reference/http.md", "nginx"), "# In the gateway's location:")
 	block := strings.Replace(outside, "/var/cache/likes", dir+"/cache", 1) + manualBlock(t, "running.md", "nginx")
 	// nginx inherits the listener, so that nobody else can take the port, and early requests wait in the backlog.
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})

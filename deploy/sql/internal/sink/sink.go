@@ -3,6 +3,19 @@
 // It is an example of a consumer that counts every like exactly once: it reads committed records only, and stores
 // how far it has read in the same transaction as the counts. It may therefore be stopped or killed at any time.
 // PostgreSQL, SQLite and DuckDB all accept the SQL that it writes.
+//
+// The primary key of a final count is the video, the size and the window's start. The offsets of final counts are in
+// likes_offsets, and the consumer group only divides the partitions among the copies of the program. After Kafka has
+// lost its newest records, the times in likes_offset_times tell which windows are new.
+//
+// Only one copy writes likes_totals and viewer_likes, whose offsets are in likes_progress. Each reading of their whole
+// topics has a number, and the column pass has that of the last reading that saw the row.
+//
+// A failover of the database can lose the newest transactions. So each transaction checks the stored offsets, and an
+// idle program checks those in PostgreSQL every ten seconds. A transaction that starts from outdated offsets fails,
+// so an old total cannot overwrite a newer one, and the program continues from the stored offsets.
+//
+// PostgreSQL is told the time limit of each transaction, so that it releases the locks of a silent connection.
 package sink
 
 import (
