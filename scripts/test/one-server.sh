@@ -144,12 +144,12 @@ new_server() {
   fi
 }
 
-# block HEADING LANGUAGE prints the code of a section of the page, with the names of this test.
+# block HEADING LANGUAGE prints the code of a section of the manual, with the names of this test.
 block() {
   local flag=""
   [ "$runner" = systemd ] || flag=" --compose"
   awk -v heading="## $1" -v start="\`\`\`$2" '/^## / { here = $0 == heading } /^```$/ { code = 0 }
-    code; here && $0 == start { code = 1 }' docs/one-server.md |
+    code; here && $0 == start { code = 1 }' docs/one-server.md docs/reference/server.md |
     sed "s|setup.sh likes|setup.sh$flag likes|; s|likes.example.com|likes.localhost|; s|https://example.com|$site|" | grep .
 }
 
