@@ -44,6 +44,10 @@ type Window struct {
 
 // Windows lists the windows that are counted, the shortest first. The first is one
 // pane long, and each length is a multiple of the one before.
+//
+// Do not add a window here: longer periods belong in gateway/internal/history, which sums them from final counts. A
+// longer window would enlarge every changelog record, since a stored video holds the ten panes of the longest one.
+// Releases also export this variable and Topics.Aggregations as arrays of three.
 var Windows = [...]Window{
 	{Name: "1min", Panes: 1},
 	{Name: "5min", Panes: 5},

@@ -140,7 +140,6 @@
 //	    is seven seconds after the end of the fault. A connected viewer misses no
 //	    window of the last ten panes. At the end, a gateway with a folder has the same totals and
 //	    history as a new gateway that reads everything, also of erased videos (gateway_folder.go)
-//	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
 //	    A metric shows the hold-up. A warning about it is logged, at most once a minute.

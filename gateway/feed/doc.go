@@ -37,4 +37,6 @@
 //
 // The history outlasts Kafka's retention, so the feed keeps it when it reads all counts again. It begins a new one
 // only if the topics may be those of another fleet, or if an erasure may have expired before it was read.
+// Both are ruled out if one topic of final counts goes on where the feed stopped reading. Otherwise the old history is
+// set aside, because mixing two fleets could not be undone.
 package feed

@@ -94,6 +94,12 @@ func (s *sample) atRest() bool {
 //
 // DescribeGroups alone would not do, because it also lists members that hang. The contents of watermarks and positions
 // are internal, and they lag. Confirming one stage after the other would take twice as long.
+//
+// The instant of a sample is confirmed once all readers have come as far as its end offsets; for COUNT, that means its
+// running counts. If several of them lag, their delays add up. Say the ingestion topic ends at offset 500 at noon. If
+// PARTITION has reached 500, the counts are fresh, however long ago the last like came. If it stays at 480, noon is
+// never confirmed, and the counts become stale after [pace.staleAfter]: 3.5 seconds by default, and 5.5 seconds with a
+// commit interval of a second or more.
 type freshness struct {
 	pace
 	began       time.Time  // the time of the first sample

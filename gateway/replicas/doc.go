@@ -17,4 +17,6 @@
 // Demanding a sticky balancer would fail with TCP balancers, which know only addresses. A signed address in the
 // session id would need another secret, and sessions in a shared store would cost a write per poll. Offering only
 // WebSocket would shut out clients that begin with polling.
+//
+// A request is forwarded only once, and in plain HTTP.
 package replicas

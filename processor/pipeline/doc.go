@@ -32,6 +32,10 @@
 // assigns the partition to this process, the standby task becomes the active task, and begins
 // with the fence.
 //
+// A standby of COUNT folds only once its store is current, and the metrics of counted likes leave that work out. A
+// standby of PARTITION reads keys up to the last committed position, and reads them all again if Kafka loses records
+// that it has read.
+//
 // # Goroutines
 //
 //   - per process: [Run]; member.Groups.watch, which lists end offsets once a second;

@@ -7,6 +7,9 @@
 // memory belongs to C, or how keys and values are laid out (see below). The stores
 // of viewers' likes have a layout of their own, and build on [DB].
 //
+// To write less to RocksDB, a store packs rows into blocks (see below), buffers recent publications (writeback.go), and
+// ingests large write batches as sorted tables (rocksdb_ingest.go).
+//
 // # What survives
 //
 // Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch becomes visible at

@@ -23,6 +23,11 @@
 // that carries the requests handles connections, TLS, SASL and quotas.
 //
 // With [Config.Guard], a producer writes to no partition that lacks the marker of an earlier transaction.
+// It asks the leaders that a write needs all at once, so an ordinary commit asks nothing, and a takeover waits one
+// round trip longer. A task always waits for the leader of its position's partition, because an open part there decides
+// where it resumes. The producer ends an open part with a transaction that has no records. That needs no right on the
+// cluster, unlike the markers that "counter transactions --finish" writes. Both search for the outcome with
+// internal/kafka/markers.
 //
 // The package has no method to abort a failed transaction or to recover its producer: the next call
 // of [Fence] does both. See docs/internals/design.md for the reasons. These sources describe the

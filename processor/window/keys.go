@@ -43,6 +43,9 @@ const (
 // Keys are held as hashes of 104 bits in many small tables, so that growing a
 // table takes little extra memory and little time. Hashes have random seeds, so
 // that a client cannot choose keys that collide.
+//
+// A restarted task, a standby and the audit must forget the very same keys under [KeyConfig.Forget]. The position's
+// header key-limit tells the audit the limit.
 type keySet struct {
 	cfg    KeyConfig
 	window int64 // in ms

@@ -28,6 +28,9 @@ type KeyFile interface {
 // keyRun is the part of a keyTable that is on disk: slots in the order of their hashes, in blocks. A look-up
 // reads one block at most, and none if the filter rules the key out. Only this process reads the file, since
 // the hashes have random seeds, so the layout has no version.
+//
+// A flood of keys thus costs longer merges and more reads. After a disk error, the task reads the keys from Kafka
+// again.
 type keyRun struct {
 	file   KeyFile
 	newest int64 // the greatest event time when the run was written; the times of its slots are relative to it

@@ -22,6 +22,9 @@
 // Fourth, readers notice if the folder has lost its end, as when it is put back from a copy. Each
 // opening of the folder has a new leader epoch (epoch.go).
 //
+// A cleaning waits until the data has grown by at least 64 MiB. Likes wait during its restart, and with gigabytes of
+// data they may get a 503. Offsets that another program commits in a transaction are not protected against a kill.
+//
 // Kafka's own commands work on this broker, because it corrects the answers on which they would fail (lists.go).
 //
 // Each data folder has a cluster id of its own, by which processors tell folders apart.

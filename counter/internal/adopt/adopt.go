@@ -1,4 +1,8 @@
 // Package adopt lets processors go on counting in copies of the topics.
+//
+// A mirror copies records, but not transactions, so each position is moved past all counts that its changelog has. The
+// search goes only 200,000 records back in each partition of counts, so that a failover stays short. The final counts
+// that the copy lacks are named, but not rebuilt, since the changelog keeps only ten panes of a video.
 package adopt
 
 import (

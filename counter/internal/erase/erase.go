@@ -1,4 +1,10 @@
 // Package erase removes videos and viewers from the topics and the stores.
+//
+// A video's tombstones go to the changelog and to the topics of counts in one transaction, under the transactional id
+// of the COUNT task that owns the video. That fences the task, which restarts and reads the tombstones.
+//
+// Compaction removes tombstones after a while, so a store that was offline could miss them. A further record therefore
+// stays in the changelog to say that there was an erasure, and a store that has not seen it is restored from nothing.
 package erase
 
 import (

@@ -22,6 +22,11 @@ import (
 //
 // Each new pair commits together with its like, and a known pair changes nothing. So Pairs keeps no state, and can be
 // killed and repeated.
+//
+// Each parcel says how far the command has read the intents. If it has read up to offset 900, and the parcel lands at
+// 905, VIEWER checks the few intents in between. So no unlike slips through, and VIEWER needs no row for a removed
+// pair. An operator's intents have the header by-operator, so an import can undo those, and still respect the viewers'
+// own.
 func Pairs(
 	ctx context.Context, c *cluster.Cluster, keepTotals bool, each func(func(pairs.Row) error) error,
 	progress func(int64),

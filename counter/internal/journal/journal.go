@@ -3,6 +3,8 @@
 //
 // Each entry is a tag in COUNT's positions, which processors of every release with tags keep. Package importid has its
 // format. Its serial is the sum of all partitions' steps before the entry.
+//
+// A restore that is killed and run again therefore decides as it did before.
 package journal
 
 import (

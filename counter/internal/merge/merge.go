@@ -2,6 +2,12 @@
 //
 // A merge first takes the lock, which also records its videos. VIEWER then moves each pair in one step, which does
 // nothing the second time, and the other likes move in a [transfer]. So a merge can be killed and repeated.
+//
+// Both pairs belong to one viewer, and so to one task, whose sums for the move count in no window.
+//
+// An older counter respects the lock, since it looks like an unfinished import. If two merges lock at once, the one
+// that partition 0 lists second withdraws. The lock admits every run of the same merge. If two such runs have both
+// moved the other likes, the later one notices, and moves the excess back.
 package merge
 
 import (

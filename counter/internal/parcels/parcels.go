@@ -1,4 +1,12 @@
 // Package parcels changes totals outside of windows: it sends parcels to COUNT, and waits for their receipts.
+//
+// Parcels have the totals in the order of their videos. When COUNT reaches one, it stops adding up sums, commits the
+// changed videos, their running counts and its position together, and then goes on.
+//
+// The position has a receipt for each import: the hash of its content, the number of partitions, and the last id that
+// was applied. Say a file has ant, cat and dog, and the command is killed after cat. The second run has the same hash,
+// so COUNT skips everything up to cat, and adds only dog. A resize gives every partition the receipts of all
+// partitions. An erasure adds its videos to those of each unfinished import, which then leaves them out.
 package parcels
 
 import (

@@ -1,6 +1,13 @@
 // Package repair makes totals right while counting goes on. The pairs are the truth:
 //
 //	total = other likes + viewers' share        viewers' share = number of pairs
+//
+// A correction adds a difference. If the share is 5 and there are 3 pairs, it adds -2. That stays right if ten more
+// viewers like the video before it arrives, since they raise the share and the pairs alike.
+//
+// It does not stay right if another correction, an import or an erasure comes first. So each of these raises the number
+// of steps in COUNT's position. A correction names the number that it has seen, and COUNT refuses it if the number has
+// changed. The command then reads everything again.
 package repair
 
 import (

@@ -15,4 +15,7 @@
 // Callers need not care about the copy, or about what a crash leaves behind:
 // the next plan finishes the change or undoes it. [window.Resize] divides the
 // likes that are not published yet.
+//
+// The copy's last record is the commit point. Each unpublished like keeps its pane, and each chain goes on. Resize
+// commands fence each other, so a suspended one can do no harm when it wakes up.
 package resize

@@ -1,4 +1,7 @@
 // Package unlike takes back chosen likes of viewers, after it has saved their pairs to a file.
+//
+// It infers whether a removal counts in windows, and saves that with each pair, because the undo may come after Kafka
+// has deleted the intents.
 package unlike
 
 import (

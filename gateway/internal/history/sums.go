@@ -26,6 +26,9 @@ func HasSums(pane time.Duration) bool { return time.Hour%(likes.LongestWindow*pa
 //
 // Recomputing an hour from its windows would be simpler. But a flood of videos can evict the short windows, and would
 // then damage the days too.
+//
+// Sums are those of UTC. Any other range, such as a local day, is put together from the longest stored windows that
+// fit.
 type sum struct {
 	closedCount
 	skipped int    // the number of zero bytes that are left out before the field 'parts'

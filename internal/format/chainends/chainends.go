@@ -3,7 +3,12 @@
 //
 // The record follows the position in its transaction, unless all chains end at the position. It has the key of a
 // request to resume, whose value is otherwise empty. A processor that does not know the value therefore finds the ends
-// in the repartition topic, and so does one that cannot parse it. The value is:
+// in the repartition topic, and so does one that cannot parse it.
+//
+// A header on the position would not do. An older processor would ignore it, go on from the position alone, and leave a
+// gap in each chain that lags.
+//
+// The value is:
 //
 //	byte     version: 1
 //	per repartition partition:

@@ -8,6 +8,10 @@
 //
 // A survey asks which brokers the cluster has, and which of them the fleet needs (survey.go). A processor probes those
 // all the time. If all brokers have moved, the clients are sent back to the seeds (clients.go).
+//
+// A processor probes each needed broker once a second. Any other address, such as a seed that is gone, is probed only
+// once a client has waited half a second for it, and is avoided after one more second of silence. Gateways, counter and
+// counter-sql probe only in this second way. If no known broker answers, the probes go to the seeds.
 package reach
 
 import (

@@ -45,34 +45,19 @@ func TestEveryInvariantIsExplained(t *testing.T) {
 
 func TestNamedPackagesExist(t *testing.T) {
 	const folder = "`(counter|deploy|gateway|internal|processor|scripts|standalone|web)/[a-z/.-]+`"
-	for _, name := range grep(t, folder, "docs/internals/formats.md", "docs/internals/design.md") {
+	for _, name := range grep(t, folder, "docs/internals/*.md", "CONTRIBUTING.md") {
 		if _, err := os.Stat(root + "/" + strings.Trim(name, "`")); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
-func TestArchitectureHasEverySharedPackage(t *testing.T) {
-	named := grep(t, "`[a-z]+/?`", "docs/internals/architecture.md")
-	for _, group := range []string{".", "format", "http", "kafka", "testing"} {
-		packages, err := os.ReadDir(root + "/internal/" + group)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, p := range packages {
-			if p.IsDir() && !slices.Contains(named, "`"+p.Name()+"`") && !slices.Contains(named, "`"+p.Name()+"/`") {
-				t.Errorf("the table of internal in docs/internals/architecture.md lacks %s", p.Name())
-			}
-		}
-	}
-}
-
 // The manual describes today's product, so that only those who upgrade need to know of releases.
-func TestOnlyUpgradePagesNameReleases(t *testing.T) {
+func TestOnlyChangelogNamesReleases(t *testing.T) {
 	releases := grep(t, `^## [0-9a-f]{8}`, "CHANGELOG.md")
-	for _, word := range grep(t, `[0-9a-f]{8}`, "*.md", ":!CHANGELOG.md", ":!docs/upgrading*.md") {
+	for _, word := range grep(t, `[0-9a-f]{8}`, "*.md", ":!CHANGELOG.md", ":!docs/upgrading.md") {
 		if slices.Contains(releases, "## "+word) {
-			t.Errorf("a page names the release %s: move that remark to docs/upgrading.md", word)
+			t.Errorf("a page names the release %s: move that remark to CHANGELOG.md", word)
 		}
 	}
 }

@@ -14,6 +14,13 @@ import (
 //
 // Only speed depends on the beat. If the processors' clocks differ, a like
 // waits as long as it would without a beat.
+//
+// A task that has not used an interval's commit commits at once, so a like that follows a whole interval without
+// commits never waits. deploy/one-server makes use of that with an interval of a second, since each of its transactions
+// is flushed to the disk about seven times. COUNT needs no pace of its own there, because it has nothing to send until
+// PARTITION commits.
+//
+// In a backlog, PARTITION's interval is at least a second, because a longer interval merges more likes into each sum.
 
 // BeatOf returns the beginning of the interval that contains t. Like t, the result follows the
 // monotonic clock, so setting the system clock cannot prolong a wait.

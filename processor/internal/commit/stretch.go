@@ -28,6 +28,8 @@ const (
 // as long as it took beyond the quickest one. A distant broker slows that one down too, and so does not look busy.
 //
 // The interval only doubles or halves, so that processors which judge differently still share every other beat.
+//
+// It doubles if the average wait exceeds a third of the interval, and halves below an eighth.
 type stretch struct {
 	mu        sync.Mutex
 	doublings int

@@ -1,5 +1,17 @@
 // Package count is the stage COUNT. It folds the sums of a repartition partition into panes, publishes
 // running and final counts, and keeps the store and the changelog alike. A standby follows both.
+//
+// The metadata of the group's offset says how far the running counts have come, and gateways judge freshness by it. If
+// a task has read up to offset 900, but a video from offset 700 still waits for its turn, it says 700.
+//
+// In a backlog, several panes are due at once, and a video's running counts are published only with the last of them
+// that has its likes. Nothing is stored for this, because after a crash the replay finds those likes again. Leaving out
+// all running counts would save more, but once a pane is published, nothing remembers which of its videos still need
+// one.
+//
+// An unlike whose pane has closed counts in the first open pane, as a late like does, but is not reported as late. Sums
+// of imported pairs count in no window. They still belong to a pane, and are published with it, so replays and restores
+// treat them like any other like.
 package count
 
 import (

@@ -56,6 +56,8 @@ type runningTask struct {
 // task that is still being restored, is stopped at once.
 //
 // The successor could tell the task to stop, but that would save only one request, and would need a new protocol.
+//
+// All tasks also stop at once if their processor has no peer, or has failed.
 func (r *runningTask) handOver() yielding {
 	ready := r.task.Yield()
 	if r.task.Working.Load() {

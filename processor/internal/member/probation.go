@@ -12,6 +12,10 @@ import (
 // everybody, nothing must move, although the processors notice the failure and its end one after the other. So a
 // processor joins as unable as soon as it doubts a link, but asks for a new assignment only when it misses the broker.
 // When the trouble is over, it joins as wary, and asks for a new assignment only after its probation.
+//
+// So the first processor to reach the broker again takes no tasks while the others recover. If the silent broker
+// coordinates a group, the processor cannot tell that group anything, and those tasks move when its session times out.
+// It later gets its old partitions back, unless another processor has had them in between.
 
 const (
 	// A link that was cut must hold for firstProbation. That outlasts the requests that hung on it. The time doubles,

@@ -63,6 +63,9 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 
 // reusesEpochs looks for two signs of a copy. One is that the new barrier has no later epoch than the store's last
 // changelog record. The other is that an offset which the task has counted now holds a record newer than the store.
+//
+// A record is newer if the broker stored it more than [BrokersAgree] after the store's last input. This second sign
+// finds a broker that took likes under an old epoch, and then got a later one by another restart.
 func (t *Task) reusesEpochs(ctx context.Context, barrier *kgo.Record, epoch int32, inputs []Input) (bool, error) {
 	changelog := health.TopicPartition{Topic: barrier.Topic, Partition: barrier.Partition}
 	stored, err := t.recordAt(ctx, changelog, barrier.Offset) // the producer knows only a lower bound of its epoch

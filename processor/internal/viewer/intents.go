@@ -125,6 +125,9 @@ func (r *leader) leaveOutRemoved(ctx context.Context, e *ledger.Entry) error {
 
 // After a resize, an intent may wait in a partition that no longer owns its viewer. That partition forwards it, so it
 // can arrive behind later intents of the viewer.
+//
+// It carries the time at which it was first sent. The new owner looks through the intents that it has received since
+// that time, and drops the forwarded one if it would undo any of them.
 
 func forwardedAt(rec *kgo.Record) (ms int64, ok bool) {
 	for _, h := range rec.Headers {

@@ -16,6 +16,8 @@ import (
 // transaction but the last says that it is part of a refill, so that nobody takes half of the pairs for all.
 //
 // It counts the position's pairs anew: a store lacks some if it has followed another program's tombstones.
+//
+// It writes a tombstone for each row that only the topic has, and then every row of the store.
 func (r *leader) refill(ctx context.Context, pos *pairs.Position) error {
 	r.Log.Error("the topic of likes has lost pairs: writing them again from the store; if other topics have lost records too, run counter audit --viewers afterwards",
 		"topic", r.likes, "pairs", pos.Pairs)

@@ -3,6 +3,13 @@
 // changelog, and the leader answers reads from its store.
 //
 // No error of this stage ends the process: a task that cannot go on holds, and the other stages keep counting.
+//
+// If the changelog has lost all positions, the last sum in the ingestion topic tells whether the fleet records the
+// viewers' shares: it does if the sum names its kind. Say cat had five pairs, and the remaining intents bring back two.
+// Its share is still 5, so the audit can report three lost pairs. An unfinished upgrade from totals without shares can
+// make this guess wrong.
+//
+// A task commits halfway between two commits of PARTITION, so that its open transaction does not delay them.
 package viewer
 
 import (

@@ -4,6 +4,9 @@
 // Pairs and sums depend only on the ordered intents and the [Config]: not on how the intents are cut into
 // transactions, not on how far a purge has come, and not on which viewers have a tally. A replay therefore repeats
 // every decision.
+//
+// For example, a background purge removes the pairs of erased videos. If a viewer is at the cap, such pairs of that
+// viewer are removed at once, so that it does not matter how far the purge has come.
 package ledger
 
 import (

@@ -12,6 +12,9 @@ import (
 //
 // So a viewer gets a tally only if the pairs would tell something else, as after an unlike, or if a review finds many
 // pairs. A review reads all of the viewer's pairs, so it is made only at some likes, which are drawn at random.
+//
+// For example, if ann likes three videos and takes one like back, she has two pairs, but has used three likes of that
+// hour, so she gets a tally.
 
 const hour = int64(time.Hour / time.Millisecond)
 
