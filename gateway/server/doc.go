@@ -1,26 +1,7 @@
 // Package server is the gateway: it sends counts to viewers over Socket.IO, answers
 // requests for them over HTTP, and serves the page.
 //
-//	/socket.io/                       Socket.IO, with a room per video; see below
-//	GET /videos/{id}/likes            the counts of one video
-//	GET /videos/likes?ids=cat,dog     the counts of several videos
-//	GET /videos/likes/stream?ids=cat  the counts and their changes as server-sent events
-//	GET /totals?ids=cat,dog           only the totals, which caches may keep for a moment
-//	GET /totals/stream?ids=cat        the totals and their changes as server-sent events
-//	GET /videos/{id}/likes/history    the final counts of one video in past windows, hours or days
-//	GET /videos/{id}/likes/sum        the sum of those counts in any period
-//	GET /videos/{id}/badge.svg        the total of one video as a picture
-//	GET /videos/trending?window=1min  the videos with the most likes
-//	GET /videos/trending/stream       that ranking and its changes as server-sent events
-//	GET /likes/history, /likes/sum    the history and its sums for all videos together
-//	GET /whoami                       who the gateway takes the caller for
-//	GET /viewers/{viewer}/likes       which of some videos a viewer likes, or all of them; a processor is asked
-//	GET /docs                         the reference of all requests, events and topics; also available as
-//	                                  OpenAPI and AsyncAPI: /docs/openapi.json and /docs/events.json
-//	GET /docs/openapi-api.json        the API's requests alone, for generators; likewise openapi-gateway.json
-//	GET /config.json                  settings for the page
-//	GET /replica                      the name of this gateway, for other gateways
-//	GET /                             the page; /v/{id} shows one video, and /generate generates likes
+// docs/reference/routes.md lists the routes and events. It is generated from the tables in routes.go.
 //
 // Callers need not care how the feed of counts, the Socket.IO server and HTTP work
 // together, nor how clients are limited.

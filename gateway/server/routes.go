@@ -16,7 +16,7 @@ import (
 )
 
 // route is a resource of the read API. The variable routes is used both to match requests
-// and to generate the reference at /docs, so the reference lists every route.
+// and to generate the reference at /docs and docs/reference/routes.md, so both list every route.
 type route struct {
 	path    string // with {id} for a video id
 	name    string // the value of the label "resource" in metrics
@@ -34,14 +34,23 @@ type route struct {
 // handler answers a route, given the segment of its path that stands for {id}.
 type handler func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query.Args) error
 
+// These sentences are shared by several parameters.
+const (
+	windowSpellings = "Spellings such as 5m, 5 minutes and 300s work too. 24h means 1d and 60min means 1h, " +
+		"as the header Warning then says. The default is 1min."
+	fromText = "The beginning of the period: a date, which means 00:00 in 'tz', or an instant with its offset, " +
+		"such as 2026-12-26T19:00:00Z or 2026-12-26 19:00+01:00. The + needs no escape. "
+)
+
 // These parameters are shared by several routes.
 var (
 	listParameters = []query.Parameter{
 		{Name: "ids", Example: []string{"cat", "dog"}, Shown: "cat,dog",
 			Synonyms: []string{"video", "videos", "video_id", "video_ids", "videoid", "videoids", "rooms"},
-			Text: "Video ids, each percent-encoded: ids=cat,dog or ids=cat&ids=dog. If an encoded comma or a space " +
-				"around an id allows two readings, the response may cover both. 'ids' and 'id' together " +
-				"must name at least one video, and at most COUNTER_GATEWAY_ROOMS, 200 by default."},
+			Text: "Video ids, each percent-encoded: ids=cat,dog or ids=cat&ids=dog. The name may also be ids[]. " +
+				"If an encoded comma or a space around an id allows two readings, the response may cover both. " +
+				"'ids' and 'id' together must name at least one video, " +
+				"and at most COUNTER_GATEWAY_ROOMS, 200 by default."},
 		{Name: "id", Example: []string{"Paris, Texas"},
 			Text: "One video id, exactly as it is, even with commas. Repeat the parameter for each video."}}
 	afterParameter = query.Parameter{Name: "after", Example: "3.1207.5f0c9a1e",
@@ -55,34 +64,36 @@ var (
 		Text:     "The end of the period, exclusive, written like 'from'. The default is now."}
 	zoneParameter = query.Parameter{Name: "tz", Example: "Europe/Berlin",
 		Synonyms: []string{"timezone", "time_zone", "zone", "utc_offset"},
-		Text: "The time zone of hours, days and dates: a name such as Europe/Berlin, or an offset such as +05:30. " +
+		Text: "The time zone of hours, days and dates: an IANA name such as Europe/Berlin, or an offset in " +
+			"quarter hours such as +05:30, but no abbreviation such as EST. " +
 			"The default is UTC. The response states its bounds in UTC."}
 	trendingParameters = []query.Parameter{
 		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
 			Synonyms: windowSynonyms,
 			Text: "The length of the window. 1h is this hour, 1d is today, and 7d and 30d end with today; " +
-				"they rank by final counts. 'all' ranks by total. The default is 1min."},
+				"they rank by final counts. 'all' ranks by total, imported likes included. " + windowSpellings},
 		zoneParameter,
 		{Name: "of", Example: "now", Values: []any{"now", "last", "both"},
-			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
+			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; " +
+				"'last' for the last closed window or period, such as yesterday; 'both' for both windows. " +
+				"The default is 'now'."},
 		{Name: "limit", Example: 10, Synonyms: limitSynonyms,
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
 	historyParameters = []query.Parameter{
 		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d"},
 			Synonyms: windowSynonyms,
 			Text: "The length of the windows. The unfinished hour or day has the counts that are final so far. " +
-				"The default is 1min."},
+				windowSpellings},
 		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
-			Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
-				"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
+			Text: fromText + "The default is 60 windows before the end of the period. " +
+				"A period has at most 1,500 windows, in the years 1970 to 2200."},
 		toParameter, zoneParameter,
 		{Name: "format", Example: "json", Values: []any{"json", "csv"}, Synonyms: []string{"fmt", "output"},
 			Text: "The form of the response. By default, the Accept header decides; " +
 				"if that header names neither JSON nor CSV, the response is JSON."}}
 	sumParameters = []query.Parameter{
 		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
-			Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
-				"The default is the beginning of 1970."},
+			Text: fromText + "The default is the beginning of 1970."},
 		toParameter, zoneParameter}
 	streamParameters = []query.Parameter{{Name: "heartbeat", Example: 1, Values: []any{0, 1},
 		Synonyms: []string{"heartbeats"},
@@ -94,7 +105,8 @@ var (
 var routes = []route{
 	{
 		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes,
-		summary: "The total of a video, and its counts in the current and the last closed window of each length.",
+		summary: "The total of a video, and two counts for each length of window: that of the current window, " +
+			"and that of the last closed window that had likes.",
 		query:   []query.Parameter{afterParameter},
 		example: response.Likes{VideoCounts: exampleCounts, Freshness: exampleFreshness},
 	},
@@ -130,7 +142,8 @@ var routes = []route{
 	},
 	{
 		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory),
-		summary: "The final counts of a video in closed windows, oldest first. Windows without likes are left out. " +
+		summary: "The final counts of a video in closed windows, oldest first. " +
+			"Windows without likes or unlikes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query:   historyParameters,
@@ -139,8 +152,9 @@ var routes = []route{
 	},
 	{
 		path: "/videos/{id}/likes/sum", name: "sum", serve: ofVideo((*gateway).serveSum), strict: true,
-		summary: "The sum of a video's final counts in a period. The period is widened to the shortest windows that " +
-			"the history still has; 'from' and 'to' in the response are the bounds used. " +
+		summary: "The sum of a video's final counts in a period, without imported or erased likes. " +
+			"The period is widened to the shortest windows that the history still has; " +
+			"'from' and 'to' in the response are the bounds used. " +
 			"Counts before complete_since may be missing.",
 		query:   sumParameters,
 		example: sumAnswer{"cat", exampleSum},
@@ -167,7 +181,8 @@ var routes = []route{
 	},
 	{
 		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true,
-		summary: "The videos with the most likes in a window. Unlikes are subtracted. With of=both, the response has " +
+		summary: "The videos with the most likes in a window. Unlikes are subtracted, and late likes are left out, " +
+			"since they belong to an earlier window. With of=both, the response has " +
 			"the members 'last' and 'now', each with a ranking, instead of 'start', 'end' and 'videos'.",
 		query:   trendingParameters,
 		example: exampleTrending,
