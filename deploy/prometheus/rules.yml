@@ -1,4 +1,4 @@
-# These are the alerts for Prometheus that docs/monitoring.md lists.
+# These are the alerts for Prometheus that docs/reference/metrics.md lists.
 # Severity "page" means that likes are lost, or that counts do not reach clients. An alert of severity "ticket" can
 # wait until morning. The thresholds assume that COUNTER_PANE is one minute, which is the default.
 # Prometheus must scrape at least once a minute, as it does by default.

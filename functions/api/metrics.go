@@ -52,7 +52,11 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			Help: "Connections closed at once because too many were open. The label names the exceeded limit.",
 		}, []string{"bound"}),
 		unstored: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "likes_api_refused_total", Help: "Likes that are certainly or possibly not stored, by cause.",
+			Name: "likes_api_refused_total",
+			Help: "Likes that are certainly or possibly not stored, by cause. Kafka did not confirm the like in time " +
+				"(unconfirmed), refused it (kafka), or was away, so that the API refused it at once (outage). " +
+				"Or too many likes were waiting for Kafka (busy), the client did not wait (canceled), " +
+				"or the API was ending (shutdown).",
 		}, []string{"cause"}),
 		limited: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_limited_total",

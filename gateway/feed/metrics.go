@@ -49,7 +49,8 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	staleness := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_staleness_seconds",
 		Help: "Time since the instant up to which the counts are complete. " +
-			"While that instant is unknown, the time since the gateway started.",
+			"While that instant is unknown, the time since the gateway started. " +
+			"Two or three seconds are normal, and up to four with a COUNTER_COMMIT_INTERVAL of a second.",
 	}, func() float64 { return f.staleness(f.State()).Seconds() })
 	videos := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_videos", Help: "Videos that have counts.",
@@ -59,7 +60,9 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	}, func() float64 { return float64(f.history.Bytes()) })
 	pastStaleness := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_history_staleness_seconds",
-		Help: "Like likes_gateway_staleness_seconds, for the final counts, which may lag behind the running counts.",
+		Help: "Like likes_gateway_staleness_seconds, for the final counts, which may lag behind the running counts. " +
+			"It may reach a minute after a window with many videos, " +
+			"and must fall again before the next ten-minute window ends.",
 	}, func() float64 { return f.staleness(f.HistoryState()).Seconds() })
 	days := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_history_fill_ratio",
@@ -67,7 +70,8 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	}, f.history.DaysRatio)
 	failing := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_folder_failing",
-		Help: "1 while counts cannot be written to COUNTER_GATEWAY_DIR, as when its disk is down to the reserve.",
+		Help: "1 while counts cannot be written to COUNTER_GATEWAY_DIR, as when its disk is down to the reserve. " +
+			"Totals go on, and final counts wait in Kafka, which keeps them for a week.",
 	}, func() float64 {
 		if f.unsavable.Load() {
 			return 1

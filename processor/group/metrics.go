@@ -12,7 +12,8 @@ type Metrics struct {
 func NewMetrics() *Metrics {
 	return &Metrics{
 		connected: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "connected_peers",
-			Help: "Other processors that this one is connected to, and whose death it would notice at once."}),
+			Help: "Other processors that this one is connected to, and whose death it would notice at once. " +
+				"Normally these are all other processors. With more than 32 processors, each connects to only 4."}),
 		removed: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "likes", Name: "removed_peers_total",
 			Help: "Other processors that did not answer, and that this one has asked Kafka to remove from their groups."}),
 	}

@@ -70,7 +70,9 @@ func (p program) namesInCode() (lines []string) {
 	for dir, files := range p.files {
 		for _, file := range files {
 			if !under(dir, []string{"bench", "chaos", "deploy", "scripts", "simulation"}) {
-				lines = append(lines, metrics(file)...)
+				for _, m := range metrics(file) {
+					lines = append(lines, "metric "+m.name)
+				}
 			}
 			if under(dir, []string{"admin", "gateway"}) {
 				server, _, _ := strings.Cut(dir, "/")
@@ -79,47 +81,6 @@ func (p program) namesInCode() (lines []string) {
 			if under(dir, []string{"counter"}) {
 				lines = append(lines, commands(file)...)
 			}
-		}
-	}
-	return lines
-}
-
-// metrics finds the options of metrics. If a file has a helper that puts a prefix before names, it also finds each
-// pair of a name and a sentence.
-func metrics(file *ast.File) (lines []string) {
-	var prefix string
-	var pairs []string
-	pair := func(e []ast.Expr) {
-		if len(e) >= 2 && snakeCase.MatchString(literal(e[0])) && strings.HasSuffix(literal(e[1]), ".") {
-			pairs = append(pairs, literal(e[0]))
-		}
-	}
-	for node := range ast.Preorder(file) {
-		switch node := node.(type) {
-		case *ast.CompositeLit:
-			pair(node.Elts)
-			if !strings.HasSuffix(selected(node.Type), "Opts") {
-				continue
-			}
-			namespace := member(node, "Namespace")
-			if namespace != "" {
-				namespace += "_"
-			}
-			if name := member(node, "Name"); name != "" {
-				lines = append(lines, "metric "+namespace+name)
-			} else {
-				prefix = namespace
-			}
-		case *ast.CallExpr:
-			pair(node.Args)
-			if selected(node.Fun) == "NewDesc" {
-				prefix = literal(node.Args[0])
-			}
-		}
-	}
-	for _, name := range pairs {
-		if prefix != "" {
-			lines = append(lines, "metric "+prefix+name)
 		}
 	}
 	return lines

@@ -55,7 +55,8 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 			Help: "Ingestion records that were counted, but probably not as their producer meant."}, []string{"kind"}),
 		Interrupted: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "likes", Name: "tasks_interrupted_total",
-			Help: "Times that a task had to begin again."}, []string{"stage"}),
+			Help: "Times that a task had to begin again. A few times are normal when a broker or a processor is lost."},
+			[]string{"stage"}),
 		transactions: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "transactions_total",
 			Help: "Transactions committed."}, []string{"stage"}),
 		commitSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
@@ -63,7 +64,8 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 			Help: "Time from the first record of a transaction to its end.", Buckets: prometheus.ExponentialBuckets(0.002, 2, 13)}, []string{"stage"}),
 		FinalDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "likes", Name: "final_count_delay_seconds",
-			Help: "Time from the end of a window to the commit of its final counts.", Buckets: prometheus.ExponentialBuckets(1, 2, 16)}),
+			Help:    "Time from the end of a window to the commit of its final counts. Up to ten seconds are normal.",
+			Buckets: prometheus.ExponentialBuckets(1, 2, 16)}),
 		Parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since not all videos fit into memory."),
 		Throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
 		Scrubs:    counter("scrubs_total", "Times that a partition of the changelog was checked from its start to its end."),
@@ -123,7 +125,7 @@ func newTaskMetrics() TaskMetrics {
 		estimate:  gauge("restore_remaining_seconds", "Estimated time until a task has read the records that it needs to start its work."),
 		age: gauge("watermark_age_seconds",
 			"For stage=partition, the age of an ingestion partition's watermark. "+
-				"For stage=count, the age of the start of the first open pane."),
+				"For stage=count, the age of the start of the first open pane. The stage viewer has no watermark."),
 		keys: gauge("shortened_key_window_seconds",
 			"For how long an ingestion partition remembers idempotency keys. "+
 				"Only partitions that forget them early, for lack of memory, have a value."),
