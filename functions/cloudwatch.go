@@ -19,7 +19,7 @@ const (
 // cloudWatch writes metrics to the log in the embedded metric format, so that AWS can
 // extract them from the log. It sums the likes of several requests, since a line per
 // request would cost more than the request itself. The remaining sums are written during a later request, or
-// when Lambda ends the instance.
+// when Lambda ends the instance. A line has the timestamp of the last request that it covers.
 type cloudWatch struct {
 	out      io.Writer
 	function string

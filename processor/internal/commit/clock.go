@@ -14,6 +14,9 @@ import (
 // back. So when the brokers' clock jumps ahead, its new time is accepted only
 // once the jump has lasted for a while.
 //
+// A process compares every ten seconds, or once a pane while no likes come. Without
+// a PARTITION task, it compares only when one of its tasks starts.
+//
 // A Clock is safe for concurrent use.
 type Clock struct {
 	// Wrong is how far our clock is ahead of time.Now. It is zero except in tests,
