@@ -29,18 +29,23 @@ from producers and not from Kafka, the audit compares only per video, not per wi
 
 The audit may run while likes come in. It first reads the processors' progress, and
 then checks the final counts that must have been published up to that point. It
-changes nothing, reads as fast as the brokers allow, and needs memory for each
-video, not for each like.
+changes nothing, and reads as fast as the brokers allow. It needs memory for each
+video, and for each idempotency key within COUNTER_DEDUPE_WINDOW. If --videos has too
+little room for them, it checks only some of the videos, and says so.
 
 Write times as 2026-12-17T03:00:00Z, 03:00 (today) or 2h (ago). They are rounded to
 the boundaries of the longest windows. Records that Kafka's retention has deleted
 are not audited. The first line of the result shows the period that was audited.
 
 With --viewers, the audit checks instead that the total of each video equals its
-pairs plus its anonymous likes. It sorts in temporary files in TMPDIR. Until the
-viewers' shares are recorded, a video whose total differs is listed as undecided.
+pairs plus its other likes. Until the viewers' shares are recorded, a video whose
+total differs is listed as undecided. This audit waits for no window, and is exact
+while likes come in. It sorts in TMPDIR, which needs room for one uncompressed
+partition of viewer_likes, and for a few numbers per video.
 
-The exit status is 1 if anything is not exact, such as a lost like or a wrong total.`,
+The exit status is 1 if anything is not exact, such as a lost like or a wrong total.
+With --output json, the member "findings" lists each difference with its video and
+window. docs/reference/audit.md explains the verdicts and the rare cases.`,
 		Example: "  counter audit --since 2h\n  counter audit --viewers\n  counter audit --output json | jq .findings",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {

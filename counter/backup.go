@@ -29,14 +29,22 @@ what. Counting goes on, and nothing in Kafka changes. Windows and history are no
 
 The file has every like that was acknowledged before the command began. If processors
 are stopped or stuck, it lacks the likes that wait for them, and the command warns.
-With --strict it then fails, leaves FILE as it is, and writes FILE.incomplete. The same
-holds if pairs look lost.
+It also warns if an import is unfinished, or if pairs and totals disagree, as when
+pairs are lost. With --strict, a warning makes it exit with 2 and replace or delete no
+backup. It saves what it got as FILE.incomplete, or as likes.incomplete in a FOLDER.
 
 A name that ends in .gz is compressed, and "-" is standard output. In a FOLDER, the file
 is named after the time. Many likes are sorted in temporary files in TMPDIR.
+A killed command leaves a file whose name ends in .part, which you may delete. A new
+file is readable only by its owner, and one that is replaced keeps its mode and group.
 
---keep deletes no backup of another fleet, and spares the last one that has more than
-twice the likes or pairs of the new one.`,
+--keep deletes no backup of another fleet; a fleet with new topics is another fleet.
+It also spares the last backup before a great drop: one with more than twice the pairs
+or likes of the new backup, and at least ten more. It warns of that file each time, and
+deletes it once the fleet is back at half of its pairs and likes. If you removed those
+likes on purpose, delete the file yourself.
+
+docs/backup.md has the steps for nightly backups, and for a restore.`,
 		Example: "  counter backup --strict likes.backup.gz\n  counter backup --strict --keep 30 /var/backups/likes",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

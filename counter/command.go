@@ -77,6 +77,18 @@ likes, and makes backups.
 It reads its settings from the environment, as the other programs do. KAFKA_BROKERS
 names the brokers (default localhost:9094); COUNTER_KAFKA_TLS and
 COUNTER_KAFKA_SASL set how to reach them. "counter settings" lists all settings.
+Run it with the fleet's settings:
+
+  counter status                                           # in a clone: make status
+  docker compose run --rm counter status                   # in containers
+  kubectl -n likes exec deploy/counter -- counter status   # on Kubernetes
+  sudo likes counter status                                # on one server
+
+A command that changes something also writes a log line to standard error, with the
+change and the user who made it. On a terminal it leaves that line out, unless
+COUNTER_LOG_FORMAT is text. If an id begins with a dash, put -- after the flags:
+
+  counter erase --yes -- -D2IEZbn5Xs
 
 Exit status: 0 if all is well, 1 if something is wrong, 2 if the command failed.`
 

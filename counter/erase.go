@@ -16,11 +16,12 @@ func eraseCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "erase VIDEO…",
 		Short: "Erase all counts of videos, or all likes of viewers, everywhere",
-		Long: `Erases the counts of videos. They disappear from gateways, rankings and the
-processors' stores at once. They stay in the topics of final counts until those
-expire, usually for one to two weeks. They stay in the changelog and in the topic of
-running counts until Kafka compacts those two topics. If an erased video gets new
-likes, its total starts from zero.
+		Long: `Erases the counts of videos, including imported totals. They disappear from gateways,
+rankings and the processors' stores at once. They stay in the topics of final counts
+for one to two weeks, because Kafka deletes whole log segments, and by default begins
+a new one each week. They stay in the changelog and in the topic of running counts
+until Kafka compacts those two topics, and the id stays in tombstones for a day more.
+If an erased video gets new likes, its total starts from zero.
 
 The command erases whole minutes, up to and including the minute of the newest like.
 So it first waits until the counts of that minute are final. If the command is

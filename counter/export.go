@@ -32,15 +32,38 @@ Totals of 0 are left out. Counting goes on, and nothing in Kafka changes.
 All totals are as of one instant: the end of the newest minute whose counts are
 final. So the likes of the last minute or two are missing. With --wait, the command
 first waits until every like so far is final, and fails if that takes too long.
+A late like belongs to the minute in which it was counted. Finished imports and erasures
+always apply, even if they came after the instant. Right after an import of pairs, the
+export waits until the minute of their likes is published.
+
+If processors are stopped or behind, or a transaction is open, the export warns how old
+the instant is; --wait then fails after about three minutes. During an unfinished import
+of totals, the export has a part of them, and warns. It lacks the totals of an import
+that waits in Kafka for processors to start.
+
+The export fails, with exit status 2, in these cases:
+
+- A partition has published nothing yet. --wait waits for it.
+- One partition is more than ten minutes behind a video in another. If it has published
+  up to 12:00, and the video has counts of 12:15, the export needs the video's total at
+  12:00, but the changelog has only a video's last ten minutes.
+- A total is beyond ±2^53. A backup has no such limit.
+- A resize is unfinished, or the changelog is damaged, being rebuilt, or a copy that is
+  not adopted. The message names the remedy.
 
 The instant, the number of rows and a checksum go to standard error, and into a
 small file beside FILE, which "counter import" checks. FILE is replaced only by a
-complete export. Many totals are sorted in a temporary file in TMPDIR.
+complete export. A killed one leaves a file whose name ends in .part, which you may
+delete. Many totals are sorted in TMPDIR, which needs the length of the id plus some
+20 bytes for each record of the changelog.
 
 With --pairs, the command writes who likes what instead: viewer, video and time. These
 are current; --wait first waits for the requests that processors have not handled yet.
+Each viewer's pairs are as of one moment during the export. Videos that are being erased
+are left out, and an unfinished resize of pairs fails the export.
 
-For a file that brings everything back, use "counter backup".`,
+Exports of totals and of pairs describe different moments, so the two together do not
+replace "counter backup". docs/reference/files.md describes the files.`,
 		Example: "  counter export --wait totals.csv\n  counter export --format jsonl | jq .total",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -37,7 +37,15 @@ No window, history or trending list of a period changes. The file has the column
 video and total; "-" is standard input. It is checked before anything is written.
 
 The same totals imported twice are added once. If the command is interrupted, run
-it again. If no processor is running, the totals wait in Kafka until one starts.
+it again. If no processor is running, the totals wait in Kafka until one starts, and
+"counter resize" refuses meanwhile. The topics must exist. Run the import again later
+to confirm that all totals are added.
+
+Totals may be negative. The plan notes that, since some tables write -1 for an unknown
+number. Adding a total of 0 stores nothing. Two imports may run at once, and each is
+added once. If a video is erased meanwhile, the rest of the import leaves it out. While
+an import of totals is unfinished, at most 2,000 videos of each partition can be erased,
+because the fleet must remember them.
 
 With --set, each listed total becomes the file's. Use it to correct an import.
 
@@ -46,9 +54,16 @@ one, time. Each pair that the fleet lacks is added with one like, unless its vie
 taken it back since. So the same, a longer or a corrected file can be imported at any time.
 A file that "counter unlike" has saved also makes up for its unlikes in the history.
 
-Upgrade all processors first. With --set or --pairs, they must be running.
+Upgrade all processors first: the command refuses while one is too old. With --set or
+--pairs, they must be running.
 The command shows its plan, warns if likes may count twice or erased ones may return,
-and asks for a confirmation, unless --yes is given.`,
+and asks for a confirmation, unless --yes is given.
+
+With --output json, it prints "id", "videos", "sum", and a "result" of imported, queued,
+repeated or planned. --pairs adds "pairs", and "added" for the number of new pairs; its
+result is never queued. --set prints what "counter repair" does.
+
+docs/reference/import.md has the recipes, and docs/reference/files.md the formats.`,
 		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n" +
 			"  counter import --set totals.csv\n  counter import --pairs likes.csv",
 		Args: func(cmd *cobra.Command, args []string) error {

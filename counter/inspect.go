@@ -21,9 +21,16 @@ published, the likes in windows that are still open, and the newest final counts
 Each count is read from its own topic. The exit status is 1 if the counts disagree,
 if the video has no likes, or if a problem keeps likes from being counted.
 
+The running total must equal the published likes plus the open ones, and the total in
+the newest final counts must equal that in the changelog. Otherwise it says DISAGREE.
+
 Likes may arrive while the command reads. The running total may then differ from
 the published plus the open likes: it agrees if these have added up to it at any
-moment since the command began.
+moment since the command began. For example, a running total of 300 agrees with 250
+published and 53 open likes if the last three have only just come. Running counts lag
+a little, so the command tries three more times, a second apart, before it reports a
+disagreement. On a busy video, an error that is smaller than the changes during the
+command can therefore go unnoticed.
 
 The command searches the topics backwards from their ends, so it can be slow for
 a video that has no recent likes.`,

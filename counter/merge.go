@@ -23,8 +23,15 @@ func mergeCommand(c *console) *cobra.Command {
 goes on. A viewer who likes both counts once. No history changes, and later likes of
 OLD are not forwarded: run the command again to move them.
 
-If the command is interrupted, run it again. Until then, merges of other videos refuse
-to run. It shows its plan and asks for a confirmation first, unless --yes is given.`,
+If the command is interrupted, run it again. One merge runs at a time: a merge of other
+videos refuses while one is running or interrupted. Starting the same merge twice does no
+harm. The command shows its plan and asks for a confirmation first, unless --yes is given.
+
+With --output json, it prints the planned "pairs" and "other" likes, the viewers of "both"
+videos, those who have "withdrawn" their like, the pairs that are "staying" because
+outdated processors cannot move them, and a "result" of merged, unchanged or planned.
+
+docs/reference/chores.md#merge-a-renamed-page has an example.`,
 		Example: "  counter merge --dry-run /helo/ /hello/\n  counter merge /helo/ /hello/",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, ids []string) error {

@@ -28,12 +28,18 @@ With --only-viewers, it also removes all other likes, so that totals equal pairs
 
 If many likes of viewers have no pair, the pairs look lost, and the command refuses.
 Bring them back with "counter restore --only-pairs", or give them up with --force.
+It counts those likes in the whole fleet, and refuses in three cases: they are 1,000 or
+more; they are more than half of all viewers' likes; or they are both 10 or more and at
+least a tenth.
 
 If "counter status" says that the totals do not record which likes belong to viewers,
 the repair records that, and changes no total. Upgrade all processors before it.
 
 If the command is interrupted, run it again. It shows its plan and asks for a
-confirmation first, unless --yes is given.`,
+confirmation first, unless --yes is given.
+
+With --output json, it prints "videos", "added", "removed", the "first" few changes, and
+a "result" of corrected, unchanged or planned. docs/reference/import.md#repair has an example.`,
 		Example: "  counter repair --dry-run\n  counter repair",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

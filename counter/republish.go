@@ -13,7 +13,8 @@ func republishCommand(c *console) *cobra.Command {
 		Short: "Write the running counts of all videos again",
 		Long: `Makes the processors write the running counts and the total of every video again.
 Use this command if gateways or other readers have lost some running counts. No
-count changes its value. With many videos, republishing takes a while: it is limited
+count changes its value, so it is safe to repeat.
+With many videos, republishing takes a while: it is limited
 to half of each partition's COUNTER_LIVE_BUDGET, and videos with new likes come first.
 
 If no processor is running, the counts are written when the next processor starts.

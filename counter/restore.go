@@ -24,15 +24,18 @@ func restoreCommand(c *console) *cobra.Command {
 		Short: "Bring back the totals and viewers' likes of a backup, in a new fleet",
 		Long: `Adds the likes in a file of "counter backup" to a running fleet, which may take new
 likes meanwhile. What viewers have taken back there does not return. The whole file is
-checked before anything is written; "-" is standard input.
+checked before anything is written; "-" is standard input. Many likes are sorted in TMPDIR.
 
 The command refuses a fleet that has the file's likes: the one that wrote it, one that
-goes on from that fleet, or one that has got another backup of it.
+goes on from that fleet after a failover, a move or an import of its export, or one that
+has got all or a part of another backup of it.
 
 With --only-pairs, it adds only who likes what, and changes no total. That is for a
 fleet that has lost its pairs, but kept its totals. If a repair has removed the likes
-of those pairs meanwhile, each pair brings its like back. Where nothing shows which of
-the two holds, the plan shows both and says what it assumes; --assume says otherwise.
+of those pairs meanwhile, each pair brings its like back. The fleet remembers such a
+repair, but a later "counter import --set" may have undone it. If both are possible, the
+plan shows a total for each case, and says which it assumes. --yes accepts that
+assumption, and --assume kept or --assume removed replaces it.
 
 If the command is interrupted, run it again with the same file. It asks for a
 confirmation first, unless --yes is given.`,

@@ -48,7 +48,13 @@ it assumes, and --assume says otherwise.
 chooses only a like of that time.
 
 If the command is interrupted, run it again. It shows the likes per minute and asks for
-a confirmation first, unless --yes is given.`,
+a confirmation first, unless --yes is given.
+
+With --output json, it prints the planned "pairs", those of them that stay because they
+are "newer", the "unmatched" rows of --file, the file in which the pairs are "saved", and
+a "result" of unliked, unchanged or planned.
+
+docs/reference/chores.md has the recipes.`,
 		Example: "  counter unlike --video cat --dry-run\n" +
 			"  counter unlike --guests --from 2026-03-01T14:05Z --to 2026-03-01T14:08Z\n" +
 			"  counter unlike --file wrong.csv",
