@@ -273,7 +273,7 @@ func TestRecipeMove(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
 	old, next, o, sh := startStack(t), startStack(t), newOracle(t), newShell(t)
-	move := recipes(t, "backup.md", "Move to another Kafka cluster")[0]
+	move := recipes(t, "reference/failover.md", "Move to another Kafka cluster")[0]
 	environ := []string{"OLD=" + old.at.Kafka[0], "NEW=" + next.at.Kafka[0], "PAUSE=0"}
 	o.furnish(old)
 	o.watch(next)

@@ -123,9 +123,9 @@ var difference = regexp.MustCompile(
 	`^releases: (.+)\nstep: (.+)\ntoday: (\{.*\})\nreason: .+\nupgrading: (.+)$`)
 
 // accept changes the recorded results of a release as differences.txt says. It checks that each difference belongs
-// to a step, and that the manual tells the release's users of it.
+// to a step, and that the changelog tells the release's users of it.
 func accept(t *testing.T, release string, chapters []chapter) {
-	manual := read(t, "../docs/upgrading.md") + read(t, "../docs/upgrading-early.md")
+	changelog := read(t, "../CHANGELOG.md")
 	for _, entry := range strings.Split(strings.TrimSpace(read(t, replays+"differences.txt")), "\n\n")[1:] {
 		d := difference.FindStringSubmatch(entry)
 		if d == nil || !json.Valid([]byte(d[3])) {
@@ -135,10 +135,10 @@ func accept(t *testing.T, release string, chapters []chapter) {
 		if !slices.Contains(releases, release) {
 			continue
 		}
-		heading := "## From " + releases[len(releases)-1] + "\n"
-		_, section, _ := strings.Cut(manual, heading)
+		heading := "### Upgrading from " + releases[len(releases)-1] + "\n"
+		_, section, _ := strings.Cut(changelog, heading)
 		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(section, phrase) {
-			t.Errorf("docs/upgrading*.md lacks %q under %s", phrase, heading)
+			t.Errorf("CHANGELOG.md lacks %q under %s", phrase, heading)
 		}
 		used := false
 		for _, c := range chapters {

@@ -16,7 +16,7 @@ import (
 var checkout = flag.String("record", "", "the absolute path of a release's checkout, for TestRecordRelease")
 
 const (
-	// lost marks a line of the oldest release that is no longer offered. docs/upgrading.md has the steps for these.
+	// lost marks a line of the oldest release that is no longer offered. CHANGELOG.md has the steps for these.
 	lost   = "lost: "
 	oldest = "testdata/releases/e56359cd.txt"
 )
