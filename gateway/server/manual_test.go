@@ -20,7 +20,7 @@ var rewrite = flag.Bool("rewrite", false, "rewrite docs/reference/routes.md")
 
 const (
 	routesFile    = "../../docs/reference/routes.md"
-	routesCommand = "go test ./gateway/server -run TestRoutesPage -rewrite"
+	routesCommand = "go test ./gateway/server -run RoutesPage -rewrite"
 )
 
 // routesTitle and otherPaths are the page's fixed texts, with ´ in place of a backtick.
