@@ -15,7 +15,7 @@ var rewrite = flag.Bool("rewrite", false, "rewrite docs/reference/verbs.md")
 
 const (
 	verbsFile    = "../docs/reference/verbs.md"
-	writeVerbs   = "go test ./counter -run TestVerbsPage -rewrite"
+	writeVerbs   = "go test ./counter -run VerbsPage -rewrite"
 	verbsColumns = 100
 )
 
