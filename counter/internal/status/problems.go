@@ -171,7 +171,9 @@ func (s *sight) topicProblems(add adder) {
 	case len(missing) == len(s.details):
 		add("start a processor, which creates them", "there are no topics: nothing was ever counted here, or KAFKA_BROKERS names another cluster")
 	case len(missing) > 0:
-		add("start or restart a processor, which creates them. What these topics held is lost", "missing topics: %s", strings.Join(missing, ", "))
+		add("start or restart a processor, which creates them; one that runs does so within half a minute. "+
+			"Keep the stores, from which a changelog is filled again. What other topics held is lost",
+			"missing topics: %s", strings.Join(missing, ", "))
 	}
 }
 
