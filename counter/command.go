@@ -79,7 +79,7 @@ names the brokers (default localhost:9094); COUNTER_KAFKA_TLS and
 COUNTER_KAFKA_SASL set how to reach them. "counter settings" lists all settings.
 Run it with the fleet's settings:
 
-  counter status                                           # in a clone: make status
+  counter status
   docker compose run --rm counter status                   # in containers
   kubectl -n likes exec deploy/counter -- counter status   # on Kubernetes
   sudo likes counter status                                # on one server
