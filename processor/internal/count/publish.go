@@ -59,7 +59,8 @@ func (c *countRun) applyChunk(ctx context.Context, chunk *window.Chunk, position
 func (c *countRun) storeBatch(pos window.Position, record *kgo.Record) error {
 	// The epoch is the one that the producer knows: reading the position back would cost a request per publication.
 	c.producer.Locate(record)
-	c.batch.SetHead(state.Head{Position: pos, HasPosition: true, Changelog: record.Offset + 1, Epoch: record.LeaderEpoch})
+	head := state.Head{Position: pos, HasPosition: true, Changelog: record.Offset + 1, Epoch: record.LeaderEpoch}
+	c.batch.SetHead(head)
 	return c.store.Apply(&c.batch)
 }
 
@@ -91,8 +92,9 @@ func (c *countRun) addFinals(records *transaction.Records, p *window.ChunkPane) 
 	var e likes.Encoder
 	var spans [len(likes.Windows)]likes.Final // what the final counts of all videos have in common
 	var to [len(likes.Windows)][]*transaction.Partition
+	end := (p.Pane + 1).Start(c.env.Pane)
 	for i, w := range likes.Windows {
-		spans[i] = likes.Final{Type: w.Name, Start: w.First(p.Pane).Start(c.env.Pane), End: (p.Pane + 1).Start(c.env.Pane)}
+		spans[i] = likes.Final{Type: w.Name, Start: w.First(p.Pane).Start(c.env.Pane), End: end}
 		for n := range max(c.stage.OutputPartitions[i], 1) {
 			to[i] = append(to[i], c.env.ToPublic(records, c.env.Topics.Aggregations[i], int32(n)))
 		}
