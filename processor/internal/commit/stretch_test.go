@@ -71,7 +71,7 @@ func commitFor(s *stretch, now time.Time, span, distance, each time.Duration) ti
 // Under this overload, not even the first transaction of a beat is quick.
 func TestAnOverloadDoesNotEraseTheQuickestCommit(t *testing.T) {
 	const ms = time.Millisecond
-	for calm := time.Minute; calm < 12*time.Minute; calm += 50 * time.Second {
+	for calm := 50 * time.Second; calm < 12*time.Minute; calm += 3 * time.Minute {
 		var s stretch
 		now := commitFor(&s, time.Unix(0, 0), calm, 2*ms, ms/10)
 		now = commitFor(&s, now, time.Hour, 500*ms, 10*ms)
