@@ -132,6 +132,7 @@ export class LikeButtonElement extends Element {
     return true
   }
 
+  // eslint-disable-next-line @typescript-eslint/no-unused-vars -- typed callers pass a message, as to a native button
   setCustomValidity(_message: string): void {}
 
   connectedCallback(): void {
