@@ -51,7 +51,7 @@ fi
 step tidy "$go" in_module . go mod tidy -diff
 step "image: lint" ^scripts/release/image/ in_module scripts/release/image ../../test/lint-go.sh ./...
 step "image: tidy" ^scripts/release/image/ in_module scripts/release/image go mod tidy -diff
-step "image: tests" ^scripts/release/image/ in_module scripts/release/image go test -count 1 .
+step "image: tests" ^scripts/release/image/ in_module scripts/release/image go test -count 1 -timeout 40m .
 step shell "[.]sh$|$scripts" scripts/test/lint.sh shell
 step python '[.]py$' scripts/test/lint.sh python
 step javascript '[.][cm]?[jt]sx?$' scripts/test/lint.sh javascript
@@ -63,7 +63,9 @@ step starting "$scripts" scripts/run/start_test.sh
 step settings "$scripts" scripts/run/env_test.sh
 step installing "$scripts" scripts/build/install_test.sh
 step "one server" "$scripts" scripts/test/one_server_test.sh
-step "import rules and manual" . go test -tags synctests,pebblegozstd -vet=off ./internal/testing/lint ./internal/testing/manual
+# In CI, this script gets only the time that other tests leave.
+step "import rules and manual" . go test -tags synctests,pebblegozstd -vet=off -timeout 40m \
+  ./internal/testing/lint ./internal/testing/manual
 if [ $target = check-changed ]; then
   [ ${#packages[@]} = 0 ] || step tests . scripts/test/test.sh quick "${packages[@]}"
   step "the committed page" ^web/ scripts/build/web.sh check
