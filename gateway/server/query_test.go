@@ -8,6 +8,7 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -169,7 +170,7 @@ func TestParametersAsPeopleTypeThem(t *testing.T) {
 			clean, body := g.get("GET", want.like)
 			resp, got := g.get("GET", path)
 			warning := resp.Header.Get("Warning")
-			if resp.StatusCode != 200 || got != body || !strings.Contains(warning, want.warning) {
+			if resp.StatusCode != 200 || timeless(got) != timeless(body) || !strings.Contains(warning, want.warning) {
 				t.Errorf("%s: got %d %s and warning %s, want %s and %q", path, resp.StatusCode, got, warning, body, want.warning)
 			}
 			if warning := clean.Header.Get("Warning"); warning != "" {
@@ -276,3 +277,8 @@ func TestIDsThatArePaths(t *testing.T) {
 		}
 	})
 }
+
+var asOfMember = regexp.MustCompile(`"as_of":"[^"]*"`)
+
+// timeless empties the member as_of, which may advance between two requests.
+func timeless(answer string) string { return asOfMember.ReplaceAllString(answer, `"as_of":""`) }
