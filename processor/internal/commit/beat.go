@@ -83,8 +83,8 @@ func (t *Tempo) Committed(took time.Duration) {
 	t.CommittedFull(took)
 }
 
-// CommittedFull is like Committed, for a transaction that is as large as it may be. Its time is due to its size, so it
-// does not show that transactions wait for each other.
+// CommittedFull is like Committed, for a transaction that may be slow for its size, such as a chunk. Its time does not
+// show that transactions wait for each other.
 func (t *Tempo) CommittedFull(took time.Duration) {
 	usual := time.Duration(t.usual.Load())
 	took = min(took, 2*t.Short) // capped, so that a single pause of a broker is not mistaken for load
