@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -47,19 +46,18 @@ func TestReplayOfEveryRelease(t *testing.T) {
 		t.Fatalf("recordings: %q, %v, want at least one", files, err)
 	}
 	_, _ = os.ReadDir("../counter") // so that Go's cache of test results notices a change of that program
-	var all sync.WaitGroup          // the chapters mostly wait, so more of them run at once than t.Parallel allows
-	defer all.Wait()
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
 		chapters := readChapters(t, file)
 		accept(t, name, chapters)
 		for _, c := range chapters {
-			all.Go(func() { t.Run(name+"/"+c.name, c.check) })
+			t.Run(name+"/"+c.name, c.check)
 		}
 	}
 }
 
 func (c chapter) check(t *testing.T) {
+	t.Parallel() // which limits their number: all chapters at once would starve the tests of other packages
 	began := time.Now()
 	faults := replay(t, c)
 	if len(faults) > 0 && hourEnded(began) {
