@@ -35,6 +35,9 @@ func postgres(c connection) *database {
 	if os.Getenv("PGCONNECT_TIMEOUT") == "" {
 		env = append(env, "PGCONNECT_TIMEOUT=10") // after which psql tries the next host
 	}
+	if file := systemAuthorities(); file != "" && c.protect.verifies() {
+		env = append(env, "PGSSLROOTCERT="+file) // sslrootcert in the URL or a service file overrides it
+	}
 	var schema string
 	if c.schema != "" {
 		schema = "SELECT set_config('search_path', " + quote(c.schema) + ", true) \\gset\n"

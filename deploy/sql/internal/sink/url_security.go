@@ -3,6 +3,8 @@ package sink
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,13 +84,37 @@ func (p *protections) raise(name, value string) {
 	}
 }
 
+// verifies reports whether the URL asks for a check of the certificate as JDBC and Node.js do, with ssl=true. Beside
+// it, sslmode=require is the way to waive that.
+func (p *protections) verifies() bool {
+	mode := p.asked["sslmode"]
+	return p.ssl && mode != "require" && mode != "verify-ca"
+}
+
+// systemAuthorities returns the file of the authorities that this machine trusts, unless psql has some of its own.
+// Before version 16, psql cannot find that file.
+func systemAuthorities() string {
+	home, _ := os.UserHomeDir()
+	if _, err := os.Stat(filepath.Join(home, ".postgresql", "root.crt")); err == nil || os.Getenv("PGSSLROOTCERT") != "" {
+		return ""
+	}
+	for _, file := range []string{
+		os.Getenv("SSL_CERT_FILE"),
+		"/etc/ssl/certs/ca-certificates.crt", // Debian and Alpine
+		"/etc/pki/tls/certs/ca-bundle.crt",   // Red Hat and Amazon Linux
+		"/etc/ssl/cert.pem",                  // macOS
+	} {
+		if _, err := os.Stat(file); err == nil {
+			return file
+		}
+	}
+	return ""
+}
+
 // parameters returns the protections as psql's parameters.
 func (p *protections) parameters() []string {
-	if p.ssl {
-		// For JDBC and Node.js, ssl=true checks the certificate. Beside it, sslmode=require is the way to waive that.
-		if mode := p.asked["sslmode"]; mode != "require" && mode != "verify-ca" {
-			p.raise("sslmode", "verify-full")
-		}
+	if p.verifies() {
+		p.raise("sslmode", "verify-full")
 	}
 	var list []string
 	for name, value := range p.asked {
