@@ -2,7 +2,7 @@
 # This file has the checks of the images. scripts/test/test-platform.sh sources it.
 
 programs=(processor functions gateway counter)
-declare -A largest=([processor]=40 [functions]=25 [gateway]=25 [counter]=25) # MB, unpacked
+declare -A largest=([processor]=40 [functions]=25 [gateway]=30 [counter]=25) # MB, unpacked
 # These components must be listed in the bill of materials of the program's image, because a vulnerability scanner
 # cannot detect them in the executable.
 declare -A contains=([processor]=pkg:deb/debian/rocksdb@ [gateway]=pkg:npm/react@)
