@@ -25,6 +25,7 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 	cl, err := kgo.NewClient(
 		kgo.SeedBrokers(brokers...),
 		kgo.ClientID("judge"),
+		kgo.AlwaysRetryEOF(), // a proxy closes connections while its broker is away
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{}),
