@@ -3,6 +3,7 @@ package sink
 import (
 	"context"
 	"log/slog"
+	"net"
 	"testing"
 	"time"
 
@@ -24,6 +25,29 @@ func TestLostCoordinatorEndsNothing(t *testing.T) {
 	client.PauseFetchTopics("counts")
 	<-joined.Done()
 	kafka.Close()
+	mustOutlast(t, client)
+}
+
+// A proxy closes new connections while its broker is away, which Kafka's client reports in a poll.
+func TestProxyWithoutBrokerEndsNothing(t *testing.T) {
+	proxy, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	go func() {
+		for conn, err := proxy.Accept(); err == nil; conn, err = proxy.Accept() {
+			_, _ = conn.Read(make([]byte, 1024)) // unread bytes would turn the end into a reset
+			conn.Close()
+		}
+	}()
+	mustOutlast(t, kafkatest.NewClient(t, kgo.SeedBrokers(proxy.Addr().String()), kgo.ConsumeTopics("counts"),
+		kgo.MetadataMinAge(10*time.Millisecond)))
+}
+
+// mustOutlast checks that a member reports the next error of its client, and goes on.
+func mustOutlast(t *testing.T, client *kgo.Client) {
+	t.Helper()
 	s := &sink{db: new(database), beat: 6 * time.Second, log: slog.New(slog.DiscardHandler), health: new(admin.Health)}
 	s.finals = s.newStatus("likes")
 	m := &member{sink: s}

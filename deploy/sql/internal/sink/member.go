@@ -74,7 +74,7 @@ func (m *member) copyBatch(ctx context.Context, client *kgo.Client) error {
 	for _, failed := range fetches.Errors() {
 		switch {
 		case errors.Is(failed.Err, polling.Err()), isDropped(failed.Err):
-		case isDisconnected(failed.Err):
+		case isDisconnected(failed):
 			m.finals.failed(failed.Err)
 		default:
 			return fmt.Errorf("read final counts: %w", failed.Err)
@@ -96,12 +96,11 @@ func isDropped(err error) bool {
 	return errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.IllegalGeneration)
 }
 
-// isDisconnected reports whether the member has left its group for lack of an answer, as when brokers move. The client
-// then joins again by itself.
-func isDisconnected(err error) bool {
-	_, ofGroup := errors.AsType[*kgo.ErrGroupSession](err)
-	_, answered := errors.AsType[*kerr.Error](err)
-	return ofGroup && !answered && !isDatabaseError(err)
+// isDisconnected reports whether the client has lost its group or all brokers for lack of an answer, as when brokers
+// move, or are away behind a proxy. Such an error is of no topic. The client then connects again by itself.
+func isDisconnected(failed kgo.FetchError) bool {
+	_, answered := errors.AsType[*kerr.Error](failed.Err)
+	return failed.Topic == "" && !answered && !isDatabaseError(failed.Err)
 }
 
 func (m *member) store(ctx context.Context, records []*kgo.Record) error {
