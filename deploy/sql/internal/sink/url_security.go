@@ -95,7 +95,8 @@ func (p *protections) verifies() bool {
 // Before version 16, psql cannot find that file.
 func systemAuthorities() string {
 	home, _ := os.UserHomeDir()
-	if _, err := os.Stat(filepath.Join(home, ".postgresql", "root.crt")); err == nil || os.Getenv("PGSSLROOTCERT") != "" {
+	_, err := os.Stat(filepath.Join(home, ".postgresql", "root.crt"))
+	if err == nil || os.Getenv("PGSSLROOTCERT") != "" {
 		return ""
 	}
 	for _, file := range []string{
