@@ -96,11 +96,13 @@ func (p *protections) verifies() bool {
 func systemAuthorities() string {
 	home, _ := os.UserHomeDir()
 	_, err := os.Stat(filepath.Join(home, ".postgresql", "root.crt"))
-	if err == nil || os.Getenv("PGSSLROOTCERT") != "" {
+	if !errors.Is(err, os.ErrNotExist) || os.Getenv("PGSSLROOTCERT") != "" {
 		return ""
 	}
+	if file := os.Getenv("SSL_CERT_FILE"); file != "" {
+		return file // also if it is missing: the files below may trust more
+	}
 	for _, file := range []string{
-		os.Getenv("SSL_CERT_FILE"),
 		"/etc/ssl/certs/ca-certificates.crt", // Debian and Alpine
 		"/etc/pki/tls/certs/ca-bundle.crt",   // Red Hat and Amazon Linux
 		"/etc/ssl/cert.pem",                  // macOS

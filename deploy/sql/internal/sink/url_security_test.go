@@ -51,6 +51,16 @@ func TestCertificateIsChecked(t *testing.T) {
 	}
 }
 
+func TestMissingAuthoritiesAreNotReplaced(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing.crt")
+	t.Setenv("HOME", t.TempDir())
+	t.Setenv("PGSSLROOTCERT", "")
+	t.Setenv("SSL_CERT_FILE", missing)
+	if got := systemAuthorities(); got != missing {
+		t.Errorf("got the authorities %q, want %q", got, missing)
+	}
+}
+
 func writeAuthority(t *testing.T, folder string, c kafkatest.Certificate) string {
 	file := filepath.Join(folder, "root.crt")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
