@@ -33,12 +33,12 @@ type offsets = map[string]map[int32]kgo.Offset
 
 // copyFinals joins the group, and copies final counts until ctx ends or something fails.
 func (s *sink) copyFinals(ctx context.Context) error {
-	admin, err := kadm.NewOptClient(s.kafka...)
+	requests, err := base.NewClient(s.kafka...)
 	if err != nil {
 		return fmt.Errorf("connect to Kafka: %w", err)
 	}
-	defer admin.Close()
-	m := &member{sink: s, admin: admin, stored: make(map[partition]int64)}
+	defer requests.Close()
+	m := &member{sink: s, admin: kadm.NewClient(requests), stored: make(map[partition]int64)}
 	client, err := base.NewClient(append(slices.Clip(s.kafka),
 		kgo.ConsumeTopics(s.topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
