@@ -70,6 +70,7 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 	opts := []kgo.Opt{
 		kgo.SeedBrokers(brokers...),
 		kgo.ClientID("distributed-counter-operator"),
+		kgo.AlwaysRetryEOF(), // a proxy closes connections while its broker is away
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.KeepControlRecords(), // the range may end with a transaction marker, which the reader must see
@@ -80,10 +81,9 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 	return &Reader{r: r, next: r.From, kafka: append(opts, kafka...)}
 }
 
-// Next returns one or more records of the range, in order. At the end of the range,
-// it returns io.EOF. Aborted records and transaction markers are left out. An
-// [UnreadableError] does not end the range: the next call returns the records after the
-// batch.
+// Next returns one or more records of the range, in order. Once it has reached the end of the range, it returns
+// io.EOF; no other error matches that. Aborted records and transaction markers are left out. An [UnreadableError] does
+// not end the range: the next call returns the records after the batch.
 func (r *Reader) Next(ctx context.Context) ([]*kgo.Record, error) {
 	for {
 		if gaps := r.r.Without; len(gaps) > 0 && r.next >= gaps[0].From {
@@ -157,7 +157,7 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 		if batch != nil {
 			skipped := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: batch.First, To: batch.End}
 			r.jump(batch.End)
-			return &UnreadableError{skipped, err, !batch.Intact}
+			return &UnreadableError{skipped, notEnd(err), !batch.Intact}
 		}
 		err = errors.Join(err, findErr)
 	}
@@ -165,7 +165,15 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 		return fmt.Errorf("read %s/%d: waited %v for the record after offset %d, but Kafka sent none",
 			r.r.Topic, r.r.Partition, patience, r.next-1)
 	}
-	return fmt.Errorf("read %s/%d from offset %d: %w", r.r.Topic, r.r.Partition, r.next, err)
+	return fmt.Errorf("read %s/%d from offset %d: %w", r.r.Topic, r.r.Partition, r.next, notEnd(err))
+}
+
+// notEnd keeps the end of a connection, or of a compressed stream, from passing for the end of the range.
+func notEnd(err error) error {
+	if errors.Is(err, io.EOF) {
+		return errors.New(err.Error())
+	}
+	return err
 }
 
 // Close ends the reader.
