@@ -40,8 +40,8 @@ type console struct {
 	network  []kgo.Opt // replaces TCP, in tests; may be nil
 
 	settings settings.Settings
-	kafka    []kgo.Opt    // how to reach the brokers; only for [console.fleet]
-	links    *reach.Links // nil until the command has opened the fleet
+	kafka    []kgo.Opt        // how to reach the brokers; only for [console.fleet]
+	opened   *cluster.Cluster // nil until the command has opened the fleet
 	saying   sync.Mutex
 	untold   []string // see [console.done]
 }
@@ -62,13 +62,20 @@ func run(ctx context.Context, args []string, c *console) int {
 		return exitFinding
 	}
 	fmt.Fprintf(c.err, "counter: %v\n", err)
-	if c.links != nil {
-		// The error of a request seldom says where the request went.
-		if missed := c.links.Check(ctx); len(missed) > 0 {
-			fmt.Fprintf(c.err, "counter: this machine cannot reach %v: %s\n", missed, reach.Remedy)
-		}
+	if c.opened != nil {
+		c.explainOutage(err)
 	}
 	return exitUnknown
+}
+
+// explainOutage adds what the error of a request seldom says: where the request went, and what to do.
+func (c *console) explainOutage(err error) {
+	if lost := c.opened.Links.Lost(); len(lost) > 0 {
+		fmt.Fprintf(c.err, "counter: this machine cannot reach %v: %s\n", lost, reach.Remedy)
+	}
+	if c.opened.Interrupted(err) {
+		fmt.Fprintln(c.err, "counter: if a broker was away, run the command again when it is back; that is safe")
+	}
 }
 
 const rootHelp = `counter shows what the fleet is doing, verifies and repairs the counts, imports
@@ -89,6 +96,10 @@ change and the user who made it. On a terminal it leaves that line out, unless
 COUNTER_LOG_FORMAT is text. If an id begins with a dash, put -- after the flags:
 
   counter erase --yes -- -D2IEZbn5Xs
+
+Once Kafka has answered, a command outlasts a broker's restart of half a minute,
+and gives up after a few minutes at most. It is then safe to run it again.
+"counter status" does not wait, but reports the broker.
 
 Exit status: 0 if all is well, 1 if something is wrong, 2 if the command failed.`
 

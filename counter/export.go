@@ -12,6 +12,7 @@ import (
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/totals"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/terminal"
 )
 
@@ -143,13 +144,18 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 // awaitExport waits until an export has all likes so far, or else at least those of imported pairs.
 func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool) error {
 	usually := ": usually within " + age(f.Pane+f.Grace+f.IdleAfter)
-	switch {
-	case all:
+	if all {
 		c.say("waiting until the likes so far are final" + usually)
 		if err := export.AwaitFinal(ctx, f); err != nil {
 			return fmt.Errorf("wait for the likes so far: %w", err)
 		}
-	case export.LacksImportedPairs(ctx, f):
+		return nil
+	}
+	lacks, err := export.LacksImportedPairs(ctx, f)
+	if lookup.Away(err) { // the export itself explains what is wrong with the topics
+		return fmt.Errorf("export: %w", err)
+	}
+	if lacks {
 		c.say("waiting until the likes of imported pairs are final" + usually)
 		if err := export.AwaitFinal(ctx, f); err != nil && ctx.Err() == nil {
 			c.say(fmt.Sprintf("Warning: the likes of the newest imported pairs are not included: %v.", err))

@@ -52,7 +52,7 @@ func (c *console) inspect(ctx context.Context, video string) error {
 		return err
 	}
 	defer f.Close()
-	st, err := status.Look(ctx, f)
+	st, err := status.LookPatiently(ctx, f)
 	if err != nil {
 		return fmt.Errorf("inspect %s: %w", video, err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/merge"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/terminal"
 )
 
@@ -115,9 +116,12 @@ func earlierProcessors(effect string) string {
 		". Upgrade all processors to avoid that."
 }
 
-// warnOfMerges names the unfinished merges. The caller's own work reports why Kafka cannot be read.
+// warnOfMerges names the unfinished merges. The caller's own work reports what is wrong with the topics.
 func (c *console) warnOfMerges(ctx context.Context, f *cluster.Cluster) {
-	positions, _ := f.Positions(ctx)
+	positions, err := f.Positions(ctx)
+	if lookup.Away(err) {
+		f.Sayf("Warning: cannot check whether a merge is unfinished: %v.", err)
+	}
 	for _, half := range merge.Unfinished(positions, f.Place) {
 		c.say("Warning: " + half.String() + ".")
 	}

@@ -75,7 +75,7 @@ func (c *console) fleet() (*cluster.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.Say, c.links = c.say, f.Links
+	f.Say, c.opened = c.say, f
 	f.Place.OneServer = c.getenv("LIKES_RUNNER") != "" // the command "likes" passes the server's settings on
 	f.Links.OnMiss(func(b reach.Broker) { f.Sayf("%v does not answer", b) })
 	return f, nil

@@ -47,24 +47,30 @@ Without these flags, the exit status is 1 if a transaction has been open for too
 			}
 			defer f.Close()
 			all, err := transactions.List(cmd.Context(), f)
-			if err != nil {
+			partial := errors.Is(err, transactions.ErrLeaderless)
+			if err != nil && !partial {
 				return f.Explain(cmd.Context(), err, features.ToSeeTransactions...)
 			}
 			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool {
 				return !t.Named(ids)
 			})
-			if finish {
-				return c.finishTransactions(cmd.Context(), f, chosen, yes)
-			}
-			if !abort {
-				return c.listTransactions(f, chosen, len(ids) > 0)
-			}
-			if len(ids) == 0 {
+			if abort && len(ids) == 0 {
 				chosen = slices.DeleteFunc(chosen, func(t transactions.Transaction) bool {
 					return !transactions.TooLong(&t, f.TransactionTimeout, time.Now())
 				})
 			}
-			return c.abortTransactions(cmd.Context(), f, chosen, yes)
+			switch {
+			case finish:
+				err = c.finishTransactions(cmd.Context(), f, chosen, yes)
+			case abort:
+				err = c.abortTransactions(cmd.Context(), f, chosen, yes)
+			default:
+				err = c.listTransactions(f, chosen, len(ids) > 0)
+			}
+			if allFound := len(ids) > 0 && len(chosen) >= len(ids); err == nil && partial && !allFound {
+				return transactions.ErrLeaderless
+			}
+			return err
 		},
 	}
 	cmd.Flags().BoolVar(&abort, "abort", false, "end the transactions")

@@ -18,6 +18,7 @@ import (
 
 	"distributed-counter/internal/kafka/backward"
 	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/kafka/unreadable"
 )
 
@@ -51,9 +52,9 @@ func (e *UnreadableError) Unwrap() error { return e.Err }
 
 // Bounds of what one reader holds in memory, and of how long it waits.
 const (
-	fetchBytes = 256 << 10        // compressed bytes per fetch; decoded likes take fifty times as much memory
-	batchBytes = 64 << 20         // bytes of one batch once it is decompressed
-	patience   = 30 * time.Second // how long to wait for a record
+	fetchBytes = 256 << 10      // compressed bytes per fetch; decoded likes take fifty times as much memory
+	batchBytes = 64 << 20       // bytes of one batch once it is decompressed
+	patience   = lookup.Restart // how long to wait for a record
 )
 
 // Reader reads a range once. It is not safe for concurrent use.
@@ -162,8 +163,8 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 		err = errors.Join(err, findErr)
 	}
 	if silent && ctx.Err() == nil {
-		return fmt.Errorf("read %s/%d: waited %v for the record after offset %d, but Kafka sent none",
-			r.r.Topic, r.r.Partition, patience, r.next-1)
+		return fmt.Errorf("read %s/%d: waited %v for the record after offset %d, but Kafka sent none: %w",
+			r.r.Topic, r.r.Partition, patience, r.next-1, context.DeadlineExceeded)
 	}
 	return fmt.Errorf("read %s/%d from offset %d: %w", r.r.Topic, r.r.Partition, r.next, notEnd(err))
 }

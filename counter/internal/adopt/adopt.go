@@ -97,7 +97,7 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 		return nil, err
 	}
 	c := &copies{Cluster: cl, plan: &Adoption{topics: cl.Names()}}
-	if c.listed, err = cl.Admin.ListTopics(ctx, cl.Names()...); err != nil {
+	if c.listed, err = cl.List.Topics(ctx, cl.Names()...); err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
 	copied, err := c.copied(ctx, owners)
@@ -114,7 +114,7 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	if have, want := c.partitions(t.Positions), c.partitions(t.Ingestion); have < want {
 		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
-	if c.starts, err = lookup.Checked(cl.Admin.ListStartOffsets(ctx, c.plan.topics...)); err != nil {
+	if c.starts, err = lookup.Checked(cl.List.Start(ctx, c.plan.topics...)); err != nil {
 		return nil, err
 	}
 	if c.plan.ends, err = cl.SettledEnds(ctx, c.plan.topics...); err != nil {
@@ -200,7 +200,7 @@ func (c *copies) read(ctx context.Context, topic string, partition int32, from i
 
 // after returns, for each partition of a topic, the offset of the first record at or after a time.
 func (c *copies) after(ctx context.Context, topic string, at time.Time) (map[int32]kadm.ListedOffset, error) {
-	listed, err := lookup.Checked(c.Admin.ListOffsetsAfterMilli(ctx, max(at.UnixMilli(), 0), topic))
+	listed, err := lookup.Checked(c.List.Since(ctx, max(at.UnixMilli(), 0), topic))
 	return listed[topic], err
 }
 

@@ -91,6 +91,7 @@ type auditor struct {
 	cfg   Config
 	cl    *kgo.Client // the client that the field admin wraps
 	admin *kadm.Client
+	list  lookup.Lister
 }
 
 // newAuditor returns an auditor. The caller must close the auditor's admin client.
@@ -100,7 +101,7 @@ func newAuditor(cfg Config) (*auditor, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
-	return &auditor{cfg, cl, kadm.NewClient(cl)}, nil
+	return &auditor{cfg, cl, kadm.NewClient(cl), lookup.ListerOf(cl)}, nil
 }
 
 // Run audits a running counter, and changes nothing. An error means that there

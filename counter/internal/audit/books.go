@@ -12,7 +12,6 @@ import (
 
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/record"
-	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/spool"
 	"distributed-counter/internal/wait"
 )
@@ -272,7 +271,7 @@ func (b *Books) readErasures(ctx context.Context) error {
 // settled is like [auditor.offsets], but first waits until the transactions that are open in the topic have ended.
 func (a *auditor) settled(ctx context.Context, topic string) ([]reader.Range, error) {
 	const patience = time.Minute
-	_, _, err := lookup.SettledEnds(ctx, a.admin, patience, topic)
+	_, _, err := a.list.SettledEnds(ctx, patience, topic)
 	if errors.Is(err, wait.ErrTooLong) {
 		return nil, fmt.Errorf(`a transaction in %s has been open for over %v: see "counter transactions"`, topic, patience)
 	}

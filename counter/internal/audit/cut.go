@@ -232,13 +232,13 @@ func least(progress []record.IngestionProgress, paneMS int64) int64 {
 
 // offsets returns, for each partition of a topic, the range of offsets that can be read now.
 func (a *auditor) offsets(ctx context.Context, topic string) ([]reader.Range, error) {
-	start, err := a.admin.ListStartOffsets(ctx, topic)
+	start, err := a.list.Start(ctx, topic)
 	if err == nil {
 		err = start.Error()
 	}
 	var end kadm.ListedOffsets
 	if err == nil {
-		end, err = a.admin.ListCommittedOffsets(ctx, topic)
+		end, err = a.list.Stable(ctx, topic)
 	}
 	if err == nil {
 		err = end.Error()

@@ -138,7 +138,7 @@ func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 		return nil
 	}
 	end := time.UnixMilli(p.panes.to * c.pane.Milliseconds()).Add(clockSlack)
-	after, err := a.admin.ListOffsetsAfterMilli(ctx, end.UnixMilli(), a.cfg.Topics.Ingestion)
+	after, err := a.list.Since(ctx, end.UnixMilli(), a.cfg.Topics.Ingestion)
 	for i := range p.ingestion {
 		if o, ok := after.Lookup(a.cfg.Topics.Ingestion, int32(i)); ok && o.Err == nil {
 			p.ingestion[i].To = max(min(p.ingestion[i].To, o.Offset), p.ingestion[i].From)
@@ -153,7 +153,7 @@ func (a *auditor) from(ctx context.Context, ranges []reader.Range, at time.Time)
 		return nil
 	}
 	topic := ranges[0].Topic
-	offsets, err := a.admin.ListOffsetsAfterMilli(ctx, at.UnixMilli(), topic)
+	offsets, err := a.list.Since(ctx, at.UnixMilli(), topic)
 	for i := range ranges {
 		if o, ok := offsets.Lookup(topic, int32(i)); ok && o.Err == nil {
 			ranges[i].From = min(max(ranges[i].From, o.Offset), ranges[i].To)

@@ -7,9 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,57 +19,67 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/features"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
 
-// Cluster is the way to a fleet. It is safe for concurrent use.
+// Cluster is the way to a fleet. Its requests outlast the restart of a broker. It is safe for concurrent use.
 type Cluster struct {
 	Config
 	Client *kgo.Client
 	Admin  *kadm.Client
+	List   lookup.Lister
 	Links  *reach.Links
+	// Hasty is the same way for questions that do not wait for a broker to come back. It has no Say and no Place.
+	Hasty *Cluster
 	// Say gets a line for people now and then, while a verb waits. It may be nil.
 	Say func(line string)
 	// Place is for the commands that messages name.
 	Place Place
 
-	shown atomic.Int64 // when Progress last spoke, in Unix milliseconds
-	steps sync.Map     // the steps that have reported progress
+	retries *retries
+	shown   atomic.Int64 // when Progress last spoke, in Unix milliseconds
+	steps   sync.Map     // the steps that have reported progress
 }
 
-const (
-	// RequestTimeout is how long Kafka may take before it is treated as unreachable.
-	RequestTimeout = 10 * time.Second
-	// Readers is how many partitions are read at a time.
-	Readers = 8
-)
+// Readers is how many partitions are read at a time.
+const Readers = 8
 
 // Open returns a Cluster. It does not wait for Kafka.
 func Open(cfg Config) (*Cluster, error) {
-	c := &Cluster{Config: cfg}
+	c, hasty := &Cluster{Config: cfg}, &Cluster{Config: cfg}
+	c.Hasty, hasty.Hasty = hasty, hasty
 	c.shown.Store(time.Now().UnixMilli())
-	var err error
-	if c.Links, err = reach.Watch(c.Options()...); err != nil {
-		return nil, fmt.Errorf("create client: %w", err)
-	}
-	c.Kafka = slices.Concat(c.Kafka, c.Links.Options())
-	opts := c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))
-	cl, err := base.NewClient(opts...)
+	links, err := reach.Watch(c.Options()...)
 	if err != nil {
-		c.Links.Close()
 		return nil, fmt.Errorf("create client: %w", err)
 	}
-	c.Client, c.Admin = cl, kadm.NewClient(cl)
+	r := &retries{links: links}
+	if err := errors.Join(c.connect(r, r.patient), hasty.connect(r, r.hasty)); err != nil { // both fail alike
+		links.Close()
+		return nil, fmt.Errorf("create client: %w", err)
+	}
+	c.List.Waiting = func(err error) { c.Sayf("waiting for Kafka: %v", err) }
+	hasty.List.Patience = func() time.Duration { return 0 }
 	return c, nil
+}
+
+func (c *Cluster) connect(r *retries, limit func() time.Duration) (err error) {
+	c.Links, c.retries = r.links, r
+	c.Kafka = slices.Concat(c.Kafka, []kgo.Opt{kgo.WithHooks(r)}, c.Links.Retrying(limit))
+	c.Client, err = base.NewClient(c.Options(kgo.MetadataMinAge(250 * time.Millisecond))...)
+	c.Admin = kadm.NewClient(c.Client)
+	c.List = lookup.Lister{Admin: c.Admin, Patience: limit}
+	return err
 }
 
 // Close closes the connections to Kafka.
 func (c *Cluster) Close() {
 	c.Client.Close()
+	c.Hasty.Client.Close()
 	c.Links.Close()
 }
 
@@ -115,13 +123,22 @@ func (c *Cluster) Members(ctx context.Context, group string) ([]kadm.DescribedGr
 	return g.Members, err
 }
 
-// DescribeGroup describes a group. One that does not exist has no members.
+// DescribeGroup describes a group. One that does not exist has no members. An outage of its coordinator may have
+// emptied the group, so its members get some time to join again.
 func (c *Cluster) DescribeGroup(ctx context.Context, group string) (kadm.DescribedGroup, error) {
+	g, err := c.describeGroup(ctx, group)
+	until := c.Links.TroubledAt(g.Coordinator.NodeID).Add(c.List.Patience() / 2)
+	for err == nil && len(g.Members) == 0 && time.Now().Before(until) {
+		wait.Sleep(ctx, time.Second)
+		g, err = c.describeGroup(ctx, group)
+	}
+	return g, err
+}
+
+func (c *Cluster) describeGroup(ctx context.Context, group string) (kadm.DescribedGroup, error) {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	groups, err := dial.Again(func() (kadm.DescribedGroups, error) {
-		return c.Admin.DescribeGroups(ctx, group)
-	})
+	groups, err := c.Admin.DescribeGroups(ctx, group)
 	if err == nil {
 		err = groups.Error()
 	}
@@ -157,26 +174,6 @@ func (c *Cluster) Names() []string {
 	return append([]string{t.Ingestion, t.Positions, t.Repartition, t.Changelog, t.Live, t.Dead}, t.Aggregations[:]...)
 }
 
-// Ping returns an error if Kafka does not answer. The error names the addresses, the cause and what to do.
-func (c *Cluster) Ping(ctx context.Context) error {
-	err := c.Client.Ping(ctx)
-	if err == nil {
-		return nil
-	}
-	brokers := strings.Join(c.Brokers, ", ")
-	if remedy := login.Remedy(err); remedy != "" {
-		return fmt.Errorf("cannot log in to Kafka at %s: %w: %s", brokers, err, remedy)
-	}
-	why := err.Error()
-	if unreachable := (*net.OpError)(nil); errors.As(err, &unreachable) {
-		why = unreachable.Err.Error()
-	} else if errors.Is(err, context.DeadlineExceeded) {
-		why = "no answer"
-	}
-	const remedy = "start the brokers, or set KAFKA_BROKERS to where they are; likes that were acknowledged are safe, and are counted when the brokers are back"
-	return fmt.Errorf("no Kafka at %s: %s: %s", brokers, why, remedy)
-}
-
 // Offer asks what the brokers offer.
 func (c *Cluster) Offer(ctx context.Context) (features.Offer, error) {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
@@ -190,7 +187,7 @@ func (c *Cluster) Explain(ctx context.Context, err error, needs ...kmsg.Key) err
 	if err == nil {
 		return nil
 	}
-	offered, unknown := c.Offer(ctx)
+	offered, unknown := c.Hasty.Offer(ctx)
 	if unknown != nil {
 		return err
 	}
@@ -202,12 +199,12 @@ func (c *Cluster) Owners(ctx context.Context) (int, error) {
 	if err := c.Ping(ctx); err != nil {
 		return 0, err
 	}
-	listed, err := c.Admin.ListTopics(ctx, c.Names()...)
+	listed, err := c.List.Topics(ctx, c.Names()...)
 	if err != nil {
 		return 0, fmt.Errorf("list topics: %w", err)
 	}
 	t := c.Topics
-	resize, err := c.Admin.ListTopics(ctx, t.Resize)
+	resize, err := c.List.Topics(ctx, t.Resize)
 	if err != nil {
 		return 0, fmt.Errorf("list topics: %w", err)
 	}
@@ -223,7 +220,7 @@ func (c *Cluster) Owners(ctx context.Context) (int, error) {
 // IngestionPartitions returns the number of partitions of the ingestion topic.
 func (c *Cluster) IngestionPartitions(ctx context.Context) (int, error) {
 	topic := c.Topics.Ingestion
-	listed, err := c.Admin.ListTopics(ctx, topic)
+	listed, err := c.List.Topics(ctx, topic)
 	if err == nil {
 		err = listed.Error()
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,21 +11,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
-	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 )
 
 // Bounds holds the first and the last stable offsets of some partitions.
 type Bounds struct{ Start, Stable kadm.ListedOffsets }
 
-// Bounds lists the offsets of a topic. A partition without a leader is no error.
+// Bounds lists the offsets of a topic. It fails unless each partition has answered, since it would seem empty.
 func (c *Cluster) Bounds(ctx context.Context, topic string) (b Bounds, err error) {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	if b.Start, err = c.Admin.ListStartOffsets(ctx, topic); err == nil {
-		b.Stable, err = c.Admin.ListCommittedOffsets(ctx, topic)
+	b.Start, err = c.List.Start(ctx, topic)
+	if err == nil {
+		b.Stable, err = c.List.Stable(ctx, topic)
 	}
-	if err != nil {
+	if err := cmp.Or(err, b.Start.Error(), b.Stable.Error()); err != nil {
 		return b, fmt.Errorf("list offsets of %s: %w", topic, err)
 	}
 	return b, nil
@@ -49,9 +50,6 @@ func (c *Cluster) Ranges(ctx context.Context, topic string, n int) ([]reader.Ran
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(b.Start.Error(), b.Stable.Error()); err != nil {
-		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
-	}
 	if known := min(len(b.Start[topic]), len(b.Stable[topic])); known < n {
 		return nil, fmt.Errorf("list offsets of %s: Kafka does not know partition %d", topic, known)
 	}
@@ -74,7 +72,7 @@ func (c *Cluster) Last(ctx context.Context, r reader.Range, match func(*kgo.Reco
 
 // SettledEnds returns the end offsets of topics, once no open transaction hides a record before them.
 func (c *Cluster) SettledEnds(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-	ends, open, err := lookup.SettledEnds(ctx, c.Admin, 2*takeoverWithin, topics...)
+	ends, open, err := c.List.SettledEnds(ctx, RequestTimeout, topics...)
 	if errors.Is(err, wait.ErrTooLong) {
 		return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop any copying, run counter transactions --abort, and try again", open)
 	}

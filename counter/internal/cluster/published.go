@@ -28,7 +28,7 @@ type LikesSoFar struct {
 // may be wrong.
 func (c *Cluster) LikesSoFar(ctx context.Context) (*LikesSoFar, error) {
 	topic := c.Topics.Ingestion
-	listed, err := c.Admin.ListTopics(ctx, topic)
+	listed, err := c.List.Topics(ctx, topic)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
@@ -37,7 +37,7 @@ func (c *Cluster) LikesSoFar(ctx context.Context) (*LikesSoFar, error) {
 		return nil, fmt.Errorf("find the newest like: %w", err)
 	}
 	// Not the last stable offsets: acknowledged likes may lie behind an open transaction of VIEWER.
-	ends, err := c.Admin.ListEndOffsets(ctx, topic)
+	ends, err := c.List.End(ctx, topic)
 	if err == nil {
 		err = ends.Error()
 	}
@@ -51,7 +51,7 @@ func (c *Cluster) newestTime(ctx context.Context, topic string) (time.Time, erro
 	if offered, err := c.Offer(ctx); err != nil || !offered.HasNewestTime() {
 		return time.Time{}, err
 	}
-	times, err := lookup.Checked(c.Admin.ListMaxTimestampOffsets(ctx, topic))
+	times, err := lookup.Checked(c.List.Newest(ctx, topic))
 	if features.MayRefuse(err) {
 		return time.Time{}, nil
 	}
@@ -114,7 +114,7 @@ func (c *Cluster) AwaitPublished(ctx context.Context, partition int32, soFar *Li
 			return pos, nil
 		// The timeout allows for two panes, because one commit can have likes of two panes. The offsets
 		// in the position advance past such a commit only when both panes are published.
-		case time.Since(began) > 2*pane+c.Grace+c.IdleAfter+OverdueAfter:
+		case time.Since(began) > max(2*pane+c.Grace+c.IdleAfter+OverdueAfter, Patience):
 			return nil, ErrOverdue
 		}
 		if !wait.Sleep(ctx, min(pane/10, time.Second)) {

@@ -25,7 +25,7 @@ const Patience = 2 * time.Minute
 // second.
 func (c *Cluster) AwaitSummed(ctx context.Context) error {
 	topic := c.Topics.Ingestion
-	listed, err := c.Admin.ListTopics(ctx, topic)
+	listed, err := c.List.Topics(ctx, topic)
 	if err != nil {
 		return fmt.Errorf("list topics: %w", err)
 	}

@@ -20,7 +20,7 @@ const (
 	// restarts within a tenth of a second and takes its transactional id back, so the attempt can fail.
 	takeovers      = 20
 	takeoverPause  = 250 * time.Millisecond
-	takeoverWithin = 10 * time.Second // bounds each attempt, from the moment at which the task is fenced
+	takeoverWithin = 10 * time.Second // bounds each transaction
 )
 
 // TakeOver writes records in one transaction. It uses the transactional id of the
@@ -31,9 +31,11 @@ const (
 func (c *Cluster) TakeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := window.TransactionalID(c.Topics.Changelog, partition)
 	var err error
+	began := time.Now()
 	for range takeovers {
 		err = c.tryTakeOver(ctx, id, records)
-		if err == nil || !fenced(err) {
+		restarting := errors.Is(err, errTooSlow) && time.Since(began) < RequestTimeout
+		if !fenced(err) && !restarting {
 			break
 		}
 		if !wait.Sleep(ctx, takeoverPause) {
@@ -69,14 +71,20 @@ func (c *Cluster) tryTakeOver(ctx context.Context, id string, plan func() ([]*kg
 		return err
 	}
 	defer p.Close()
-	ctx, cancel = context.WithTimeout(ctx, takeoverWithin)
-	defer cancel()
 	records, err := plan()
 	if err != nil {
 		return err
 	}
-	return p.Commit(ctx, records...)
+	ctx, cancel = context.WithTimeout(ctx, takeoverWithin)
+	defer cancel()
+	err = p.Commit(ctx, records...)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("%w: %w", errTooSlow, err)
+	}
+	return err
 }
+
+var errTooSlow = errors.New("the transaction has timed out")
 
 // FencePatience is the longest time to wait for an open transaction to end. While topics were being
 // deleted, Kafka was seen to take 34 s to write the end marker.

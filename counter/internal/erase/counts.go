@@ -21,7 +21,7 @@ func eraseCounts(ctx context.Context, c *cluster.Cluster, videos []string, done 
 	if err != nil {
 		return err
 	}
-	ends, err := c.Admin.ListTopics(ctx, c.Topics.Aggregations[:]...)
+	ends, err := c.List.Topics(ctx, c.Topics.Aggregations[:]...)
 	if err != nil {
 		return fmt.Errorf("list topics: %w", err)
 	}

@@ -82,7 +82,7 @@ func (r *source) look(ctx context.Context) (layout, error) {
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
 	t := r.Topics
-	listed, err := r.Admin.ListTopics(ctx, t.Changelog, t.Repartition, t.Resize)
+	listed, err := r.List.Topics(ctx, t.Changelog, t.Repartition, t.Resize)
 	if err != nil {
 		return layout{}, fmt.Errorf("list the topics at %v: %w", r.Brokers, err)
 	}

@@ -40,7 +40,8 @@ func AwaitFinal(ctx context.Context, c *cluster.Cluster) error {
 	}
 	// A partition without new likes was ready at once, and may be a pane behind the others.
 	var p int32
-	err = wait.Until(ctx, min(c.Pane/10, time.Second), c.Pane+cluster.OverdueAfter, func() (bool, error) {
+	patience := max(c.Pane+cluster.OverdueAfter, cluster.Patience)
+	err = wait.Until(ctx, min(c.Pane/10, time.Second), patience, func() (bool, error) {
 		for ; p < int32(owners); p++ {
 			pos, err := c.Position(ctx, p)
 			if err != nil || pos == nil || pos.Published < target {
@@ -58,23 +59,33 @@ func AwaitFinal(ctx context.Context, c *cluster.Cluster) error {
 var errFound = errors.New("found")
 
 // LacksImportedPairs reports whether an export may lack the likes of pairs that are imported already. Such likes reach
-// the changelog only when their pane is published. If Kafka cannot be read, the result is false: [Read] says why.
-func LacksImportedPairs(ctx context.Context, c *cluster.Cluster) bool {
-	if t, _ := viewers.Find(ctx, c); t == nil {
-		return false
+// the changelog only when their pane is published.
+func LacksImportedPairs(ctx context.Context, c *cluster.Cluster) (bool, error) {
+	if t, err := viewers.Find(ctx, c); t == nil {
+		return false, err
 	}
-	positions, _ := c.Positions(ctx)
-	ranges, _ := c.Ranges(ctx, c.Topics.Repartition, len(positions))
+	positions, err := c.Positions(ctx)
+	if err != nil {
+		return false, err
+	}
+	ranges, err := c.Ranges(ctx, c.Topics.Repartition, len(positions))
+	if err != nil {
+		return false, err
+	}
 	for p, unpublished := range ranges {
 		if positions[p] == nil {
-			return false
+			return false, nil
 		}
 		unpublished.From = max(unpublished.From, positions[p].Replay)
-		if errors.Is(c.Read(ctx, unpublished, findImported), errFound) {
-			return true
+		err := cluster.UnlessDeleted(c.Read(ctx, unpublished, findImported))
+		if errors.Is(err, errFound) {
+			return true, nil
+		}
+		if err != nil {
+			return false, err
 		}
 	}
-	return false
+	return false, nil
 }
 
 // findImported returns errFound if a record of the repartition topic has likes of imported pairs.

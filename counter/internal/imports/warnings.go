@@ -141,7 +141,7 @@ func unchecked(err error) []string {
 // forgotten warns if Kafka has deleted intents that may have removed a pair of the given time, in Unix milliseconds.
 func forgotten(ctx context.Context, t *viewers.Topics, oldest int64) []string {
 	c, topic := t.Cluster, t.Pairs.Intents
-	firsts, err := lookup.Checked(c.Admin.ListOffsetsAfterMilli(ctx, 0, topic))
+	firsts, err := lookup.Checked(c.List.Since(ctx, 0, topic))
 	if err != nil {
 		return unchecked(err)
 	}

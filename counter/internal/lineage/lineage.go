@@ -52,7 +52,7 @@ func sources(ctx context.Context, c *cluster.Cluster) (map[Name][]source, error)
 	if err != nil {
 		return nil, err
 	}
-	listed, err := c.Admin.ListTopics(ctx, c.Topics.Ingestion, c.Topics.Changelog)
+	listed, err := c.List.Topics(ctx, c.Topics.Ingestion, c.Topics.Changelog)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}

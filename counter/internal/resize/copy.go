@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
@@ -78,7 +79,7 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 // fence takes over the transactional ids of the processors. Doing so ends any transaction
 // that a processor left open when it stopped.
 func (r *Resizer) fence(ctx context.Context, partitions int) error {
-	listed, err := r.admin.ListTopics(ctx, r.cfg.Topics.Positions)
+	listed, err := r.list.Topics(ctx, r.cfg.Topics.Positions)
 	if err != nil {
 		return fmt.Errorf("list topics: %w", err)
 	}
@@ -102,10 +103,15 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 	t := &r.cfg.Topics
 	// Only the old changelog shows the outcome of final counts whose marker Kafka has lost.
 	for _, topic := range t.Aggregations {
-		if _, open, err := r.tryRanges(ctx, topic); err == nil && open >= 0 { // the topic may be missing
-			if _, err := r.ranges(ctx, topic); err != nil {
-				return nil, err
-			}
+		_, open, err := r.tryRanges(ctx, topic)
+		if errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.TopicAuthorizationFailed) {
+			continue
+		}
+		if err == nil && open >= 0 {
+			_, err = r.ranges(ctx, topic)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 	var ranges [3][]reader.Range
@@ -152,7 +158,7 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 	if err != nil {
 		return nil, err
 	}
-	listed, err := r.admin.ListTopics(ctx, t.Positions)
+	listed, err := r.list.Topics(ctx, t.Positions)
 	if err != nil {
 		return nil, fmt.Errorf("list topic %s: %w", t.Positions, err)
 	}

@@ -89,7 +89,7 @@ func (r *Resizer) journalRange(ctx context.Context, l *lock) (reader.Range, erro
 		}
 		return all[journalPartition], nil
 	}
-	ends, err := r.admin.ListCommittedOffsets(ctx, topic)
+	ends, err := r.list.Stable(ctx, topic)
 	if err == nil {
 		err = ends.Error()
 	}

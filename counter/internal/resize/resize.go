@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/likes"
 )
 
@@ -37,6 +38,7 @@ type Resizer struct {
 	cfg   Config
 	cl    *kgo.Client
 	admin *kadm.Client
+	list  lookup.Lister
 
 	mu        sync.Mutex // guards the fields below
 	done, all int64      // the number of records read so far, and the total number to read
@@ -50,6 +52,7 @@ func Open(cfg Config) (*Resizer, error) {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
 	r.cl, r.admin = cl, kadm.NewClient(cl)
+	r.list = lookup.ListerOf(cl)
 	return r, nil
 }
 
@@ -144,7 +147,7 @@ func (r *Resizer) look(ctx context.Context, l *lock) (*found, error) {
 
 func (r *Resizer) tryLook(ctx context.Context, l *lock) (*found, error) {
 	t := &r.cfg.Topics
-	listed, err := r.admin.ListTopics(ctx, t.Repartition, t.Changelog, t.Live, t.Resize)
+	listed, err := r.list.Topics(ctx, t.Repartition, t.Changelog, t.Live, t.Resize)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}

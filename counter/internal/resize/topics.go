@@ -31,7 +31,7 @@ const maxBatchSetting = "max.message.bytes"
 
 // describe returns the current properties of the named topics.
 func (r *Resizer) describe(ctx context.Context, names ...string) (map[string]topic, error) {
-	listed, err := r.admin.ListTopics(ctx, names...)
+	listed, err := r.list.Topics(ctx, names...)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
@@ -190,7 +190,7 @@ func (r *Resizer) ranges(ctx context.Context, topic string) ([]reader.Range, err
 func (r *Resizer) tryRanges(ctx context.Context, topic string) (all []reader.Range, open int, err error) {
 	var offsets [3]kadm.ListedOffsets
 	for i, list := range []func(context.Context, ...string) (kadm.ListedOffsets, error){
-		r.admin.ListStartOffsets, r.admin.ListCommittedOffsets, r.admin.ListEndOffsets,
+		r.list.Start, r.list.Stable, r.list.End,
 	} {
 		if offsets[i], err = list(ctx, topic); err == nil {
 			err = offsets[i].Error()

@@ -20,23 +20,27 @@ import (
 	"distributed-counter/internal/kafka/expiry"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
+	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
 
 // observer asks Kafka and the processors.
 type observer struct{ *cluster.Cluster }
 
-// lookWithin bounds a look: the time to find out which brokers answer, and then that for the questions.
-const lookWithin = 14 * time.Second
+// lookWithin bounds a look: the time to find out which brokers answer, and then askWithin for the questions.
+const (
+	lookWithin = 14 * time.Second
+	askWithin  = 10 * time.Second
+)
 
 // Look returns the status of the fleet, as far as Kafka answers. An error means that no broker answers, or that Kafka
 // refuses this user.
 func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
-	f := observer{c}
+	f := observer{c.Hasty}
 	ctx, cancel := context.WithTimeout(ctx, lookWithin)
 	defer cancel()
-	s := &sight{cfg: &f.Config, place: f.Place, missed: f.Links.Check(ctx)}
-	ctx, cancel = context.WithTimeout(ctx, cluster.RequestTimeout)
+	s := &sight{cfg: &f.Config, place: c.Place, missed: f.Links.Check(ctx)}
+	ctx, cancel = context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	if err := f.Ping(ctx); err != nil {
 		return nil, err
@@ -46,7 +50,7 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 		return nil, err
 	}
 	weaknesses := make(chan []Problem, 1)
-	go func() { weaknesses <- Weaknesses(ctx, c) }()
+	go func() { weaknesses <- Weaknesses(ctx, c.Hasty) }()
 	if s.Topics > 0 { // without topics, there are no groups and no offsets to look at
 		if err := f.ask(ctx, s); err != nil {
 			return nil, err
@@ -60,6 +64,21 @@ func Look(ctx context.Context, c *cluster.Cluster) (*Status, error) {
 	s.Warnings = append(s.Warnings, spare...)
 	s.Warnings = append(s.Warnings, <-weaknesses...)
 	return s.Status, nil
+}
+
+// LookPatiently is like [Look], but looks again while a broker restarts.
+func LookPatiently(ctx context.Context, c *cluster.Cluster) (*Status, error) {
+	if err := c.Ping(ctx); err != nil {
+		return nil, err
+	}
+	giveUp := time.Now().Add(cluster.RequestTimeout)
+	for {
+		s, err := Look(ctx, c)
+		away := c.Interrupted(err) || (err != nil || s.Incomplete) && len(c.Links.Check(ctx)) > 0
+		if !away || time.Now().After(giveUp) || !wait.Sleep(ctx, time.Second) {
+			return s, err
+		}
+	}
 }
 
 // ask puts the questions about a fleet that has topics. Each may fail alone.

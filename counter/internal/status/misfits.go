@@ -32,7 +32,7 @@ func Misfits(ctx context.Context, c *cluster.Cluster, want *schema.Config) ([]Pr
 	found := *want // the topics decide whether there are viewers, not the operator's settings
 	found.Viewers, want = f.Viewers, &found
 	found.Viewers.On = viewerTopics != nil
-	listed, err := f.Admin.ListTopics(ctx, append(f.Names(), viewerTopics.Names()...)...)
+	listed, err := f.List.Topics(ctx, append(f.Names(), viewerTopics.Names()...)...)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}

@@ -19,7 +19,7 @@ import (
 const (
 	sampleOffsets = 1000 // how far the sample reaches back in each partition
 	sampleReaders = 8    // how many partitions are read at a time
-	sampleTimeout = cluster.RequestTimeout / 3
+	sampleTimeout = askWithin / 3
 )
 
 // sample holds the mistakes of producers that the newest likes show.

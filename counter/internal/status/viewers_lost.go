@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/internal/format/offsetmeta"
@@ -33,7 +32,7 @@ func (f observer) findLostPairs(ctx context.Context, s *sight) *lostPairs {
 	if s.partial || unstarted || v.misfit() != nil || s.lostEnd() != nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout/3)
+	ctx, cancel := context.WithTimeout(ctx, askWithin/3)
 	defer cancel()
 	hint := new(audit.Balance)
 	if hint.Add(audit.Account{Share: f.newestShares(ctx, s), Pairs: v.summary().Pairs}); !hint.Lost() {

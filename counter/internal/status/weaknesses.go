@@ -44,6 +44,9 @@ func (f observer) openTransactions(ctx context.Context, s *sight) {
 	var refusals features.Refusals
 	err := refusals.Ask(ctx, kmsg.DescribeProducers, func() (err error) {
 		s.Transactions, err = transactions.In(ctx, f.Cluster, s.details.Names())
+		if errors.Is(err, transactions.ErrLeaderless) {
+			return nil // a problem of its own
+		}
 		return err
 	})
 	if errors.Is(err, features.ErrRefused) {

@@ -13,7 +13,6 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/wait"
@@ -65,9 +64,7 @@ func lastOf(ctx context.Context, c *cluster.Cluster, id string) (markers.Last, e
 	req := kmsg.NewPtrDescribeTransactionsRequest()
 	req.TransactionalIDs = []string{id}
 	for {
-		resp, err := dial.Again(func() (*kmsg.DescribeTransactionsResponse, error) {
-			return req.RequestWith(ctx, c.Client)
-		})
+		resp, err := req.RequestWith(ctx, c.Client)
 		if err != nil {
 			return markers.Last{}, err
 		}

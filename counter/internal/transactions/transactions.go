@@ -15,7 +15,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/wait"
 )
@@ -52,28 +52,38 @@ func List(ctx context.Context, c *cluster.Cluster) ([]Transaction, error) {
 	return In(ctx, c, append(c.Names(), t.Names()...))
 }
 
+// ErrLeaderless comes with a list that lacks the transactions of some partitions.
+var ErrLeaderless = fmt.Errorf("more transactions may be open in partitions that have no leader: %w",
+	kerr.LeaderNotAvailable)
+
 // In is like [List] for some topics.
 func In(ctx context.Context, c *cluster.Cluster, topics []string) ([]Transaction, error) {
-	meta, err := c.Admin.ListTopics(ctx, topics...)
+	var led kadm.TopicsSet
+	var err, gap error
+	c.List.Repeat(ctx, func() error {
+		var meta kadm.TopicDetails
+		meta, err = c.Admin.ListTopics(ctx, topics...)
+		led, gap = nil, nil
+		meta.EachPartition(func(p kadm.PartitionDetail) {
+			if p.Err == nil {
+				led.Add(p.Topic, p.Partition)
+			} else {
+				gap = ErrLeaderless
+			}
+		})
+		return cmp.Or(err, gap)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
-	partitions := make(kadm.TopicsSet)
-	for _, t := range meta {
-		for _, p := range t.Partitions {
-			if t.Err == nil && p.Err == nil {
-				partitions.Add(t.Topic, p.Partition)
-			}
-		}
+	if len(led) == 0 {
+		return []Transaction{}, gap
 	}
-	if len(partitions) == 0 {
-		return []Transaction{}, nil
-	}
-	all, err := openIn(ctx, c, partitions)
+	all, err := openIn(ctx, c, led)
 	if err != nil {
 		return nil, fmt.Errorf("look for open transactions: %w", err)
 	}
-	return all, nil
+	return all, gap
 }
 
 func openIn(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]Transaction, error) {
@@ -100,9 +110,10 @@ func samePart(a, b kadm.DescribedProducer) bool {
 }
 
 // openParts returns what each producer has open in each partition, in the order of the partitions. The request can
-// fail while a partition moves to another broker, so it is retried for a few seconds.
+// fail while a partition moves to another broker, so it is retried.
 func openParts(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]kadm.DescribedProducer, error) {
-	const describeWithin, pause = 3 * time.Second, 250 * time.Millisecond
+	const pause = 250 * time.Millisecond
+	describeWithin := max(3*time.Second, c.List.Patience())
 	for began := time.Now(); ; {
 		var open []kadm.DescribedProducer
 		all, err := c.Admin.DescribeProducers(ctx, in)
@@ -116,7 +127,8 @@ func openParts(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]ka
 				}
 			}
 		}
-		if err == nil || !kerr.IsRetriable(err) || time.Since(began) >= describeWithin {
+		passing := kerr.IsRetriable(err) || lookup.Away(err) && time.Since(began) < c.List.Patience()
+		if !passing || time.Since(began) >= describeWithin {
 			return open, err
 		}
 		if !wait.Sleep(ctx, pause) {
@@ -170,24 +182,35 @@ func describe(
 	for i, p := range parts {
 		producers[i] = p.ProducerID
 	}
-	listed, err := c.Admin.ListTransactions(ctx, producers, nil)
-	for _, t := range listed {
-		producers = slices.DeleteFunc(producers, func(id int64) bool { return id == t.ProducerID })
-	}
-	if len(producers) == 0 {
-		err = nil // every broker was asked, and those that have failed coordinate none of these
+	listed, err := listOf(ctx, c.Hasty, producers) // a broker that is away may not be needed
+	if lookup.Away(err) {
+		c.List.Repeat(ctx, func() error {
+			listed, err = listOf(ctx, c, producers)
+			return err
+		})
 	}
 	if err != nil || len(listed) == 0 {
 		return nil, err
 	}
-	described, err := dial.Again(func() (kadm.DescribedTransactions, error) {
-		return c.Admin.DescribeTransactions(ctx, listed.TransactionalIDs()...)
-	})
+	described, err := c.Admin.DescribeTransactions(ctx, listed.TransactionalIDs()...)
 	newest := make(map[int64]kadm.DescribedTransaction)
 	for _, d := range described {
 		newest[d.ProducerID], err = d, cmp.Or(err, d.Err)
 	}
 	return newest, err
+}
+
+// listOf asks every broker for the transactions of some producers. A broker may fail if it coordinates none of them.
+func listOf(ctx context.Context, c *cluster.Cluster, producers []int64) (kadm.ListedTransactions, error) {
+	listed, err := c.Admin.ListTransactions(ctx, producers, nil)
+	missing := slices.Clone(producers)
+	for _, t := range listed {
+		missing = slices.DeleteFunc(missing, func(id int64) bool { return id == t.ProducerID })
+	}
+	if len(missing) == 0 {
+		return listed, nil
+	}
+	return listed, err
 }
 
 // group joins open parts to transactions, the oldest first. A coordinator describes only a producer's newest

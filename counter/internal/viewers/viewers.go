@@ -35,7 +35,7 @@ func Find(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
-	listed, err := c.Admin.ListTopics(ctx, c.Viewers.Intents, c.Viewers.Likes)
+	listed, err := c.List.Topics(ctx, c.Viewers.Intents, c.Viewers.Likes)
 	if errors.Is(err, kerr.TopicAuthorizationFailed) && !c.Viewers.On {
 		return nil, nil
 	}

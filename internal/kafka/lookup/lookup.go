@@ -42,19 +42,19 @@ func Checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
 
 // SettledEnds returns the end offsets of topics, once no open transaction hides a record before them. If one still
 // does after patience, it returns [wait.ErrTooLong], and that transaction's topic.
-func SettledEnds(
-	ctx context.Context, admin *kadm.Client, patience time.Duration, topics ...string,
+func (l Lister) SettledEnds(
+	ctx context.Context, patience time.Duration, topics ...string,
 ) (ends kadm.ListedOffsets, open string, err error) {
-	ends, err = Checked(admin.ListEndOffsets(ctx, topics...))
+	ends, err = Checked(l.End(ctx, topics...))
 	if err != nil {
 		return nil, "", err
 	}
 	err = wait.Until(ctx, 50*time.Millisecond, patience, func() (bool, error) {
-		stable, err := Checked(admin.ListCommittedOffsets(ctx, topics...))
+		stable, err := Checked(l.Stable(ctx, topics...))
 		open = ""
-		stable.Each(func(o kadm.ListedOffset) {
-			if o.Offset < ends[o.Topic][o.Partition].Offset {
-				open = o.Topic
+		stable.Each(func(at kadm.ListedOffset) {
+			if at.Offset < ends[at.Topic][at.Partition].Offset {
+				open = at.Topic
 			}
 		})
 		return open == "", err

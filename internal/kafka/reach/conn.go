@@ -3,8 +3,11 @@ package reach
 import (
 	"context"
 	"encoding/binary"
+	"errors"
+	"io"
 	"net"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -149,6 +152,9 @@ func (c *conn) expect(key kmsg.Key) {
 
 func (c *conn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
+	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
+		c.links.hungUp(c.link)
+	}
 	if n == 0 {
 		return 0, err
 	}

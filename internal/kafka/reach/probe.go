@@ -47,6 +47,8 @@ type link struct {
 	cancel  func()         // ends the present attempt of the probe
 	own     net.Conn       // the last connection of the probes, or nil
 	stop    func()
+
+	troubledAt time.Time // see [Links.TroubledAt]
 }
 
 // linkTo returns the link to an address, and makes it if it is new. The caller holds mu.
@@ -228,7 +230,11 @@ func (l *Links) waited(k *link) {
 	l.update(func() {
 		before := k.state()
 		k.waited += step
-		if k.role != unlisted && k.state() == missed && before != missed {
+		if k.role == unlisted || k.state() != missed {
+			return
+		}
+		k.troubledAt = time.Now()
+		if before != missed {
 			report, broker = l.onMiss, k.Broker
 		}
 	})
