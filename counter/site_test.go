@@ -23,6 +23,7 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/outage"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -37,6 +38,7 @@ type site struct {
 	fleettest.Fleet
 	net        kfake.VirtualNetwork
 	routes     *kafkatest.Routes // if not nil, the programs reach net through it
+	faulty     *outage.Network   // likewise
 	topics     likes.Topics
 	environ    []string            // the environment of the commands and the processors
 	log        fleettest.Log       // the log of the processors and gateways
@@ -143,6 +145,9 @@ type localConn struct{ net.Conn }
 func (localConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)} }
 
 func (s *site) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	if s.faulty != nil {
+		return s.faulty.Dial(ctx, network, addr)
+	}
 	if s.routes != nil {
 		conn, err := s.routes.Dial(ctx, network, addr)
 		if err != nil {
@@ -198,8 +203,9 @@ func (s *site) processor() pipeline.Config {
 		IngestionPartitions: v.Partitions.Ingestion, RepartitionPartitions: v.Partitions.Repartition, OutputPartitions: v.Partitions.Aggregations,
 		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
 		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // rare commits save CPU
-		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
-		Stores: stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
+		TransactionTimeout: v.TransactionTimeout,
+		Keys:               window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
+		Stores:             stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
 	}
 }
 

@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes simulate fuzz kafka-long soak)
+steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes simulate outages fuzz kafka-long soak)
 
 # run STEP
 run() {
@@ -35,6 +35,10 @@ run() {
       scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
         scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
         make simulate FIRST="$first"
+      ;;
+    outages) # From one night to the next, each step of a command meets the next kind of outage.
+      scripts/build/go.sh go test -tags synctests,pebblegozstd ./counter -run '^TestOutages$' -v -count 1 -timeout 3h \
+        -args -outages 0 -outageseed $((first / 86400))
       ;;
     fuzz) make fuzz ;;
     kafka-long) make test-kafka-long ;;
