@@ -110,6 +110,8 @@ func viewersAdvice(r *audit.ViewersReport) string {
 		return "Pairs are missing: " + journal.Remedy + "."
 	case balance.Lost():
 		return "The " + balance.Loss() + ". A repair would give them up. Instead, " + audit.BringPairsBack + "."
+	case audit.MisplacementOf(r) != nil:
+		return audit.MisplacementOf(r).Error()
 	case found(audit.PairsOff):
 		return "counter repair makes the viewers' share of each video equal to its pairs."
 	}

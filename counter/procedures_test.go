@@ -58,6 +58,8 @@ func (s pairSite) follow(steps []string) {
 		`kcat -C -e -b \S+ -t (\S+) >totals.jsonl`: s.saveTotals,
 		`\[Load the saved totals\]()`:              func(string) { s.loadTotals() },
 		"`counter backup (.+?)`":                   func(file string) { s.works("backup " + folder + "/" + file) },
+		"`counter (resize .+?)`":                   s.resize,
+		"`counter (repair --force)`":               func(command string) { s.works(command) },
 		"`counter (audit .+?)`":                    func(command string) { s.prints(command, "EXACT") },
 	}
 	for _, step := range steps {
@@ -107,6 +109,58 @@ func TestProcedureForOtherPartitions(t *testing.T) {
 		s.like(1)
 		s.totalsAre("cat,11 dog,1 eel,2 fox,3 gnu,4 hen,5")
 	})
+}
+
+// A resize from one partition to two has moved nothing, and most viewers have liked again since.
+func TestProcedureForMisplacedPairs(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.likedBy("cat", 40)
+		s.likedBy("dog", 10)
+		want := matches(`u\d+,\w+`, s.allPairs())
+		s.stop()
+		s.strandPairs()
+		s.pairStores = pipeline.NewMemoryPairStores()
+		s.launchWithViewers(time.Second)
+		s.likedBy("cat", 30)
+		s.click(pairs.Like, "elk", "u1", "u2", "u3", "u4")
+		if totals := s.works("export --wait"); strings.Contains(totals, "cat,47") {
+			s.Fatalf("no like counts twice: %s", totals)
+		}
+
+		s.follow(s.stepsOf(s.ends(exitFinding, "audit --viewers")))
+		s.proven()
+		s.likedBy("cat", 40)
+		s.click(pairs.Unlike, "elk", "u1", "u2", "u3", "u4")
+		s.totalsAre("cat,47 dog,10")
+		if got := matches(`u\d+,\w+`, s.allPairs()); got != want {
+			s.Errorf("the pairs are %s, want %s", got, want)
+		}
+		s.proven()
+	})
+}
+
+// strandPairs moves the pairs of partition 1 to partition 0, and gives their viewers tallies there.
+func (s pairSite) strandPairs() {
+	write := func(p int32, key, value []byte) {
+		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: p, Key: key, Value: value})
+	}
+	positions, tallies := s.positions(), make(map[string]int32)
+	for _, rec := range s.read(pairs.DefaultLikes) {
+		row, err := pairs.ParseRow(rec.Key, rec.Value)
+		if err != nil || rec.Partition != 1 || row.IsTally() {
+			continue
+		}
+		write(0, rec.Key, rec.Value)
+		write(1, rec.Key, nil)
+		tallies[row.Viewer]++
+		tally := pairs.Row{Viewer: row.Viewer, Exists: true, Pairs: tallies[row.Viewer]}
+		write(0, tally.AppendKey(nil), tally.AppendValue(nil))
+		positions[0].Pairs++
+		positions[1].Pairs--
+	}
+	for p, pos := range positions {
+		write(int32(p), []byte(pairs.PositionKey), pos.Encode())
+	}
 }
 
 func TestProcedureForANewTopicOfPairs(t *testing.T) {

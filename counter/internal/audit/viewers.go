@@ -27,6 +27,7 @@ type ViewersReport struct {
 
 	balance       Balance
 	contradiction error
+	misplacement  error
 }
 
 // BalanceOf returns the balance of the videos in a report.
@@ -34,6 +35,9 @@ func BalanceOf(r *ViewersReport) *Balance { return &r.balance }
 
 // ContradictionOf returns what [Books.Contradiction] does.
 func ContradictionOf(r *ViewersReport) error { return r.contradiction }
+
+// MisplacementOf returns an error with the remedy if some pairs are [Misplaced].
+func MisplacementOf(r *ViewersReport) error { return r.misplacement }
 
 // Viewers checks, on a running counter, that the viewers' share of each video's total equals its pairs.
 // It changes nothing, and ignores Config.Since and Config.Until. An error means that there is no result.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
@@ -121,6 +122,11 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 			return err
 		}
 	}
+	if m.strays {
+		if err := m.recount(ctx, progress); err != nil {
+			return err
+		}
+	}
 	for p := 1; p < n; p++ {
 		m.state[p].Owners, m.touched[p] = n, true
 	}
@@ -133,14 +139,15 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 
 // grow adds partitions to both topics, and waits until they have leaders.
 func grow(ctx context.Context, t *viewers.Topics, n int) error {
-	ctx, cancel := context.WithTimeout(ctx, resizeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
 	for _, topic := range []kadm.TopicDetail{t.Likes, t.Intents} {
 		if len(topic.Partitions) == n {
 			continue
 		}
 		added, err := t.Cluster.Admin.UpdatePartitions(ctx, n, topic.Topic)
-		if err = errors.Join(err, added.Error()); err != nil {
+		err = errors.Join(err, added.Error())
+		if err != nil && !errors.Is(err, kerr.InvalidPartitions) { // a repeated request finds them added
 			return fmt.Errorf("add partitions to %s: %w", topic.Topic, err)
 		}
 	}
@@ -180,6 +187,7 @@ type mover struct {
 	state    viewers.State
 	records  []*kgo.Record
 	touched  []bool // by partition: the next transaction writes its position
+	strays   bool   // some rows were not where the old number of partitions puts them
 }
 
 // shareWork gives all partitions the same imports and closed videos. Either can be unfinished only if Kafka's tools
@@ -206,14 +214,19 @@ func (m *mover) moveFrom(ctx context.Context, r reader.Range, meter *viewers.Met
 	var leaving viewers.Rows
 	defer leaving.Close()
 	owner := func(row pairs.Row) int32 { return pairs.Owner(row.Viewer, len(m.state)) }
+	stray := func(row pairs.Row) bool { return pairs.Owner(row.Viewer, m.state[0].Owners) != r.Partition }
 	err := m.t.Read(ctx, r, meter, func(rec *kgo.Record) error {
-		return leaving.Take(rec, func(row pairs.Row) bool { return owner(row) != r.Partition })
+		return leaving.Take(rec, func(row pairs.Row) bool { return owner(row) != r.Partition || stray(row) })
 	})
 	if err != nil {
 		return err
 	}
 	return leaving.Live(func(row pairs.Row) error {
+		m.strays = m.strays || stray(row)
 		key, to := row.AppendKey(nil), owner(row)
+		if to == r.Partition {
+			return nil
+		}
 		m.write(to, key, row.AppendValue(nil))
 		m.write(r.Partition, key, nil)
 		if !row.IsTally() {
