@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/process"
@@ -72,6 +73,10 @@ func run(ctx context.Context, args []string, c *console) int {
 func (c *console) explainOutage(err error) {
 	if lost := c.opened.Links.Lost(); len(lost) > 0 {
 		fmt.Fprintf(c.err, "counter: this machine cannot reach %v: %s\n", lost, reach.Remedy)
+	}
+	_, hungUp := errors.AsType[*kgo.ErrFirstReadEOF](err)
+	if remedy := login.Remedy(err); hungUp && !strings.Contains(err.Error(), remedy) {
+		fmt.Fprintf(c.err, "counter: if no broker is restarting, %s\n", remedy)
 	}
 	if c.opened.Interrupted(err) {
 		fmt.Fprintln(c.err, "counter: if a broker was away, run the command again when it is back; that is safe")

@@ -123,11 +123,11 @@ func (c *Cluster) Members(ctx context.Context, group string) ([]kadm.DescribedGr
 	return g.Members, err
 }
 
-// DescribeGroup describes a group. One that does not exist has no members. An outage of its coordinator may have
-// emptied the group, so its members get some time to join again.
+// DescribeGroup describes a group. One that does not exist has no members. An outage may have emptied the group, so
+// its members get some time to join again.
 func (c *Cluster) DescribeGroup(ctx context.Context, group string) (kadm.DescribedGroup, error) {
 	g, err := c.describeGroup(ctx, group)
-	until := c.Links.TroubledAt(g.Coordinator.NodeID).Add(c.List.Patience() / 2)
+	until := c.Links.BackAt().Add(c.List.Patience() / 2)
 	for err == nil && len(g.Members) == 0 && time.Now().Before(until) {
 		wait.Sleep(ctx, time.Second)
 		g, err = c.describeGroup(ctx, group)

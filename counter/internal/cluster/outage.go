@@ -85,5 +85,5 @@ func (c *Cluster) Interrupted(err error) bool {
 	if err == nil {
 		return false
 	}
-	return lookup.Away(err) || time.Since(c.Links.TroubledAt()) < Patience
+	return lookup.Away(err) || len(c.Links.Lost()) > 0 || time.Since(c.Links.BackAt()) < Patience
 }

@@ -26,10 +26,14 @@ func (r *Resizer) lock(ctx context.Context) (*lock, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.cfg.Fence(ctx, r.writerID()); err != nil { // an interrupted command may have left its transaction open
+	// An interrupted command may have left its transaction open. Config.Fence would end it too, but with a short
+	// timeout, which the embedded broker keeps for the id's later transactions.
+	writer, err := r.takeID(ctx, r.writerID())
+	if err != nil {
 		p.Close()
 		return nil, err
 	}
+	writer.Close()
 	return &lock{p, topic}, nil
 }
 

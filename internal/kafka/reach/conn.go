@@ -152,13 +152,18 @@ func (c *conn) expect(key kmsg.Key) {
 
 func (c *conn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
-		c.links.hungUp(c.link)
-	}
 	if n == 0 {
+		if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
+			c.link.broken.Store(true)
+		}
 		return 0, err
 	}
-	c.readAt.Store(time.Now().UnixNano())
+	now := time.Now().UnixNano()
+	c.readAt.Store(now)
+	if c.link.broken.Load() {
+		c.links.backAt.Store(now)
+		c.link.broken.Store(false)
+	}
 	if c.waiting.Load() {
 		c.patience.Stop()
 		c.waiting.Store(false)

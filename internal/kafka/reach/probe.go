@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -47,8 +48,7 @@ type link struct {
 	cancel  func()         // ends the present attempt of the probe
 	own     net.Conn       // the last connection of the probes, or nil
 	stop    func()
-
-	troubledAt time.Time // see [Links.TroubledAt]
+	broken  atomic.Bool // a connection has failed since a client has last read from the address
 }
 
 // linkTo returns the link to an address, and makes it if it is new. The caller holds mu.
@@ -230,11 +230,10 @@ func (l *Links) waited(k *link) {
 	l.update(func() {
 		before := k.state()
 		k.waited += step
-		if k.role == unlisted || k.state() != missed {
-			return
+		if k.state() == missed {
+			k.broken.Store(true)
 		}
-		k.troubledAt = time.Now()
-		if before != missed {
+		if k.role != unlisted && k.state() == missed && before != missed {
 			report, broker = l.onMiss, k.Broker
 		}
 	})

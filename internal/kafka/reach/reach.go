@@ -21,6 +21,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -60,6 +61,7 @@ type Links struct {
 	rack    string
 	running sync.WaitGroup
 	stop    context.CancelFunc
+	backAt  atomic.Int64 // see [Links.BackAt]; in Unix nanoseconds
 
 	mu      sync.Mutex       // guards the rest, and the links
 	links   map[string]*link // the seeds, the listed brokers, and whatever else clients dial, by address

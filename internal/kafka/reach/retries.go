@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -48,23 +47,6 @@ func (l *Links) Lost() Brokers {
 	return l.brokers((*link).lost)
 }
 
-// TroubledAt returns the last time at which one of the given brokers counted as missed, or closed a connection. Without
-// an id, it looks at all brokers. The time is zero if there was no trouble.
-func (l *Links) TroubledAt(ids ...int32) (last time.Time) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, k := range l.links {
-		if (len(ids) == 0 || slices.Contains(ids, k.ID)) && k.troubledAt.After(last) {
-			last = k.troubledAt
-		}
-	}
-	return last
-}
-
-func (l *Links) hungUp(k *link) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if k.role != unlisted {
-		k.troubledAt = time.Now()
-	}
-}
+// BackAt returns when an address that had failed has last begun to answer a client again. If none has, that time is
+// long ago.
+func (l *Links) BackAt() time.Time { return time.Unix(0, l.backAt.Load()) }
