@@ -122,8 +122,8 @@ func newSite(t *testing.T, scale int, tune func(*pebble.Options)) *site {
 		s.state = fmt.Appendf(s.state, `{"video":"%s","count":%d,"total":%d},`, s.anyVideo(), s.rng.IntN(9), s.rng.IntN(9999))
 	}
 	var err error
-	s.Store, err = Open(Config{Dir: "/gateway", MemoryBytes: 48 << 20, ReserveBytes: testReserve, fs: s.disk,
-		tune: func(o *pebble.Options) {
+	s.Store, err = openTuned(Config{Dir: "/gateway", MemoryBytes: 48 << 20, ReserveBytes: testReserve, fs: s.disk},
+		func(o *pebble.Options) {
 			tune(o)
 			o.CacheSize /= int64(scale)
 			o.MemTableSize /= uint64(scale)
@@ -131,7 +131,7 @@ func newSite(t *testing.T, scale int, tune func(*pebble.Options)) *site {
 			for i := range o.TargetFileSizes {
 				o.TargetFileSizes[i] /= int64(scale)
 			}
-		}})
+		})
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })
 	return s

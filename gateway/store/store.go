@@ -61,8 +61,7 @@ type Config struct {
 	ReserveBytes uint64
 	Log          *slog.Logger // nil: nothing is logged
 
-	fs   vfs.FS                // nil: the file system of the operating system
-	tune func(*pebble.Options) // lets a test change the options; may be nil
+	fs vfs.FS // nil: the file system of the operating system
 }
 
 // Store implements [feed.Store] in a folder. Its methods may be called from any goroutine.
@@ -86,7 +85,10 @@ var (
 )
 
 // Open opens the store in a folder, or creates it.
-func Open(cfg Config) (*Store, error) {
+func Open(cfg Config) (*Store, error) { return openTuned(cfg, func(*pebble.Options) {}) }
+
+// openTuned lets a test change Pebble's options. As a field, the function would make Config unfit for ==.
+func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
@@ -103,7 +105,7 @@ func Open(cfg Config) (*Store, error) {
 		return nil, fmt.Errorf("lock %s, which another process may be using: %w", cfg.Dir, err)
 	}
 	if err = s.space(); err == nil {
-		err = s.open()
+		err = s.open(tune)
 	}
 	if err != nil {
 		_ = s.lock.Close()
@@ -114,12 +116,12 @@ func Open(cfg Config) (*Store, error) {
 
 // open opens the database. If that fails, or the database is marked as damaged, open moves it to the folder
 // set-aside, since it may have the only copy of the history, and creates an empty one.
-func (s *Store) open() error {
+func (s *Store) open(tune func(*pebble.Options)) error {
 	dir := filepath.Join(s.cfg.Dir, "counts")
 	_, err := s.cfg.fs.Stat(s.damaged())
 	if err == nil {
 		err = errors.New("the database is damaged")
-	} else if err = s.openPebble(dir); err == nil {
+	} else if err = s.openPebble(dir, tune); err == nil {
 		return nil
 	}
 	aside := filepath.Join(s.cfg.Dir, kv.SetAside(time.Now())+".counts")
@@ -134,16 +136,14 @@ func (s *Store) open() error {
 	if err := s.cfg.fs.RemoveAll(s.damaged()); err != nil {
 		return err
 	}
-	return s.openPebble(dir)
+	return s.openPebble(dir, tune)
 }
 
 // openPebble opens or creates the database in a folder.
-func (s *Store) openPebble(dir string) (err error) {
+func (s *Store) openPebble(dir string, tune func(*pebble.Options)) (err error) {
 	s.compactions = newScheduler(&reserveFS{FS: s.cfg.fs, dir: s.cfg.Dir, reserve: s.cfg.ReserveBytes})
 	o := s.options()
-	if s.cfg.tune != nil {
-		s.cfg.tune(o)
-	}
+	tune(o)
 	s.db, err = pebble.Open(dir, o)
 	return err
 }
