@@ -118,9 +118,9 @@ func (p program) exported() map[string]types.Object {
 	return all
 }
 
-// goAPI returns a line for each exported name, field and method. A line stays the same as long as code that uses
-// it compiles. Types go by the names that they have in the lines of a release, so a type may move and leave an alias.
-// If release is nil, they go by their present names.
+// goAPI returns a line for each exported name, field and method, and for each type that works with ==. A line stays
+// the same as long as code that uses it compiles. Types go by the names that they have in the lines of a release, so a
+// type may move and leave an alias. If release is nil, they go by their present names.
 func (p program) goAPI(release []string) (lines []string) {
 	exported, names := p.exported(), make(typeNames)
 	for _, name := range slices.Sorted(maps.Keys(exported)) {
@@ -163,6 +163,9 @@ func (n typeNames) declaration(name string, t types.Type) (lines []string) {
 	}
 	if types.IsInterface(t) {
 		return lines
+	}
+	if types.Comparable(t) { // any new field can end that, even an unexported one, or one of another type
+		lines = append(lines, "comparable "+name)
 	}
 	for receiver, t := range map[string]types.Type{name: t, "*" + name: types.NewPointer(t)} {
 		for m := range types.NewMethodSet(t).Methods() {
@@ -274,6 +277,9 @@ func TestGoAPIBites(t *testing.T) {
 		{"A int;", "A, B int;", ""},
 		{"M(a int) {}", "M(b int) {}; func (T) N() {}", ""},
 		{"type T struct", "type T = Renamed; type Renamed struct", ""},
+		{"A int;", "A int; hook *func();", ""},
+		{"A int;", "A int; hook func();", "comparable p.T"},
+		{"A int;", "A int; B [1]struct{ list []int };", "comparable p.T"},
 		{"const Max = 1", "", "const p.Max"},
 		{"Zero T", "Zero *T", "var p.Zero"},
 		{"A int;", "", "field p.T.A"},
