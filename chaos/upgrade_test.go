@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -19,11 +20,8 @@ import (
 	"distributed-counter/internal/testing/program"
 )
 
-// beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.
-const beforeReleases = "62d1c2650f2a772c923491f2044535f338c6280d"
-
 // lastRelease returns the tag of the newest release before the present commit. If there
-// is no such tag, it returns beforeReleases.
+// is no such tag, it returns the newest commit that heads a section of the changelog.
 func lastRelease(t *testing.T) string {
 	t.Helper()
 	tags, err := exec.Command("git", "tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD", "--sort=-version:refname").Output()
@@ -35,7 +33,12 @@ func lastRelease(t *testing.T) string {
 			return tag
 		}
 	}
-	return beforeReleases
+	changelog, err := os.ReadFile(filepath.Join(root(t), "CHANGELOG.md"))
+	heading := regexp.MustCompile(`(?m)^## ([0-9a-f]{8})$`).FindSubmatch(changelog)
+	if heading == nil {
+		t.Fatalf("find a release in CHANGELOG.md: none, error %v", err)
+	}
+	return string(heading[1])
 }
 
 // buildRelease builds programs from the sources of a tag or commit, and returns their

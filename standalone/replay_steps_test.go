@@ -86,7 +86,11 @@ func (s *session) do(step string) object {
 	case "counter":
 		result, err = s.counter(ctx, w[1:])
 	case "stream":
-		result, err = stream(ctx, w[1], w[2])
+		method := http.MethodGet
+		if len(w) > 3 {
+			method = w[3]
+		}
+		result, err = stream(ctx, method, w[1], w[2])
 	case "socket":
 		result, err = socket(ctx, s.places["{gateway}"], w[1], w[2])
 	case "topic":
@@ -240,8 +244,8 @@ func request(ctx context.Context, method, url string, more []string) (object, er
 }
 
 // stream returns the first server-sent event of a name.
-func stream(ctx context.Context, url, event string) (object, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+func stream(ctx context.Context, method, url, event string) (object, error) {
+	r, err := http.NewRequestWithContext(ctx, method, url, nil)
 	if err != nil {
 		return nil, err
 	}

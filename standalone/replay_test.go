@@ -194,7 +194,7 @@ func readChapters(t *testing.T, file string) (chapters []chapter) {
 	return chapters
 }
 
-// TestRecordReplay writes the recording of a release. CONTRIBUTING.md has the commands.
+// TestRecordReplay writes the recording of a release, for scripts/release/record.sh.
 func TestRecordReplay(t *testing.T) {
 	if *release == "" {
 		t.Skip("runs only with -record")

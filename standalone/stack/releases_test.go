@@ -24,7 +24,7 @@ var record = flag.String("record", "", "save a data folder of this version as te
 
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is
-// written once and never changed. CONTRIBUTING.md describes how such a file is made.
+// written once and never changed. scripts/release/record.sh makes it.
 // A file has the folder of that release's standalone, after the likes of
 // recordData and a clean stop. With "-killed", the program was restarted before the last three likes, and then killed.
 func TestDataOfEveryRelease(t *testing.T) {

@@ -3,12 +3,15 @@ package backup
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -86,7 +89,7 @@ func TestRecordedBackup(t *testing.T) {
 
 // Each file is as that release's "counter backup" wrote it.
 func TestBackupsOfReleases(t *testing.T) {
-	for release, want := range map[string]string{
+	unscripted := map[string]string{
 		"3b7bb7e1": "2026-12-28T16:37:02Z [01ae9be436e8 c55da0a5d2d8] 3 2 993; " +
 			"007//héllo//1706745600000; ann/elk/1706745540000; cy/owl/0; owl=1000; yak=-7",
 		"82bfbe39": "2026-12-29T10:13:21Z [7791df76cf5f 866cf5b4dabd] 4 2 1005; " + // after a merge into /héllo/
@@ -98,15 +101,29 @@ func TestBackupsOfReleases(t *testing.T) {
 		"62d1c265": "2026-12-31T08:53:58Z [6e13f1834772 cd4f7c73cfa9] 4 3 1002; " +
 			"007//héllo//1706745600000; ann//héllo//1709251200000; cy/owl/0; " +
 			"guest:99ebb604216398bcd7ddc5c4e430c6f0/cat/1798707213756; /héllo/=5; owl=1000; yak=-3",
-	} {
-		text, err := os.ReadFile("testdata/" + release + ".backup")
+	}
+	files, err := filepath.Glob("testdata/????????.backup")
+	if err != nil || len(files) <= len(unscripted) {
+		t.Fatalf("backups: %q, %v, want more than %d", files, err, len(unscripted))
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+		release := strings.TrimSuffix(filepath.Base(file), ".backup")
+		want := cmp.Or(unscripted[release], scriptedContent(text))
 		if got, err := content(t.Context(), string(text)); err != nil || got != want {
 			t.Errorf("%s: got %s, %v; want %s", release, got, err, want)
 		}
 	}
+}
+
+// scriptedContent returns the content of a backup by scripts/release/record.sh. Only the time and the fleet differ.
+func scriptedContent(text []byte) string {
+	const likes = "3 3 1002; 007//héllo//1706745600000; ann//héllo//1709251200000; cy/owl/0; /héllo/=5; owl=1000; yak=-3"
+	header := regexp.MustCompile(`"as_of":"(.+?)","fleet":\["(\w+)","(\w+)"\]`)
+	return string(header.Expand(nil, []byte("$1 [$2 $3] "), text, header.FindSubmatchIndex(text))) + likes
 }
 
 func TestDamagedBackupIsRefused(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -259,9 +260,14 @@ func TestOddChangelogs(t *testing.T) {
 }
 
 func TestChangelogsOfReleases(t *testing.T) {
-	for _, release := range []string{"e56359cd", "v1.0.0", "bbed283f", "3b7bb7e1", "82bfbe39", "7e253210", "62d1c265"} {
+	positions, err := filepath.Glob("../../../processor/window/testdata/*/position.hex")
+	if err != nil || len(positions) == 0 {
+		t.Fatalf("recordings: %q, %v, want at least one", positions, err)
+	}
+	for _, file := range positions {
+		release := filepath.Dir(file)
 		recorded := func(name string) []byte {
-			dump, err := os.ReadFile("../../../processor/window/testdata/" + release + "/" + name + ".hex")
+			dump, err := os.ReadFile(filepath.Join(release, name+".hex"))
 			digits := regexp.MustCompile(`(?m)^\w+|\|.*|\s`).ReplaceAllString(string(dump), "")
 			b, hexErr := hex.DecodeString(digits)
 			if err != nil || hexErr != nil {

@@ -1,9 +1,11 @@
 package auth_test
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,18 +16,16 @@ import (
 
 // The tokens and secrets that browsers have stored still name their guests.
 func TestRecordedGuests(t *testing.T) {
-	for file, want := range map[string]string{
-		"3b7bb7e1.json":    "guest:c5eb77efca2f816bd26a5422d4e39f25",
-		"82bfbe39.json":    "guest:8a223cee8c33a355f330a07b2543d263",
-		"7e253210.json":    "guest:2c99e3546653c8de5c57e2d4dcdcc7dc",
-		"62d1c265.json":    "guest:99ebb604216398bcd7ddc5c4e430c6f0",
-		"with-secret.json": "guest:e0359f4a25a0a19e0a3d48f3c31f8e5b",
-	} {
+	files := must(filepath.Glob("../../../web/test/storage/????????.json"))
+	if len(files) == 0 {
+		t.Fatal("no release has recorded its storage")
+	}
+	for _, file := range append(files, "../../../web/test/storage/with-secret.json") {
 		var storage struct {
 			At      int64
 			Entries map[string]string
 		}
-		if err := json.Unmarshal(must(os.ReadFile("../../../web/test/storage/"+file)), &storage); err != nil {
+		if err := json.Unmarshal(must(os.ReadFile(file)), &storage); err != nil {
 			t.Fatal(err)
 		}
 		var pass struct{ Token string }
@@ -33,6 +33,9 @@ func TestRecordedGuests(t *testing.T) {
 			if strings.HasSuffix(key, " guest pass") {
 				json.Unmarshal([]byte(value), &pass)
 			}
+		}
+		want := guestIn(t, pass.Token)
+		for key, value := range storage.Entries {
 			if got, _ := auth.GuestOf(strings.Trim(value, `"`)); strings.HasSuffix(key, " guest secret") && got != want {
 				t.Errorf("%s: the secret is %q, want %s", file, got, want)
 			}
@@ -47,4 +50,14 @@ func TestRecordedGuests(t *testing.T) {
 			}
 		})
 	}
+}
+
+// guestIn returns the guest that a release has written into a token.
+func guestIn(t *testing.T, token string) string {
+	var claims struct{ Sub string }
+	err := json.Unmarshal(must(base64.RawURLEncoding.DecodeString(strings.Split(token, ".")[1])), &claims)
+	if err != nil || !strings.HasPrefix(claims.Sub, "guest:") {
+		t.Fatalf("the token %s names %q, %v, want a guest", token, claims.Sub, err)
+	}
+	return claims.Sub
 }

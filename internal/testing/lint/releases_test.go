@@ -43,10 +43,7 @@ func TestNothingIsGone(t *testing.T) {
 	}
 }
 
-// TestRecordRelease writes the list of a release:
-//
-//	git worktree add /tmp/release COMMIT
-//	scripts/build/go.sh go test ./internal/testing/lint -run TestRecordRelease -record /tmp/release
+// TestRecordRelease writes the list of a release, for scripts/release/record.sh.
 func TestRecordRelease(t *testing.T) {
 	if *checkout == "" {
 		t.Skip("needs -record")

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { browsers } from './browsers'
 import { answering, inBrowsers, nightly, site } from './site'
@@ -87,7 +87,9 @@ inBrowsers({ main: true }, (browser) => {
   })
 
   // These need the repository's history.
-  const earlier = ['3b7bb7e1', '82bfbe39', '7e253210', '62d1c265'].flatMap((release) => ['button', 'counter', 'button counter'].map((names) => [release, names] as const))
+  const recorded = readdirSync(new URL('../../test/storage', import.meta.url))
+  const releases = recorded.flatMap((file) => file.match(/^[0-9a-f]{8}/) ?? [])
+  const earlier = releases.flatMap((release) => ['button', 'counter', 'button counter'].map((names) => [release, names] as const))
   test.runIf(nightly).for(earlier)('a guest stays the same with the scripts of %s for: %s', async ([release, names]) => {
     const faults = names.split(' ').map((name) =>
       answering(new RegExp(`like-${name}.js`), 200, execFileSync('git', ['show', `${release}:web/dist/like-${name}.js`], { encoding: 'utf8' }), 'text/javascript'))
