@@ -1,12 +1,15 @@
 package sink
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -94,9 +97,7 @@ func (p *protections) verifies() bool {
 // systemAuthorities returns the file of the authorities that this machine trusts, unless psql has some of its own.
 // Before version 16, psql cannot find that file.
 func systemAuthorities() string {
-	home, _ := os.UserHomeDir()
-	_, err := os.Stat(filepath.Join(home, ".postgresql", "root.crt"))
-	if !errors.Is(err, os.ErrNotExist) || os.Getenv("PGSSLROOTCERT") != "" {
+	if os.Getenv("PGSSLROOTCERT") != "" || !lacksRootFile() {
 		return ""
 	}
 	if file := os.Getenv("SSL_CERT_FILE"); file != "" {
@@ -112,6 +113,34 @@ func systemAuthorities() string {
 		}
 	}
 	return ""
+}
+
+// lacksRootFile reports whether psql is sure to find no ~/.postgresql/root.crt. A doubt must not widen the trust.
+func lacksRootFile() bool {
+	home, err := os.UserHomeDir()
+	if err != nil {
+		home, err = accountHome()
+	}
+	if err == nil {
+		_, err = os.Stat(filepath.Join(home, ".postgresql", "root.crt"))
+	}
+	return errors.Is(err, os.ErrNotExist)
+}
+
+// accountHome returns the folder that psql uses if HOME is not set, or [os.ErrNotExist] if the user has no account.
+// Without cgo, os/user would miss the accounts that are not in /etc/passwd.
+func accountHome() (string, error) {
+	const notFound, homeField = 2, 5
+	cmd := exec.CommandContext(context.Background(), "getent", "passwd", strconv.Itoa(os.Geteuid()))
+	entry, err := cmd.Output()
+	fields := strings.Split(string(entry), ":")
+	switch {
+	case cmd.ProcessState.ExitCode() == notFound:
+		return "", os.ErrNotExist
+	case err != nil || len(fields) <= homeField:
+		return "", errors.New("getent cannot read the user's account")
+	}
+	return fields[homeField], nil
 }
 
 // parameters returns the protections as psql's parameters.

@@ -61,6 +61,32 @@ func TestMissingAuthoritiesAreNotReplaced(t *testing.T) {
 	}
 }
 
+// Without HOME, psql takes the home folder from the user's account.
+func TestAuthoritiesWithoutHome(t *testing.T) {
+	home := t.TempDir()
+	writeAuthority(t, filepath.Join(home, ".postgresql"), kafkatest.NewCertificate(t, time.Hour))
+	for name, tc := range map[string]struct{ getent, want string }{
+		"the account has authorities": {"echo 'ann:x:7:7::" + home + ":/bin/sh'", ""},
+		"the account has none":        {"echo 'ann:x:7:7::" + t.TempDir() + ":/bin/sh'", "system.crt"},
+		"there is no account":         {"exit 2", "system.crt"},
+		"the account cannot be read":  {"exit 1", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bin := t.TempDir()
+			if err := os.WriteFile(filepath.Join(bin, "getent"), []byte("#!/bin/sh\n"+tc.getent), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			t.Setenv("PATH", bin)
+			t.Setenv("HOME", "")
+			t.Setenv("PGSSLROOTCERT", "")
+			t.Setenv("SSL_CERT_FILE", "system.crt")
+			if got := systemAuthorities(); got != tc.want {
+				t.Errorf("got the authorities %q, want %q", got, tc.want)
+			}
+		})
+	}
+}
+
 func writeAuthority(t *testing.T, folder string, c kafkatest.Certificate) string {
 	file := filepath.Join(folder, "root.crt")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
