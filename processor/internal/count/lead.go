@@ -116,6 +116,8 @@ func (c *countRun) takeTurn(ctx context.Context) (wait time.Duration, err error)
 			return turn.Wait, nil
 		case schedule.Running:
 			err = c.sendRunning(ctx, turn.Records)
+		case schedule.Resend:
+			err = c.sendAgain(ctx, turn.Records)
 		case schedule.Chunk:
 			err = c.publish(ctx, turn.Records)
 		case schedule.Import:
@@ -130,7 +132,7 @@ func (c *countRun) takeTurn(ctx context.Context) (wait time.Duration, err error)
 func (c *countRun) facts() schedule.Facts {
 	most := c.task.Size.Records()
 	return schedule.Facts{
-		State: c.state(), Running: c.counter.HasRunning() || c.resending(), Pane: c.counter.Due(),
+		State: c.state(), Running: c.counter.HasRunning(), Resend: c.resending(), Pane: c.counter.Due(),
 		Behind: c.inBacklog(), Crowded: c.crowded(), Interval: c.env.Tempo.Interval(c.stage.LiveInterval),
 		Most: most, Record: c.task.Size.Record,
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // sendRunning begins a transaction with up to limit running counts, unless none wait after all. During a resend, the
-// videos with new likes get half of the limit, and the resend gets what they leave.
+// videos with new likes get half of the limit, and the resend gets what they leave. Slow brokers leave it no other time.
 func (c *countRun) sendRunning(ctx context.Context, limit int) error {
 	c.fresh.unsent.add(c.counter.Next(), time.Now())
 	liked := limit
@@ -38,6 +38,17 @@ func (c *countRun) sendRunning(ctx context.Context, limit int) error {
 		return nil
 	}
 	c.commit(ctx, underWay{running: len(running), small: len(running) < limit, apply: apply})
+	return nil
+}
+
+// sendAgain begins a transaction with up to limit running counts of a resend, unless that has ended.
+func (c *countRun) sendAgain(ctx context.Context, limit int) error {
+	running, err := c.resend(limit)
+	if len(running) == 0 {
+		return err
+	}
+	c.addRunning(c.producer.Begin(), running)
+	c.commit(ctx, underWay{running: len(running), apply: func(context.Context) error { return nil }})
 	return nil
 }
 

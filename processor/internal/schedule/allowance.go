@@ -12,14 +12,14 @@ type allowance struct {
 	at   time.Time // when left was computed
 }
 
-// refill returns how many running counts may be sent now or, if none, how long it takes until one may.
-func (a *allowance) refill(now time.Time, budget int) (allowed int, wait time.Duration) {
+// refill returns how many running counts may be sent now or, if fewer than least, how long it takes until so many may.
+func (a *allowance) refill(now time.Time, budget, least int) (allowed int, wait time.Duration) {
 	a.left = min(a.left+now.Sub(a.at).Seconds()*float64(budget), float64(budget))
 	a.at = now
-	if a.left >= 1 {
+	if a.left >= float64(least) {
 		return int(a.left), 0
 	}
-	return 0, time.Duration(math.Ceil((1 - a.left) / float64(budget) * float64(time.Second)))
+	return 0, time.Duration(math.Ceil((float64(least) - a.left) / float64(budget) * float64(time.Second)))
 }
 
 func (a *allowance) spend(n int) { a.left -= float64(n) }

@@ -3,7 +3,7 @@
 //
 // A task has one transaction under way at most, so running counts and the chunks of a publication take turns. A chunk
 // is ready as soon as its pane is due. Running counts are ready once in each interval. Every turn is kept short, since
-// the other kind waits for it.
+// the other kind waits for it. A resend of all videos fills the time that both leave.
 package schedule
 
 import (
@@ -39,12 +39,14 @@ const (
 	Chunk
 	Import
 	Repair
+	Resend
 )
 
 // Facts is what a task knows when it is free to begin a transaction.
 type Facts struct {
 	State    State
 	Running  bool          // running counts wait
+	Resend   bool          // the running counts of all videos are being sent again
 	Pane     bool          // a pane is due
 	Behind   bool          // the task is in a backlog
 	Crowded  bool          // the transactions of COUNT are slow because of their number
@@ -133,7 +135,35 @@ func (s *Schedule) choose(now time.Time, f Facts) Turn {
 	if f.Pane && (running.Kind == Nothing || s.last == Running) {
 		return chunk
 	}
+	if f.Resend && running.Kind == Nothing {
+		resend := s.resend(now, f)
+		if !f.Running || resend.Wait < running.Wait {
+			return resend
+		}
+	}
 	return running
+}
+
+// resend returns a turn of a resend, or the wait for one. It needs no beat, since it sends each video once. It leaves
+// half of a second's budget to videos with new likes, and waits for a quarter more, so that its turns are few.
+func (s *Schedule) resend(now time.Time, f Facts) Turn {
+	budget := s.budget(f)
+	reserve := budget / 2
+	if f.Running {
+		reserve = max(reserve, 1) // even if that is the whole budget
+	}
+	allowed, untilAllowed := s.allowance.refill(now, budget, reserve+max(budget/4, 1))
+	if wait := max(s.restEnds.Sub(now), untilAllowed); wait > 0 {
+		return Turn{Wait: wait}
+	}
+	return Turn{Kind: Resend, Records: min(allowed-reserve, s.room(f))}
+}
+
+func (s *Schedule) budget(f Facts) int {
+	if s.Capped(f.Behind) {
+		return s.BacklogBudget
+	}
+	return s.Budget
 }
 
 // running returns a turn of running counts, or the wait for one.
@@ -141,13 +171,9 @@ func (s *Schedule) running(now time.Time, f Facts) Turn {
 	if !f.Running {
 		return Turn{}
 	}
-	budget := s.Budget
-	if s.Capped(f.Behind) {
-		budget = s.BacklogBudget
-	}
-	allowed, untilAllowed := s.allowance.refill(now, budget)
+	allowed, untilAllowed := s.allowance.refill(now, s.budget(f), 1)
 	wait := max(commit.NextBeat(s.runningAt, f.Interval).Sub(now), s.restEnds.Sub(now), untilAllowed)
-	if wait <= 0 && s.last != Chunk { // chunks that fill this wait could end in the next one, again and again
+	if wait <= 0 && s.last != Chunk && s.last != Resend { // turns that fill this wait could end in each next one
 		wait = s.senders.wait(now, f.Interval)
 	}
 	if wait > 0 {

@@ -88,6 +88,23 @@ var scripts = map[string]string{
 		110 done running=100
 		9000 next running crowded → running 1000`,
 
+	"a resend waits for no beat, and leaves half of the budget": `
+		  0 next resend → resend 256
+		 10 done running=256
+		 10 next resend → resend 254
+		 20 done running=254
+		 20 next resend → wait 240ms
+		 20 next resend running crowded → running 510
+		 30 done running=10
+		 30 next resend running → wait 70ms`,
+
+	"a resend gets the time that the other kinds leave": `
+		  0 next resend running pane → running 256
+		 10 done running=10
+		 10 next resend running pane → chunk 256
+		 20 done
+		 20 next resend running → resend 256`,
+
 	"a backlog has large chunks, and few running counts": `
 		  0 next running pane behind → running 100
 		 10 done running=100
@@ -168,7 +185,9 @@ func result(t *testing.T, args []string) Result {
 
 func facts(t *testing.T, args []string) Facts {
 	f := Facts{Interval: 100 * time.Millisecond, Most: 5000, Record: 256}
-	flags := map[string]*bool{"running": &f.Running, "pane": &f.Pane, "behind": &f.Behind, "crowded": &f.Crowded}
+	flags := map[string]*bool{
+		"running": &f.Running, "resend": &f.Resend, "pane": &f.Pane, "behind": &f.Behind, "crowded": &f.Crowded,
+	}
 	states := map[string]State{
 		"replaying": Replaying, "draining": Draining,
 		"importing": Importing, "repairing": Repairing,
@@ -190,7 +209,7 @@ func describe(turn Turn) string {
 	switch {
 	case turn.Kind != Nothing:
 		names := map[Kind]string{
-			Running: "running", Chunk: "chunk", Import: "import", Repair: "repair",
+			Running: "running", Chunk: "chunk", Import: "import", Repair: "repair", Resend: "resend",
 		}
 		return fmt.Sprint(names[turn.Kind], " ", turn.Records)
 	case turn.Wait > 0:

@@ -32,6 +32,7 @@ func (w *world) arrive() {
 		w.facts.Running, w.runningSince = true, w.now
 	}
 	w.facts.Pane = w.facts.Pane || rapid.Bool().Draw(w.t, "pane")
+	w.facts.Resend = rapid.Bool().Draw(w.t, "resend")
 	w.facts.Behind = rapid.Bool().Draw(w.t, "behind")
 	w.facts.Crowded = rapid.Bool().Draw(w.t, "crowded")
 }
@@ -50,7 +51,7 @@ func (w *world) step() {
 		w.t.Fatalf("running counts have waited for %v, and the next turn is %+v", waited, turn)
 	}
 	if turn.Kind == Nothing {
-		if w.facts.Pane || w.facts.Running && turn.Wait <= 0 {
+		if w.facts.Pane || (w.facts.Running || w.facts.Resend) && turn.Wait <= 0 {
 			w.t.Fatalf("the task would sleep, although it has %+v", w.facts)
 		}
 		w.now = w.now.Add(w.duration(max(turn.Wait, time.Millisecond), "sleep"))
@@ -70,14 +71,18 @@ func (w *world) commit(turn Turn) {
 	}
 	w.now = w.now.Add(r.Took)
 	more := rapid.IntRange(0, 9).Draw(w.t, "more") > 0
-	if turn.Kind == Running {
+	switch turn.Kind {
+	case Resend:
+		r.Running = records
+		w.sent += records
+	case Running:
 		r.Running = records
 		w.sent += records
 		w.facts.Running, w.runningSince, w.rest = more, w.now, r.Rest
 		if w.facts.Pane {
 			w.passedOver++
 		}
-	} else {
+	default:
 		w.facts.Pane, w.passedOver = more, 0
 	}
 	w.s.Done(w.now, r)
