@@ -1,11 +1,19 @@
-// Package audit recounts what Kafka still holds, and changes nothing. It only forwards to counter/internal/audit, whose
-// comments have the details.
+// Package audit offers "counter audit" and "counter inspect" to Go programs. It recounts what Kafka still holds while
+// likes come in, and changes nothing. Begin with [ConfigFromEnv]. docs/reference/go.md says how to import the package,
+// and docs/reference/audit.md explains the findings.
 package audit
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/journal"
+	"distributed-counter/counter/internal/wiring"
+	"distributed-counter/likes"
+	"distributed-counter/processor/window"
 )
 
 // The arguments and results of an audit.
@@ -39,13 +47,93 @@ const (
 	Misplaced      = audit.Misplaced
 )
 
-// Run checks that every like is counted once.
-func Run(ctx context.Context, cfg Config) (*Report, error) { return audit.Run(ctx, cfg) }
+// ConfigFromEnv returns the configuration for the fleet whose settings are in an environment, such as that of
+// [os.Environ]. Set Since and Until in it to audit only a period.
+func ConfigFromEnv(environ []string) (Config, error) {
+	s, kafka, err := wiring.Load(environ)
+	if err != nil {
+		return Config{}, err
+	}
+	topics := wiring.AuditTopics(s)
+	topics.Intents, topics.Pairs = s.Viewers.Intents, s.Viewers.Likes
+	return Config{Brokers: s.Brokers, Kafka: kafka, Topics: topics, Keys: s.DedupeWindow}, nil
+}
 
-// Viewers checks the totals against the pairs.
-func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) { return audit.Viewers(ctx, cfg) }
+// Run checks that every like is counted once. The counts are exact if Report.Findings is 0 and Report.Share is 1.
+//
+// Config.Videos bounds the videos in memory, and 0 means four million. With too little room, Run audits only one
+// video in Report.Share. It fails if that leaves none. An error means that there is no result.
+func Run(ctx context.Context, cfg Config) (*Report, error) {
+	if cfg.Videos < 0 {
+		return nil, fmt.Errorf("audit: Config.Videos is %d: leave it 0 for the default", cfg.Videos)
+	}
+	cfg.Videos = cmp.Or(cfg.Videos, wiring.AuditedVideos)
+	c, err := connect(&cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	r, err := audit.Run(ctx, cfg)
+	if err == nil && r.Share > 1 && r.Videos == 0 && r.Findings == 0 {
+		return nil, fmt.Errorf("no video was audited, for lack of room: raise Config.Videos above %d", cfg.Videos)
+	}
+	return r, err
+}
+
+// Viewers checks that the viewers' share of each total equals the video's pairs, and that no restore is unfinished.
+// The report is a proof if Findings, Undecided and Changing are 0. An error means that there is no result.
+func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
+	c, err := connect(&cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	r, err := audit.Viewers(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	last, err := readJournal(ctx, c)
+	if err != nil {
+		return nil, fmt.Errorf("look for an unfinished restore: %w", err)
+	}
+	last.AddFinding(r, cfg.Topics.Pairs)
+	return r, nil
+}
+
+// readJournal is like [journal.Read], but needs only the changelog: a caller need not name all topics.
+func readJournal(ctx context.Context, c *cluster.Cluster) (journal.Entry, error) {
+	topic := c.Topics.Changelog
+	listed, err := c.Admin.ListTopics(ctx, topic)
+	if err := cmp.Or(err, listed.Error()); err != nil {
+		return journal.Entry{}, fmt.Errorf("list topic %s: %w", topic, err)
+	}
+	positions := make([]*window.Position, len(listed[topic].Partitions))
+	for p := range positions {
+		if positions[p], err = c.Position(ctx, int32(p)); err != nil {
+			return journal.Entry{}, err
+		}
+	}
+	return journal.Last(positions), nil
+}
 
 // Inspect shows what each stage has of one video.
 func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error) {
+	c, err := connect(&cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
 	return audit.Inspect(ctx, cfg, video)
+}
+
+// connect makes the clients of an audit deal with unreachable brokers as those of the command do, until the returned
+// cluster is closed.
+func connect(cfg *Config) (*cluster.Cluster, error) {
+	topics := likes.Topics{Changelog: cfg.Topics.Changelog}
+	c, err := cluster.Open(cluster.Config{Brokers: cfg.Brokers, Kafka: cfg.Kafka, Topics: topics})
+	if err != nil {
+		return nil, err
+	}
+	cfg.Kafka = c.Kafka
+	return c, nil
 }

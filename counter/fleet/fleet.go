@@ -1,5 +1,6 @@
-// Package fleet offers the verbs of the command counter to Go programs. It only forwards to the packages in
-// counter/internal, whose comments have the details.
+// Package fleet offers the verbs of the command counter to Go programs. Pass the result of [ConfigFromEnv] to [Open],
+// and call [Fleet.Strict] for a backup or a repair. No method asks for a confirmation. docs/reference/go.md says how
+// to import the package, and docs/reference/verbs.md describes each verb.
 //
 // Only Abort, Fence, Erase, Republish, Adopt, Merge, Unlike, and the methods that import, repair or restore change
 // anything in Kafka.
@@ -7,11 +8,9 @@ package fleet
 
 import (
 	"context"
-	"io"
 	"time"
 
 	"distributed-counter/counter/internal/adopt"
-	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/erase"
 	"distributed-counter/counter/internal/export"
@@ -22,6 +21,7 @@ import (
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
@@ -56,7 +56,20 @@ const (
 )
 
 // Fleet is a fleet in Kafka. It is safe for concurrent use.
-type Fleet struct{ c *cluster.Cluster }
+type Fleet struct {
+	c      *cluster.Cluster
+	strict bool
+}
+
+// ConfigFromEnv returns the configuration that the command counter has in an environment, such as that of
+// [os.Environ]. Give it the processors' settings.
+func ConfigFromEnv(environ []string) (Config, error) {
+	s, kafka, err := wiring.Load(environ)
+	if err != nil {
+		return Config{}, err
+	}
+	return wiring.Cluster(s, kafka), nil
+}
 
 // Open returns a Fleet. It does not wait for Kafka.
 func Open(cfg Config) (*Fleet, error) {
@@ -64,13 +77,18 @@ func Open(cfg Config) (*Fleet, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Fleet{c}, nil
+	return &Fleet{c: c}, nil
 }
+
+// Strict returns a Fleet whose Backup fails at any warning, and whose Repair refuses if pairs look lost. It shares
+// the connections of f, so close only one of the two.
+func (f *Fleet) Strict() *Fleet { return &Fleet{c: f.c, strict: true} }
 
 // Close closes the connections to Kafka.
 func (f *Fleet) Close() { f.c.Close() }
 
-// Narrate sets the function that gets a line for people while a method waits. Call it before any other method.
+// Narrate sets the function that gets a line for people while a method waits, and each warning. Without one, warnings
+// go to the default logger of log/slog. Call it before any other method.
 func (f *Fleet) Narrate(say func(line string)) { f.c.Say = say }
 
 // Look returns the status of the whole fleet.
@@ -167,24 +185,9 @@ func (f *Fleet) ImportPairs(
 // no total.
 func (f *Fleet) RecordShares(ctx context.Context) error { return repair.Record(ctx, f.c) }
 
-// Repair makes the viewers' share of each total equal to the pairs, even if many pairs look lost.
+// Repair makes the viewers' share of each total equal to the pairs. If many pairs look lost, it removes their likes,
+// as "counter repair --force" does. With [Fleet.Strict], it changes nothing then, and fails.
 func (f *Fleet) Repair(ctx context.Context) error {
-	_, err := repair.Run(ctx, f.c, repair.Options{Force: true}, nil)
+	_, err := repair.Run(ctx, f.c, repair.Options{Force: !f.strict}, nil)
 	return err
-}
-
-// Backup writes the other likes and the pairs to w.
-func (f *Fleet) Backup(ctx context.Context, w io.Writer) error {
-	_, err := backup.Write(ctx, f.c, w)
-	return err
-}
-
-// Restore adds what Backup wrote, unless the fleet has these likes.
-func (f *Fleet) Restore(ctx context.Context, r io.Reader) error {
-	file, err := backup.Read(ctx, r, f.c.Progress)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	return file.Restore(ctx, f.c)
 }

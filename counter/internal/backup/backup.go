@@ -55,6 +55,8 @@ type Summary struct {
 	File     string   `json:"file,omitempty"`     // where it was saved
 	Spared   []string `json:"spared,omitempty"`   // the older backups that [Summary.Prune] did not dare to delete
 
+	LacksPairs bool `json:"-"` // viewers have likes, but the topic of their pairs was not found
+
 	digest [32]byte
 }
 
@@ -168,6 +170,7 @@ func (s *Summary) writeOthers(
 		s.warnf("%v", b.Contradiction())
 	case differ == 0:
 	case t == nil:
+		s.LacksPairs = true
 		s.warnf("%s viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s",
 			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Likes)
 	case balance.Lost():

@@ -100,8 +100,8 @@ var rules = []rule{
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
-		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `standalone`, `simulation` and `internal/testing/fleettest`; every other package gets a Config.",
-		but:     []string{"settings", "standalone", "simulation", "process", "functions/setup", "processor/setup", "gateway/setup", fleettest},
+		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `counter/internal/wiring`, `standalone`, `simulation` and `internal/testing/fleettest`; every other package gets a Config.",
+		but:     []string{"settings", "standalone", "simulation", "process", "functions/setup", "processor/setup", "gateway/setup", "counter/internal/wiring", fleettest},
 		mains:   true,
 		never:   []string{ours + "/settings"},
 		example: example{"functions/api", ours + "/settings"},
