@@ -10,6 +10,7 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/internal/terminal"
 )
 
@@ -77,18 +78,14 @@ window. docs/reference/audit.md explains the verdicts and the rare cases.`,
 	cmd.Flags().StringVar(&since, "since", "", "audit the likes from this time on")
 	cmd.Flags().StringVar(&until, "until", "", "audit the likes before this time")
 	cmd.Flags().BoolVar(&viewers, "viewers", false, "check that each total equals the viewers who like the video")
-	cmd.Flags().IntVar(&cfg.Videos, "videos", 4_000_000, "how many videos to hold in memory, at 400 bytes each. Up to twice that number of idempotency keys are also held. If there are more videos or keys, only some of the videos are audited")
+	cmd.Flags().IntVar(&cfg.Videos, "videos", wiring.AuditedVideos, "how many videos to hold in memory, at 400 bytes each. Up to twice that number of idempotency keys are also held. If there are more videos or keys, only some of the videos are audited")
 	return cmd
 }
 
 // auditable fills in those fields of cfg whose values come from the fleet and the settings.
 func (c *console) auditable(f *cluster.Cluster, cfg *audit.Config) {
-	t := c.settings.Topics
 	cfg.Brokers, cfg.Kafka, cfg.Keys = f.Brokers, f.Kafka, c.settings.DedupeWindow
-	cfg.Topics = audit.Topics{
-		Ingestion: t.Ingestion, Repartition: t.Repartition, Changelog: t.Changelog, Live: t.Live, Dead: t.Dead,
-		Finals: t.Aggregations, Positions: t.Positions,
-	}
+	cfg.Topics = wiring.AuditTopics(c.settings)
 }
 
 // parseTime parses a time as people write it. An empty text is the zero time.

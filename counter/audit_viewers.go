@@ -49,14 +49,9 @@ func (c *console) auditViewers(ctx context.Context, f *cluster.Cluster, cfg audi
 	return nil
 }
 
-// findRestore puts an unfinished restore first among a report's findings. The audit cannot see it, because the pairs
-// that are back agree with the shares.
 func findRestore(ctx context.Context, f *cluster.Cluster, r *audit.ViewersReport, topic string) error {
 	last, err := journal.Read(ctx, f)
-	if last.Restoring() {
-		r.Findings++
-		r.List = slices.Insert(r.List, 0, audit.Finding{What: audit.Restoring, Video: topic, By: 1})
-	}
+	last.AddFinding(r, topic)
 	return err
 }
 

@@ -1,16 +1,15 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/status"
+	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
@@ -61,17 +60,7 @@ answers. A warning, such as one about a past loss, does not change it.`,
 // fleet returns the fleet that the settings name. From now on, the command names the brokers that it misses.
 // Further clients must use the fleet's options, so that it watches their connections too.
 func (c *console) fleet() (*cluster.Cluster, error) {
-	s := c.settings
-	port := ""
-	if _, p, err := net.SplitHostPort(s.AdminAddr); err == nil && p != "0" {
-		port = p
-	}
-	const defaultTimeout = 10 * time.Second // by default, no processor has a longer transaction timeout
-	f, err := cluster.Open(cluster.Config{
-		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
-		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
-		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
-	})
+	f, err := cluster.Open(wiring.Cluster(c.settings, c.kafka))
 	if err != nil {
 		return nil, err
 	}
