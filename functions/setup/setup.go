@@ -2,6 +2,8 @@
 //
 // Callers need not know which setting becomes which field. Three programs run the API: the Lambda, the plain
 // server, and the command "standalone". A setting must mean the same in all three.
+//
+// This package is public only for compatibility, and is not meant for other modules.
 package setup
 
 import (

@@ -2,6 +2,8 @@
 //
 // The programs "gateway" and "standalone" both start a gateway. They share this package, so that a setting has
 // the same meaning in both, and neither has to know which setting belongs to which field.
+//
+// This package is public only for compatibility, and is not meant for other modules.
 package setup
 
 import (

@@ -3,6 +3,8 @@
 // The store is built on the database Pebble, which it hides from callers. It needs no write-ahead log, because
 // its newest changes can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
 // them again. The database is set aside if it is damaged, or if another version wrote it in an unreadable format.
+//
+// This package is public only for compatibility, and is not meant for other modules.
 package store
 
 import (

@@ -9,4 +9,6 @@
 // opened and no write batch is applied. The reserve leaves room for open stores to
 // flush what they have in memory. Nothing is lost: what was not applied can
 // still be read from Kafka. The scratch files of [Keys] keep the same reserve.
+//
+// This package is public only for compatibility, and is not meant for other modules.
 package disk
