@@ -922,8 +922,7 @@ function tp(e) {
 }
 function np(e) {
 	(function(e) {
-		let t = e.composedPath().filter((t) => t !== e.currentTarget), n = (e) => t.some((t) => t.matches?.(e));
-		n("a,button,label,summary") && e.preventDefault(), n("a") && Object.defineProperty(e, "ctrlKey", { value: !0 });
+		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
 	})(e), m(tf, this) && p(j, this, df).call(this);
 	let { id: t, viewer: n } = m(cd, this);
 	if (p(j, this, ip).call(this, m(A, this).delayed ? p(j, this, rp).call(this, "delayed") : ""), t === void 0 || !n) return p(j, this, tp).call(this, {

@@ -42,7 +42,8 @@ inBrowsers({ main: false }, () => {
     await site.until('[toggles, document.activeElement.id]', [3, 'b'])
     await point('like-button')
     await point('like-button', 0.95)
-    await site.until('[toggles, heard, thrown]', [4, Array(10).fill(false), []])
+    const [liked, untouched] = [[false, true], [false, false]] // the dispatched event is not cancelable
+    await site.until('[toggles, heard, thrown]', [4, [liked, untouched, liked, liked, untouched].flat(), []])
     const valid = '[...form.elements].map((each) => each.checkValidity() && each.validity.valid)'
     expect(await site.tab.run(`var [form] = all('form'); [[...new FormData(form)], ${valid}]`)).toEqual([[], [true]])
   })
@@ -86,6 +87,34 @@ inBrowsers({ main: false }, () => {
     await site.until(`[toggles, heard, routed, location.pathname, all('[open], :checked').length]`, [8, 8, 0, '/0', 0])
     await point('i')
     await site.until('[toggles, routed]', [8, 1])
+  })
+
+  test('a click does not open a card that respects defaultPrevented', async () => {
+    await open(`<div onclick="event.defaultPrevented || opened++"><i>A cat</i> ${site.button}</div>`)
+    await site.tab.run('var opened = 0; button.click()')
+    await site.click()
+    await site.until('[toggles, opened]', [2, 0])
+    await point('i')
+    await site.until('[toggles, opened]', [2, 1])
+  })
+
+  test('a click does not follow a link that a closed shadow root hides', async () => {
+    await open(`<div><i>A cat</i> ${site.button}</div>`)
+    await site.tab.run(`button.parentNode.attachShadow({ mode: 'closed' }).innerHTML = '<a href="#next"><slot></a>'
+      button.click()`)
+    await site.click()
+    await site.until('[toggles, location.hash]', [2, ''])
+    await point('i')
+    await site.until('[toggles, location.hash]', [2, '#next'])
+  })
+
+  test("a label's text works its first control, as with a native button, unless the label names another", async () => {
+    const box = '<input type="checkbox">'
+    await open(`<label><i>Native</i> <button onclick="toggles++">Like</button> ${box}</label>
+      <label><b>First</b> ${site.button} ${box}</label>
+      <label for="named"><u>Named</u> ${site.button} <input type="checkbox" id="named"></label>`)
+    for (const text of ['i', 'b', 'u']) await point(text)
+    await site.until(`[toggles, all(':checked').map(({ id }) => id)]`, [2, ['named']])
   })
 
   test('a capturing listener stops a like with stopPropagation, and not with preventDefault', async () => {

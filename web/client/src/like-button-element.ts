@@ -41,14 +41,14 @@ const connected = new Set<LikeButtonElement>()
 let shared: Viewer | undefined
 
 /**
- * Keeps a click from also working a link or a control around the button, though every listener still gets it. Some
- * routers follow a link despite preventDefault, but they leave a click with Ctrl to the browser.
+ * Keeps a click from also working a link, a control or a card around the button, though every listener still gets it.
+ * The path does not tell whether there is one: it shows no handlers, and nothing in a closed shadow root. Some routers
+ * follow a link despite preventDefault, but they leave a click with Ctrl to the browser.
  */
 function keepFromAncestors(event: Event): void {
-  const outside = event.composedPath().filter((node) => node !== event.currentTarget) as Partial<HTMLElement>[]
-  const within = (selector: string) => outside.some((node) => node.matches?.(selector))
-  if (within('a,button,label,summary')) event.preventDefault()
-  if (within('a')) Object.defineProperty(event, 'ctrlKey', { value: true })
+  event.preventDefault()
+  const path = event.composedPath() as Partial<HTMLElement>[]
+  if (path.some((node) => node.matches?.('a'))) Object.defineProperty(event, 'ctrlKey', { value: true })
 }
 
 /** The `detail` of the event `likechange`. */
