@@ -43,7 +43,9 @@ start_standalone() {
   process_start standalone env -i "${settings[@]}" COUNTER_{API,GATEWAY,ADMIN,KAFKA}_ADDR=127.0.0.1:0 \
     COUNTER_DATA_DIR="$RUN/data" COUNTER_LOG_FORMAT=json dist/standalone
   until grep -qs '"msg":"ready"' "$RUN/standalone.log"; do
-    process_pid standalone >/dev/null && ((SECONDS < end)) || die "standalone is not ready: $(<"$RUN/standalone.log")"
+    if ! process_pid standalone >/dev/null || ((SECONDS > end)); then
+      die "standalone is not ready: $(<"$RUN/standalone.log")"
+    fi
     sleep 0.2
   done
   brokers=$(logged kafka)
