@@ -11,7 +11,7 @@ import (
 )
 
 // sendRunning begins a transaction with up to limit running counts, unless none wait after all. During a resend, the
-// videos with new likes get half of the limit, and the resend gets what they leave. Slow brokers leave it no other time.
+// videos with new likes get half of the limit, and the resend gets what they leave. Slow brokers give it no other turn.
 func (c *countRun) sendRunning(ctx context.Context, limit int) error {
 	c.fresh.unsent.add(c.counter.Next(), time.Now())
 	liked := limit
