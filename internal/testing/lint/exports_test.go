@@ -1,6 +1,7 @@
 package lint_test
 
 import (
+	"go/ast"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,6 +23,28 @@ func TestNoNewExports(t *testing.T) {
 	}
 	for _, breach := range exportBreaches(load(t, ".").goAPI(nil), released, read(t, newExports)) {
 		t.Error(breach)
+	}
+}
+
+// A package that another module can import either belongs to the Go API and has an example, or says that it does not.
+func TestPublicPackagesSayWhatTheyAre(t *testing.T) {
+	race.SkipShort(t)
+	const notice = "This package is public only for compatibility, and is not meant for other modules."
+	p, public := load(t, "."), make(map[string]bool)
+	for name := range p.exported() {
+		dir, _, _ := strings.Cut(name, ".")
+		public[dir] = true
+	}
+	for _, dir := range []string{"likes", "counter/fleet", "counter/audit"} {
+		delete(public, dir)
+		if !strings.Contains(read(t, filepath.Join(root, dir, "example_test.go")), "// Output:") {
+			t.Errorf("package %s has no example that runs", dir)
+		}
+	}
+	for dir := range public {
+		if !slices.ContainsFunc(p.files[dir], func(f *ast.File) bool { return strings.Contains(f.Doc.Text(), notice) }) {
+			t.Errorf("the comment of package %s lacks: %s", dir, notice)
+		}
 	}
 }
 

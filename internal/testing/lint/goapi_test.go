@@ -88,7 +88,7 @@ func (c *checker) Import(path string) (*types.Package, error) {
 func (c *checker) add(t *testing.T, dir string, sources ...string) {
 	t.Helper()
 	for _, source := range sources {
-		file, err := parser.ParseFile(c.positions, dir, source, parser.SkipObjectResolution)
+		file, err := parser.ParseFile(c.positions, dir, source, parser.SkipObjectResolution|parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
 		}
