@@ -73,11 +73,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		return nil, err
 	}
 	defer c.Close()
-	r, err := audit.Run(ctx, cfg)
-	if err == nil && r.Share > 1 && r.Videos == 0 && r.Findings == 0 {
-		return nil, fmt.Errorf("no video was audited, for lack of room: raise Config.Videos above %d", cfg.Videos)
-	}
-	return r, err
+	return audit.Run(ctx, cfg)
 }
 
 // Viewers checks that the viewers' share of each total equals the video's pairs, and that no restore is unfinished.
@@ -103,7 +99,7 @@ func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
 // readJournal is like [journal.Read], but needs only the changelog: a caller need not name all topics.
 func readJournal(ctx context.Context, c *cluster.Cluster) (journal.Entry, error) {
 	topic := c.Topics.Changelog
-	listed, err := c.Admin.ListTopics(ctx, topic)
+	listed, err := c.List.Topics(ctx, topic)
 	if err := cmp.Or(err, listed.Error()); err != nil {
 		return journal.Entry{}, fmt.Errorf("list topic %s: %w", topic, err)
 	}

@@ -120,6 +120,10 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	if report.Share > 1 && report.Videos == 0 && report.Findings == 0 {
+		return nil, fmt.Errorf("no video was audited, for lack of room: raise --videos (Config.Videos in Go) above %d",
+			cfg.Videos)
+	}
 	return report, nil
 }
 
