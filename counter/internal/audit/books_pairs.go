@@ -136,7 +136,7 @@ func (b *Books) checkViewer(who viewer, partition int) {
 		b.findings.add(Finding{What: Misplaced, Viewer: who.id, By: who.pairs, pane: record.Never})
 		if b.report.misplacement == nil {
 			remedy := procedure.MovePairs.With(procedure.Values{Partitions: len(b.positions) + 1})
-			b.report.misplacement = fmt.Errorf("%s has pairs that processors do not find: %s", b.cfg.Topics.Pairs, remedy)
+			b.report.misplacement = fmt.Errorf("%s has misplaced pairs: %s", b.cfg.Topics.Pairs, remedy)
 		}
 	}
 }
