@@ -40,15 +40,17 @@ unexport VIDEO # make would expand it for the environment of each command
 
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: scripts/build/deps.sh decides,
 # and scripts/build/go.sh runs go accordingly. This applies to processor and standalone.
-# The API, the gateway and counter are always built without cgo.
+# The API, the gateway and counter are always built without cgo. With TAGS, the packages net and os/user are the same
+# with and without cgo, so the libraries that import them are compiled once. Other systems need their own resolver.
 override STORE := $(strip $(STORE))
 export STORE
 GO          := scripts/build/go.sh go
+TAGS        := $(if $(filter Linux,$(shell uname -s)),-tags "netgo osusergo")
 VERSION    := $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X distributed-counter/process.commit=$(COMMIT) $(1)"
-BUILD       = scripts/build/progress.sh "building the processor: about a minute the first time" $(GO) build -v -buildvcs=false $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
-BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
+BUILD       = scripts/build/progress.sh "building the processor" $(GO) build -v -buildvcs=false $(TAGS) $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
+BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(TAGS) $(LDFLAGS) -o dist/
 
 # If the installed Go is an old patch release, deps.sh fetches a newer one, and links to it here.
 export PATH := $(CURDIR)/dist/.go:$(PATH)

@@ -193,6 +193,15 @@ test_go_runs_as_decided() {
   want "no cgo for memory" "$("$dir/scripts/build/go.sh" go env CGO_ENABLED)" 0
 }
 
+# A library is compiled again if its files, or those of a library below it, depend on cgo.
+test_libraries_are_the_same_with_and_without_cgo() {
+  local tags
+  [ "$(uname -s)" = Linux ] || return 0
+  tags=$(make -n build | sed -n 's/.* -tags "\([^"]*\)".*/\1/p' | uniq -d) # those of both builds
+  files() { CGO_ENABLED=$1 go list -tags "$tags" -deps -f '{{.ImportPath}} {{.GoFiles}} {{.CgoFiles}}' ./standalone ./processor | sort; }
+  want "libraries that differ" "$(comm -23 <(files 0) <(files 1) | cut -d ' ' -f 1 | grep -v ^distributed-counter/processor/)" ""
+}
+
 test_progress_keeps_errors_and_the_status() {
   local out status=0
   out=$(scripts/build/progress.sh building bash -c 'echo internal/cpu; echo "# a/b" >&2; echo "x.go:1: wrong" >&2; exit 3' 2>&1) || status=$?
