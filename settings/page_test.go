@@ -12,7 +12,7 @@ import (
 	"distributed-counter/settings"
 )
 
-var rewrite = flag.Bool("rewrite", false, "rewrite docs/reference/settings.md")
+var rewrite = flag.Bool("rewrite", false, "rewrite the files that list the settings")
 
 const pageFile = "../docs/reference/settings.md"
 
@@ -46,6 +46,23 @@ This page is written by ´go test ./settings -rewrite´.
     COUNTER_KAFKA_PASSWORD='pa$s'   # literal, except for \'
 
 A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. ´export NAME=value´, ´NAME = value´ and an indented line apply too, and the last value of a name wins; ´make´ warns of these as well.
+
+## With make
+
+´make´ passes on the settings of its command line, of the shell and of ´config/.env´, to processes, containers and Lambdas alike. It warns of each one that it cannot apply. A program that is already running keeps its settings, so ´make´ names those that differ, and you stop the program first:
+
+    make stop-api start-api COUNTER_ANONYMOUS=off
+
+A container has neither the files nor the addresses of your machine:
+
+| setting | in a container |
+|---|---|
+| certificates, and a file in ´COUNTER_TOKEN_KEYS´ | It gets the file's text, so stop and start it after a change. |
+| ´COUNTER_VIDEOS_FILE´ | The file is mounted, and all users must be allowed to read it. Stop and start the API after you replace the file. SAM gets a copy. |
+| ´COUNTER_API_ADDR´, ´COUNTER_GATEWAY_ADDR´ | They are not applied. Set ´PUBLISH_ON´, ´API_PORT´ or ´GATEWAY_1_PORT´. |
+| the host's folders and other addresses, and a collector at ´localhost´ | They are not applied. |
+
+A bare ´docker compose´ takes [only a few settings](../../deploy/docker/shell.env) from the shell, and its ´up´ drops the others that ´make´ was given. So write lasting settings, above all those of access, into ´config/.env´.
 
 ## All settings
 
@@ -150,18 +167,23 @@ func page(t *testing.T) string {
 
 // docs/reference/settings.md lists every setting; "go test ./settings -rewrite" writes it.
 func TestSettingsPageIsUpToDate(t *testing.T) {
-	want := page(t)
+	checkGenerated(t, pageFile, page(t))
+}
+
+// checkGenerated compares a file with its wanted text, which it writes first with -rewrite.
+func checkGenerated(t *testing.T, file, want string) {
+	t.Helper()
 	if *rewrite {
-		if err := os.WriteFile(pageFile, []byte(want), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	got, err := os.ReadFile(pageFile)
+	got, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("%s is out of date: run go test ./settings -rewrite", pageFile)
+		t.Errorf("%s is out of date: run go test ./settings -rewrite", file)
 	}
 }
 
