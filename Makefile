@@ -30,6 +30,9 @@ PEERS  ?= ## set to 1 to also measure the other systems in bench/peers, or those
 # Tests choose their own settings.
 ENV := scripts/run/env.sh
 
+# TYPED has the names of the variables on the command line.
+export TYPED := $(strip $(foreach name,$(.VARIABLES),$(if $(filter command,$(origin $(name))),$(name))))
+
 # $(call text,NAME) is the variable NAME as one word for the shell, as the user typed it. $(call arg,NAME) is the
 # same, but expands references such as $(HOME). Both remove the space between a default and its comment.
 REFERENCES := $$( $${
@@ -37,6 +40,11 @@ quote = '$(subst ','\'',$1)'
 text  = $(call quote,$(if $(filter file,$(origin $1)),$(strip $($1)),$(value $1)))
 arg   = $(if $(strip $(foreach r,$(REFERENCES),$(findstring $r,$(value $1)))),$(call quote,$($1)),$(call text,$1))
 unexport VIDEO # make would expand it for the environment of each command
+
+# Warn of a setting that none of the targets uses.
+ifeq ($(MAKELEVEL),0)
+$(if $(and $(TYPED),$(MAKECMDGOALS)),$(shell scripts/run/unread.sh $(call quote,$(MAKECMDGOALS)) $(call quote,$(TYPED))))
+endif
 
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: scripts/build/deps.sh decides,
 # and scripts/build/go.sh runs go accordingly. This applies to processor and standalone.
@@ -85,7 +93,7 @@ install: build ## copy the programs, except watch, to PREFIX/bin; they need noth
 ##@ On a real Kafka, in containers or as processes; programs run until they are stopped
 
 START   = RUNNER=$(call arg,RUNNER) BROKERS=$(call arg,BROKERS) $(ENV)
-ON_HOST = runner=$$($(START) scripts/run/start.sh runner) || exit; [ "$$runner" = docker ] ||
+ON_HOST = runner=$$($(START) scripts/run/start.sh runner $(@:start-%=%)) || exit; [ "$$runner" = docker ] ||
 
 .PHONY: start-kafka
 start-kafka: ## Apache Kafka at localhost:9094; with BROKERS=3 also :9095 and :9096
@@ -96,9 +104,10 @@ stop-kafka: ## stop Kafka; its data stays
 	@$(ENV) deploy/kafka/stop.sh
 
 .PHONY: start-processor
-start-processor: ## processors 1 to N, each with its own state; they create the topics, so start them first; a processor that is already running is left alone
+start-processor: ## processors 1 to N, and the bundled Kafka if they need it; they create the topics, so start them first; a processor that is already running is left alone
 	@$(ON_HOST) $(MAKE) --no-print-directory build
 	@$(START) scripts/run/start.sh processor $(call arg,N)
+	@scripts/run/sam.sh prepare || echo "warning: the processors are running, but the Lambda is not built: see above" >&2
 
 .PHONY: stop-processor
 stop-processor: ## stop all processors
@@ -152,7 +161,7 @@ start-serverless: ## run the Lambda with "serverless offline", at http://localho
 .PHONY: start-sam
 start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docker and sam
 	@scripts/build/deps.sh go
-	@PORT=$(call arg,PORT) scripts/run/sam.sh check
+	@PORT=$(call arg,PORT) $(ENV) scripts/run/sam.sh check
 	@scripts/build/lambda.sh $$(uname -m) dist/sam-local/videos
 	@PORT=$(call arg,PORT) $(ENV) scripts/run/sam.sh
 
@@ -365,6 +374,7 @@ build-web: ## rebuild web/dist, which is committed
 build-lambda: ## dist/videos/bootstrap, videos.zip and videos.yaml: what Lambda runs and sam deploys
 	@scripts/build/deps.sh go
 	@scripts/build/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
+	@scripts/run/sam.sh copy
 
 .PHONY: release
 release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers, Lambda and npm:  make release VERSION=v1.2.3

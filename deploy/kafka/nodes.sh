@@ -25,6 +25,26 @@ nodes_running() {
   printf '%d\n' $count
 }
 
+# The function "brokers" prints each broker that the settings name as HOST:PORT, followed by a space.
+brokers() {
+  local list=${KAFKA_BROKERS:-${KAFKA_BROKER_URL:-${COUNTER_KAFKA_ADDR:-localhost:$port}}}
+  list=${list//kafka:\/\//}
+  # shellcheck disable=SC2086 # a list of words
+  printf '%s ' ${list//,/ }
+}
+
+# names_bundled_kafka reports whether the settings name no other brokers than those of make start-kafka.
+names_bundled_kafka() {
+  local here='(localhost|127\.0\.0\.1)?'
+  [[ $(brokers) =~ ^$here:$port\ ($here:($((port + 1))|$((port + 2)))\ )*$ ]]
+}
+
+# needs_bundled_kafka reports whether the settings mean the bundled Kafka, and nothing serves in its place.
+needs_bundled_kafka() { names_bundled_kafka && [ "$(nodes_running)" = 0 ] && ! tcp_answers 127.0.0.1 "$port"; }
+
+# has_host_data reports whether a broker has data on this machine, outside of Docker.
+has_host_data() { [[ -e $data/topics || -e $data-2/topics || -e $data-3/topics ]]; }
+
 # nodes_of_data prints how many brokers wrote the Kafka data on this machine. If there is no data, it prints $BROKERS
 # (default 1). It fails if $BROKERS is set to another number, because a cluster of another size cannot reuse the data.
 nodes_of_data() {

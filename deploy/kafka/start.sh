@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # Starts Apache Kafka (KRaft, combined brokers and controllers) and waits until it is ready. If Kafka already
-# runs, that is not an error. The environment configures everything:
+# runs, that is not an error. With the argument "runner", it only prints which RUNNER it would use.
+# The environment configures everything:
 #
 #   RUNNER            docker, host (Kafka's own jars, fetched by Maven, on this machine's Java), or auto (default):
-#                     auto chooses docker if Docker and compose work and the image is available, and host otherwise
+#                     auto starts Kafka where it has data. Without data, it chooses docker if Docker and compose work
+#                     and the image is available, and host otherwise
 #   KAFKA_VERSION     by default 4.2.2, or 4.4.0 if the existing data needs it
 #   BROKERS           1, or 3 to survive the loss of a broker; by default as many as last time, or 1 at the first start
 #   KAFKA_PORT        the port on 127.0.0.1 (9094); three brokers also use the next two ports
@@ -39,6 +41,7 @@ wait=${KAFKA_WAIT:-120}
 # choose_image sets $image to a Kafka that can read the compose project's volumes.
 choose_image() {
   image=$(
+    resume_brokers
     [ -n "$container" ] || fit_version volumes_are_newer "$(fleet_project)"
     say "apache/kafka:$version"
   ) || exit
@@ -50,6 +53,7 @@ choose_runner() {
   case $runner in
     auto)
       runner=host
+      if [ -z "$container" ] && has_host_data && ! has_kafka_volume "${fleets[@]}"; then return; fi
       if ((running == 0)) && has_docker && { [ -n "$container" ] || has_compose; }; then
         choose_image
         ! has_images "$image" || runner=docker
@@ -74,6 +78,7 @@ announce() {
 # first broker at kafka.broker.1.local:9092, and the other brokers at similar addresses.
 in_fleet() {
   local services=(kafka) project
+  resume_brokers
   project=$(fleet_project)
   [ "$project" = "${fleets[0]}" ] || services+=(kafka-2 kafka-3)
   [ -n "$(fleet_containers "$project" kafka)" ] || free_port
@@ -81,7 +86,7 @@ in_fleet() {
   announce "$KAFKA_VERSION" "docker, ${#services[@]} of ${#services[@]} brokers"
   export KAFKA_PORT=$port KAFKA_PORT_2=$((port + 1)) KAFKA_PORT_3=$((port + 2))
   "$root/scripts/run/compose.sh" --progress quiet up --detach --wait --wait-timeout "$wait" "${services[@]}" ||
-    die "Docker could not start Kafka: see above and docker compose -p $project logs kafka; RUNNER=host needs no Docker"
+    die "Docker could not start Kafka: see above and docker compose -p $project logs kafka; make stop-kafka removes what is left; RUNNER=host needs no Docker"
   say "Kafka serves at $(addresses ${#services[@]}) after $SECONDS s; log: make logs; stop it with make stop-kafka"
 }
 
@@ -124,6 +129,9 @@ on_host() {
     return
   fi
   ((running > 0)) || free_port
+  if [ -z "${KAFKA_DATA:-}" ] && ! has_host_data && [ -e "$root/$volume_mark" ]; then
+    say "warning: this Kafka begins empty; the counts of the one in Docker stay in its volume" >&2
+  fi
   need_java
   fetch_jars
   announce "$version" "host, $((brokers - running)) of $brokers brokers"
@@ -143,8 +151,8 @@ await() {
   local begin=$SECONDS
   RUN=$(folder "$1")
   until [[ $(cat "$RUN/kafka.log") == *"Kafka Server started"* ]] && tcp_answers "$host" $((port + $1 - 1)); do
-    process_pid kafka >/dev/null || { tail -15 "$RUN/kafka.log" >&2; die "Kafka exited during startup: see above"; }
-    ((SECONDS - begin < wait)) || { tail -15 "$RUN/kafka.log" >&2; die "Kafka did not start within $wait s: see above"; }
+    process_pid kafka >/dev/null || { tail -15 "$RUN/kafka.log" >&2; die "Kafka exited during startup: see above; make stop-kafka stops any other brokers"; }
+    ((SECONDS - begin < wait)) || { tail -15 "$RUN/kafka.log" >&2; die "Kafka did not start within $wait s, and is left running until make stop-kafka: see above"; }
     sleep 0.2
   done
 }
@@ -164,4 +172,8 @@ free_port() {
 case ${BROKERS:-1} in 1 | 3) ;; *) die "BROKERS=$BROKERS: expected 1 or 3" ;; esac
 running=$(nodes_running)
 choose_runner
+if [ "${1:-}" = runner ]; then
+  say "$runner"
+  exit
+fi
 if [ "$runner" = host ]; then on_host; elif [ -n "$container" ]; then alone; else in_fleet; fi

@@ -5,6 +5,9 @@
 # Tests set FLEET, to get compose projects of their own.
 fleets=("${FLEET:-distributed-counter}" "${FLEET:-distributed-counter}-three")
 
+# This file exists if Kafka has run in a container. It tells of the volume while Docker does not answer.
+volume_mark=data/run/${fleets[0]}.volume
+
 # fleet_containers PROJECT [SERVICE-PREFIX [FLAG…]] prints the ids of a project's containers. Each FLAG, such as
 # --all, is passed to docker ps.
 fleet_containers() {
@@ -82,6 +85,38 @@ outside_brokers() {
   for broker in ${brokers[@]+"${brokers[@]}"}; do
     [[ $broker =~ $bundled ]] || { printf '%s\n' "$1"; return; }
   done
+}
+
+# has_kafka_volume PROJECT… reports whether the Kafka of any of the projects has data.
+has_kafka_volume() {
+  local project
+  for project; do
+    ! docker volume inspect "${project}_kafka" >/dev/null 2>&1 || return 0
+  done
+  return 1
+}
+
+# resume_brokers chooses three brokers if the user has not chosen, and only that project's Kafka has data.
+resume_brokers() {
+  if [ -z "${BROKERS:-}" ] && has_kafka_volume "${fleets[1]}" && ! has_kafka_volume "${fleets[0]}"; then export BROKERS=3; fi
+}
+
+# brokers_for_containers prints the user's own brokers, if containers use those. A bare docker compose ignores
+# KAFKA_BROKER_URL, so that name does not move a fleet whose counts are in the bundled Kafka.
+brokers_for_containers() {
+  local list=${KAFKA_BROKERS:-}
+  [ -n "$list" ] || has_kafka_volume "${fleets[@]}" || list=${KAFKA_BROKER_URL:-}
+  outside_brokers "$list"
+}
+
+# note_skipped_brokers warns of brokers that containers skip.
+note_skipped_brokers() {
+  [ -z "$(brokers_for_containers)" ] || return 0
+  if [ -n "${KAFKA_BROKERS:-}" ]; then
+    say "in containers, KAFKA_BROKERS=$KAFKA_BROKERS means the bundled Kafka; for another one on this machine, add RUNNER=host"
+  elif [ -n "$(outside_brokers "${KAFKA_BROKER_URL:-}")" ]; then
+    say "containers ignore KAFKA_BROKER_URL, and use the bundled Kafka; for your own, set KAFKA_BROKERS=$KAFKA_BROKER_URL"
+  fi
 }
 
 # inline_certificates replaces the paths in the TLS settings with the text of their files. A mount would not do: the

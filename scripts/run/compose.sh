@@ -29,9 +29,11 @@ if git rev-parse --git-dir >/dev/null 2>&1; then
   export VERSION COMMIT
 fi
 
-if [[ -z ${KAFKA_VERSION:-} && " $* " == *" up "* && " $* " != *" --no-deps "* ]]; then
-  fit_version volumes_are_newer "$project"
+if [[ " $* " == *" up "* && " $* " != *" --no-deps "* ]]; then
+  [ -n "${KAFKA_VERSION:-}" ] || fit_version volumes_are_newer "$project"
   export KAFKA_VERSION=$version
+  mkdir -p "${volume_mark%/*}"
+  : >"$volume_mark"
 fi
 inline_certificates
 

@@ -18,11 +18,12 @@ next_line() {
   [[ $line != *$'\r'*[![:space:]]* ]] || warn "a carriage return does not end a line: save the file with LF or CRLF line ends"
 }
 
-# check_dollar TEXT warns if Compose would expand something in TEXT.
+# check_dollar TEXT warns if Compose would expand something in TEXT. Containers then get the value that Compose reads.
 check_dollar() {
   local expanded='\$[A-Za-z_{$]'
-  [[ ! $1 =~ $expanded ]] ||
-    warn "make keeps the \$ in $name as it is, but Docker Compose expands it: put the value in single quotes"
+  [[ $1 =~ $expanded ]] || return 0
+  [[ $name == [0-9]* || $name == *[!A-Za-z0-9_]* || -n ${!name+set} ]] || export EXPANDED_BY_COMPOSE+=" $name"
+  warn "make keeps the \$ in $name as it is, but Docker Compose expands it: put the value in single quotes"
 }
 
 # unquoted sets $value to $line, without a comment and the spaces around the value.

@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+. scripts/lib/settings.sh
 
 # Refuse to start if the broker's port is in use, since this script may be running already. Check this first, because a
 # second demo would otherwise delete the data of the running demo.
@@ -16,8 +17,11 @@ fi
 case ${1:-} in
   "") ;;
   demo)
-    export COUNTER_DATA_DIR=data/demo COUNTER_PANE=2s COUNTER_GRACE=1s COUNTER_IDLE_AFTER=500ms
-    export COUNTER_API_DEADLINE=800ms MODE=dev COUNTER_DEV_INTERVAL=100ms
+    for setting in MODE=dev COUNTER_{DATA_DIR=data/demo,PANE=2s,GRACE=1s,IDLE_AFTER=500ms,API_DEADLINE=800ms,DEV_INTERVAL=100ms}; do
+      name=${setting%=*}
+      [[ -z ${!name:-} || $name=${!name} == "$setting" ]] || not_applied "$name" "the demo has $setting"
+      export "${setting?}"
+    done
     rm -rf "$COUNTER_DATA_DIR"
     ;;
   *) die "usage: scripts/run/run.sh [demo]" ;;

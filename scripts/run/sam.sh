@@ -2,21 +2,23 @@
 # Runs the Lambda with "sam local start-api", in AWS's containers, until Ctrl-C:
 #   scripts/run/sam.sh [FLAG…]    passes the flags to sam local start-api
 #   scripts/run/sam.sh check      checks the prerequisites
+#   scripts/run/sam.sh copy       copies dist/videos.yaml to the name under which a bare "sam local" looks for it
+#   scripts/run/sam.sh prepare    builds the Lambda for a bare "sam local", if sam is installed and nothing is built
 #   scripts/run/sam.sh validate   checks template.yaml; needs no Docker
 #   scripts/run/sam.sh python …   runs sam's own Python, which has sam's template translator
 #   scripts/run/sam.sh emulator   prints the path of sam's Lambda emulator for this machine
 # The last three fetch sam if it is missing.
 # The Lambda answers at http://localhost:3001, without the stage in the path. Build it first:
 #   scripts/build/lambda.sh $(uname -m) dist/sam-local/videos
-# The Lambda finds Kafka on the network main-net. Start Kafka with "make start-kafka RUNNER=docker" or
-# "docker compose up". A variable of this machine, such as KAFKA_BROKERS, overrides the one that template.yaml gives
-# the Lambda. The container has none of this machine's files, so give COUNTER_TOKEN_KEYS as JSON.
+# The Lambda finds Kafka on the network main-net. Start Kafka with "make start-processor" or "docker compose up".
+# A setting in the environment, such as KAFKA_BROKERS, overrides the one that template.yaml gives the Lambda.
 #   LAMBDA_RUNTIME  provided.al2 (default) or provided.al2023
 #   PORT            3001
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/fleet.sh
+. scripts/lib/settings.sh
 
 release=1.170.0 # the version of sam to fetch; it is pinned because the rules for checking templates vary by version
 
@@ -39,8 +41,24 @@ need_python() {
   python=$(sed -n '1s/^#!//p' "$(command -v "$sam")")
 }
 
+network=${NETWORK:-main-net}
+has_network() { docker network inspect "$network" >/dev/null 2>&1; }
+
 export SAM_CLI_TELEMETRY=${SAM_CLI_TELEMETRY:-0}
 case ${1:-} in
+  prepare)
+    # An existing build stays, because it may be meant for AWS.
+    [ ! -e dist/videos.yaml ] || exec scripts/run/sam.sh copy
+    if command -v sam >/dev/null && has_network; then make --no-print-directory build-lambda; fi
+    exit
+    ;;
+  copy) # behind a symbolic link, sam would look for the code in the wrong folder
+    cp dist/videos.yaml "dist/videos (if missing, run make start-processor build-lambda).yaml"
+    if command -v sam >/dev/null && has_docker && ! has_network; then
+      say "before sam local, start Kafka and a processor in containers: make start-processor RUNNER=docker"
+    fi
+    exit
+    ;;
   validate)
     need_sam
     exec "$sam" validate --lint --template-file template.yaml
@@ -56,19 +74,39 @@ case ${1:-} in
     ;;
 esac
 
-network=${NETWORK:-main-net}
 port=${PORT:-3001}
 docker info >/dev/null 2>&1 || die "sam local needs Docker, but Docker does not answer: start it, or try make start-serverless"
-docker network inspect "$network" >/dev/null 2>&1 ||
-  die "there is no Docker network $network: make start-kafka RUNNER=docker, or docker compose up, first"
+outside=$(brokers_for_containers)
+if ! has_network; then
+  [ -n "$outside" ] || die "there is no Docker network $network: make start-kafka RUNNER=docker, or docker compose up, first"
+  network=""
+fi
 [[ " $* " == *" --port "* ]] || ! tcp_answers 127.0.0.1 "$port" || die "port $port is in use: choose another, make start-sam PORT=3005"
 sam=sam
 command -v sam >/dev/null || need_sam
 [ "${1:-}" != check ] || exit 0
 
+note_skipped_brokers
 # sam prefers this variable to the template's parameter KafkaBrokers, but localhost does not work in a container.
-[ -n "$(outside_brokers "${KAFKA_BROKERS:-}")" ] || unset KAFKA_BROKERS
-inline_certificates
-exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file dist/sam-local/videos.yaml \
+export KAFKA_BROKERS=$outside
+if [ -z "$outside" ]; then
+  unset KAFKA_BROKERS
+  [ -n "$(fleet_containers "$(fleet_project)" kafka)" ] || say "no Kafka runs in a container, so likes get 503: make start-processor RUNNER=docker"
+fi
+unset KAFKA_BROKER_URL
+withhold_from_lambda
+fit_for_container api
+if [ -f "${COUNTER_VIDEOS_FILE:-}" ]; then
+  install -m 644 "$COUNTER_VIDEOS_FILE" dist/sam-local/videos/videos.json
+  COUNTER_VIDEOS_FILE=/var/task/videos.json
+fi
+
+# sam passes on only the variables that its template lists.
+template=dist/sam-local/videos-$port.yaml
+for name in $(given_settings); do
+  grep -q "^ *$name:" dist/sam-local/videos.yaml || say "          $name: ''"
+done >"$template.names"
+sed "/^        Variables:/r $template.names" dist/sam-local/videos.yaml >"$template"
+exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file "$template" \
   --docker-network "$network" --port "$port" \
   --parameter-overrides "KafkaBrokers=kafka.broker.1.local:9092 LambdaRuntime=${LAMBDA_RUNTIME:-provided.al2}" "$@"

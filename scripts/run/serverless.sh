@@ -13,6 +13,9 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/node.sh
+. scripts/lib/settings.sh
+root=$PWD
+. deploy/kafka/nodes.sh
 
 need_node
 need_packages "serverless offline (140 MB in node_modules)"
@@ -20,6 +23,10 @@ export SLS_TELEMETRY_DISABLED=1
 if [ "${1:-}" = test ]; then AWS_EC2_METADATA_DISABLED=true exec "$node" --test --test-reporter=dot functions/offline/*.test.js deploy/lambda/*.test.js; fi
 [ -z "${PORT:-}" ] || ! tcp_answers 127.0.0.1 "$PORT" || die "port $PORT is in use: choose another, make start-serverless PORT=3005"
 [ "${1:-}" != check ] || exit 0
+
+withhold_from_lambda
+withhold api "serverless offline does not pass it on" "${!OTEL_@}"
+! needs_bundled_kafka || say "no Kafka answers at localhost:$port yet, so likes get 503: run make start-processor in another terminal"
 
 # free_port PORT prints the first free port from PORT on.
 free_port() {

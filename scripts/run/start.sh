@@ -2,25 +2,26 @@
 # Starts the API, the gateway or processors, and waits until each is ready:
 #   scripts/run/start.sh api
 #   scripts/run/start.sh gateway
-#   scripts/run/start.sh runner           only prints which RUNNER would be used
+#   scripts/run/start.sh runner PROGRAM   only prints which RUNNER would be used
 #   scripts/run/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i
 #                                         keeps its state in data/processor-i, or in the Docker volume "processors"
 #
 #   RUNNER      host: run processes on this machine. They outlive the terminal; logs and pids are in data/run.
-#               docker: run containers of the compose project. They get their settings from config/.env, and only
-#               those in deploy/docker/shell.env from this script's environment.
-#               auto (default): docker if the compose project's Kafka or processors are running, otherwise host
+#               docker: run containers of the compose project.
+#               auto (default): host if the program runs there already; docker if the compose project's Kafka or
+#               processors are running; for processors that need the bundled Kafka, where that starts; otherwise host
 #   START_WAIT  seconds to wait for each program (60; for containers 600)
 #   FOREGROUND  1: start only the first program that is not running yet; it logs to this terminal, and ends on Ctrl-C
 #
 # Settings come from the environment (make runs this under scripts/run/env.sh). If make start-kafka has started three
 # brokers, or BROKERS is 3, programs use all three and create topics with three copies. If KAFKA_BROKERS is set, the
 # script changes neither the brokers nor the number of copies. If programs or stores belong to another Kafka, it prints
-# the commands that move them.
+# the commands that move them. Processors start the bundled Kafka if it is not running, and no other one is named.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/fleet.sh
+. scripts/lib/settings.sh
 root=$PWD
 . deploy/kafka/nodes.sh
 
@@ -28,14 +29,29 @@ RUN=data/run
 wait=${START_WAIT:-60}
 project=$(fleet_project)
 goal=ready
+patience=5 # seconds until a start says what it may be waiting for
 
-# choose_runner sets $runner to "docker" or "host", according to RUNNER.
+# on_host PROGRAM prints the names of the program's running processes.
+on_host() {
+  local file name
+  for file in "$RUN/$1"*.pid; do
+    name=${file##*/}
+    ! process_pid "${name%.pid}" >/dev/null || say "${name%.pid}"
+  done
+}
+
+# choose_runner PROGRAM sets $runner to "docker" or "host", according to RUNNER.
 choose_runner() {
   runner=${RUNNER:-auto}
   case $runner in
     auto)
       runner=host
-      [ -z "$(fleet_containers "$project" kafka)$(fleet_containers "$project" processor)" ] || ! has_compose || runner=docker
+      [ -z "$(on_host "$1")" ] || return 0
+      if [ -n "$(fleet_containers "$project" kafka)$(fleet_containers "$project" processor)$(fleet_containers "$project" "$1")" ]; then
+        ! has_compose || runner=docker
+      elif [[ $1 == processor && ${FOREGROUND:-} != 1 ]] && needs_bundled_kafka; then
+        runner=$(deploy/kafka/start.sh runner)
+      fi
       ;;
     docker) need_docker golang:1.26-bookworm ;;
     host) ;;
@@ -43,11 +59,53 @@ choose_runner() {
   esac
 }
 
+# plan_kafka PROGRAM sets $kafka_runner to where the bundled Kafka has to be started for a program on the host, if at
+# all. It exits if that is impossible, or would leave the existing counts behind.
+plan_kafka() {
+  kafka_runner=""
+  [[ $runner == host && $1 != api && -z $(fleet_containers "$project" kafka) ]] && needs_bundled_kafka || return 0
+  if [ "$1" = gateway ]; then
+    [ -n "$(on_host gateway)" ] || say "no Kafka answers at $(brokers)yet, and the gateway needs it: run make start-processor" >&2
+  elif has_kafka_volume "${fleets[@]}" && ! { [ "${RUNNER:-}" = host ] && has_host_data; }; then
+    kafka_runner=docker
+  elif [ -e "$volume_mark" ] && ! has_host_data && ! has_docker; then
+    die "Kafka has its data in Docker, which does not answer: start Docker, or begin an empty Kafka with make start-kafka RUNNER=host"
+  else
+    need_java
+    kafka_runner=host
+  fi
+}
+
+# note_left_running says what a failed start leaves behind.
+note_left_running() {
+  local each left=()
+  for each in gateway api processor; do
+    [ -z "$(on_host $each)$(fleet_containers "$project" $each)" ] || left+=("$each")
+  done
+  [ "$(nodes_running)$(fleet_containers "$(fleet_project)" kafka)" = 0 ] || left+=(kafka)
+  [ ${#left[@]} = 0 ] || say "left running: ${left[*]}; to stop: make ${left[*]/#/stop-}" >&2
+}
+
+# note_no_processor names the remedy for an API or a gateway that may be waiting for its topics.
+note_no_processor() {
+  [[ $asked != processor && -z $(on_host processor)$(fleet_containers "$project" processor) ]] || return 0
+  say "no processor runs here; if the topics are missing, $asked waits for one: run make start-processor" >&2
+}
+
+# note_changed NAME reads the environment of a running program, and names the settings that it has not taken.
+note_changed() {
+  local names
+  names=$(changed_settings "$asked")
+  [ -z "$names" ] ||
+    say "warning: not applied, because $1 keeps the settings of its start:$names; run make stop-$asked, and then this command again" >&2
+}
+
 # brokers_of_three sets KAFKA_BROKERS and COUNTER_REPLICATION if Kafka has three brokers.
 brokers_of_three() {
   [ -z "${KAFKA_BROKERS:-}" ] || return 0
+  [[ ${KAFKA_BROKER_URL:-localhost:9094} == *localhost:9094 ]] || names_bundled_kafka || return 0
   [ "${BROKERS:-}" = 3 ] || [ -e "$(folder 2)/kafka.pid" ] || [ -n "$(fleet_containers "${fleets[1]}" kafka)" ] || return 0
-  export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=3
+  export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=${COUNTER_REPLICATION:-3}
 }
 
 # containers_of SERVICE prints the ids of a service's containers, running or not, in both projects.
@@ -111,6 +169,15 @@ start_again() {
   if [[ $* == *gateway* ]] && page=$(setting_of gateway COUNTER_PAGE_API); then printf " COUNTER_PAGE_API='%s'" "$page"; fi
 }
 
+# note_typed names the settings of make's command line that the printed commands lack, since they may be secrets.
+note_typed() {
+  local name names=""
+  for name in ${TYPED:-}; do
+    [[ $name == KAFKA_BROKERS || $name == COUNTER_PAGE_API || " $(given_settings)" != *" $name "* ]] || names+=" $name"
+  done
+  [ -z "$names" ] || say "at each start, repeat your settings, or write them into config/.env:$names"
+}
+
 # refuse_move HOW-TO-STAY prints the commands that move all programs to $kafka, and exits. It does not run them,
 # because KAFKA_BROKERS may be a mistake, and the stores may be the last copy of the counts.
 refuse_move() {
@@ -139,16 +206,6 @@ refuse_move() {
     say "To return later, set KAFKA_BROKERS back, and make start-processor RUNNER=$runner$back prints the commands."
   } >&2
   exit 1
-}
-
-# note_skipped_brokers warns of brokers that containers skip.
-note_skipped_brokers() {
-  [ -z "$outside" ] || return 0
-  if [ -n "${KAFKA_BROKERS:-}" ]; then
-    say "in containers, KAFKA_BROKERS=$KAFKA_BROKERS means the bundled Kafka; for another one on this machine, add RUNNER=host"
-  elif [ -n "$(outside_brokers "${KAFKA_BROKER_URL:-}")" ]; then
-    say "containers ignore KAFKA_BROKER_URL, and use the bundled Kafka; for your own, set KAFKA_BROKERS=$KAFKA_BROKER_URL"
-  fi
 }
 
 # build_image SERVICE shows all steps only of a first build, and of one that fails. Of a later build, it shows what the
@@ -203,17 +260,25 @@ say_why_in_fleet() {
 # Running containers stay as they are, even if there are more than N.
 in_fleet() {
   local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) running count=${2:-1}
-  note_skipped_brokers
+  local id status=0
   running=$(fleet_containers "$project" "$1" | wc -l)
   if ((running < count)); then
     build_image "$1" || die "the image of $1 could not be built: see above"
     say "starting $1 on $kafka"
+    note_no_processor
+    # Compose would start a stopped container again, with its old settings.
+    for id in $(fleet_containers "$project" "$1" --filter status=exited --filter status=created); do docker rm "$id" >/dev/null; done
   else
     count=$running
   fi
   # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
   [ -z "$outside$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
-  if ! scripts/run/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1"; then
+  [ -z "$outside" ] || say "this waits until $outside answers; make logs shows the attempts"
+  fleet_settings "$1" | scripts/run/compose.sh --file - --progress quiet up "${flags[@]}" --scale "$1=$count" "$1" || status=$?
+  for id in $(fleet_containers "$project" "$asked"); do
+    docker inspect --format '{{range .Config.Env}}{{printf "%s\x00" .}}{{end}}' "$id" | note_changed "$asked in container $id"
+  done
+  if [ $status != 0 ]; then
     check_refusal "$(scripts/run/compose.sh logs --tail 50 "$1")"
     scripts/run/compose.sh logs --tail 5 "$1" >&2
     say_why_in_fleet "$1"
@@ -233,9 +298,14 @@ note_page_api() {
 
 # start NAME DIRECTORY COMMAND starts a program with its state in DIRECTORY, and waits until it is ready.
 start() {
-  local name=$1 port=9100
-  if process_pid "$name" >/dev/null; then
-    say "$name is already running (pid $(process_pid "$name")), log: $RUN/$name.log"
+  local name=$1 port=9100 pid
+  if pid=$(process_pid "$name"); then
+    say "$name is already running (pid $pid), log: $RUN/$name.log"
+    if [ -r "/proc/$pid/environ" ]; then
+      note_changed "$name" <"/proc/$pid/environ"
+    else
+      say "it keeps the settings of its start; to apply others, run make stop-$asked first${GIVEN_SETTINGS:+: $GIVEN_SETTINGS}"
+    fi
     return
   fi
   while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
@@ -254,7 +324,7 @@ start() {
 
 # await NAME ADMIN-ADDRESS COMMAND waits until a program is ready, or only live if that is the $goal.
 await() {
-  local begin=$SECONDS host=${2%:*}
+  local begin=$SECONDS host=${2%:*} told=""
   until [ "$(http_status /${goal}z "${host:-localhost}" "${2##*:}")" = 200 ]; do
     if ! process_pid "$1" >/dev/null; then
       rm -f "$RUN/$1.pid"
@@ -267,17 +337,14 @@ await() {
       COUNTER_ADMIN_ADDR=$2 "$3" healthcheck 2>&1 | say_why "$1" || true
       die "$1 is not ready after $wait s, but is still running and may become ready later; log: $RUN/$1.log"
     fi
+    if [ -z "$told" ] && ((SECONDS - begin >= patience)); then
+      told=1
+      note_no_processor
+      kafka_answers || say "$1 is waiting, because no Kafka answers at $(brokers)yet: start it, or correct KAFKA_BROKERS" >&2
+    fi
     sleep 0.1
   done
   say "$1 is $goal; log: $RUN/$1.log; metrics: http://${host:-localhost}:${2##*:}/metrics"
-}
-
-# The function "brokers" prints each configured broker as HOST:PORT, followed by a space.
-brokers() {
-  local list=${KAFKA_BROKERS:-${KAFKA_BROKER_URL:-localhost:$port}}
-  list=${list//kafka:\/\//}
-  # shellcheck disable=SC2086 # a list of words
-  printf '%s ' ${list//,/ }
 }
 
 # kafka_answers reports whether any broker takes a connection.
@@ -293,11 +360,9 @@ kafka_answers() {
 
 # note_surplus N prints the names of running processors whose number is greater than N. It does not stop them.
 note_surplus() {
-  local file name surplus=""
-  for file in "$RUN"/processor-*.pid; do
-    name=${file##*/}
-    name=${name%.pid}
-    [ -e "$file" ] && ((${name#processor-} > $1)) && process_pid "$name" >/dev/null && surplus+=" $name"
+  local name surplus=""
+  for name in $(on_host processor); do
+    ((${name#processor-} <= $1)) || surplus+=" $name"
   done
   [ -z "$surplus" ] || say "still running as well:$surplus; N=$1 starts processors 1 to $1 and stops none (make stop-processor stops all)"
 }
@@ -305,21 +370,41 @@ note_surplus() {
 state=${COUNTER_DATA_DIR:-data}
 case ${1:-} in
   api | gateway) ;;
-  runner) choose_runner; say "$runner"; exit ;;
+  runner)
+    choose_runner "${2:-api}"
+    plan_kafka "${2:-api}" # before make builds for minutes
+    say "$runner"
+    exit
+    ;;
   processor) [[ ${2:-1} =~ ^[1-9][0-9]?$ ]] || die "N=$2: expected a number of processors from 1 to 99" ;;
   *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
 esac
-choose_runner
+trap '[ $? = 0 ] || note_left_running; note_typed' EXIT
+choose_runner "$1"
 asked=$1 count=${2:-1} given_brokers=${KAFKA_BROKERS:-}
 if [ "$runner" = docker ]; then
-  outside=$(outside_brokers "$given_brokers")
+  outside=$(brokers_for_containers)
   kafka=${outside:-the bundled Kafka}
+  if [ -n "$outside" ]; then export KAFKA_BROKERS=$outside; else resume_brokers; fi
+  project=$(fleet_project)
+  check_kafka "$1"
+  note_skipped_brokers
+  if [ -z "$outside" ] && has_host_data && ! has_kafka_volume "$project"; then
+    say "warning: the containers get an empty Kafka; for the counts in $data, use RUNNER=host" >&2
+  fi
+  fit_for_fleet "$1"
 else
   read -r kafka _ <<<"$(brokers)" # the first broker stands for its cluster
+  # On the host, the other address may only be another name of the same cluster, so the commands are just advice.
+  if (check_kafka "$1") && [ "$1" = processor ]; then
+    plan_kafka processor
+    [ -z "$kafka_runner" ] || RUNNER=$kafka_runner deploy/kafka/start.sh
+  fi
   brokers_of_three
+  [ -n "${KAFKA_BROKERS:-}${KAFKA_BROKER_URL:-}${COUNTER_KAFKA_ADDR:-}" ] || export KAFKA_BROKERS=$kafka
 fi
-# On the host, the other address may only be another name of the same cluster, so the commands are just advice.
-(check_kafka "$1") || [ "$runner" = host ]
+GIVEN_SETTINGS=$(given_settings) # a later start compares them with its own
+export GIVEN_SETTINGS
 case $1-$runner in
   api-host)
     kafka_answers || goal=live # the API may start before Kafka, but is not ready without it
@@ -337,11 +422,13 @@ esac
 case $1 in
   api)
     api=${COUNTER_API_ADDR:-:3000}
+    [ "$runner" = host ] || api=${API_PORT:-3000}
     say "likes: make like, or curl -X POST http://localhost:${api##*:}/dev/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
     [ $goal = ready ] || say "no Kafka answers at $(brokers)yet: likes are answered with 503 until a broker is reachable (make start-kafka)"
     ;;
   gateway)
     gateway=${COUNTER_GATEWAY_ADDR:-:8000}
+    [ "$runner" = host ] || gateway=${GATEWAY_1_PORT:-8000}
     gateway=http://localhost:${gateway##*:}
     say "the page: $gateway; counts: $gateway/videos/trending"
     ;;

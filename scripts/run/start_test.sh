@@ -96,16 +96,17 @@ refusal='any words [code=foreign_stores]'
 fake_docker() {
   machine "$1"
   ln -s "$(command -v wc)" "$dir/bin/wc"
-  touch "$dir"/{containers,volumes,images,log}
+  touch "$dir"/{containers,volumes,images,log,environment}
   cat >"$dir/bin/docker" <<'END'
 #!/usr/bin/env bash
 case $* in
   ps*) awk -v all="$*" 'index(all, "project=" $1 " ") { print NR, $2 }' containers ;;
+  inspect*x00*) cat environment ;;
   inspect*) awk -v id="${*: -1}" 'NR == id { print "KAFKA_BROKERS=" $3 "\nCOUNTER_PAGE_API=:3001" }' containers ;;
   "volume inspect"*) grep -qx "$3" volumes ;;
   compose*" logs "*) cat log ;;
   compose*" build "*) echo step; [ ! -e slow ] || . ./slow; [ ! -e broken ] ;;
-  compose*" up "*) [ -e ports ] ;;
+  compose*" up "*) echo "$*" >up; cat >settings.yml; env >settings.env; [ -e ports ] ;;
   "image inspect distributed-counter/"*) grep -qx "${3#*/}" images ;;
   "exec "*" processor healthcheck") cat readyz; exit 1 ;;
   port*) cat ports ;;
@@ -162,7 +163,7 @@ test_the_first_refusal_has_the_whole_move() {
   want "processors" "$(in_docker own:9092 processor 2)" "$move start-processor start-gateway RUNNER=docker N=2 $own"
   want "the gateway first" "$(in_docker own:9092 gateway)" "$move start-processor start-gateway RUNNER=docker $own"
   printf 'f %s\n' "processor own:9092" api >"$dir/containers"
-  want "the API last" "$(in_docker own:9092 api)" "*run:      make stop-api start-api RUNNER=docker KAFKA_BROKERS='own:9092'  "
+  want "the API last" "$(in_docker own:9092 api)" "*run:      make stop-api start-api RUNNER=docker KAFKA_BROKERS='own:9092'  left running: api processor; to stop: make stop-api stop-processor "
 }
 
 test_three_brokers_are_left_and_found_again() {
@@ -210,10 +211,121 @@ test_a_failed_start_says_why() {
 test_a_process_on_another_kafka_is_not_taken_for_started() {
   machine elsewhere
   running processor-1
-  say localhost:9094 >"$dir/data/run/processor-1.kafka"
-  want "another Kafka" "$(script scripts/run/start.sh processor)" "processor was started on localhost:9094, not on 127.0.0.1:1. To move*"
-  want "more brokers" "$(script env KAFKA_BROKERS=localhost:9094,localhost:9095 scripts/run/start.sh processor)" "processor-1 is already running*"
+  say localhost:2 >"$dir/data/run/processor-1.kafka"
+  want "another Kafka" "$(script scripts/run/start.sh processor)" "processor was started on localhost:2, not on 127.0.0.1:1. To move*"
+  want "more brokers" "$(script env KAFKA_BROKERS=localhost:2,localhost:3 scripts/run/start.sh processor)" "processor-1 is already running*"
   ended processor-1
+}
+
+# bundled [VARIABLE…] COMMAND… runs a script without named brokers, while the bundled Kafka is stopped.
+bundled() { script env -u BROKERS -u KAFKA_DATA -u KAFKA_BROKERS FLEET=f RUNNER=auto KAFKA_PORT=1 "$@"; }
+
+# fake_java gives the machine a Java that cannot format Kafka's folder.
+fake_java() {
+  printf '#!/bin/sh\necho version \\"17\\"\n[ "$1" = -version ]\n' >"$dir/bin/java"
+  chmod +x "$dir/bin/java"
+  mkdir -p "$dir/dist/kafka/4.2.2"
+}
+
+test_processors_start_kafka_where_its_data_is() {
+  local start=(scripts/run/start.sh processor)
+  fake_docker first
+  fake_java
+  touch "$dir/ports"
+  want "a fresh clone" "$(bundled "${start[@]}")" "*starting processor on the bundled Kafka processor: ready*"
+  want "with Kafka" "$(grep -c -e --no-deps "$dir/up")" 0
+  say f-three_kafka >"$dir/volumes"
+  bundled "${start[@]}" >/dev/null
+  want "volumes of three brokers" "$(<"$dir/up")" "*three.yml*"
+  want "processes beside a volume" "$(bundled RUNNER=host "${start[@]}" </dev/null)" "starting Kafka * (docker, 3 of 3 *"
+  : >"$dir/volumes"
+  mkdir -p "$dir/data/kafka/topics"
+  want "data on the host" "$(bundled "${start[@]}")" "starting Kafka * (host, *"
+  rm -r "$dir/data/kafka" "$dir/bin/docker"
+  want "Docker is stopped" "$(bundled "${start[@]}")" "Kafka has its data in Docker, * make start-kafka RUNNER=host "
+  rm -r "$dir/data"
+  want "no Docker" "$(bundled "${start[@]}")" "starting Kafka * (host, *"
+  want "the gateway first" "$(bundled scripts/run/start.sh runner gateway)" "*run make start-processor host "
+}
+
+test_a_gateway_asks_for_a_processor() {
+  fake_docker early
+  want "none runs" "$(in_docker "" gateway)" "*run make start-processor *"
+  say "f processor" >"$dir/containers"
+  want "one runs" "$(in_docker "" gateway | grep -c start-processor)" 0
+}
+
+test_named_brokers_start_no_kafka() {
+  local name
+  fake_docker named
+  fake_java
+  for name in KAFKA_BROKERS KAFKA_BROKER_URL; do
+    want $name "$(bundled $name=localhost:2 scripts/run/start.sh processor | grep -c 'starting ')" 0
+    want "$name in containers" "$(bundled RUNNER=docker $name=own:9092 scripts/run/start.sh processor)" "* on own:9092 *"
+    want "its command" "$(cat "$dir/up" "$dir/settings.env")" "* --no-deps *KAFKA_BROKERS=own:9092*"
+  done
+}
+
+# arrived NAME prints the value that the last start has given to its container.
+arrived() { ! grep -qx " *$1:" "$dir/settings.yml" || sed -n "s/^$1=//p" "$dir/settings.env"; }
+
+test_each_setting_reaches_a_container_or_is_named() {
+  local program name output all withheld=""
+  fake_docker settings
+  mapfile -t all < <(awk '/^[A-Z]/ && !/^KAFKA_BROKER/ { print $1 "=secret:1" }' scripts/lib/settings.txt)
+  for program in api gateway processor; do
+    output=$(bundled RUNNER=docker "${all[@]}" scripts/run/start.sh $program)
+    want "values in messages" "$(grep -c secret: <<<"$output")" 0
+    while read -r name _; do
+      [ "$(arrived "$name")" != secret:1 ] || continue
+      want "$name of $program" "$output" "* $name is not applied*"
+      withheld+=${name#COUNTER_}$'\n'
+    done < <(grep " $program" scripts/lib/settings.txt | grep -v ^KAFKA_BROKER)
+  done
+  want "what stays on the host" "$(sort -u <<<"$withheld" | xargs)" \
+    "ADMIN_ADDR API_ADDR DATA_DIR GATEWAY_ADDR GATEWAY_DIR GATEWAY_PEERS LOCALHOST_BROKERS PEER_ADDR"
+}
+
+test_files_and_addresses_of_the_host_break_no_container() {
+  local start=(RUNNER=docker scripts/run/env.sh scripts/run/start.sh api)
+  fake_docker files
+  ln -s "$(command -v find)" "$dir/bin"
+  mkdir "$dir/config"
+  say '{}' >"$dir/private.json"
+  chmod 600 "$dir/private.json"
+  # shellcheck disable=SC2016 # Compose would expand it
+  printf '%s\n' 'COUNTER_TOKEN_SECRET=$SECRET' COUNTER_{TOKEN_KEYS,VIDEOS_FILE}=private.json >"$dir/config/.env"
+  want "warnings" "$(bundled COUNTER_ANONYMUS=off OTEL_EXPORTER_OTLP_ENDPOINT=http://localhost:1 "${start[@]}")" \
+    "*COUNTER_ANONYMUS is not applied*ENDPOINT is not applied*COUNTER_VIDEOS_FILE is not applied*"
+  want "the keys" "$(arrived COUNTER_TOKEN_KEYS)" "{}"
+  want "a value that Compose expands" "$(grep -c TOKEN_SECRET "$dir/settings.yml")" 0
+  chmod o+r "$dir/private.json"
+  want "all is well" "$(bundled COUNTER_TOKEN_SECRET=mine "${start[@]}" | grep -c 'not applied')" 0
+  want "the shell wins" "$(arrived COUNTER_TOKEN_SECRET)" mine
+}
+
+test_a_running_program_has_its_other_settings_named() {
+  local runner start=(scripts/run/start.sh gateway) settings=(GIVEN_SETTINGS=COUNTER_PAGE_API COUNTER_PAGE_API=:3001)
+  fake_docker running
+  say "f gateway-1" >"$dir/containers"
+  touch "$dir/ports"
+  printf '%s\0' "${settings[@]}" >"$dir/environment"
+  RUN=$dir/data/run process_start gateway env "${settings[@]}" bash -c ': >"$0"; exec sleep 60' "$dir/began"
+  until [ -e "$dir/began" ]; do sleep 0.1; done
+  for runner in docker host; do
+    [[ $runner == docker || -e /proc/self ]] || continue
+    want "the same" "$(bundled RUNNER=$runner COUNTER_PAGE_API=:3001 COUNTER_GRACE=9s "${start[@]}" | grep -c 'not applied')" 0
+    want "one less" "$(bundled RUNNER=$runner "${start[@]}")" "*not applied*: COUNTER_PAGE_API; run make stop-gateway*"
+    want "one more" "$(bundled RUNNER=$runner COUNTER_PAGE_API=:3001 COUNTER_LISTINGS=private "${start[@]}")" "*: COUNTER_LISTINGS; *"
+  done
+  ended gateway
+}
+
+test_a_setting_for_another_program_is_named() {
+  want "unread" "$(make -n start-kafka COUNTER_ANONYMOUS=off 2>&1 >/dev/null)" "*COUNTER_ANONYMOUS is not applied*"
+  want "read" "$(make -n start-kafka start-api COUNTER_ANONYMOUS=off BROKERS=3 2>&1 >/dev/null)" ""
+  machine demo
+  want "the demo" "$(script env MODE=dev COUNTER_PANE=5s scripts/run/run.sh demo)" "warning: COUNTER_PANE is not applied*"
 }
 
 # kafka_on LEVEL [VARIABLE…] prints the command that starts Kafka on data with this metadata.version, in octal. The
@@ -242,8 +354,7 @@ test_kafka_has_the_version_that_its_data_needs() {
 test_only_faulty_releases_of_kafka_get_a_warning() {
   local version output warned=""
   machine faulty
-  printf '#!/bin/sh\necho version \\"17\\"\n[ "$1" = -version ]\n' >"$dir/bin/java" # it cannot format a folder
-  chmod +x "$dir/bin/java"
+  fake_java
   for version in 4.2.2 4.3.0 4.3.2 4.3.3 4.4.0 4.4.1; do
     mkdir -p "$dir/dist/kafka/$version"
     output=$(script env -u KAFKA_DATA KAFKA_VERSION=$version KAFKA_PORT=1 deploy/kafka/start.sh)
