@@ -21,7 +21,7 @@ run() {
     nocgo) scripts/test/check-nocgo.sh ;;
     clients) make test-clients ;;
     browsers) make build && scripts/build/web.sh browsers ;;
-    platform) make check-platform ;;
+    platform) make check-platform && scripts/test/platform/first-like.sh host ;;
     fresh) # All of these packages except ./likes use other code if cgo is off.
       STORE=auto PKG="./likes ./processor/state ./standalone/stack" scripts/test/try-fresh.sh pure ;;
     kafka) make test-kafka ;;
