@@ -155,9 +155,11 @@ func (s *sweepSite) attempt(dial func(context.Context, string, string) (net.Conn
 	}
 	var out, errOut fleettest.Log
 	began := time.Now()
-	status := run(ctx, args, &console{
+	c := &console{
 		in: strings.NewReader("yes\n"), out: &out, err: &errOut, environ: s.environ, network: []kgo.Opt{kgo.Dialer(dial)},
-	})
+	}
+	status := run(ctx, args, c)
+	*c = console{} // Cobra keeps each flag with a completion for good, and would keep the whole site through it
 	if ctx.Err() != nil {
 		s.Error("the command does not end by itself")
 	}
