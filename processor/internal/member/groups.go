@@ -62,7 +62,7 @@ type Groups struct {
 }
 
 // Run joins the groups, runs the tasks until ctx is done or a fatal error occurs, and leaves the groups. If stopping
-// takes longer than abandonAfter, Run calls the function abandon, which cancels all requests.
+// takes longer than abandonAfter, or no broker answers, Run calls the function abandon, which cancels all requests.
 func (g *Groups) Run(ctx context.Context, abandon func()) error {
 	var running sync.WaitGroup
 	live, stopReading := context.WithCancel(context.WithoutCancel(ctx))
@@ -103,9 +103,14 @@ func (g *Groups) Run(ctx context.Context, abandon func()) error {
 		case err = <-fatal:
 		}
 	}
-	time.AfterFunc(abandonAfter, func() {
+	patience := time.AfterFunc(abandonAfter, func() {
 		stopReading() // abandon disables the readers' clients; polling such a client would be a busy loop
 		abandon()
+	})
+	running.Go(func() {
+		if g.Links.AwaitLoss(live) {
+			patience.Reset(0)
+		}
 	})
 	stopWatching()
 	watching.Wait()
