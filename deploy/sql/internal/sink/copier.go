@@ -32,8 +32,8 @@ var errReplaced = errors.New("the topic no longer continues what the table holds
 func (s *sink) keep(ctx context.Context, m mirror, st *status) {
 	for ; ctx.Err() == nil; wait.Sleep(ctx, s.beat) {
 		if !s.leads.Load() {
-			if !s.finals.isFailing() { // the table is another instance's work
-				st.current()
+			if !s.finals.isHeldUp() { // the table is another instance's work
+				st.current(time.Now())
 			}
 			continue
 		}
@@ -143,7 +143,7 @@ func (c *copier) copyBatch(ctx context.Context) error {
 	if err := c.store(ctx, c.db, c.status, &c.progress, statements); err != nil {
 		return err
 	}
-	c.status.current()
+	c.status.stored()
 	return nil
 }
 
@@ -184,7 +184,7 @@ func (c *copier) check(ctx context.Context) error {
 		if err := c.caughtUp(ctx, goal); err != nil {
 			return err
 		}
-		c.status.current()
+		c.status.current(goal.at)
 		return nil
 	}
 	if time.Since(c.checked) < checkEvery*c.beat {
@@ -200,6 +200,8 @@ func (c *copier) check(ctx context.Context) error {
 	c.checked = t.at
 	if c.goal == nil {
 		c.goal = &t
+	} else {
+		c.status.behind(unreadRecords)
 	}
 	return c.checkProgress(ctx)
 }

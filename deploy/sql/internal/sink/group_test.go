@@ -51,7 +51,7 @@ func mustOutlast(t *testing.T, client *kgo.Client) {
 	s := &sink{db: new(database), beat: 6 * time.Second, log: slog.New(slog.DiscardHandler), health: new(admin.Health)}
 	s.finals = s.newStatus("likes")
 	m := &member{sink: s}
-	if err := m.copyBatch(t.Context(), client); err != nil || !s.finals.isFailing() {
-		t.Errorf("got %v, reported: %t; want a report, and no error", err, s.finals.isFailing())
+	if err := m.copyBatch(t.Context(), client); err != nil || !s.finals.isHeldUp() {
+		t.Errorf("got %v, reported: %t; want a report, and no error", err, s.finals.isHeldUp())
 	}
 }

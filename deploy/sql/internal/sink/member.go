@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,8 +27,12 @@ type member struct {
 	admin  *kadm.Client
 	joined atomic.Bool // the group has given it its share, which may be empty
 
+	goal    *goal     // what the member must read to be current; nil once it has
+	checked time.Time // when it last asked Kafka for a goal
+
 	mu     sync.Mutex
 	stored map[partition]int64 // what likes_offsets should have for this share
+	next   map[partition]int64 // the next offset to read in each partition of the share
 }
 
 type offsets = map[string]map[int32]kgo.Offset
@@ -38,10 +44,14 @@ func (s *sink) copyFinals(ctx context.Context) error {
 		return fmt.Errorf("connect to Kafka: %w", err)
 	}
 	defer requests.Close()
-	m := &member{sink: s, admin: kadm.NewClient(requests), stored: make(map[partition]int64)}
+	m := &member{
+		sink: s, admin: kadm.NewClient(requests), checked: time.Now(),
+		stored: make(map[partition]int64), next: make(map[partition]int64),
+	}
 	client, err := base.NewClient(append(slices.Clip(s.kafka),
 		kgo.ConsumeTopics(s.topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.KeepControlRecords(), // a partition ends with one
 		// The group serves only to divide the work among instances of this program. The offsets come
 		// from the database, not from the group.
 		kgo.ConsumerGroup(s.group),
@@ -50,7 +60,7 @@ func (s *sink) copyFinals(ctx context.Context) error {
 		kgo.BlockRebalanceOnPoll(), // a partition moves to another instance only between two transactions
 		kgo.OnPartitionsAssigned(m.gain),
 		kgo.OnPartitionsRevoked(m.lose),
-		kgo.OnPartitionsLost(m.lose),
+		kgo.OnPartitionsLost(m.dropOut),
 	)...)
 	if err != nil {
 		return fmt.Errorf("connect to Kafka: %w", err)
@@ -61,13 +71,13 @@ func (s *sink) copyFinals(ctx context.Context) error {
 			return err
 		}
 		client.AllowRebalance()
+		m.check(ctx)
 	}
 	return nil
 }
 
 // copyBatch stores the next records. If none come for a while, it checks that the database still has the earlier ones.
 func (m *member) copyBatch(ctx context.Context, client *kgo.Client) error {
-	joined := m.joined.Load()
 	polling, cancel := context.WithTimeout(ctx, checkEvery*m.beat)
 	defer cancel()
 	fetches := client.PollRecords(polling, atOnce)
@@ -80,13 +90,15 @@ func (m *member) copyBatch(ctx context.Context, client *kgo.Client) error {
 			return fmt.Errorf("read final counts: %w", failed.Err)
 		}
 	}
-	records := fetches.Records()
-	idle := joined && polling.Err() != nil
+	counts := slices.DeleteFunc(fetches.Records(), func(r *kgo.Record) bool { return r.Attrs.IsControl() })
 	// A file has no failover, and opening it locks readers out of DuckDB.
-	worthChecking := m.db.server || m.finals.isFailing()
-	if len(records) > 0 || idle && worthChecking {
-		return m.store(ctx, records)
+	worthChecking := m.db.server && m.joined.Load() || m.finals.isFailing()
+	if len(counts) > 0 || polling.Err() != nil && worthChecking {
+		if err := m.store(ctx, counts); err != nil {
+			return err
+		}
 	}
+	fetches.EachRecord(func(r *kgo.Record) { m.moveTo(partition{r.Topic, r.Partition}, r.Offset+1) })
 	return nil
 }
 
@@ -96,11 +108,18 @@ func isDropped(err error) bool {
 	return errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.IllegalGeneration)
 }
 
-// isDisconnected reports whether the client has lost its group or all brokers for lack of an answer, as when brokers
-// move, or are away behind a proxy. Such an error is of no topic. The client then connects again by itself.
+// isDisconnected reports whether the client has lost its group or a broker, as when brokers move, elect a leader, or
+// are away behind a proxy. The client then connects again by itself.
 func isDisconnected(failed kgo.FetchError) bool {
-	_, answered := errors.AsType[*kerr.Error](failed.Err)
-	return failed.Topic == "" && !answered && !isDatabaseError(failed.Err)
+	if failed.Topic != "" {
+		_, closed := errors.AsType[*kgo.ErrFirstReadEOF](failed.Err)
+		_, ofNetwork := errors.AsType[*net.OpError](failed.Err)
+		return closed || ofNetwork
+	}
+	if answer, is := errors.AsType[*kerr.Error](failed.Err); is {
+		return answer.Retriable
+	}
+	return !isDatabaseError(failed.Err)
 }
 
 func (m *member) store(ctx context.Context, records []*kgo.Record) error {
@@ -116,7 +135,7 @@ func (m *member) store(ctx context.Context, records []*kgo.Record) error {
 		return fmt.Errorf("store final counts: %w", err)
 	}
 	m.remember(nextOffsets(records))
-	m.finals.current()
+	m.finals.stored()
 	return nil
 }
 
@@ -126,7 +145,18 @@ func (m *member) remember(stored map[partition]int64) {
 	maps.Copy(m.stored, stored)
 }
 
+func (m *member) moveTo(p partition, next int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.next[p] = next
+}
+
 func (m *member) gain(_ context.Context, _ *kgo.Client, moved map[string][]int32) {
+	for topic, parts := range moved {
+		for _, part := range parts {
+			m.moveTo(partition{topic, part}, 0) // until resume knows better
+		}
+	}
 	m.joined.Store(true)
 	if m.includesLead(moved) {
 		m.leads.Store(true)
@@ -139,7 +169,15 @@ func (m *member) lose(_ context.Context, _ *kgo.Client, moved map[string][]int32
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.stored, func(p partition, _ int64) bool { return slices.Contains(moved[p.topic], p.part) })
+	hasMoved := func(p partition, _ int64) bool { return slices.Contains(moved[p.topic], p.part) }
+	maps.DeleteFunc(m.stored, hasMoved)
+	maps.DeleteFunc(m.next, hasMoved)
+}
+
+// dropOut notes that the member is outside its group, so that nobody may be copying its share.
+func (m *member) dropOut(ctx context.Context, client *kgo.Client, share map[string][]int32) {
+	m.joined.Store(false)
+	m.lose(ctx, client, share)
 }
 
 // includesLead reports whether the first partition of final counts has moved, whose owner also writes the mirrors.
@@ -181,6 +219,7 @@ FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
 			}
 		}
 		from[row[0]][part] = kgo.NewOffset().At(next)
+		m.moveTo(partition{row[0], part}, next)
 	}
 	return from, nil
 }

@@ -42,6 +42,8 @@ import (
 const (
 	groupName = "likes-sql"
 	atOnce    = 5000 // the maximum number of records in one transaction
+	// leaveTimeout is how long a stopping instance tries to leave its group. Docker kills it after ten seconds.
+	leaveTimeout = 9 * time.Second
 )
 
 const usage = `counter-sql copies final counts into the table likes, and totals into the table likes_totals.
@@ -74,15 +76,9 @@ func run(ctx context.Context, p *process.Process, withPairs bool) error {
 	if err != nil {
 		return err
 	}
-	kafka := append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...)
-	links, err := reach.Watch(kafka...)
-	if err != nil {
-		return fmt.Errorf("create Kafka client: %w", err)
-	}
-	defer links.Close()
 	s := &sink{
 		db: db, log: p.Log, topics: p.Settings.Topics, group: p.Settings.Prefix + groupName,
-		kafka:   append(kafka, links.Options()...),
+		kafka:   append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...),
 		mirrors: []mirror{totals(p.Settings.Topics)},
 		beat:    time.Second,
 		health:  p.Health, metrics: p.Registry, opened: p.Opened,
@@ -114,6 +110,11 @@ type sink struct {
 // follow copies what is in Kafka, and then what arrives. It returns when ctx ends, when the database is unusable from
 // the start, or when final counts cannot be read.
 func (s *sink) follow(ctx context.Context) error {
+	disconnect, err := s.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer disconnect()
 	var mirrors sync.WaitGroup
 	defer mirrors.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -131,11 +132,11 @@ func (s *sink) follow(ctx context.Context) error {
 	s.opened()
 
 	// Until the database has worked once, a failure is more likely a wrong setting than an outage.
-	err := s.retry(ctx, isOutage, s.prepare)
+	err = s.retry(ctx, isOutage, s.prepare)
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	s.finals.current()
+	s.finals.stored()
 	return s.retry(ctx, isDatabaseError, func(ctx context.Context) error {
 		// An instance that cannot reach the database stays out of the group, so that the others get its partitions.
 		if s.finals.isFailing() {
@@ -147,8 +148,31 @@ func (s *sink) follow(ctx context.Context) error {
 	})
 }
 
+// connect adds to the options of the clients, so that they avoid silent brokers, and do not wait for an absent Kafka
+// once ctx has ended.
+func (s *sink) connect(ctx context.Context) (disconnect func(), err error) {
+	links, err := reach.Watch(s.kafka...)
+	if err != nil {
+		return nil, fmt.Errorf("create Kafka client: %w", err)
+	}
+	clients, abandon := context.WithCancel(context.WithoutCancel(ctx))
+	s.kafka = slices.Concat(s.kafka, []kgo.Opt{kgo.WithContext(clients)}, links.Options())
+	context.AfterFunc(ctx, func() {
+		patience, cancel := context.WithTimeout(clients, leaveTimeout)
+		defer cancel()
+		links.AwaitLoss(patience)
+		abandon()
+	})
+	return func() {
+		abandon()
+		links.Close()
+	}, nil
+}
+
 func (s *sink) newStatus(table string, details ...any) *status {
-	return &status{log: s.log.With("table", table).With(details...), check: s.health.Check("table " + table)}
+	return &status{
+		log: s.log.With("table", table).With(details...), check: s.health.Check("table " + table), confirmed: time.Now(),
+	}
 }
 
 // retry repeats an attempt for as long as it fails with errors that may pass. It returns nil when ctx ends.

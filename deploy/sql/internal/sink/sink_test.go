@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/admin"
+	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
@@ -39,7 +40,11 @@ func TestMain(m *testing.M) {
 	if found, _ := filepath.Glob("/usr/lib/postgresql/*/bin"); len(found) > 0 {
 		os.Setenv("PATH", found[0]+":"+os.Getenv("PATH"))
 	}
-	m.Run()
+	if race.Enabled { // no test uses fake time then, so all may run in parallel
+		m.Run()
+		return
+	}
+	faketime.Main(m)
 }
 
 // Every committed count is in the database once, even after a restart, and even if the database has lost its

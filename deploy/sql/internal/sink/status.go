@@ -18,9 +18,12 @@ type status struct {
 	log   *slog.Logger
 	check *admin.Check
 
-	mu      sync.Mutex
-	since   time.Time // when the table fell behind; zero while nothing waits
-	failing bool
+	mu        sync.Mutex
+	since     time.Time // since when something waits for the database; zero if nothing does
+	failing   bool      // the database has failed, and has stored nothing since
+	confirmed time.Time // when Kafka last showed the table to be current, or else the program's start
+	doubt     string    // why the table may lack later records; only a confirmation ends it
+	warned    bool      // the log has a failure, but not its end
 }
 
 // waits notes that records are about to be stored.
@@ -39,29 +42,67 @@ func (st *status) waits(records []*kgo.Record) {
 func (st *status) failed(err error) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
+	st.warned = true
+	st.log.Warn("a table is not being updated; trying again", "err", err)
+	reason := strings.Join(strings.Fields(err.Error()), " ")
+	if !isDatabaseError(err) {
+		st.doubt = reason
+		st.report()
+		return
+	}
 	st.failing = true
 	if st.since.IsZero() {
 		st.since = time.Now()
 	}
-	st.log.Warn("a table is not being updated; trying again", "err", err)
-	reason := strings.Join(strings.Fields(err.Error()), " ")
-	if isDatabaseError(err) {
-		st.check.NotReady(reason)
-	} else {
-		st.check.ReadyWith(reason)
+	st.check.NotReady(reason)
+}
+
+// unreadRecords is a reason for [status.behind].
+const unreadRecords = "Kafka has records that are not read yet"
+
+// behind notes that the table may lack records, although nothing has failed.
+func (st *status) behind(reason string) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.doubt = reason
+	st.report()
+}
+
+// stored notes that the database has all that was read. Other partitions may be out of reach all the same.
+func (st *status) stored() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.failing = false
+	st.since = time.Time{}
+	st.report()
+}
+
+// current notes that this instance has stored its share of what Kafka had at the given time.
+func (st *status) current(at time.Time) {
+	st.mu.Lock()
+	st.confirmed = at
+	st.doubt = ""
+	st.mu.Unlock()
+	st.stored()
+}
+
+// report updates the check, unless that shows a failure of the database. The caller holds mu.
+func (st *status) report() {
+	if st.failing {
+		return
+	}
+	st.check.ReadyWith(st.doubt)
+	if st.warned && st.doubt == "" {
+		st.warned = false
+		st.log.Info("a table is no longer held up")
 	}
 }
 
-// current notes that nothing waits for this instance to store it.
-func (st *status) current() {
+// isHeldUp reports whether a failure of the database or of Kafka lasts.
+func (st *status) isHeldUp() bool {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	if st.failing {
-		st.log.Info("a table is no longer held up")
-	}
-	st.failing = false
-	st.since = time.Time{}
-	st.check.Ready()
+	return st.warned
 }
 
 func (st *status) isFailing() bool {
@@ -70,20 +111,23 @@ func (st *status) isFailing() bool {
 	return st.failing
 }
 
-func (st *status) lag() time.Duration {
+func (st *status) lag() (lag time.Duration) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	if st.since.IsZero() {
-		return 0
+	if !st.since.IsZero() {
+		lag = time.Since(st.since)
 	}
-	return time.Since(st.since)
+	if st.doubt != "" {
+		lag = max(lag, time.Since(st.confirmed))
+	}
+	return lag
 }
 
 func lagGauge(all []*status) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_sql_lag_seconds",
 		Help: "The age of the oldest record that counter-sql has read and not stored, " +
-			"or for how long it has failed to update a table, whichever is longer.",
+			"or for how long it has failed to update a table or to catch up with Kafka, whichever is longer.",
 	}, func() float64 {
 		var longest time.Duration
 		for _, st := range all {
