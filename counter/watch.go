@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -35,6 +36,11 @@ func (c *console) watch(ctx context.Context, videos []string) error {
 	if !follow.Await(ctx, from, c.err) {
 		return nil
 	}
+	var reporting sync.WaitGroup
+	defer reporting.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	reporting.Go(func() { follow.ReportOutages(ctx, from, c.say) })
 	wanted := make(map[likes.VideoID]bool, len(videos))
 	for _, v := range videos {
 		wanted[likes.VideoID(v)] = true

@@ -15,6 +15,8 @@ import (
 	"distributed-counter/internal/wait"
 )
 
+const answersAgain = "Kafka answers"
+
 // Await prints what is about to be read, and waits until a broker answers. If it has to wait, it prints why, once.
 // It returns false if ctx ended.
 func Await(ctx context.Context, from Source, w io.Writer) bool {
@@ -30,6 +32,9 @@ func Await(ctx context.Context, from Source, w io.Writer) bool {
 		ping, cancel := context.WithTimeout(ctx, 2*time.Second)
 		err := cl.Ping(ping)
 		cancel()
+		if err == nil && printed {
+			fmt.Fprintln(w, answersAgain)
+		}
 		if err == nil || ctx.Err() != nil {
 			return ctx.Err() == nil
 		}
@@ -41,4 +46,19 @@ func Await(ctx context.Context, from Source, w io.Writer) bool {
 			return false
 		}
 	}
+}
+
+// ReportOutages says once a minute that counts cannot be read, and says when that is over. It returns when ctx ends.
+func ReportOutages(ctx context.Context, from Source, say func(line string)) {
+	var said time.Time // zero while Kafka answers
+	Monitor(ctx, from, func(err error) {
+		switch {
+		case err != nil && time.Since(said) >= time.Minute:
+			said = time.Now()
+			say(fmt.Sprintf("waiting for Kafka (%v): the missing counts follow once it is back", err))
+		case err == nil && !said.IsZero():
+			said = time.Time{}
+			say(answersAgain)
+		}
+	})
 }
