@@ -7,6 +7,7 @@ import (
 	"runtime"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/functions/internal/contact"
 	"distributed-counter/functions/setup"
 	"distributed-counter/process"
 	"distributed-counter/settings"
@@ -37,14 +38,7 @@ func run(ctx context.Context, p *process.Process) error {
 		return err
 	}
 	defer a.Close()
-	check := p.Health.Check("api")
-	go a.AwaitLogin(ctx, func(failed error) {
-		if failed != nil {
-			check.NotReady(failed.Error())
-		} else {
-			check.Ready() // for good: a later outage hits all servers alike, so no other one would help
-		}
-	})
+	go contact.Watch(ctx, a, cfg, p.Health.Check("api"))
 	p.Opened()
 	p.Log.Info("taking likes", "addr", listener.Addr().String(), "brokers", cfg.Brokers, "topic", cfg.Topic)
 	setup.WarnIfOpen(p.Settings, p.Log)

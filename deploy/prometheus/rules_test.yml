@@ -25,6 +25,7 @@ tests:
       - {series: 'likes_damaged_changelogs{instance="p"}', values: '0x80'}
       - {series: 'likes_clock_skew_seconds{instance="p"}', values: '0.2x80'}
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '20000000000x80'}
+      - {series: 'likes_api_kafka_up{instance="a"}', values: '1x76 0x3'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0x75 90 0x4'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x80'}
@@ -63,6 +64,7 @@ tests:
       - {series: 'likes_running_wait_seconds{instance="p",stage="count",partition="0"}', values: '12x80'}
       - {series: 'likes_shortened_key_window_seconds{instance="p",stage="partition",partition="0"}', values: '90x80'}
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '1000000x80'}
+      - {series: 'likes_api_kafka_up{instance="a"}', values: '0x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0+15x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
@@ -76,6 +78,7 @@ tests:
       - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 20m
         exp_samples: &all
+          - {labels: '{alertname="APIWithoutKafka"}', value: 1}
           - {labels: '{alertname="ChangelogDamaged"}', value: 1}
           - {labels: '{alertname="ClockWrong"}', value: 1}
           - {labels: '{alertname="DataPassedOver"}', value: 1}

@@ -41,6 +41,14 @@ spec:
           annotations:
             summary: '{{ $labels.instance }} answers likes with 503'
             remedy: 'Kafka does not confirm likes in time. counter status names the topics with missing copies: bring their brokers back.'
+        - alert: APIWithoutKafka
+          # LikesNotStored needs a steady flow of likes, which neither a quiet site nor an unready API has.
+          expr: likes_api_kafka_up == 0
+          for: 5m
+          labels: {severity: page}
+          annotations:
+            summary: '{{ $labels.instance }} cannot reach the brokers that store likes'
+            remedy: 'Its /readyz gives the cause. Run counter status on the same machine: are brokers down, or is the network to them broken?'
         - alert: LikesNotSummed
           expr: max by (cluster, env, environment, fleet, job, namespace) (likes_watermark_age_seconds{stage="partition"}) > 60
           for: 1m
