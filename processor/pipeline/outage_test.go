@@ -22,6 +22,7 @@ func TestOutagesOfKafka(t *testing.T) {
 		cfg.Health = health
 		cfg.IngestionPartitions, cfg.RepartitionPartitions = drill.Partitions, drill.Partitions
 		cfg.CommitInterval, cfg.LiveInterval = time.Second, time.Second // rare commits save CPU
+		cfg.PeerAddr = "off"                                            // as do rare heartbeats
 		cfg.Keys.Most = 1 << 10
 		s.Must(fleettest.RunFor(s.T, cfg, 5*time.Second)) // creates the topics
 		s.Spread(s.Topics.Ingestion, s.Topics.Repartition)

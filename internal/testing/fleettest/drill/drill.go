@@ -87,12 +87,12 @@ func (d *drill) run() {
 	d.begin()
 	d.start()
 	d.outlasts(noticeWithin + 2*lookEvery)
-	if d.place != onlySeed { // there, a short outage would be only the beginning of the long one
-		d.begin()
-		d.outlasts(short)
-	}
 	d.begin()
-	d.outlasts(long)
+	d.outlasts(short)
+	if d.place != onlySeed { // without that seed, the program has already worked for two minutes
+		d.begin()
+		d.outlasts(long)
+	}
 
 	d.begin()
 	d.stopsAfter(0)
