@@ -170,9 +170,8 @@ func (s *sink) connect(ctx context.Context) (disconnect func(), err error) {
 }
 
 func (s *sink) newStatus(table string, details ...any) *status {
-	return &status{
-		log: s.log.With("table", table).With(details...), check: s.health.Check("table " + table), confirmed: time.Now(),
-	}
+	log := s.log.With("table", table).With(details...)
+	return &status{log: log, check: s.health.Check("table " + table), confirmed: time.Now()}
 }
 
 // retry repeats an attempt for as long as it fails with errors that may pass. It returns nil when ctx ends.

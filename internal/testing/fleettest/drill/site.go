@@ -88,7 +88,8 @@ func (s *Site) CreateCounts() { s.Create(append(s.Topics.Aggregations[:], s.Topi
 // Produce writes a record to the partition whose turn the nth like is.
 func (s *Site) Produce(n int, topic string, key, value []byte) {
 	s.Helper()
-	kafkatest.Produce(s.T, s.client, &kgo.Record{Topic: topic, Partition: int32(n % Partitions), Key: key, Value: value})
+	record := &kgo.Record{Topic: topic, Partition: int32(n % Partitions), Key: key, Value: value}
+	kafkatest.Produce(s.T, s.client, record)
 }
 
 // Publish writes the running counts and a final count of the nth like, as a processor would.
@@ -125,5 +126,6 @@ func (s *Site) Gauge(name string) (sum float64) {
 
 // Complains reports whether a health check is not ready, or has a note.
 func (s *Site) Complains() bool {
-	return slices.ContainsFunc(s.Health.Report().Checks, func(c admin.CheckReport) bool { return c.Reason+c.Note != "" })
+	checks := s.Health.Report().Checks
+	return slices.ContainsFunc(checks, func(c admin.CheckReport) bool { return c.Reason+c.Note != "" })
 }
