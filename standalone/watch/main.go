@@ -47,5 +47,6 @@ func run(ctx context.Context) error {
 	if !follow.Await(ctx, from, os.Stderr) {
 		return nil
 	}
+	go follow.ReportOutages(ctx, from, func(line string) { fmt.Fprintln(os.Stderr, line) })
 	return show.Follow(ctx, from, s.Topics, func(e show.Event) { fmt.Println(show.Line(e)) })
 }
