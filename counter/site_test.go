@@ -300,8 +300,15 @@ func (s *site) execute(command string) (status int, printed string) {
 	if c.in == nil {
 		c.in = strings.NewReader("yes\n")
 	}
-	status = run(ctx, strings.Fields(command), c)
+	status = runOnce(ctx, strings.Fields(command), c)
 	return status, strings.Join(strings.Fields(out.All()), " ")
+}
+
+// runOnce is like run, and then lets go of the site. Cobra keeps each flag with a completion for good, and so the console.
+func runOnce(ctx context.Context, args []string, c *console) int {
+	status := run(ctx, args, c)
+	c.network, c.kafka, c.opened = nil, nil, nil
+	return status
 }
 
 // executeApart runs a command without an input, and returns its output and its error output as they were printed.

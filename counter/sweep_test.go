@@ -158,8 +158,7 @@ func (s *sweepSite) attempt(dial func(context.Context, string, string) (net.Conn
 	c := &console{
 		in: strings.NewReader("yes\n"), out: &out, err: &errOut, environ: s.environ, network: []kgo.Opt{kgo.Dialer(dial)},
 	}
-	status := run(ctx, args, c)
-	*c = console{} // Cobra keeps each flag with a completion for good, and would keep the whole site through it
+	status := runOnce(ctx, args, c)
 	if ctx.Err() != nil {
 		s.Error("the command does not end by itself")
 	}
