@@ -104,13 +104,23 @@ func remediesOfKafka(c *checkout) {
 	c.startAndRecount()
 
 	for _, follow := range []func(){
-		func() { c.works("make clean-data"); c.sent = 0 },
-		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // the stores keep the total, so c.sent is not reset
+		func() { c.works("make clean-data && make start-kafka BROKERS=1") },
+		func() {
+			c.env["KAFKA_DATA"] = c.dir + "/data/other"
+			c.works("make start-kafka BROKERS=1")
+			move := []string{ // the stores belong to the Kafka in the first folder
+				"make stop-gateway stop-api stop-processor",
+				"rm -rf data/processor-*",
+				"make start-processor RUNNER=host KAFKA_BROKERS='" + c.env["KAFKA_BROKERS"] + "'",
+			}
+			c.prints("make start-processor", strings.Join(move, "\n    "))
+			c.works(strings.Join(move, " && "))
+		},
 	} {
 		c.works(stopAll + " && mkdir -p data/kafka-2/topics") // as if three brokers had run
 		c.prints("make start-kafka BROKERS=1", "delete it with make clean-data, or name another folder with KAFKA_DATA=")
 		follow()
-		c.works("make start-kafka BROKERS=1")
+		c.sent = 0
 		c.startAndRecount()
 	}
 }
