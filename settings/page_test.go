@@ -49,20 +49,22 @@ A quoted value may span lines. ´make´ expands and executes nothing. Compose ex
 
 ## With make
 
-´make´ passes on the settings of its command line, of the shell and of ´config/.env´, to processes, containers and Lambdas alike. It warns of each one that it cannot apply. A program that is already running keeps its settings, so ´make´ names those that differ, and you stop the program first:
+´make´ passes on the settings of its command line, of the shell and of ´config/.env´, to processes, containers and Lambdas alike. The command line wins over the shell, and the shell over the file. ´make´ warns of each setting that it cannot apply. A program that is already running keeps its settings, and ´make´ names those that differ. To apply them, stop the program first:
 
     make stop-api start-api COUNTER_ANONYMOUS=off
 
-A container has neither the files nor the addresses of your machine:
+Some settings work differently in a container, which has neither the files nor the addresses of your machine:
 
 | setting | in a container |
 |---|---|
-| certificates, and a file in ´COUNTER_TOKEN_KEYS´ | It gets the file's text, so stop and start it after a change. |
+| certificates, and a file in ´COUNTER_TOKEN_KEYS´ | The container gets the file's text. Stop and start it after you change the file. |
 | ´COUNTER_VIDEOS_FILE´ | The file is mounted, and all users must be allowed to read it. Stop and start the API after you replace the file. SAM gets a copy. |
 | ´COUNTER_API_ADDR´, ´COUNTER_GATEWAY_ADDR´ | They are not applied. Set ´PUBLISH_ON´, ´API_PORT´ or ´GATEWAY_1_PORT´. |
-| the host's folders and other addresses, and a collector at ´localhost´ | They are not applied. |
+| other folders and addresses of your machine, such as ´COUNTER_DATA_DIR´, or an OpenTelemetry collector at ´localhost´ | They are not applied. |
+| ´MODE=dev´ | It generates likes, so Compose's containers do not take it from the shell. Give it as an argument of ´make´, or in ´config/.env´. |
+| ´COUNTER_REPLICATION´ | With ´BROKERS=3´, it is always 3. |
 
-A bare ´docker compose´ takes [only a few settings](../../deploy/docker/shell.env) from the shell, and its ´up´ drops the others that ´make´ was given. So write lasting settings, above all those of access, into ´config/.env´.
+A bare ´docker compose´ takes [only a few settings](../../deploy/docker/shell.env) from the shell. ´docker compose up´ replaces the containers that ´make´ has started, and the new ones lack the other settings that you gave to ´make´. So write lasting settings, above all those of access, into ´config/.env´.
 
 ## All settings
 

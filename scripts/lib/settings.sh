@@ -54,16 +54,38 @@ fit_for_container() {
   fi
 }
 
+# check_origins PROGRAM looks at the settings that a bare docker compose would not take, and that are no arguments of
+# make. They may not be meant for the fleet.
+check_origins() {
+  local name exported=""
+  for name in $(given_settings); do
+    if [[ " ${TYPED:-} " == *" $name "* ]] || grep -q "^SHELL_$name=" deploy/docker/shell.env; then
+      continue
+    elif [[ "${EXPANDED_BY_COMPOSE:-} " == *" $name "* ]]; then
+      unset "$name"
+    elif [[ "${AS_IN_FILE:-} " == *" $name "* ]]; then
+      [ "${ENV_FILE:-config/.env}" -ef config/.env ] || withhold "$1" "containers read ENV_FILE in place of config/.env" "$name"
+    elif [[ $name == MODE && $MODE != prod ]]; then
+      # Other tools use this name too, and the likes that MODE=dev generates would stay in the counts.
+      withhold "$1" "for containers, give it as an argument of make, or in config/.env" MODE
+    elif reads "$1" "$name"; then
+      exported+=" $name"
+    fi
+  done
+  [ -z "$exported" ] || say "these settings come from your shell, and win over config/.env:$exported" >&2
+}
+
 # fit_for_fleet PROGRAM is fit_for_container for the compose project. It sets HOST_VIDEOS to the file to mount.
 fit_for_fleet() {
-  local name
-  for name in ${EXPANDED_BY_COMPOSE:-}; do
-    grep -q "^SHELL_$name=" deploy/docker/shell.env || [[ " $(given_settings)" != *" $name "* ]] || unset "$name"
-  done
-  fit_for_container "$1"
   unset KAFKA_BROKER_URL # start.sh names it
+  [ -n "${COUNTER_PAGE_API:-}" ] || unset COUNTER_PAGE_API # an empty one would hide the default of shell-wins.env
+  if [[ ${COUNTER_REPLICATION-3} != 3 && $(fleet_project) == *-three ]]; then
+    withhold "$1" "deploy/docker/three.yml keeps three copies" COUNTER_REPLICATION
+  fi
   withhold "$1" "for containers, set PUBLISH_ON, API_PORT or GATEWAY_1_PORT" COUNTER_{API,GATEWAY}_ADDR
   withhold "$1" "docker-compose.yml sets it for containers" COUNTER_{ADMIN_ADDR,DATA_DIR,GATEWAY_PEERS,LOCALHOST_BROKERS}
+  check_origins "$1"
+  fit_for_container "$1"
   if [[ ${COUNTER_GATEWAY_DIR:-/data}/ != /data/* ]]; then
     withhold "$1" "a container keeps its files in its volume, at /data" COUNTER_GATEWAY_DIR
     export COUNTER_GATEWAY_DIR=/data

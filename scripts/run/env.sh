@@ -121,5 +121,6 @@ fi
 for _setting in ${_settings[@]+"${_settings[@]}"}; do
   _name=${_setting%%=*}
   [ -n "${!_name+set}" ] || export "${_setting?}"
+  [ "$_name=${!_name}" != "$_setting" ] || export AS_IN_FILE+=" $_name" # for scripts/lib/settings.sh
 done
 exec "$@"

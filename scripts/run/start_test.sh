@@ -274,7 +274,7 @@ test_each_setting_reaches_a_container_or_is_named() {
   fake_docker settings
   mapfile -t all < <(awk '/^[A-Z]/ && !/^KAFKA_BROKER/ { print $1 "=secret:1" }' scripts/lib/settings.txt)
   for program in api gateway processor; do
-    output=$(bundled RUNNER=docker "${all[@]}" scripts/run/start.sh $program)
+    output=$(bundled RUNNER=docker TYPED=MODE "${all[@]}" scripts/run/start.sh $program)
     want "values in messages" "$(grep -c secret: <<<"$output")" 0
     while read -r name _; do
       [ "$(arrived "$name")" != secret:1 ] || continue
@@ -302,6 +302,19 @@ test_files_and_addresses_of_the_host_break_no_container() {
   chmod o+r "$dir/private.json"
   want "all is well" "$(bundled COUNTER_TOKEN_SECRET=mine "${start[@]}" | grep -c 'not applied')" 0
   want "the shell wins" "$(arrived COUNTER_TOKEN_SECRET)" mine
+}
+
+test_stray_settings_do_not_change_a_fleet_silently() {
+  local start=(RUNNER=docker scripts/run/env.sh scripts/run/start.sh processor)
+  fake_docker stray
+  mkdir "$dir/config"
+  printf '%s\n' COUNTER_GRACE=9s COUNTER_REPLICATION=1 COUNTER_PAGE_API= >"$dir/config/.env"
+  want "the shell" "$(bundled MODE=dev COUNTER_GRACE=8s "${start[@]}")" "*MODE is not applied*from your shell*: COUNTER_GRACE *"
+  want "its values" "$(arrived MODE),$(arrived COUNTER_GRACE)" ,8s
+  want "all is well" "$(bundled TYPED=MODE MODE=dev COUNTER_GRACE=9s "${start[@]}" | grep -c 'not applied\|your shell')" 0
+  want "its values" "$(arrived MODE),$(arrived COUNTER_GRACE),$(arrived COUNTER_REPLICATION)" dev,9s,1
+  want "Compose's files" "$(bundled BROKERS=3 ENV_FILE=other "${start[@]}")" "*REPLICATION is not applied*GRACE is not applied*"
+  want "what hides them" "$(grep 'GRACE\|REPLICATION\|PAGE_API' "$dir/settings.yml")" ""
 }
 
 test_a_running_program_has_its_other_settings_named() {
