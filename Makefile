@@ -41,8 +41,10 @@ text  = $(call quote,$(if $(filter file,$(origin $1)),$(strip $($1)),$(value $1)
 arg   = $(if $(strip $(foreach r,$(REFERENCES),$(findstring $r,$(value $1)))),$(call quote,$($1)),$(call text,$1))
 unexport VIDEO # make would expand it for the environment of each command
 
-# Warn of a setting that none of the targets uses.
+# Warn of a setting that loses a $, as the password a$b would, and of one that none of the targets uses.
+bare_dollar = $(findstring $$,$(subst $(firstword $(REFERENCES)),,$(subst $(lastword $(REFERENCES)),,$(subst $$$$,,$(value $1)))))
 ifeq ($(MAKELEVEL),0)
+$(foreach name,$(filter COUNTER_% OTEL_%,$(TYPED)),$(if $(call bare_dollar,$(name)),$(warning make expands the $$ in $(name): write $$$$ to keep it)))
 $(if $(and $(TYPED),$(MAKECMDGOALS)),$(shell scripts/run/unread.sh $(call quote,$(MAKECMDGOALS)) $(call quote,$(TYPED))))
 endif
 

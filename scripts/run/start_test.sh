@@ -334,6 +334,12 @@ test_a_running_program_has_its_other_settings_named() {
   ended gateway
 }
 
+# shellcheck disable=SC2016 # the dollars are for make
+test_a_dollar_that_make_swallows_is_named() {
+  want "bare" "$(make -n start-api 'COUNTER_TOKEN_SECRET=a$bc' 2>&1 >/dev/null)" '* $ in COUNTER_TOKEN_SECRET: write $$ to keep it'
+  want "meant" "$(make -n start-api 'COUNTER_TOKEN_SECRET=a$$b$(HOME)${HOME}' 2>&1 >/dev/null)" ""
+}
+
 test_a_setting_for_another_program_is_named() {
   want "unread" "$(make -n start-kafka COUNTER_ANONYMOUS=off 2>&1 >/dev/null)" "*COUNTER_ANONYMOUS is not applied*"
   want "read" "$(make -n start-kafka start-api COUNTER_ANONYMOUS=off BROKERS=3 2>&1 >/dev/null)" ""
