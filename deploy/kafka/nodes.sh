@@ -45,6 +45,11 @@ needs_bundled_kafka() { names_bundled_kafka && [ "$(nodes_running)" = 0 ] && ! t
 # has_host_data reports whether a broker has data on this machine, outside of Docker.
 has_host_data() { [[ -e $data/topics || -e $data-2/topics || -e $data-3/topics ]]; }
 
+# note_host_data warns if a Kafka that starts in Docker leaves counts behind on the host.
+note_host_data() {
+  ! has_host_data || say "warning: the Kafka in Docker does not have the counts in $data; for those, use RUNNER=host" >&2
+}
+
 # nodes_of_data prints how many brokers wrote the Kafka data on this machine. If there is no data, it prints $BROKERS
 # (default 1). It fails if $BROKERS is set to another number, because a cluster of another size cannot reuse the data.
 nodes_of_data() {

@@ -81,7 +81,7 @@ in_fleet() {
   resume_brokers
   project=$(fleet_project)
   [ "$project" = "${fleets[0]}" ] || services+=(kafka-2 kafka-3)
-  [ -n "$(fleet_containers "$project" kafka)" ] || free_port
+  [ -n "$(fleet_containers "$project" kafka)" ] || { free_port; note_host_data; }
   export KAFKA_VERSION=${image#*:}
   announce "$KAFKA_VERSION" "docker, ${#services[@]} of ${#services[@]} brokers"
   export KAFKA_PORT=$port KAFKA_PORT_2=$((port + 1)) KAFKA_PORT_3=$((port + 2))
@@ -113,6 +113,15 @@ alone() {
   exec "${command[@]}" "$image"
 }
 
+# note_volume warns if a new Kafka on the host may leave counts behind in Docker. A bare docker compose sets no mark.
+note_volume() {
+  if has_docker; then
+    ! has_kafka_volume "${fleets[@]}" || say "warning: this Kafka begins empty; the counts of the one in Docker stay in its volume" >&2
+  elif [ -e "$root/$volume_mark" ] || command -v docker >/dev/null; then
+    say "warning: this Kafka begins empty; Docker does not answer, and any counts that you have there stay in its volume" >&2
+  fi
+}
+
 # on_host starts the brokers that are not running.
 on_host() {
   local i brokers
@@ -129,9 +138,7 @@ on_host() {
     return
   fi
   ((running > 0)) || free_port
-  if [ -z "${KAFKA_DATA:-}" ] && ! has_host_data && [ -e "$root/$volume_mark" ]; then
-    say "warning: this Kafka begins empty; the counts of the one in Docker stay in its volume" >&2
-  fi
+  [ -n "${KAFKA_DATA:-}" ] || has_host_data || note_volume
   need_java
   fetch_jars
   announce "$version" "host, $((brokers - running)) of $brokers brokers"

@@ -389,9 +389,7 @@ if [ "$runner" = docker ]; then
   project=$(fleet_project)
   check_kafka "$1"
   note_skipped_brokers
-  if [ -z "$outside" ] && has_host_data && ! has_kafka_volume "$project"; then
-    say "warning: the containers get an empty Kafka; for the counts in $data, use RUNNER=host" >&2
-  fi
+  [ -n "$outside$(fleet_containers "$project" kafka)" ] || note_host_data
   fit_for_fleet "$1"
 else
   read -r kafka _ <<<"$(brokers)" # the first broker stands for its cluster

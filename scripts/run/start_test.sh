@@ -248,6 +248,21 @@ test_processors_start_kafka_where_its_data_is() {
   want "the gateway first" "$(bundled scripts/run/start.sh runner gateway)" "*run make start-processor host "
 }
 
+test_counts_in_the_other_kafka_are_named() {
+  fake_docker both
+  fake_java
+  want "no counts" "$(bundled RUNNER=host deploy/kafka/start.sh)" "starting Kafka *"
+  say f_kafka >"$dir/volumes"
+  want "a volume without a mark" "$(bundled RUNNER=host deploy/kafka/start.sh)" "warning: this Kafka begins empty*"
+  want "only a volume" "$(bundled deploy/kafka/start.sh </dev/null)" "starting Kafka *"
+  mkdir -p "$dir/data/kafka/topics"
+  want "both, for Kafka" "$(bundled deploy/kafka/start.sh </dev/null)" "warning: * use RUNNER=host *"
+  want "both, for processors" "$(bundled scripts/run/start.sh processor)" "warning: * use RUNNER=host *"
+  rm -r "$dir/data"
+  printf '#!/bin/sh\nexit 1\n' >"$dir/bin/docker"
+  want "Docker is stopped" "$(bundled scripts/run/start.sh processor)" "warning: this Kafka begins empty*"
+}
+
 test_a_gateway_asks_for_a_processor() {
   fake_docker early
   want "none runs" "$(in_docker "" gateway)" "*run make start-processor *"
