@@ -376,7 +376,6 @@ build-web: ## rebuild web/dist, which is committed
 build-lambda: ## dist/videos/bootstrap, videos.zip and videos.yaml: what Lambda runs and sam deploys
 	@scripts/build/deps.sh go
 	@scripts/build/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
-	@scripts/run/sam.sh copy
 
 .PHONY: release
 release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers, Lambda and npm:  make release VERSION=v1.2.3

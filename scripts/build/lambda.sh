@@ -47,3 +47,4 @@ sed -e "$versions" -e "/^  Architecture:/,/^  [^ ]/ { s/Default: .*/Default: $ar
 size=$(wc -c <"$folder/bootstrap")
 say "$folder/bootstrap: $system/$goarch, $((size / 1000)) kB; zipped $(($(wc -c <"$folder.zip") / 1000)) kB"
 ((size < bound)) || die "$folder/bootstrap is larger than $((bound / 1000)) kB"
+[ ! "$folder" -ef dist/videos ] || scripts/run/sam.sh copy
