@@ -18,7 +18,8 @@ func Weaknesses(ctx context.Context, c *cluster.Cluster) []Problem {
 
 // Probe is like [Weaknesses], but also tries the optional requests, and warns of each one that the brokers refuse.
 func Probe(ctx context.Context, c *cluster.Cluster) []Problem {
-	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
+	c = c.Hasty // some requests go to every broker, needed or not
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	about := features.Subjects{Topic: c.Topics.Repartition, Group: c.Group, TransactionalID: c.Topics.Changelog + "/0"}
 	return warningsOf(ctx, c, func(o features.Offer) []features.Weakness {
