@@ -9,11 +9,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
@@ -41,7 +43,7 @@ type console struct {
 	network  []kgo.Opt // replaces TCP, in tests; may be nil
 
 	settings settings.Settings
-	kafka    []kgo.Opt        // how to reach the brokers; only for [console.fleet]
+	kafka    []kgo.Opt        // how to reach the brokers; verbs use the options of [console.fleet]
 	opened   *cluster.Cluster // nil until the command has opened the fleet
 	saying   sync.Mutex
 	untold   []string // see [console.done]
@@ -64,23 +66,39 @@ func run(ctx context.Context, args []string, c *console) int {
 	}
 	fmt.Fprintf(c.err, "counter: %v\n", err)
 	if c.opened != nil {
-		c.explainOutage(err)
+		c.explainOutage(ctx, err)
 	}
 	return exitUnknown
 }
 
 // explainOutage adds what the error of a request seldom says: where the request went, and what to do.
-func (c *console) explainOutage(err error) {
+func (c *console) explainOutage(ctx context.Context, err error) {
 	if lost := c.opened.Links.Lost(); len(lost) > 0 {
 		fmt.Fprintf(c.err, "counter: this machine cannot reach %v: %s\n", lost, reach.Remedy)
 	}
-	_, hungUp := errors.AsType[*kgo.ErrFirstReadEOF](err)
-	if remedy := login.Remedy(err); hungUp && !strings.Contains(err.Error(), remedy) {
-		fmt.Fprintf(c.err, "counter: if no broker is restarting, %s\n", remedy)
+	if _, hungUp := errors.AsType[*kgo.ErrFirstReadEOF](err); hungUp {
+		if cause, again := errors.AsType[*kgo.ErrFirstReadEOF](c.pingOnce(ctx)); again {
+			fmt.Fprintf(c.err, "counter: on another try, the %v\n", cause)
+		}
+		if remedy := login.Remedy(err); !strings.Contains(err.Error(), remedy) {
+			fmt.Fprintf(c.err, "counter: if no broker is restarting, %s\n", remedy)
+		}
 	}
 	if c.opened.Interrupted(err) {
 		fmt.Fprintln(c.err, "counter: if a broker was away, run the command again when it is back; that is safe")
 	}
+}
+
+// pingOnce asks with a client that does not outlast restarts. Only its error tells a lack of TLS from one of SASL.
+func (c *console) pingOnce(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	cl, err := base.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.settings.Brokers...)}, c.kafka...)...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	return cl.Ping(ctx)
 }
 
 const rootHelp = `counter shows what the fleet is doing, verifies and repairs the counts, imports

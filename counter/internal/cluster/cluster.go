@@ -184,8 +184,8 @@ func (c *Cluster) Offer(ctx context.Context) (features.Offer, error) {
 // Explain returns err, unless the work that failed needs requests that the brokers lack. It then returns an
 // [features.LackError], since the client's own error does not name the request.
 func (c *Cluster) Explain(ctx context.Context, err error, needs ...kmsg.Key) error {
-	if err == nil {
-		return nil
+	if err == nil || !c.retries.heard.Load() {
+		return err
 	}
 	offered, unknown := c.Hasty.Offer(ctx)
 	if unknown != nil {
