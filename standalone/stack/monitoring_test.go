@@ -47,6 +47,7 @@ func TestMonitoring(t *testing.T) {
 	queries := panels(t)
 	m := gather(t, p.Registry, queries)
 	m.labels["likes_sql_lag_seconds"] = nil // counter-sql is no part of a stack, and its own tests read this metric
+	m.labels["likes_api_kafka_up"] = nil    // likewise for an API that is a program of its own
 	rules, err := os.ReadFile(filepath.Join(deploy, "prometheus", "rules.yml"))
 	if err != nil {
 		t.Fatal(err)
