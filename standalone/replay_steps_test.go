@@ -164,7 +164,8 @@ func (s *session) load(ctx context.Context, text string) (object, error) {
 	return result, nil
 }
 
-var ofTheShell = regexp.MustCompile(`^((PATH|PWD|OLDPWD|SHLVL|_)=|$)`)
+// ofTheShell matches what is no setting: the variables of bash, and the notes of env.sh for the other scripts.
+var ofTheShell = regexp.MustCompile(`^((PATH|PWD|OLDPWD|SHLVL|_|AS_IN_FILE|EXPANDED_BY_COMPOSE)=|$)`)
 
 // start starts standalone, which runs until the test ends.
 func (s *session) start(settings []string) (object, error) {
