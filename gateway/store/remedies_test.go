@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
@@ -137,7 +138,7 @@ const readerDir = "STORE_TEST_READER_DIR"
 func TestMain(m *testing.M) {
 	dir := os.Getenv(readerDir)
 	if dir == "" {
-		os.Exit(m.Run())
+		faketime.Main(m)
 	}
 	if s, err := Open(Config{Dir: dir, MemoryBytes: 1 << 20, Log: slog.Default()}); err == nil {
 		_, _ = s.Get([]byte("cat")) // damage ends the process

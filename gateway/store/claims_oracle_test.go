@@ -1,0 +1,150 @@
+package store
+
+import (
+	"fmt"
+	"maps"
+	"time"
+
+	"distributed-counter/likes"
+)
+
+const (
+	totalsPath  = "/totals?ids=cat,dog"
+	rankingPath = "/videos/trending?window=1d&limit=100"
+)
+
+// wrong reports the first breach of each rule in a step.
+func (w *world) wrong(rule, format string, args ...any) {
+	w.Helper()
+	if !w.breached[rule] {
+		w.breached[rule] = true
+		w.Errorf("%s at %s: %s", rule, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
+	}
+}
+
+// count returns the number of a video's likes that meet a condition. The empty id stands for all videos.
+func (w *world) count(id likes.VideoID, is func(like) bool) (n int) {
+	for _, l := range w.likes {
+		if (id == "" || l.video == id) && is(l) {
+			n++
+		}
+	}
+	return n
+}
+
+// judge checks the claims that must hold at every moment.
+func (w *world) judge() {
+	totals := w.g.get(totalsPath)
+	if !totals.Stale && time.Since(totals.AsOf) > 5*time.Second {
+		w.wrong("fresh totals are recent", "as of %v", totals.AsOf)
+	}
+	for id, got := range totals.Totals {
+		least := w.count(likes.VideoID(id), func(l like) bool { return !l.erased && l.at.Before(totals.AsOf) })
+		if got < least {
+			w.wrong("a total has all likes before as_of", "%s has %d, want %d", id, got, least)
+		}
+	}
+	for id, owner := range map[likes.VideoID]string{"cat": "/videos/cat", "dog": "/videos/dog", "": ""} {
+		for _, path := range []string{"sum", "history?window=1min", "history?window=10min", "history?window=1h"} {
+			a := w.g.get(owner + "/likes/" + path)
+			w.judgePeriod(path, id, a, a.From, a.To, a.Likes+added(a.Counts, ""))
+		}
+	}
+	a := w.g.get(rankingPath)
+	w.judgePeriod("ranking", "cat", a, a.Start, a.End, added(a.Videos, "cat"))
+}
+
+func added(counts []answer, id string) (sum int) {
+	for _, c := range counts {
+		if c.ID == id {
+			sum += c.Count
+		}
+	}
+	return sum
+}
+
+func (w *world) judgePeriod(what string, id likes.VideoID, a answer, from, to time.Time, got int) {
+	within := func(l like) bool { return !l.at.Before(from) && l.at.Before(to) }
+	least := w.count(id, func(l like) bool {
+		known := l.cluster == w.cluster || w.hasPast() // only the folder knows that there was another cluster
+		return within(l) && known && !l.erased && !l.at.Before(a.CompleteSince) && l.at.Before(a.AsOf)
+	})
+	if got < least {
+		w.wrong("a period has all likes between complete_since and as_of",
+			"%s of %q has %d, want %d between %v and %v", what, id, got, least, a.CompleteSince, a.AsOf)
+	}
+	if most := w.count(id, func(l like) bool { return within(l) && (!l.erased || a.Stale) }); got > most {
+		w.wrong("a period has no other likes", "%s of %q has %d, want at most %d", what, id, got, most)
+	}
+	if !a.Stale && time.Since(a.AsOf) > 150*time.Second { // the longest window, a minute of lag, and the grace
+		w.wrong("a fresh period is recent", "%s is as of %v", what, a.AsOf)
+	}
+}
+
+// judgeAtRest checks what must hold once all likes are published.
+func (w *world) judgeAtRest() {
+	w.judgeFollowers()
+	gauges, badDisk := w.g.gauges(), w.disk.full.Load() || w.disk.refusal() != ""
+	if failing := gauges["folder_failing"] == 1; failing != badDisk {
+		w.wrong("the alert fires just while the disk is bad", "it fires: %t", failing)
+	}
+	if gauges["kafka_up"] != 1 || gauges["staleness_seconds"] > 5 || !badDisk && gauges["history_staleness_seconds"] > 5 {
+		w.wrong("other alerts are quiet", "%v", gauges)
+	}
+	if got := int(gauges["videos"]); got != len(w.totals) {
+		w.wrong("all videos are counted", "%d of %d", got, len(w.totals))
+	}
+	old := w.g.get("/videos/cat/likes/sum?to=" + w.began.Format(time.DateOnly))
+	if w.hasPast() && old.Likes != oldDays {
+		w.wrong("the past stays readable", "%d of %d old days", old.Likes, oldDays)
+	}
+	if !badDisk {
+		w.judgeSums()
+	}
+}
+
+func (w *world) judgeSums() {
+	all := w.g.get("/videos/cat/likes/sum")
+	if all.Stale || !w.anyExpired && all.AsOf.Before(w.published.Add(-pane)) {
+		w.wrong("the history catches up", "as of %v, stale: %t", all.AsOf, all.Stale)
+	}
+	if !w.anyExpired && all.CompleteSince.Unix() != 0 {
+		w.wrong("only an expiry costs history", "complete since %v", all.CompleteSince)
+	}
+	minutes := w.g.get("/videos/cat/likes/history?window=1min&from=" + w.began.Format(time.RFC3339))
+	if parts := oldDays + added(minutes.Counts, ""); !w.anyExpired && all.Likes != parts {
+		w.wrong("a period is the sum of its parts", "%d, and its parts have %d", all.Likes, parts)
+	}
+	ranking := w.g.get(rankingPath)
+	day := w.g.get("/videos/cat/likes/sum?from=" + ranking.Start.Format(time.RFC3339) + "&to=" + ranking.End.Format(time.RFC3339))
+	if ranked := added(ranking.Videos, "cat"); ranked != day.Likes {
+		w.wrong("a ranking agrees with the sums", "ranked with %d, summed to %d", ranked, day.Likes)
+	}
+}
+
+func (w *world) judgeFollowers() {
+	totals, ranking := w.g.get(totalsPath), w.g.get(rankingPath)
+	want := map[string]int{"cat": int(w.totals["cat"]), "dog": int(w.totals["dog"])}
+	if totals.Stale || !maps.Equal(totals.Totals, want) {
+		w.wrong("totals catch up", "%v, stale: %t, want %v", totals.Totals, totals.Stale, want)
+	}
+	const rule = "a follower has last heard what a request gets"
+	for _, f := range w.g.followers {
+		f.mu.Lock()
+		if f.last["feed_state"].Stale || f.last["totals"].Stale {
+			w.wrong(rule, "%s is left stale", f.path)
+		}
+		if f.path == totalsStream && !maps.Equal(f.totals, want) {
+			w.wrong(rule, "%v, want %v", f.totals, want)
+		}
+		if got := added(f.last["trending"].Videos, "cat"); f.path == rankingStream && got != added(ranking.Videos, "cat") {
+			w.wrong(rule, "the cat is ranked with %d", got)
+		}
+		for _, c := range w.finals {
+			if got := f.finals[finalKey(c.Type, c.End)]; f.path == countsStream && got != int(c.Count) {
+				w.wrong("followers get each final count", "%d, want %+v", got, c)
+			}
+		}
+		f.mu.Unlock()
+	}
+}

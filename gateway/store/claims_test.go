@@ -1,0 +1,252 @@
+package store
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/testing/race"
+	"distributed-counter/likes"
+)
+
+var claimSeeds = flag.Uint64("claims", 4, "the number of random stories in TestClaims")
+
+const (
+	oldDays       = 3
+	totalsStream  = "/totals/stream?ids=cat,dog"
+	countsStream  = "/videos/likes/stream?ids=cat"
+	rankingStream = "/videos/trending/stream?window=1d&limit=100"
+)
+
+// TestClaims runs a whole gateway through stories of faults, and judges all that it says against a plain list of
+// likes. It is in this package because no other may give Pebble a file system that fails.
+func TestClaims(t *testing.T) {
+	race.SkipShort(t)
+	t.Skip("the gateway breaks these rules")
+	stories := []string{
+		"likes hold likes",
+		"late",
+		"pauses",
+		"lock likes erase mend restart",
+		"lock-database likes mend",
+		"full likes restart likes mend crash",
+		"full flood likes erase likes restart likes mend",
+		"full flood flood flood likes expire mend likes restart",
+		"full likes expire-one restart likes mend",
+		"likes restore wait",
+		"likes restore likes erase wait",
+	}
+	names := slices.Sorted(maps.Keys(steps))
+	for seed := range *claimSeeds {
+		rng, story := rand.New(rand.NewPCG(seed, 0)), ""
+		for range 8 {
+			story += names[rng.IntN(len(names))] + " likes "
+		}
+		stories = append(stories, story+"mend")
+	}
+	for seed, story := range stories {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, uint64(seed))
+				for step := range strings.FieldsSeq(story) {
+					t.Log(time.Now().Format(time.TimeOnly), step)
+					clear(w.breached)
+					steps[step](w)
+					w.pass(pane + closesIn + 2*time.Second)
+					w.judgeAtRest()
+				}
+			})
+		})
+	}
+}
+
+// steps are what stories consist of. After each, the world comes to rest.
+var steps = map[string]func(*world){
+	"likes":         (*world).someLikes,
+	"late":          func(w *world) { w.like(true, "cat", "cat") },
+	"flood":         (*world).flood,
+	"pauses":        (*world).pauses,
+	"hold":          (*world).hold,
+	"wait":          func(w *world) { w.pass(2 * time.Minute) },
+	"erase":         func(w *world) { w.erase("dog") },
+	"expire":        func(w *world) { w.expireFinals(testTopics.Aggregations[:]...) },
+	"expire-one":    func(w *world) { w.expireFinals(testTopics.Aggregations[w.rng.IntN(3)]) },
+	"restart":       (*world).restart,
+	"crash":         (*world).crash,
+	"full":          func(w *world) { w.disk.full.Store(true) },
+	"lock":          func(w *world) { w.lock("gateway/LOCK") },
+	"lock-database": func(w *world) { w.lock("counts/LOCK") },
+	"mend":          (*world).mend,
+	"restore":       (*world).restore,
+}
+
+// world is a fleet and one gateway, whose folder has the only copy of some old days.
+type world struct {
+	fleet
+	rng   *rand.Rand
+	began time.Time
+	dir   string
+	disk  *faultyDisk
+	g     *gateway
+
+	anyExpired bool
+	expired    map[string]bool // the topics that may have deleted records which the folder lacks
+	setAside   bool            // the gateway had the right to set its history aside
+	breached   map[string]bool
+}
+
+func newWorld(t *testing.T, seed uint64) *world {
+	t.Cleanup(func() { time.Sleep(time.Second) }) // for the answers that Kafka is delaying
+	time.Sleep(24*time.Hour - 2*time.Minute)      // most stories cross midnight
+	w := &world{rng: rand.New(rand.NewPCG(seed, 2)), began: time.Now().UTC(), dir: t.TempDir(), disk: newFaultyDisk(t),
+		expired: make(map[string]bool), breached: make(map[string]bool)}
+	w.fleet = fleet{T: t, totals: make(map[likes.VideoID]int64), published: w.began.Add(-2 * pane)}
+	w.newKafka(seed)
+	for day := range oldDays {
+		w.addOldDay(10 - day)
+	}
+	w.start()
+	w.restart()
+	w.expire(testTopics.Aggregations[:]...)
+	return w
+}
+
+// hasPast reports whether the gateway must have the history of its folder.
+func (w *world) hasPast() bool { return !w.setAside && w.disk.refusal() == "" }
+
+// pass lets the fleet work, and judges the gateway meanwhile.
+func (w *world) pass(d time.Duration) {
+	for range d / time.Second {
+		w.work()
+		time.Sleep(time.Second)
+		if w.rng.IntN(3) == 0 {
+			w.judge()
+		}
+	}
+}
+
+func (w *world) start() {
+	w.opensFolder()
+	w.work()
+	w.g = startGateway(&w.fleet, w.dir, w.disk)
+	for _, path := range []string{totalsStream, countsStream, rankingStream} {
+		w.g.follow(path)
+	}
+	w.finals = nil
+	time.Sleep(time.Second)
+	w.pass(2 * time.Second)
+}
+
+// opensFolder notes that the gateway decides anew about the history in its folder.
+func (w *world) opensFolder() { w.setAside = w.setAside || len(w.expired) == len(likes.Windows) }
+
+func (w *world) restart() {
+	w.g.stop()
+	if w.hasPast() && !w.disk.full.Load() {
+		clear(w.expired)
+	}
+	w.start()
+}
+
+func (w *world) crash() {
+	left := &faultyDisk{MemFS: w.disk.CrashClone(vfs.CrashCloneCfg{})}
+	left.full.Store(w.disk.full.Load())
+	left.refused.Store(w.disk.refusal())
+	w.g.stop()
+	w.disk = left
+	w.start()
+}
+
+func (w *world) lock(path string) {
+	w.disk.refused.Store(path)
+	w.restart()
+}
+
+func (w *world) mend() {
+	locked := w.disk.refusal() != ""
+	w.disk.full.Store(false)
+	w.disk.refused.Store("")
+	if locked {
+		w.opensFolder()
+		setAside := w.setAside
+		w.setAside = true // until the gateway has tried again
+		w.pass(12 * time.Second)
+		w.setAside = setAside
+	}
+}
+
+func (w *world) someLikes() {
+	for range 1 + w.rng.IntN(8) {
+		w.like(false, []likes.VideoID{"cat", "cat", "dog"}[:1+w.rng.IntN(3)]...)
+		w.pass(time.Second)
+	}
+}
+
+// flood likes more videos than the history can keep unsaved. Each has a row for each window, the hour and the day.
+func (w *world) flood() {
+	var videos []likes.VideoID
+	for i := range kv.MaxUnsaved/5 + 100 {
+		videos = append(videos, likes.VideoID(fmt.Sprint("v", i)))
+	}
+	w.like(false, videos...)
+	w.pass(time.Minute)
+}
+
+// pauses stops the fleet for about as long as it takes to call counts stale, while visitors come.
+func (w *world) pauses() {
+	for range 12 {
+		w.like(false, "cow")
+		time.Sleep(time.Duration(2000+w.rng.IntN(1500)) * time.Millisecond)
+		w.work()
+		for range 6 {
+			time.Sleep(100 * time.Millisecond)
+			w.g.follow(totalsStream)
+		}
+		w.pass(2 * time.Second)
+		w.judgeFollowers()
+	}
+}
+
+// hold lets running counts go on without final ones, as while a large pane is published.
+func (w *world) hold() {
+	w.holding = true
+	w.someLikes()
+	w.pass(20 * time.Second)
+	w.holding = false
+}
+
+func (w *world) expireFinals(topics ...string) {
+	w.expire(topics...)
+	w.anyExpired = true
+	for _, topic := range topics {
+		w.expired[topic] = true
+	}
+}
+
+// restore copies the history, and puts it into an empty folder beside an empty cluster.
+func (w *world) restore() {
+	w.mend()
+	w.pass(12 * time.Second)
+	request, copied := httptest.NewRequest(http.MethodGet, "/history", nil), httptest.NewRecorder()
+	request.RemoteAddr = "127.0.0.1:1"
+	w.g.folder.ServeHTTP(copied, request)
+	w.g.stop()
+	w.dir, w.disk = w.TempDir(), newFaultyDisk(w.T)
+	must(w.T, os.WriteFile(filepath.Join(w.dir, "restore.history.gz"), copied.Body.Bytes(), 0o600))
+	w.newKafka(w.rng.Uint64())
+	clear(w.expired)
+	w.start()
+}
