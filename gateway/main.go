@@ -1,4 +1,4 @@
-// Command gateway sends counts to viewers over Socket.IO as they change, answers requests for them
+// Command gateway sends counts to clients over Socket.IO as they change, answers requests for them
 // over HTTP, and serves the page. Any number of gateways can run; each holds all counts.
 //
 // On SIGINT or SIGTERM, the gateway closes the connections of its clients and exits with status 0. The

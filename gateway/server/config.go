@@ -181,7 +181,7 @@ func (c *Config) engine() engineio.Config {
 		spare      = 256 // messages without counts
 		countBytes = 512 // the average size of a message with counts, if the video id has the maximum length
 	)
-	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the largest burst that [pace] lets through
+	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the largest burst that [rateLimit] lets through
 	messages := rooms*(1+len(c.EventNames)) + spare
 	return engineio.Config{
 		PingInterval:  pingInterval,

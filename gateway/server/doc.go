@@ -1,4 +1,4 @@
-// Package server is the gateway: it sends counts to viewers over Socket.IO, answers
+// Package server is the gateway: it sends counts to clients over Socket.IO, answers
 // requests for them over HTTP, and serves the page.
 //
 // docs/reference/routes.md lists the routes and events. It is generated from the tables in routes.go.

@@ -24,15 +24,24 @@ type rooms struct {
 // client is the Value of a socket.
 type client struct {
 	*followers.Follower
-	pace
+	rateLimit
 }
 
 func clientOf(s *socketio.Socket) *client { return s.Value.(*client) }
 
 // Connect implements socketio.Handler. It accepts every client.
 func (r *rooms) Connect(s *socketio.Socket, _ json.RawMessage) error {
-	s.Value = &client{Follower: r.hub.Join(followers.ToSocket(r.all, s))}
+	write := func(e *followers.Event) { s.Send(followers.Encoded(e, followers.SocketIO, r.encode)) }
+	s.Value = &client{Follower: r.hub.Join(write)}
 	return nil
+}
+
+func (r *rooms) encode(key, name string, data []byte) socketio.Message {
+	m, err := r.all.PrepareLatest(key, name, json.RawMessage(data))
+	if err != nil {
+		panic("server: " + name + ": " + err.Error()) // cannot happen: the JSON is valid
+	}
+	return m
 }
 
 // Disconnect implements socketio.Handler.

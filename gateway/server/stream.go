@@ -85,7 +85,7 @@ func (g *gateway) stream(
 		return problem.New(status, err.Error()+": try again later")
 	}
 	limits.WriteBuffer(r, streamBuffer)
-	f := g.hub.Join(followers.ToStream(s))
+	f := g.hub.Join(func(e *followers.Event) { s.Send(followers.Encoded(e, followers.ServerSentEvents, sse.NewEvent)) })
 	if named {
 		s.SetHeartbeat(heartbeatEvent)
 	}

@@ -26,6 +26,15 @@ var (
 	ErrAddress = errors.New("Too many connections from this address") //nolint:staticcheck // see above
 )
 
+// These reasons for the end of a client are those that all protocols have. They label a metric.
+const (
+	TransportClose = "transport close"
+	TransportError = "transport error"
+	ServerShutdown = "server shutting down"
+	SlowClient     = "slow client"
+	PayloadTooBig  = "payload too big"
+)
+
 // Roster admits and counts clients. It is safe for concurrent use.
 type Roster struct {
 	Opened, Coalesced     atomic.Uint64

@@ -1,15 +1,12 @@
 package followers
 
 import (
-	"encoding/json"
 	"strconv"
 	"sync"
 	"time"
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/gateway/internal/sse"
-	"distributed-counter/gateway/socketio"
 	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
@@ -27,9 +24,27 @@ type Event struct {
 	key  string // an event replaces an older one with the same key that has not been sent; "": it never does
 	data func() []byte
 
-	forStreams, forSockets sync.Once
-	stream                 *sse.Event
-	socket                 socketio.Message
+	encodings [protocols]struct {
+		once    sync.Once
+		message any
+	}
+}
+
+// Protocol is a way to encode events.
+type Protocol int
+
+// These are the protocols.
+const (
+	ServerSentEvents Protocol = iota
+	SocketIO
+	protocols
+)
+
+// Encoded returns an event as a message of a protocol. Only the first call for each protocol calls encode.
+func Encoded[M any](e *Event, p Protocol, encode func(key, name string, data []byte) M) M {
+	c := &e.encodings[p]
+	c.once.Do(func() { c.message = encode(e.key, e.name, e.data()) })
+	return c.message.(M)
 }
 
 // NewEvent returns an event that replaces older ones of its name. The payload must not change any more.
@@ -39,28 +54,6 @@ func NewEvent(name string, payload any) *Event {
 
 // Writer sends events to one client. It must not wait for the client, or call the hub.
 type Writer func(*Event)
-
-// ToStream returns the Writer of a stream of server-sent events.
-func ToStream(s *sse.Stream) Writer {
-	return func(e *Event) {
-		e.forStreams.Do(func() { e.stream = sse.NewEvent(e.key, e.name, e.data()) })
-		s.Send(e.stream)
-	}
-}
-
-// ToSocket returns the Writer of a client of Socket.IO. All sockets must be of one namespace.
-func ToSocket(n *socketio.Namespace, s *socketio.Socket) Writer {
-	return func(e *Event) {
-		e.forSockets.Do(func() {
-			var err error
-			e.socket, err = n.PrepareLatest(e.key, e.name, json.RawMessage(e.data()))
-			if err != nil {
-				panic("followers: " + e.name + ": " + err.Error()) // cannot happen: the JSON is valid
-			}
-		})
-		s.Send(e.socket)
-	}
-}
 
 // State is the payload of the event feed_state.
 type State struct {

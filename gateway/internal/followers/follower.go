@@ -14,7 +14,7 @@ type Follower struct {
 	mu    sync.Mutex // guards what follows and the seats, and orders the calls of write
 	write Writer
 	seats []*seat // in all rooms but that of the state
-	pace  pace
+	last  lastTotals
 
 	hub   *Hub
 	state *seat

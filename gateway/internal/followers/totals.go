@@ -22,8 +22,8 @@ const (
 // fromRunning is the value of room.totalEnd for a total from running counts, which no final count replaces.
 const fromRunning = math.MaxInt64
 
-// pace describes the last event with totals that a follower got.
-type pace struct {
+// lastTotals describes the last event with totals that a follower got.
+type lastTotals struct {
 	next  time.Time // when it may get another; zero before the first
 	stale bool
 }
@@ -48,7 +48,7 @@ func (f *Follower) FollowTotals(videos []string) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.pace.next.IsZero() {
+	if f.last.next.IsZero() {
 		f.sendTotals(v)
 		h.sent.Add(v.sent)
 	}
@@ -99,11 +99,11 @@ func (h *Hub) changeTotal(id likes.VideoID, total, end int64) int {
 // is too early for that, serveTotals returns when it is time. The caller holds f.mu.
 func (f *Follower) serveTotals(s *seat, v *visit) (due time.Time) {
 	total := s.room.total.Load()
-	turned := !f.pace.next.IsZero() && f.pace.stale != v.fresh.Stale
+	turned := !f.last.next.IsZero() && f.last.stale != v.fresh.Stale
 	switch {
 	case !turned && (total == s.total || total <= unreadable):
-	case v.now.Before(f.pace.next):
-		return f.pace.next
+	case v.now.Before(f.last.next):
+		return f.last.next
 	default:
 		f.sendTotals(v)
 	}
@@ -112,7 +112,7 @@ func (f *Follower) serveTotals(s *seat, v *visit) (due time.Time) {
 
 // sendTotals sends the totals that differ from those that the follower has. The caller holds f.mu.
 func (f *Follower) sendTotals(v *visit) {
-	first := f.pace.next.IsZero()
+	first := f.last.next.IsZero()
 	if first && slices.ContainsFunc(f.seats, func(s *seat) bool { return s.room.total.Load() == unread }) {
 		return // whoever reads that total serves the follower afterwards
 	}
@@ -123,7 +123,7 @@ func (f *Follower) sendTotals(v *visit) {
 			v.next = v.next.Add(likes.VideoID(s.room.key.name), total)
 		}
 	}
-	if len(v.next) == 0 && (first || f.pace.stale == v.fresh.Stale) {
+	if len(v.next) == 0 && (first || f.last.stale == v.fresh.Stale) {
 		return
 	}
 	if v.event == nil || !bytes.Equal(v.next, v.json) {
@@ -131,7 +131,7 @@ func (f *Follower) sendTotals(v *visit) {
 		v.event = &Event{name: totalsEvent, data: func() []byte { return data }}
 		v.json, v.next = v.next, v.json
 	}
-	f.pace = pace{next: v.now.Add(totalsPause), stale: v.fresh.Stale}
+	f.last = lastTotals{next: v.now.Add(totalsPause), stale: v.fresh.Stale}
 	f.write(v.event)
 	v.sent++
 }

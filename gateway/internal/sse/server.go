@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/clients"
-	"distributed-counter/gateway/socketio/engineio"
 )
 
 const (
@@ -66,13 +65,13 @@ func (s *Server) Admit(address string) (*Stream, error) {
 }
 
 // release makes room for another client.
-func (s *Server) release(stream *Stream, reason engineio.Reason) {
+func (s *Server) release(stream *Stream, reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.streams, stream)
 	s.roster.Streams.Add(-1)
 	s.roster.Release(stream.address, false)
-	s.roster.CountClosed(string(reason))
+	s.roster.CountClosed(reason)
 }
 
 // Run waits until ctx is done. Then it refuses new clients, ends each stream as a complete response, and waits for
@@ -84,7 +83,7 @@ func (s *Server) Run(ctx context.Context) error {
 	streams := slices.Collect(maps.Keys(s.streams))
 	s.mu.Unlock()
 	for _, stream := range streams {
-		stream.end(engineio.ServerShutdown)
+		stream.end(clients.ServerShutdown)
 	}
 	finished := make(chan struct{})
 	go func() {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/clients"
-	"distributed-counter/gateway/socketio/engineio"
 )
 
 // Stream is one client. Its methods may be called from any goroutine.
@@ -26,7 +25,7 @@ type Stream struct {
 	// writing reports whether a goroutine owns the link. It is set while anything is queued, before [Stream.Serve] has
 	// begun the response, and from the stream's end on.
 	writing bool
-	ended   engineio.Reason // "" while the stream is open; the reasons of all clients share a metric
+	ended   string // "" while the stream is open; the reasons of all clients share a metric
 
 	link      link   // nil before Serve
 	broken    bool   // a write has failed, so the response cannot be completed
@@ -48,7 +47,7 @@ func (s *Stream) Send(e *Event) {
 	case s.out.Put(s.server.roster, e, e.key, len(e.text)):
 		s.startWriter()
 	default:
-		s.endLocked(engineio.SlowClient)
+		s.endLocked(clients.SlowClient)
 	}
 }
 
@@ -114,7 +113,7 @@ func (s *Stream) Serve(w http.ResponseWriter, r *http.Request, finished func()) 
 	select {
 	case <-answer.finished:
 	case <-r.Context().Done():
-		s.end(engineio.TransportClose)
+		s.end(clients.TransportClose)
 		<-answer.finished
 	}
 }
@@ -140,12 +139,12 @@ func (s *Stream) watch(conn net.Conn) {
 	for left := batchBytes; left > 0; {
 		n, err := conn.Read(ignored)
 		if err != nil {
-			s.end(engineio.TransportClose)
+			s.end(clients.TransportClose)
 			return
 		}
 		left -= n
 	}
-	s.end(engineio.PayloadTooBig)
+	s.end(clients.PayloadTooBig)
 }
 
 // startWriter makes sure that a goroutine owns the link. The caller holds mu.
@@ -172,7 +171,7 @@ func (s *Stream) write() {
 		return
 	}
 	s.timer.Stop()
-	complete := s.ended == engineio.ServerShutdown || s.ended == engineio.TransportClose
+	complete := s.ended == clients.ServerShutdown || s.ended == clients.TransportClose
 	s.mu.Unlock()
 	defer s.mu.Lock()
 	s.link.finish(complete && !s.broken)
@@ -200,10 +199,10 @@ func (s *Stream) writeBatch() {
 		roster.BytesOut.Add(uint64(size))
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		s.broken = true
-		s.endLocked(engineio.SlowClient)
+		s.endLocked(clients.SlowClient)
 	default:
 		s.broken = true
-		s.endLocked(engineio.TransportError)
+		s.endLocked(clients.TransportError)
 	}
 }
 
@@ -213,20 +212,20 @@ func (s *Stream) setDeadline() {
 	switch s.ended {
 	case "":
 		timeout = writeTimeout
-	case engineio.SlowClient:
+	case clients.SlowClient:
 		timeout = 0
 	}
 	_ = s.link.SetWriteDeadline(time.Now().Add(timeout)) // without deadlines, the queue's bound still holds
 }
 
 // end ends the stream, unless it has ended. It does not wait.
-func (s *Stream) end(reason engineio.Reason) {
+func (s *Stream) end(reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.endLocked(reason)
 }
 
-func (s *Stream) endLocked(reason engineio.Reason) {
+func (s *Stream) endLocked(reason string) {
 	if s.ended != "" {
 		return
 	}

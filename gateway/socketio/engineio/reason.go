@@ -1,6 +1,10 @@
 package engineio
 
-import "github.com/gorilla/websocket"
+import (
+	"github.com/gorilla/websocket"
+
+	"distributed-counter/gateway/internal/clients"
+)
 
 // Reason is the reason why a session ended. The first six constants below have the same texts as in the reference
 // implementation, and clients may rely on these texts.
@@ -8,15 +12,15 @@ type Reason string
 
 // The reasons for the end of a session.
 const (
-	TransportClose Reason = "transport close"      // the client closed the connection or sent a close packet
-	TransportError Reason = "transport error"      // the connection broke
+	TransportClose Reason = clients.TransportClose // the client closed the connection or sent a close packet
+	TransportError Reason = clients.TransportError // the connection broke
 	PingTimeout    Reason = "ping timeout"         // no pong within Config.PingTimeout
 	ParseError     Reason = "parse error"          // a packet of the client cannot be decoded
 	ForcedClose    Reason = "forced close"         // the application closed the session
-	ServerShutdown Reason = "server shutting down" // Server.Close was called
+	ServerShutdown Reason = clients.ServerShutdown // Server.Close was called
 	ConnectTimeout Reason = "connect timeout"      // the session was not established within Config.ConnectTimeout
-	SlowClient     Reason = "slow client"          // the client's queue overflowed, or a write took too long
-	PayloadTooBig  Reason = "payload too big"      // a message or a POST exceeded Config.MaxPayload
+	SlowClient     Reason = clients.SlowClient     // the client's queue overflowed, or a write took too long
+	PayloadTooBig  Reason = clients.PayloadTooBig  // a message or a POST exceeded Config.MaxPayload
 	TooManyPackets Reason = "too many packets"     // the client exceeded Config.PacketRate
 	Overloaded     Reason = "overloaded"           // partly read messages exceed Config.MaxReadBytes
 	Overlap        Reason = "overlapping requests" // two GETs or two POSTs at once

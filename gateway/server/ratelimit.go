@@ -15,7 +15,7 @@ const (
 	credit     = 5 * time.Second
 )
 
-// pace slows down a client that causes much work. A client that registers 200 rooms now and then is never
+// rateLimit slows down a client that causes much work. A client that registers 200 rooms now and then is never
 // slowed down.
 //
 // There are two bounds. If the client sends too many bytes, the gateway stops reading from
@@ -23,7 +23,7 @@ const (
 // applies the newest list of rooms only after a delay, and discards older lists that still
 // wait. The gateway goes on reading so that it notices at once when the client leaves: the
 // client's close packet can be read only after all of its events.
-type pace struct {
+type rateLimit struct {
 	read, sent debt          // read: cost of the bytes from the client; sent: cost of the counts sent to it
 	waiting    *registration // nil if no registration is waiting
 	timer      *time.Timer   // applies the waiting registration when it fires
@@ -53,7 +53,7 @@ func (d *debt) wait() time.Duration { return time.Until(d.paid.Add(-credit)) }
 
 // take charges the client for the bytes that it has sent. It then waits until the client may send more, or until
 // the gateway stops.
-func (p *pace) take(bytes int, stopping <-chan struct{}) {
+func (p *rateLimit) take(bytes int, stopping <-chan struct{}) {
 	p.read.add(costOfByte * int64(bytes))
 	wait := p.read.wait()
 	if wait <= 0 {
@@ -67,7 +67,7 @@ func (p *pace) take(bytes int, stopping <-chan struct{}) {
 	}
 }
 
-// request applies a registration at once, or as soon as the pace of the client allows it. If an older
+// request applies a registration at once, or as soon as the rate limit of the client allows it. If an older
 // registration is still waiting, the new registration takes its place, and the older one is acknowledged as
 // replaced.
 func (r *rooms) request(s *socketio.Socket, asked registration) {
@@ -101,7 +101,7 @@ func (r *rooms) apply(s *socketio.Socket, asked registration) {
 }
 
 // forget drops the waiting registration, if there is one.
-func (p *pace) forget() {
+func (p *rateLimit) forget() {
 	p.waiting = nil
 	if p.timer != nil {
 		p.timer.Stop()
