@@ -48,11 +48,11 @@ func run(ctx context.Context, p *process.Process) (err error) {
 func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	dir := p.Settings.GatewayDir
 	cache := p.Settings.GatewayCacheMiB << 20
-	room := kv.Room{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3}
-	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Room: room, Open: func() (folder.Store, error) {
+	capacity := kv.Capacity{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3}
+	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Capacity: capacity, Open: func() (folder.Store, error) {
 		return store.Open(store.Config{
 			Dir:          dir,
-			MemoryBytes:  int64(cache - room.CacheBytes),
+			MemoryBytes:  int64(cache - capacity.CacheBytes),
 			ReserveBytes: uint64(p.Settings.DiskReserveMiB) << 20,
 			Log:          p.Log,
 		})

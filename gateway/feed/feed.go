@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/history"
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/wait"
@@ -133,7 +134,7 @@ func New(cfg Config) (*Feed, error) {
 	}
 	f := &Feed{cfg: cfg, values: newTable(cfg.Store), created: time.Now(), ready: make(chan struct{}),
 		next: make(offsets), freshness: freshness{pace: pace(cfg.CommitInterval)},
-		history: history.New(cfg.HistoryBytes, cfg.Pane, cfg.Store, cfg.Log)}
+		history: history.New(cfg.HistoryBytes, cfg.Pane, kv.DiskOf(cfg.Store), cfg.Log)}
 	f.erasures.seed = maphash.MakeSeed()
 	m, err := newMetrics(cfg.Metrics, f)
 	if err != nil {

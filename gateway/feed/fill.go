@@ -145,7 +145,7 @@ func (f *Feed) planPast(ctx context.Context, kafka *kadm.Client) error {
 	}
 	left := make(map[partition]*span)
 	for i, topic := range f.cfg.Topics.Aggregations {
-		most := f.history.Capacity(i) / partitions[topic]
+		most := f.history.MostCounts(i) / partitions[topic]
 		for at, start := range starts {
 			end, is := f.past.from[at]
 			if at.topic != topic || !is {

@@ -51,7 +51,7 @@ type shard struct {
 
 func newTable(store Store) *table {
 	t := &table{seed: maphash.MakeSeed(), shards: new([shards]shard), store: store}
-	t.mostCopies = (copiesBytes + kv.RoomOf(store).CacheBytes) / bytesPerCopy / shards
+	t.mostCopies = (copiesBytes + kv.DiskOf(store).Capacity().CacheBytes) / bytesPerCopy / shards
 	t.clear()
 	return t
 }
@@ -212,7 +212,7 @@ func (t *table) eachTotal(use func(likes.VideoID, int64)) error {
 		newer[v.id] = true
 		use(v.id, v.total)
 	}
-	return kv.Scan(t.store, []byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}, func(key, row []byte) {
+	return kv.DiskOf(t.store).Scan([]byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}, func(key, row []byte) {
 		id := likes.VideoID(key)
 		if v, err := parseRow(row); err == nil && !newer[id] {
 			use(id, v.total) // a damaged row is reported when its video is read

@@ -76,7 +76,7 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	}
 	cfg := server.Config{Listener: listener, Brokers: f.kafka.ListenAddrs(), Kafka: f.kafka.ClientOptions(), Pane: pane,
 		Group: testGroup, HistoryBytes: 64 << 20, Metrics: g.metrics, Log: log}
-	g.folder, _ = folder.Open(folder.Config{Dir: dir, Log: log, Room: kv.Room{KeepsDays: true}, Open: open})
+	g.folder, _ = folder.Open(folder.Config{Dir: dir, Log: log, Capacity: kv.Capacity{KeepsDays: true}, Open: open})
 	if g.folder != nil {
 		cfg.Store = g.folder
 	}

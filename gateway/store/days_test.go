@@ -55,8 +55,8 @@ func newYear(t *testing.T) *year {
 	dir := t.TempDir()
 	y := &year{t: t, cfg: folder.Config{
 		Dir: dir, Log: slog.New(slog.DiscardHandler),
-		Room: kv.Room{KeepsDays: true, DiskBytes: 16_000 * uint64(*videosADay), CacheBytes: 16 << 20},
-		Open: func() (folder.Store, error) { return store.Open(store.Config{Dir: dir, MemoryBytes: 48 << 20}) },
+		Capacity: kv.Capacity{KeepsDays: true, DiskBytes: 16_000 * uint64(*videosADay), CacheBytes: 16 << 20},
+		Open:     func() (folder.Store, error) { return store.Open(store.Config{Dir: dir, MemoryBytes: 48 << 20}) },
 	}}
 	y.start()
 	t.Cleanup(func() { must(t, y.folder.Close()) })
@@ -68,7 +68,7 @@ func (y *year) start() {
 	var err error
 	y.folder, err = folder.Open(y.cfg)
 	must(y.t, err)
-	y.history = history.New(64**videosADay, time.Minute, y.folder, y.cfg.Log)
+	y.history = history.New(64**videosADay, time.Minute, kv.DiskOf(y.folder), y.cfg.Log)
 	y.saved = history.State{}
 	state, err := y.folder.Get([]byte{kv.StateKey})
 	must(y.t, err)

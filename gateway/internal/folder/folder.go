@@ -43,12 +43,12 @@ type Store interface {
 	io.Closer
 }
 
-// Config configures a Folder. All fields but Room are required.
+// Config configures a Folder. All fields but Capacity are required.
 type Config struct {
-	Dir  string
-	Open func() (Store, error) // opens and locks the store in Dir
-	Log  *slog.Logger
-	Room kv.Room
+	Dir      string
+	Open     func() (Store, error) // opens and locks the store in Dir
+	Log      *slog.Logger
+	Capacity kv.Capacity
 }
 
 // Folder is an open COUNTER_GATEWAY_DIR. It implements [kv.Folder] and [kv.Keeper].
@@ -79,8 +79,8 @@ func Open(cfg Config) (*Folder, error) {
 	return f, nil
 }
 
-// Room implements [kv.Folder].
-func (f *Folder) Room() kv.Room { return f.cfg.Room }
+// Capacity implements [kv.Folder].
+func (f *Folder) Capacity() kv.Capacity { return f.cfg.Capacity }
 
 // restore replaces the store with a copy, and deletes the file once the rows are on the disk.
 func (f *Folder) restore(path string) error {

@@ -19,11 +19,11 @@ import (
 // folder is a kv.Folder in memory.
 type folder struct {
 	rows  map[string][]byte
-	room  kv.Room
+	room  kv.Capacity
 	state history.State
 }
 
-func (f *folder) Room() kv.Room                  { return f.room }
+func (f *folder) Capacity() kv.Capacity          { return f.room }
 func (f *folder) Get(key []byte) ([]byte, error) { return f.rows[string(key)], nil }
 
 func (f *folder) Write(rows []kv.Row) error {
@@ -50,10 +50,10 @@ func (f *folder) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return nil
 }
 
-func newFolder(room kv.Room) *folder { return &folder{rows: make(map[string][]byte), room: room} }
+func newFolder(room kv.Capacity) *folder { return &folder{rows: make(map[string][]byte), room: room} }
 
 func (f *folder) open(bound int) *history.History {
-	h := history.New(bound, pane, f, slog.New(slog.DiscardHandler))
+	h := history.New(bound, pane, kv.DiskOf(f), slog.New(slog.DiscardHandler))
 	h.Resume(&f.state)
 	return h
 }
@@ -89,7 +89,7 @@ func TestFolderKeepsDays(t *testing.T) {
 	videos := []likes.VideoID{"a", "cat", "cats", "dog", "é"}
 	rapid.Check(t, func(t *rapid.T) {
 		bound := rapid.SampledFrom([]int{100, 2_000, 1 << 20}).Draw(t, "bound")
-		f := newFolder(kv.Room{KeepsDays: true})
+		f := newFolder(kv.Capacity{KeepsDays: true})
 		h, end := f.open(bound), firstDay.Add(span*day)
 		var all []likes.Final
 		erased := false
@@ -155,7 +155,7 @@ func TestFolderKeepsDays(t *testing.T) {
 // In a folder, the shorter windows get their share of the disk, and hours go last of them.
 func TestShorterWindowsFollowTheDisk(t *testing.T) {
 	const bound, disk = 10_000, 16 * 100_000
-	h, now := newFolder(kv.Room{KeepsDays: true, DiskBytes: disk}).open(bound), firstDay
+	h, now := newFolder(kv.Capacity{KeepsDays: true, DiskBytes: disk}).open(bound), firstDay
 	for ; now.Before(firstDay.Add(60 * day)); now = now.Add(time.Hour) {
 		addToAll(h, tenMinutes("cat", now, 1))
 		addVideos(h, 20, 8, now)

@@ -2,12 +2,9 @@ package history
 
 import (
 	"iter"
-	"maps"
-	"slices"
 	"time"
 
 	"distributed-counter/gateway/internal/calendar"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -86,10 +83,10 @@ func firstID(columns []*column) (first likes.VideoID) {
 func (h *History) sumsIn(p period, begin, end int64, failed *error) iter.Seq2[likes.VideoID, closedCount] {
 	return func(yield func(likes.VideoID, closedCount) bool) {
 		h.mu.Lock()
-		unsaved := h.unsavedRows(p)
+		unsaved := h.rows.unsavedRows(p)
 		h.mu.Unlock()
 		wanted := true
-		*failed = h.scanInOrder(p, unsaved, func(id likes.VideoID, row []byte) {
+		*failed = h.rows.scanInOrder(p, unsaved, func(id likes.VideoID, row []byte) {
 			var s closedCount
 			p.each(row, begin, end, func(_ int64, c closedCount) { s.add(c) })
 			if wanted && s != (closedCount{}) {
@@ -97,33 +94,4 @@ func (h *History) sumsIn(p period, begin, end int64, failed *error) iter.Seq2[li
 			}
 		})
 	}
-}
-
-// scanInOrder is like [History.scan], in the order of the ids. It may also pass empty rows.
-func (h *History) scanInOrder(p period, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte)) error {
-	_, sorted := h.store.(kv.Folder)
-	if h.store != nil && !sorted {
-		all := make(map[likes.VideoID][]byte)
-		if err := h.scan(p, unsaved, func(id likes.VideoID, row []byte) { all[id] = slices.Clone(row) }); err != nil {
-			return err
-		}
-		unsaved = all
-	}
-	delete(unsaved, Site)
-	ids := slices.Sorted(maps.Keys(unsaved))
-	var err error
-	if sorted && unsaved != nil {
-		err = h.scanSaved(p, func(id likes.VideoID, row []byte) {
-			for ; len(ids) > 0 && ids[0] <= id; ids = ids[1:] {
-				use(ids[0], unsaved[ids[0]])
-			}
-			if _, newer := unsaved[id]; !newer {
-				use(id, row)
-			}
-		})
-	}
-	for _, id := range ids {
-		use(id, unsaved[id])
-	}
-	return err
 }

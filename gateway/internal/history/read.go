@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -30,7 +31,7 @@ func (h *History) Windows(window int, id likes.VideoID, from, to time.Time) (Ser
 	complete := number(h.since(window, id)-1) + 1
 	h.mu.Unlock()
 	s := Series{From: at(begin * length), To: at(end * length), CompleteSince: at(complete * length)}
-	err := h.each(h.lookUp, window, id, begin, end, func(n int64, c closedCount) {
+	err := eachWindow(h.lookUp, window, id, begin, end, func(n int64, c closedCount) {
 		final := c.final(id, n*length, (n+1)*length)
 		final.Type = w.Name
 		s.Counts = append(s.Counts, final)
@@ -128,7 +129,7 @@ func (h *History) sum(id likes.VideoID, cover calendar.Cover, rows rowSource) (c
 	var all closedCount
 	for _, p := range cover.Pieces {
 		length := h.length(p.Level)
-		err := h.each(rows, p.Level, id, p.From/length, p.To/length, func(_ int64, c closedCount) { all.add(c) })
+		err := eachWindow(rows, p.Level, id, p.From/length, p.To/length, func(_ int64, c closedCount) { all.add(c) })
 		if err != nil {
 			return all, err
 		}
@@ -143,3 +144,27 @@ func (c closedCount) final(id likes.VideoID, start, end int64) likes.Final {
 }
 
 func at(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
+
+// lookUp is like [cache.row], for callers that do not hold mu.
+func (h *History) lookUp(p period, id likes.VideoID) ([]byte, error) {
+	h.mu.Lock()
+	row, known := h.rows.known(p, id)
+	unsummed := h.sums.unsummed
+	h.mu.Unlock()
+	if id == Site && unsummed {
+		return nil, &kv.Error{Err: kv.ErrNoScan}
+	}
+	if known {
+		return row, nil
+	}
+	return h.rows.disk.Get(p.key(id)) // without holding mu, or the feed and all clients would wait for the disk
+}
+
+// since returns the instant from which on no window of a level lacks a count of a video, in ms.
+func (h *History) since(level int, id likes.VideoID) int64 {
+	dropped := h.rows.dropped[level]
+	if h.rows.outlasts(period{level: level}, id) {
+		dropped = h.sums.siteHours
+	}
+	return max(h.filled[min(level, source)], dropped, h.sums.lost[level])
+}

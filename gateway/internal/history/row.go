@@ -14,7 +14,7 @@ const perPeriod = 32
 // period is a series of perPeriod windows of one length. The field 'number' is the
 // index of the period, counted from the Unix epoch.
 type period struct {
-	window int // a level
+	level  int
 	number int64
 }
 
@@ -23,13 +23,13 @@ const siteLevel = 0x80
 
 // prefix returns what the keys of all videos in a period begin with, so that their rows can be deleted as one range.
 func (p period) prefix() []byte {
-	return binary.BigEndian.AppendUint64([]byte{kv.HistoryKey, byte(p.window)}, uint64(p.number))
+	return binary.BigEndian.AppendUint64([]byte{kv.HistoryKey, byte(p.level)}, uint64(p.number))
 }
 
 // key returns the key of a row in a store.
 func (p period) key(id likes.VideoID) []byte {
 	if id == Site {
-		p.window += siteLevel
+		p.level += siteLevel
 	}
 	return append(p.prefix(), id...)
 }
@@ -92,7 +92,7 @@ func eachCount(row []byte, level int, use func(window byte, c closedCount)) {
 
 // each calls the function 'use' with the counts that a row of p has in the windows [begin, end), in order.
 func (p period) each(row []byte, begin, end int64, use func(n int64, c closedCount)) {
-	eachCount(row, p.window, func(i byte, c closedCount) {
+	eachCount(row, p.level, func(i byte, c closedCount) {
 		if n := p.number*perPeriod + int64(i); n >= begin && n < end {
 			use(n, c)
 		}
@@ -109,4 +109,22 @@ func reader(row []byte) rowReader { return rowReader{kv.Reader{Rest: row}} }
 func (r *rowReader) closedCount() closedCount {
 	r.Rest = r.Rest[1:]
 	return closedCount{r.Unsigned(), r.Unsigned(), r.Unsigned(), r.Signed()}
+}
+
+// rowSource returns the row of a video, or nothing if it has none.
+type rowSource func(period, likes.VideoID) ([]byte, error)
+
+// eachWindow calls the function 'use' with each count of a video in the windows [begin, end), oldest first.
+// Windows are numbered from the Unix epoch.
+func eachWindow(rows rowSource, level int, id likes.VideoID, begin, end int64,
+	use func(n int64, c closedCount),
+) error {
+	for p := (period{level, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
+		row, err := rows(p, id)
+		if err != nil {
+			return err
+		}
+		p.each(row, begin, end, use)
+	}
+	return nil
 }

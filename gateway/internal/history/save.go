@@ -25,7 +25,7 @@ type State struct {
 }
 
 type savedPeriod struct {
-	Window int   `json:"window"`
+	Level  int   `json:"window"`
 	Number int64 `json:"number"`
 	Size   int   `json:"size"`
 }
@@ -34,22 +34,22 @@ type savedPeriod struct {
 // both, and then calls [History.Saved]. Meanwhile, the history may change.
 func (h *History) Changed() ([]kv.Row, State) {
 	h.mu.Lock()
-	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost, Site: !h.unsummed,
+	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.rows.dropped, Lost: h.sums.lost, Site: !h.sums.unsummed,
 		Began: h.began}
-	if h.room.KeepsDays {
-		s.SiteHours = new(h.siteHours)
+	if h.rows.keepsSiteHours {
+		s.SiteHours = new(h.sums.siteHours)
 	}
-	h.saving = make(map[period]map[likes.VideoID][]byte)
-	for p, r := range h.periods {
-		s.Periods = append(s.Periods, savedPeriod{p.window, p.number, r.size})
+	h.rows.saving = make(map[period]map[likes.VideoID][]byte)
+	for p, r := range h.rows.periods {
+		s.Periods = append(s.Periods, savedPeriod{p.level, p.number, r.size})
 		if len(r.inMemory) > 0 {
-			h.saving[p], r.inMemory = r.inMemory, make(map[likes.VideoID][]byte)
+			h.rows.saving[p], r.inMemory = r.inMemory, make(map[likes.VideoID][]byte)
 		}
 	}
-	all := make([]kv.Row, 0, h.unsaved)
-	h.unsaved = 0
+	all := make([]kv.Row, 0, h.rows.unsaved)
+	h.rows.unsaved = 0
 	h.mu.Unlock()
-	for p, videos := range h.saving { // no lock is needed: only this goroutine replaces h.saving
+	for p, videos := range h.rows.saving { // no lock is needed: only this goroutine replaces h.rows.saving
 		for id, row := range videos {
 			all = append(all, kv.Row{Key: p.key(id), Value: row})
 		}
@@ -62,19 +62,19 @@ func (h *History) Changed() ([]kv.Row, State) {
 func (h *History) Saved(written bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for p, videos := range h.saving {
-		r := h.periods[p]
+	for p, videos := range h.rows.saving {
+		r := h.rows.periods[p]
 		if written || r == nil { // r is nil if the period was dropped meanwhile
 			continue
 		}
 		for id, row := range videos {
-			if _, newer := r.inMemory[id]; !newer && !h.isDropped(p, id) {
+			if _, newer := r.inMemory[id]; !newer && !h.rows.isDropped(p, id) {
 				r.inMemory[id] = row
-				h.unsaved++
+				h.rows.unsaved++
 			}
 		}
 	}
-	h.saving = nil
+	h.rows.saving = nil
 }
 
 // ClearDropped deletes the rows of dropped periods from the store. The arguments describe the history at
@@ -86,13 +86,13 @@ func (h *History) ClearDropped(before, now *State) error {
 			continue
 		}
 		end := period{i, now.Dropped[i] / h.length(i) / perPeriod}
-		if err := h.store.Clear(period{i, 0}.prefix(), end.prefix()); err != nil {
+		if err := h.rows.disk.Clear(period{i, 0}.prefix(), end.prefix()); err != nil {
 			return err
 		}
-		if h.outlasts(end, Site) {
+		if h.rows.outlasts(end, Site) {
 			continue
 		}
-		if err := h.store.Clear(period{i, 0}.key(Site), end.key(Site)); err != nil {
+		if err := h.rows.disk.Clear(period{i, 0}.key(Site), end.key(Site)); err != nil {
 			return err
 		}
 	}
@@ -104,19 +104,19 @@ func (h *History) Resume(s *State) {
 	h.Clear()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.done, h.dropped, h.lost, h.began = s.Done, s.Dropped, s.Lost, cmp.Or(s.Began, h.began)
-	h.unsummed = !s.Site && len(s.Periods) > 0
+	h.done, h.rows.dropped, h.sums.lost, h.began = s.Done, s.Dropped, s.Lost, cmp.Or(s.Began, h.began)
+	h.sums.unsummed = !s.Site && len(s.Periods) > 0
 	for i := range h.filled {
 		h.filled[i] = max(s.Filled, s.FilledByTopic[i])
 	}
-	h.siteHours = s.Dropped[hours]
+	h.sums.siteHours = s.Dropped[hours]
 	if s.SiteHours != nil {
-		h.siteHours = *s.SiteHours
+		h.sums.siteHours = *s.SiteHours
 	}
 	for _, saved := range s.Periods {
-		p, r := period{saved.Window, saved.Number}, &videoRows{inMemory: make(map[likes.VideoID][]byte)}
-		h.periods[p] = r
-		h.resize(p, r, saved.Size)
+		p, r := period{saved.Level, saved.Number}, &videoRows{inMemory: make(map[likes.VideoID][]byte)}
+		h.rows.periods[p] = r
+		h.rows.resize(p, r, saved.Size)
 	}
 }
 
@@ -125,5 +125,5 @@ func (h *History) Resume(s *State) {
 func (h *History) IsFull() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.store != nil && h.unsaved >= kv.MaxUnsaved
+	return h.rows.disk != nil && h.rows.unsaved >= kv.MaxUnsaved
 }

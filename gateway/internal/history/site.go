@@ -1,10 +1,8 @@
 package history
 
 import (
-	"errors"
 	"slices"
 
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -33,85 +31,52 @@ func (t *tally) row(level int) []byte {
 		if c == (closedCount{}) {
 			continue
 		}
-		if row = c.append(row, byte(i)); level > source {
+		row = c.append(row, byte(i))
+		if level > source {
 			row = append(row, 0, 0) // a sum that names no parts
 		}
 	}
 	return slices.Clone(row)
 }
 
-// changeSite applies the change of a video's row to the row of the [Site]. The caller holds mu.
-func (h *History) changeSite(p period, before, after []byte) error {
-	if h.unsummed {
+// changeSite applies the change of a video's row to the row of the [Site].
+func (m *summer) changeSite(p period, before, after []byte) error {
+	if m.unsummed {
 		return nil
 	}
-	site, err := h.row(p, Site)
+	site, err := m.rows.row(p, Site)
 	if err != nil {
 		return err
 	}
 	var t tally
-	t.add(p.window, site, 1)
-	t.add(p.window, before, -1)
-	t.add(p.window, after, 1)
-	h.replace(p, Site, site, t.row(p.window))
+	t.add(p.level, site, 1)
+	t.add(p.level, before, -1)
+	t.add(p.level, after, 1)
+	m.rows.replace(p, Site, site, t.row(p.level))
 	return nil
 }
 
-// outlasts reports whether a row stays when its period is dropped, and so takes no room. Where days are kept, the hours
-// of the [Site] are too: they are tiny, and give its days in other time zones.
-func (h *History) outlasts(p period, id likes.VideoID) bool {
-	return id == Site && p.window == hours && h.room.KeepsDays
-}
-
-// addToSiteHour follows a change of a video's day in an hour that only the [Site] still has. The caller holds mu.
-func (h *History) addToSiteHour(hour int64, before, after closedCount) error {
+// addToSiteHour follows a change of a video's day in an hour that only the [Site] still has.
+func (m *summer) addToSiteHour(hour int64, before, after closedCount) error {
 	if before == after {
 		return nil
 	}
 	asRow := func(c closedCount) []byte { return append(c.append(nil, byte(hour%perPeriod)), 0, 0) }
-	err := h.changeSite(period{hours, hour / perPeriod}, asRow(before), asRow(after))
+	err := m.changeSite(period{hours, hour / perPeriod}, asRow(before), asRow(after))
 	if err != nil { // the day has changed, so another attempt would find nothing to add
-		h.siteHours = max(h.siteHours, (hour+1)*h.length(hours))
+		m.siteHours = max(m.siteHours, (hour+1)*m.length(hours))
 	}
 	return err
 }
 
 // giveUpSiteHours prepares the erasure of a video up to an instant. Where its hours are gone, they cannot be taken out
-// of those of the [Site], which are then complete only after the video's last such day. The caller holds mu.
-func (h *History) giveUpSiteHours(id likes.VideoID, until int64) error {
-	day, gone := h.length(days), min(until, h.dropped[hours])
-	if !h.room.KeepsDays || gone <= h.siteHours {
+// of those of the [Site], which are then complete only after the video's last such day.
+func (m *summer) giveUpSiteHours(id likes.VideoID, until int64) error {
+	day, gone := m.length(days), min(until, m.rows.dropped[hours])
+	if !m.rows.keepsSiteHours || gone <= m.siteHours {
 		return nil
 	}
-	return h.each(h.row, days, id, h.siteHours/day, (gone+day-1)/day, func(n int64, _ closedCount) {
-		h.siteHours = min((n+1)*day, h.dropped[hours])
+	return eachWindow(m.rows.row, days, id, m.siteHours/day, (gone+day-1)/day, func(n int64, _ closedCount) {
+		m.siteHours = min((n+1)*day, m.rows.dropped[hours])
 	})
-}
-
-// SumSite makes the rows of the [Site], if the store was last written by a release that does not keep them. If the
-// store is no Scanner, reads of the Site fail instead.
-func (h *History) SumSite() error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if !h.unsummed {
-		return nil
-	}
-	h.log.Info("adding the site's history to the counts on disk")
-	for p, r := range h.periods {
-		var t tally
-		size := 0 // the saved size may include an outdated row of the Site
-		err := h.scan(p, h.unsavedRows(p), func(id likes.VideoID, row []byte) {
-			t.add(p.window, row, 1)
-			size += rowSize(id, row)
-		})
-		if errors.Is(err, kv.ErrNoScan) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		h.resize(p, r, size)
-		h.replace(p, Site, nil, t.row(p.window))
-	}
-	h.unsummed = false
-	return nil
 }

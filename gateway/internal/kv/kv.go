@@ -29,23 +29,15 @@ type Scanner interface {
 // Folder is the Store in COUNTER_GATEWAY_DIR. Its Scan lists the rows in the order of their keys.
 type Folder interface {
 	Scanner
-	Room() Room
+	Capacity() Capacity
 }
 
-// Room says how much the users of a Store may keep.
-type Room struct {
+// Capacity says how much the users of a Store may keep.
+type Capacity struct {
 	// KeepsDays lets the history keep all its days, and take a share of DiskBytes for the shorter windows.
 	KeepsDays  bool
 	DiskBytes  uint64 // the size of the disk; 0 if it is not known
 	CacheBytes int    // memory for copies of rows
-}
-
-// RoomOf returns the Room of a Folder, and none for any other Store.
-func RoomOf(s Store) Room {
-	if f, is := s.(Folder); is {
-		return f.Room()
-	}
-	return Room{}
 }
 
 // Keeper is a Store that can keep a copy of its history when the feed has to begin a new one.
@@ -54,23 +46,17 @@ type Keeper interface {
 	SetAside() error
 }
 
+// Opener is a Store whose other methods fail until Open has succeeded.
+type Opener interface {
+	// Open does nothing if the store is open.
+	Open() error
+}
+
 // SetAside returns the path, within a gateway's folder and without an ending, for what is set aside at an instant.
 func SetAside(at time.Time) string { return "set-aside/" + at.UTC().Format("20060102T150405.000Z") }
 
-// ErrNoScan is the error of [Scan] for a Store that is no Scanner.
+// ErrNoScan is the error of [Disk.Scan] for a Store that is no Scanner.
 var ErrNoScan = errors.New("the store cannot list its rows")
-
-// Scan calls [Scanner.Scan], and returns any error as an [*Error].
-func Scan(s Store, begin, end []byte, use func(key, value []byte)) error {
-	scanner, can := s.(Scanner)
-	if !can {
-		return &Error{ErrNoScan}
-	}
-	if err := scanner.Scan(begin, end, use); err != nil {
-		return &Error{err}
-	}
-	return nil
-}
 
 // Row is a row of a Store. Writing a Row whose Value is nil deletes the row.
 type Row struct{ Key, Value []byte }

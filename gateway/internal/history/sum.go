@@ -1,25 +1,9 @@
 package history
 
 import (
-	"cmp"
 	"encoding/binary"
 	"slices"
-	"time"
-
-	"distributed-counter/likes"
 )
-
-// A level is a length of windows in the history. The first levels are those of likes.Windows. UTC hours and days
-// follow, which are sums of the final counts of the level 'source'.
-const (
-	source = len(likes.Windows) - 1 + iota
-	hours
-	days
-	levels
-)
-
-// HasSums reports whether hours and days can be summed with panes of this length: no window may span two hours.
-func HasSums(pane time.Duration) bool { return time.Hour%(likes.LongestWindow*pane) == 0 }
 
 // sum is the count of an hour or a day. It knows which windows it includes, so it can take them in any order and
 // any number of times, and does not depend on how long the history keeps them.
@@ -108,58 +92,6 @@ func changeSum(row []byte, index byte, by func(*sum)) []byte {
 	return slices.Concat(before, entry, rest)
 }
 
-// addToSums adds the count of window n of the level 'source' to its hour and its day. See [sum.include] for 'old'.
-// The caller holds mu.
-func (h *History) addToSums(id likes.VideoID, n int64, c closedCount, old *closedCount) error {
-	if !HasSums(h.pane) {
-		return nil
-	}
-	var before, after closedCount // of the day
-	for level := hours; level < levels; level++ {
-		parts := h.length(level) / h.length(source)
-		if n/parts*h.length(level) < h.dropped[level] {
-			continue
-		}
-		err := h.change(period{level, n / parts / perPeriod}, id, func(row []byte) []byte {
-			return changeSum(row, byte(n/parts%perPeriod), func(s *sum) {
-				before = s.closedCount
-				s.include(int(n%parts), c, old)
-				after = s.closedCount
-			})
-		})
-		if err != nil {
-			return err
-		}
-	}
-	hour := n * h.length(source) / h.length(hours)
-	if h.room.KeepsDays && hour*h.length(hours) < h.dropped[hours] {
-		return h.addToSiteHour(hour, before, after)
-	}
-	return nil
-}
-
-// eraseWithin removes the windows that have ended by an instant from the sum that contains this instant. A sum
-// cannot be taken apart, so it is made again from its later windows. If the history has dropped one of them, the
-// level is no longer complete. The caller holds mu.
-func (h *History) eraseWithin(level int, id likes.VideoID, until int64) error {
-	n, parts := until/h.length(level), h.length(level)/h.length(source)
-	first := int(until / h.length(source) % parts) // the first window that stays
-	later := make(map[int]closedCount)
-	err := h.each(h.row, source, id, n*parts+int64(first), (n+1)*parts, func(window int64, c closedCount) {
-		later[int(window%parts)] = c
-	})
-	if err != nil {
-		return err
-	}
-	return h.change(period{level, n / perPeriod}, id, func(row []byte) []byte {
-		return changeSum(row, byte(n%perPeriod), func(s *sum) {
-			if !s.keepFrom(first, later) {
-				h.lost[level] = max(h.lost[level], (n+1)*h.length(level))
-			}
-		})
-	})
-}
-
 // keepFrom removes the windows before 'first', given the counts of later ones. It reports whether it had all that
 // it needed.
 func (s *sum) keepFrom(first int, later map[int]closedCount) bool {
@@ -179,25 +111,4 @@ func (s *sum) keepFrom(first int, later map[int]closedCount) bool {
 		*s = kept
 	}
 	return whole || !erased
-}
-
-// SumOldRows makes the hours and days of a store of format 1, which has none.
-func (h *History) SumOldRows() error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.lost[hours], h.lost[days] = h.dropped[source], h.dropped[source]
-	for _, p := range h.periodsOf(source) {
-		var failed error
-		err := h.scan(p, h.unsavedRows(p), func(id likes.VideoID, row []byte) {
-			eachCount(row, source, func(i byte, c closedCount) {
-				if failed == nil {
-					failed = h.addToSums(id, p.number*perPeriod+int64(i), c, nil)
-				}
-			})
-		})
-		if err = cmp.Or(err, failed); err != nil {
-			return err
-		}
-	}
-	return h.makeRoom()
 }

@@ -1,0 +1,234 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/likes"
+)
+
+// cache holds the rows of a history, and knows their sizes. With a disk, only those that have changed since the last
+// save are in memory. It has no lock, and does not know what a row means for another.
+type cache struct {
+	scale
+	usage
+	disk           *kv.Disk // nil: everything stays in memory
+	keepsSiteHours bool
+	version        *atomic.Uint64 // grows with each change
+
+	periods map[period]*videoRows
+	saving  map[period]map[likes.VideoID][]byte // rows that are being written to the store; read-only
+	unsaved int                                 // rows in memory
+	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
+}
+
+// videoRows are the rows of all videos in a period.
+type videoRows struct {
+	size     int // estimated bytes of these rows, including those in the store
+	inMemory map[likes.VideoID][]byte
+}
+
+// replace replaces the row 'before' of a video.
+func (c *cache) replace(p period, id likes.VideoID, before, after []byte) {
+	if len(after) == 0 {
+		after = nil // only nil deletes a row from the store
+	}
+	c.version.Add(1)
+	r := c.periods[p]
+	if r == nil {
+		r = &videoRows{inMemory: make(map[likes.VideoID][]byte)}
+		c.periods[p] = r
+	}
+	if _, is := r.inMemory[id]; !is {
+		c.unsaved++
+	}
+	r.inMemory[id] = after
+	if len(after) == 0 && c.disk == nil {
+		delete(r.inMemory, id)
+	}
+	if !c.outlasts(p, id) {
+		c.resize(p, r, r.size+rowSize(id, after)-rowSize(id, before))
+	}
+}
+
+// row returns the row of a video, or nothing if it has none.
+func (c *cache) row(p period, id likes.VideoID) ([]byte, error) {
+	if row, known := c.known(p, id); known {
+		return row, nil
+	}
+	return c.disk.Get(p.key(id))
+}
+
+// known returns the row of a video from memory. It reports false if the row has to be
+// looked up in the store.
+func (c *cache) known(p period, id likes.VideoID) ([]byte, bool) {
+	r := c.periods[p]
+	if r == nil || c.isDropped(p, id) {
+		return nil, true
+	}
+	if row, is := r.inMemory[id]; is || c.disk == nil {
+		return row, true
+	}
+	row, is := c.saving[p][id]
+	return row, is
+}
+
+// isDropped reports whether a period that the history still knows has lost a video's row.
+func (c *cache) isDropped(p period, id likes.VideoID) bool {
+	return c.end(p) <= c.dropped[p.level] && !c.outlasts(p, id)
+}
+
+// outlasts reports whether a row stays when its period is dropped, and so takes no space. Where days are kept, the hours
+// of the [Site] are too: they are tiny, and give its days in other time zones.
+func (c *cache) outlasts(p period, id likes.VideoID) bool {
+	return id == Site && p.level == hours && c.keepsSiteHours
+}
+
+// unsavedRows returns the rows of a period that are in memory, or nil if there is no such period.
+func (c *cache) unsavedRows(p period) map[likes.VideoID][]byte {
+	r := c.periods[p]
+	if r == nil || c.isDropped(p, anyVideo) {
+		return nil
+	}
+	rows := make(map[likes.VideoID][]byte, len(c.saving[p])+len(r.inMemory))
+	maps.Copy(rows, c.saving[p])
+	maps.Copy(rows, r.inMemory)
+	return rows
+}
+
+// scan calls the function 'use' with each video's row in a period, given the result of [cache.unsavedRows]. A row
+// is valid only during the call.
+func (c *cache) scan(p period, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte)) error {
+	for id, row := range unsaved {
+		if len(row) > 0 && id != Site {
+			use(id, row)
+		}
+	}
+	if unsaved == nil || c.disk == nil {
+		return nil
+	}
+	return c.scanSaved(p, func(id likes.VideoID, row []byte) {
+		if _, newer := unsaved[id]; !newer {
+			use(id, row)
+		}
+	})
+}
+
+// scanSaved calls the function 'use' with each video's row that the store has of a period.
+func (c *cache) scanSaved(p period, use func(likes.VideoID, []byte)) error {
+	prefix := p.prefix()
+	return c.disk.Scan(prefix, period{p.level, p.number + 1}.prefix(), func(key, row []byte) {
+		use(likes.VideoID(key[len(prefix):]), row)
+	})
+}
+
+// scanInOrder is like [cache.scan], in the order of the ids. It may also pass empty rows.
+func (c *cache) scanInOrder(p period, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte)) error {
+	sorted := c.disk != nil && c.disk.IsSorted()
+	if c.disk != nil && !sorted {
+		all := make(map[likes.VideoID][]byte)
+		if err := c.scan(p, unsaved, func(id likes.VideoID, row []byte) { all[id] = slices.Clone(row) }); err != nil {
+			return err
+		}
+		unsaved = all
+	}
+	delete(unsaved, Site)
+	ids := slices.Sorted(maps.Keys(unsaved))
+	var err error
+	if sorted && unsaved != nil {
+		err = c.scanSaved(p, func(id likes.VideoID, row []byte) {
+			for ; len(ids) > 0 && ids[0] <= id; ids = ids[1:] {
+				use(ids[0], unsaved[ids[0]])
+			}
+			if _, newer := unsaved[id]; !newer {
+				use(id, row)
+			}
+		})
+	}
+	for _, id := range ids {
+		use(id, unsaved[id])
+	}
+	return err
+}
+
+// resize sets the size of a period's rows.
+func (c *cache) resize(p period, r *videoRows, size int) {
+	size = max(size, 0) // releases differ in whether they count the row of the Site
+	c.sizes[p.level] += size - r.size
+	c.counts[p.level] += min(size, 1) - min(r.size, 1)
+	r.size = size
+}
+
+// periodsOf returns the periods of a level that have rows, oldest first.
+func (c *cache) periodsOf(level int) []period {
+	var all []period
+	for p, r := range c.periods {
+		if p.level == level && r.size > 0 {
+			all = append(all, p)
+		}
+	}
+	slices.SortFunc(all, func(a, b period) int { return cmp.Compare(a.number, b.number) })
+	return all
+}
+
+// drop forgets the rows of a period, except one that outlasts them.
+func (c *cache) drop(p period, r *videoRows) {
+	c.resize(p, r, 0)
+	c.unsaved -= len(r.inMemory)
+	maps.DeleteFunc(r.inMemory, func(id likes.VideoID, _ []byte) bool { return !c.outlasts(p, id) })
+	c.unsaved += len(r.inMemory)
+	if !c.outlasts(p, Site) {
+		delete(c.periods, p)
+	}
+}
+
+// halve drops the older half of the windows that a period has, and at least one.
+func (c *cache) halve(p period) error {
+	rows := make(map[likes.VideoID][]byte)
+	first, last := byte(perPeriod-1), byte(0)
+	err := c.scan(p, c.unsavedRows(p), func(id likes.VideoID, row []byte) {
+		rows[id] = slices.Clone(row)
+		eachCount(row, p.level, func(i byte, _ closedCount) { first, last = min(first, i), max(last, i) })
+	})
+	if err != nil {
+		return err
+	}
+	keep := (first+last)/2 + 1
+	if len(rows) == 0 {
+		keep = perPeriod // the period's size is wrong; dropping it whole corrects that
+	}
+	if !c.outlasts(p, Site) {
+		if rows[Site], err = c.row(p, Site); err != nil {
+			return err
+		}
+	}
+	for id, row := range rows {
+		if after := keepFrom(row, p.level, keep); len(after) < len(row) {
+			c.replace(p, id, row, slices.Clone(after))
+		}
+	}
+	c.dropped[p.level] = max(c.dropped[p.level], (p.number*perPeriod+int64(keep))*c.length(p.level))
+	return nil
+}
+
+// dropOldest drops the oldest period of a level, which is cheap. If that would leave the level with little or
+// nothing, it drops only half of that period, unless the period has more than mostHalved bytes.
+func (c *cache) dropOldest(level, mostHalved int) error {
+	all := c.periodsOf(level)
+	oldest := all[0]
+	canHalve := (c.disk == nil || c.disk.CanScan()) && c.periods[oldest].size <= mostHalved
+	if len(all) > 2 || !canHalve {
+		c.dropped[level] = max(c.dropped[level], c.end(oldest))
+	} else if err := c.halve(oldest); err != nil {
+		return err
+	}
+	for p, r := range c.periods {
+		if p.level == level && c.end(p) <= c.dropped[level] {
+			c.drop(p, r)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,127 @@
+package history
+
+import (
+	"bytes"
+	"math"
+
+	"distributed-counter/likes"
+)
+
+// summer changes the counts in a cache, and keeps all that is summed from them in step: the hours and days of each
+// video, and the rows of the [Site]. It has no lock.
+type summer struct {
+	scale
+	rows      *cache
+	lost      [levels]int64 // sums that begin before this instant may lack counts; in ms
+	siteHours int64         // as in State, if the cache keeps them
+	unsummed  bool          // the rows of the Site are missing or outdated
+}
+
+// add sets a video's count in window n of a level of likes.Windows.
+func (m *summer) add(level int, id likes.VideoID, n int64, c closedCount) error {
+	var old *closedCount
+	if n*m.length(level) >= m.rows.dropped[level] {
+		err := m.change(period{level, n / perPeriod}, id, func(row []byte) []byte {
+			row, old = setCount(row, byte(n%perPeriod), &c)
+			return row
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if level == source && n >= 0 {
+		return m.addToSums(id, n, c, old)
+	}
+	return nil
+}
+
+// change replaces the row of a video with the result of the function 'by'.
+func (m *summer) change(p period, id likes.VideoID, by func(row []byte) []byte) error {
+	before, err := m.rows.row(p, id)
+	if err != nil {
+		return err
+	}
+	after := by(before)
+	if bytes.Equal(before, after) {
+		return nil
+	}
+	if err := m.changeSite(p, before, after); err != nil {
+		return err
+	}
+	m.rows.replace(p, id, before, after)
+	return nil
+}
+
+// addToSums adds the count of window n of the level 'source' to its hour and its day. See [sum.include] for 'old'.
+func (m *summer) addToSums(id likes.VideoID, n int64, c closedCount, old *closedCount) error {
+	if !HasSums(m.pane) {
+		return nil
+	}
+	var before, after closedCount // of the day
+	for level := hours; level < levels; level++ {
+		parts := m.length(level) / m.length(source)
+		if n/parts*m.length(level) < m.rows.dropped[level] {
+			continue
+		}
+		err := m.change(period{level, n / parts / perPeriod}, id, func(row []byte) []byte {
+			return changeSum(row, byte(n/parts%perPeriod), func(s *sum) {
+				before = s.closedCount
+				s.include(int(n%parts), c, old)
+				after = s.closedCount
+			})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	hour := n * m.length(source) / m.length(hours)
+	if m.rows.keepsSiteHours && hour*m.length(hours) < m.rows.dropped[hours] {
+		return m.addToSiteHour(hour, before, after)
+	}
+	return nil
+}
+
+// erase deletes the counts of a video in windows that have ended by the given instant, in ms.
+func (m *summer) erase(id likes.VideoID, until int64) error {
+	if err := m.giveUpSiteHours(id, until); err != nil {
+		return err
+	}
+	for p := range m.rows.periods {
+		ended := until/m.length(p.level) - p.number*perPeriod // how many of the period's windows ended
+		if ended <= 0 {
+			continue
+		}
+		first := byte(min(ended, math.MaxUint8))
+		if err := m.change(p, id, func(row []byte) []byte { return keepFrom(row, p.level, first) }); err != nil {
+			return err
+		}
+	}
+	for level := hours; level < levels && HasSums(m.pane) && until > 0; level++ {
+		if err := m.eraseWithin(level, id, until); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eraseWithin removes the windows that have ended by an instant from the sum that contains this instant. A sum
+// cannot be taken apart, so it is made again from its later windows. If the history has dropped one of them, the
+// level is no longer complete.
+func (m *summer) eraseWithin(level int, id likes.VideoID, until int64) error {
+	n, parts := until/m.length(level), m.length(level)/m.length(source)
+	first := int(until / m.length(source) % parts) // the first window that stays
+	later := make(map[int]closedCount)
+	err := eachWindow(m.rows.row, source, id, n*parts+int64(first), (n+1)*parts, func(window int64, c closedCount) {
+		later[int(window%parts)] = c
+	})
+	if err != nil {
+		return err
+	}
+	return m.change(period{level, n / perPeriod}, id, func(row []byte) []byte {
+		return changeSum(row, byte(n%perPeriod), func(s *sum) {
+			if !s.keepFrom(first, later) {
+				m.lost[level] = max(m.lost[level], (n+1)*m.length(level))
+			}
+		})
+	})
+}
