@@ -14,6 +14,7 @@ import (
 //	admin=HOST:PORT        every task; the value may be empty         5a45298a
 //	keys=1m30s             PARTITION, while it forgets keys early     bbed283f
 //	sent=119               COUNT                                      3b7bb7e1
+//	final=1800000000000    COUNT, once it has published a pane        after 83df2219
 //	waits=12s              COUNT, while running counts wait long      62d1c265
 //	topic=HEX              every task                                 5a45298a
 //	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   3b7bb7e1
@@ -24,7 +25,8 @@ import (
 //	read=HOST:PORT         VIEWER                                     bbed283f
 //
 // No value has a space, so the group is escaped as in a URL's query. A loss has From, To, Noticed, First, Next and
-// Cause. Times are Unix seconds, and an unknown From is negative. Release e56359cd writes no metadata.
+// Cause. Times are Unix seconds, but final has milliseconds. An unknown From is negative.
+// Release e56359cd writes no metadata.
 //
 // All releases skip the words that they do not know, so a new note may stand anywhere after the first word.
 type Offset struct {
@@ -37,6 +39,8 @@ type Offset struct {
 	// Sent is the offset before which COUNT's committed running counts include all sums, or nil if it is not stated.
 	// The group's offset itself says only what COUNT has folded.
 	Sent *int64
+	// Final is the instant before which COUNT has committed the final counts of all panes, or zero if it is not stated.
+	Final time.Time
 	// Waits is how long COUNT's oldest running counts have waited for their turn, or 0 if that is below [LongWait].
 	Waits time.Duration
 	// Topic is the id of the offset's topic, in hex. It differs if the offset is a copy, or a leftover.
@@ -78,6 +82,9 @@ func (o Offset) String() string {
 	}
 	if o.Sent != nil {
 		add("sent", *o.Sent)
+	}
+	if !o.Final.IsZero() {
+		add("final", o.Final.UnixMilli())
 	}
 	if o.Waits > 0 {
 		add("waits", o.Waits)
@@ -124,6 +131,10 @@ func (o *Offset) set(key, value string) {
 	case "sent":
 		if sent, err := strconv.ParseInt(value, 10, 64); err == nil {
 			o.Sent = &sent
+		}
+	case "final":
+		if ms, err := strconv.ParseInt(value, 10, 64); err == nil {
+			o.Final = time.UnixMilli(ms)
 		}
 	case "waits":
 		if waits, err := time.ParseDuration(value); err == nil {

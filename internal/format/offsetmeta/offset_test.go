@@ -41,6 +41,7 @@ func TestOffsetsOfReleases(t *testing.T) {
 func TestEachNoteHasItsField(t *testing.T) {
 	for metadata, want := range map[string]Offset{
 		"admin= topic=":                {},
+		"admin= final=1500 topic=":     {Final: time.UnixMilli(1500)},
 		"admin= waits=12s topic=":      {Waits: 12 * time.Second},
 		"admin= keys=0s sent=0 topic=": {Keys: new(time.Duration(0)), Sent: new(int64(0))},
 		"admin=:1 keys=1m30s sent=7 topic=0a COUNTER_B=5s COUNTER_A=#12 fleet=my+group%2C,i,r,l,1,5,10,, retention=-1 " +

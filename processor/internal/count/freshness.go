@@ -53,6 +53,13 @@ func (c *countRun) reportProgress(end health.EndOffset) {
 	}
 }
 
+// noteFinal notes which panes are published. Gateways cannot see that, since a pane without likes leaves no record.
+func (c *countRun) noteFinal() {
+	if p := c.counter.Position().Published; p != likes.Never {
+		c.task.Progress.NoteFinal(p.Start(c.env.Pane))
+	}
+}
+
 // noteRunningSent notes that running counts are committed.
 func (c *countRun) noteRunningSent() {
 	if !c.in.inParts {

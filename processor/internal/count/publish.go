@@ -49,6 +49,7 @@ func (c *countRun) applyChunk(ctx context.Context, chunk *window.Chunk, position
 		return fmt.Errorf("apply publication: %w", err)
 	}
 	c.counter.Apply(chunk)
+	c.noteFinal()
 	c.task.Progress.NoteResult()
 	c.env.Metrics.Published.Add(float64(finals))
 	c.deleteOldSums(ctx)

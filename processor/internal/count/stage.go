@@ -197,6 +197,7 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 		traced:   task.TracedLikes{Tracer: t.Tracer},
 	}
 	t.Progress.NoteSent(0) // nothing says which running counts the predecessor has sent
+	c.noteFinal()
 	t.Resume("counting", from.next)
 	c.subscribe(kgo.NewOffset().At(from.next).WithEpoch(from.epoch))
 	return c.lead(ctx)

@@ -38,6 +38,7 @@ type Progress struct {
 	next    int64      // the next offset of the stage's topic to commit (in PARTITION) or to fold (in COUNT)
 	sent    int64      // in COUNT: committed running counts include the batches before this offset
 	sends   bool       // whether the field sent was ever set
+	final   time.Time  // in COUNT: all panes before this instant are published
 	waiting time.Time  // in COUNT: since when running counts have waited for their turn; zero if none does
 
 	// done is an instant: the task has finished all work that was due by then. In PARTITION,
@@ -121,6 +122,20 @@ func (d *Progress) Sent() (int64, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.sent, d.sends
+}
+
+// NoteFinal notes that the final counts of all panes before an instant are committed.
+func (d *Progress) NoteFinal(before time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.final = before
+}
+
+// Final returns the instant of [Progress.NoteFinal], or zero.
+func (d *Progress) Final() time.Time {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.final
 }
 
 // NoteWaiting notes since when running counts have waited for their turn. The zero time means that none does.

@@ -43,7 +43,7 @@ func (m *member) offsets() map[int32]int64 {
 
 // taskNotes returns the notes of a task that can change while its offset does not.
 func taskNotes(t *task.Task) offsetmeta.Offset {
-	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind()}
+	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind(), Final: t.Progress.Final()}
 	if kept, short := t.Progress.KeyWindow(); short {
 		noted.Keys = &kept
 	}
