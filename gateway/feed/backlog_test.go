@@ -12,6 +12,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/kv/kvtest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
@@ -78,7 +79,7 @@ func TestFinalCountsGiveWay(t *testing.T) {
 	race.SkipSlow(t)
 	inWorld(t, func(w *world) {
 		const videos = 50_000 // more than the backlog holds
-		w.history, w.store = 1<<30, &slowDisk{Store: feed.NewDisk(), read: time.Millisecond}
+		w.history, w.store = 1<<30, &slowDisk{Store: kvtest.New(), read: time.Millisecond}
 		w.create()
 		f, stop := w.feed()
 		defer stop()
@@ -94,8 +95,8 @@ func TestFinalCountsGiveWay(t *testing.T) {
 			t.Errorf("after more than a minute: %+v, want a stale history", s)
 		}
 		w.staysLive(f, time.Minute)
-		if got, s := siteLikes(f, start), f.HistoryState(); got != videos || s != f.State() {
-			t.Errorf("in the end: %d likes in the state %+v, want %d in the state %+v", got, s, videos, f.State())
+		if got, s := siteLikes(f, start), f.HistoryState(); got != videos || s.Stale || !f.Status().HistoryRead.Equal(f.State().AsOf) {
+			t.Errorf("in the end: %d likes in the state %+v, want %d, and read up to %+v", got, s, videos, f.State())
 		}
 	})
 }
@@ -105,7 +106,7 @@ func TestFinalCountsWaitForTheDisk(t *testing.T) {
 	race.SkipSlow(t)
 	inWorld(t, func(w *world) {
 		const videos = 80_000
-		disk := &slowDisk{Store: feed.NewDisk()}
+		disk := &slowDisk{Store: kvtest.New()}
 		w.history, w.store = 1<<30, disk
 		w.create()
 		f, stop := w.feed()

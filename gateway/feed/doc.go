@@ -16,7 +16,11 @@
 // publishes several windows at once, and clients need them all.
 //
 // Running counts go first. The final counts of a large window take the time that is left, so the history may lag
-// behind the totals: see [Feed.HistoryState]. If the store refuses the history's rows, final counts wait in Kafka.
+// behind the totals: see [Feed.HistoryState]. If the store refuses the history's rows, the audience still gets all
+// counts, and the history catches up from Kafka afterwards.
+//
+// The work is done by packages in gateway/internal: tail reads and saves, counts and history hold what it has read,
+// resume decides what becomes of a store, freshness finds out how complete all that is, and status says so.
 //
 // # Memory
 //
@@ -24,7 +28,7 @@
 // per window. This size does not grow with time, and nothing is kept per client. A million
 // videos take 350 MB. The feed keeps every video that ever got a like, just as the compacted topic does.
 //
-// With a [Store], the feed keeps what has changed in the last second. Every second or two, these changes are
+// With a [Store], the feed keeps only recent changes. Every second or two, or every five if they are many, they are
 // written to the store atomically, together with the offsets up to which the topics were read. After a restart,
 // a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
 // store does not match the topics in Kafka, the feed reads all counts again. Beside the changes, it keeps copies of

@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 
@@ -32,7 +33,7 @@ func testLostWhileAway(t *testing.T, beforeLoss, afterLoss func(*world)) {
 	inWorld(t, func(w *world) {
 		w.restartKafka(kfake.DataDir(dir), func() {})
 		w.create()
-		w.store = feed.NewDisk()
+		w.store = kvtest.New()
 		publish := func(ids ...likes.VideoID) {
 			for _, id := range ids {
 				r := w.liveRecord(id, 1, 1)
@@ -74,7 +75,7 @@ func TestEpochsCannotBeChecked(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.restartKafka(kfake.MaxVersions(versions), func() {})
 		w.create()
-		w.store = feed.NewDisk()
+		w.store = kvtest.New()
 		for _, id := range []likes.VideoID{"cat", "dog"} {
 			r := w.liveRecord(id, 1, 1)
 			r.Partition = 0
@@ -106,7 +107,7 @@ func TestKafkaIsPutBack(t *testing.T) {
 			}
 			w.restartKafka(kfake.DataDir(dir), func() {})
 			w.create()
-			w.store, w.history = feed.NewDisk(), 1<<20
+			w.store, w.history = kvtest.New(), 1<<20
 			began := time.Now()
 			publish("cat", 1)
 			w.restartKafka(kfake.DataDir(dir), func() { os.CopyFS(older, os.DirFS(dir)) })
@@ -148,7 +149,7 @@ func TestKafkaIsPutBack(t *testing.T) {
 func TestSavedWithoutEpochs(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
-		w.store = feed.NewDisk()
+		w.store = kvtest.New()
 		cat := w.liveRecord("cat", 1, 1)
 		w.produce(cat)
 		_, stop := w.feed()

@@ -78,3 +78,8 @@ func TestErasedVideos(t *testing.T) {
 		stop()
 	})
 }
+
+func tombstone(topic string, id likes.VideoID, until time.Time) *kgo.Record {
+	return &kgo.Record{Topic: topic, Key: []byte(id),
+		Headers: []kgo.RecordHeader{{Key: likes.ErasedUntil, Value: strconv.AppendInt(nil, until.UnixMilli(), 10)}}}
+}

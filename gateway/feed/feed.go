@@ -4,21 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"log/slog"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/internal/history"
+	"distributed-counter/gateway/internal/freshness"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/status"
+	"distributed-counter/gateway/internal/tail"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/trace"
-	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
 
@@ -58,7 +55,7 @@ type Config struct {
 	Audience Audience
 	// Health may be nil. Once the feed is ready, it stays ready even while Kafka is
 	// unreachable. Otherwise all gateways would become unready at the same time,
-	// and viewers would get no counts instead of old counts.
+	// and clients would get no counts instead of old counts.
 	Health Health
 	// Changed, if not nil, is called when the field Stale or Reason of [Feed.State] has changed. It must not block.
 	Changed func()
@@ -87,35 +84,9 @@ type Config struct {
 // Feed holds the newest counts of all videos. Run keeps them up to date. All other
 // methods may be called at any time and from any goroutine.
 type Feed struct {
-	cfg      Config
-	metrics  *metrics
-	values   *table
-	boards   [len(likes.Windows)]board
-	allTime  allTime
-	history  *history.History
-	erasures erasures
-
-	created time.Time
-	ready   chan struct{} // closed when the feed has caught up for the first time
-
-	filling   atomic.Bool // the past is being read
-	unsavable atomic.Bool // saving.failed, for the metrics
-
-	mu        sync.Mutex // guards the fields freshness, receipts, failure and next
-	freshness freshness
-	receipts  receipts
-	failure   error   // why Kafka did not answer
-	next      offsets // the next record to read of each partition; written by Run alone
-
-	// Only Run uses the rest.
-	layout   layout              // the topics from which the counts in f.values were read
-	epochs   map[partition]int32 // the leader epoch of the last record read of each partition
-	caughtUp bool                // written with mu held, so that others may read it too
-	progress progress
-	changes  changes
-	past     past
-	saving   saving
-	decoder  likes.Decoder
+	cfg    Config
+	tail   *tail.Tail
+	status *status.Publisher
 }
 
 // New returns a Feed. It holds no counts until Run has read some.
@@ -129,97 +100,41 @@ func New(cfg Config) (*Feed, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	if cfg.Health == nil {
-		cfg.Health = noHealth{}
-	}
-	f := &Feed{cfg: cfg, values: newTable(cfg.Store), created: time.Now(), ready: make(chan struct{}),
-		next: make(offsets), freshness: freshness{pace: pace(cfg.CommitInterval)},
-		history: history.New(cfg.HistoryBytes, cfg.Pane, kv.DiskOf(cfg.Store), cfg.Log)}
-	f.erasures.seed = maphash.MakeSeed()
-	m, err := newMetrics(cfg.Metrics, f)
-	if err != nil {
+	f, m := &Feed{cfg: cfg}, newMetrics()
+	f.status = status.NewPublisher(f.notify)
+	f.tail = tail.New(tail.Config{
+		Config: freshness.Config{
+			Topics: cfg.Topics, Pane: cfg.Pane, Group: cfg.Group, CommitInterval: cfg.CommitInterval,
+			Viewers: cfg.Viewers, Status: f.status, Expiry: m.expiry, Log: cfg.Log,
+		},
+		Brokers: cfg.Brokers, Kafka: cfg.Kafka, Audience: cfg.Audience, HistoryBytes: cfg.HistoryBytes,
+		Disk: kv.DiskOf(cfg.Store), Metrics: m.Metrics, Tracer: cfg.Tracer,
+	})
+	if err := m.register(cfg.Metrics, f); err != nil {
 		return nil, err
 	}
-	f.metrics = m
 	return f, nil
 }
-
-type noHealth struct{}
-
-func (noHealth) Ready()          {}
-func (noHealth) NotReady(string) {}
-
-const (
-	restartPause = time.Second // the wait before a failed Kafka client is replaced
-	// A repeated error is logged again only if the attempt to read ran at least this long before it failed.
-	logAgain = time.Minute
-)
 
 // Run reads until ctx is done, and then returns nil. After an error of Kafka, Run waits,
 // and continues where it stopped. If the topics have been replaced by new ones, Run
 // discards all counts and reads the new topics. The package's documentation says when the history is kept.
 func (f *Feed) Run(ctx context.Context) error {
-	var watching sync.WaitGroup
-	defer watching.Wait()
-	watching.Go(func() { f.watchState(ctx) })
-	defer f.save()
-	logged := "" // the last failure that was logged; it is not logged again while it persists
-	for ctx.Err() == nil {
-		began := time.Now()
-		err := f.session(ctx)
-		if err == nil || ctx.Err() != nil {
-			continue
-		}
-		if time.Since(began) >= logAgain {
-			logged = ""
-		}
-		if what := sameFailure(err); what != logged && !errors.Is(err, errBeginAgain) {
-			logged = what
-			f.cfg.Log.Warn("cannot read counts; trying again", "err", err)
-		}
-		wait.Sleep(ctx, restartPause)
-	}
+	f.tail.Run(ctx)
 	return nil
-}
-
-// sameFailure returns a text that is equal for failures of the same kind. For an error from
-// Kafka, the text is only Kafka's message. The partition is left out, since it may differ from
-// one attempt to the next. For any other error, sameFailure returns the error's whole text.
-func sameFailure(err error) string {
-	if answer := (*kerr.Error)(nil); errors.As(err, &answer) {
-		return answer.Message
-	}
-	return err.Error()
 }
 
 // Ready returns a channel that is closed once every partition has been read up to the end offset
 // that it had when the feed started. The channel is closed before [Audience.CaughtUp] is called.
-func (f *Feed) Ready() <-chan struct{} { return f.ready }
+func (f *Feed) Ready() <-chan struct{} { return f.tail.Ready() }
 
-// View calls the function 'use' with the counts of a video. Until that function returns, the counts
-// do not change and the audience is not called for this video. The function must not block, and
-// must not call the feed. If the store fails, View returns the error without calling the function.
-func (f *Feed) View(id likes.VideoID, use func(Video)) error {
-	return f.values.view(id, func(v *values) { use(v.video(id)) })
-}
+// Store keeps rows outside of memory, with the methods Get, Write and Clear. Its counts are a copy of what is
+// in Kafka, but its history outlasts the retention of the topics.
+type Store = kv.Store
 
-// Video returns the counts of a video, or the zero Video if it has none. It returns any error from the store.
-func (f *Feed) Video(id likes.VideoID) (Video, error) {
-	var v Video
-	err := f.View(id, func(current Video) { v = current })
-	return v, err
-}
+// Scanner is a Store that can list its rows. With any other Store, [Feed.MostLiked] fails, [Feed.AllTime] may be
+// too short, and rows of format 1 are cleared.
+type Scanner = kv.Scanner
 
-// Total returns [Video.Total] of a video, or any error from the store.
-func (f *Feed) Total(id likes.VideoID) (total int64, err error) {
-	err = f.values.view(id, func(v *values) {
-		if total = v.total; !v.live {
-			video := v.video(id)
-			total = video.Total()
-		}
-	})
-	return total, err
-}
-
-// Videos returns the number of videos that have counts. With a store, this number is a few seconds old.
-func (f *Feed) Videos() int { return f.values.len() }
+// Row is a Key and a Value in a Store. Writing a Row whose Value is nil deletes the row.
+type Row = kv.Row

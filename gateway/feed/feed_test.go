@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,46 +15,6 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/likes"
 )
-
-// A total falls when likes are taken back, and a window may have only unlikes.
-func TestLikesTakenBack(t *testing.T) {
-	f := newFeed(t)
-	start := time.Now().Truncate(10 * pane)
-	topics := likes.DefaultTopics()
-	for _, l := range []likes.WindowCount{{Count: 3}, {Count: 3, Unlikes: 2}} {
-		r := likes.RunningCounts{Video: "cat", Total: l.Net(), AsOf: start}
-		r.Windows[0] = likes.WindowCount{Start: start, End: start.Add(pane), Count: l.Count, Unlikes: l.Unlikes}
-		f.Take(&kgo.Record{Topic: topics.Live, Value: r.Append(nil)})
-	}
-	final := likes.Final{Type: "1min", Video: "cat", Unlikes: 5, Start: start.Add(-pane), End: start, Total: 9}
-	f.Take(&kgo.Record{Topic: topics.Aggregations[0], Value: final.Append(nil)})
-	v := video(f, "cat")
-	if v.Total() != 1 || v.Live.Windows[0].Unlikes != 2 || v.Finals[0].Unlikes != 5 || v.Finals[0].Type != "1min" {
-		t.Errorf("got %+v with total %d, want the newest total, 1, and both windows' unlikes", v, v.Total())
-	}
-}
-
-// The feed packs the counts of a video. Every field of a record must be unchanged
-// when the counts are unpacked.
-func TestNothingIsLostInPacking(t *testing.T) {
-	f := newFeed(t)
-	start := time.UnixMilli(60_000).UTC()
-	topics := likes.DefaultTopics()
-	want := feed.Video{Live: likes.RunningCounts{Video: "cat", Total: 1, AsOf: start}}
-	for i, w := range likes.Windows {
-		n, end := uint64(10*i), start.Add(time.Duration(w.Panes)*pane)
-		want.Live.Windows[i] = likes.WindowCount{Start: start, End: end, Count: n + 9, Late: n + 2, Unlikes: n + 3}
-		want.Finals[i] = likes.Final{
-			Type: w.Name, Video: "cat", Start: start, End: end,
-			Count: n + 8, Late: n + 5, Total: int64(n) + 6, Unlikes: n + 7,
-		}
-		f.Take(&kgo.Record{Topic: topics.Aggregations[i], Value: want.Finals[i].Append(nil)})
-	}
-	f.Take(&kgo.Record{Topic: topics.Live, Value: want.Live.Append(nil)})
-	if diff := cmp.Diff(want, video(f, "cat")); diff != "" {
-		t.Errorf("video (-want +got):\n%s", diff)
-	}
-}
 
 // The feed does not call its Audience for counts that were published before the feed started. Once the feed has
 // read these counts, it passes each change on to the Audience.

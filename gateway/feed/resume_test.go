@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/kv/kvtest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
@@ -25,8 +26,8 @@ type keeper struct {
 }
 
 func newKeeper() *keeper {
-	d := feed.NewDisk()
-	return &keeper{Store: d, Scanner: d.(feed.Scanner)}
+	d := kvtest.New()
+	return &keeper{Store: d, Scanner: d}
 }
 
 func (k *keeper) SetAside() error { k.asides++; return nil }
@@ -100,7 +101,7 @@ func TestHistoryWhenCountsAreReadAgain(t *testing.T) {
 	restore := func(w *world) { w.editState(`"topics"`, `"restored"`) }
 	missErasure := func(w *world) {
 		for _, topic := range finals { // compaction has removed the tombstone of the running counts
-			w.produce(feed.Tombstone(topic, "dog", time.Now()))
+			w.produce(tombstone(topic, "dog", time.Now()))
 		}
 	}
 	missLikes := func(expired ...string) func(*world) {

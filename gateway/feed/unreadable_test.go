@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/gateway/internal/kv/kvtest"
+
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"distributed-counter/gateway/feed"
 )
 
 // A batch that nobody can read does not hold up the counts after it.
@@ -34,7 +34,7 @@ func TestUnreadableBatch(t *testing.T) {
 func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
-		w.store = feed.NewDisk()
+		w.store = kvtest.New()
 		topic := w.topics.Aggregations[0]
 		w.final(0, "cat", 1, 1)
 		if err := w.cluster.MoveTopicPartition(topic, 0, 0); err != nil { // begins a new leader epoch

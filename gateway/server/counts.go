@@ -186,11 +186,11 @@ func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment str
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
+	fresh := response.FreshnessOf(g.feed.State()) // first, so that the total has all that it promises
 	video, err := g.video(id)
 	if err != nil {
 		return err
 	}
-	fresh := response.FreshnessOf(g.feed.State())
 	fresh.SetHeaders(w.Header())
 	content.New("image/svg+xml", badgeCache, response.Badge(video.Total(), fresh)).ServeHTTP(w, r)
 	return nil

@@ -27,7 +27,8 @@
 // # Fresh and stale
 //
 // Counts are fresh while Kafka answers, the processors keep up, and the gateway has read what the processors
-// have published. If one of these conditions no longer holds, counts are marked as stale within five seconds.
+// have published. If one of these conditions no longer holds, counts are marked as stale within seconds;
+// docs/reference/http.md has the figures.
 //
 // A response that contains counts ends with these two JSON members:
 //
@@ -40,6 +41,8 @@
 // at as_of, not the windows that are open now. Otherwise the response would show 0 likes for a new
 // window whose likes the gateway has not seen yet. While counts are fresh, the entity tag does not
 // depend on as_of. So a 304 means that the counts have not changed, although as_of may have advanced.
+//
+// Sums, histories and rankings of an hour or more include only closed windows, so their as_of is the end of one.
 //
 // The values of as_of and stale are also sent in the headers Counts-As-Of and Counts-Stale. For CSV and badges,
 // only the headers carry the values. A 304 has the two headers as well, so that a cache updates its stored headers.

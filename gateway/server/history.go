@@ -13,6 +13,7 @@ import (
 	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/content"
 	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
@@ -57,10 +58,10 @@ func siteCountOf(f likes.Final) siteCount { return siteCount{response.ClosedOf(f
 // site is the id under which the feed has all videos together.
 const site likes.VideoID = ""
 
-// pastHandler answers with past counts of a video or of the site.
-type pastHandler func(g *gateway, w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error
+// historyHandler answers with past counts of a video or of the site.
+type historyHandler func(g *gateway, w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error
 
-func ofVideo(serve pastHandler) handler {
+func ofVideo(serve historyHandler) handler {
 	return func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
 		id, err := query.PathID(segment)
 		if err != nil {
@@ -70,7 +71,7 @@ func ofVideo(serve pastHandler) handler {
 	}
 }
 
-func ofSite(serve pastHandler) handler {
+func ofSite(serve historyHandler) handler {
 	return func(g *gateway, w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
 		if ids, err := query.Parse(r.URL.RawQuery, listParameters, query.Refuse); err != nil || len(ids) > 0 {
 			return query.BadRequest("this route adds up all videos, and takes no ids: use /videos/{id}%s", r.URL.Path)
@@ -92,8 +93,8 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	if err != nil {
 		return err
 	}
-	state := g.feed.HistoryState()
-	from, to, err := g.period(q, window, zone, moment(state))
+	state, now := historyOf(g.feed.Status())
+	from, to, err := g.period(q, window, zone, now)
 	if err != nil {
 		return err
 	}
@@ -107,8 +108,12 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	var h feed.History
 	if window.Unit == 0 {
 		h, err = g.feed.History(window.Index, id, from, to)
+		if !state.AsOf.IsZero() { // the answer lacks the window that is still open
+			pane := likes.PaneOf(state.AsOf.UnixMilli(), g.cfg.Pane)
+			state.AsOf = likes.Windows[window.Index].First(pane).Start(g.cfg.Pane)
+		}
 	} else {
-		h, err = g.feed.Sums(id, boundsOf(window.Unit, from, to, zone), moment(state))
+		h, err = g.feed.Sums(id, boundsOf(window.Unit, from, to, zone), now)
 	}
 	if err != nil {
 		return unreadable
@@ -127,6 +132,11 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	}
 	answer := history{id, seriesOf(h, window.Name, fresh, response.ClosedOf)}
 	return response.WriteCounts(w, r, problem.Encode(answer), fresh)
+}
+
+// historyOf returns the state of the history, and its [moment].
+func historyOf(s status.Status) (feed.State, time.Time) {
+	return s.History, moment(feed.State{AsOf: s.HistoryRead, Stale: s.History.Stale})
 }
 
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.
@@ -262,8 +272,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	if err != nil {
 		return err
 	}
-	state := g.feed.HistoryState()
-	now := moment(state)
+	state, now := historyOf(g.feed.Status())
 	from, err := query.Single(q, "from", time.Unix(0, 0), query.InstantIn(zone))
 	if err != nil {
 		return err

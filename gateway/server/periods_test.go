@@ -42,9 +42,9 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 			sum + "from=2000-01-01&to=2200-01-01&tz=Asia/Kolkata":                   `"from":"1999-12-31T18:30:00Z","to":"2199-12-31T18:30:00Z","complete_since":"1970-01-01T00:00:00Z","likes":12,`,
 			sum + "from=2000-01-01T00:01:10Z&to=2000-01-01T00:01:20Z":               `"from":"2000-01-01T00:01:00Z","to":"2000-01-01T00:02:00Z","complete_since":"1970-01-01T00:00:00Z","likes":7,`,
 			sum + "from=2001-01-01":                                                 "must be before",
-			trending + "window=1h":                                                  `"end":"2000-01-01T01:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":6,"total":15}]`,
-			trending + "window=1d&tz=Asia/Kolkata&of=last":                          `"videos":[{"id":"cat","count":2,"total":3}]`,
-			trending + "window=7d":                                                  `"start":"1999-12-26T00:00:00Z","end":"2000-01-02T00:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":12,"total":15}]`,
+			trending + "window=1h":                                                  `"end":"2000-01-01T01:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":7,"total":15}]`,
+			trending + "window=1d&tz=Asia/Kolkata&of=last":                          `"videos":[{"id":"cat","count":3,"total":3}]`,
+			trending + "window=7d":                                                  `"start":"1999-12-26T00:00:00Z","end":"2000-01-02T00:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":15,"total":15}]`,
 			trending + "window=all":                                                 `"videos":[{"id":"imported","count":1000,"total":1000},{"id":"cat","count":15,"total":15}]`,
 			trending + "window=all&of=last":                                         "nothing comes before all time",
 
@@ -68,10 +68,10 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 		s := g.follow(trending[:len(trending)-1] + "/stream?window=1d&tz=Asia/Kolkata")
 		event := `event: trending` + "\n" + `data: {"window":"1d","start":"1999-12-31T18:30:00Z","end":"2000-01-01T18:30:00Z",` +
 			`"complete_since":"1970-01-01T00:00:00Z","videos":[`
-		s.expect("retry: ", "event: feed_state", event+`{"id":"cat","count":10,`)
+		s.expect("retry: ", "event: feed_state", event+`{"id":"cat","count":12,`)
 		w.final(0, "dog", 21, 21)
 		time.Sleep(time.Second)
-		s.expect(event + `{"id":"dog","count":20,`)
+		s.expect(event + `{"id":"dog","count":21,`)
 		odd := w.gateway(func(c *server.Config) { c.HistoryBytes, c.Pane = 1<<20, 7*time.Second })
 		defer odd.stop()
 		if resp, body := odd.get("GET", trending+"window=1d"); resp.StatusCode != 404 || !strings.Contains(body, "COUNTER_PANE") {

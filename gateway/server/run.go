@@ -18,6 +18,7 @@ import (
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/sse"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/internal/http/auth"
@@ -154,8 +155,10 @@ func newGateway(cfg Config) (*gateway, error) {
 		return nil, err
 	}
 	g.hub.Source, g.rooms.all = g.feed, g.io.Namespace("/")
-	g.ranker = ranker.New(ranker.Config{Source: g.feed, Pane: cfg.Pane, Now: func() (now, asOf time.Time) {
-		return moment(g.feed.State()), g.feed.HistoryState().AsOf
+	g.ranker = ranker.New(ranker.Config{Source: g.feed, Pane: cfg.Pane, Now: func() (time.Time, status.Status) {
+		s := g.feed.Status()
+		_, now := historyOf(s)
+		return now, s
 	}})
 	g.metrics, err = newMetrics(cfg.Metrics, g)
 	return g, err

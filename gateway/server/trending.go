@@ -14,6 +14,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
@@ -112,7 +113,8 @@ var errNotRanked = problem.New(http.StatusServiceUnavailable,
 // trending returns at once the response to a query, from what is known. Rankings of hours, days and weeks that are
 // outdated are computed in the turns of the clients with the given addresses.
 func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingAnswer, error) {
-	state := g.feed.State()
+	present := g.feed.Status()
+	state := present.Counts
 	answer, at := trendingAnswer{Window: q.window.Name, Freshness: response.FreshnessOf(state)}, moment(state)
 	var last, now ranking
 	var err error
@@ -129,11 +131,11 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 		start, end := q.window.Unit.Around(at, q.zone)
 		var errLast error
 		if q.of != "last" {
-			now, err = answer.include(g.ranker.Get(start, end, clients), state, q.limit)
+			now, err = answer.include(g.ranker.Get(start, end, clients), present, q.limit)
 		}
 		if q.of != "now" {
 			start, end = q.window.Unit.Around(start.Add(-time.Millisecond), q.zone)
-			last, errLast = answer.include(g.ranker.Get(start, end, clients), state, q.limit)
+			last, errLast = answer.include(g.ranker.Get(start, end, clients), present, q.limit)
 		}
 		err = cmp.Or(err, errLast)
 	}
@@ -149,7 +151,7 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 }
 
 // include returns the ranking of a period, and makes the answer no fresher than that ranking.
-func (a *trendingAnswer) include(r ranker.Result, state feed.State, limit int) (ranking, error) {
+func (a *trendingAnswer) include(r ranker.Result, present status.Status, limit int) (ranking, error) {
 	if r.Next != nil {
 		a.pending = append(a.pending, r.Next)
 	}
@@ -158,10 +160,12 @@ func (a *trendingAnswer) include(r ranker.Result, state feed.State, limit int) (
 		return ranking{}, errNotRanked
 	case r.Err != nil:
 		return ranking{}, unreadable
-	case a.AsOf != nil && r.AsOf.Before(time.Time(*a.AsOf)):
-		stale := a.Stale || state.AsOf.Sub(r.AsOf) > rankingLag
-		a.Freshness = response.FreshnessOf(feed.State{AsOf: r.AsOf, Stale: stale})
 	}
+	if own := r.Status.History; a.AsOf != nil && own.AsOf.Before(time.Time(*a.AsOf)) {
+		a.AsOf = response.FreshnessOf(own).AsOf
+	}
+	lags := a.AsOf == nil || present.Counts.AsOf.Sub(r.Status.HistoryRead) > rankingLag
+	a.Stale = a.Stale || present.History.Stale || lags
 	ranked := newRanking(r.Ranking, limit)
 	ranked.CompleteSince = &r.CompleteSince
 	return ranked, nil

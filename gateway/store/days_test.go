@@ -74,7 +74,7 @@ func (y *year) start() {
 	must(y.t, err)
 	if state != nil {
 		must(y.t, json.Unmarshal(state, &y.saved))
-		y.history.Resume(&y.saved)
+		y.history = y.history.Successor(kv.DiskOf(y.folder), &y.saved)
 	}
 }
 
@@ -83,7 +83,7 @@ func (y *year) save() {
 	state, err := json.Marshal(now)
 	must(y.t, err)
 	must(y.t, y.folder.Write(append(rows, kv.Row{Key: []byte{kv.StateKey}, Value: state})))
-	y.history.Saved(true)
+	y.history.Saved()
 	must(y.t, y.history.ClearDropped(&y.saved, &now))
 	y.saved = now
 	var m runtime.MemStats

@@ -140,7 +140,7 @@ func checkDays(t *testing.T, f *feed.Feed, finals []likes.Final) {
 		}
 		for i, got := range ranking.Videos {
 			s := sums[got.Video]
-			if want := (feed.Ranked{Video: got.Video, Count: s.InTime(), Unlikes: s.Unlikes, Total: s.Total}); got != want {
+			if want := (feed.Ranked{Video: got.Video, Count: s.Count, Unlikes: s.Unlikes, Total: s.Total}); got != want {
 				t.Errorf("the ranking of the days %v has %+v, want %+v", days, got, want)
 			}
 			if before := ranking.Videos[max(i-1, 0)]; before.Count-before.Unlikes < got.Count-got.Unlikes {

@@ -95,7 +95,7 @@ func (h *Hub) serveSlice() bool {
 	for _, s := range slice {
 		due = earlier(due, s.follower.serve(s, log, v))
 	}
-	h.sent.Add(v.sent)
+	h.endVisit(v)
 
 	h.mu.Lock()
 	if h.schedule.finish(r, due, v.now) && !r.due.IsZero() {
@@ -269,4 +269,18 @@ type visit struct {
 
 func (h *Hub) newVisit() *visit {
 	return &visit{now: time.Now(), fresh: response.FreshnessOf(h.Source.State())}
+}
+
+// endVisit counts what a visit has sent. If the state has changed meanwhile, the round for that change may have passed
+// a follower before the visit sent it totals with the old state, so there is another.
+func (h *Hub) endVisit(v *visit) {
+	h.sent.Add(v.sent)
+	if h.Source.State().Stale == v.fresh.Stale {
+		return
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if r := h.rooms[roomKey{kind: state}]; r != nil {
+		h.changed(r)
+	}
 }

@@ -22,7 +22,8 @@ type world struct {
 	ready  chan struct{}
 	state  feed.State
 	videos map[likes.VideoID]feed.Video
-	broken likes.VideoID // the disk fails for this video
+	broken likes.VideoID       // the disk fails for this video
+	viewed func(likes.VideoID) // is called before each read, unless it is nil
 }
 
 func newWorld() *world {
@@ -44,6 +45,9 @@ func (s source) State() feed.State       { return s.w.state }
 func (s source) Recent(likes.Final) bool { return true }
 
 func (s source) View(id likes.VideoID, use func(feed.Video)) error {
+	if s.w.viewed != nil {
+		s.w.viewed(id)
+	}
 	if id == s.w.broken {
 		return errors.New("broken")
 	}
@@ -388,6 +392,31 @@ func TestTotalThatCannotBeReadComesLater(t *testing.T) {
 		w.pass(time.Second)
 		if want := map[string]int64{"cat": 1, "dog": 1}; !maps.Equal(c.totals, want) {
 			t.Errorf("afterwards: got %v, want %v", c.totals, want)
+		}
+	})
+}
+
+// Other work goes on while a new follower's totals are read.
+func TestChangesWhileAFollowerComes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := readyWorld()
+		w.state.Stale = true
+		c := w.join()
+		w.viewed = func(id likes.VideoID) {
+			if id == "dog" {
+				w.like("cat")
+				w.state.Stale = false
+				w.StateChanged()
+				w.pass(0)
+			}
+		}
+		c.FollowTotals([]string{"cat", "dog"})
+		w.pass(time.Second)
+		if want := map[string]int64{"cat": 1, "dog": 0}; !maps.Equal(c.first, want) {
+			t.Errorf("the first event has %v, want %v", c.first, want)
+		}
+		if c.stale || c.staleTotal {
+			t.Error("the follower is left stale")
 		}
 	})
 }

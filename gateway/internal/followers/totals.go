@@ -50,7 +50,7 @@ func (f *Follower) FollowTotals(videos []string) {
 	defer f.mu.Unlock()
 	if f.last.next.IsZero() {
 		f.sendTotals(v)
-		h.sent.Add(v.sent)
+		h.endVisit(v)
 	}
 }
 

@@ -20,9 +20,8 @@ type cache struct {
 	version        *atomic.Uint64 // grows with each change
 
 	periods map[period]*videoRows
-	saving  map[period]map[likes.VideoID][]byte // rows that are being written to the store; read-only
-	unsaved int                                 // rows in memory
-	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
+	unsaved int           // rows in memory
+	dropped [levels]int64 // windows that begin before this instant were dropped; in ms
 }
 
 // videoRows are the rows of all videos in a period.
@@ -69,11 +68,18 @@ func (c *cache) known(p period, id likes.VideoID) ([]byte, bool) {
 	if r == nil || c.isDropped(p, id) {
 		return nil, true
 	}
-	if row, is := r.inMemory[id]; is || c.disk == nil {
-		return row, true
+	row, is := r.inMemory[id]
+	return row, is || c.disk == nil
+}
+
+// markSaved drops all rows from memory, since the disk has them.
+func (c *cache) markSaved() {
+	for _, r := range c.periods {
+		if len(r.inMemory) > 0 {
+			r.inMemory = make(map[likes.VideoID][]byte)
+		}
 	}
-	row, is := c.saving[p][id]
-	return row, is
+	c.unsaved = 0
 }
 
 // isDropped reports whether a period that the history still knows has lost a video's row.
@@ -93,10 +99,7 @@ func (c *cache) unsavedRows(p period) map[likes.VideoID][]byte {
 	if r == nil || c.isDropped(p, anyVideo) {
 		return nil
 	}
-	rows := make(map[likes.VideoID][]byte, len(c.saving[p])+len(r.inMemory))
-	maps.Copy(rows, c.saving[p])
-	maps.Copy(rows, r.inMemory)
-	return rows
+	return maps.Clone(r.inMemory)
 }
 
 // scan calls the function 'use' with each video's row in a period, given the result of [cache.unsavedRows]. A row

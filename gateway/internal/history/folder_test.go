@@ -53,15 +53,13 @@ func (f *folder) Scan(begin, end []byte, use func(key, value []byte)) error {
 func newFolder(room kv.Capacity) *folder { return &folder{rows: make(map[string][]byte), room: room} }
 
 func (f *folder) open(bound int) *history.History {
-	h := history.New(bound, pane, kv.DiskOf(f), slog.New(slog.DiscardHandler))
-	h.Resume(&f.state)
-	return h
+	return newHistory(bound).Successor(kv.DiskOf(f), &f.state)
 }
 
 func (f *folder) save(h *history.History) {
 	rows, state := h.Changed()
 	f.Write(rows)
-	h.Saved(true)
+	h.Saved()
 	h.ClearDropped(&f.state, &state)
 	f.state = state
 }

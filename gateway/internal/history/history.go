@@ -21,7 +21,9 @@ type History struct {
 	bound     int // bytes; 0: nothing is kept
 	retention retention
 	log       *slog.Logger
-	version   atomic.Uint64
+	version   *atomic.Uint64                // shared with its successors
+	closed    atomic.Int64                  // as last given to Settle, in ms; 0 before that
+	extent    atomic.Pointer[[levels]int64] // since when each level has all counts of the videos; set under mu
 
 	mu     sync.Mutex // guards the rest
 	rows   *cache
@@ -35,11 +37,12 @@ type History struct {
 // New returns an empty History that takes up to 'bound' bytes, or what the capacity of its disk allows. Without a disk,
 // everything stays in memory.
 func New(bound int, pane time.Duration, disk *kv.Disk, log *slog.Logger) *History {
-	h := &History{scale: scale{pane}, bound: bound, retention: retentionOf(bound, disk.Capacity()), log: log}
-	h.rows = &cache{scale: h.scale, disk: disk, keepsSiteHours: h.retention.keepsSiteHours(), version: &h.version}
-	h.Clear()
-	return h
+	first := &History{scale: scale{pane}, bound: bound, log: log, version: new(atomic.Uint64)}
+	return first.Successor(disk, new(State))
 }
+
+// Touch raises the version, as when the history takes the place of another.
+func (h *History) Touch() { h.version.Add(1) }
 
 // Version returns a number that grows with each change.
 func (h *History) Version() uint64 { return h.version.Load() }
@@ -48,7 +51,20 @@ func (h *History) Version() uint64 { return h.version.Load() }
 func (h *History) change(by func() error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	defer h.publish()
 	return by()
+}
+
+// publish renews the extent. The caller holds mu.
+func (h *History) publish() {
+	var since [levels]int64
+	for level := range since {
+		since[level] = h.since(level, anyVideo)
+	}
+	if old := h.extent.Load(); old == nil || *old != since {
+		h.extent.Store(new(since))
+		h.Touch()
+	}
 }
 
 // Add adds a final count; window is an index of likes.Windows. Adding the same count twice has no effect.
@@ -125,24 +141,18 @@ func (h *History) Bytes() int {
 	return h.rows.sizeBelow(levels)
 }
 
-// SetFilled sets the instants since which the counts of each window length have been read.
-// The argument 'done' is true if no older counts will be read.
-func (h *History) SetFilled(since [len(likes.Windows)]time.Time, done bool) {
+// SetFilled notes since when the counts of each window length have been read, in ms, and that no older ones will be.
+func (h *History) SetFilled(since [len(likes.Windows)]int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for i := range since {
-		h.filled[i] = since[i].UnixMilli()
-	}
-	h.done = done
-	h.version.Add(1)
+	h.filled, h.done = since, true
+	h.publish()
 }
 
-// Clear drops everything in memory, as if nothing had ever been there.
-func (h *History) Clear() {
+// LacksBefore notes that counts of one window length may be missing before an instant.
+func (h *History) LacksBefore(window int, t time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.rows.periods, h.rows.usage, h.rows.unsaved, h.rows.dropped = make(map[period]*videoRows), usage{}, 0, [levels]int64{}
-	h.sums = summer{scale: h.scale, rows: h.rows}
-	h.filled, h.done, h.began = [len(likes.Windows)]int64{}, false, time.Now().UnixMilli()
-	h.version.Add(1)
+	h.filled[window] = max(h.filled[window], t.UnixMilli())
+	h.publish()
 }

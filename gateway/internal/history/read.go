@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -119,10 +120,27 @@ func (h *History) stock(id likes.VideoID, now time.Time) calendar.Stock {
 	defer h.mu.Unlock()
 	// A final count is published a little after its window's end. The horizon allows for clocks that differ.
 	s := calendar.Stock{Settled: now.UnixMilli() - h.length(source), Horizon: now.UnixMilli() + h.length(source)}
+	s.Settled = min(s.Settled, cmp.Or(h.closed.Load(), s.Settled))
 	for level := range levels {
 		s.Levels = append(s.Levels, calendar.Level{Length: h.length(level), Since: h.since(level, id)})
 	}
 	return s
+}
+
+// Settle notes that the history has all panes before an instant, and returns up to when its sums include them. That is
+// earlier if it lacks some panes of a longer window that is still open. Any goroutine may call it, and it never waits.
+func (h *History) Settle(closed time.Time) time.Time {
+	ms := closed.UnixMilli()
+	h.closed.Store(ms)
+	if !HasSums(h.pane) {
+		return closed
+	}
+	stock := calendar.Stock{Settled: ms, Horizon: ms}
+	for level, since := range h.extent.Load() {
+		stock.Levels = append(stock.Levels, calendar.Level{Length: h.length(level), Since: since})
+	}
+	last := stock.Cover(ms-1, ms).Pieces[0]
+	return at(ms - ms%h.length(min(last.Level, source)))
 }
 
 func (h *History) sum(id likes.VideoID, cover calendar.Cover, rows rowSource) (closedCount, error) {

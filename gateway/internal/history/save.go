@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"time"
 
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
@@ -30,51 +31,29 @@ type savedPeriod struct {
 	Size   int   `json:"size"`
 }
 
-// Changed returns the rows that are only in memory, and a description of the history for the store. The caller writes
-// both, and then calls [History.Saved]. Meanwhile, the history may change.
+// Changed returns the rows that are only in memory, and a description of the history for the disk. It needs no lock,
+// since its caller is the one that changes the history.
 func (h *History) Changed() ([]kv.Row, State) {
-	h.mu.Lock()
-	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.rows.dropped, Lost: h.sums.lost, Site: !h.sums.unsummed,
-		Began: h.began}
+	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.rows.dropped, Lost: h.sums.lost,
+		Site: !h.sums.unsummed, Began: h.began}
 	if h.rows.keepsSiteHours {
 		s.SiteHours = new(h.sums.siteHours)
 	}
-	h.rows.saving = make(map[period]map[likes.VideoID][]byte)
+	all := make([]kv.Row, 0, h.rows.unsaved)
 	for p, r := range h.rows.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.level, p.number, r.size})
-		if len(r.inMemory) > 0 {
-			h.rows.saving[p], r.inMemory = r.inMemory, make(map[likes.VideoID][]byte)
-		}
-	}
-	all := make([]kv.Row, 0, h.rows.unsaved)
-	h.rows.unsaved = 0
-	h.mu.Unlock()
-	for p, videos := range h.rows.saving { // no lock is needed: only this goroutine replaces h.rows.saving
-		for id, row := range videos {
+		for id, row := range r.inMemory {
 			all = append(all, kv.Row{Key: p.key(id), Value: row})
 		}
 	}
 	return all, s
 }
 
-// Saved must be called after each call of [History.Changed], which returns rows. If the caller has
-// written these rows, the method drops them from memory. Otherwise it keeps them for the next save.
-func (h *History) Saved(written bool) {
+// Saved notes that the result of [History.Changed] is on the disk. The history must not have changed since.
+func (h *History) Saved() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for p, videos := range h.rows.saving {
-		r := h.rows.periods[p]
-		if written || r == nil { // r is nil if the period was dropped meanwhile
-			continue
-		}
-		for id, row := range videos {
-			if _, newer := r.inMemory[id]; !newer && !h.rows.isDropped(p, id) {
-				r.inMemory[id] = row
-				h.rows.unsaved++
-			}
-		}
-	}
-	h.rows.saving = nil
+	h.rows.markSaved()
 }
 
 // ClearDropped deletes the rows of dropped periods from the store. The arguments describe the history at
@@ -99,31 +78,28 @@ func (h *History) ClearDropped(before, now *State) error {
 	return nil
 }
 
-// Resume sets the history to the saved state s, so that it uses the rows that are already in the store.
-func (h *History) Resume(s *State) {
-	h.Clear()
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.done, h.rows.dropped, h.sums.lost, h.began = s.Done, s.Dropped, s.Lost, cmp.Or(s.Began, h.began)
-	h.sums.unsummed = !s.Site && len(s.Periods) > 0
-	for i := range h.filled {
-		h.filled[i] = max(s.Filled, s.FilledByTopic[i])
+// Successor returns a History with the settings of h, and the rows that a state describes on a disk. The disk may be nil
+// if there are none.
+func (h *History) Successor(disk *kv.Disk, s *State) *History {
+	n := &History{scale: h.scale, bound: h.bound, log: h.log, version: h.version,
+		retention: retentionOf(h.bound, disk.Capacity()), done: s.Done, began: cmp.Or(s.Began, time.Now().UnixMilli())}
+	for i := range n.filled {
+		n.filled[i] = max(s.Filled, s.FilledByTopic[i])
 	}
-	h.sums.siteHours = s.Dropped[hours]
-	if s.SiteHours != nil {
-		h.sums.siteHours = *s.SiteHours
-	}
+	n.rows = &cache{scale: n.scale, disk: disk, keepsSiteHours: n.retention.keepsSiteHours(), version: n.version,
+		periods: make(map[period]*videoRows), dropped: s.Dropped}
 	for _, saved := range s.Periods {
 		p, r := period{saved.Level, saved.Number}, &videoRows{inMemory: make(map[likes.VideoID][]byte)}
-		h.rows.periods[p] = r
-		h.rows.resize(p, r, saved.Size)
+		n.rows.periods[p] = r
+		n.rows.resize(p, r, saved.Size)
 	}
+	n.sums = summer{scale: n.scale, rows: n.rows, lost: s.Lost, unsummed: !s.Site && len(s.Periods) > 0,
+		siteHours: *cmp.Or(s.SiteHours, &s.Dropped[hours])}
+	n.publish()
+	return n
 }
 
-// IsFull reports whether too many rows are unsaved. While that is the case, the
-// feed saves them, and stops reading final counts from Kafka if it cannot.
+// IsFull reports whether too many rows are unsaved. Like [History.Changed], it needs no lock.
 func (h *History) IsFull() bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
 	return h.rows.disk != nil && h.rows.unsaved >= kv.MaxUnsaved
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/likes"
 )
 
@@ -31,17 +32,17 @@ type Source interface {
 type Config struct {
 	Source Source
 	Pane   time.Duration
-	// Now returns the instant that decides which windows are current, and the one up to which counts are complete.
-	Now func() (now, asOf time.Time)
+	// Now returns the instant that decides which windows are current, and how complete the counts are.
+	Now func() (time.Time, status.Status)
 }
 
 // Result is what is known about the ranking of a period.
 type Result struct {
 	feed.PeriodRanking // shared, and not to be changed
 
-	Known bool      // whether it has been computed, if only with an error
-	Err   error     // of the last computation
-	AsOf  time.Time // up to when the ranking is complete
+	Known  bool          // whether it has been computed, if only with an error
+	Err    error         // of the last computation
+	Status status.Status // the newest whose history the ranking includes
 	// Next is closed when a newer result is there. It is nil if none is due.
 	Next <-chan struct{}
 }
@@ -81,15 +82,15 @@ func New(cfg Config) *Ranker {
 	}
 }
 
-func (r *Ranker) present() (s stamp, now, asOf time.Time) {
-	now, asOf = r.cfg.Now() // first, so that the version has all counts up to asOf
-	return stamp{r.cfg.Source.HistoryVersion(), likes.PaneOf(now.UnixMilli(), r.cfg.Pane)}, now, asOf
+func (r *Ranker) present() (s stamp, now time.Time, st status.Status) {
+	now, st = r.cfg.Now() // first, so that the version has all counts that st promises
+	return stamp{r.cfg.Source.HistoryVersion(), likes.PaneOf(now.UnixMilli(), r.cfg.Pane)}, now, st
 }
 
 // Get returns at once what is known about the ranking of [from, to). If that is outdated, the ranking is computed in
 // the turn of one of the given clients, or of another that has asked for it.
 func (r *Ranker) Get(from, to time.Time, clients iter.Seq[string]) Result {
-	present, _, asOf := r.present()
+	present, _, st := r.present()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	key := [2]int64{from.UnixMilli(), to.UnixMilli()}
@@ -100,7 +101,7 @@ func (r *Ranker) Get(from, to time.Time, clients iter.Seq[string]) Result {
 	}
 	e.asked = time.Now()
 	if e.result.Known && e.result.Err == nil && e.stamp == present {
-		e.result.AsOf = asOf
+		e.result.Status = st
 		return e.result
 	}
 	if e.asked.Before(e.rest) {
@@ -183,13 +184,13 @@ func (r *Ranker) endTurn() {
 // compute renews a ranking, and returns how long that took.
 func (r *Ranker) compute(e *entry) time.Duration {
 	began := time.Now()
-	present, now, asOf := r.present()
+	present, now, st := r.present()
 	ranking, err := r.cfg.Source.MostLiked(e.from, e.to, now)
 	took := time.Since(began)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	close(e.next)
-	e.result, e.stamp, e.next = Result{PeriodRanking: ranking, Known: true, Err: err, AsOf: asOf}, present, nil
+	e.result, e.stamp, e.next = Result{PeriodRanking: ranking, Known: true, Err: err, Status: st}, present, nil
 	e.computed, e.rest = began, began.Add(reuse*took)
 	maps.DeleteFunc(r.rankings, func(_ [2]int64, other *entry) bool {
 		return other != e && other.next == nil && began.Sub(other.asked) > keep

@@ -1,0 +1,130 @@
+// Package counts holds the newest counts of every video, and ranks the videos by them. It hides how they are packed,
+// and which are in memory. Its caller reads Kafka, and writes the disk.
+package counts
+
+import (
+	"hash/maphash"
+	"time"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/likes"
+)
+
+// Counts holds the newest counts of all videos. One goroutine, the writer, changes and saves them. Any other may call
+// View, Total, Videos, Trending and AllTime. All errors are those of the disk.
+type Counts struct {
+	pane     time.Duration
+	values   *table
+	boards   [len(likes.Windows)]board
+	allTime  allTime
+	erasures erasures
+}
+
+// New returns empty Counts. The disk may be nil. Its rows are ignored until [Counts.Resume] or [Counts.Saved].
+func New(pane time.Duration, disk *kv.Disk) *Counts {
+	return &Counts{pane: pane, values: newTable(disk), erasures: erasures{seed: maphash.MakeSeed()}}
+}
+
+// View calls use with the counts of a video, which do not change until it returns.
+func (c *Counts) View(id likes.VideoID, use func(Video)) error {
+	return c.values.view(id, func(v *values) { use(v.video(id)) })
+}
+
+// Hold calls f while no View of a video runs.
+func (c *Counts) Hold(id likes.VideoID, f func()) { c.values.hold(id, f) }
+
+// Total returns [Video.Total] of a video.
+func (c *Counts) Total(id likes.VideoID) (total int64, err error) {
+	err = c.values.view(id, func(v *values) {
+		total = v.total
+		if !v.live {
+			video := v.video(id)
+			total = video.Total()
+		}
+	})
+	return total, err
+}
+
+// Videos returns the number of videos that have counts.
+func (c *Counts) Videos() int { return int(c.values.videos.Load()) }
+
+// SetRunning replaces the running counts of a video.
+func (c *Counts) SetRunning(l *likes.RunningCounts) error {
+	if err := c.changeTotal(l.Video, func(v *values) { v.setRunning(l) }); err != nil {
+		return err
+	}
+	for i, w := range l.Windows {
+		c.boards[i].update(w, Ranked{l.Video, w.InTime(), w.Unlikes, l.Total})
+	}
+	return nil
+}
+
+// SetFinal replaces the last final count of a video; window is an index of likes.Windows.
+func (c *Counts) SetFinal(window int, f *likes.Final) error {
+	if err := c.values.change(f.Video, func(v *values) { v.setFinal(window, f) }); err != nil {
+		return err
+	}
+	closed := likes.WindowCount{Start: f.Start, End: f.End}
+	c.boards[window].update(closed, Ranked{f.Video, f.InTime(), f.Unlikes, f.Total})
+	return nil
+}
+
+// Summary is what is saved beside the rows.
+type Summary struct {
+	Videos int64 `json:"videos"`
+	// Boards holds two rankings for each window length: for the newest window, and for the window before it.
+	Boards  [len(likes.Windows)][2]savedRanking `json:"boards"`
+	AllTime Top                                 `json:"all_time"`
+}
+
+// Unsaved returns how many videos have changed since the last save.
+func (c *Counts) Unsaved() int { return len(c.values.unsaved) }
+
+// Changed returns what a save must write. It is valid until the next change.
+func (c *Counts) Changed() ([]kv.Row, Summary) {
+	s := Summary{Videos: c.values.videos.Load(), AllTime: c.allTime.Top}
+	for i := range c.boards {
+		for j, r := range [...]Ranking{c.boards[i].newest, c.boards[i].before} {
+			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}
+		}
+	}
+	return c.values.changed(), s
+}
+
+// Saved notes that the result of [Counts.Changed] is on the disk, and that no rows of other Counts are.
+func (c *Counts) Saved() {
+	c.values.attached.Store(true)
+	c.values.markSaved()
+}
+
+// Resume replaces all counts with those on the disk.
+func (c *Counts) Resume(s Summary) {
+	c.values.attached.Store(true)
+	c.reset(s)
+}
+
+// Clear drops all counts, and ignores those on the disk.
+func (c *Counts) Clear() {
+	c.values.attached.Store(false)
+	c.reset(Summary{})
+}
+
+func (c *Counts) reset(s Summary) {
+	c.values.clear()
+	c.values.videos.Store(s.Videos)
+	c.values.written = nil
+	c.allTime.set(s.AllTime)
+	for i := range c.boards {
+		c.boards[i].restore(s.Boards[i])
+	}
+}
+
+// BeginFill prepares empty Counts for up to so many records, which then need fewer reads of the disk.
+func (c *Counts) BeginFill(records int64) {
+	if c.values.disk != nil {
+		c.values.written = newFilter(records)
+	}
+}
+
+// EndFill frees the memory of [Counts.BeginFill].
+func (c *Counts) EndFill() { c.values.written = nil }

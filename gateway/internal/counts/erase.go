@@ -1,0 +1,88 @@
+package counts
+
+import (
+	"hash/maphash"
+	"slices"
+	"time"
+
+	"distributed-counter/likes"
+)
+
+// erasures remembers the videos that an operator has erased, so that the feed can ignore their old
+// final counts. Kafka keeps these counts for a while, and the feed reads each partition at its own
+// pace. So the feed may read a final count after the tombstone that has erased that count.
+// There is one entry for each erased video, under a hash of the id.
+type erasures struct {
+	seed  maphash.Seed
+	until map[uint64]time.Time
+}
+
+func (e *erasures) add(id likes.VideoID, until time.Time) {
+	video := maphash.String(e.seed, string(id))
+	if e.until == nil {
+		e.until = make(map[uint64]time.Time)
+	}
+	if until.After(e.until[video]) {
+		e.until[video] = until
+	}
+}
+
+// Erased reports whether a known erasure covers a final count.
+func (c *Counts) Erased(final *likes.Final) bool {
+	hash := maphash.String(c.erasures.seed, string(final.Video))
+	return len(c.erasures.until) > 0 && !final.End.After(c.erasures.until[hash])
+}
+
+// NoteErasure makes an erasure known to [Counts.Erased]. It changes no count.
+func (c *Counts) NoteErasure(id likes.VideoID, until time.Time) { c.erasures.add(id, until) }
+
+// Erase deletes a video's final counts of windows that have ended by an instant, and perhaps its running counts.
+func (c *Counts) Erase(id likes.VideoID, until time.Time, running bool) error {
+	if err := c.changeTotal(id, func(v *values) { v.erase(until, running) }); err != nil {
+		return err
+	}
+	for i := range c.boards {
+		c.boards[i].erase(id, until, running)
+	}
+	return nil
+}
+
+// None returns the running counts that a video without likes has at an instant.
+func (c *Counts) None(id likes.VideoID, at time.Time) likes.RunningCounts {
+	none := likes.RunningCounts{Video: id, AsOf: at}
+	for i := range none.Windows {
+		none.Windows[i] = empty(i, at, c.pane)
+	}
+	return none
+}
+
+// erase deletes the final counts of windows that have ended by the given instant.
+// If the argument 'running' is true, erase also deletes the running counts.
+func (v *values) erase(until time.Time, running bool) {
+	if running {
+		left := values{finals: v.finals, changed: v.changed}
+		if v.rare != nil {
+			left.rare = &rare{finalUnlikes: v.rare.finalUnlikes}
+		}
+		*v = left
+	}
+	for i := range v.finals {
+		if v.finals[i].end <= until.UnixMilli() {
+			v.finals[i] = final{}
+			v.setRare(0, func(r *rare) *uint64 { return &r.finalUnlikes[i] })
+		}
+	}
+}
+
+// empty reports whether a video has no counts.
+func (v *values) empty() bool { return !v.live && v.finals == [len(likes.Windows)]final{} }
+
+func (b *board) erase(id likes.VideoID, until time.Time, running bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, k := range []*Ranking{&b.newest, &b.before} {
+		if running || !k.End.After(until) {
+			k.Videos = slices.DeleteFunc(k.Videos, func(r Ranked) bool { return r.Video == id })
+		}
+	}
+}

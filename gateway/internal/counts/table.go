@@ -1,0 +1,235 @@
+package counts
+
+import (
+	"fmt"
+	"hash/maphash"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/likes"
+)
+
+// shards is the number of shards of a table. A shard is locked while a video is read from disk. With many shards, the
+// lock seldom delays a reader of another video.
+const shards = 1024
+
+const (
+	typicalRow   = 128     // the bytes that a typical video takes in the store, with its id
+	bytesPerCopy = 350     // the memory that such a video takes in a table
+	copiesBytes  = 8 << 20 // the memory for copies, unless the store grants more
+)
+
+// table holds the values of all videos. With a store, only those that have changed since the last save must be in
+// memory. Beside them, it keeps copies of rows that were lately read or saved, including rows that the store lacks.
+// Only the writer changes values, in one goroutine at a time.
+type table struct {
+	seed       maphash.Seed
+	shards     *[shards]shard
+	disk       *kv.Disk // nil: everything stays in memory
+	mostCopies int      // of a shard
+	unsaved    []unsavedVideo
+	videos     atomic.Int64 // those that have counts
+	attached   atomic.Bool  // the rows on the disk belong to this table; until then, they are ignored
+	// written is a Bloom filter of all videos that the store may have. It is set only while
+	// the feed fills an empty store from Kafka. Without the filter, the feed would spend most of
+	// its time looking up videos that the store does not have.
+	written *filter
+}
+
+type unsavedVideo struct {
+	id    likes.VideoID
+	shard *shard
+	*values
+}
+
+type shard struct {
+	mu     sync.Mutex // guards the rest, and orders the calls to the audience about each video
+	videos map[likes.VideoID]*values
+	copies int // how many of the videos equal their rows in the store
+}
+
+func newTable(disk *kv.Disk) *table {
+	t := &table{seed: maphash.MakeSeed(), shards: new([shards]shard), disk: disk}
+	t.mostCopies = (copiesBytes + disk.Capacity().CacheBytes) / bytesPerCopy / shards
+	t.clear()
+	return t
+}
+
+func (t *table) hash(id likes.VideoID) uint64 { return maphash.String(t.seed, string(id)) }
+
+func (t *table) shard(hash uint64) *shard { return &t.shards[hash%shards] }
+
+// load returns the values of a video in the store. They are empty if it has no row.
+func (t *table) load(id likes.VideoID) (*values, error) {
+	if !t.attached.Load() {
+		return new(values), nil
+	}
+	row, err := t.disk.Get([]byte(id))
+	if err != nil {
+		return nil, err
+	}
+	v, err := parseRow(row)
+	if err != nil {
+		return nil, &kv.Error{Err: fmt.Errorf("counts of video %q: %w", id, err)}
+	}
+	return &v, nil
+}
+
+// trim drops copies until the shard has at most so many. They are chosen by chance: a popular video is soon back.
+func (s *shard) trim(most int) {
+	if s.copies <= most {
+		return
+	}
+	for id, v := range s.videos {
+		if !v.changed {
+			delete(s.videos, id)
+			s.copies--
+		}
+		if s.copies <= most {
+			return
+		}
+	}
+}
+
+// view calls the function 'use' with the values of a video. If they cannot be read, view returns an error.
+func (t *table) view(id likes.VideoID, use func(*values)) error {
+	s := t.shard(t.hash(id))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if v := s.videos[id]; v != nil {
+		use(v)
+		return nil
+	}
+	v, err := t.load(id)
+	if err != nil {
+		return err
+	}
+	if t.disk != nil {
+		s.trim(t.mostCopies - 1)
+		s.videos[likes.VideoID(strings.Clone(string(id)))] = v // the id may be a part of a long request
+		s.copies++
+	}
+	use(v)
+	return nil
+}
+
+// hold calls f, and keeps the values of a video from changing until f returns.
+func (t *table) hold(id likes.VideoID, f func()) {
+	s := t.shard(t.hash(id))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f()
+}
+
+// change applies a function to the values of a video, and keeps the result.
+func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
+	hash := t.hash(id)
+	s := t.shard(hash)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	v, inMemory := s.videos[id]
+	switch {
+	case inMemory:
+	case t.written != nil && !t.written.has(hash):
+		v = new(values)
+	default:
+		if v, err = t.load(id); err != nil {
+			return err
+		}
+	}
+	wasEmpty := v.empty()
+	by(v)
+	switch {
+	case wasEmpty && !v.empty():
+		t.videos.Add(1)
+	case !wasEmpty && v.empty():
+		t.videos.Add(-1)
+	}
+	if !inMemory {
+		s.videos[id] = v
+	}
+	switch {
+	case t.disk == nil && v.empty():
+		delete(s.videos, id)
+	case t.disk != nil && !v.changed:
+		v.changed = true
+		t.unsaved = append(t.unsaved, unsavedVideo{id, s, v})
+		if inMemory {
+			s.copies--
+		}
+		if t.written != nil {
+			t.written.add(hash)
+		}
+	}
+	return nil
+}
+
+// changed returns the rows of the videos that have changed since the last save.
+func (t *table) changed() []kv.Row {
+	rows := make([]kv.Row, 0, len(t.unsaved)+1)        // one more row is for the saved state
+	text := make([]byte, 0, typicalRow*len(t.unsaved)) // one buffer for all rows is faster than an allocation per row
+	for _, v := range t.unsaved {                      // without a lock, since only this goroutine writes
+		begin := len(text)
+		text = append(text, v.id...)
+		value := len(text)
+		text = v.append(text)
+		row := kv.Row{Key: text[begin:value:value]}
+		if len(text) > value {
+			row.Value = text[value:len(text):len(text)]
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// markSaved notes that the results of [table.changed] are in the store. The videos stay as copies, while they fit.
+func (t *table) markSaved() {
+	for _, v := range t.unsaved {
+		v.shard.mu.Lock()
+		v.changed = false
+		v.shard.copies++
+		v.shard.trim(t.mostCopies)
+		v.shard.mu.Unlock()
+	}
+	t.unsaved = nil
+}
+
+// eachTotal calls the function 'use' with the total in the running counts of each video, or 0. It needs no lock: only
+// this goroutine changes values, and readers add copies only if there is a store.
+func (t *table) eachTotal(use func(likes.VideoID, int64)) error {
+	if t.disk == nil {
+		for i := range t.shards {
+			for id, v := range t.shards[i].videos {
+				use(id, v.total)
+			}
+		}
+		return nil
+	}
+	newer := make(map[likes.VideoID]bool, len(t.unsaved))
+	for _, v := range t.unsaved {
+		newer[v.id] = true
+		use(v.id, v.total)
+	}
+	if !t.attached.Load() {
+		return nil
+	}
+	return t.disk.Scan([]byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}, func(key, row []byte) {
+		id := likes.VideoID(key)
+		if v, err := parseRow(row); err == nil && !newer[id] {
+			use(id, v.total) // a damaged row is reported when its video is read
+		}
+	})
+}
+
+// clear drops everything in memory.
+func (t *table) clear() {
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		s.videos, s.copies = make(map[likes.VideoID]*values), 0
+		s.mu.Unlock()
+	}
+	t.unsaved = nil
+}

@@ -1,0 +1,68 @@
+package counts
+
+import (
+	"strconv"
+	"testing"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/likes"
+)
+
+type countedDisk struct {
+	kv.Store
+	reads int
+}
+
+func (d *countedDisk) Get(key []byte) ([]byte, error) {
+	d.reads++
+	return d.Store.Get(key)
+}
+
+func TestCopiesFollowTheStore(t *testing.T) {
+	d := &countedDisk{Store: kvtest.New()}
+	f := New(pane, kv.DiskOf(d))
+	f.Resume(Summary{})
+	expect := func(id likes.VideoID, want int64) {
+		t.Helper()
+		first, err := f.Total(id)
+		d.reads = 0
+		if second, _ := f.Total(id); err != nil || first != want || second != want || d.reads > 0 {
+			t.Fatalf("%s: got %d, error %v, and then %d with %d reads, want %d", id, first, err, second, d.reads, want)
+		}
+	}
+	each := func(do func(likes.VideoID, int64)) {
+		for i := range 2 * shards * f.values.mostCopies {
+			do(likes.VideoID(strconv.Itoa(i)), int64(i+1))
+		}
+	}
+	each(func(id likes.VideoID, total int64) {
+		expect(id, 0)
+		if err := f.values.change(id, func(v *values) { v.live, v.total = true, total }); err != nil {
+			t.Fatal(err)
+		}
+		expect(id, total)
+	})
+	rows, _ := f.Changed()
+	d.Write(rows)
+	f.Saved()
+	inMemory := 0
+	for i := range f.values.shards {
+		inMemory += len(f.values.shards[i].videos)
+	}
+	if most := copiesBytes / bytesPerCopy; inMemory > most || inMemory < most*9/10 {
+		t.Errorf("%d saved videos stay in memory, want nearly %d", inMemory, most)
+	}
+	each(expect)
+	expect("0", 1)
+	f.Clear()
+	expect("0", 0)
+}
+
+// The size of the feed's Bloom filter is chosen from the number of offsets to read. An old compacted topic has far
+// more offsets than records, so without a limit its filter would be needlessly large.
+func TestManyOffsetsNeedLittleMemory(t *testing.T) {
+	if n := 8 * len(newFilter(1<<50).bits); n > maxFilter+8 {
+		t.Errorf("a filter has %d bytes, want at most %d", n, maxFilter)
+	}
+}

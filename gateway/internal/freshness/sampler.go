@@ -1,0 +1,202 @@
+package freshness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"golang.org/x/sync/errgroup"
+
+	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/format/offsetmeta"
+)
+
+// sampler asks Kafka for the offsets of a sample.
+type sampler struct {
+	*Config
+	kafka *kadm.Client
+}
+
+// topics returns those that the feed reads.
+func (p *sampler) topics() []string {
+	return append([]string{p.Topics.Live}, p.Topics.Aggregations[:]...)
+}
+
+// observation is a sample. If the sample lacks the offsets of the processors, the
+// field 'hidden' holds the reason.
+type observation struct {
+	sample
+	hidden  error
+	repeats int       // how many samples before this one had the same offsets, with nothing waiting
+	askedAt time.Time // when the groups were last asked for their members
+}
+
+// takeSample requests all offsets of a sample from Kafka. It fails if Kafka does not
+// answer. If the topics and groups of the processors do not exist, or the gateway has no
+// permission to see them, the sample lacks their offsets.
+func (p *sampler) takeSample(ctx context.Context) (observation, error) {
+	s := observation{sample: sample{at: time.Now()}}
+	var results errgroup.Group
+	results.Go(func() (err error) {
+		s.results, err = offsets.List(ctx, p.kafka.ListEndOffsets, p.topics()...)
+		return err
+	})
+	results.Go(func() (err error) {
+		s.readable, err = offsets.List(ctx, p.kafka.ListCommittedOffsets, p.topics()...)
+		return err
+	})
+	if p.Group == "" {
+		err := results.Wait()
+		s.addProgress(p.Progress(), p.Topics.Live)
+		return s, err
+	}
+	var processors errgroup.Group
+	var partitionNotes, countNotes offsetNotes
+	processors.Go(func() (err error) {
+		s.ingestion, err = offsets.List(ctx, p.kafka.ListEndOffsets, p.Topics.Ingestion)
+		return err
+	})
+	processors.Go(func() (err error) {
+		s.repartition, err = offsets.List(ctx, p.kafka.ListEndOffsets, p.Topics.Repartition)
+		return err
+	})
+	processors.Go(func() (err error) {
+		s.partitioned, partitionNotes, err = committed(ctx, p.kafka, p.Group, p.Topics.Ingestion)
+		return err
+	})
+	processors.Go(func() (err error) {
+		s.counted, countNotes, err = committed(ctx, p.kafka, p.Group+"-count", p.Topics.Repartition)
+		return err
+	})
+	noViewers := p.sampleViewers(ctx, &s.sample)
+	err := results.Wait()
+	hidden := processors.Wait()
+	if err != nil {
+		return s, err
+	}
+	for _, err := range []error{hidden, noViewers} {
+		if err != nil && !isHidden(err) {
+			return s, err
+		}
+	}
+	s.addProgress(p.Progress(), p.Topics.Live)
+	s.grace, s.sent, s.published = partitionNotes.grace(), countNotes.sent(), countNotes.published(s.repartition)
+	if hidden == nil && (s.partitioned == nil || s.counted == nil) {
+		hidden = fmt.Errorf("group %s or %[1]s-count has no offsets: start a processor, or set KAFKA_GROUP_ID_FOR_WORKER "+
+			"to the group of the processors, and COUNTER_PREFIX to their prefix", p.Group)
+	}
+	s.hidden = cmp.Or(hidden, noViewers)
+	return s, nil
+}
+
+// errNoViewer is why the offsets of VIEWER are hidden if its group has none.
+var errNoViewer = errors.New("no offsets: start a processor with COUNTER_VIEWERS=on, or set it to off here")
+
+// sampleViewers adds the offsets of VIEWER to a sample, if viewers are on.
+func (p *sampler) sampleViewers(ctx context.Context, s *sample) error {
+	v := p.Viewers
+	if !v.On {
+		return nil
+	}
+	var requests errgroup.Group
+	requests.Go(func() (err error) {
+		s.intents, err = offsets.List(ctx, p.kafka.ListCommittedOffsets, v.Intents) // VIEWER forwards intents in transactions
+		return err
+	})
+	requests.Go(func() (err error) {
+		s.applied, s.appliedNotes, err = committed(ctx, p.kafka, v.Group, v.Intents)
+		s.intentsID = topicID(s.appliedNotes)
+		return err
+	})
+	err := requests.Wait()
+	if err == nil && s.applied == nil {
+		return fmt.Errorf("group %s has %w", v.Group, errNoViewer)
+	}
+	return err
+}
+
+// offsetNotes holds the notes of a group's offsets.
+type offsetNotes map[offsets.Partition]offsetmeta.Offset
+
+// grace returns the longest grace that PARTITION notes, or 0.
+func (n offsetNotes) grace() (longest time.Duration) {
+	for _, noted := range n {
+		for _, s := range noted.Same {
+			if s.Name == "COUNTER_GRACE" {
+				grace, _ := time.ParseDuration(s.Value) // a malformed note counts as none
+				longest = max(longest, grace)
+			}
+		}
+	}
+	return longest
+}
+
+// sent returns the offsets up to which COUNT has sent running counts.
+func (n offsetNotes) sent() offsets.Set {
+	sent := make(offsets.Set)
+	for at, noted := range n {
+		if noted.Sent != nil {
+			sent[at] = *noted.Sent
+		}
+	}
+	return sent
+}
+
+// published returns up to when COUNT has published in all of these partitions. It is zero if one does not say.
+func (n offsetNotes) published(partitions offsets.Set) (all time.Time) {
+	for at := range partitions {
+		final := n[at].Final
+		if final.IsZero() {
+			return final
+		}
+		all = earlier(cmp.Or(all, final), final)
+	}
+	return all
+}
+
+// topicID returns the id of the topic that the metadata of all offsets name, or "" if they differ.
+func topicID(metadata offsetNotes) (id string) {
+	for _, noted := range metadata {
+		named := noted.Topic
+		if named == "" || id != "" && named != id {
+			return ""
+		}
+		id = named
+	}
+	return id
+}
+
+// isHidden reports whether an error means that a topic does not exist, or that
+// the gateway has no permission to see a topic or group.
+func isHidden(err error) bool {
+	return errors.Is(err, kerr.TopicAuthorizationFailed) || errors.Is(err, kerr.GroupAuthorizationFailed) ||
+		errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, errNoViewer)
+}
+
+// committed returns the offsets that a group has committed in a topic, or nil if it has none, and their metadata.
+func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (offsets.Set, offsetNotes, error) {
+	fetched, err := offsetmeta.Fetch(ctx, kafka, group)
+	if err == nil { // the group may have offsets in other topics, whose errors do not matter here
+		err = kadm.OffsetResponses{topic: fetched[topic]}.Error()
+	}
+	if errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, nil, nil
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
+	}
+	var all offsets.Set
+	metadata := make(offsetNotes)
+	for n, o := range fetched[topic] {
+		if all == nil {
+			all = make(offsets.Set)
+		}
+		all[offsets.In(topic, n)] = o.At
+		metadata[offsets.In(topic, n)] = offsetmeta.Parse(o.Metadata)
+	}
+	return all, metadata, nil
+}

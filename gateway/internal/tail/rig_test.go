@@ -1,0 +1,74 @@
+package tail
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/gateway/internal/freshness"
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/gateway/internal/status"
+	"distributed-counter/likes"
+)
+
+const pane = time.Minute
+
+// nobody is an Audience that ignores all calls.
+type nobody struct{}
+
+func (nobody) Running(likes.RunningCounts) int { return 0 }
+func (nobody) Final(int, likes.Final)          {}
+func (nobody) CaughtUp()                       {}
+
+// rig is a Tail without Kafka. Its topics have one partition each.
+type rig struct {
+	*Tail
+	t interface{ Fatal(...any) }
+}
+
+// newRig begins as a session does. The store and the ends may be nil.
+func newRig(t interface{ Fatal(...any) }, store kv.Store, historyBytes int, ends offsets.Set) rig {
+	r := rig{New(Config{
+		Config: freshness.Config{Topics: likes.DefaultTopics(), Pane: pane, Log: slog.New(slog.DiscardHandler),
+			Status: status.NewPublisher(func(_, _ *status.Status) {})},
+		Audience: nobody{}, Disk: kv.DiskOf(store), HistoryBytes: historyBytes,
+		Metrics: Metrics{
+			Records: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "records"}, []string{"kind"}),
+			Foreign: prometheus.NewCounter(prometheus.CounterOpts{Name: "foreign"}),
+			Age:     prometheus.NewHistogram(prometheus.HistogramOpts{Name: "age"}),
+		},
+	}), t}
+	r.newSession(ends)
+	return r
+}
+
+func (r rig) must(err error) {
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r rig) newSession(ends offsets.Set) {
+	f := &resume.Facts{Now: time.Now(), Topics: r.cfg.Topics, Pane: pane, NoHistory: r.cfg.HistoryBytes == 0,
+		Layout: make(resume.Layout), Ends: make(offsets.Set)}
+	for _, topic := range r.cfg.topics() {
+		f.Layout[topic] = resume.Shape{ID: kadm.TopicID{1}.String(), Partitions: 1}
+		f.Ends[offsets.In(topic, 0)] = ends[offsets.In(topic, 0)]
+	}
+	r.must(r.adopt(context.Background(), f, func(context.Context, *resume.State, *resume.Facts) error { return nil }))
+}
+
+// Take handles a record without moving an offset.
+func (r rig) Take(record *kgo.Record) { r.must(r.intake.take(record, toCounts|toHistory)) }
+
+func (r rig) video(id likes.VideoID) (v counts.Video) {
+	r.must(r.Counts().View(id, func(now counts.Video) { v = now }))
+	return v
+}

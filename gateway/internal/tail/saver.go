@@ -1,0 +1,183 @@
+package tail
+
+import (
+	"sync"
+	"time"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/gateway/internal/status"
+)
+
+const (
+	saveEvery = time.Second
+	saveAgain = 10 * time.Second // the wait after the disk has failed
+	warnAgain = 10 * time.Minute // about a failure that lasts, since its cause may change
+)
+
+// On a busy gateway, most changed videos soon change again. So if manyUnsaved have changed, they are saved less often.
+const (
+	manyUnsaved   = 5000
+	mostUnsaved   = 4 * kv.MaxUnsaved // at most 40 MiB
+	saveManyEvery = 5 * time.Second
+)
+
+// keepErasures is how long a feed that has caught up remembers an erasure. It must
+// exceed the time that the feed needs to read all tombstones of the erasure.
+const keepErasures = 10 * time.Minute
+
+// holding says what the rows of a disk are to the feed.
+type holding int
+
+const (
+	nothing     holding = iota // there is no disk, or it is not in use; the history is in memory
+	historyOnly                // its counts are outdated, and the next save replaces them all
+	everything
+)
+
+// saver moves changes from memory to the disk. After a crash, those that it had not saved are read from Kafka again.
+type saver struct {
+	cfg    *Config
+	cursor *cursor
+	intake *intake
+
+	holds holding
+	saved resume.State // what the disk has
+	at    time.Time    // of the last attempt
+
+	mu     sync.Mutex // guards warned
+	warned time.Time  // when the present failure was last logged
+}
+
+func (s *saver) attach(o *opening) {
+	s.holds, s.saved, s.at = everything, resume.State{}, time.Time{}
+	if o.saved != nil {
+		s.saved = *o.saved
+	}
+	if o.Verdict == resume.KeepHistory {
+		s.disownCounts()
+	}
+}
+
+// disownCounts notes that the counts on the disk must not be used again.
+func (s *saver) disownCounts() {
+	s.holds = historyOnly
+	s.saved.DisownCounts(s.cfg.Topics.Live)
+}
+
+func (s *saver) detach(why error) {
+	s.holds = nothing
+	s.report(why)
+}
+
+// failing reports whether the last use of the disk has failed.
+func (s *saver) failing() bool { return s.cfg.Status.Get().FolderFailing }
+
+// report publishes how a use of the disk has ended. Any goroutine may call it.
+func (s *saver) report(err error) {
+	s.cfg.Status.Update(func(now *status.Status) { now.FolderFailing = err != nil })
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case err == nil && !s.warned.IsZero():
+		s.warned = time.Time{}
+		s.cfg.Log.Info("counts are written to disk again")
+	case err != nil && time.Since(s.warned) >= warnAgain:
+		s.warned = time.Now()
+		s.cfg.Log.Warn("cannot write counts to disk: they stay in memory, and the history is not saved; trying again",
+			"err", err)
+	}
+}
+
+// probe finds out how the disk is, while there is nothing to save.
+func (s *saver) probe() {
+	if s.cfg.Disk == nil {
+		return
+	}
+	err := s.cfg.Disk.Open()
+	if err == nil {
+		err = s.cfg.Disk.Probe()
+	}
+	s.at = time.Now()
+	s.report(err)
+}
+
+// blocksHistory reports whether the history has as many unsaved rows as it may, and the disk refuses them.
+func (s *saver) blocksHistory() bool { return s.failing() && s.intake.history.Load().IsFull() }
+
+func (s *saver) saveIfDue() {
+	pause, most, unsaved := saveEvery, kv.MaxUnsaved, s.intake.counts.Unsaved()
+	if s.cursor.phase == live && unsaved >= manyUnsaved {
+		pause, most = saveManyEvery, mostUnsaved
+	}
+	switch {
+	case s.failing():
+		pause = saveAgain
+	case unsaved >= most || s.intake.history.Load().IsFull():
+		pause = 0
+	}
+	switch {
+	case time.Since(s.at) < pause:
+	case s.cursor.phase == waiting:
+		s.probe()
+	default:
+		s.save()
+	}
+}
+
+// save writes all changes. If that fails, they stay in memory.
+func (s *saver) save() {
+	if s.holds == nothing || s.cursor.phase == waiting {
+		return
+	}
+	s.at = time.Now()
+	if s.cursor.phase == live {
+		s.intake.erasures.Forget(s.at.Add(-keepErasures))
+	}
+	err := s.prepare()
+	if err == nil {
+		err = s.write()
+	}
+	s.report(err)
+}
+
+// prepare makes the disk ready for a write.
+func (s *saver) prepare() error {
+	disk := s.cfg.Disk
+	if s.failing() { // changes have piled up, so do not encode them in vain
+		if err := disk.Probe(); err != nil {
+			return err
+		}
+	}
+	if s.holds == everything {
+		return nil
+	}
+	// The state comes first, so that it does not describe the cleared counts after a crash.
+	if err := disk.Write([]kv.Row{s.saved.Row()}); err != nil {
+		return err
+	}
+	if err := disk.Clear([]byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}); err != nil {
+		return err
+	}
+	s.holds = everything
+	return nil
+}
+
+func (s *saver) write() error {
+	h := s.intake.history.Load()
+	state := resume.State{Format: resume.Format, Pane: s.cfg.Pane, At: s.at.UTC(), Topics: s.cursor.topics(),
+		Away: s.intake.erasures, Newest: s.cursor.newest, Rewound: s.cursor.rewound}
+	var counts, closed []kv.Row
+	counts, state.Summary = s.intake.counts.Changed()
+	closed, state.History = h.Changed()
+	if err := s.cfg.Disk.Write(append(append(counts, closed...), state.Row())); err != nil {
+		return err
+	}
+	s.intake.counts.Saved()
+	h.Saved()
+	if err := h.ClearDropped(&s.saved.History, &state.History); err != nil {
+		return err
+	}
+	s.saved = state
+	return nil
+}
