@@ -7,7 +7,6 @@ package main
 
 import (
 	"context"
-	"net/http"
 
 	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/internal/kv"
@@ -33,7 +32,7 @@ func run(ctx context.Context, p *process.Process) (err error) {
 		return err
 	}
 	if p.Settings.GatewayDir != "" {
-		defer openStore(p, &cfg)()
+		defer useFolder(p, &cfg)()
 	}
 	p.Opened()
 	if err := server.Run(ctx, cfg); err != nil {
@@ -43,28 +42,20 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	return nil
 }
 
-// openStore lets the gateway keep counts on disk, and returns the function that closes
-// the store. Without a usable disk the gateway still works, but needs more memory.
-func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
+// useFolder lets the gateway keep counts on disk, and returns the function that closes the folder. The feed opens it,
+// and keeps trying if it cannot.
+func useFolder(p *process.Process, cfg *server.Config) (closeFolder func()) {
 	dir := p.Settings.GatewayDir
 	cache := p.Settings.GatewayCacheMiB << 20
 	capacity := kv.Capacity{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3}
-	s, err := folder.Open(folder.Config{Dir: dir, Log: p.Log, Capacity: capacity, Open: func() (folder.Store, error) {
-		return store.Open(store.Config{
-			Dir:          dir,
-			MemoryBytes:  int64(cache - capacity.CacheBytes),
-			ReserveBytes: uint64(p.Settings.DiskReserveMiB) << 20,
-			Log:          p.Log,
-		})
-	}})
-	if err != nil {
-		p.Log.Warn("cannot keep counts on disk: they stay in memory", "err", err)
-		p.Handle("GET /history", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			http.Error(w, "the gateway cannot use its folder: its log says why", http.StatusServiceUnavailable)
-		}))
-		return func() {}
-	}
-	if cfg.Store = s; cfg.HistoryBytes > 0 {
+	reserve := uint64(p.Settings.DiskReserveMiB) << 20
+	database := store.Config{Dir: dir, MemoryBytes: int64(cache - capacity.CacheBytes), ReserveBytes: reserve, Log: p.Log}
+	s := folder.New(folder.Config{
+		Dir: dir, Log: p.Log, Capacity: capacity, ReserveBytes: reserve,
+		Open: func() (folder.Store, error) { return store.Open(database) },
+	})
+	cfg.Store = s
+	if cfg.HistoryBytes > 0 {
 		p.Handle("GET /history", s)
 	}
 	return func() {

@@ -76,10 +76,8 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	}
 	cfg := server.Config{Listener: listener, Brokers: f.kafka.ListenAddrs(), Kafka: f.kafka.ClientOptions(), Pane: pane,
 		Group: testGroup, HistoryBytes: 64 << 20, Metrics: g.metrics, Log: log}
-	g.folder, _ = folder.Open(folder.Config{Dir: dir, Log: log, Capacity: kv.Capacity{KeepsDays: true}, Open: open})
-	if g.folder != nil {
-		cfg.Store = g.folder
-	}
+	g.folder = folder.New(folder.Config{Dir: dir, Log: log, Capacity: kv.Capacity{KeepsDays: true}, Open: open})
+	cfg.Store = g.folder
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- server.Run(ctx, cfg) }()
@@ -87,9 +85,7 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 		cancel()
 		must(g.T, <-ended)
 		g.http.CloseIdleConnections()
-		if g.folder != nil {
-			must(g.T, g.folder.Close())
-		}
+		must(g.T, g.folder.Close())
 	})
 	f.Cleanup(g.stop)
 	return g

@@ -65,9 +65,8 @@ func newYear(t *testing.T) *year {
 
 // start opens the folder, and resumes its history if it has one.
 func (y *year) start() {
-	var err error
-	y.folder, err = folder.Open(y.cfg)
-	must(y.t, err)
+	y.folder = folder.New(y.cfg)
+	must(y.t, y.folder.Open())
 	y.history = history.New(64**videosADay, time.Minute, kv.DiskOf(y.folder), y.cfg.Log)
 	y.saved = history.State{}
 	state, err := y.folder.Get([]byte{kv.StateKey})
@@ -143,8 +142,7 @@ func (y *year) measure() (days, shorter, heap uint64) {
 	must(y.t, err)
 	shorter = uint64(db.Metrics().Total().TablesSize) - days
 	must(y.t, db.Close())
-	y.folder.Store, err = y.cfg.Open()
-	must(y.t, err)
+	y.start()
 	return days, shorter, heap
 }
 

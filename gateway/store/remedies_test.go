@@ -35,8 +35,13 @@ func TestRemedies(t *testing.T) {
 	must(t, cl.ProduceSync(t.Context(), &kgo.Record{Topic: topics.Live, Key: []byte("cat"), Value: running.Append(nil)}).FirstErr())
 	fill := func(cfg *Config) error {
 		cfg.fs, cfg.ReserveBytes = fullDisk{vfs.Default, cfg.Dir}, 1
-		_, err := total(t, kafka, *cfg)
-		return err
+		if n, err := total(t, kafka, *cfg); n != 7 || err != nil {
+			t.Errorf("on a full disk: a total of %d and the error %v, want 7", n, err)
+		}
+		s, err := Open(*cfg)
+		must(t, err)
+		defer s.Close()
+		return s.Write(nil)
 	}
 	for _, tc := range []struct {
 		remedy string

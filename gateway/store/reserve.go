@@ -12,21 +12,21 @@ import (
 
 // A compaction writes its new files before it deletes the old ones, so it needs space. The size of its input says
 // little about how much: a compaction of dropped rows writes almost nothing, and frees the most. So a compaction may
-// begin whenever there is room above the reserve, and fails when it would write into the reserve. The next one then
-// waits for more room. Pebble deletes files that have only dropped rows without asking, since that needs no space.
+// begin whenever there is space above the reserve, and fails when it would write into the reserve. The next one then
+// waits for more space. Pebble deletes files that have only dropped rows without asking, since that needs no space.
 const (
 	// claimBytes is how much a compaction writes between two looks at the free space.
 	claimBytes = 64 << 10
 	// lookEvery is the time between two looks at the free space while a compaction waits.
 	lookEvery = time.Second
-	// retryAfter is when a compaction is tried again without more room, since rows may have been dropped meanwhile.
+	// retryAfter is when a compaction is tried again without more space, since rows may have been dropped meanwhile.
 	retryAfter = time.Hour
 	// compactionFiles is the category that Pebble gives to the files of a compaction.
 	compactionFiles vfs.DiskWriteCategory = "pebble-compaction"
 )
 
-// errNoRoom ends a compaction that would write into the reserve.
-var errNoRoom = errors.New("a compaction needs more space than is free above COUNTER_DISK_RESERVE_MIB: free up space")
+// errNoSpace ends a compaction that would write into the reserve.
+var errNoSpace = errors.New("a compaction needs more space than is free above COUNTER_DISK_RESERVE_MIB: free up space")
 
 // reserveFS is a file system on which compactions cannot write into the reserve.
 type reserveFS struct {
@@ -38,15 +38,15 @@ type reserveFS struct {
 	exhausted atomic.Bool   // the current compaction has been refused more
 }
 
-// GetDiskUsage leaves out the reserve, so that Pebble picks smaller compactions when there is little room.
+// GetDiskUsage leaves out the reserve, so that Pebble picks smaller compactions when there is little space.
 func (fs *reserveFS) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	usage, err := fs.FS.GetDiskUsage(path)
 	usage.AvailBytes -= min(usage.AvailBytes, fs.reserve)
 	return usage, err
 }
 
-// room returns the free bytes above the reserve. If the free space is unknown, there is no limit.
-func (fs *reserveFS) room() uint64 {
+// spare returns the free bytes above the reserve. If the free space is unknown, there is no limit.
+func (fs *reserveFS) spare() uint64 {
 	usage, err := fs.GetDiskUsage(fs.dir)
 	if err != nil {
 		return math.MaxUint64
@@ -73,9 +73,9 @@ type compactionFile struct {
 func (f *compactionFile) Write(p []byte) (int, error) {
 	if len(p) > f.left {
 		claim := max(len(p), claimBytes)
-		if f.fs.room() < uint64(claim) {
+		if f.fs.spare() < uint64(claim) {
 			f.fs.exhausted.Store(true)
-			return 0, errNoRoom
+			return 0, errNoSpace
 		}
 		f.fs.claimed.Add(uint64(claim - f.left))
 		f.left = claim
@@ -84,11 +84,11 @@ func (f *compactionFile) Write(p []byte) (int, error) {
 	return f.File.Write(p)
 }
 
-// scheduler implements [pebble.CompactionScheduler]. It runs one compaction at a time, when there is room for it.
+// scheduler implements [pebble.CompactionScheduler]. It runs one compaction at a time, when there is space for it.
 // Pebble's own scheduler repeats a failed compaction at once, which would wear the disk.
 type scheduler struct {
 	fs      *reserveFS
-	waiting atomic.Bool // compactions wait for room
+	waiting atomic.Bool // compactions wait for space
 
 	wanted  chan struct{} // Pebble has a compaction to run
 	done    chan struct{} // the compaction has ended
@@ -128,7 +128,7 @@ func (s *scheduler) UpdateGetAllowedWithoutPermission() {}
 func (s *scheduler) run(db pebble.DBForCompaction) {
 	defer close(s.stopped)
 	for s.receive(s.wanted) {
-		for s.awaitRoom() && db.Schedule(grant{s.done}) {
+		for s.awaitSpace() && db.Schedule(grant{s.done}) {
 			if !s.receive(s.done) {
 				return
 			}
@@ -146,17 +146,17 @@ func (s *scheduler) receive(signal <-chan struct{}) bool {
 	}
 }
 
-// awaitRoom waits until the next compaction may begin. It returns false if the database is closed first.
+// awaitSpace waits until the next compaction may begin. It returns false if the database is closed first.
 //
-// After a compaction has run out of room, the next needs twice as much as that one has written. So all failed attempts
+// After a compaction has run out of space, the next needs twice as much as that one has written. So all failed attempts
 // together write at most twice as much as the one that succeeds, apart from one attempt every retryAfter.
-func (s *scheduler) awaitRoom() bool {
+func (s *scheduler) awaitSpace() bool {
 	defer s.waiting.Store(false)
 	needed, written := uint64(claimBytes), s.fs.claimed.Swap(0)
 	if s.fs.exhausted.Swap(false) {
 		needed += 2 * written
 	}
-	for began := time.Now(); s.fs.room() < needed; {
+	for began := time.Now(); s.fs.spare() < needed; {
 		s.waiting.Store(true)
 		select {
 		case <-time.After(lookEvery):

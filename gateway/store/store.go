@@ -12,24 +12,21 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/gateway/internal/kv"
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
 // saves the changes that so far exist only in memory, so that they need not be read from Kafka again after a crash.
 const flushEvery = time.Minute
 
-// errFull is returned by Open and Write while there is too little space on the disk.
+// errFull says that there is too little space on the disk.
 var errFull = errors.New("the disk is full: free up space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
 
 // closeTimeout is how long Close tries to write the changes that are only in memory.
@@ -38,7 +35,7 @@ const closeTimeout = 10 * time.Second
 // maxMemTable bounds the memory for changes between two flushes. Pebble refuses a size of 4 GiB or more.
 const maxMemTable = 256 << 20
 
-// mostSublevels bounds the flushes that pile up while compactions wait for room. Each makes Get dearer, and at
+// mostSublevels bounds the flushes that pile up while compactions wait for space. Each makes Get dearer, and at
 // L0StopWritesThreshold, Write would wait in Pebble. So Write reports a full disk instead.
 const mostSublevels = 64
 
@@ -58,7 +55,8 @@ type Config struct {
 	Dir string // created if it does not exist; only one process at a time can use it
 	// MemoryBytes limits the memory that holds recently read or written data.
 	MemoryBytes int64
-	// ReserveBytes is the space that must stay free on the disk. If less is free, Open and Write fail.
+	// ReserveBytes is the space that must stay free on the disk. If less is free, Write fails, and Open creates no
+	// store, but opens one that exists.
 	// Compactions wait rather than use it. Only the changes that Write has already accepted may go into it.
 	ReserveBytes uint64
 	Log          *slog.Logger // nil: nothing is logged
@@ -69,10 +67,13 @@ type Config struct {
 // Store implements [feed.Store] in a folder. Its methods may be called from any goroutine.
 type Store struct {
 	cfg         Config
-	lock        *pebble.Lock
+	tune        *func(*pebble.Options) // a pointer, so that Store stays comparable
+	lock        *pebble.Lock           // nil once closed
+	readOnly    atomic.Bool            // the disk took no files when the database was opened
+	scanning    atomic.Int32           // the number of scans
 	compactions *scheduler
 
-	mu      sync.RWMutex   // only Close takes the write lock
+	mu      sync.RWMutex   // only Close and reopen take the write lock
 	db      *pebble.DB     // nil once closed
 	scans   sync.WaitGroup // they hold no lock, so that their callers may use the store
 	flushed time.Time      // used only by Write and Clear, which are called one at a time
@@ -97,7 +98,7 @@ func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 	if cfg.fs == nil {
 		cfg.fs = vfs.Default
 	}
-	s := &Store{cfg: cfg, flushed: time.Now()}
+	s := &Store{cfg: cfg, tune: &tune, flushed: time.Now()}
 	if err := cfg.fs.MkdirAll(cfg.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder of the store: %w", err)
 	}
@@ -106,79 +107,16 @@ func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 	if s.lock, err = pebble.LockDirectory(cfg.Dir, cfg.fs); err != nil {
 		return nil, fmt.Errorf("lock %s, which another process may be using: %w", cfg.Dir, err)
 	}
-	if err = s.space(); err == nil {
-		err = s.open(tune)
-	}
-	if err != nil {
+	if err := s.open(); err != nil {
 		_ = s.lock.Close()
 		return nil, fmt.Errorf("open the store in %s: %w", cfg.Dir, err)
 	}
 	return s, nil
 }
 
-// open opens the database. If that fails, or the database is marked as damaged, open moves it to the folder
-// set-aside, since it may have the only copy of the history, and creates an empty one.
-func (s *Store) open(tune func(*pebble.Options)) error {
-	dir := filepath.Join(s.cfg.Dir, "counts")
-	_, err := s.cfg.fs.Stat(s.damaged())
-	if err == nil {
-		err = errors.New("the database is damaged")
-	} else if err = s.openPebble(dir, tune); err == nil {
-		return nil
-	}
-	aside := filepath.Join(s.cfg.Dir, kv.SetAside(time.Now())+".counts")
-	s.cfg.Log.Warn("cannot use the counts and the history on disk: setting them aside, and reading all counts from "+
-		"Kafka again", "dir", dir, "aside", aside, "err", err)
-	if err := s.cfg.fs.MkdirAll(filepath.Dir(aside), 0o755); err != nil {
-		return err
-	}
-	if err := s.cfg.fs.Rename(dir, aside); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	if err := s.cfg.fs.RemoveAll(s.damaged()); err != nil {
-		return err
-	}
-	return s.openPebble(dir, tune)
-}
-
-// openPebble opens or creates the database in a folder.
-func (s *Store) openPebble(dir string, tune func(*pebble.Options)) (err error) {
-	s.compactions = newScheduler(&reserveFS{FS: s.cfg.fs, dir: s.cfg.Dir, reserve: s.cfg.ReserveBytes})
-	o := s.options()
-	tune(o)
-	s.db, err = pebble.Open(dir, o)
-	return err
-}
-
-// damaged returns the path of the file that marks a damaged database.
-func (s *Store) damaged() string { return filepath.Join(s.cfg.Dir, "damaged") }
-
-func (s *Store) options() *pebble.Options {
-	o := &pebble.Options{
-		FS: s.compactions.fs, Logger: logger{s}, DisableWAL: true,
-		EventListener: &pebble.EventListener{BackgroundError: s.backgroundError},
-		CacheSize:     s.cfg.MemoryBytes, // Pebble takes the memory of its memtables from the cache
-		MemTableSize:  uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
-		// Compact rarely: while a new store is being filled, a compaction takes CPU time away from reading Kafka.
-		// Later, it takes CPU time away from answering requests.
-		L0CompactionThreshold: 16,
-		L0StopWritesThreshold: 1000,
-		// The changed videos are spread over all keys, so each compaction of flushed files rewrites the whole level
-		// below them, however few videos have changed. That level must be small.
-		LBaseMaxBytes:      8 << 20,
-		FormatMajorVersion: pebble.FormatNewest,
-	}
-	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit this policy
-	o.TargetFileSizes[0] = 16 << 20
-	// Small files keep a compaction small, so that it fits on a disk with little room. Each further level doubles this.
-	o.TargetFileSizes[1] = 4 << 20
-	o.Experimental.CompactionScheduler = s.compactions
-	return o
-}
-
-// backgroundError receives the error of a flush or a compaction. A compaction that lacks room does not stop writes.
+// backgroundError receives the error of a flush or a compaction. A compaction that lacks space does not stop writes.
 func (s *Store) backgroundError(err error) {
-	if errors.Is(err, errNoRoom) {
+	if errors.Is(err, errNoSpace) {
 		s.warn(err)
 		return
 	}
@@ -211,6 +149,8 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	if db != nil {
 		s.scans.Add(1)
 		defer s.scans.Done()
+		s.scanning.Add(1)
+		defer s.scanning.Add(-1)
 	}
 	s.mu.RUnlock()
 	if db == nil {
@@ -252,6 +192,9 @@ func (s *Store) Write(rows []feed.Row) error {
 
 // admit returns an error if a Write must be refused.
 func (s *Store) admit() error {
+	if err := s.reopen(); err != nil {
+		return err
+	}
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.db == nil {
@@ -277,6 +220,9 @@ func (s *Store) flushFits() bool {
 
 // Clear implements feed.Store.
 func (s *Store) Clear(begin, end []byte) error {
+	if err := s.reopen(); err != nil {
+		return err
+	}
 	s.cleared = true
 	return s.apply(func(b *pebble.Batch) error { return b.DeleteRange(begin, end, nil) })
 }
@@ -327,18 +273,21 @@ func (s *Store) space() error {
 // Close writes everything to disk, unless the disk is full or refuses files. It always unlocks the folder.
 func (s *Store) Close() error {
 	s.mu.Lock()
-	db := s.db
-	s.db = nil
+	db, lock := s.db, s.lock
+	s.db, s.lock = nil, nil
 	s.mu.Unlock()
-	if db == nil {
+	if lock == nil {
 		return nil
 	}
+	if db == nil {
+		return lock.Close()
+	}
 	var err error
-	if s.writable() == nil {
+	if !s.readOnly.Load() && s.writable() == nil {
 		err = flush(db)
 	}
 	s.scans.Wait()
-	if err = errors.Join(err, db.Close(), s.lock.Close()); err != nil {
+	if err = errors.Join(err, db.Close(), lock.Close()); err != nil {
 		return fmt.Errorf("close the store in %s: %w", s.cfg.Dir, err)
 	}
 	return nil

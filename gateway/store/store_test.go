@@ -251,7 +251,7 @@ func TestLargeCache(t *testing.T) {
 	}
 }
 
-// On a disk that is nearly full, Open fails, and so does Write on a store that is already open.
+// On a disk that is nearly full, no store is created, and Write fails.
 func TestFullDisk(t *testing.T) {
 	dir := t.TempDir()
 	cfg := Config{Dir: dir, MemoryBytes: 1 << 20, ReserveBytes: 1 << 62}

@@ -3,6 +3,7 @@
 package folder
 
 import (
+	"math"
 	"path/filepath"
 	"syscall"
 )
@@ -17,4 +18,13 @@ func DiskBytes(dir string) uint64 {
 		return DiskBytes(parent)
 	}
 	return 0
+}
+
+// freeBytes returns the free space on the disk of a folder. If that is not known, there is no limit.
+func freeBytes(dir string) uint64 {
+	var disk syscall.Statfs_t
+	if syscall.Statfs(dir, &disk) != nil {
+		return math.MaxUint64
+	}
+	return disk.Bavail * uint64(disk.Bsize)
 }

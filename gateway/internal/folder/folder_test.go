@@ -56,10 +56,10 @@ func (nobody) Final(int, likes.Final)          {}
 func (nobody) CaughtUp()                       {}
 
 func open(t *testing.T, dir string, log io.Writer) *Folder {
-	f, err := Open(Config{Dir: dir, Log: slog.New(slog.NewTextHandler(log, nil)), Open: func() (Store, error) {
+	f := New(Config{Dir: dir, Log: slog.New(slog.NewTextHandler(log, nil)), Open: func() (Store, error) {
 		return store.Open(store.Config{Dir: dir, MemoryBytes: 1 << 20})
 	}})
-	must(t, err)
+	must(t, f.Open())
 	return f
 }
 
