@@ -125,3 +125,34 @@ func TestFinalCountsWaitForTheDisk(t *testing.T) {
 		}
 	})
 }
+
+// Final counts expire while a gateway is cut off from Kafka. Its sums say so, whether or not later ones follow.
+func TestFinalCountsExpireUnread(t *testing.T) {
+	for later := range uint64(2) {
+		inWorld(t, func(w *world) {
+			w.history = 1 << 20
+			w.create()
+			f, stop := w.feed()
+			defer stop()
+			time.Sleep(5 * time.Second)
+			w.cut(true)
+			time.Sleep(pane)
+			w.final(0, "cat", 500, 500)
+			lost := time.Now()
+			w.expire(w.topics.Aggregations[0])
+			time.Sleep(pane)
+			if later > 0 {
+				w.final(0, "cat", later, 501)
+			}
+			w.cut(false)
+			time.Sleep(20 * time.Second)
+			got := history(f, 0, "cat", w.start, time.Now())
+			if got.CompleteSince.Before(lost) || len(got.Counts) != int(later) || f.HistoryState().Stale {
+				t.Errorf("got %+v in the state %+v, want it fresh, and complete only after %v", got, f.HistoryState(), lost)
+			}
+			if n := w.lines("Kafka has deleted final counts"); n != 1 {
+				t.Errorf("%d warnings, want 1", n)
+			}
+		})
+	}
+}

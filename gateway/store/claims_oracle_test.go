@@ -123,6 +123,7 @@ func (w *world) judgeSums() {
 }
 
 func (w *world) judgeFollowers() {
+	time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(600 * time.Millisecond))) // a new pane may change rankings
 	totals, ranking := w.g.get(totalsPath), w.g.get(rankingPath)
 	want := map[string]int{"cat": int(w.totals["cat"]), "dog": int(w.totals["dog"])}
 	if totals.Stale || !maps.Equal(totals.Totals, want) {

@@ -35,7 +35,6 @@ const (
 // likes. It is in this package because no other may give Pebble a file system that fails.
 func TestClaims(t *testing.T) {
 	race.SkipShort(t)
-	t.Skip("the gateway breaks these rules")
 	stories := []string{
 		"likes hold likes",
 		"late",

@@ -2,8 +2,9 @@ package calendar
 
 // Level describes the stored windows of one length, which are aligned to the epoch. Times are in milliseconds.
 type Level struct {
-	Length int64
-	Since  int64 // no count is missing in the windows that begin at this instant or later
+	Length  int64
+	Since   int64 // no count is missing in the windows that begin at this instant or later
+	Dropped int64 // the windows before this instant are gone; it is not after Since
 }
 
 // Stock describes all stored windows at one moment. Times are in milliseconds.
@@ -12,6 +13,9 @@ type Stock struct {
 	// Settled is the instant up to which long windows have their counts. After it, shorter windows know more.
 	Settled int64
 	Horizon int64 // windows that begin after this instant have no counts yet
+	// Lacks, unless it is nil, reports whether a level cannot give the details of the longer window that begins at an
+	// instant, although its Since is earlier.
+	Lacks func(level int, start int64) bool
 }
 
 // Piece is a series of windows of one level, from the instant From up to the instant To.
@@ -48,12 +52,9 @@ func (s *Stock) cover(c *Cover, level int, from, to int64) {
 	l := s.Levels[level]
 	for start := from - from%l.Length; start < to && start <= s.Horizon; start += l.Length {
 		end := start + l.Length
-		if finer, is := s.finer(level, start); is {
-			knowsMore := end > s.Settled || l.Since > start && s.Levels[finer].Since < min(l.Since, end)
-			if start < from || end > to || knowsMore {
-				s.cover(c, finer, max(from, start), min(to, end))
-				continue
-			}
+		if finer, is := s.finer(level, start, start < from || end > to); is {
+			s.cover(c, finer, max(from, start), min(to, end))
+			continue
 		}
 		if n := len(c.Pieces); n > 0 && c.Pieces[n-1].Level == level {
 			c.Pieces[n-1].To = end
@@ -63,10 +64,24 @@ func (s *Stock) cover(c *Cover, level int, from, to int64) {
 	}
 }
 
-// finer returns the longest of the shorter levels that know as much as the window of a level that begins at start.
-func (s *Stock) finer(level int, start int64) (int, bool) {
+// finer returns the longest of the shorter levels that know as much as the window of a level that begins at start, if
+// that level knows more, or only a part of the window is wanted.
+func (s *Stock) finer(level int, start int64, partly bool) (int, bool) {
+	l := s.Levels[level]
+	end := start + l.Length
 	for i := level - 1; i >= 0; i-- {
-		if s.Levels[i].Since <= max(start, s.Levels[level].Since) {
+		since := s.Levels[i].Since
+		if since > max(start, l.Since) {
+			continue
+		}
+		knowsMore := end > s.Settled || l.Since > start && since < min(l.Since, end)
+		if !partly && !knowsMore {
+			break
+		}
+		if !knowsMore && s.Levels[i].Dropped > max(start, l.Dropped) {
+			continue // before a gap in all levels, the long window still has its counts
+		}
+		if s.Lacks == nil || !s.Lacks(i, start) {
 			return i, true
 		}
 	}

@@ -81,7 +81,7 @@ func addToAll(h *history.History, c likes.Final) {
 }
 
 // However little room the shorter windows have, a folder keeps every day exact, and so every ranking of days. The site
-// keeps its hours too, unless an erasure has made that impossible, which its answers then say.
+// keeps its hours too, unless an erasure has made that impossible for a day, which its answers then say.
 func TestFolderKeepsDays(t *testing.T) {
 	const span = 40 // days
 	videos := []likes.VideoID{"a", "cat", "cats", "dog", "é"}
@@ -90,7 +90,7 @@ func TestFolderKeepsDays(t *testing.T) {
 		f := newFolder(kv.Capacity{KeepsDays: true})
 		h, end := f.open(bound), firstDay.Add(span*day)
 		var all []likes.Final
-		erased := false
+		blurred := make(map[time.Time]bool) // the days on which an erased video had likes in several hours
 		for range rapid.IntRange(1, 80).Draw(t, "steps") {
 			id := rapid.SampledFrom(videos).Draw(t, "video")
 			switch rapid.IntRange(0, 19).Draw(t, "step") {
@@ -101,7 +101,14 @@ func TestFolderKeepsDays(t *testing.T) {
 				h = f.open(bound)
 			case 3:
 				h.Erase(id, end)
-				all, erased = slices.DeleteFunc(all, func(c likes.Final) bool { return c.Video == id }), true
+				for _, a := range all {
+					for _, b := range all {
+						if date := a.Start.Truncate(day); a.Video == id && b.Video == id && b.Start.Truncate(day).Equal(date) {
+							blurred[date] = blurred[date] || a.Start.Hour() != b.Start.Hour()
+						}
+					}
+				}
+				all = slices.DeleteFunc(all, func(c likes.Final) bool { return c.Video == id })
 			default:
 				n := rapid.IntRange(0, span*144-1).Draw(t, "window")
 				c := tenMinutes(id, firstDay.Add(time.Duration(n)*10*pane), uint64(n+1))
@@ -143,7 +150,7 @@ func TestFolderKeepsDays(t *testing.T) {
 			hour := c.Start.Truncate(time.Hour)
 			got, err := h.Sum(history.Site, hour, hour.Add(time.Hour), now)
 			widened := got.To.Sub(got.From) > time.Hour
-			if want := between(history.Site, got.From, got.To); err != nil || got.Likes != want || widened && !erased {
+			if want := between(history.Site, got.From, got.To); err != nil || got.Likes != want || widened && !blurred[hour.Truncate(day)] {
 				t.Fatalf("the site at %v: %+v, %v, want %d in that hour", hour, got, err, want)
 			}
 		}
@@ -186,5 +193,20 @@ func TestDaysGoLastWithinABound(t *testing.T) {
 			}
 			return
 		}
+	}
+}
+
+// Counts that expire unread move CompleteSince, and change no sum of earlier days.
+func TestGapLeavesEarlierDays(t *testing.T) {
+	h, now := newFolder(kv.Capacity{KeepsDays: true}).open(100), firstDay.Add(9*day)
+	for n := range time.Duration(5) {
+		addToAll(h, tenMinutes("cat", firstDay.Add(n*day+12*time.Hour), 1))
+	}
+	for window := range likes.Windows {
+		h.LacksBefore(window, now)
+	}
+	got, err := h.Sum("cat", firstDay.Add(time.Hour), firstDay.Add(day), now)
+	if err != nil || got.Likes != 1 || !got.CompleteSince.Equal(now) {
+		t.Errorf("got %+v, %v, want one like, complete since %v", got, err, now)
 	}
 }

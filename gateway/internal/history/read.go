@@ -109,8 +109,21 @@ func remembering(lookUp rowSource) rowSource {
 func (h *History) withStock(id likes.VideoID, now time.Time, read func(*calendar.Stock) error) error {
 	for {
 		stock := h.stock(id, now)
+		var failed error
+		if id == Site && h.rows.keepsSiteHours {
+			stock.Lacks = func(level int, start int64) bool {
+				if level != hours || failed != nil {
+					return false
+				}
+				h.mu.Lock()
+				defer h.mu.Unlock()
+				has, err := h.sums.hasSiteHours(start)
+				failed = err
+				return !has
+			}
+		}
 		if err := read(&stock); err != nil || slices.Equal(stock.Levels, h.stock(id, now).Levels) {
-			return err
+			return cmp.Or(err, failed)
 		}
 	}
 }
@@ -122,7 +135,8 @@ func (h *History) stock(id likes.VideoID, now time.Time) calendar.Stock {
 	s := calendar.Stock{Settled: now.UnixMilli() - h.length(source), Horizon: now.UnixMilli() + h.length(source)}
 	s.Settled = min(s.Settled, cmp.Or(h.closed.Load(), s.Settled))
 	for level := range levels {
-		s.Levels = append(s.Levels, calendar.Level{Length: h.length(level), Since: h.since(level, id)})
+		s.Levels = append(s.Levels,
+			calendar.Level{Length: h.length(level), Since: h.since(level, id), Dropped: h.dropped(level, id)})
 	}
 	return s
 }
@@ -178,11 +192,15 @@ func (h *History) lookUp(p period, id likes.VideoID) ([]byte, error) {
 	return h.rows.disk.Get(p.key(id)) // without holding mu, or the feed and all clients would wait for the disk
 }
 
-// since returns the instant from which on no window of a level lacks a count of a video, in ms.
+// since returns the instant from which on no window of a level lacks a count of a video, in ms. The caller holds mu.
 func (h *History) since(level int, id likes.VideoID) int64 {
-	dropped := h.rows.dropped[level]
+	return max(h.filled[min(level, source)], h.dropped(level, id), h.sums.lost[level])
+}
+
+// dropped returns the instant before which a video's windows of a level are gone, in ms. The caller holds mu.
+func (h *History) dropped(level int, id likes.VideoID) int64 {
 	if h.rows.outlasts(period{level: level}, id) {
-		dropped = h.sums.siteHours
+		level = days // but see [summer.hasSiteHours]
 	}
-	return max(h.filled[min(level, source)], dropped, h.sums.lost[level])
+	return h.rows.dropped[level]
 }

@@ -18,9 +18,11 @@ type State struct {
 	Periods       []savedPeriod             `json:"periods"`
 	// Site says that the rows of the [Site] are current. A release that does not keep them drops it when it saves.
 	Site bool `json:"site,omitempty"`
-	// SiteHours is the instant since which the hours of the [Site] are kept, in Unix milliseconds. Without it, they are
+	// SiteHours is the instant since which all hours of the [Site] are kept, in Unix milliseconds. Without it, they are
 	// dropped with those of the videos. A release that does not keep them drops it when it saves.
 	SiteHours *int64 `json:"site_hours,omitempty"`
+	// Seam is where the history has changed from one fleet's topics to another's. Earlier releases drop it.
+	Seam Seam `json:"seam,omitzero"`
 	// Began is when this history was begun, in Unix milliseconds. It tells copies of different histories apart.
 	Began int64 `json:"began,omitempty"`
 }
@@ -35,7 +37,7 @@ type savedPeriod struct {
 // since its caller is the one that changes the history.
 func (h *History) Changed() ([]kv.Row, State) {
 	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.rows.dropped, Lost: h.sums.lost,
-		Site: !h.sums.unsummed, Began: h.began}
+		Site: !h.sums.unsummed, Began: h.began, Seam: h.sums.seam}
 	if h.rows.keepsSiteHours {
 		s.SiteHours = new(h.sums.siteHours)
 	}
@@ -94,7 +96,7 @@ func (h *History) Successor(disk *kv.Disk, s *State) *History {
 		n.rows.resize(p, r, saved.Size)
 	}
 	n.sums = summer{scale: n.scale, rows: n.rows, lost: s.Lost, unsummed: !s.Site && len(s.Periods) > 0,
-		siteHours: *cmp.Or(s.SiteHours, &s.Dropped[hours])}
+		siteHours: *cmp.Or(s.SiteHours, &s.Dropped[hours]), seam: s.Seam}
 	n.publish()
 	return n
 }

@@ -69,14 +69,52 @@ func (m *summer) addToSiteHour(hour int64, before, after closedCount) error {
 	return err
 }
 
-// giveUpSiteHours prepares the erasure of a video up to an instant. Where its hours are gone, they cannot be taken out
-// of those of the [Site], which are then complete only after the video's last such day.
-func (m *summer) giveUpSiteHours(id likes.VideoID, until int64) error {
-	day, gone := m.length(days), min(until, m.rows.dropped[hours])
-	if !m.rows.keepsSiteHours || gone <= m.siteHours {
+// eraseSiteHours prepares the erasure of a video up to an instant, where only the [Site] still has hours. A day whose
+// likes came in one hour is taken out of that hour. The hours of the video's other days no longer add up, which
+// [summer.hasSiteHours] notices.
+func (m *summer) eraseSiteHours(id likes.VideoID, until int64) error {
+	day, gone := m.length(days), m.rows.dropped[hours]
+	if !m.rows.keepsSiteHours || gone == 0 {
 		return nil
 	}
-	return eachWindow(m.rows.row, days, id, m.siteHours/day, (gone+day-1)/day, func(n int64, _ closedCount) {
-		m.siteHours = min((n+1)*day, m.rows.dropped[hours])
-	})
+	for _, p := range m.rows.periodsOf(days) {
+		row, err := m.rows.row(p, id)
+		if err != nil {
+			return err
+		}
+		for r := reader(row); len(r.Rest) > 0; {
+			start := (p.number*perPeriod + int64(r.Rest[0])) * day
+			s := r.entry(days)
+			if start >= min(until, gone) {
+				return nil
+			}
+			m.siteHours = max(m.siteHours, min(start+day, gone))
+			hourOf := func(part int) int64 { return (start + int64(part)*m.length(source)) / m.length(hours) }
+			hour := hourOf(s.first())
+			if hour != hourOf(s.last()) || (hour+1)*m.length(hours) > min(until, gone) {
+				continue
+			}
+			if err := m.addToSiteHour(hour, s.closedCount, closedCount{}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// hasSiteHours reports whether the hours of the [Site] are right on the day that begins at an instant. Before
+// siteHours, they are if they add up to the day.
+func (m *summer) hasSiteHours(start int64) (bool, error) {
+	if start >= m.siteHours {
+		return true, nil
+	}
+	var sums [levels]closedCount
+	for level := hours; level <= days; level++ {
+		begin, end := start/m.length(level), (start+m.length(days))/m.length(level)
+		err := eachWindow(m.rows.row, level, Site, begin, end, func(_ int64, c closedCount) { sums[level].add(c) })
+		if err != nil {
+			return false, err
+		}
+	}
+	return sums[hours] == sums[days], nil
 }

@@ -24,6 +24,15 @@ func (s *sum) has(part int) bool {
 	return i >= 0 && i < len(s.parts) && s.parts[i]&(1<<(part%8)) != 0
 }
 
+// first returns the oldest included window.
+func (s *sum) first() int {
+	part := 8 * s.skipped
+	for last := s.last(); part < last && !s.has(part); {
+		part++
+	}
+	return part
+}
+
 // last returns the newest included window, or -1.
 func (s *sum) last() int {
 	part := 8*(s.skipped+len(s.parts)) - 1

@@ -15,10 +15,19 @@ type summer struct {
 	lost      [levels]int64 // sums that begin before this instant may lack counts; in ms
 	siteHours int64         // as in State, if the cache keeps them
 	unsummed  bool          // the rows of the Site are missing or outdated
+	seam      Seam
 }
 
 // add sets a video's count in window n of a level of likes.Windows.
 func (m *summer) add(level int, id likes.VideoID, n int64, c closedCount) error {
+	if err := m.set(level, id, n, c); err != nil {
+		return err
+	}
+	return m.sumPanes(id, n*m.length(level))
+}
+
+// set is like add, without regard to the seam.
+func (m *summer) set(level int, id likes.VideoID, n int64, c closedCount) error {
 	var old *closedCount
 	if n*m.length(level) >= m.rows.dropped[level] {
 		err := m.change(period{level, n / perPeriod}, id, func(row []byte) []byte {
@@ -83,11 +92,19 @@ func (m *summer) addToSums(id likes.VideoID, n int64, c closedCount, old *closed
 
 // erase deletes the counts of a video in windows that have ended by the given instant, in ms.
 func (m *summer) erase(id likes.VideoID, until int64) error {
-	if err := m.giveUpSiteHours(id, until); err != nil {
+	if err := m.eraseSiteHours(id, until); err != nil {
 		return err
 	}
+	longer := until // in the seam, a longer window that is still open may have erased panes, so it is summed anew
+	if start := until - until%m.length(source); start < until && m.inSeam(start) {
+		longer = start + m.length(source)
+	}
 	for p := range m.rows.periods {
-		ended := until/m.length(p.level) - p.number*perPeriod // how many of the period's windows ended
+		end := longer
+		if p.level == 0 {
+			end = until
+		}
+		ended := end/m.length(p.level) - p.number*perPeriod // how many of the period's windows ended
 		if ended <= 0 {
 			continue
 		}
@@ -97,11 +114,11 @@ func (m *summer) erase(id likes.VideoID, until int64) error {
 		}
 	}
 	for level := hours; level < levels && HasSums(m.pane) && until > 0; level++ {
-		if err := m.eraseWithin(level, id, until); err != nil {
+		if err := m.eraseWithin(level, id, longer); err != nil {
 			return err
 		}
 	}
-	return nil
+	return m.sumPanes(id, until)
 }
 
 // eraseWithin removes the windows that have ended by an instant from the sum that contains this instant. A sum

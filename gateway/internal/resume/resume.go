@@ -155,6 +155,7 @@ func (d *Decision) rewind(s *State, f *Facts) {
 			next, gap = min(next, saved.Next[at.N]), saved.Next[at.N] < start
 		} else if len(s.History.Periods) > 0 {
 			d.History.Done = true // what it had not read of the old topic is not in this one
+			d.History.Seam = history.Seam{To: s.At.UnixMilli(), Open: true}
 		}
 		d.From[at] = min(d.From[at], max(next, start))
 		if gap {

@@ -36,7 +36,7 @@ func (t *Tail) adopt(ctx context.Context, facts *resume.Facts, compare comparer)
 	}
 	t.cursor.aim(facts.Layout, facts.Ends)
 	t.cursor.publish()
-	return t.Counts().RefillAllTime()
+	return errors.Join(t.Counts().RefillAllTime(), t.History().CloseSeam(t.saver.saveIfDue))
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final

@@ -1,0 +1,77 @@
+package history
+
+import (
+	"cmp"
+	"math"
+
+	"distributed-counter/likes"
+)
+
+// Seam is the time in which a history has changed to other topics, as when a copy is restored on a new cluster. Nobody
+// will publish the longer windows that were open on the old one, or only with the new cluster's likes. So within the
+// seam, a longer window counts at least as much as its panes. Times are Unix milliseconds.
+type Seam struct {
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	Open bool  `json:"open,omitempty"` // the old topics' panes are not summed yet, and From is not known
+}
+
+// inSeam reports whether the longest window that begins at an instant is in the seam, and still has its panes.
+func (m *summer) inSeam(start int64) bool {
+	return start < m.seam.To && start >= max(m.seam.From, m.rows.dropped[0])
+}
+
+// sumPanes raises a video's longer windows around an instant to the sums of their panes, if they are in the seam.
+func (m *summer) sumPanes(id likes.VideoID, around int64) error {
+	first := around - around%m.length(source)
+	if !m.inSeam(first) {
+		return nil
+	}
+	for level := 1; level <= source; level++ {
+		panes := int64(likes.Windows[level].Panes)
+		for n := first / m.length(level); n*m.length(level) < first+m.length(source); n++ {
+			var parts, whole closedCount
+			err := cmp.Or(
+				eachWindow(m.rows.row, 0, id, n*panes, (n+1)*panes, func(_ int64, c closedCount) { parts.add(c) }),
+				eachWindow(m.rows.row, level, id, n, n+1, func(_ int64, c closedCount) { whole = c }))
+			if err == nil && parts.count+parts.unlikes > whole.count+whole.unlikes {
+				err = m.set(level, id, n, parts)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// CloseSeam sums the last panes of the old topics, if that is still to do. It calls save whenever the history is full.
+func (h *History) CloseSeam(save func()) error {
+	seam, periods := &h.sums.seam, h.rows.periodsOf(0)
+	if !seam.Open || len(periods) == 0 || !h.rows.disk.CanScan() {
+		seam.Open = false
+		return nil
+	}
+	periods = periods[max(len(periods)-2, 0):] // the topics are read side by side, so earlier windows have come
+	seam.From = periods[0].number*perPeriod*h.length(0) - h.length(source)
+	for _, p := range periods {
+		var failed error
+		err := h.rows.scan(p, h.rows.unsavedRows(p), func(id likes.VideoID, row []byte) {
+			last := int64(-1)
+			p.each(row, 0, math.MaxInt64, func(n int64, _ closedCount) {
+				if window := n / likes.LongestWindow; window != last && failed == nil {
+					last = window
+					failed = h.change(func() error { return h.sums.sumPanes(id, n*h.length(0)) })
+				}
+			})
+			if h.IsFull() {
+				save()
+			}
+		})
+		if err := cmp.Or(err, failed); err != nil {
+			return err
+		}
+	}
+	seam.Open = false
+	return h.change(h.evict)
+}
