@@ -181,7 +181,8 @@ var routes = []route{
 	},
 	{
 		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true,
-		summary: "The videos with the most likes in a window. Unlikes are subtracted, and late likes are left out, " +
+		summary: "The videos with the most likes in a window. Unlikes are subtracted. " +
+			"A ranking of an hour or more includes late likes, as the sums do. A shorter one leaves them out, " +
 			"since they belong to an earlier window. With of=both, the response has " +
 			"the members 'last' and 'now', each with a ranking, instead of 'start', 'end' and 'videos'.",
 		query:   trendingParameters,

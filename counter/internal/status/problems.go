@@ -214,7 +214,7 @@ func (s *sight) memberProblems(add, block adder) {
 		return
 	}
 	if len(s.Processors) == 0 && (!s.stages[0].unknown || !s.stages[1].unknown) {
-		block("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes wait in Kafka, and nothing is counted")
+		block("start processors: all likes are then counted, and anonymous ones in the minute in which they arrived", "no processor is running: likes wait in Kafka, and nothing is counted")
 		return
 	}
 	for _, stage := range s.stages {

@@ -114,6 +114,12 @@ var rules = []rule{
 		example: example{"gateway/socketio/engineio", ours + "/likes"},
 	},
 	{
+		text:    "The hub, `gateway/internal/followers`, imports no transport.",
+		in:      []string{"gateway/internal/followers"},
+		never:   []string{ours + "/gateway/socketio", ours + "/gateway/internal/sse"},
+		example: example{"gateway/internal/followers", ours + "/gateway/internal/sse"},
+	},
+	{
 		text:    "The judge must not share the mistakes of the programs that it checks: of our packages, `chaos` and `internal/format/record` import `internal/format/record` and `chaos` only, even in tests. They may start programs with `internal/testing/program`, which has none of their logic.",
 		in:      []string{"chaos", "internal/format/record"},
 		never:   []string{ours},
