@@ -47,9 +47,13 @@ func run(ctx context.Context, p *process.Process) (err error) {
 func useFolder(p *process.Process, cfg *server.Config) (closeFolder func()) {
 	dir := p.Settings.GatewayDir
 	cache := p.Settings.GatewayCacheMiB << 20
-	capacity := kv.Capacity{KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3}
+	capacity := kv.Capacity{
+		KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3,
+	}
 	reserve := uint64(p.Settings.DiskReserveMiB) << 20
-	database := store.Config{Dir: dir, MemoryBytes: int64(cache - capacity.CacheBytes), ReserveBytes: reserve, Log: p.Log}
+	database := store.Config{
+		Dir: dir, MemoryBytes: int64(cache - capacity.CacheBytes), ReserveBytes: reserve, Log: p.Log,
+	}
 	s := folder.New(folder.Config{
 		Dir: dir, Log: p.Log, Capacity: capacity, ReserveBytes: reserve,
 		Open: func() (folder.Store, error) { return store.Open(database) },

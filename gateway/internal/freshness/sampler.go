@@ -104,7 +104,8 @@ func (p *sampler) sampleViewers(ctx context.Context, s *sample) error {
 	}
 	var requests errgroup.Group
 	requests.Go(func() (err error) {
-		s.intents, err = offsets.List(ctx, p.kafka.ListCommittedOffsets, v.Intents) // VIEWER forwards intents in transactions
+		// VIEWER forwards intents in transactions.
+		s.intents, err = offsets.List(ctx, p.kafka.ListCommittedOffsets, v.Intents)
 		return err
 	})
 	requests.Go(func() (err error) {

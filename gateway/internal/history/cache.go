@@ -87,8 +87,8 @@ func (c *cache) isDropped(p period, id likes.VideoID) bool {
 	return c.end(p) <= c.dropped[p.level] && !c.outlasts(p, id)
 }
 
-// outlasts reports whether a row stays when its period is dropped, and so takes no space. Where days are kept, the hours
-// of the [Site] are too: they are tiny, and give its days in other time zones.
+// outlasts reports whether a row stays when its period is dropped, and so takes no space. Where days are kept, the
+// hours of the [Site] are too: they are tiny, and give its days in other time zones.
 func (c *cache) outlasts(p period, id likes.VideoID) bool {
 	return id == Site && p.level == hours && c.keepsSiteHours
 }

@@ -199,8 +199,8 @@ func TestDaysGoLastWithinABound(t *testing.T) {
 // Counts that expire unread move CompleteSince, and change no sum of earlier days.
 func TestGapLeavesEarlierDays(t *testing.T) {
 	h, now := newFolder(kv.Capacity{KeepsDays: true}).open(100), firstDay.Add(9*day)
-	for n := range time.Duration(5) {
-		addToAll(h, tenMinutes("cat", firstDay.Add(n*day+12*time.Hour), 1))
+	for n := range 5 {
+		addToAll(h, tenMinutes("cat", firstDay.AddDate(0, 0, n).Add(12*time.Hour), 1))
 	}
 	for window := range likes.Windows {
 		h.LacksBefore(window, now)

@@ -80,8 +80,8 @@ func (h *History) ClearDropped(before, now *State) error {
 	return nil
 }
 
-// Successor returns a History with the settings of h, and the rows that a state describes on a disk. The disk may be nil
-// if there are none.
+// Successor returns a History with the settings of h, and the rows that a state describes on a disk. The disk may be
+// nil if there are none.
 func (h *History) Successor(disk *kv.Disk, s *State) *History {
 	n := &History{scale: h.scale, bound: h.bound, log: h.log, version: h.version,
 		retention: retentionOf(h.bound, disk.Capacity()), done: s.Done, began: cmp.Or(s.Began, time.Now().UnixMilli())}

@@ -58,7 +58,7 @@ const (
 	Empty       Verdict = iota // nothing is saved
 	Continue                   // the counts and the history go on
 	KeepHistory                // the counts are read again
-	SetAside                   // the history may be of another fleet, or lack erasures; mixing that in could not be undone
+	SetAside                   // the history may be of another fleet, or lack erasures
 )
 
 // Decision says how a feed begins.
