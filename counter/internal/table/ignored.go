@@ -43,13 +43,16 @@ var (
 	negativeName = regexp.MustCompile(`dislike|unlike|downvote|delete|remove|discard|revoke|cancel|` +
 		`^(is)?(active|enabled|liked?|up|upvote|positive)$|^(like|vote|reaction|rating)?(flag|value|weight)$|` +
 		`^(score|vote|rating|direction|action|event|verb|entity|table)$|(type|kind|class|model|state|status|reaction|emoji)(id|name)?$`)
+	// countsName matches a column such as "Dislikes", which counts something beside a row's likes.
+	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$`)
 	negativeValue = regexp.MustCompile(`^(?i)(-1|(dis|un)liked?|(thumbs?_?)?down(voted?)?|deleted|removed|(\S*[\\:.])?(comments?|reply))$`)
 )
 
 // warning returns what an operator should know about the column, or "". It warns of times if timeFlag is not empty.
 func (c *ignored) warning(timeFlag string) string {
 	var values []string
-	negative, times := negativeName.MatchString(normal(c.name)), timeFlag != ""
+	name := normal(c.name)
+	negative, times := negativeName.MatchString(name) && !countsName.MatchString(name), timeFlag != ""
 	for _, v := range c.values {
 		values = append(values, fmt.Sprintf("%.30q", v.Text))
 		negative = negative || negativeValue.Match(v.Text)
@@ -60,7 +63,8 @@ func (c *ignored) warning(timeFlag string) string {
 	switch {
 	case values == nil:
 	case negative:
-		return held + ". If it marks dislikes, deleted rows or likes of other things than videos, leave those rows out of the file: every row counts."
+		return held + ". If it marks dislikes, deleted rows or likes of other things than videos, leave those rows out of the file: every row counts. " +
+			"If it only counts or describes something beside the likes, keep them."
 	case times:
 		return held + ". If these are the times of the likes, choose it with " + timeFlag + "."
 	}

@@ -36,6 +36,8 @@ type checker struct {
 	point, comma mark
 	first        []shown
 	sumRow       *shown
+	// ends are the first and the last row, where a sum would stand. A row whose id is marked as text has no line.
+	ends [2]shown
 
 	ids              table.IDs
 	nulls, negatives table.Sighting
@@ -84,7 +86,15 @@ func (c *checker) row(line int64, video, total table.Cell) error {
 	} else {
 		c.mark(n.Doubt).sum += n.Value
 	}
-	if c.added++; c.added <= shownRows {
+	c.added++
+	c.ends[1] = shown{total: n}
+	if !id.Marked {
+		c.ends[1].line = line
+	}
+	if c.added == 1 {
+		c.ends[0] = c.ends[1]
+	}
+	if c.added <= shownRows {
 		c.first = append(c.first, shown{line, string(id.Text), n})
 	}
 	return c.file.add(id.Text, n, line)
@@ -184,11 +194,12 @@ func (c *checker) chooseDecimal(commas bool) error {
 // checkSumRow accepts a row without a video only if it adds up the others.
 func (c *checker) checkSumRow() error {
 	r, f := c.sumRow, c.file
-	if r == nil {
-		return nil
-	}
 	sum := c.sum + f.settle(table.Number{Value: c.point.sum, Doubt: '.'}) +
 		f.settle(table.Number{Value: c.comma.sum, Doubt: ','})
+	if r == nil {
+		c.doubtEnds(sum)
+		return nil
+	}
 	if f.settle(r.total) == sum && c.added > 0 {
 		f.notef("skipped as the sum of the other rows: line %d", r.line)
 		return nil
@@ -199,4 +210,15 @@ func (c *checker) checkSumRow() error {
 	}
 	return fmt.Errorf("line %d: %s, and the others add up to %d, not %d: %s",
 		r.line, unnamed(r.video), sum, f.settle(r.total), remedy)
+}
+
+// doubtEnds warns of a first or last row that adds up the others, whatever its label. It may also be a video's, so it
+// is not skipped.
+func (c *checker) doubtEnds(sum int64) {
+	for _, r := range c.ends {
+		if total := c.file.settle(r.total); r.line > 0 && c.added > 2 && total > 0 && sum == 2*total {
+			c.file.notef("Warning: line %d is read as a video, but its total is the sum of all other rows. "+
+				"If it is a row of sums, delete it.", r.line)
+		}
+	}
 }

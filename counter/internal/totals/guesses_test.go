@@ -127,3 +127,23 @@ func TestFirstRowThatMayBeAHeader(t *testing.T) {
 		f.Close()
 	}
 }
+
+func TestExportsOfOtherSites(t *testing.T) {
+	for text, want := range map[string]string{
+		"Video,Title,Likes\nGe\u00adsamt,,60\ncat,Cat,10\ndog,Dog,20\nowl,Owl,30\n": "line 2 is read as a video",
+		"video,likes\ncat,10\ndog,20\n合計,30\n":                                      "line 4 is read as a video",
+		"video,likes\ncat,10\ndog,20\nowl,31\n":                                     "",
+		"video,likes\ncat,10\ndog,10\n":                                             "",
+		"Video,Likes,Dislikes\ncat,10,3\ndog,20,0\n":                                "", // leaving the cat out would cost its likes
+	} {
+		f, err := totals.Read(t.Context(), "-", strings.NewReader(text), totals.Options{})
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		_, got, warns := strings.Cut(strings.Join(f.Notes, "\n"), "Warning: ")
+		if warns != (want != "") || !strings.HasPrefix(got, want) {
+			t.Errorf("%q: got the warning %q, want %q", text, got, want)
+		}
+		f.Close()
+	}
+}
