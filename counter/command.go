@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
@@ -150,7 +151,22 @@ func newRoot(c *console) *cobra.Command {
 		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
 		tokenCommand(c), importCommand(c), exportCommand(c), repairCommand(c), backupCommand(c), restoreCommand(c),
 		mergeCommand(c), unlikeCommand(c), idleCommand())
+	plainSwitches(root)
 	return root
+}
+
+// plainSwitches makes the help show a switch as --yes. pflag adds [=true|false] if a value has the method IsBoolFlag.
+func plainSwitches(cmd *cobra.Command) {
+	cmd.InitDefaultHelpFlag()
+	cmd.InitDefaultVersionFlag()
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Value.Type() == "bool" {
+			f.Value = struct{ pflag.Value }{f.Value}
+		}
+	})
+	for _, verb := range cmd.Commands() {
+		plainSwitches(verb)
+	}
 }
 
 // explainFlagError adds the remedy for an argument that was taken for a flag, if the command takes arguments.

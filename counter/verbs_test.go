@@ -39,6 +39,7 @@ func helpAsMarkdown(cmd *cobra.Command) string {
 	if cmd.HasExample() {
 		fmt.Fprintf(&text, "\nExamples:\n\n```\n%s\n```\n", cmd.Example)
 	}
+	cmd.Flags().MarkHidden("help")
 	if cmd.HasAvailableLocalFlags() {
 		fmt.Fprintf(&text, "\nFlags:\n\n```\n%s```\n", cmd.LocalFlags().FlagUsagesWrapped(verbsColumns))
 	}
