@@ -46,8 +46,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, ids []string) error {
 const maxErase = pairs.MaxClosed / 2
 
 // withoutPairs removes the pairs of videos, and calls eraseCounts while the videos take no likes of viewers. So no pair
-// outlives its like. The argument of eraseCounts has the videos that had pairs. EraseVideos can be repeated after any
-// failure.
+// outlives its like. The argument of eraseCounts has the videos that had pairs. It can be repeated after any failure.
 func withoutPairs(
 	ctx context.Context, t *viewers.Topics, videos []string, eraseCounts func(map[string]bool) error,
 ) error {

@@ -238,7 +238,7 @@ func (t *Task) Offset(ctx context.Context, which fetch.WhichOffset, topic string
 	return t.OffsetSince(ctx, which, topic, window.NoEpoch)
 }
 
-// OffsetSince is like offset, for a task that has read a record of the given leader epoch.
+// OffsetSince is like [Task.Offset], for a task that has read a record of the given leader epoch.
 func (t *Task) OffsetSince(ctx context.Context, which fetch.WhichOffset, topic string, epoch int32) (int64, error) {
 	return t.Kafka.Offset(ctx, which, health.TopicPartition{Topic: topic, Partition: t.Partition}, epoch)
 }
