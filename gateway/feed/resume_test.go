@@ -119,7 +119,7 @@ func TestHistoryWhenCountsAreReadAgain(t *testing.T) {
 		"missed erasure":           {events: []func(*world){missErasure}, cat: 8},
 		"erasure and resize":       {events: []func(*world){missErasure, resize}, cat: 8},
 		"missed minutes":           {events: []func(*world){missLikes(finals[0])}, cat: 108, dog: 20},
-		"missed days":              {events: []func(*world){missLikes(finals[2])}, cat: 8, dog: 20, gap: true},
+		"missed days":              {events: []func(*world){missLikes(finals[2])}, cat: 108, dog: 20, gap: true}, // from their minutes
 		"erasure that has expired": {events: []func(*world){missErasure, missLikes(finals...)}, cat: 1, aside: true, gap: true},
 		"other fleet":              {events: []func(*world){otherFleet}, cat: 1, aside: true},
 		"other fleet, running":     {events: []func(*world){otherFleet}, running: true, cat: 1, aside: true},

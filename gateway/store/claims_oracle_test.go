@@ -3,6 +3,7 @@ package store
 import (
 	"fmt"
 	"maps"
+	"strings"
 	"time"
 
 	"distributed-counter/likes"
@@ -47,6 +48,9 @@ func (w *world) judge() {
 	for id, owner := range map[likes.VideoID]string{"cat": "/videos/cat", "dog": "/videos/dog", "": ""} {
 		for _, path := range []string{"sum", "history?window=1min", "history?window=10min", "history?window=1h"} {
 			a := w.g.get(owner + "/likes/" + path)
+			if n := len(a.Counts); n > 0 && strings.HasSuffix(path, "min") && a.Counts[n-1].End.After(w.published) {
+				w.wrong("only closed windows are listed", "%s has %+v", path, a.Counts[n-1])
+			}
 			w.judgePeriod(path, id, a, a.From, a.To, a.Likes+added(a.Counts, ""))
 		}
 	}

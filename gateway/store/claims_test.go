@@ -249,3 +249,35 @@ func (w *world) restore() {
 	clear(w.expired)
 	w.start()
 }
+
+// The stories allow the loss of a history after an expiry. In these cases, the gateway knows enough to keep it.
+func TestHistoryOutlastsAnExpiry(t *testing.T) {
+	race.SkipShort(t)
+	for name, tc := range map[string]struct {
+		before, after string
+		lost          int // of the cat's likes
+	}{
+		"a restart as soon as there is space":                 {"full late flood late expire", "restart", 2},
+		"a crash soon after that":                             {"full late flood late expire mend", "crash", 2},
+		"a folder that opens late gets the history in memory": {"lock late wait expire mend", "restart", oldDays},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, 0)
+				for step := range strings.FieldsSeq(tc.before) {
+					steps[step](w)
+					if step == "expire" {
+						w.erase("cow") // any newer records, which retention leaves
+					}
+					w.pass(pane + closesIn + 2*time.Second)
+				}
+				w.disk.full.Store(false)
+				steps[tc.after](w)
+				want := w.count("cat", func(like) bool { return true }) - tc.lost
+				if got := w.g.get("/videos/cat/likes/sum").Likes; got < want {
+					t.Errorf("the cat has %d likes, want at least %d", got, want)
+				}
+			})
+		})
+	}
+}

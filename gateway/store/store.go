@@ -20,6 +20,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/kv"
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
@@ -105,7 +106,10 @@ func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 	var err error
 	// Lock the parent folder of the database, so that the database can be moved while the lock is held.
 	if s.lock, err = pebble.LockDirectory(cfg.Dir, cfg.fs); err != nil {
-		return nil, fmt.Errorf("lock %s, which another process may be using: %w", cfg.Dir, err)
+		if !errors.As(err, new(*os.PathError)) { // the file could be opened
+			err = fmt.Errorf("%w: %w", kv.ErrInUse, err)
+		}
+		return nil, fmt.Errorf("lock %s: %w", cfg.Dir, err)
 	}
 	if err := s.open(); err != nil {
 		_ = s.lock.Close()
@@ -172,7 +176,11 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 // Write implements feed.Store.
 func (s *Store) Write(rows []feed.Row) error {
 	if err := s.admit(); err != nil {
+		s.flushed = time.Time{} // Kafka may no longer have what piles up meanwhile, so flush that at once
 		return err
+	}
+	if len(rows) == 0 {
+		return nil
 	}
 	return s.apply(func(b *pebble.Batch) error {
 		for _, r := range rows {

@@ -10,6 +10,7 @@ package folder
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -46,13 +47,18 @@ type Config struct {
 
 // Folder is a COUNTER_GATEWAY_DIR. It implements [kv.Store], [kv.Folder], [kv.Keeper] and [kv.Opener].
 type Folder struct {
-	cfg     Config
-	open    atomic.Pointer[Store]
-	closing chan struct{}
+	cfg       Config
+	open      atomic.Pointer[Store]
+	closing   chan struct{}
+	contended bool // another process has had the store open
+	yielded   bool // and the store is left to that one
 }
 
 // errNotOpen is the error of a Folder until Open has succeeded.
 var errNotOpen = errors.New("the gateway cannot use its folder: its log says why")
+
+var errForeign = errors.New("another gateway has used this folder, and its history does not fit this one: " +
+	"give each gateway a COUNTER_GATEWAY_DIR of its own, and restart this one")
 
 // New returns a Folder that is not open yet.
 func New(cfg Config) *Folder {
@@ -67,11 +73,15 @@ func (f *Folder) Open() error {
 	if f.open.Load() != nil {
 		return nil
 	}
+	if f.yielded {
+		return errForeign
+	}
 	if err := f.restore(); err != nil {
 		return err
 	}
 	s, err := f.cfg.Open()
 	if err != nil {
+		f.contended = f.contended || errors.Is(err, kv.ErrInUse)
 		return err
 	}
 	parts, _ := fs.Glob(os.DirFS(f.cfg.Dir), "history-*.part") // left by a crash; the pattern is valid
@@ -125,8 +135,16 @@ func (f *Folder) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return f.with(func(s Store) error { return s.Scan(begin, end, use) })
 }
 
-// SetAside implements [kv.Keeper]. An empty history leaves no file.
-func (f *Folder) SetAside() error { return f.with(f.setAside) }
+// SetAside implements [kv.Keeper]. An empty history leaves no file. That of another gateway, which may only be
+// restarting, is left alone.
+func (f *Folder) SetAside() error {
+	if f.contended {
+		f.yielded = true
+		f.cfg.Log.Error("leaving the folder alone", "err", errForeign)
+		return errors.Join(errForeign, f.Close())
+	}
+	return f.with(f.setAside)
+}
 
 // Capacity implements [kv.Folder].
 func (f *Folder) Capacity() kv.Capacity { return f.cfg.Capacity }
@@ -134,7 +152,7 @@ func (f *Folder) Capacity() kv.Capacity { return f.cfg.Capacity }
 // fits returns an error unless so many bytes are free above the reserve.
 func (f *Folder) fits(bytes int64) error {
 	if f.cfg.free(f.cfg.Dir) < f.cfg.ReserveBytes+uint64(bytes) {
-		return errors.New("the disk has too little space above COUNTER_DISK_RESERVE_MIB: free up space")
+		return fmt.Errorf("the disk has less than %d MiB above COUNTER_DISK_RESERVE_MIB: free up space", bytes>>20+1)
 	}
 	return nil
 }

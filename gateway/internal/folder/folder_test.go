@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -230,4 +231,21 @@ func TestCopyIsOfOneMoment(t *testing.T) {
 	}
 	must(t, <-ended)
 	must(t, f.Close())
+}
+
+// A gateway of another fleet names the same folder by mistake, and gets the lock while the owner restarts.
+func TestAnotherGatewaysHistoryIsLeftAlone(t *testing.T) {
+	dir, kafka := t.TempDir(), newFleet(t, 0, 5)
+	run(t, dir, kafka, 5)
+	owner := open(t, dir, io.Discard)
+	other := New(owner.cfg)
+	if err := other.Open(); !errors.Is(err, kv.ErrInUse) {
+		t.Fatalf("got %v, want %v", err, kv.ErrInUse)
+	}
+	must(t, owner.Close())
+	must(t, other.Open())
+	if aside, again := other.SetAside(), other.Open(); !errors.Is(aside, errForeign) || !errors.Is(again, errForeign) {
+		t.Errorf("got %v, and then %v, want two refusals", aside, again)
+	}
+	run(t, dir, kafka, 5)
 }

@@ -30,9 +30,13 @@ func (h *History) Windows(window int, id likes.VideoID, from, to time.Time) (Ser
 	begin, end := number(from.UnixMilli()), number(to.UnixMilli()-1)+1
 	h.mu.Lock()
 	complete := number(h.since(window, id)-1) + 1
+	seam, closed := h.sums.seam.To, cmp.Or(h.closed.Load(), time.Now().UnixMilli())
 	h.mu.Unlock()
 	s := Series{From: at(begin * length), To: at(end * length), CompleteSince: at(complete * length)}
 	err := eachWindow(h.lookUp, window, id, begin, end, func(n int64, c closedCount) {
+		if window > 0 && seam > 0 && n*length < seam+h.length(source) && (n+1)*length > closed {
+			return // it may only be summed from its first panes
+		}
 		final := c.final(id, n*length, (n+1)*length)
 		final.Type = w.Name
 		s.Counts = append(s.Counts, final)

@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"maps"
 	"time"
 
 	"distributed-counter/gateway/internal/kv"
@@ -98,6 +99,18 @@ func (h *History) Successor(disk *kv.Disk, s *State) *History {
 	n.sums = summer{scale: n.scale, rows: n.rows, lost: s.Lost, unsummed: !s.Site && len(s.Periods) > 0,
 		siteHours: *cmp.Or(s.SiteHours, &s.Dropped[hours]), seam: s.Seam}
 	n.publish()
+	return n
+}
+
+// MoveTo returns a History on an empty disk, with the rows of h, which has no disk, as its unsaved ones.
+func (h *History) MoveTo(disk *kv.Disk) *History {
+	_, state := h.Changed()
+	n := h.Successor(disk, &state)
+	n.closed.Store(h.closed.Load())
+	for p, r := range h.rows.periods {
+		n.rows.periods[p].inMemory = maps.Clone(r.inMemory)
+		n.rows.unsaved += len(r.inMemory)
+	}
 	return n
 }
 

@@ -3,13 +3,15 @@ package history
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"distributed-counter/likes"
 )
 
 // Seam is the time in which a history has changed to other topics, as when a copy is restored on a new cluster. Nobody
-// will publish the longer windows that were open on the old one, or only with the new cluster's likes. So within the
-// seam, a longer window counts at least as much as its panes. Times are Unix milliseconds.
+// will publish the longer windows that were open on the old one, or only with the new cluster's likes. The same holds
+// where counts have expired unread. So within the seam, a longer window counts at least as much as its panes.
+// Times are Unix milliseconds.
 type Seam struct {
 	From int64 `json:"from"`
 	To   int64 `json:"to"`
@@ -45,10 +47,26 @@ func (m *summer) sumPanes(id likes.VideoID, around int64) error {
 	return nil
 }
 
-// CloseSeam sums the last panes of the old topics, if that is still to do. It calls save whenever the history is full.
+// OpenSeam notes that final counts are lost after the instant that [History.Settle] was last given.
+func (h *History) OpenSeam() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !h.sums.seam.Open {
+		h.sums.seam = Seam{To: h.closed.Load() + h.length(source), Open: true}
+	}
+}
+
+// CloseSeam sums the last panes before the seam's end, if that is still to do. It calls save whenever the history
+// is full.
 func (h *History) CloseSeam(save func()) error {
-	seam, periods := &h.sums.seam, h.rows.periodsOf(0)
-	if !seam.Open || len(periods) == 0 || !h.rows.disk.CanScan() {
+	seam := &h.sums.seam
+	if !seam.Open {
+		return nil
+	}
+	periods := slices.DeleteFunc(h.rows.periodsOf(0), func(p period) bool {
+		return p.number*perPeriod*h.length(0) >= seam.To
+	})
+	if len(periods) == 0 || h.rows.disk != nil && !h.rows.disk.CanScan() {
 		seam.Open = false
 		return nil
 	}

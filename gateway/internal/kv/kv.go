@@ -52,6 +52,9 @@ type Opener interface {
 	Open() error
 }
 
+// ErrInUse says that a store cannot be opened, because it is open elsewhere.
+var ErrInUse = errors.New("another process is using it")
+
 // SetAside returns the path, within a gateway's folder and without an ending, for what is set aside at an instant.
 func SetAside(at time.Time) string { return "set-aside/" + at.UTC().Format("20060102T150405.000Z") }
 

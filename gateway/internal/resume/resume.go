@@ -159,6 +159,7 @@ func (d *Decision) rewind(s *State, f *Facts) {
 		}
 		d.From[at] = min(d.From[at], max(next, start))
 		if gap {
+			d.History.Seam = history.Seam{To: s.At.UnixMilli(), Open: true}
 			d.lacksBefore(window, cmp.Or(unread.At, f.Now))
 		}
 	}
@@ -186,14 +187,13 @@ func (s *State) next(f *Facts) offsets.Set {
 	return all
 }
 
+// ErrNoCounts is the reason if nothing but the counts is missing, as after [State.DisownCounts].
+var ErrNoCounts = errors.New("the disk has no current counts")
+
 // fits returns an error unless the saved counts can go on with these topics.
 func (s *State) fits(f *Facts) error {
 	for name, topic := range f.Layout {
-		saved, is := s.Topics[name]
-		if !is {
-			return fmt.Errorf("the disk has no current counts of topic %s", name)
-		}
-		if saved.ID != topic.ID {
+		if saved, is := s.Topics[name]; is && saved.ID != topic.ID {
 			return fmt.Errorf("topic %s has been replaced by a new one", name)
 		}
 	}
@@ -207,6 +207,11 @@ func (s *State) fits(f *Facts) error {
 	if s.Rewound || f.Rewritten || !f.Ends.Cover(next) {
 		return errors.New("the topics have lost counts that are on disk, or Kafka's folder was put back from a copy")
 	}
+	for name := range f.Layout {
+		if _, is := s.Topics[name]; !is {
+			return fmt.Errorf("%w of topic %s", ErrNoCounts, name)
+		}
+	}
 	return nil
 }
 
@@ -214,9 +219,10 @@ func (s *State) fits(f *Facts) error {
 // That proves that the fleet is the same, and that no erasure is missed, since each writes to all of these topics.
 func (s *State) continues(f *Facts) bool {
 	return slices.ContainsFunc(f.Topics.Aggregations[:], func(name string) bool {
-		whole := s.Topics[name].ID == f.Layout[name].ID
+		saved := s.Topics[name]
+		whole := saved.ID == f.Layout[name].ID
 		for at, start := range f.Starts {
-			whole = whole && (at.Topic != name || s.Topics[name].Next[at.N] >= start)
+			whole = whole && (at.Topic != name || max(saved.Next[at.N], saved.Erased[at.N]) >= start)
 		}
 		return whole
 	})

@@ -82,11 +82,14 @@ func TestDecide(t *testing.T) {
 		"lost end":           {event: func(s *story) { s.f.Ends[offsets.In(topics.Live, 0)] = 49 }, verdict: KeepHistory, from: 40},
 		"lost while running": {event: func(s *story) { s.Rewound = true }, verdict: KeepHistory, from: 40},
 		"Kafka put back":     {event: func(s *story) { s.f.Rewritten = true }, verdict: KeepHistory, from: 40},
-		"two expired":        {event: func(s *story) { s.expire(51, finals[:2]...) }, verdict: KeepHistory, from: 51, minutes: 10},
-		"two replaced":       {event: func(s *story) { s.replace(finals[:2]...) }, verdict: KeepHistory, seam: true},
+		"two expired":        {event: func(s *story) { s.expire(51, finals[:2]...) }, verdict: KeepHistory, from: 51, minutes: 10, seam: true},
+		"all expired on a full disk": {event: func(s *story) {
+			s.expire(51, finals...).Topics[finals[1]] = Topic{"old", map[int32]int64{0: 50}, nil, map[int32]int64{0: 51}}
+		}, verdict: KeepHistory, from: 51, minutes: 10, seam: true},
+		"two replaced": {event: func(s *story) { s.replace(finals[:2]...) }, verdict: KeepHistory, seam: true},
 
 		"restored":           {event: func(s *story) { s.restore() }, verdict: KeepHistory, from: 40},
-		"restored too late":  {event: func(s *story) { s.expire(51, finals...).restore() }, verdict: KeepHistory, from: 51, minutes: 10},
+		"restored too late":  {event: func(s *story) { s.expire(51, finals...).restore() }, verdict: KeepHistory, from: 51, minutes: 10, seam: true},
 		"restored elsewhere": {event: func(s *story) { s.replace(finals...).restore() }, verdict: KeepHistory, seam: true},
 		"half a copy, restored elsewhere": {event: func(s *story) {
 			s.History.Done, s.History.FilledByTopic[0] = false, now.Add(-90*time.Minute).UnixMilli()

@@ -45,6 +45,8 @@ type Topic struct {
 	ID     string          `json:"id"`
 	Next   map[int32]int64 `json:"next"`   // offset by partition
 	Epochs map[int32]int32 `json:"epochs"` // leader epoch of the record before that offset
+	// Erased has the partitions in which the history has taken the erasures up to a later offset than the counts.
+	Erased map[int32]int64 `json:"erased,omitempty"`
 }
 
 // Parse returns the State in a row, or nil if there is no row. A state that cannot be read has the format 0.

@@ -160,6 +160,7 @@ func (b *backfill) expired(at offsets.Partition, before time.Time) {
 		b.cfg.Log.Warn("Kafka has deleted final counts before the history could take them: earlier sums may be too low",
 			"topic", at.Topic, "partition", at.N, "complete_since", before.UTC())
 		b.lacksBefore(at, before)
+		b.intake.history.Load().OpenSeam()
 	}
 }
 

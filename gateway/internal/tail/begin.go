@@ -36,7 +36,15 @@ func (t *Tail) adopt(ctx context.Context, facts *resume.Facts, compare comparer)
 	}
 	t.cursor.aim(facts.Layout, facts.Ends)
 	t.cursor.publish()
-	return errors.Join(t.Counts().RefillAllTime(), t.History().CloseSeam(t.saver.saveIfDue))
+	return t.upkeep()
+}
+
+// upkeep does the rare work that needs a scan, if any is due.
+func (t *Tail) upkeep() error {
+	if err := t.Counts().RefillAllTime(); err != nil || t.saver.blocksHistory() {
+		return err
+	}
+	return t.History().CloseSeam(t.saver.saveIfDue)
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final
@@ -56,7 +64,8 @@ func (t *Tail) begin(ctx context.Context, facts *resume.Facts, compare comparer)
 		o, err := t.open(ctx, facts, compare, t.saver.holds != historyOnly)
 		if err == nil {
 			t.beginCounts(facts, o)
-			t.attach(o)
+			t.replaceHistory(o)
+			t.saver.attach(o)
 			return nil
 		}
 		if !errors.As(err, new(diskError)) {
@@ -91,9 +100,14 @@ func (t *Tail) beginCounts(facts *resume.Facts, o *opening) {
 	t.Counts().BeginFill(t.cursor.left())
 }
 
-// attach takes the history of a disk, and saves to that disk from now on. The counts in memory stay.
+// attach begins to save to a disk that has opened late. The counts in memory stay, and so does the history, unless the
+// disk has one.
 func (t *Tail) attach(o *opening) {
-	t.replaceHistory(o)
+	if o.Verdict == resume.KeepHistory {
+		t.replaceHistory(o)
+	} else {
+		t.intake.history.Store(t.History().MoveTo(t.cfg.Disk))
+	}
 	t.saver.attach(o)
 }
 
@@ -163,7 +177,7 @@ func (t *Tail) dispose(o *opening, withCounts bool) error {
 		o.saved = nil
 		return disk.Clear([]byte{kv.StateKey}, []byte{kv.EndOfKeys})
 	case resume.KeepHistory:
-		if withCounts {
+		if withCounts || !errors.Is(o.Reason, resume.ErrNoCounts) {
 			t.cfg.Log.Warn("cannot resume from the counts on disk: keeping the history, and reading all counts again",
 				"err", o.Reason)
 		}

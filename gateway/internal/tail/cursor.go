@@ -25,6 +25,7 @@ const (
 type span struct {
 	next, end int64
 	cut       bool // records before it are left out, and its first record will tell up to when
+	erased    bool // the history has taken its erasures
 }
 
 // spans holds at most one span for each partition. None is empty.
@@ -133,10 +134,12 @@ func (c *cursor) forgetEpoch(at offsets.Partition) { delete(c.epochs, at) }
 
 // miss adds records to those that the history has missed. Any between the two are read again, which does no harm.
 func (c *cursor) miss(at offsets.Partition, next, end int64) {
-	if s, is := c.missed[at]; is {
-		next = min(next, s.next)
+	s, is := c.missed[at]
+	if !is {
+		s = span{next: next, erased: true}
 	}
-	c.missed.set(at, span{next: next, end: end})
+	s.end = end
+	c.missed.set(at, s)
 }
 
 func (all spans) set(at offsets.Partition, s span) {
@@ -151,7 +154,7 @@ func (all spans) set(at offsets.Partition, s span) {
 func (c *cursor) setHistory(from offsets.Set, older spans) {
 	c.missed, c.older, c.moved = make(spans), older, true
 	for at, next := range from {
-		c.miss(at, next, c.next[at])
+		c.missed.set(at, span{next: next, end: c.next[at]})
 	}
 }
 
@@ -190,10 +193,15 @@ func (c *cursor) kept() offsets.Set {
 func (c *cursor) topics() map[string]resume.Topic {
 	all := make(map[string]resume.Topic)
 	for name, shape := range c.layout {
-		all[name] = resume.Topic{ID: shape.ID, Next: make(map[int32]int64), Epochs: make(map[int32]int32)}
+		all[name] = resume.Topic{
+			ID: shape.ID, Next: make(map[int32]int64), Epochs: make(map[int32]int32), Erased: make(map[int32]int64),
+		}
 	}
 	for at, next := range c.kept() {
 		all[at.Topic].Next[at.N] = next
+		if c.missed[at].erased {
+			all[at.Topic].Erased[at.N] = c.next[at]
+		}
 		if epoch, is := c.epochs[at]; is && next == c.next[at] {
 			all[at.Topic].Epochs[at.N] = epoch
 		}

@@ -33,10 +33,8 @@ func (s *session) poll(ctx context.Context) error {
 			return err
 		}
 		s.throttle()
-		if err := s.takeNews(); err != nil {
-			return err
-		}
-		if err := s.Counts().RefillAllTime(); err != nil {
+		s.takeNews()
+		if err := s.upkeep(); err != nil {
 			return err
 		}
 		s.saver.saveIfDue()
@@ -164,18 +162,16 @@ func (t *Tail) passOn() {
 }
 
 // takeNews takes what the session's other goroutines have found.
-func (s *session) takeNews() error {
+func (s *session) takeNews() {
 	select {
 	case o := <-s.opened:
 		s.attach(o)
-		return s.History().CloseSeam(s.saver.saveIfDue)
 	case ends := <-s.emptied:
 		if !s.hasBacklog() { // or else the records may be here
 			s.skipExpired(ends)
 		}
 	default:
 	}
-	return nil
 }
 
 // skipExpired stops waiting for the records before the ends of partitions that have none.
