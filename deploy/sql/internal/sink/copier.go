@@ -117,7 +117,7 @@ func (c *copier) resume(ctx context.Context) (err error) {
 func (c *copier) copyBatch(ctx context.Context) error {
 	polling, cancel := context.WithTimeout(ctx, c.beat)
 	defer cancel()
-	// Each transaction starts the database's client, so it pays to gather records.
+	// A transaction writes only the last record of each key, so it pays to gather records.
 	var records []*kgo.Record
 	for len(records) < atOnce && polling.Err() == nil {
 		fetches := c.client.PollRecords(polling, atOnce-len(records))
@@ -133,7 +133,7 @@ func (c *copier) copyBatch(ctx context.Context) error {
 	if moving != c.progress.Moving {
 		c.goal = nil // it may be from before the last move
 	}
-	if err != nil || statements == "" {
+	if err != nil || len(statements) == 0 {
 		return errors.Join(err, ctx.Err())
 	}
 	if err := c.checkPartitions(ctx); err != nil {
@@ -170,7 +170,7 @@ func (c *copier) readFailed(ctx context.Context, err error) error {
 	var lost *kgo.ErrDataLoss
 	if errors.As(err, &lost) || errors.Is(err, kerr.OffsetOutOfRange) {
 		c.progress.Source = ""
-		err = errors.Join(err, c.store(ctx, c.db, c.status, &c.progress, ""))
+		err = errors.Join(err, c.store(ctx, c.db, c.status, &c.progress, nil))
 	}
 	return fmt.Errorf("read the topic: %w", err)
 }
@@ -230,7 +230,7 @@ func (c *copier) caughtUp(ctx context.Context, goal *extent) error {
 		c.log.Info("a table is complete", "table", c.table)
 	case at.Sub(p.Current) > min(time.Hour, goal.reliable/4): // seldom, because a write locks readers out of DuckDB
 		p.Current = at
-		return c.store(ctx, c.db, c.status, p, "")
+		return c.store(ctx, c.db, c.status, p, nil)
 	}
 	return nil
 }

@@ -54,6 +54,7 @@ func TestRoleWithPassword(t *testing.T) {
 			t.Errorf("the arguments %q have the password", db.client)
 		}
 		must(db, tables)
+		mustTransact(t, db, tables)
 	}
 	if err := newKafka(t).sink(as("postgres://counter:wrong@/postgres?host=" + folder)).follow(t.Context()); err == nil {
 		t.Error("a wrong password was accepted, so the test proves nothing")
@@ -90,7 +91,7 @@ func TestStartUpFilesAreIgnored(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			rows, err := db.transact(t.Context(), unwatched(), "SELECT 1, 2;\n")
+			rows, err := db.transact(t.Context(), unwatched(), verbatim("SELECT 1, 2;\n"))
 			if err != nil || len(rows) != 1 || !slices.Equal(rows[0], []string{"1", "2"}) {
 				t.Errorf("got the rows %q and the error %v, want only 1 and 2", rows, err)
 			}

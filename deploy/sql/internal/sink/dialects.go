@@ -19,16 +19,9 @@ SET LOCAL idle_in_transaction_session_timeout = %d;
 SET LOCAL statement_timeout = %[1]d;
 `
 
-// postgresIndex looks for the index first, because only the table's owner may even say CREATE INDEX IF NOT EXISTS.
-const postgresIndex = `SELECT to_regclass(quote_ident(current_schema()) || '.` + windowIndex + `')
-  IS NULL AS missing \gset
-\if :missing
-` + createWindowIndex + `
-\endif
-`
-
-func postgres(c connection) *database {
-	env := []string{"LANGUAGE=en"} // for isOutage
+// environ returns the variables that psql gets beside the URL.
+func (c *connection) environ() []string {
+	env := []string{"LANGUAGE=en"} // for clientOutage
 	if c.password != "" {
 		env = append(env, "PGPASSWORD="+c.password) // every user of the machine can read a process's arguments
 	}
@@ -38,23 +31,33 @@ func postgres(c connection) *database {
 	if file := systemAuthorities(); file != "" && c.protect.verifies() {
 		env = append(env, "PGSSLROOTCERT="+file) // sslrootcert in the URL or a service file overrides it
 	}
+	return env
+}
+
+func postgres(c connection) *database {
 	var schema string
 	if c.schema != "" {
 		schema = "SELECT set_config('search_path', " + quote(c.schema) + ", true) \\gset\n"
 	}
 	url := c.url()
-	return &database{
-		client: []string{"psql", "--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1", url},
-		env:    env,
-		setup:  psqlSetup,
-		begin:  func(limit time.Duration) string { return fmt.Sprintf(postgresBegin, limit.Milliseconds()) + schema },
+	db := &database{
+		client: []string{
+			"psql", "--no-psqlrc", "--quiet", "--tuples-only", "--no-align",
+			"--set=ON_ERROR_STOP=1", "--set=VERBOSITY=verbose", url,
+		},
+		env:   c.environ(),
+		setup: psqlSetup,
+		begin: func(limit time.Duration) string { return fmt.Sprintf(postgresBegin, limit.Milliseconds()) + schema },
 		columns: "SELECT %s, attname FROM pg_attribute " +
 			"WHERE attrelid = to_regclass(quote_ident(current_schema()) || '.' || %[1]s);\n",
-		commit:         "COMMIT;\n",
-		index:          postgresIndex,
+		commit: "COMMIT;\n",
+		index: "SELECT 1 WHERE to_regclass(quote_ident(current_schema()) || '." +
+			windowIndex + "') IS NOT NULL;\n",
 		server:         true,
 		mayQuoteSecret: c.mayQuoteSecret || passwordWord.MatchString(url),
 	}
+	db.driver = &driver{db: db, target: c}
+	return db
 }
 
 // sqliteSetup keeps a client that ends from locking the file, and from deleting the two files of the write-ahead log.
@@ -80,7 +83,7 @@ func sqlite(path string) *database {
 		begin:   func(time.Duration) string { return "BEGIN IMMEDIATE;\n" },
 		columns: "SELECT %s, lower(name) FROM pragma_table_info(%[1]s);\n",
 		commit:  sqliteCommit,
-		index:   createWindowIndex + "\n",
+		index:   "SELECT 1 FROM sqlite_master WHERE name = '" + windowIndex + "';\n",
 		hasWAL:  true,
 	}
 }

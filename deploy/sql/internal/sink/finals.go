@@ -21,24 +21,22 @@ type partition struct {
 }
 
 // partitionRows returns a row for each partition and its number.
-func partitionRows(numbers map[partition]int64) []string {
-	var rows []string
+func partitionRows(numbers map[partition]int64) []row {
+	var rows []row
 	for p, n := range numbers {
-		rows = append(rows, fmt.Sprintf("(%s, %d, %d)", quote(p.topic), p.part, n))
+		rows = append(rows, row{p.topic, number(p.part), number(n)})
 	}
 	return rows
 }
 
-// expectOffsets returns a statement that fails unless the database has the given offsets. So a writer can neither skip
+// expectOffsets returns a script that fails unless the database has the given offsets. So a writer can neither skip
 // counts that a failover has lost, nor bring back those that its successor has erased.
-func expectOffsets(next map[partition]int64) string {
-	if len(next) == 0 {
-		return ""
-	}
+func expectOffsets(next map[partition]int64) script {
 	// The three databases share no statement that raises an error, so this one inserts its message twice, as a key.
-	return fmt.Sprintf(`INSERT INTO likes_offsets (topic, part) SELECT %s, 0 FROM (VALUES (1), (2)) AS twice
+	sql := fmt.Sprintf(`INSERT INTO likes_offsets (topic, part) SELECT %s, 0 FROM (VALUES (1), (2)) AS twice
 WHERE (SELECT count(*) FROM likes_offsets WHERE %s) <> %d;
-`, quote(offsetsChanged), among(offsetsTable.columns(), partitionRows(next)), len(next))
+`, quote(offsetsChanged), amongRows(offsetsTable.columns()), len(next))
+	return offsetsTable.withRows(sql, offsetsTable.columns(), partitionRows(next))
 }
 
 // nextOffsets returns the offset that follows the records in each of their partitions.
@@ -50,12 +48,13 @@ func nextOffsets(records []*kgo.Record) map[partition]int64 {
 	return next
 }
 
-// statements returns the SQL that stores the counts in the given records, and the next offset to read in each
+// statements returns the script that stores the counts in the given records, and the next offset to read in each
 // partition. If a record is stored a second time, it overwrites the row that it created the first time.
-func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
+func statements(records []*kgo.Record, topics likes.Topics) (script, error) {
+	type series struct{ video, size string }
 	newest := make(map[partition]int64)
-	written := make(map[string]map[string]string) // rows by video and size, and then by the window's start
-	var erased []string
+	written := make(map[series]map[string]row) // by the window's start
+	var erased []row
 	for _, r := range records {
 		p := partition{r.Topic, r.Partition}
 		newest[p] = max(newest[p], r.Timestamp.UnixMilli())
@@ -64,9 +63,8 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 				continue // no row has this key, and it cannot be quoted
 			}
 			size := likes.Windows[slices.Index(topics.Aggregations[:], r.Topic)].Name
-			series := quote(string(r.Key)) + ", " + quote(size)
-			delete(written, series)
-			erased = append(erased, "("+series+")")
+			delete(written, series{string(r.Key), size})
+			erased = append(erased, row{string(r.Key), size})
 			continue
 		}
 		f, err := likes.ParseFinal(r.Value)
@@ -74,25 +72,29 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 			err = errors.Join(likes.CheckVideoID([]byte(f.Video)), checkSize(f.Type))
 		}
 		if err != nil {
-			return "", fmt.Errorf("%s, partition %d, offset %d: %w", r.Topic, r.Partition, r.Offset, err)
+			return nil, fmt.Errorf("%s, partition %d, offset %d: %w", r.Topic, r.Partition, r.Offset, err)
 		}
-		series := quote(string(f.Video)) + ", " + quote(f.Type)
-		if written[series] == nil {
-			written[series] = make(map[string]string)
+		s := series{string(f.Video), f.Type}
+		if written[s] == nil {
+			written[s] = make(map[string]row)
 		}
 		start := timestamp(f.Start)
-		written[series][start] = fmt.Sprintf("(%s, %s, %s, %d, %d, %d, %d)",
-			series, start, timestamp(f.End), f.Count, f.Unlikes, f.Late, f.Total)
+		written[s][start] = row{
+			s.video, s.size, start, timestamp(f.End),
+			number(f.Count), number(f.Unlikes), number(f.Late), number(f.Total),
+		}
 	}
-	var rows []string
+	var rows []row
 	for _, windows := range written {
 		rows = slices.AppendSeq(rows, maps.Values(windows))
 	}
 	// A statement for each row would cost a round trip each, which a distant server cannot do within the time limit.
-	return offsetsTable.upsert(partitionRows(nextOffsets(records))) +
-		timesTable.upsert(partitionRows(newest)) +
-		likesTable.remove(likesTable.keys[:2], erased) +
-		likesTable.upsert(rows), nil
+	return slices.Concat(
+		offsetsTable.upsert(partitionRows(nextOffsets(records))),
+		timesTable.upsert(partitionRows(newest)),
+		likesTable.remove(likesTable.keys[:2], erased),
+		likesTable.upsert(rows),
+	), nil
 }
 
 // checkSize refuses a window's name that cannot be quoted.

@@ -131,7 +131,7 @@ func (m *member) store(ctx context.Context, records []*kgo.Record) error {
 	guard := expectOffsets(m.stored)
 	m.mu.Unlock()
 	m.finals.waits(records)
-	if _, err := m.db.transact(ctx, m.finals, guard+changes); err != nil {
+	if _, err := m.db.transact(ctx, m.finals, append(guard, changes...)); err != nil {
 		return fmt.Errorf("store final counts: %w", err)
 	}
 	m.remember(nextOffsets(records))
@@ -190,9 +190,9 @@ func (m *member) includesLead(moved map[string][]int32) bool {
 // If the database has no offset for a partition, the map's entry stays unchanged. If new records have taken offsets
 // that were read, the entry is the first of them.
 func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
-	rows, err := m.db.transact(ctx, m.finals, `SELECT topic, part, next_offset, coalesce(newest, 0)
+	rows, err := m.db.transact(ctx, m.finals, verbatim(`SELECT topic, part, next_offset, coalesce(newest, 0)
 FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
-`)
+`))
 	if err != nil {
 		return nil, fmt.Errorf("read offsets: %w", err)
 	}

@@ -22,7 +22,7 @@ type mirror struct {
 	keys, values []column
 	index        string        // a column that gets an index, if not empty
 	tombstones   time.Duration // how long the mirror relies on tombstones at most, whatever the topic's setting
-	// row returns a record's columns as SQL literals. For a tombstone, values is nil; a nil key skips the record.
+	// row returns a record's columns. For a tombstone, values is nil; a nil key skips the record.
 	row func(r *kgo.Record, partitions int) (key, values []string, err error)
 	// settles is set if a resize moves keys within the topic. It reports whether a record proves that all have moved.
 	settles func(r *kgo.Record, partitions int) bool
@@ -71,14 +71,15 @@ func (m *mirror) load(ctx context.Context, db *database, st *status) (progress, 
 	if m.index != "" {
 		create += fmt.Sprintf("CREATE INDEX IF NOT EXISTS %s_%s ON %[1]s (%[2]s);\n", m.table, m.index)
 	}
-	if _, err := db.transact(ctx, st, create); err != nil {
+	if _, err := db.transact(ctx, st, verbatim(create)); err != nil {
 		return progress{}, fmt.Errorf("create tables: %w", err)
 	}
 	return m.storedProgress(ctx, db, st)
 }
 
 func (m *mirror) storedProgress(ctx context.Context, db *database, st *status) (p progress, err error) {
-	rows, err := db.transact(ctx, st, "SELECT version, progress FROM likes_progress WHERE name = "+quote(m.table)+";\n")
+	query := "SELECT version, progress FROM likes_progress WHERE name = " + quote(m.table) + ";\n"
+	rows, err := db.transact(ctx, st, verbatim(query))
 	if err != nil || len(rows) == 0 {
 		return p, err
 	}
@@ -94,7 +95,7 @@ func (m *mirror) storedProgress(ctx context.Context, db *database, st *status) (
 
 // store runs statements, and stores p, in one transaction. It fails if anyone else has stored progress since p was
 // loaded. An instance that was suspended, or the client of one that was killed, thus cannot bring old values back.
-func (m *mirror) store(ctx context.Context, db *database, st *status, p *progress, statements string) error {
+func (m *mirror) store(ctx context.Context, db *database, st *status, p *progress, statements script) error {
 	text, err := json.Marshal(p)
 	if err != nil {
 		return fmt.Errorf("encode progress: %w", err)
@@ -104,11 +105,11 @@ func (m *mirror) store(ctx context.Context, db *database, st *status, p *progres
 	if p.version > 0 {
 		version = fmt.Sprintf("(SELECT %d FROM likes_progress WHERE name = %s)", p.version+1, quote(m.table))
 	}
-	_, err = db.transact(ctx, st, fmt.Sprintf(`
+	guard := verbatim(fmt.Sprintf(`
 INSERT INTO likes_progress VALUES (%s, %s, %s) ON CONFLICT (name) DO UPDATE SET progress = excluded.progress,
   version = CASE WHEN likes_progress.version = %d THEN excluded.version END;
-%s`, quote(m.table), version, quote(string(text)), p.version, statements))
-	if err != nil {
+`, quote(m.table), version, quote(string(text)), p.version))
+	if _, err := db.transact(ctx, st, append(guard, statements...)); err != nil {
 		return fmt.Errorf("store rows: %w", err)
 	}
 	p.version++
@@ -116,8 +117,8 @@ INSERT INTO likes_progress VALUES (%s, %s, %s) ON CONFLICT (name) DO UPDATE SET 
 }
 
 // changes returns the statements that apply the last record of each key, and moves p past the records.
-func (m *mirror) changes(records []*kgo.Record, p *progress) (string, error) {
-	written, deleted := make(map[string]string), make(map[string]string)
+func (m *mirror) changes(records []*kgo.Record, p *progress) (script, error) {
+	written, deleted := make(map[string]row), make(map[string]row)
 	for _, r := range records {
 		p.Next[r.Partition], p.Newest = r.Offset+1, max(p.Newest, r.Timestamp.UnixMilli())
 		if r.Attrs.IsControl() {
@@ -126,25 +127,28 @@ func (m *mirror) changes(records []*kgo.Record, p *progress) (string, error) {
 		p.Moving = p.Moving && !m.settles(r, len(p.Next))
 		keys, values, err := m.row(r, len(p.Next))
 		if err != nil {
-			return "", fmt.Errorf("partition %d, offset %d: %w", r.Partition, r.Offset, err)
+			return nil, fmt.Errorf("partition %d, offset %d: %w", r.Partition, r.Offset, err)
 		}
 		if keys == nil {
 			continue
 		}
-		key := strings.Join(keys, ", ")
+		key := strings.Join(keys, "\x00") // no id has this byte
 		if values == nil {
 			delete(written, key)
-			deleted[key] = "(" + key + ")"
+			deleted[key] = keys
 		} else {
 			delete(deleted, key)
-			written[key] = fmt.Sprintf("(%s, %s, %d)", key, strings.Join(values, ", "), p.Pass)
+			written[key] = slices.Concat(keys, values, row{number(p.Pass)})
 		}
 	}
 	l := m.layout()
-	return l.remove(l.keys, slices.Collect(maps.Values(deleted))) + l.upsert(slices.Collect(maps.Values(written))), nil
+	return slices.Concat(
+		l.remove(l.keys, slices.Collect(maps.Values(deleted))),
+		l.upsert(slices.Collect(maps.Values(written))),
+	), nil
 }
 
 // sweep returns the statement that deletes the rows whose keys the pass has not seen.
-func (m *mirror) sweep(p *progress) string {
-	return fmt.Sprintf("DELETE FROM %s WHERE pass <> %d;\n", m.table, p.Pass)
+func (m *mirror) sweep(p *progress) script {
+	return verbatim(fmt.Sprintf("DELETE FROM %s WHERE pass <> %d;\n", m.table, p.Pass))
 }

@@ -146,7 +146,12 @@ func TestOutagesOfFiles(t *testing.T) {
 func TestOutagesOfPostgreSQL(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	url := startPostgres(t)
+	for _, name := range []string{"postgres", "psql"} {
+		t.Run(name, func(t *testing.T) { testOutagesOfPostgreSQL(t, databases[name](t)) })
+	}
+}
+
+func testOutagesOfPostgreSQL(t *testing.T, url string) {
 	_, folder, _ := strings.Cut(url, "host=")
 	socket := filepath.Join(folder, ".s.PGSQL.1")
 	silent := startRelay(t, socket, filepath.Join(folder, ".s.PGSQL.5432"))
@@ -156,7 +161,9 @@ func TestOutagesOfPostgreSQL(t *testing.T) {
 	bringBack := r.takeAway(socket)
 	r.start(r.sink)
 	r.outlasts(bringBack)
-	r.outlasts(r.takeAway(socket))
+	bringBack = r.takeAway(socket)
+	mustRun(t, mustOpen(t, url), endSessions)
+	r.outlasts(bringBack)
 	r.outlasts(r.hold("BEGIN; LOCK likes;"))
 	silent.Store(true)
 	r.outlasts(func() { silent.Store(false) })
@@ -176,13 +183,13 @@ func TestOutagesOfPostgreSQL(t *testing.T) {
 	r.like()
 	r.endsExact()
 
-	if _, err := db.transact(t.Context(), unwatched(), "SELECT pg_sleep(0.6);"); err != nil {
+	if _, err := db.transact(t.Context(), unwatched(), verbatim("SELECT pg_sleep(0.6);")); err != nil {
 		t.Errorf("a transaction that needs more than the first limit: %v", err)
 	}
 }
 
-// startRelay passes connections from one socket to another. While silent is true, a connection that has written final
-// counts falls silent before its COMMIT. The server never learns that this client has gone, and so keeps its locks.
+// startRelay passes connections from one socket to another. While silent is true, a connection that writes final
+// counts falls silent in their middle. The server never learns that this client has gone, and so keeps its locks.
 func startRelay(t *testing.T, from, to string) (silent *atomic.Bool) {
 	listener, err := net.Listen("unix", from)
 	if err != nil {
@@ -197,18 +204,22 @@ func startRelay(t *testing.T, from, to string) (silent *atomic.Bool) {
 			return
 		}
 		defer server.Close()
-		go io.Copy(client, server)
+		go func() {
+			io.Copy(client, server)
+			client.Close()
+		}()
 		buffer := make([]byte, 1<<16)
 		for {
 			n, err := client.Read(buffer)
 			if err != nil {
 				return
 			}
-			server.Write(buffer[:n])
-			if silent.Load() && bytes.Contains(buffer[:n], []byte("INSERT INTO likes ")) {
+			if before, _, found := bytes.Cut(buffer[:n], []byte("1min")); found && silent.Load() {
+				server.Write(before)
 				<-t.Context().Done()
 				return
 			}
+			server.Write(buffer[:n])
 		}
 	}
 	go func() {

@@ -32,7 +32,7 @@ func pairRow(r *kgo.Record, partitions int) (key, values []string, err error) {
 	if row.Exists {
 		values = []string{timestamp(time.UnixMilli(row.At))}
 	}
-	return []string{quote(row.Viewer), quote(row.Video)}, values, nil
+	return []string{row.Viewer, row.Video}, values, nil
 }
 
 // endsResize reports whether r is a position of partition 0 that counts all partitions, which a resize writes last.

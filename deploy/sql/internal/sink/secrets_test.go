@@ -2,6 +2,7 @@ package sink
 
 import (
 	"fmt"
+	"log/slog"
 	"net/url"
 	"regexp"
 	"slices"
@@ -82,6 +83,9 @@ func TestNoSettingShowsItsSecret(t *testing.T) {
 		db, err := open(value)
 		if err == nil {
 			_, err = db.run(t.Context(), tables)
+			var log strings.Builder
+			_, ofDriver := db.transact(t.Context(), &status{log: slog.New(slog.NewTextHandler(&log, nil))}, verbatim(tables))
+			check("DATABASE_URL="+value, strings.ReplaceAll(fmt.Sprint(ofDriver, &log), folder, ""))
 		}
 		if err == nil {
 			t.Fatalf("%s works, so it proves nothing", value)

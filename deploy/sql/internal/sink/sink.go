@@ -1,6 +1,6 @@
 // Package sink copies final counts, totals and viewers' likes from Kafka into a SQL database, and keeps it up to date.
 //
-// It is an example of a consumer that counts every like exactly once: it reads committed records only, and stores
+// It counts every like exactly once: it reads committed records only, and stores
 // how far it has read in the same transaction as the counts. It may therefore be stopped or killed at any time.
 // PostgreSQL, SQLite and DuckDB all accept the SQL that it writes.
 //
@@ -16,6 +16,9 @@
 // so an old total cannot overwrite a newer one, and the program continues from the stored offsets.
 //
 // PostgreSQL is told the time limit of each transaction, so that it releases the locks of a silent connection.
+//
+// PostgreSQL is written through pgx. But DATABASE_URL means what it means to libpq, so psql takes over if a setting is
+// not among those that pgx is known to obey, or if only psql can connect.
 package sink
 
 import (
@@ -24,7 +27,6 @@ import (
 	"log/slog"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -47,11 +49,11 @@ const (
 )
 
 const usage = `counter-sql copies final counts into the table likes, and totals into the table likes_totals.
-DATABASE_URL names the database, whose command-line client must be installed:
+DATABASE_URL names the database:
 
-  DATABASE_URL=postgres://localhost/likes counter-sql    # with psql
-  DATABASE_URL=likes.db counter-sql                      # with sqlite3
-  DATABASE_URL=likes.duckdb counter-sql                  # with duckdb
+  DATABASE_URL=postgres://localhost/likes counter-sql
+  DATABASE_URL=likes.db counter-sql                      # needs sqlite3
+  DATABASE_URL=likes.duckdb counter-sql                  # needs duckdb
 
 With --pairs, it also copies which viewer likes which video, into the table viewer_likes.
 
@@ -115,6 +117,7 @@ func (s *sink) follow(ctx context.Context) error {
 		return err
 	}
 	defer disconnect()
+	defer s.db.disconnect()
 	var mirrors sync.WaitGroup
 	defer mirrors.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -214,11 +217,11 @@ func (s *sink) prepare(ctx context.Context) error {
 			return fmt.Errorf("set up the write-ahead log: %w", err)
 		}
 	}
-	_, err := s.db.transact(ctx, s.finals, tables)
+	_, err := s.db.transact(ctx, s.finals, verbatim(tables))
 	switch {
 	case err == nil:
 		return s.createIndex(ctx)
-	case strings.Contains(err.Error(), "no schema has been selected"):
+	case lacksSchema(err):
 		return fmt.Errorf("create the schema that DATABASE_URL names, and grant USAGE and CREATE on it: %w", err)
 	}
 	return fmt.Errorf("create tables: %w", err)
@@ -229,7 +232,11 @@ func (s *sink) createIndex(ctx context.Context) error {
 	if s.db.index == "" {
 		return nil
 	}
-	_, err := s.db.transact(ctx, s.finals, s.db.index)
+	// In PostgreSQL, only the table's owner may even say CREATE INDEX IF NOT EXISTS.
+	found, err := s.db.transact(ctx, s.finals, verbatim(s.db.index))
+	if err == nil && len(found) == 0 {
+		_, err = s.db.transact(ctx, s.finals, verbatim(createWindowIndex+"\n"))
+	}
 	switch {
 	case err == nil:
 	case isOutage(err) || ctx.Err() != nil:

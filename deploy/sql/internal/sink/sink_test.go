@@ -33,6 +33,7 @@ var databases = map[string]func(*testing.T) string{
 	"sqlite":   func(t *testing.T) string { return inFile(t, "sqlite3", "likes.db") },
 	"duckdb":   func(t *testing.T) string { return inFile(t, "duckdb", "likes.duckdb") },
 	"postgres": startPostgres,
+	"psql":     func(t *testing.T) string { return strings.Replace(startPostgres(t), "?", "?"+onlyPsql+"&", 1) },
 }
 
 // TestMain prefers the real psql to Debian's wrapper, which takes longer to start than a transaction takes.
@@ -40,7 +41,8 @@ func TestMain(m *testing.M) {
 	if found, _ := filepath.Glob("/usr/lib/postgresql/*/bin"); len(found) > 0 {
 		os.Setenv("PATH", found[0]+":"+os.Getenv("PATH"))
 	}
-	if race.Enabled { // no test uses fake time then, so all may run in parallel
+	os.Setenv("PGGSSENCMODE", "disable") // or a machine with Kerberos would test only psql
+	if race.Enabled {                    // no test uses fake time then, so all may run in parallel
 		m.Run()
 		return
 	}
@@ -162,7 +164,7 @@ func TestProgramIsReady(t *testing.T) {
 func TestUnreadableRecordStopsTheCopy(t *testing.T) {
 	for _, value := range []string{"no JSON", `{"video_uid":"a\u0000b"}`, `{"video_uid":"a","type":"\u0000"}`} {
 		got, err := statements([]*kgo.Record{{Topic: "counts", Offset: 7, Value: []byte(value)}}, likes.DefaultTopics())
-		if err == nil || got != "" {
+		if err == nil || got != nil {
 			t.Errorf("%s: got %q and error %v, want no statements and an error", value, got, err)
 		}
 	}
@@ -278,37 +280,4 @@ func inFile(t *testing.T, client, name string) string {
 		tool.Missing(t, client)
 	}
 	return filepath.Join(t.TempDir(), name)
-}
-
-// startPostgres starts a server, and returns the URL of its database.
-func startPostgres(t *testing.T) string {
-	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/pg_ctl")
-	if _, err := exec.LookPath("psql"); err != nil || len(found) == 0 {
-		tool.Missing(t, "PostgreSQL (package postgresql)")
-	}
-	dir, err := os.MkdirTemp("", "pg") // this path is short enough for a socket, and the user postgres can reach it
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	var as []string
-	if os.Getuid() == 0 { // the server refuses to run as root
-		as = []string{"runuser", "-u", "postgres", "--"}
-		if out, err := exec.CommandContext(t.Context(), "chown", "postgres", dir).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-	}
-	control := func(ctx context.Context, arguments ...string) {
-		t.Helper()
-		command := append(append(as[:len(as):len(as)], found[0], "-D", filepath.Join(dir, "data"), "-s"), arguments...)
-		c := exec.CommandContext(ctx, command[0], command[1:]...)
-		c.Dir = dir
-		if err := c.Run(); err != nil { // do not capture the output: the server would keep the pipe open
-			t.Fatalf("%v: %v", command, err)
-		}
-	}
-	control(t.Context(), "initdb", "-o", "--username=likes --auth=trust --no-sync")
-	control(t.Context(), "start", "-w", "-l", filepath.Join(dir, "log"), "-o", "-c listen_addresses= -c fsync=off -k "+dir)
-	t.Cleanup(func() { control(context.Background(), "stop", "-m", "immediate") })
-	return "postgres:///postgres?user=likes&host=" + dir
 }

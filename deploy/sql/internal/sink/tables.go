@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // layout describes a table. Its keys are the primary key.
@@ -35,7 +34,7 @@ var (
 		values: []column{{"version", "bigint NOT NULL"}, {"progress", "text"}},
 	}
 
-	// tables is the script that creates the tables for final counts, if they are missing.
+	// tables is the SQL that creates the tables for final counts, if they are missing.
 	tables = likesTable.create() + offsetsTable.create() + timesTable.create()
 )
 
@@ -56,36 +55,26 @@ func (l layout) create() string {
 	return fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s (%sPRIMARY KEY (%s));\n", l.name, &columns, names(l.keys))
 }
 
-// upsert returns the statement that writes rows, whose keys must differ. Each row is a list of literals in parentheses.
-func (l layout) upsert(rows []string) string {
-	if len(rows) == 0 {
-		return ""
-	}
+// upsert returns the script that writes rows, whose keys must differ.
+func (l layout) upsert(rows []row) script {
 	var updates []string
 	for _, c := range l.values {
 		updates = append(updates, c.name+" = excluded."+c.name)
 	}
-	return fmt.Sprintf("INSERT INTO %s (%s) %s\nON CONFLICT (%s) DO UPDATE SET %s;\n",
-		l.name, names(l.columns()), valuesOf(rows), names(l.keys), strings.Join(updates, ", "))
+	sql := fmt.Sprintf("INSERT INTO %s (%s) %s\nON CONFLICT (%s) DO UPDATE SET %s;\n",
+		l.name, names(l.columns()), rowsMark, names(l.keys), strings.Join(updates, ", "))
+	return l.withRows(sql, l.columns(), rows)
 }
 
-// remove returns the statement that deletes the rows whose columns equal one of the given rows.
-func (l layout) remove(columns []column, rows []string) string {
-	if len(rows) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("DELETE FROM %s WHERE %s;\n", l.name, among(columns, rows))
+// remove returns the script that deletes the rows whose columns equal one of the given rows.
+func (l layout) remove(columns []column, rows []row) script {
+	return l.withRows(fmt.Sprintf("DELETE FROM %s WHERE %s;\n", l.name, amongRows(columns)), columns, rows)
 }
 
-// among returns the condition that the columns equal one of the rows.
-func among(columns []column, rows []string) string {
+// amongRows returns the condition that the columns equal one of a statement's rows.
+func amongRows(columns []column) string {
 	// Without the SELECT, SQLite reads the whole table if there are two columns.
-	return fmt.Sprintf("(%s) IN (SELECT * FROM (%s) AS listed)", names(columns), valuesOf(rows))
-}
-
-// valuesOf lists rows in order, so that two writers take their locks in the same order.
-func valuesOf(rows []string) string {
-	return "VALUES " + strings.Join(slices.Sorted(slices.Values(rows)), ",\n")
+	return fmt.Sprintf("(%s) IN (SELECT * FROM (%s) AS listed)", names(columns), rowsMark)
 }
 
 // checkTables refuses a table that has the name of one of ours, but lacks one of its columns. A table that is missing
@@ -95,7 +84,7 @@ func (db *database) checkTables(ctx context.Context, st *status, ours []layout) 
 	for _, l := range ours {
 		fmt.Fprintf(&query, db.columns, quote(l.name))
 	}
-	rows, err := db.transact(ctx, st, query.String())
+	rows, err := db.transact(ctx, st, verbatim(query.String()))
 	if err != nil {
 		return fmt.Errorf("open the database of DATABASE_URL: %w", err)
 	}
@@ -125,11 +114,3 @@ func names(columns []column) string {
 	}
 	return strings.Join(list, ", ")
 }
-
-// quote returns text as a SQL string literal. Video ids come from clients, but a valid id has no control characters,
-// so only quotes need escaping.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
-// timestamp returns an instant as a SQL literal. SQLite keeps and compares timestamps as text, so all these
-// literals must have the same length.
-func timestamp(t time.Time) string { return t.UTC().Format("'2006-01-02 15:04:05.000Z'") }

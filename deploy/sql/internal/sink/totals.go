@@ -1,7 +1,6 @@
 package sink
 
 import (
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -19,12 +18,12 @@ func totals(topics likes.Topics) mirror {
 			if err := likes.CheckVideoID(r.Key); err != nil {
 				return nil, nil, err
 			}
-			key = []string{quote(string(r.Key))}
+			key = []string{string(r.Key)}
 			if r.Value == nil {
 				return key, nil, nil
 			}
 			counts, err := likes.ParseRunningCounts(r.Value)
-			return key, []string{strconv.FormatInt(counts.Total, 10)}, err
+			return key, []string{number(counts.Total)}, err
 		},
 	}
 }

@@ -33,7 +33,7 @@ INSERT INTO likes_offsets VALUES ('video_aggregations_1', 0, 0);
 
 var hostile = []string{
 	`'); DROP TABLE likes; --`, `\`, `\'; SELECT 1/0; --`, `\q`, `.quit`, `:USER`, `:'USER'`, `$$`, `$1`, `/*`, `--`,
-	`"`, `a|b`, `;`, `go`, `%s`, `NULL`, `007`, `7`, `Cat`, ` cat `, "a\u00a0b", "'\u2003", "\ufeffa", "a\u2028.quit", `猫'`, `😀`,
+	`"`, `a|b`, `{rows}`, `a","b`, `}`, `;`, `go`, `%s`, `NULL`, `007`, `7`, `Cat`, ` cat `, "a\u00a0b", "'\u2003", "\ufeffa", "a\u2028.quit", `猫'`, `😀`,
 }
 
 func TestTotals(t *testing.T) {
@@ -74,7 +74,7 @@ func TestTotals(t *testing.T) {
 
 			// A writer with outdated progress changes nothing.
 			m := totals(k.topics)
-			if err := m.store(t.Context(), db, unwatched(), &progress{version: 1}, "DELETE FROM likes_totals;\n"); err == nil {
+			if err := m.store(t.Context(), db, unwatched(), &progress{version: 1}, verbatim("DELETE FROM likes_totals;\n")); err == nil {
 				t.Error("an outdated writer has committed")
 			}
 			k.holds(db, want)
@@ -115,7 +115,7 @@ func TestTotalsAreReadAgain(t *testing.T) {
 			}
 			test.change(k, &p)
 			marks := fmt.Sprintf("UPDATE likes_totals SET total = 99; INSERT INTO likes_totals VALUES ('erased', 1, %d);\n", p.Pass)
-			if err := m.store(t.Context(), db, unwatched(), &p, marks); err != nil {
+			if err := m.store(t.Context(), db, unwatched(), &p, verbatim(marks)); err != nil {
 				t.Fatal(err)
 			}
 			k.write(kgo.TryCommit, k.totals(map[string]int64{"dog": 2})...)
@@ -136,7 +136,7 @@ func TestCutScript(t *testing.T) {
 				t.Fatal(err)
 			}
 			cut := &database{client: append([]string{"sh", "-c", `grep -v '^COMMIT' | "$@"`, "sh"}, db.client...), begin: db.begin, limit: db.limit}
-			if err := m.store(t.Context(), cut, unwatched(), &p, "INSERT INTO likes_totals VALUES ('cat', 1, 1);\n"); err != nil {
+			if err := m.store(t.Context(), cut, unwatched(), &p, verbatim("INSERT INTO likes_totals VALUES ('cat', 1, 1);\n")); err != nil {
 				t.Fatal(err)
 			}
 			if rows := mustRun(t, db, "SELECT video FROM likes_totals UNION SELECT name FROM likes_progress;"); len(rows) > 0 {

@@ -30,7 +30,7 @@ var (
 var errEncoding = errors.New("DATABASE_URL has a malformed host, port, parameter or percent sign: " +
 	"in a user's name or a password, write @ as %40, / as %2F, & as %26 and % as %25")
 
-// connection says how psql reaches a database.
+// connection says how to reach a PostgreSQL database.
 type connection struct {
 	place      string   // the URL between its scheme and its parameters, without the password
 	parameters []string // name=value each, encoded
@@ -120,7 +120,7 @@ func (c *connection) set(name, value string) error {
 	case swallowed.MatchString(value):
 		return errSwallowed
 	case slices.Contains(foreignProtections, strings.ToLower(name)):
-		return fmt.Errorf("DATABASE_URL has the parameter %s, which psql cannot obey: "+
+		return fmt.Errorf("DATABASE_URL has the parameter %s, which counter-sql cannot obey: "+
 			"replace it with PostgreSQL's own, such as sslmode and sslrootcert", name)
 	case c.protect.take(name, value):
 	case name == "password":

@@ -100,6 +100,10 @@ func systemAuthorities() string {
 	if os.Getenv("PGSSLROOTCERT") != "" || !lacksRootFile() {
 		return ""
 	}
+	return systemBundle()
+}
+
+func systemBundle() string {
 	if file := os.Getenv("SSL_CERT_FILE"); file != "" {
 		return file // also if it is missing: the files below may trust more
 	}
@@ -117,14 +121,18 @@ func systemAuthorities() string {
 
 // lacksRootFile reports whether psql is sure to find no ~/.postgresql/root.crt. A doubt must not widen the trust.
 func lacksRootFile() bool {
-	home, err := os.UserHomeDir()
-	if err != nil {
-		home, err = accountHome()
-	}
+	home, err := homeFolder()
 	if err == nil {
 		_, err = os.Stat(filepath.Join(home, ".postgresql", "root.crt"))
 	}
 	return errors.Is(err, os.ErrNotExist)
+}
+
+func homeFolder() (string, error) {
+	if home, err := os.UserHomeDir(); err == nil {
+		return home, nil
+	}
+	return accountHome()
 }
 
 // accountHome returns the folder that psql uses if HOME is not set, or [os.ErrNotExist] if the user has no account.

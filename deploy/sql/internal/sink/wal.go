@@ -15,7 +15,7 @@ const otherTables = `SELECT name FROM sqlite_master WHERE type = 'table' AND nam
 // useWAL gives a SQLite file a write-ahead log, so that a transaction does not lock readers out. It leaves another
 // program's file in its mode, since that program might not be allowed to write to the log.
 func (db *database) useWAL(ctx context.Context, st *status) error {
-	others, err := db.transact(ctx, st, otherTables)
+	others, err := db.transact(ctx, st, verbatim(otherTables))
 	if err != nil || len(others) > 0 {
 		return err
 	}
@@ -37,7 +37,7 @@ func (db *database) keepOpen(ctx context.Context) (release func(), err error) {
 	}
 	if err != nil {
 		cancel()
-		return nil, &databaseError{db.client[0], err, "cannot keep the file open"}
+		return nil, db.clientError(err, "cannot keep the file open")
 	}
 	// If the client has failed, so will the next transaction, which reports the cause.
 	_, _ = io.WriteString(in, db.setup+"SELECT count(*) FROM sqlite_master;\n")

@@ -1,0 +1,147 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// driver runs a database's transactions through pgx, on one lasting connection. It leaves nothing in the session, so a
+// pooler may give each transaction another one. The database's lock guards it.
+type driver struct {
+	db      *database
+	target  connection
+	conn    *pgconn.PgConn // nil before the first transaction, and after a failure
+	yielded bool           // psql runs the transactions, until one fails
+}
+
+var errYielded = errors.New("the connection needs psql")
+
+// keepBytes makes the server store an id's bytes as they are, as [psqlSetup] does.
+const keepBytes = "SELECT set_config('client_encoding', current_setting('server_encoding'), true);"
+
+// transact runs one transaction. After any failure, the next one connects anew, and so finds a new primary.
+func (d *driver) transact(ctx context.Context, log *slog.Logger, limit time.Duration, work script) ([]row, error) {
+	var rows []row
+	err := d.begin(ctx, log, limit)
+	switch {
+	case err == nil:
+		rows, err = d.commit(ctx, work)
+	case errors.Is(err, errYielded):
+		rows, err = d.db.transactInClient(ctx, limit, work)
+	}
+	if err == nil {
+		return rows, nil
+	}
+	d.disconnect()
+	if !isDatabaseError(err) {
+		err = d.db.driverError(err)
+	}
+	return nil, err
+}
+
+// begin begins a transaction, or returns errYielded.
+func (d *driver) begin(ctx context.Context, log *slog.Logger, limit time.Duration) error {
+	if d.yielded {
+		return errYielded
+	}
+	sql := fmt.Sprintf(postgresBegin, limit.Milliseconds()) + keepBytes
+	if d.conn != nil {
+		if err := d.conn.Exec(ctx, sql).Close(); err == nil || ctx.Err() != nil {
+			return err
+		}
+		d.disconnect() // servers and proxies close idle connections, which is no outage
+	}
+	if err := d.connect(ctx, log); err != nil {
+		return err
+	}
+	return d.conn.Exec(ctx, sql).Close()
+}
+
+// connect opens the connection, or returns errYielded.
+func (d *driver) connect(ctx context.Context, log *slog.Logger) (err error) {
+	s := d.target.settings()
+	if need := s.needsPsql(d.db.hasClient()); need != "" {
+		return d.yield(log, d.db.withoutSecrets(need))
+	}
+	if d.conn, err = s.dial(ctx); err == nil || !d.db.hasClient() {
+		return err
+	}
+	// No setting shows that a server asks for Kerberos, or has a certificate of a kind that Go does not accept.
+	if _, second := d.db.runClient(ctx, ""); second != nil {
+		_, answered := errors.AsType[*pgconn.PgError](err)
+		if !answered && isOutage(second) && !isOutage(d.db.driverError(err)) {
+			return second // psql has come further
+		}
+		return err
+	}
+	if d.conn, err = s.dial(ctx); err == nil || ctx.Err() != nil { // the server may just have come back
+		return err
+	}
+	return d.yield(log, d.db.driverError(err).Error())
+}
+
+func (d *driver) yield(log *slog.Logger, cause string) error {
+	log.Info("writing through psql", "cause", cause)
+	d.yielded = true
+	return errYielded
+}
+
+// commit runs the rest of a transaction that has begun.
+func (d *driver) commit(ctx context.Context, work script) (rows []row, err error) {
+	if schema := d.target.schema; schema != "" {
+		if err := d.execute(ctx, "SELECT set_config('search_path', $1, true)", [][]byte{[]byte(schema)}); err != nil {
+			return nil, err
+		}
+	}
+	for _, s := range work {
+		if len(s.rows) > 0 {
+			sql, arrays := s.withParameters()
+			err = d.execute(ctx, sql, arrays)
+		} else {
+			rows, err = d.appendSelected(ctx, rows, s.sql)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return rows, d.conn.Exec(ctx, "COMMIT").Close()
+}
+
+// execute runs a statement with parameters. They get a round trip of their own: no time limit applies while the server
+// waits for the second message of a request, so a link that is cut within the parameters would leave the locks held.
+func (d *driver) execute(ctx context.Context, sql string, parameters [][]byte) error {
+	if _, err := d.conn.Prepare(ctx, "", sql, nil); err != nil {
+		return err
+	}
+	_, err := d.conn.ExecPrepared(ctx, "", parameters, nil, nil).Close()
+	return err
+}
+
+func (d *driver) appendSelected(ctx context.Context, rows []row, sql string) ([]row, error) {
+	results, err := d.conn.Exec(ctx, sql).ReadAll()
+	for _, result := range results {
+		for _, values := range result.Rows {
+			r := make(row, len(values))
+			for i, value := range values {
+				r[i] = string(value)
+			}
+			rows = append(rows, r)
+		}
+	}
+	return rows, err
+}
+
+func (d *driver) disconnect() {
+	if d.conn != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		_ = d.conn.Close(ctx) // the socket is closed in any case
+	}
+	d.conn = nil
+	d.yielded = false
+}

@@ -1,0 +1,107 @@
+package sink
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// row has the values of some columns, as text without quotes.
+type row = []string
+
+// statement is SQL, and the rows that it works on. Only the rows may have users' text.
+type statement struct {
+	sql     string // has rowsMark if there are rows; otherwise it may be several statements
+	table   string
+	columns []column // of the table, one for each value of a row
+	rows    []row
+}
+
+// rowsMark stands for a query that yields a statement's rows.
+const rowsMark = "{rows}"
+
+// script is the work of one transaction.
+type script []statement
+
+// withRows returns a script of one statement, or an empty one if there are no rows. It sorts the rows, so that two
+// writers take their locks in the same order.
+func (l layout) withRows(sql string, columns []column, rows []row) script {
+	if len(rows) == 0 {
+		return nil
+	}
+	slices.SortFunc(rows, slices.Compare)
+	return script{{sql, l.name, columns, rows}}
+}
+
+// verbatim returns a script that has no users' text.
+func verbatim(sql string) script { return script{{sql: sql}} }
+
+// withLiterals returns the script for a command-line client.
+func (s script) withLiterals() string {
+	var text strings.Builder
+	for _, st := range s {
+		text.WriteString(strings.Replace(st.sql, rowsMark, st.values(), 1))
+	}
+	return text.String()
+}
+
+func (s statement) values() string {
+	rows := make([]string, len(s.rows))
+	literals := make([]string, len(s.columns))
+	for i, r := range s.rows {
+		for j, value := range r {
+			literals[j] = s.columns[j].literal(value)
+		}
+		rows[i] = strings.Join(literals, ", ")
+	}
+	return "VALUES (" + strings.Join(rows, "),\n(") + ")"
+}
+
+// withParameters returns the statement for PostgreSQL, and an array for each column as its parameters.
+func (s statement) withParameters() (sql string, arrays [][]byte) {
+	var columns []string
+	for i, c := range s.columns {
+		// coalesce gives the parameter the type that the column really has. A user may have made it a uuid.
+		columns = append(columns, fmt.Sprintf("unnest(coalesce($%d, ARRAY[(NULL::%s).%s]))", i+1, s.table, c.name))
+		arrays = append(arrays, s.array(i))
+	}
+	return strings.Replace(s.sql, rowsMark, "SELECT "+strings.Join(columns, ", "), 1), arrays
+}
+
+var arrayEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
+// array returns a column's values in PostgreSQL's notation for arrays.
+func (s statement) array(column int) []byte {
+	text := []byte{'{'}
+	for _, r := range s.rows {
+		text = append(text, '"')
+		text = append(text, arrayEscaper.Replace(r[column])...)
+		text = append(text, '"', ',')
+	}
+	text[len(text)-1] = '}'
+	return text
+}
+
+func (c column) literal(value string) string {
+	if c.kind == "int" || c.kind == "bigint" {
+		return value
+	}
+	return quote(value)
+}
+
+// quote returns text as a SQL string literal. Video ids come from clients, but a valid id has no control characters,
+// so only quotes need escaping.
+func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+func number[N int32 | int64 | uint64](n N) string {
+	if n < 0 {
+		return strconv.FormatInt(int64(n), 10)
+	}
+	return strconv.FormatUint(uint64(n), 10)
+}
+
+// timestamp returns an instant as a value. SQLite keeps and compares timestamps as text, so all must have the same
+// length.
+func timestamp(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05.000Z") }
