@@ -112,3 +112,34 @@ func TestIdleSinkIsCurrent(t *testing.T) {
 		}
 	})
 }
+
+// Missing topics are no lag before a fleet's first start, but they are once the database has counts.
+func TestMissingTopics(t *testing.T) {
+	race.SkipSlow(t)
+	inFakeTime(t, func(r *trial, cluster *kafkatest.Cluster) {
+		admin := kadm.NewClient(cluster.Client())
+		topics := append(r.topics.Aggregations[:], r.topics.Live)
+		_, err := admin.DeleteTopics(r.Context(), topics...)
+		r.must(err)
+		stop := r.start(r.sink)
+		for range 90 {
+			if lag := r.lagAfter(time.Second); lag != 0 {
+				r.Fatalf("before the topics exist, the lag is %v s, want 0: %+v", lag, r.sink.health.Report())
+			}
+		}
+		_, err = admin.CreateTopics(r.Context(), 1, 1, nil, topics...)
+		r.must(err)
+		r.like()
+		r.endsExact()
+		stop()
+
+		_, err = admin.DeleteTopics(r.Context(), topics...)
+		r.must(err)
+		r.sink = r.kafka.sink(r.sink.db)
+		r.sink.beat = time.Second
+		r.start(r.sink)
+		if lag := r.lagAfter(90 * time.Second); lag <= 60 {
+			r.Errorf("90 s after the topics were lost, the lag is %v s, want more than 60", lag)
+		}
+	})
+}

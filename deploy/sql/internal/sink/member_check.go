@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // listTimeout bounds the requests for a goal. Nothing is copied meanwhile.
@@ -29,6 +30,8 @@ func (m *member) check(ctx context.Context) {
 	m.checked = time.Now()
 	switch {
 	case ctx.Err() != nil:
+	case errors.Is(err, kerr.UnknownTopicOrPartition) && m.isNew(ctx):
+		m.finals.awaitsTopics()
 	case err != nil:
 		m.goal = nil
 		m.finals.failed(err)
@@ -41,6 +44,16 @@ func (m *member) check(ctx context.Context) {
 		m.goal = newest
 		m.confirm()
 	}
+}
+
+// isNew reports whether nothing shows that the topics have ever existed. Otherwise, they are lost, or this is the wrong
+// Kafka.
+func (m *member) isNew(ctx context.Context) bool {
+	if m.joined.Load() {
+		return false
+	}
+	stored, err := m.db.transact(ctx, m.finals, verbatim("SELECT 1 FROM likes_offsets LIMIT 1;\n"))
+	return err == nil && len(stored) == 0
 }
 
 // confirm reports the table as current if the member has reached its goal.

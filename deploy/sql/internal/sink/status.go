@@ -15,8 +15,9 @@ import (
 // status tells the operator whether a table is up to date: in the log, in /readyz, and as a lag.
 // It is safe for concurrent use.
 type status struct {
-	log   *slog.Logger
-	check *admin.Check
+	log      *slog.Logger
+	check    *admin.Check
+	awaiting sync.Once
 
 	mu        sync.Mutex
 	since     time.Time // since when something waits for the database; zero if nothing does
@@ -84,6 +85,14 @@ func (st *status) current(at time.Time) {
 	st.doubt = ""
 	st.mu.Unlock()
 	st.stored()
+}
+
+// awaitsTopics notes that there is nothing to copy yet, which is no lag.
+func (st *status) awaitsTopics() {
+	const note = "waiting for a processor to create the topics"
+	st.current(time.Now())
+	st.check.ReadyWith(note)
+	st.awaiting.Do(func() { st.log.Info(note) })
 }
 
 // report updates the check, unless that shows a failure of the database. The caller holds mu.
