@@ -177,6 +177,16 @@ services:
     volumes: ["counter:/tmp"] # for sorting; a tmpfs would count against mem_limit
     environment: {<<: *environment, GOMEMLIMIT: 1800MiB}
 
+  # This service copies counts into the PostgreSQL that DATABASE_URL names in config/.env: see docs/reference/sql.md.
+  counter-sql:
+    <<: *program
+    profiles: [sql]
+    depends_on: {} # it waits for Kafka by itself, which may be your own
+    image: distributed-counter/counter-sql
+    build: {<<: *build, target: counter-sql}
+    mem_limit: 1g
+    environment: {<<: *environment, GOMEMLIMIT: 900MiB}
+
   # Prometheus keeps metrics for 15 days, and evaluates the alerts in deploy/prometheus/rules.yml.
   prometheus:
     <<: *monitoring

@@ -1,7 +1,7 @@
 # Images of the programs: docker compose build, or docker build -f deploy/docker/Dockerfile --target processor .
 # (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
-# Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
-# one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
+# Targets: processor, functions (the API), gateway (with the page), counter (for operators), counter-sql, standalone
+# (everything in one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
 # For releases, the program scripts/release/image makes these images without Docker. It follows the instructions in
 # this file from the stage "base" on.
 #
@@ -14,8 +14,8 @@ FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS source
 ENV GOCACHE=/cache/build GOMODCACHE=/cache/modules
 WORKDIR /source
 COPY . .
-RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor /sbom/standalone && \
-    install -d -m 1777 /temporary/tmp
+RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/counter-sql /sbom/processor \
+    /sbom/standalone && install -d -m 1777 /temporary/tmp
 RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     scripts/build/compile.sh "linux/$(go env GOHOSTARCH)" /usr/local/bin ./scripts/release/sbom
 
@@ -36,6 +36,12 @@ ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     scripts/build/compile.sh linux/$TARGETARCH /out ./counter
 RUN sbom -version "$VERSION" /out/counter >/sbom/counter/sbom.cdx.json
+
+FROM source AS counter-sql-build
+ARG TARGETARCH VERSION=development COMMIT=unknown
+RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
+    scripts/build/compile.sh linux/$TARGETARCH /out ./deploy/sql/counter-sql
+RUN sbom -version "$VERSION" /out/counter-sql >/sbom/counter-sql/sbom.cdx.json
 
 FROM source AS processor-build
 ARG TARGETARCH VERSION=development COMMIT=unknown
@@ -97,6 +103,14 @@ COPY --from=source /temporary /
 COPY --from=counter-build /out/counter /usr/local/bin/
 COPY --from=counter-build /sbom/counter/sbom.cdx.json /
 ENTRYPOINT ["counter"]
+
+FROM base AS counter-sql
+# The image has no database's client, so it writes only to PostgreSQL. It looks for .pgpass and .postgresql in HOME.
+ENV HOME=/
+COPY --from=counter-sql-build /out/counter-sql /usr/local/bin/
+COPY --from=counter-sql-build /sbom/counter-sql/sbom.cdx.json /
+HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["counter-sql", "healthcheck"]
+ENTRYPOINT ["counter-sql"]
 
 FROM base AS standalone
 COPY --from=source --chown=10001:10001 /empty /

@@ -18,7 +18,7 @@ LOADER = "github.com/compose-spec/compose-go/v2/cmd@v2.9.1"  # the library with 
 REPLICAS = {"docker-compose.yml": 2, "deploy/docker/three.yml": 3}
 # The folders that images declare as VOLUME: without a mount, each becomes an anonymous volume.
 VOLUMES = {"kafka": {"/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"}, "prometheus": {"/prometheus"}}
-PROFILES = {"counter": ["operator"], "prometheus": ["monitoring"], "grafana": ["monitoring"]}
+PROFILES = {"counter": ["operator"], "counter-sql": ["sql"], "prometheus": ["monitoring"], "grafana": ["monitoring"]}
 HAS_COMPOSE = shutil.which("docker") and subprocess.run(["docker", "compose", "version"], capture_output=True).returncode == 0
 needs_compose = unittest.skipUnless(HAS_COMPOSE, "LOADER reads neither the environment nor env_file")
 
@@ -104,7 +104,7 @@ class Compose(unittest.TestCase):
                 with self.subTest(file=file, case=number), tempfile.NamedTemporaryFile() as settings:
                     pathlib.Path(settings.name).write_text(content)
                     services = resolved(file, ENV_FILE=settings.name, **shell)["services"]
-                    for name in ("processor", "api", "gateway-1", "gateway-2", "counter"):
+                    for name in ("processor", "api", "gateway-1", "gateway-2", "counter", "counter-sql"):
                         got = environment(services[name])
                         self.assertEqual({each: got[each].replace("$$", "$") for each in want}, want, name)
                         self.assertRegex(got["KAFKA_BROKER_URL"], "^kafka.broker.1.local:9092", name)

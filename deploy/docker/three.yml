@@ -64,6 +64,9 @@ services:
   counter:
     extends: {file: ../../docker-compose.yml, service: counter}
     environment: *three
+  counter-sql:
+    extends: {file: ../../docker-compose.yml, service: counter-sql}
+    environment: *three
   prometheus: {extends: {file: ../../docker-compose.yml, service: prometheus}}
   grafana: {extends: {file: ../../docker-compose.yml, service: grafana}}
 

@@ -78,7 +78,7 @@ def permissions(viewers):
         operations = operations.split("; with `MODE=dev`")[0]
         for operation in re.findall(r"\b(?:Alter|Create|Delete|Describe|DescribeConfigs|Read|Write)\b", operations):
             table[program] |= {(kind, name, operation) for name in found or ["*"]}
-    del table["counter-sql"]  # it has no image, and so no pod
+    del table["counter-sql"]  # the manifests have no pod for it
     return table
 
 

@@ -8,6 +8,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 [ $# = 2 ] || die "usage: scripts/release/push-images.sh VERSION REPOSITORY"
 for image in "dist/release/$1/image-$1"-*.tar; do
   [ -e "$image" ] || die "dist/release/$1 has no images: make release VERSION=$1"
-  program=${image##*-}
+  program=${image##*/image-"$1"-}
   skopeo copy --all --preserve-digests "oci-archive:$image" "docker://$2/${program%.tar}:$1"
 done

@@ -32,7 +32,7 @@ commit=$(git rev-parse HEAD)
 repository=$PWD out=$PWD/dist/release/$version
 plain=(./functions ./gateway ./counter ./deploy/sql/counter-sql) counting=(./processor ./standalone)
 programs=("${plain[@]}" "${counting[@]}")
-images=(functions gateway counter processor standalone) # counter-sql has none, since it needs a database's client
+images=(functions gateway counter counter-sql processor standalone)
 export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # TZ is fixed because archives contain local times
 umask 022 # the client's tarball contains the modes of its files
 

@@ -136,12 +136,11 @@ for pair in amd64:x86_64 arm64:aarch64; do
   [ "${pair#*:}" = "$(uname -m)" ] || emulator=("$(type -P "qemu-${pair#*:}-static")")
   folder=$RUN/distributed-counter-$version-linux-$architecture
   tar -xzf "$release/${folder##*/}.tar.gz" -C "$RUN"
-  for program in functions gateway counter processor standalone; do
+  for program in functions gateway counter counter-sql processor standalone; do
     prints_version "$folder/$program"
     check_image $program
     if [ "$(id -u)" = 0 ]; then start_image $program; else say "not tried: starting the image of $program, because that needs root privileges"; fi
   done
-  prints_version "$folder/counter-sql"
   unzip -q "$release/lambda-$version-${architecture/amd64/x86_64}.zip" -d "$folder"
   prints_version "$folder/bootstrap"
   check_one_server

@@ -30,7 +30,7 @@ func ourDockerfile(t *testing.T) string {
 // This test fails if the Dockerfile uses something that this command does not support. Without this test, such a
 // problem would show only when a release is made.
 func TestEachProgramHasAStage(t *testing.T) {
-	for _, name := range []string{"functions", "gateway", "counter", "processor", "standalone"} {
+	for _, name := range []string{"functions", "gateway", "counter", "counter-sql", "processor", "standalone"} {
 		s, err := readStage(ourDockerfile(t), name, map[string]string{"VERSION": "v1.2.3"})
 		if err != nil {
 			t.Fatal(err)

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # This file has the checks of the images. scripts/test/test-platform.sh sources it.
 
-programs=(processor functions gateway counter)
-declare -A largest=([processor]=40 [functions]=25 [gateway]=30 [counter]=25) # MB, unpacked
+programs=(processor functions gateway counter counter-sql)
+declare -A largest=([processor]=40 [functions]=25 [gateway]=30 [counter]=25 [counter-sql]=25) # MB, unpacked
 # These components must be listed in the bill of materials of the program's image, because a vulnerability scanner
 # cannot detect them in the executable.
 declare -A contains=([processor]=pkg:deb/debian/rocksdb@ [gateway]=pkg:npm/react@)
@@ -48,7 +48,7 @@ check_container() {
 # build_images builds and checks the images of both architectures.
 build_images() {
   local program
-  compose --profile operator build || die "the images could not be built"
+  compose --profile operator --profile sql build || die "the images could not be built"
   for program in "${programs[@]}"; do
     docker build --quiet --file deploy/docker/Dockerfile --target "$program" --platform "linux/$other" \
       --build-arg "VERSION=$version" --build-arg "COMMIT=$commit" --tag "distributed-counter/$program:$other" . >/dev/null ||
