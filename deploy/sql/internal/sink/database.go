@@ -37,7 +37,7 @@ type database struct {
 
 	mayQuoteSecret bool          // the client may take a part of a password for a name, and quote it in an error
 	limit          time.Duration // of a transaction's first attempt
-	one            sync.Mutex    // lets one transaction run at a time: there is one connection, and DuckDB locks its file
+	one            sync.Mutex    // makes transactions take turns: there is one connection, and DuckDB locks its file
 }
 
 // open returns the database that a value of DATABASE_URL names. It does not connect.
