@@ -34,7 +34,7 @@ const (
 // TestClaims runs a whole gateway through stories of faults, and judges all that it says against a plain list of
 // likes. It is in this package because no other may give Pebble a file system that fails.
 func TestClaims(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	stories := []string{
 		"likes hold likes",
 		"late",
@@ -57,19 +57,24 @@ func TestClaims(t *testing.T) {
 		stories = append(stories, story+"mend")
 	}
 	for seed, story := range stories {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t, uint64(seed))
-				for step := range strings.FieldsSeq(story) {
-					t.Log(time.Now().Format(time.TimeOnly), step)
-					clear(w.breached)
-					steps[step](w)
-					w.pass(pane + closesIn + 2*time.Second)
-					w.judgeAtRest()
-				}
-			})
-		})
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { tell(t, uint64(seed), story) })
 	}
+}
+
+// This story is short enough for the race detector.
+func TestClaimsBriefly(t *testing.T) { tell(t, 0, "lock likes mend full restart late mend restore") }
+
+func tell(t *testing.T, seed uint64, story string) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, seed)
+		for step := range strings.FieldsSeq(story) {
+			t.Log(time.Now().Format(time.TimeOnly), step)
+			clear(w.breached)
+			steps[step](w)
+			w.pass(pane + closesIn + 2*time.Second)
+			w.judgeAtRest()
+		}
+	})
 }
 
 // steps are what stories consist of. After each, the world comes to rest.
@@ -252,7 +257,7 @@ func (w *world) restore() {
 
 // The stories allow the loss of a history after an expiry. In these cases, the gateway knows enough to keep it.
 func TestHistoryOutlastsAnExpiry(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	for name, tc := range map[string]struct {
 		before, after string
 		lost          int // of the cat's likes
