@@ -3,17 +3,17 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"sync/atomic"
 	"time"
 
+	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
 
-// usualLag bounds the age of as_of in a history that has caught up.
+// usualLag bounds the lag of a history that has caught up.
 const usualLag = 5 * time.Second
 
-// history holds how far a gateway's history lags, as its answers say.
+// history holds how far a gateway's history lags, as its metrics say.
 type history struct {
 	last, worst atomic.Int64 // in nanoseconds
 }
@@ -21,22 +21,13 @@ type history struct {
 func (h *history) lags() bool { return time.Duration(h.last.Load()) > usualLag }
 
 // watch asks a gateway once a second, until ctx is done.
-func (h *history) watch(ctx context.Context, gateway string) error {
+func (h *history) watch(ctx context.Context, gateway *program.Program) error {
 	for wait.Sleep(ctx, time.Second) {
-		req, err := http.NewRequestWithContext(ctx, http.MethodHead, gateway+"/likes/history", nil)
+		metrics, err := gateway.Metrics(ctx)
 		if err != nil {
-			return err
+			return fmt.Errorf("read the lag of the history: %w", err)
 		}
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return fmt.Errorf("read the history: %w", err)
-		}
-		_ = resp.Body.Close()
-		asOf, err := time.Parse(time.RFC3339, resp.Header.Get("Counts-As-Of"))
-		if err != nil {
-			continue // the gateway has no history, or no as_of yet
-		}
-		lag := int64(time.Since(asOf))
+		lag := int64(metrics["likes_gateway_history_staleness_seconds"] * float64(time.Second))
 		h.last.Store(lag)
 		h.worst.Store(max(lag, h.worst.Load()))
 	}

@@ -34,7 +34,7 @@ type row struct {
 type gatewayRow struct {
 	Clients          int
 	All, Busy, Quiet delay
-	HistoryLag       float64 // the greatest age of as_of in the history, in seconds
+	HistoryLag       float64 // the greatest lag of the history, in seconds
 	CPU              float64
 	PeakMiB          int64
 	WasStale         bool

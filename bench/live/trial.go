@@ -117,7 +117,7 @@ func (t *trial) startOurs(ctx context.Context) (err error) {
 		return err
 	}
 	t.gatewayPID = gateway.PID()
-	t.keep("the reader of the history", func() error { return t.history.watch(ctx, url) })
+	t.keep("the reader of the history", func() error { return t.history.watch(ctx, gateway) })
 	for client := range t.series.clients {
 		t.keep("a client of the gateway", func() error { return t.audience.follow(ctx, url, client) })
 	}
