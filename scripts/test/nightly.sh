@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes simulate outages fuzz kafka-long soak)
+steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes simulate outages claims fuzz kafka-long soak)
 
 # run STEP
 run() {
@@ -40,6 +40,7 @@ run() {
       scripts/build/go.sh go test -tags synctests,pebblegozstd ./counter -run '^TestOutages$' -v -count 1 -timeout 3h \
         -args -outages 0 -outageseed $((first / 86400))
       ;;
+    claims) scripts/build/go.sh go test -tags synctests,pebblegozstd ./gateway/store -run '^TestClaims$' -timeout 1h -args -claims 500 ;;
     fuzz) make fuzz ;;
     kafka-long) make test-kafka-long ;;
     soak) make soak ;;
