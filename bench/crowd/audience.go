@@ -103,7 +103,7 @@ func (a *audience) awaitExactTotals(ctx context.Context) error {
 	})
 	if errors.Is(err, wait.ErrTooLong) {
 		return fmt.Errorf("%d of %d clients lack the exact total after %v: one has %d likes of %s, but %d were sent",
-			late, len(a.followers), patience, example.total.Load(), example.video.id, example.video.sent.Load())
+			late, len(a.followers), patience, example.Total(), example.video.id, example.video.likes.Sent())
 	}
 	return err
 }

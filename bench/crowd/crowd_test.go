@@ -28,8 +28,8 @@ func wire(k kind, total int) []byte {
 // followCat returns a follower of a video that has got 12 likes in one request.
 func followCat(k kind) (*follower, *decoder) {
 	cat, t, now := &video{id: "cat"}, new(tally), time.Now()
-	for range 12 {
-		cat.noteLike(now, true)
+	for i := range 12 {
+		cat.likes.Note(now, i == 11)
 	}
 	f := newFollower(k, t, &t.crowd, cat)
 	if k == socket {
@@ -57,7 +57,7 @@ func TestTotalsAreCheckedHoweverReadsAreCut(t *testing.T) {
 				if (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 					t.Fatalf("%s, 10 and %d in reads of %d: got the error %v, want %q", k, c.second, size, err, c.err)
 				}
-				if exact, timed := f.behind() == nil, len(f.delays.times) == 1; exact != c.exact || timed != c.exact {
+				if exact, timed := f.behind() == nil, len(f.delays.All()) == 1; exact != c.exact || timed != c.exact {
 					t.Fatalf("%s, 10 and %d in reads of %d: exact is %t, timed is %t", k, c.second, size, exact, timed)
 				}
 			}

@@ -6,7 +6,9 @@ import (
 	"bytes"
 	"fmt"
 	"strconv"
-	"sync/atomic"
+	"time"
+
+	"distributed-counter/bench/internal/probe"
 )
 
 // kind is a way to follow videos.
@@ -24,18 +26,17 @@ type follower struct {
 	kind    kind
 	watches []watch
 	inCrowd bool
-	delays  *delays // nil if the follower is not timed
+	delays  *probe.Delays // nil if the follower is not timed
 	tally   *tally
 }
 
 // watch is a follower's view of one video.
 type watch struct {
 	video *video
-	total atomic.Int64
-	next  int // the first of the video's posts that total does not include
+	probe.View
 }
 
-func newFollower(k kind, t *tally, d *delays, videos ...*video) *follower {
+func newFollower(k kind, t *tally, d *probe.Delays, videos ...*video) *follower {
 	f := &follower{kind: k, watches: make([]watch, len(videos)), delays: d, tally: t}
 	for i, v := range videos {
 		f.watches[i].video = v
@@ -118,20 +119,11 @@ func (f *follower) see(id, digits []byte) error {
 	if err != nil {
 		return fmt.Errorf("parse the total: %w", err)
 	}
-	earlier := w.total.Swap(total)
-	switch {
-	case total < earlier:
-		return fmt.Errorf("the total of %s fell from %d to %d", id, earlier, total)
-	case total > w.video.sent.Load():
-		return fmt.Errorf("the total of %s is %d, which is more than was sent", id, total)
-	case total == earlier:
-		return nil
-	}
-	if f.inCrowd && f.tally.measuring.Load() {
+	if total > w.Total() && f.inCrowd && f.tally.measuring.Load() {
 		f.tally.updates.Add(1)
 	}
-	if f.delays != nil {
-		w.next = w.video.timePosts(w.next, total, f.delays)
+	if err := w.See(&w.video.likes, total, time.Now(), f.delays); err != nil {
+		return fmt.Errorf("check the counts of %s: %w", id, err)
 	}
 	return nil
 }
@@ -148,7 +140,7 @@ func (f *follower) find(id []byte) *watch {
 // behind returns a watch that lacks likes that were sent, or nil if all totals are exact.
 func (f *follower) behind() *watch {
 	for i := range f.watches {
-		if w := &f.watches[i]; w.total.Load() != w.video.sent.Load() {
+		if w := &f.watches[i]; w.Total() != w.video.likes.Sent() {
 			return w
 		}
 	}

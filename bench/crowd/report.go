@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 )
 
@@ -59,8 +60,8 @@ func figure(n float64, decimals int) string {
 }
 
 // quantiles formats the median and the 99th percentile.
-func quantiles(d *delays, decimals int) string {
-	return figure(d.ms(.5), decimals) + " / " + figure(d.ms(.99), decimals)
+func quantiles(d *probe.Delays, decimals int) string {
+	return figure(d.Millis(.5), decimals) + " / " + figure(d.Millis(.99), decimals)
 }
 
 const (
@@ -140,8 +141,8 @@ func printAgainstBefore(results []result) {
 		of := func(ours, before float64) string { return figure(ratio(ours, before), 2) }
 		fmt.Printf(ratioFormat, r.kind, r.followers,
 			of(r.eventCost(), old.eventCost()), of(r.clientCost(), old.clientCost()),
-			of(r.quiet.ms(.5), old.quiet.ms(.5)), of(r.quiet.ms(.99), old.quiet.ms(.99)),
-			of(r.reads.ms(.5), old.reads.ms(.5)), of(r.reads.ms(.99), old.reads.ms(.99)),
+			of(r.quiet.Millis(.5), old.quiet.Millis(.5)), of(r.quiet.Millis(.99), old.quiet.Millis(.99)),
+			of(r.reads.Millis(.5), old.reads.Millis(.5)), of(r.reads.Millis(.99), old.reads.Millis(.99)),
 			of(r.updateRate(), old.updateRate()))
 	}
 }
@@ -153,7 +154,7 @@ func printAgainstNoCrowd(results []result) {
 		if !found || r.followers == 0 {
 			continue
 		}
-		slowdown := ratio(r.quiet.ms(.5), alone.quiet.ms(.5))
+		slowdown := ratio(r.quiet.Millis(.5), alone.quiet.Millis(.5))
 		fmt.Printf("%s%-6s %9d %-6s %6.2f\n", heading, r.kind, r.followers, r.who, slowdown)
 		heading = ""
 	}
@@ -168,9 +169,9 @@ func (r result) values() []program.Value {
 		{N: r.cores(r.proxyCPU), Unit: "proxy-cores"},
 		{N: float64(r.proxyPeak >> 20), Unit: "proxy-peak-MiB"},
 	}
-	add := func(group string, d *delays) {
-		values = append(values, program.Value{N: d.ms(.5), Unit: group + "-p50-ms"},
-			program.Value{N: d.ms(.99), Unit: group + "-p99-ms"})
+	add := func(group string, d *probe.Delays) {
+		values = append(values, program.Value{N: d.Millis(.5), Unit: group + "-p50-ms"},
+			program.Value{N: d.Millis(.99), Unit: group + "-p99-ms"})
 	}
 	add("crowd", &r.crowd)
 	add("pages", &r.pages)

@@ -153,7 +153,8 @@ func (s *site) like(ctx context.Context, videos ...*video) error {
 	began, measured := time.Now(), s.tally.measuring.Load()
 	entries := make([]string, len(videos))
 	for i, v := range videos {
-		v.noteLike(began, measured)
+		repeated := i+1 < len(videos) && videos[i+1] == v
+		v.likes.Note(began, measured && !repeated) // of a row of likes for one video, the last is timed
 		entries[i] = `{"video":"` + v.id + `"}`
 	}
 	body := []byte(`{"likes":[` + strings.Join(entries, ",") + `]}`)
@@ -161,7 +162,7 @@ func (s *site) like(ctx context.Context, videos ...*video) error {
 		return fmt.Errorf("send likes: %w", err)
 	}
 	if measured {
-		s.tally.posts.add(time.Since(began))
+		s.tally.posts.Add(began, time.Now())
 	}
 	return nil
 }
@@ -189,7 +190,7 @@ func (s *site) read(ctx context.Context, v *video) (int64, error) {
 		return 0, fmt.Errorf("read the total of %s: %w", v.id, err)
 	}
 	if measured {
-		s.tally.reads.add(time.Since(began))
+		s.tally.reads.Add(began, time.Now())
 	}
 	if answer.Stale {
 		s.tally.stale.Store(true)
@@ -209,7 +210,7 @@ func (s *site) checkTotals(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if want := v.sent.Load(); total != want {
+		if want := v.likes.Sent(); total != want {
 			return fmt.Errorf("/totals has %d likes of %s, but %d were sent", total, v.id, want)
 		}
 	}

@@ -5,11 +5,11 @@ package main
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/wait"
 )
@@ -34,8 +34,8 @@ type contestant interface {
 
 // result is a row of the table that the benchmark prints.
 type result struct {
-	asked, first []time.Duration // one per start
-	warm         []time.Duration
+	asked, first program.Times // one per start
+	warm         program.Times
 	memory       float64 // MB at rest; 0 if unknown
 }
 
@@ -98,30 +98,24 @@ func (r result) String() string {
 		mb = fmt.Sprintf("%.0f", r.memory)
 	}
 	return strings.Join([]string{
-		quantile(r.asked, 0.5, 1), quantile(r.first, 0.5, 1), quantile(r.first, 1, 1),
-		quantile(r.warm, 0.5, 2), quantile(r.warm, 0.99, 2), mb,
+		cell(r.asked, 0.5, 1), cell(r.first, 0.5, 1), cell(r.first, 1, 1),
+		cell(r.warm, 0.5, 2), cell(r.warm, 0.99, 2), mb,
 	}, " | ")
 }
 
 // values returns the measured quantities, for program.PrintLine.
 func (r result) values() []program.Value {
-	ms := func(of []time.Duration, q float64) float64 {
-		t := program.Times(slices.Clone(of))
-		t.Sort()
-		return float64(t.At(q).Microseconds()) / 1000
-	}
+	ms := probe.Millis
 	return []program.Value{
 		{N: ms(r.asked, .5), Unit: "event-ms"}, {N: ms(r.first, .5), Unit: "first-like-ms"},
 		{N: ms(r.warm, .5), Unit: "warm-p50-ms"}, {N: ms(r.warm, .99), Unit: "warm-p99-ms"}, {N: r.memory, Unit: "MB"},
 	}
 }
 
-// quantile formats a quantile of durations in ms, with the given number of decimal places.
-func quantile(of []time.Duration, q float64, decimals int) string {
+// cell formats a quantile of durations in ms, with the given number of decimal places.
+func cell(of program.Times, q float64, decimals int) string {
 	if len(of) == 0 {
 		return "–"
 	}
-	sorted := slices.Sorted(slices.Values(of))
-	d := sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
-	return strconv.FormatFloat(d.Seconds()*1000, 'f', decimals, 64)
+	return strconv.FormatFloat(probe.Millis(of, q), 'f', decimals, 64)
 }

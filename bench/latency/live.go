@@ -19,8 +19,7 @@ const live = "video_likes_live"
 const maxInFlight = 512
 
 // probeVideos is the number of videos that are reserved for probes. A probe is a like that is timed
-// until it appears in a running count. Each probe in flight needs a video of its own, so this
-// number also bounds the probes in flight.
+// until it appears in a running count. The videos take turns, so each is quiet when its probe comes.
 const probeVideos = 5000
 
 // lastWithin bounds the wait for the last probes.
@@ -28,7 +27,7 @@ const lastWithin = 2 * time.Minute
 
 // runningCounts sends likes at a steady rate. Some of the likes are probes (see [probe.Board]).
 // The function reads the committed running counts. It prints how long the likes took to be acknowledged, and
-// how long the probes then took to appear in a running count.
+// how long the probes took to appear in a running count.
 func runningCounts(ctx context.Context, o options, url string) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	l := &load{options: o, viewer: newViewer(url), board: probe.NewBoard(ids(ofProbes, probeVideos)), fail: fail}
@@ -45,13 +44,14 @@ func runningCounts(ctx context.Context, o options, url string) error {
 	if err := l.board.Wait(ctx, lastWithin); err != nil {
 		return err
 	}
+	acknowledged := l.took.Between(begin, begin.Add(o.span))
 	counted := l.board.Between(begin, begin.Add(o.span))
 	fmt.Printf("%.0f likes/s over HTTP on %d videos for %v, %d probes\n",
-		float64(len(l.took.after(begin)))/o.span.Seconds(), o.videos, o.span, len(counted))
+		float64(len(acknowledged))/o.span.Seconds(), o.videos, o.span, len(counted))
 	fmt.Printf("%-32s%s\n", "", program.Columns)
-	fmt.Printf("%-32s%s\n", "from sending to acknowledgement", l.took.after(begin).Row())
-	fmt.Printf("%-32s%s\n", "from acknowledgement to count", counted.Row())
-	program.PrintLine(os.Stdout, "Latency/to=acknowledged", l.took.after(begin).Values()...)
+	fmt.Printf("%-32s%s\n", "from sending to acknowledgement", acknowledged.Row())
+	fmt.Printf("%-32s%s\n", "from sending to count", counted.Row())
+	program.PrintLine(os.Stdout, "Latency/to=acknowledged", acknowledged.Values()...)
 	program.PrintLine(os.Stdout, "Latency/to=count", counted.Values()...)
 	return nil
 }
@@ -62,38 +62,7 @@ type load struct {
 	*viewer
 	board *probe.Board
 	fail  func(error)
-	took  answers
-}
-
-// answers holds how long likes took to be acknowledged.
-type answers struct {
-	mu    sync.Mutex // guards the next field
-	known []timed
-}
-
-// timed is the time from the sending of a like to its acknowledgement.
-type timed struct {
-	acked time.Time
-	took  time.Duration
-}
-
-func (a *answers) add(sent time.Time) {
-	now := time.Now()
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.known = append(a.known, timed{now, now.Sub(sent)})
-}
-
-// after returns the durations of the likes that were acknowledged after the given instant.
-func (a *answers) after(begin time.Time) (t program.Times) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, k := range a.known {
-		if k.acked.After(begin) {
-			t = append(t, k.took)
-		}
-	}
-	return t
+	took  probe.Delays // until a like is acknowledged
 }
 
 // run sends likes until the given instant, and waits for all answers.
@@ -111,7 +80,7 @@ func (l *load) run(ctx context.Context, end time.Time) {
 			if err := like(); err != nil {
 				l.fail(err)
 			}
-			l.took.add(sent)
+			l.took.Add(sent, time.Now())
 			<-room
 		})
 	}
@@ -124,21 +93,9 @@ func (l *load) run(ctx context.Context, end time.Time) {
 	})
 	pacing.Go(func() {
 		probe.Pace(ctx, l.probes, func() {
-			send(func() error { return l.probe(unending) })
+			send(func() error { return l.like(unending, l.board.Take(1)) })
 		})
 	})
 	pacing.Wait()
 	flying.Wait()
-}
-
-func (l *load) probe(ctx context.Context) error {
-	p, err := l.board.Take(1)
-	if err != nil {
-		return err
-	}
-	if err := l.like(ctx, p.Video); err != nil {
-		return err
-	}
-	l.board.Acknowledged(p)
-	return nil
 }

@@ -1,5 +1,5 @@
 // Command latency measures how long people wait. While likes arrive at a steady
-// rate, it measures the time from the acknowledgement of a like to its running
+// rate, it measures the time from sending a like to its running
 // count in video_likes_live. Then it measures how much time and CPU the API needs to
 // acknowledge a like. For comparison, it measures a plain Kafka producer that writes the
 // same record, and an HTTP handler that returns a constant response.
@@ -9,7 +9,7 @@
 // many different videos, and how far running counts lag meanwhile.
 //
 // To recognize a single like in the running counts, the command sends probes. A probe
-// is a like of a video that gets no other likes until the probe is counted. The command
+// is a like of a video that gets only probes. The command
 // therefore knows which total the video has once the probe is counted.
 //
 // The programs run unmodified, each as a process of its own. They share the machine

@@ -31,20 +31,12 @@ func (p *prober) probes(ctx context.Context, b *probe.Board, likes int) {
 	defer flying.Wait()
 	probe.Pace(ctx, probeRate, func() {
 		flying.Go(func() {
-			pr, err := b.Take(likes)
-			if err != nil {
-				p.check(ctx, err)
-				return
-			}
+			video := b.Take(likes)
 			records := make([]*kgo.Record, likes)
 			for i := range records {
-				records[i] = &kgo.Record{Value: []byte(pr.Video)}
+				records[i] = &kgo.Record{Value: []byte(video)}
 			}
-			if err := p.producer.ProduceSync(ctx, records...).FirstErr(); err != nil {
-				p.check(ctx, err)
-				return
-			}
-			b.Acknowledged(pr)
+			p.check(ctx, p.producer.ProduceSync(ctx, records...).FirstErr())
 		})
 	})
 }

@@ -34,7 +34,7 @@ func (r report) print(o options) error {
 	}
 	fmt.Printf("videos with a running count: %7d, the last %.1f s after the first like was sent\n",
 		running.n, running.last.Sub(r.burst).Seconds())
-	fmt.Printf("\ntime from the acknowledgement of a like to its running count\n%-54s%s   longest silence ms\n",
+	fmt.Printf("\ntime from sending a like to its running count\n%-54s%s   longest silence ms\n",
 		"", program.Columns)
 	later := func(a, b time.Time) time.Time {
 		if a.After(b) {

@@ -18,9 +18,7 @@ import (
 type side struct {
 	like, read func(context.Context, string) error
 	board      *probe.Board
-
-	mu    sync.Mutex // guards reads
-	reads program.Times
+	reads      probe.Delays
 }
 
 func newSide(like, read func(context.Context, string) error, firstProbe uint64) *side {
@@ -46,7 +44,7 @@ func (f *fleet) latency(ctx context.Context, s *site) error {
 	var began time.Time
 	// The warm-up ends when its probes are seen, so the reader has caught up by then.
 	for _, span := range []time.Duration{f.span / 4, f.span} {
-		began, plain.reads, viewer.reads = time.Now(), nil, nil
+		began = time.Now()
 		var load sync.WaitGroup
 		load.Go(func() { plain.run(ctx, s, f.rate/2, span, fail) })
 		load.Go(func() { viewer.run(ctx, s, f.rate/2, span, fail) })
@@ -56,10 +54,10 @@ func (f *fleet) latency(ctx context.Context, s *site) error {
 			return err
 		}
 	}
-	fmt.Printf("\nat %d likes/s: a like from its acknowledgement to its running count, and a read of %d videos\n%28s%s\n",
+	fmt.Printf("\nat %d likes/s: a like from its sending to its running count, and a read of %d videos\n%28s%s\n",
 		f.rate, readVideos, "", program.Columns)
 	printRatio("like", plain.board.Between(began, time.Now()), viewer.board.Between(began, time.Now()))
-	printRatio("read", plain.reads, viewer.reads)
+	printRatio("read", plain.reads.Between(began, time.Now()), viewer.reads.Between(began, time.Now()))
 	return nil
 }
 
@@ -81,28 +79,14 @@ func (d *side) run(ctx context.Context, s *site, rate int, span time.Duration, f
 		})
 	}
 	pace(rate-probeRate, func() error { return d.like(ctx, s.video()) })
-	pace(probeRate, func() error { return d.timeLike(ctx) })
+	pace(probeRate, func() error { return d.like(ctx, d.board.Take(1)) })
 	pace(readRate, func() error { return d.timeRead(ctx, s.ids()) })
-}
-
-func (d *side) timeLike(ctx context.Context) error {
-	p, err := d.board.Take(1)
-	if err == nil {
-		err = d.like(ctx, p.Video)
-	}
-	if err == nil {
-		d.board.Acknowledged(p)
-	}
-	return err
 }
 
 func (d *side) timeRead(ctx context.Context, ids string) error {
 	began := time.Now()
 	err := d.read(ctx, ids)
-	took := time.Since(began)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.reads = append(d.reads, took)
+	d.reads.Add(began, time.Now())
 	return err
 }
 

@@ -6,12 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 )
 
@@ -26,8 +25,7 @@ func (b *bench) delays(ctx context.Context, _ string) error {
 			continue
 		}
 		for _, others := range []bool{false, true} {
-			var mu sync.Mutex
-			var took []time.Duration
+			var delays probe.Delays
 			var all errgroup.Group
 			every := pause
 			if others {
@@ -37,32 +35,32 @@ func (b *bench) delays(ctx context.Context, _ string) error {
 				return err
 			}
 			_, err := paced(span, every, func(s *site, ctx context.Context, _ int) error {
-				d, err := s.delay(ctx)
-				mu.Lock()
-				defer mu.Unlock()
-				took = append(took, d)
-				return err
+				return s.timeLike(ctx, &delays)
 			})(ctx, s)
 			if err := errors.Join(err, all.Wait()); err != nil {
 				return fmt.Errorf("%s: %w", s.name, err)
 			}
-			slices.Sort(took)
+			took := delays.All()
+			took.Sort()
 			fmt.Printf("%-12s among other likes: %-5t  median %4d ms, worst %4d ms of %d\n",
-				s.name, others, took[len(took)/2].Milliseconds(), slices.Max(took).Milliseconds(), len(took))
+				s.name, others, took.At(.5).Milliseconds(), took.At(1).Milliseconds(), len(took))
 		}
 	}
 	return nil
 }
 
-// delay likes a new video, and returns how long its total takes to follow. It fails if counts are stale meanwhile.
-func (s *site) delay(ctx context.Context) (time.Duration, error) {
+// timeLike likes a new video, and reads its total until that has the like. It fails if counts are stale meanwhile.
+func (s *site) timeLike(ctx context.Context, d *probe.Delays) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	id, began := rand.Text(), time.Now()
+	var likes probe.Ledger
+	var view probe.View
+	id := rand.Text()
+	likes.Note(time.Now(), true)
 	err := s.newLike(ctx, id)
 	for ; err == nil; err = sleep(ctx, 5*time.Millisecond) {
 		var got struct {
-			Total int
+			Total int64
 			Stale bool
 		}
 		resp, err := program.Get(ctx, s.gateway+"/videos/"+id+"/likes")
@@ -72,9 +70,12 @@ func (s *site) delay(ctx context.Context) (time.Duration, error) {
 		if err == nil && got.Stale {
 			err = errors.New("counts are stale")
 		}
-		if err != nil || got.Total > 0 {
-			return time.Since(began), err
+		if err != nil {
+			return err
+		}
+		if got.Total > 0 {
+			return view.See(&likes, got.Total, time.Now(), d)
 		}
 	}
-	return 0, err
+	return err
 }
