@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,6 +62,7 @@ type bill struct {
 	took     time.Duration
 }
 
+// measure returns the cost of a load, and fails unless all totals are exact afterwards.
 func (s *site) measure(ctx context.Context, l load) (b bill, err error) {
 	b.site = s
 	for _, p := range s.parts {
@@ -75,10 +77,20 @@ func (s *site) measure(ctx context.Context, l load) (b bill, err error) {
 		b.parts[i] = costOf(s.parts[i].pid).plus(cost{-before.cpu, -before.written})
 		b.sum = b.sum.plus(b.parts[i])
 	}
-	return b, nil
+	return b, s.recount(ctx)
 }
 
 func (b bill) cpuEach() float64 { return b.sum.cpu / float64(b.requests) }
+
+// printRates prints how many requests a second the rounds have made.
+func printRates(rounds []bill) {
+	rates := make([]float64, len(rounds))
+	for i, b := range rounds {
+		rates[i] = float64(b.requests) / b.took.Seconds()
+	}
+	slices.Sort(rates)
+	fmt.Printf("  %.0f a second, from %.0f to %.0f\n", rates[len(rates)/2], rates[0], rates[len(rates)-1])
+}
 
 func (b bill) printByTime(work string) {
 	b.print(work, cost{100 / b.took.Seconds(), 24 / b.took.Hours() / (1 << 20)}, "%-of-a-core", "MiB-written/day")
@@ -86,7 +98,6 @@ func (b bill) printByTime(work string) {
 
 func (b bill) printByRequest(work string) {
 	b.print(work, cost{1e6 / float64(b.requests), 1 / float64(b.requests)}, "cpu-µs/op", "B-written/op")
-	fmt.Printf("  %.0f a second\n", float64(b.requests)/b.took.Seconds())
 }
 
 func (b bill) print(work string, scale cost, cpuUnit, writtenUnit string) {

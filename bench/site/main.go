@@ -1,6 +1,7 @@
 // Command site measures what an ordinary day costs a whole installation: the CPU time and the disk writes of all its
 // processes, the broker included. `make bench-site` starts a broker with the settings of deploy/one-server, and runs
-// it. The same requests go to bench/peers/handler, a small handler over Redis or PostgreSQL.
+// it. The same requests go to bench/peers/handler, a small handler over Redis or PostgreSQL. After each
+// measurement of a cost, every total must equal the likes that were acknowledged.
 package main
 
 import (
@@ -21,8 +22,10 @@ func main() {
 	flag.StringVar(&b.programs, "programs", "dist", "the folder with processor, functions, gateway and standalone")
 	flag.StringVar(&b.peer, "peer", "dist/bench-site-peer", "the program of bench/peers/handler")
 	flag.StringVar(&b.settings, "settings", "deploy/one-server/settings.env", "the settings of the programs")
-	flag.StringVar(&b.who, "who", "parts,redis,postgres", "the installations: parts, standalone, redis, postgres")
-	flag.StringVar(&b.work, "work", "idle,trickle,busy,views,totals,counts,liked,stream,shown,full", "the scenarios")
+	flag.StringVar(&b.who, "who", "parts,redis,postgres",
+		"the installations: parts, standalone, redis, postgres; postgres:4 has a pool of 4 connections")
+	flag.StringVar(&b.work, "work", "idle,trickle,busy,views,totals,counts,liked,stream,shown,full,viral,regulars",
+		"the scenarios; each like of full and viral has a new token, and each of regulars a known one")
 	flag.DurationVar(&b.settle, "settle", 30*time.Second, "the wait before the first scenario")
 	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle, trickle and busy last; whole minutes are fair")
 	flag.DurationVar(&b.span, "for", 5*time.Second, "how long a round of the other scenarios lasts")

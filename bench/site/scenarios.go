@@ -35,20 +35,32 @@ type (
 
 func (b *bench) scenarios() map[string]scenario {
 	return map[string]scenario{
-		"idle":    b.together(func(ctx context.Context, _ *site) (int, error) { return 0, sleep(ctx, b.quiet) }),
-		"trickle": b.together(paced(b.quiet, 10*time.Second, likeCat)),
-		"busy":    b.together(paced(b.quiet, time.Second/busyRate, likeAny)),
-		"full":    b.inTurn(b.flatOut(writers, likeAny)),
-		"shown":   b.delays,
-		"views":   b.inTurn(paced(b.span, time.Second/time.Duration(max(b.rate, 1)), (*site).view)),
-		"totals":  b.inTurn(b.flatOut(readers, (*site).readTotals)),
-		"counts":  b.inTurn(b.flatOut(readers, (*site).readCounts)),
-		"liked":   b.inTurn(b.flatOut(readers, (*site).readLiked)),
-		"stream":  b.streams,
+		"idle":     b.together(func(ctx context.Context, _ *site) (int, error) { return 0, sleep(ctx, b.quiet) }),
+		"trickle":  b.together(paced(b.quiet, 10*time.Second, likeCat)),
+		"busy":     b.together(paced(b.quiet, time.Second/busyRate, likeAny)),
+		"full":     b.inTurn(b.flatOut(writers, likeAny)),
+		"viral":    b.inTurn(b.viral),
+		"regulars": b.inTurn(b.flatOut(writers, (*site).regularLike)),
+		"shown":    b.delays,
+		"views":    b.inTurn(paced(b.span, time.Second/time.Duration(max(b.rate, 1)), (*site).view)),
+		"totals":   b.inTurn(b.flatOut(readers, (*site).readTotals)),
+		"counts":   b.inTurn(b.flatOut(readers, (*site).readCounts)),
+		"liked":    b.inTurn(b.flatOut(readers, (*site).readLiked)),
+		"stream":   b.streams,
 	}
 }
 
 func likeCat(s *site, ctx context.Context, _ int) error { return s.newLike(ctx, "cat") }
+
+// viral lets new visitors like one video as fast as they can. It lasts until the total has all their likes, because a
+// database has counted a like when it answers, while the counter has only stored it.
+func (b *bench) viral(ctx context.Context, s *site) (int, error) {
+	likes, err := b.flatOut(writers, likeCat)(ctx, s)
+	if err != nil {
+		return 0, err
+	}
+	return likes, s.awaitTotals(ctx, countWithin, "cat")
+}
 
 // likeAny likes one of many videos that are on no page.
 func likeAny(s *site, ctx context.Context, _ int) error {
@@ -123,6 +135,7 @@ func (b *bench) inTurn(l load) scenario {
 			slices.SortFunc(rounds, func(x, y bill) int { return cmp.Compare(x.cpuEach(), y.cpuEach()) })
 			medians[i] = rounds[len(rounds)/2]
 			medians[i].printByRequest(name)
+			printRates(rounds)
 		}
 		b.draw(name, medians, func(x bill) float64 { return 1e6 * x.cpuEach() })
 		return b.takeProfiles(ctx, name, l)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync/atomic"
 
 	"distributed-counter/bench/internal/probe"
@@ -43,6 +44,8 @@ type site struct {
 	parts              []part
 	tokens             []string // of the regular visitors; nil until [site.fill]
 	newcomers          atomic.Int64
+	regularLikes       atomic.Int64
+	acknowledged       tally
 }
 
 // part is a process, with its children.
@@ -61,15 +64,16 @@ func (b *bench) start(ctx context.Context, run *rig.Run, who string) (*site, err
 	s := &site{name: who, api: "http://" + api, gateway: "http://" + gateway, totals: "/totals"}
 	env := []string{"COUNTER_API_ADDR=" + api, "COUNTER_GATEWAY_ADDR=" + gateway, "COUNTER_DATA_DIR=" + run.Path(who)}
 	names := []string{who}
-	switch who {
-	case "parts":
+	database, pool, _ := strings.Cut(who, ":")
+	switch {
+	case who == "parts":
 		names = []string{"processor", "functions", "gateway"}
 		env = append(env, "COUNTER_GATEWAY_DIR="+run.Path("gateway"))
 		s.parts = []part{{name: "kafka", pid: b.BrokerPID}}
-	case "standalone":
+	case who == "standalone":
 		env = append(env, "KAFKA_BROKERS=", "COUNTER_KAFKA_ADDR=127.0.0.1:0")
-	case "redis", "postgres":
-		s.peer, s.api, env = true, s.gateway, append(env, "DATABASE="+who)
+	case database == "redis", database == "postgres":
+		s.peer, s.api, env = true, s.gateway, append(env, "DATABASE="+database, "CONNECTIONS="+pool)
 	default:
 		return nil, errors.New("expected parts, standalone, redis or postgres")
 	}

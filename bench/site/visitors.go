@@ -81,8 +81,18 @@ func (s *site) newLike(ctx context.Context, video string) error {
 	return s.like(ctx, token, video)
 }
 
+// regularLike sends a like with a token that the API has seen before. All regulars like a video, and then the next.
+func (s *site) regularLike(ctx context.Context, _ int) error {
+	n := s.regularLikes.Add(1)
+	return s.like(ctx, s.tokens[n%regulars], fmt.Sprint("story-", n/regulars))
+}
+
 func (s *site) like(ctx context.Context, token, video string) error {
-	return probe.Send(ctx, client, http.MethodPut, s.api+"/viewers/me/likes/"+video, token, nil)
+	if err := probe.Send(ctx, client, http.MethodPut, s.api+"/viewers/me/likes/"+video, token, nil); err != nil {
+		return err
+	}
+	s.acknowledged.add(video)
+	return nil
 }
 
 // fill sends the likes of the regular visitors, once, and fails unless every page then shows them.
@@ -104,6 +114,9 @@ func (s *site) fill(ctx context.Context) (err error) {
 	if err := likes.Wait(); err != nil {
 		return err
 	}
+	if err := s.recount(ctx); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for page := 0; page < pages; {
@@ -118,31 +131,32 @@ func (s *site) fill(ctx context.Context) (err error) {
 
 // check reads a page as the visitor who likes its first video.
 func (s *site) check(ctx context.Context, page int) error {
-	var got struct {
-		Totals map[string]int
-		Videos []struct{ Total int }
-		Liked  []string
+	var got struct{ Liked []string }
+	if err := s.get(ctx, "/viewers/me/likes"+queries[page], s.tokens[page*buttons%regulars], &got); err != nil {
+		return err
 	}
-	for _, path := range []string{s.totals, "/viewers/me/likes"} {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.gateway+path+queries[page], nil)
-		if err != nil {
-			return err
-		}
-		req.Header.Set("Authorization", "Bearer "+s.tokens[page*buttons%regulars])
-		resp, err := client.Do(req)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(json.NewDecoder(resp.Body).Decode(&got), resp.Body.Close()); err != nil {
-			return err
-		}
-	}
-	right := slices.Equal(got.Liked, []string{video(page, 0)})
-	for i := range buttons {
-		right = right && (got.Totals[video(page, i)] == 1 || i < len(got.Videos) && got.Videos[i].Total == 1)
-	}
-	if !right {
-		return fmt.Errorf("page %d has %+v: expected totals of 1, and the first video liked", page, got)
+	if !slices.Equal(got.Liked, []string{video(page, 0)}) {
+		return fmt.Errorf("page %d shows %v as liked: expected its first video", page, got.Liked)
 	}
 	return nil
+}
+
+// get decodes an answer of the gateway. The token may be empty.
+func (s *site) get(ctx context.Context, path, token string, answer any) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.gateway+path, nil)
+	if err != nil {
+		return err
+	}
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("GET %s: %s", req.URL.Path, resp.Status)
+	}
+	return json.NewDecoder(resp.Body).Decode(answer)
 }

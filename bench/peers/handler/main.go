@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,8 +22,12 @@ import (
 	"distributed-counter/internal/wait"
 )
 
-// connections is the size of the pool of connections to the database.
-const connections = 16
+// These are the sizes of the pools, unless CONNECTIONS gives one. Redis flushes once for all clients that wait, so it
+// gains from many connections. Those of PostgreSQL are processes, which queue for the lock of a hot row.
+const (
+	redisConnections    = 128
+	postgresConnections = 16
+)
 
 type database interface {
 	// command returns the command that runs the server in an empty folder.
@@ -35,10 +41,24 @@ type database interface {
 
 func main() { program.Main("handler", run) }
 
+func chooseDatabase() (database, error) {
+	connections, err := strconv.Atoi(cmp.Or(os.Getenv("CONNECTIONS"), "0"))
+	if err != nil || connections < 0 {
+		return nil, errors.New("CONNECTIONS: expected the size of a pool")
+	}
+	switch os.Getenv("DATABASE") {
+	case "redis":
+		return &redisDB{connections: cmp.Or(connections, redisConnections)}, nil
+	case "postgres":
+		return &postgresDB{connections: cmp.Or(connections, postgresConnections)}, nil
+	}
+	return nil, errors.New("DATABASE: expected redis or postgres")
+}
+
 func run(ctx context.Context) error {
-	db := map[string]database{"redis": new(redisDB), "postgres": new(postgresDB)}[os.Getenv("DATABASE")]
-	if db == nil {
-		return errors.New("DATABASE: expected redis or postgres")
+	db, err := chooseDatabase()
+	if err != nil {
+		return err
 	}
 	verifier, err := auth.New(auth.Config{Issuer: os.Getenv("COUNTER_TOKEN_ISSUER"),
 		Audience: os.Getenv("COUNTER_TOKEN_AUDIENCE"), Secret: os.Getenv("COUNTER_TOKEN_SECRET")})

@@ -13,7 +13,10 @@ import (
 )
 
 // postgresDB keeps a row for each like, and one for each total. It has PostgreSQL's default settings.
-type postgresDB struct{ pool *pgxpool.Pool }
+type postgresDB struct {
+	connections int
+	pool        *pgxpool.Pool
+}
 
 func (*postgresDB) command(ctx context.Context, folder, port string) (*exec.Cmd, error) {
 	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin") // the pattern is valid
@@ -37,7 +40,7 @@ func (*postgresDB) command(ctx context.Context, folder, port string) (*exec.Cmd,
 }
 
 func (db *postgresDB) connect(ctx context.Context, addr string) (err error) {
-	url := fmt.Sprintf("postgres://bench@%s/postgres?sslmode=disable&pool_max_conns=%d", addr, connections)
+	url := fmt.Sprintf("postgres://bench@%s/postgres?sslmode=disable&pool_max_conns=%d", addr, db.connections)
 	if db.pool, err = pgxpool.New(ctx, url); err != nil {
 		return err
 	}

@@ -8,7 +8,10 @@ import (
 )
 
 // redisDB keeps a set of videos for each viewer, and one hash with all totals.
-type redisDB struct{ pool *redis.Pool }
+type redisDB struct {
+	connections int
+	pool        *redis.Pool
+}
 
 func (*redisDB) command(ctx context.Context, folder, port string) (*exec.Cmd, error) {
 	return exec.CommandContext(ctx, "redis-server", "--bind", "127.0.0.1", "--port", port, "--dir", folder,
@@ -16,7 +19,7 @@ func (*redisDB) command(ctx context.Context, folder, port string) (*exec.Cmd, er
 }
 
 func (db *redisDB) connect(_ context.Context, addr string) error {
-	db.pool = &redis.Pool{MaxIdle: connections, MaxActive: connections, Wait: true,
+	db.pool = &redis.Pool{MaxIdle: db.connections, MaxActive: db.connections, Wait: true,
 		Dial: func() (redis.Conn, error) { return redis.Dial("tcp", addr) }}
 	_, err := db.do("PING")
 	return err
