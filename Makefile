@@ -23,7 +23,7 @@ BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
 WHAT   ?= throughput ## what bench-compare measures: throughput, pairs, latency, restore, takeover, gateway, videos or function
 ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
-PEERS  ?= ## set to 1 to also measure the other systems in bench/peers, or those in PEERS_DIR:  make bench PEERS=1
+PEERS  ?= ## set to 1 to also measure the other systems in bench/peers, with bench or bench-pairs:  make bench PEERS=1
 
 # The programs' settings (docs/reference/settings.md) come from the environment and from config/.env. To create
 # that file, run `cp config/.env.dev config/.env`. Only the targets that run programs use these settings.
@@ -316,7 +316,7 @@ bench-pairs: build ## one like per viewer: a backlog of 10,000,000 likes, HTTP a
 	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench-pairs $(BENCH)
 
 .PHONY: bench-site
-bench-site: build ## an ordinary day: CPU and disk writes while idle and for page views, compared with Redis and PostgreSQL
+bench-site: build ## an ordinary day: CPU and disk writes while idle, for page views and for a viral video, compared with Redis and PostgreSQL
 	@$(GO) build -o dist/bench-site ./bench/site
 	@$(GO) build -o dist/bench-site-peer ./bench/peers/handler
 	@scripts/bench/bench.sh bench-site $(BENCH)
@@ -338,8 +338,7 @@ bench-growth: build ## 10,000 to 10,000,000 videos, 3 to 48 partitions: the cost
 
 .PHONY: bench-gateway
 bench-gateway: build ## a viral video with up to 18,000 followers: delays, CPU and memory; BENCH="-who ours,reference" compares with the reference server
-	@$(GO) build -o dist/bench-crowd ./bench/crowd
-	@$(GO) build -o dist/bench-gateway ./bench/viewers
+	@$(GO) build -o dist/bench-gateway ./bench/crowd
 	@scripts/bench/bench-gateway.sh $(BENCH)
 
 .PHONY: bench-function

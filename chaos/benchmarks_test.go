@@ -67,7 +67,7 @@ func remediesOfCompare(c *checkout) {
 
 func remedyOfBenchGateway(c *checkout) {
 	const limited = "ulimit -n 1024 && "
-	c.prints(limited+"scripts/build/go.sh go run ./bench/viewers -videos 1000", "lower -videos")
+	c.prints(limited+"scripts/build/go.sh go run ./bench/crowd -videos 1000", "lower -videos")
 	c.reports(limited+`make bench-gateway BENCH="-videos 10 -who ours -rate 100 -for 2s"`, "BenchmarkGateway/who=ours")
 }
 

@@ -88,10 +88,10 @@ func (a *audience) connect(ctx context.Context, f *follower) error {
 }
 
 // awaitExactTotals waits until every follower has all likes that were sent.
-func (a *audience) awaitExactTotals(ctx context.Context) error {
+func (a *audience) awaitExactTotals(ctx context.Context, within time.Duration) error {
 	var late int
 	var example *watch
-	err := wait.Until(ctx, pollEvery, patience, func() (bool, error) {
+	err := wait.Until(ctx, pollEvery, within, func() (bool, error) {
 		late = 0
 		for _, f := range a.followers {
 			if w := f.behind(); w != nil {
@@ -103,7 +103,7 @@ func (a *audience) awaitExactTotals(ctx context.Context) error {
 	})
 	if errors.Is(err, wait.ErrTooLong) {
 		return fmt.Errorf("%d of %d clients lack the exact total after %v: one has %d likes of %s, but %d were sent",
-			late, len(a.followers), patience, example.Total(), example.video.id, example.video.likes.Sent())
+			late, len(a.followers), within, example.Total(), example.video.id, example.video.likes.Sent())
 	}
 	return err
 }

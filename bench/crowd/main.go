@@ -10,6 +10,9 @@
 //
 // All cases share one processor and one API. Each has a new gateway, because a process keeps the memory that earlier
 // clients have needed.
+//
+// With -who, -viewers, -videos or -reference, the crowd is spread over many videos instead, and the gateway is compared
+// with the reference server. With -hostile, such a crowd is measured before, during and after an attack on the gateway.
 package main
 
 import (
@@ -37,6 +40,11 @@ type options struct {
 	rate       int
 	warm, span time.Duration
 	warmBroker time.Duration
+
+	// These are for a spread crowd.
+	who, reference, attack string
+	viewers, videos        int
+	hostile                bool
 }
 
 // These are the defaults of -followers. A proxy needs two open files for each client, and much more memory.
@@ -58,11 +66,50 @@ func main() {
 	flag.StringVar(&o.followers, "followers", "",
 		"sizes of the crowd, with commas; 0 is no crowd (default "+directFollowers+", or "+proxiedFollowers+
 			" with -caddy)")
-	flag.IntVar(&o.rate, "rate", 1000, "likes per second of the crowd's video")
+	flag.IntVar(&o.rate, "rate", 1000, "likes per second of the crowd's videos; 200 with -hostile")
 	flag.DurationVar(&o.warm, "warm", 3*time.Second, "how long each case runs before it is measured")
 	flag.DurationVar(&o.warmBroker, "warm-broker", 30*time.Second, "how long likes are sent before the first case")
-	flag.DurationVar(&o.span, "for", 12*time.Second, "how long to measure each case")
+	flag.DurationVar(&o.span, "for", 12*time.Second, "how long to measure each case; 30s for a spread crowd")
+	flag.StringVar(&o.who, "who", "ours,reference", "spread the crowd over many videos, and measure these servers")
+	flag.IntVar(&o.viewers, "viewers", 10_000, "measure a spread crowd of this size; 1000 with -hostile")
+	flag.IntVar(&o.videos, "videos", 100, "spread the crowd over this many videos")
+	flag.StringVar(&o.reference, "reference", referenceFolder,
+		"measure a spread crowd, with the reference server (server.mjs) that is installed in this folder")
+	flag.BoolVar(&o.hostile, "hostile", false, "measure a spread crowd at our gateway, without and with hostile clients")
+	flag.StringVar(&o.attack, "attack", "",
+		"attack the gateway at this address until standard input ends (used by -hostile itself)")
 	o.Main("bench gateway", func(ctx context.Context) error { return run(ctx, o) })
+}
+
+// run plays what the flags select.
+func run(ctx context.Context, o options) error {
+	switch {
+	case flag.NArg() > 0:
+		return errors.New("usage: crowd [flags]; see -h")
+	case o.attack != "":
+		return attack(ctx, o)
+	case !given("who", "viewers", "videos", "reference", "hostile", "attack"):
+		return runViral(ctx, o)
+	case given("before", "caddy", "kinds", "followers", "warm-broker"):
+		return errors.New("a spread crowd takes none of -before, -caddy, -kinds, -followers and -warm-broker; see -h")
+	}
+	if !given("for") {
+		o.span = 30 * time.Second
+	}
+	// The followers must leave the machine mostly idle, so that the harm of an attack shows.
+	if o.hostile && !given("viewers") {
+		o.viewers = 1000
+	}
+	if o.hostile && !given("rate") {
+		o.rate = 200
+	}
+	return runSpread(ctx, o)
+}
+
+// given reports whether the command line has one of the flags.
+func given(names ...string) (found bool) {
+	flag.Visit(func(f *flag.Flag) { found = found || slices.Contains(names, f.Name) })
+	return found
 }
 
 // A scene is one case of the benchmark.
@@ -72,18 +119,20 @@ type scene struct {
 	who       string // ours or before
 }
 
-// These name the gateways of -gateway and -before.
+// These name the gateways of -gateway and -before, and the server of -reference.
 const (
-	ours   = "ours"
-	before = "before"
+	ours      = "ours"
+	before    = "before"
+	reference = "reference"
 )
 
 func (s scene) String() string {
 	return fmt.Sprintf("kind=%s/followers=%d/who=%s", s.kind, s.followers, s.who)
 }
 
-func run(ctx context.Context, o options) (err error) {
-	if flag.NArg() > 0 || o.rate < 1 || o.span < time.Second || o.warm < 0 {
+// runViral plays a viral moment.
+func runViral(ctx context.Context, o options) (err error) {
+	if o.rate < 1 || o.span < time.Second || o.warm < 0 {
 		return errors.New("usage: crowd [flags], with -rate at least 1 and -for at least 1s; see -h")
 	}
 	scenes, err := o.scenes()
@@ -95,7 +144,7 @@ func run(ctx context.Context, o options) (err error) {
 		return err
 	}
 	defer s.run.End(&err)
-	if err := s.startCounting(ctx); err != nil {
+	if err := s.startCounting(ctx, "viral"); err != nil {
 		return err
 	}
 	// A new broker spends its first seconds compiling, which would count against the first case.

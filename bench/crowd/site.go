@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"distributed-counter/bench/internal/probe"
@@ -48,15 +47,17 @@ type site struct {
 	tally  *tally
 }
 
+func newEmptySite(to route, t *tally) *site {
+	return &site{to: to, client: &http.Client{Transport: to.transport(), Timeout: patience}, tally: t}
+}
+
+// newSite returns a site with the videos of a viral moment.
 func newSite(name string, to route, t *tally) *site {
-	return &site{
-		viral:  &video{id: name + "-viral"},
-		listed: newVideos(name+"-listed", listedVideos),
-		quiet:  newVideos(name+"-quiet", quietVideos),
-		to:     to,
-		client: &http.Client{Transport: to.transport(), Timeout: patience},
-		tally:  t,
-	}
+	s := newEmptySite(to, t)
+	s.viral = &video{id: name + "-viral"}
+	s.listed = newVideos(name+"-listed", listedVideos)
+	s.quiet = newVideos(name+"-quiet", quietVideos)
+	return s
 }
 
 func (s *site) videos() []*video { return slices.Concat(s.listed, s.quiet, []*video{s.viral}) }
@@ -105,37 +106,18 @@ func (s *site) prepare(ctx context.Context) error {
 	return nil
 }
 
-// startVisits sends likes and reads in the background. The function that it returns ends that, and waits for the
-// outstanding answers.
+// startVisits sends likes and reads in the background. See [repeat].
 func (s *site) startVisits(ctx context.Context, fail func(error), viralRate int) (stop func()) {
-	sending, stopSending := context.WithCancel(ctx)
-	var requests sync.WaitGroup
-	// A request never waits for an earlier one, or a slow server would be asked less often.
-	every := func(pause time.Duration, request func(i int) error) {
-		requests.Go(func() {
-			began := time.Now()
-			for i := 0; wait.Sleep(sending, time.Until(began.Add(time.Duration(i)*pause))); i++ {
-				requests.Go(func() {
-					if err := request(i); err != nil {
-						fail(err)
-					}
-				})
-			}
-		})
-	}
-	size := min(max(viralRate/viralBatches, 1), largestBatch)
+	size, pause := batching(viralRate)
 	batch := slices.Repeat([]*video{s.viral}, size)
-	every(time.Duration(size)*time.Second/time.Duration(viralRate), func(int) error { return s.like(ctx, batch...) })
-	every(time.Second/listedBatches, func(i int) error { return s.like(ctx, s.listedBatch(i)...) })
-	every(time.Second/quietRate, func(i int) error { return s.like(ctx, s.quiet[i%quietVideos]) })
-	every(time.Second/readRate, func(i int) error {
-		_, err := s.read(ctx, s.quiet[i%quietVideos])
-		return err
-	})
-	return func() {
-		stopSending()
-		requests.Wait()
-	}
+	return repeat(ctx, fail,
+		visit{pause, func(int) error { return s.like(ctx, batch...) }},
+		visit{time.Second / listedBatches, func(i int) error { return s.like(ctx, s.listedBatch(i)...) }},
+		visit{time.Second / quietRate, func(i int) error { return s.like(ctx, s.quiet[i%quietVideos]) }},
+		visit{time.Second / readRate, func(i int) error {
+			_, err := s.read(ctx, s.quiet[i%quietVideos])
+			return err
+		}})
 }
 
 // listedBatch returns the videos of the i-th batch of likes for the pages.

@@ -25,8 +25,8 @@ type stage struct {
 }
 
 // startCounting starts the processor and the API. The API has the path prefix that one server's proxy expects.
-func (s *stage) startCounting(ctx context.Context) error {
-	s.run.OwnTopics(fmt.Sprint("bench-crowd-", os.Getpid()))
+func (s *stage) startCounting(ctx context.Context, name string) error {
+	s.run.OwnTopics(fmt.Sprint("bench-crowd-", os.Getpid(), "-", name))
 	if _, err := s.run.Ready(ctx, s.processor); err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (s *stage) measure(ctx context.Context, sc scene, span time.Duration, to ro
 	r.proxyPeak = program.Peak(pids.proxy)
 	stopVisits()
 
-	err = a.awaitExactTotals(ctx)
+	err = a.awaitExactTotals(ctx, patience)
 	if err == nil {
 		err = site.checkTotals(ctx)
 	}

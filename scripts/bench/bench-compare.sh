@@ -20,7 +20,7 @@ commit=$(git rev-parse --verify --quiet "$old^{commit}") || die "OLD=$old: no su
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || die "ROUNDS=$rounds: expected a whole number of at least 1"
 case $what in
   throughput) program=bench source=./bench/throughput ;;
-  gateway) program=bench-gateway source=./bench/viewers ;;
+  gateway) program=bench-gateway source=./bench/crowd ;;
   pairs | latency | restore | takeover | videos | function) program=bench-$what source=./bench/$what ;;
   *) die "WHAT=$what: expected throughput, pairs, latency, restore, takeover, gateway, videos or function" ;;
 esac
@@ -51,7 +51,7 @@ measure() {
   case $what in
     pairs) programs=(-programs "$out/$side") ;;
     latency) programs=(-processor "$out/$side/processor" -functions "$out/$side/functions") ;;
-    gateway) programs=(-processor "$out/$side/processor" -gateway "$out/$side/gateway" -who ours) ;;
+    gateway) programs=(-processor "$out/$side/processor" -gateway "$out/$side/gateway" -functions "$out/$side/functions" -who ours) ;;
     restore) programs=(-processor "$out/$side/processor" -runs 1) ;;
     takeover) programs=(-processor "$out/$side/processor") ;;
     videos) programs=(-gateway "$out/$side/gateway") ;;

@@ -4,10 +4,12 @@
 //
 //   node server.mjs PORT
 
+import { createServer } from "node:http";
 import { createInterface } from "node:readline";
 import { Server } from "socket.io";
 
-const io = new Server(Number(process.argv[2]), {
+const http = createServer().listen(Number(process.argv[2]), "127.0.0.1");
+const io = new Server(http, {
   pingInterval: 25000,
   pingTimeout: 60000,
   perMessageDeflate: { threshold: 1024 },

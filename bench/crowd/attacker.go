@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strconv"
 	"time"
 
 	"distributed-counter/bench/gateway/hostile"
@@ -18,7 +17,7 @@ import (
 )
 
 // attacker is the process that runs all hostile clients. It is a separate
-// process, so that the work of these clients does not slow the viewers down.
+// process, so that the work of these clients does not slow the followers down.
 type attacker struct {
 	command *exec.Cmd
 	input   io.Closer
@@ -31,8 +30,7 @@ func startAttacker(ctx context.Context, o options, addr string) (*attacker, erro
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	a := &attacker{command: exec.CommandContext(ctx, self,
-		"-broker", o.Broker, "-attack", addr, "-videos", strconv.Itoa(o.videos))}
+	a := &attacker{command: exec.CommandContext(ctx, self, "-broker", o.Broker, "-attack", addr)}
 	a.command.Stdout, a.command.Stderr = &a.output, os.Stderr
 	if a.input, err = a.command.StdinPipe(); err != nil {
 		return nil, err
@@ -65,7 +63,7 @@ func attack(ctx context.Context, o options) error {
 		defer stop()
 		_, _ = io.Copy(io.Discard, os.Stdin) // the attack stops at EOF or at a read error
 	}()
-	reports, err := hostile.Attack(ctx, o.attack, func(i int) string { return string(videoID(i)) })
+	reports, err := hostile.Attack(ctx, o.attack, videoID)
 	if err != nil {
 		return err
 	}
