@@ -348,6 +348,12 @@ bench-function: ## the Lambda's start time, memory and time per like, compared w
 	@$(GO) build -o dist/bench-function ./bench/function
 	@emulator=$$(scripts/run/sam.sh emulator) && scripts/bench/bench.sh bench-function -emulator "$$emulator" $(BENCH)
 
+.PHONY: bench-lambdas
+bench-lambdas: build ## 100 Lambdas with one like at a time each: the broker's CPU per like, and the delay until the count
+	@scripts/build/lambda.sh own
+	@$(GO) build -o dist/bench-function ./bench/function
+	@scripts/bench/bench.sh bench-function -instances 100 $(BENCH)
+
 .PHONY: bench-compare
 bench-compare: deps ## measure this checkout and the commit OLD in turn, and compare them with benchstat
 	@scripts/build/go.sh scripts/bench/bench-compare.sh $(call arg,OLD) $(call arg,WHAT) $(call arg,ROUNDS) $(BENCH)

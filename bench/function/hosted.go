@@ -22,14 +22,14 @@ import (
 // owner would set for the Lambda function.
 func environment(cfg config, more ...string) []string {
 	return append([]string{
-		"PATH=" + os.Getenv("PATH"), "KAFKA_BROKERS=" + cfg.Broker, "VIDEO_EVENTS_INGESTION_TOPIC_NAME=" + topic,
+		"PATH=" + os.Getenv("PATH"), "KAFKA_BROKERS=" + cfg.Broker, "VIDEO_EVENTS_INGESTION_TOPIC_NAME=" + cfg.topic,
 	}, more...)
 }
 
 // event returns the event that API Gateway passes to the function for one like.
 func event() []byte {
 	text, err := json.Marshal(map[string]any{
-		"resource": "/videos/{video_id}/likes", "path": "/videos/93f98662-8907-4f43-bb4c-280501481046/likes",
+		"resource": "/videos/{video_id}/likes", "path": "/videos/" + video + "/likes",
 		"httpMethod":     "POST",
 		"headers":        map[string]string{"Content-Type": "application/json", "Host": "api.example"},
 		"requestContext": map[string]any{"stage": "dev", "httpMethod": "POST", "requestId": "1"},

@@ -7,6 +7,9 @@
 // of Lambda. The command talks to the bootstrap as AWS does: through environment variables and JSON events.
 //
 // The command prints a table, and fails only if it cannot measure.
+//
+// With -instances, many Lambdas send one like at a time each, while a processor counts. The command then reports what
+// a like costs the broker, and fails unless the committed total is exact. `make bench-lambdas` runs that.
 package main
 
 import (
@@ -24,17 +27,24 @@ import (
 	"distributed-counter/bench/program"
 )
 
-const topic = "bench-function-likes"
+// video gets all likes.
+const video = "93f98662-8907-4f43-bb4c-280501481046"
 
 type config struct {
 	*rig.Rig
 	bootstrap, emulator, url string
 	starts, likes            int
 	rest                     time.Duration
+	topic                    string
+
+	// These are for -instances.
+	processor       string
+	instances, rate int
+	warm, span      time.Duration
 }
 
 func main() {
-	cfg := config{Rig: &rig.Rig{Dir: "."}}
+	cfg := config{Rig: &rig.Rig{Dir: "."}, topic: "bench-function-likes"}
 	flag.StringVar(&cfg.bootstrap, "bootstrap", "dist/videos/bootstrap",
 		"the Lambda's executable, built for this machine")
 	flag.StringVar(&cfg.emulator, "emulator", "",
@@ -45,10 +55,18 @@ func main() {
 	flag.IntVar(&cfg.likes, "likes", 2000,
 		"how many likes each contestant gets after its first like, one after the other; at least 1")
 	flag.DurationVar(&cfg.rest, "rest", 10*time.Second, "idle time before a contestant's memory is read")
+	flag.IntVar(&cfg.instances, "instances", 0, "measure so many instances at once instead, up to the committed count")
+	flag.StringVar(&cfg.processor, "processor", "dist/processor", "with -instances, the program that counts")
+	flag.IntVar(&cfg.rate, "rate", 2000, "with -instances, the likes per second of the rows below full load")
+	flag.DurationVar(&cfg.warm, "warm", 90*time.Second, "with -instances, how long the broker is warmed up")
+	flag.DurationVar(&cfg.span, "for", 20*time.Second, "with -instances, how long a row is measured")
 	cfg.Main("bench function", func(ctx context.Context) error { return run(ctx, cfg) })
 }
 
 func run(ctx context.Context, cfg config) error {
+	if cfg.instances != 0 {
+		return measureInstances(ctx, cfg)
+	}
 	if cfg.starts < 1 || cfg.likes < 1 {
 		return errors.New("-starts and -likes: expected at least 1")
 	}
@@ -81,7 +99,7 @@ func run(ctx context.Context, cfg config) error {
 }
 
 func createTopic(ctx context.Context, cfg config) error {
-	if err := cfg.Create(ctx, 3, nil, topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+	if err := cfg.Create(ctx, 3, nil, cfg.topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return err
 	}
 	client, err := cfg.NewClient()
@@ -93,9 +111,9 @@ func createTopic(ctx context.Context, cfg config) error {
 	// broker whose JVM is still compiling code. So warm up the broker with some records.
 	for i := range 5000 {
 		r := kgo.StringRecord("before")
-		r.Topic, r.Key = topic, []byte{byte(i)}
+		r.Topic, r.Key = cfg.topic, []byte{byte(i)}
 		if err := client.ProduceSync(ctx, r).FirstErr(); err != nil {
-			return fmt.Errorf("write to topic %s: %w", topic, err)
+			return fmt.Errorf("write to topic %s: %w", cfg.topic, err)
 		}
 	}
 	return nil

@@ -22,14 +22,14 @@ import (
 type producer struct{ client *kgo.Client }
 
 func beginProducer(_ context.Context, cfg config) (contestant, error) {
-	client, err := cfg.NewClient(kgo.DefaultProduceTopic(topic),
+	client, err := cfg.NewClient(kgo.DefaultProduceTopic(cfg.topic),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerLinger(0),
 		kgo.RecordPartitioner(kgo.LeastBackupPartitioner()), kgo.MetadataMinAge(100*time.Millisecond))
 	return producer{client}, err
 }
 
 func (p producer) like(ctx context.Context) error {
-	return p.client.ProduceSync(ctx, kgo.StringRecord("93f98662-8907-4f43-bb4c-280501481046")).FirstErr()
+	return p.client.ProduceSync(ctx, kgo.StringRecord(video)).FirstErr()
 }
 
 func (p producer) asked() time.Time { return time.Time{} }
@@ -101,7 +101,7 @@ func (e *emulated) pid() int {
 type remote struct{ url string }
 
 func beginRemote(_ context.Context, cfg config) (contestant, error) {
-	return remote{strings.TrimSuffix(cfg.url, "/") + "/videos/93f98662-8907-4f43-bb4c-280501481046/likes"}, nil
+	return remote{strings.TrimSuffix(cfg.url, "/") + "/videos/" + video + "/likes"}, nil
 }
 
 func (r remote) like(ctx context.Context) error {

@@ -26,6 +26,7 @@ func Pace(ctx context.Context, rate int, do func()) {
 
 // ClosedLoop runs clients that send one like after another for the given duration, and
 // returns how long each like took. The first error stops all clients.
+// The nth like is sent by client n modulo clients.
 func ClosedLoop(
 	ctx context.Context, clients int, while time.Duration, send func(context.Context, int) error,
 ) (program.Times, error) {
