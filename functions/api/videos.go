@@ -30,6 +30,8 @@ func DefaultVideos() []Video {
 }
 
 // ReadVideos returns the videos that [ReadCatalog] reads. It logs to [slog.Default].
+//
+// Deprecated: use [ReadCatalog].
 func ReadVideos(path string) ([]Video, error) {
 	c, err := ReadCatalog(path, slog.Default())
 	if err != nil {

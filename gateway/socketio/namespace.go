@@ -33,6 +33,8 @@ func newNamespace(server *Server, name string, handler Handler) *Namespace {
 
 // Send queues m for every socket in the room and returns the number of these sockets. It
 // never waits for a client.
+//
+// Deprecated: rooms remain only for compatibility. Keep a set of sockets, and use [Socket.Send].
 func (n *Namespace) Send(room string, m Message) int {
 	n.mu.Lock()
 	r := n.rooms[room]
@@ -46,6 +48,8 @@ func (n *Namespace) Send(room string, m Message) int {
 
 // Broadcast queues m for every socket in the namespace and returns their number. If
 // Handler.Connect is still running for a socket, the socket receives m once Connect has accepted it.
+//
+// Deprecated: keep a set of sockets, and use [Socket.Send].
 func (n *Namespace) Broadcast(m Message) int {
 	n.mu.Lock()
 	members := n.all.snapshot()
@@ -79,6 +83,8 @@ func send(members []*Socket, m Message) int {
 }
 
 // Size returns the number of sockets in the room.
+//
+// Deprecated: rooms remain only for compatibility. Keep a set of sockets, and use [Socket.Send].
 func (n *Namespace) Size(room string) int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -89,6 +95,8 @@ func (n *Namespace) Size(room string) int {
 }
 
 // Rooms returns the names of the rooms that have members, sorted.
+//
+// Deprecated: rooms remain only for compatibility. Keep a set of sockets, and use [Socket.Send].
 func (n *Namespace) Rooms() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -119,6 +119,8 @@ func (s *Socket) release() {
 }
 
 // SetRooms moves the socket into exactly these rooms. Duplicates do not matter.
+//
+// Deprecated: rooms remain only for compatibility. Keep a set of sockets, and use [Socket.Send].
 func (s *Socket) SetRooms(rooms []string) {
 	wanted := make(map[string]struct{}, len(rooms))
 	for _, name := range rooms {

@@ -19,6 +19,8 @@ import (
 // which may move the socket into rooms. ServeEvents returns when the client or the server has
 // ended the connection. If ServeEvents returns an error, it has refused the client and written
 // nothing. The error is an *engineio.RefusedError if there are too many clients.
+//
+// Deprecated: the gateway serves its streams without this package, which keeps them only for compatibility.
 func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered func(*Socket)) error {
 	open := func(session *engineio.Session) (engineio.Receiver, error) {
 		c := &connection{server: n.server, session: session}
@@ -41,6 +43,8 @@ func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered 
 
 // SetHeartbeat sends m to a client of [Namespace.ServeEvents] now, and then at each ping interval, in place of the
 // comment that keeps the connection open. It does nothing for other clients.
+//
+// Deprecated: the gateway serves its streams without this package, which keeps them only for compatibility.
 func (s *Socket) SetHeartbeat(m Message) { s.session.SetHeartbeat(m.engine) }
 
 // appendEvent appends an event packet, 2["name",argument], as a server-sent event. Both name and

@@ -9,6 +9,8 @@ import (
 )
 
 // RefusedError is the error that ServeStream returns if there are too many sessions.
+//
+// Deprecated: the gateway serves its streams without this package, which keeps them only for compatibility.
 type RefusedError struct {
 	Status  int // the HTTP status code
 	Message string
@@ -25,6 +27,8 @@ func (e *RefusedError) Error() string { return e.Message }
 // an error; in that case only the Receiver's method Closed is called. The function appendEvent
 // appends the text of a message to dst in the form of server-sent events. If open returns an
 // error, or there are too many sessions, ServeStream returns the error and writes nothing.
+//
+// Deprecated: the gateway serves its streams without this package, which keeps them only for compatibility.
 func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*Session) (Receiver, error),
 	appendEvent func(dst, text []byte) []byte) error {
 	session, refused := s.admit(r)
@@ -51,6 +55,8 @@ func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*
 
 // SetHeartbeat sends m to the client of a stream now, and then in place of each ping. It does nothing on other
 // transports, whose clients must answer pings.
+//
+// Deprecated: the gateway serves its streams without this package, which keeps them only for compatibility.
 func (s *Session) SetHeartbeat(m *Message) {
 	if !s.stream {
 		return
