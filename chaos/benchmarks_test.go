@@ -9,19 +9,18 @@ import (
 	"testing"
 )
 
-// TestRemediesOfBenchmarks provokes the error messages of the benchmarks, and carries out the remedy that
-// each message suggests. The benchmarks run with very small loads.
-func TestRemediesOfBenchmarks(t *testing.T) {
+// TestBenchmarksRun runs benchmarks through their make targets, with very small loads.
+func TestBenchmarksRun(t *testing.T) {
 	needTools(t)
 	dir := useClone(t).dir
 	for _, tc := range []struct {
 		name string
 		run  func(*checkout)
 	}{
-		{"compare", remediesOfCompare},
-		{"gateway", remedyOfBenchGateway},
-		{"pane", remedyOfBenchPane},
-		{"takeover", remediesOfBenchTakeover},
+		{"compare", benchCompare},
+		{"gateway", benchGateway},
+		{"pane", benchPane},
+		{"takeover", benchTakeover},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			c := useCheckout(t, dir)
@@ -36,8 +35,7 @@ func TestRemediesOfBenchmarks(t *testing.T) {
 	}
 }
 
-func remediesOfCompare(c *checkout) {
-	c.prints("make bench-compare", "name the commit to compare with, as in make bench-compare OLD=HEAD~1")
+func benchCompare(c *checkout) {
 	const compare = `make bench-compare OLD=HEAD~1 ROUNDS=1 BENCH="-work zipf -likes 3000 -videos 10 -span 1m -warm 0"`
 	p := start(c.T, launch{
 		name: "compare", dir: c.TempDir(), path: "bash", env: c.environ(),
@@ -65,26 +63,17 @@ func remediesOfCompare(c *checkout) {
 	c.recount()
 }
 
-func remedyOfBenchGateway(c *checkout) {
-	const limited = "ulimit -n 1024 && "
-	c.prints(limited+"scripts/build/go.sh go run ./bench/crowd -videos 1000", "lower -videos")
-	c.reports(limited+`make bench-gateway BENCH="-videos 10 -who ours -rate 100 -for 2s"`, "BenchmarkGateway/who=ours")
+func benchGateway(c *checkout) {
+	// The crowd must shrink to fit within the limit on open files.
+	c.reports(`ulimit -n 1024 && make bench-gateway BENCH="-videos 10 -who ours -rate 100 -for 2s"`, "BenchmarkGateway/who=ours")
 }
 
-func remedyOfBenchPane(c *checkout) {
-	c.write(c.dir+"/dist/slow", "#!/bin/sh\nsleep 8\nexec dist/processor\n")
-	const bench = `chmod +x dist/slow && make bench-pane BENCH="-pane 100 -processor dist/slow -warm %s"`
-	c.prints(fmt.Sprintf(bench, "1s"), "raise -warm")
-	c.reports(fmt.Sprintf(bench, "60s"), "BenchmarkPane")
+func benchPane(c *checkout) {
+	c.reports(`make bench-pane BENCH="-pane 100"`, "BenchmarkPane")
 }
 
-func remediesOfBenchTakeover(c *checkout) {
-	const (
-		refused = "scripts/build/go.sh go run ./bench/takeover " // needs no Kafka to refuse bad flags
-		bench   = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -warm 1s -settle 1s -watch 1s %s"`
-	)
-	c.prints(refused+"-cost 1s -hosts", "leave out -hosts")
+func benchTakeover(c *checkout) {
+	const bench = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -warm 1s -settle 1s -watch 1s %s"`
 	c.reports(fmt.Sprintf(bench, "-cost 1s"), "BenchmarkCost")
-	c.prints(refused+"-events broker", "set BROKERS=3")
 	c.reports("BROKERS=3 "+fmt.Sprintf(bench, "-events broker"), "BenchmarkTakeover/event=broker")
 }

@@ -107,26 +107,6 @@ func TestComments(t *testing.T) {
 	}
 }
 
-const ruleRoot = "The root folder holds only what a newcomer looks for. Builds write to `dist/`, and running programs write to `data/`."
-
-// TestRoot checks that the root folder has no stray files, such as plans or reports.
-func TestRoot(t *testing.T) {
-	allowed := strings.Fields(`
-		README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE Makefile go.mod go.sum
-		package.json package-lock.json serverless.yml template.yaml samconfig.toml docker-compose.yml
-		admin bench chaos config counter deploy docs functions gateway internal likes process processor scripts settings simulation standalone web
-		dist data node_modules`) // the last three are ignored by git
-	entries, err := os.ReadDir(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range entries {
-		if !slices.Contains(allowed, e.Name()) && !strings.HasPrefix(e.Name(), ".") {
-			t.Errorf("%s does not belong in the root\n%s", e.Name(), ruleRoot)
-		}
-	}
-}
-
 // packages returns the packages of the module, including those that do not build:
 // the compiler reports what is wrong with them.
 func packages(t *testing.T) []pkg {

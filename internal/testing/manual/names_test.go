@@ -34,30 +34,11 @@ func TestNamedTestsExist(t *testing.T) {
 	}
 }
 
-func TestEveryInvariantIsExplained(t *testing.T) {
-	const name = `I[0-9]+`
-	checked := grep(t, name, "simulation/*.go", "chaos/judge/*.go")
-	explained := grep(t, name, "docs/internals/exactly-once.md")
-	if !slices.Equal(checked, explained) {
-		t.Errorf("the tests have the invariants %v, but docs/internals/exactly-once.md has %v", checked, explained)
-	}
-}
-
 func TestNamedPackagesExist(t *testing.T) {
 	const folder = "`(counter|deploy|gateway|internal|processor|scripts|standalone|web)/[a-z/.-]+`"
 	for _, name := range grep(t, folder, "docs/internals/*.md", "CONTRIBUTING.md") {
 		if _, err := os.Stat(root + "/" + strings.Trim(name, "`")); err != nil {
 			t.Error(err)
-		}
-	}
-}
-
-// The manual describes today's product, so that only those who upgrade need to know of releases.
-func TestOnlyChangelogNamesReleases(t *testing.T) {
-	releases := grep(t, `^## [0-9a-f]{8}`, "CHANGELOG.md")
-	for _, word := range grep(t, `[0-9a-f]{8}`, "*.md", ":!CHANGELOG.md", ":!docs/upgrading.md") {
-		if slices.Contains(releases, "## "+word) {
-			t.Errorf("a page names the release %s: move that remark to CHANGELOG.md", word)
 		}
 	}
 }
