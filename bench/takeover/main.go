@@ -48,8 +48,8 @@ func main() {
 	flag.DurationVar(&o.warm, "warm", time.Minute, "time before the first trial, in which a new broker's JVM warms up")
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
-	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")
-	flag.IntVar(&o.peerTrials, "peer-trials", 1, "how many times probes.sh runs")
+	flag.StringVar(&o.peers, "peers", "", "deprecated: a folder with a probes.sh of your own, which measures other systems")
+	flag.IntVar(&o.peerTrials, "peer-trials", 1, "deprecated: how many times probes.sh runs")
 	o.Main("bench takeover", func(ctx context.Context) error { return run(ctx, o) })
 }
 

@@ -6,8 +6,7 @@
 // filled before the measurement begins. The contestants take turns, and all get the same
 // likes. Each runs in a process of its own, whose CPU and memory the operating system reports.
 // The expected output is computed beforehand, and every row (final count) must agree with it.
-// Kafka Streams and Hazelcast Jet are in bench/peers/windows. Further contestants are run by a script in the
-// folder that the flag -peers names. That script produces likes of the same kind, and checks the output itself.
+// Kafka Streams and Hazelcast Jet are in bench/peers/windows.
 package main
 
 import (
@@ -46,7 +45,7 @@ func main() {
 			"walk (only reads the likes), floor (only writes the final counts), ceiling (reads, and counts in maps)")
 	flag.StringVar(&o.chart, "chart", "", "file for a chart of the results, as SVG")
 	flag.StringVar(&o.peers, "peers", "",
-		"folder with bench.sh, which runs contestants that are not built in")
+		"deprecated: a folder with a bench.sh of your own, which runs contestants that are not built in")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")

@@ -2,7 +2,7 @@
 # Runs a benchmark on a separate Kafka, which is stopped afterwards. The first argument is the benchmark's
 # program in dist/, such as bench (made from bench/throughput) or bench-latency. The other arguments go to that
 # program (-h lists them). With PEERS=1, bench also measures Kafka Streams and Hazelcast Jet, and bench-pairs
-# PostgreSQL and Redis. PEERS_DIR names a folder with other contestants for bench and bench-takeover.
+# PostgreSQL and Redis. All these are in bench/peers.
 # The broker is warmed up first, unless BENCH_WARM=0.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -32,7 +32,10 @@ read -r pid _ <"$KAFKA_DATA/kafka.pid"
 peers=()
 if [ "${PEERS:-}" = 1 ] && [ "$program" = bench ] && [ -z "${PEERS_DIR:-}" ]; then
   peers=(-work "zipf,viral,flat" -who "${PEERS_WHO:-ours,jet,streams,walk,floor}")
+elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-takeover ] && [ -z "${PEERS_DIR:-}" ]; then
+  echo "bench/peers has no contestant for $program, so only the counter is measured" >&2
 elif [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
+  echo "PEERS_DIR is deprecated: the benchmark cannot check the figures that its scripts report" >&2
   [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "$program with PEERS=1: PEERS_DIR must be a folder with a bench.sh" >&2; exit 1; }
   # The scripts in PEERS_DIR keep their builds in PEERS_TMP. They measure the broker's CPU time, and
   # expect the broker's pid in the file that is written here.
