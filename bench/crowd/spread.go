@@ -139,7 +139,9 @@ func (s *spread) measure(ctx context.Context, who string) error {
 	rate, cost := r.events/r.took.Seconds(), ratio(float64(r.cpu.Microseconds()), r.events)
 	fmt.Printf("%-10s %11.1f %8d %11.2f %9.0f %13.2f%s\n",
 		who, kib, program.Peak(s.server.pid)>>20, r.cores(), rate, cost, r.delays.Row())
-	values := []program.Value{{N: kib, Unit: "KiB/viewer"}, {N: rate, Unit: "events/s"}, {N: cost, Unit: "cpu-µs/event"}}
+	values := []program.Value{
+		{N: kib, Unit: "KiB/viewer"}, {N: rate, Unit: "events/s"}, {N: cost, Unit: "cpu-µs/event"},
+	}
 	program.PrintLine(os.Stdout, "Gateway/who="+who, append(values, r.delays.Values()...)...)
 	return nil
 }
