@@ -28,8 +28,6 @@ func (f *Feed) State() State { return f.status.Get().Counts }
 // HistoryState is like [Feed.State], for the history and its sums and rankings. Its AsOf is the end of the last pane
 // that they include. After the end of a window with many videos, they lag behind the running counts. They are stale if
 // that exceeds a minute.
-//
-// Deprecated: use the field History of [Feed.Status].
 func (f *Feed) HistoryState() State { return f.status.Get().History }
 
 // Includes reports whether the counts are known to include a viewer's write. It errs only toward false. Ask before
