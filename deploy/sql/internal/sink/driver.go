@@ -68,8 +68,17 @@ func (d *driver) connect(ctx context.Context, log *slog.Logger) (err error) {
 	if need := s.needsPsql(d.db.hasClient()); need != "" {
 		return d.yield(log, d.db.withoutSecrets(need))
 	}
-	if d.conn, err = s.dial(ctx); err == nil || !d.db.hasClient() {
+	if !d.db.hasClient() {
+		d.conn, err = s.dial(ctx, "")
 		return err
+	}
+	policy := restrictingFile(opensslFiles)
+	d.conn, err = s.dial(ctx, policy)
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, errRestricted):
+		return d.yield(log, "the rules for TLS in "+policy)
 	}
 	// No setting shows that a server asks for Kerberos, or has a certificate of a kind that Go does not accept.
 	if _, second := d.db.runClient(ctx, ""); second != nil {
@@ -79,7 +88,7 @@ func (d *driver) connect(ctx context.Context, log *slog.Logger) (err error) {
 		}
 		return err
 	}
-	if d.conn, err = s.dial(ctx); err == nil || ctx.Err() != nil { // the server may just have come back
+	if d.conn, err = s.dial(ctx, policy); err == nil || ctx.Err() != nil { // the server may just have come back
 		return err
 	}
 	return d.yield(log, d.db.driverError(err).Error())

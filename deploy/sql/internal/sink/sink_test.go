@@ -42,6 +42,7 @@ func TestMain(m *testing.M) {
 		os.Setenv("PATH", found[0]+":"+os.Getenv("PATH"))
 	}
 	os.Setenv("PGGSSENCMODE", "disable") // or a machine with Kerberos would test only psql
+	opensslFiles = nil                   // likewise
 	if race.Enabled {                    // no test uses fake time then, so all may run in parallel
 		m.Run()
 		return
