@@ -16,8 +16,13 @@ type driver struct {
 	db      *database
 	target  connection
 	conn    *pgconn.PgConn // nil before the first transaction, and after a failure
+	expires time.Time      // when conn is due to be replaced
 	yielded bool           // psql runs the transactions, until one fails
 }
+
+// connectionLife bounds the use of a connection. Only a new one notices that a login or a certificate is revoked, or
+// that the host's name leads to another server while the old one still accepts writes.
+const connectionLife = time.Minute
 
 var errYielded = errors.New("the connection needs psql")
 
@@ -50,12 +55,13 @@ func (d *driver) begin(ctx context.Context, log *slog.Logger, limit time.Duratio
 		return errYielded
 	}
 	sql := fmt.Sprintf(postgresBegin, limit.Milliseconds()) + keepBytes
-	if d.conn != nil {
+	if d.conn != nil && time.Now().Before(d.expires) {
 		if err := d.conn.Exec(ctx, sql).Close(); err == nil || ctx.Err() != nil {
 			return err
 		}
-		d.disconnect() // servers and proxies close idle connections, which is no outage
 	}
+	d.disconnect() // servers and proxies close idle connections, which is no outage
+	d.expires = time.Now().Add(connectionLife)
 	if err := d.connect(ctx, log); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package sink
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -37,6 +38,25 @@ func TestConnectionLasts(t *testing.T) {
 	s.restart("")
 	if session() == first {
 		t.Error("the session has outlasted a restart, so the test proves nothing")
+	}
+}
+
+// The host's name comes to lead to another server, while the first one stays writable.
+func TestConnectionFollowsItsName(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	first, second := newServer(t), newServer(t)
+	name := filepath.Join(first.dir, "current")
+	db := mustOpen(t, first.url()+"&host="+name)
+	for _, s := range []*server{first, second} {
+		os.Remove(name)
+		if err := os.Symlink(s.dir, name); err != nil {
+			t.Fatal(err)
+		}
+		if got := mustTransact(t, db, "SHOW unix_socket_directories;")[0][0]; got != s.dir {
+			t.Errorf("got the server in %s, want that in %s", got, s.dir)
+		}
+		db.driver.expires = db.driver.expires.Add(-connectionLife)
 	}
 }
 
