@@ -208,11 +208,6 @@ func distance(a, b string) int {
 // check returns the faults that involve more than one setting.
 func check(s *Settings) []error {
 	var faults []error
-	if s.APIDeadline >= s.Grace {
-		faults = append(faults, fmt.Errorf(
-			"COUNTER_API_DEADLINE is %q: expected less than COUNTER_GRACE, which is %q: otherwise a like could be confirmed after its window has closed",
-			short(s.APIDeadline), short(s.Grace)))
-	}
 	if s.DedupeWindow > s.IngestionRetention {
 		faults = append(faults, fmt.Errorf(
 			"COUNTER_DEDUPE_WINDOW is %q: expected at most COUNTER_INGESTION_RETENTION, which is %q: when a processor starts, it reads the idempotency keys again from the ingestion topic",

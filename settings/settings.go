@@ -69,7 +69,7 @@ type Settings struct {
 	DedupeMiB          int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 	DevInterval        time.Duration // time between two likes that are generated with MODE=dev
 
-	APIDeadline    time.Duration // longest time from a request to its answer; shorter than Grace
+	APIDeadline    time.Duration // longest time from a request to its answer
 	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
 	APIStages      []string      // names, such as "dev", with which the path of a request may begin
 	APIInFlight    int           // how many likes may wait for Kafka in one process; further likes get status 429

@@ -199,8 +199,7 @@ func TestFaults(t *testing.T) {
 		{"VIDEO_LIKES_LIVE_TOPIC_NAME=video_clicks_ingestion", "a topic of its own"},
 		{"VIDEO_CLICKS_DEAD_TOPIC_NAME=video_clicks_partitioned-changelog", "a topic of its own"},
 		{"VIDEO_CLICKS_DEAD_TOPIC_NAME=video_clicks_partitioned-resize", "a topic of its own"},
-		{"COUNTER_API_DEADLINE=5s", "less than COUNTER_GRACE"},
-		{"COUNTER_GRACE=3s", "less than COUNTER_GRACE"},
+		{"COUNTER_API_DEADLINE=30s", "29s"},
 		{"COUNTER_PAIN=1m", "COUNTER_PAIN: there is no such setting: expected COUNTER_PANE?"},
 		{"COUNTER_SOMETHING_ELSE=1", "no such setting: expected one of the names"},
 		{"COUNTER_PANEL=", "COUNTER_PANEL: there is no such setting"},
@@ -340,7 +339,7 @@ func FuzzLoad(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, name, value string) {
 		s, _, err := settings.Load([]string{name + "=" + value})
-		if err == nil && (len(s.Brokers) == 0 || s.Pane <= 0 || s.APIDeadline >= s.Grace) {
+		if err == nil && (len(s.Brokers) == 0 || s.Pane <= 0 || s.APIDeadline <= 0) {
 			t.Errorf("%s=%q was accepted, but the settings do not fit together: %+v", name, value, s)
 		}
 	})

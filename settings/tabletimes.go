@@ -29,7 +29,7 @@ func timeRows() []setting {
 	return []setting{
 		row("COUNTER_PANE", "1m", "processor, gateway", "the length of the shortest window; the others are 5 and 10 times as long; a processor does not start on data that was counted with another length",
 			duration(func(s *Settings) *time.Duration { return &s.Pane }, 100*time.Millisecond, time.Hour)),
-		row("COUNTER_GRACE", "5s", processor, "how long a window stays open after its end, for likes that are on their way; must be longer than COUNTER_API_DEADLINE",
+		row("COUNTER_GRACE", "5s", processor, "how long a window stays open after its end, for likes that are on their way",
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
@@ -68,7 +68,7 @@ func timeRows() []setting {
 
 func apiRows() []setting {
 	return []setting{
-		row("COUNTER_API_DEADLINE", "4s", api, "a like that Kafka has not confirmed within this time is answered 503; must be shorter than COUNTER_GRACE",
+		row("COUNTER_API_DEADLINE", "4s", api, "a like that Kafka has not confirmed within this time is answered 503. With 25s, likes outlast the failure of one of three brokers. While no broker answers at all, a like waits at most 4s, unless COUNTER_GRACE is longer than this deadline",
 			duration(func(s *Settings) *time.Duration { return &s.APIDeadline }, 10*time.Millisecond, 29*time.Second)),
 		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS); a write from another origin gets status 403. Pages on the API's own host are always allowed, whatever their port. The API reads no cookies",
 			origins(func(s *Settings) *[]string { return &s.APIOrigins })).

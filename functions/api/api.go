@@ -33,8 +33,11 @@ type Config struct {
 	// processor creates the topic; the API never does.
 	Topic string
 	// Deadline is how long Kafka may take to confirm a like, at least 10 ms; the
-	// default is 4 s. Deadline must be shorter than the processors' grace period.
+	// default is 4 s.
 	Deadline time.Duration
+	// Patience is how long a like waits while no broker answers at all, from 10 ms to Deadline, which is the default.
+	// The timeouts of the Kafka client are fractions of it.
+	Patience time.Duration
 	// InFlight is the maximum number of likes that may be waiting for Kafka's confirmation; the default is 4096.
 	InFlight int
 	// Connections is the maximum number of open connections of a server; the default is
@@ -148,6 +151,10 @@ func New(cfg Config) (*API, error) {
 	}
 	if cfg.Deadline < 10*time.Millisecond {
 		return nil, fmt.Errorf("the deadline for Kafka to confirm a like is %s: expected at least 10ms", cfg.Deadline)
+	}
+	cfg.Patience = cmp.Or(cfg.Patience, cfg.Deadline)
+	if cfg.Patience < 10*time.Millisecond || cfg.Patience > cfg.Deadline {
+		return nil, fmt.Errorf("the patience with Kafka is %s: expected 10ms to %s", cfg.Patience, cfg.Deadline)
 	}
 	if cfg.InFlight < 1 {
 		return nil, fmt.Errorf("the limit on likes in flight is %d: expected at least 1", cfg.InFlight)

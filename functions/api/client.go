@@ -25,6 +25,9 @@ func (k *kafka) newClient() (*kgo.Client, error) {
 		opts = append(opts, kgo.MaxVersions(versions))
 		opts = append(opts, dial.Options(k.dialer.Dial)...)
 	}
+	if k.links != nil {
+		opts = append(opts, k.links.Options()...)
+	}
 	client, err := dial.NewClient(opts...)
 	if err != nil {
 		return nil, fmt.Errorf("make Kafka client: %w", err)
@@ -44,17 +47,17 @@ func (k *kafka) newDialer() (*queuedial.Dialer, error) {
 	return queuedial.New(dial.Of(client), k.quarter(), clientID), nil
 }
 
-// quarter returns a quarter of the deadline, which is the unit of the client's timeouts.
+// quarter returns a quarter of the patience, which is the unit of the client's timeouts.
 func (k *kafka) quarter() time.Duration {
 	const shortest = 100 * time.Millisecond // the client's own lower bound
-	return max(k.cfg.Deadline/4, shortest)
+	return max(k.cfg.Patience/4, shortest)
 }
 
 // options returns the options of a client. The client waits for all in-sync replicas. It is an
 // idempotent producer, so its own retries do not duplicate likes.
 //
 // A connection may have died unnoticed, for example while a Lambda was frozen for
-// minutes. The client waits at most half of [Config.Deadline] for an answer, so that there is
+// minutes. The client waits at most half of [Config.Patience] for an answer, so that there is
 // time to send the like over another connection.
 func (k *kafka) options(dialTimeout time.Duration) []kgo.Opt {
 	quarter := k.quarter()
@@ -85,7 +88,7 @@ func (k *kafka) options(dialTimeout time.Duration) []kgo.Opt {
 		// API has started.
 		kgo.MetadataMinAge(max(quarter/4, 10*time.Millisecond)),
 		kgo.MetadataMaxAge(10 * time.Second),
-		kgo.WithHooks(&k.dial),
+		kgo.WithHooks(&k.dial, &k.hearing),
 	}
 	opts = append(opts, k.cfg.Kafka...)
 	if k.cfg.Dialer != nil {
@@ -114,7 +117,7 @@ func oneInFlight() *kversion.Versions {
 }
 
 // backoff returns the pause before the next try: 50 ms at first, and then twice the last
-// pause, up to the limit 'most'. The caller sets that limit to a quarter of the deadline. So when
+// pause, up to the limit 'most'. The caller sets that limit to a quarter of the patience. So when
 // Kafka recovers from an outage, the client retries soon, and waiting likes can still meet their
 // deadline.
 func backoff(tries int, most time.Duration) time.Duration {

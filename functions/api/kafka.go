@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/internal/queuedial"
+	"distributed-counter/internal/kafka/reach"
 )
 
 // kafka holds a Kafka client, and replaces it on request. In a Lambda, two producers share it.
@@ -16,7 +17,9 @@ type kafka struct {
 	cfg     Config
 	metrics *metrics
 	dial    dialWatch
+	hearing hearing
 	dialer  *queuedial.Dialer // nil outside Lambda
+	links   *reach.Links      // nil in Lambda, and unless likes wait for a failed broker
 	retired sync.WaitGroup    // replaced clients that are still closing
 	closing sync.Once
 
@@ -29,10 +32,15 @@ type kafka struct {
 func newKafka(cfg Config, m *metrics) (*kafka, error) {
 	k := &kafka{cfg: cfg, metrics: m, created: time.Now()}
 	var err error
-	if cfg.Lambda {
-		if k.dialer, err = k.newDialer(); err != nil {
-			return nil, err
-		}
+	switch {
+	case cfg.Lambda:
+		k.dialer, err = k.newDialer()
+	case cfg.Patience < cfg.Deadline:
+		// The client would lose seconds in dialing a vanished broker before it finds the new leader.
+		k.links, err = reach.Watch(k.options(k.quarter())...)
+	}
+	if err != nil {
+		return nil, err
 	}
 	if k.client, err = k.newClient(); err != nil {
 		return nil, err
@@ -93,5 +101,8 @@ func (k *kafka) flushAndClose() {
 	k.retired.Wait()
 	if k.dialer != nil {
 		k.dialer.Close()
+	}
+	if k.links != nil {
+		k.links.Close()
 	}
 }

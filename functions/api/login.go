@@ -70,8 +70,8 @@ func (p *producer) askAny(ctx context.Context, brokers []*kgo.Broker) (*kmsg.Met
 	for _, broker := range brokers {
 		req := kmsg.NewPtrMetadataRequest()
 		req.Topics = []kmsg.MetadataRequestTopic{{Topic: &p.cfg.Topic}}
-		// The client may first have to find the broker, and loses half a deadline at each silent address.
-		asking, cancel := context.WithTimeout(ctx, 4*p.cfg.Deadline)
+		// The client may first have to find the broker, and loses half the patience at each silent address.
+		asking, cancel := context.WithTimeout(ctx, 4*p.cfg.Patience)
 		resp, failed := req.RequestWith(asking, broker)
 		cancel()
 		if failed == nil {

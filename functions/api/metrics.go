@@ -45,7 +45,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		}),
 		replaced: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "likes_api_clients_replaced_total",
-			Help: "Kafka clients that were replaced because all likes failed for three times COUNTER_API_DEADLINE.",
+			Help: "Kafka clients that were replaced because all likes kept failing, by default for 12 seconds.",
 		}),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_connections_refused_total",

@@ -23,7 +23,7 @@ import (
 // check if a broker answered less than probePause ago.
 const (
 	// failuresInRow is the number of failed requests in a row after which the API refuses requests
-	// at once. There is one exception: if a like was stored less than Config.Deadline/2 ago, the API keeps
+	// at once. There is one exception: if a like was stored less than Config.Patience/2 ago, the API keeps
 	// sending requests to Kafka, because the failures may come from a single partition that has no leader.
 	failuresInRow = 3
 	// mostProbes is the greatest number of probes in flight at the same time. Several are allowed,
@@ -105,29 +105,20 @@ func (p *producer) leave() {
 	p.probes--
 }
 
-// reach returns nil if any broker answers within a quarter of the deadline, which is also the Kafka
+// reach returns nil if any broker answers within a quarter of the patience, which is also the Kafka
 // client's dial timeout. reach asks all brokers at once, since some may be dead.
 //
-// reach asks each broker with a metadata request, which may keep running for up to Config.Deadline, even
+// reach asks each broker with a metadata request, which may keep running for up to Config.Patience, even
 // after reach has returned. This lets the Kafka client finish connecting to a slow broker, and the next
 // probe can use that connection.
 func (p *producer) reach(client *kgo.Client) error {
-	ctx, cancel := context.WithTimeout(p.base, p.cfg.Deadline)
+	ctx, cancel := context.WithTimeout(p.base, p.cfg.Patience)
 	context.AfterFunc(ctx, cancel)
-	brokers := append(client.SeedBrokers(), client.DiscoveredBrokers()...)
-	answers := make(chan error, len(brokers))
-	for _, b := range brokers {
-		go func() {
-			request := kmsg.NewPtrMetadataRequest()
-			request.Topics = []kmsg.MetadataRequestTopic{} // no topics; nil would stand for all
-			_, err := b.Request(ctx, request)
-			answers <- err
-		}()
-	}
-	patience := time.NewTimer(p.cfg.Deadline / 4)
+	answers, asked := askAll(ctx, client)
+	patience := time.NewTimer(p.cfg.Patience / 4)
 	defer patience.Stop()
 	var err error
-	for range brokers {
+	for range asked {
 		select {
 		case err = <-answers:
 		case <-patience.C:
@@ -138,6 +129,21 @@ func (p *producer) reach(client *kgo.Client) error {
 		}
 	}
 	return fmt.Errorf("no broker answers: %w", err)
+}
+
+// askAll sends each broker a metadata request. It returns where the answers arrive, and their number.
+func askAll(ctx context.Context, client *kgo.Client) (<-chan error, int) {
+	brokers := append(client.SeedBrokers(), client.DiscoveredBrokers()...)
+	answers := make(chan error, len(brokers))
+	for _, b := range brokers {
+		go func() {
+			request := kmsg.NewPtrMetadataRequest()
+			request.Topics = []kmsg.MetadataRequestTopic{} // no topics; nil would stand for all
+			_, err := b.Request(ctx, request)
+			answers <- err
+		}()
+	}
+	return answers, len(brokers)
 }
 
 // observe records the result of a request. If the request failed, err is its error, and the
@@ -168,7 +174,7 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 	if !errors.Is(err, errOutage) {
 		t.failures++
 		t.failed, t.cause = now, err
-		if t.failures >= failuresInRow && now.Sub(t.stored) >= p.cfg.Deadline/2 &&
+		if t.failures >= failuresInRow && now.Sub(t.stored) >= p.cfg.Patience/2 &&
 			p.failing.CompareAndSwap(false, true) {
 			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn,
 				"Kafka keeps failing: most likes are refused at once until Kafka stores a like again",
@@ -186,9 +192,9 @@ func (p *producer) hopeless(err error, now time.Time) bool {
 	if errors.Is(err, kerr.UnknownTopicID) && !errors.Is(err, errOutage) {
 		// A client never writes to a topic that was created again. If the client is new, the error
 		// probably comes from its predecessor.
-		return age >= p.cfg.Deadline/4
+		return age >= p.cfg.Patience/4
 	}
-	limit := replaceAfter * p.cfg.Deadline
+	limit := replaceAfter * p.cfg.Patience
 	if p.kafka.queuedWithin(limit) { // a new client would have to queue again for the connections that this one has
 		limit += 2 * queuedial.Patience
 	}

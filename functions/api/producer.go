@@ -17,17 +17,17 @@ import (
 
 // Errors of [producer.send] that do not come from the Kafka client.
 var (
-	errDeadline = errors.New("the like was not confirmed by Kafka before its deadline")
+	errDeadline = errors.New("the like was not confirmed by Kafka in time")
 	errClosed   = errors.New("shutting down")
 	errNoTopic  = errors.New("the like was never sent, since its topic does not exist")
 )
 
 const (
 	// replaceAfter is how long all likes must fail before the Kafka client is replaced, in
-	// multiples of Config.Deadline. Replacing is a last resort for a client that does
+	// multiples of Config.Patience. Replacing is a last resort for a client that does
 	// not recover by itself.
 	replaceAfter = 3
-	// rounds determines the length of a round, which is Config.Deadline/rounds. Likes that are sent
+	// rounds determines the length of a round, which is Config.Patience/rounds. Likes that are sent
 	// within the same round share a context; see [producer.begin].
 	rounds = 64
 	// logEvery is the shortest time between two log lines "likes are refused". It keeps the log
@@ -44,28 +44,31 @@ type producer struct {
 	cfg     Config
 	metrics *metrics
 	kafka   *kafka
-	base    context.Context //nolint:containedctx // parent of all likes' contexts, canceled by close
+	base    context.Context //nolint:containedctx // canceled by close
 	cancel  context.CancelFunc
 	failing atomic.Bool // whether likes are refused at once
 
-	mu       sync.Mutex // guards the rest
-	closed   bool
-	round    context.Context //nolint:containedctx // shared by likes that are sent before roundEnd
-	roundEnd time.Time
-	outage   outage
-	probes   int       // number of probes in flight; a probe is a request that tests whether the outage is over
-	reaching bool      // whether [producer.tryReach] is waiting for any broker to answer
-	reached  time.Time // when a broker last answered [producer.tryReach]
+	mu         sync.Mutex // guards the rest
+	closed     bool
+	waiting    context.Context //nolint:containedctx // parent of all likes' contexts; see [producer.giveUp]
+	endWaiting context.CancelFunc
+	round      context.Context //nolint:containedctx // shared by likes that are sent before roundEnd
+	roundEnd   time.Time
+	outage     outage
+	probes     int       // number of probes in flight; a probe is a request that tests whether the outage is over
+	reaching   bool      // whether [producer.tryReach] is waiting for any broker to answer
+	reached    time.Time // when a broker last answered [producer.tryReach]
 }
 
 func newProducer(cfg Config, k *kafka) *producer {
 	p := &producer{cfg: cfg, metrics: k.metrics, kafka: k}
 	p.base, p.cancel = context.WithCancel(context.Background())
+	p.waiting, p.endWaiting = context.WithCancel(p.base)
 	return p
 }
 
 // begin returns the Kafka client for a like, and a context with the like's deadline. The argument
-// 'start' is when the like arrived. Time is divided into rounds of Config.Deadline/64. Likes that are sent in
+// 'start' is when the like arrived. Time is divided into rounds of Config.Patience/64. Likes that are sent in
 // the same round share one context, so that they need only one timer. A like gets a context of its own if it
 // has already waited for longer than a round, for example in [producer.tryReach], or if its Lambda invocation
 // is about to time out. The shared context would end too late for such a like.
@@ -73,7 +76,7 @@ func (p *producer) begin(
 	ctx context.Context, start time.Time,
 ) (life context.Context, stop func(), client *kgo.Client, err error) {
 	now := time.Now()
-	last, early := start.Add(p.cfg.Deadline), now.Sub(start) > p.cfg.Deadline/rounds
+	last, early := start.Add(p.cfg.Deadline), now.Sub(start) > p.cfg.Patience/rounds
 	if end, ok := ctx.Deadline(); ok && end.Add(-answerMargin).Before(last) {
 		last, early = end.Add(-answerMargin), true
 	}
@@ -83,13 +86,13 @@ func (p *producer) begin(
 		return nil, nil, nil, errClosed
 	}
 	if early {
-		life, cancel := context.WithDeadline(p.base, last)
+		life, cancel := context.WithDeadline(p.waiting, last)
 		return life, cancel, p.kafka.current(), nil
 	}
 	if p.round == nil || !now.Before(p.roundEnd) {
-		round, cancel := context.WithTimeout(p.base, p.cfg.Deadline)
+		round, cancel := context.WithTimeout(p.waiting, p.cfg.Deadline)
 		context.AfterFunc(round, cancel)
-		p.round, p.roundEnd = round, now.Add(p.cfg.Deadline/rounds)
+		p.round, p.roundEnd = round, now.Add(p.cfg.Patience/rounds)
 	}
 	return p.round, func() {}, p.kafka.current(), nil
 }

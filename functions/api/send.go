@@ -38,6 +38,8 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 		return unanswered(nil, make([]bool, len(records)), err)
 	}
 	defer stop()
+	stopWatching := p.watchSilence(client, start)
+	defer stopWatching()
 	done := make(chan failure, len(records)) // buffered: send may return before all records are answered
 	for i, r := range records {
 		r.Partition = noPartition
@@ -60,9 +62,13 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 // noPartition is the partition of a record until the Kafka client has queued it for one.
 const noPartition = -1
 
-// explain adds [errNoTopic] to the error of a record that was never sent for lack of a topic. Kafka's error alone
-// does not prove that: a broker may store a record, lose the answer, and not know the topic at the next tries.
+// explain names the cause of a record's error. It adds [errNoTopic] if the record was never sent for lack of a topic.
+// Kafka's error alone does not prove that: a broker may store a record, lose the answer, and not know the topic at the
+// next tries.
 func explain(r *kgo.Record, err error) error {
+	if errors.Is(err, context.Canceled) { // by [producer.giveUp], and not by the HTTP client
+		return errDeadline
+	}
 	if r.Partition == noPartition && errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return fmt.Errorf("%w: %w", errNoTopic, err)
 	}

@@ -9,6 +9,7 @@ package setup
 import (
 	"fmt"
 	"log/slog"
+	"time"
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
@@ -21,7 +22,8 @@ import (
 // has all. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
 func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 	cfg := api.Config{
-		Brokers: s.Brokers, Topic: s.Topics.Ingestion, Deadline: s.APIDeadline, InFlight: s.APIInFlight,
+		Brokers: s.Brokers, Topic: s.Topics.Ingestion, InFlight: s.APIInFlight,
+		Deadline: s.APIDeadline, Patience: patience(s),
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
 		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
 		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
@@ -54,4 +56,14 @@ func WarnIfOpen(s settings.Settings, log *slog.Logger) {
 	if auth.Anonymous(s.Anonymous) == auth.Open && !s.Dev {
 		log.Warn("anybody who reaches the API can add or remove 500,000,000 likes with one request: set COUNTER_ANONYMOUS to single or off")
 	}
+}
+
+// patience returns how long a like waits while no broker answers. Whoever has raised the grace beyond a long deadline
+// expects a slow Kafka, whose answers may take seconds. A deadline beyond the grace only bridges a broker's failure.
+func patience(s settings.Settings) time.Duration {
+	const usual = 4 * time.Second
+	if s.APIDeadline < s.Grace {
+		return s.APIDeadline
+	}
+	return min(s.APIDeadline, usual)
 }
