@@ -336,6 +336,13 @@ func (d *Progress) watermarkAge() (time.Duration, bool) {
 	return time.Since(d.watermark), !d.watermark.IsZero()
 }
 
+// InFirstRestore reports whether the task has not worked yet, and is reading what it needs for that.
+func (d *Progress) InFirstRestore() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return !d.worked && d.restoring.next < d.restoring.end
+}
+
 // remaining returns how many records a restoring task still has to read, and about how long
 // that will take.
 func (d *Progress) remaining() (int64, time.Duration) {

@@ -55,6 +55,7 @@ type Groups struct {
 
 	peers          *group.Peers
 	probation      probation
+	starvation     starvation
 	holdUps        health.HoldUps
 	blind          atomic.Pointer[error] // why no offsets have been listed for blindAfter, or nil
 	logged         health.LastValues
@@ -92,6 +93,7 @@ func (g *Groups) Run(ctx context.Context, abandon func()) error {
 	if err == nil {
 		watching.Go(func() { g.watch(watched, members, fatal) })
 		watching.Go(func() { g.watchLinks(watched, members) })
+		watching.Go(func() { g.watchTimers(watched, members) })
 		for _, s := range g.Stages {
 			watching.Go(func() { s.Watch(watched) })
 		}

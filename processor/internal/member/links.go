@@ -11,24 +11,32 @@ import (
 	"distributed-counter/processor/internal/health"
 )
 
+// standing is what a processor tells its groups, and whether starvation is a reason for it.
+type standing struct {
+	joindata.Standing
+	starved bool
+}
+
 // standing returns the present state of the processor.
-func (g *Groups) standing() joindata.Standing {
+func (g *Groups) standing() standing {
 	links, _ := g.Links.State()
+	ofCPU := g.starvation.trouble()
+	t := max(troubleOf(links), ofCPU)
 	s := joindata.Standing{
-		Unable: links.Doubt, Wary: g.probation.observe(time.Now(), links) > 0, Host: g.Peers.Host, Admin: g.AdminAddr,
+		Unable: t != untroubled, Wary: g.probation.observe(time.Now(), t) > 0, Host: g.Peers.Host, Admin: g.AdminAddr,
 		Aside: aside.In(g.DataDir),
 	}
 	for _, b := range links.Missed {
 		s.Missed = append(s.Missed, b.ID)
 	}
-	return s
+	return standing{s, ofCPU == certain}
 }
 
 // declare returns the standing with which the member joins its group.
 func (m *member) declare() joindata.Standing {
 	s := m.groups.standing()
 	m.declared.Store(&s)
-	return s
+	return s.Standing
 }
 
 // leads reports whether the member leads a task.
@@ -41,7 +49,11 @@ func (m *member) leads() bool {
 // checkStanding joins again if the member has to give its tasks up, may have them back, or has news for operators.
 func (m *member) checkStanding() {
 	was, is := m.declared.Load(), m.groups.standing()
-	if was != nil && (len(is.Missed) > 0 && len(was.Missed) == 0 || !is.Wary && was.Wary || is.Aside != was.Aside) {
+	if was == nil {
+		return
+	}
+	givesUp := len(is.Missed) > 0 && len(was.Missed) == 0 || is.starved && !was.starved
+	if givesUp || !is.Wary && was.Wary || is.Aside != was.Aside {
 		m.group.Rejoin()
 	}
 }
@@ -80,7 +92,7 @@ func (g *Groups) watchLinks(ctx context.Context, members []*member) {
 	was := inContact
 	for {
 		links, changed := g.Links.State()
-		left := g.probation.observe(time.Now(), links)
+		left := g.probation.observe(time.Now(), max(troubleOf(links), g.starvation.trouble()))
 		is := was.next(links)
 		g.Health.Set("kafka", cmp.Or(health.CutOff(g.Links), links.Away))
 		if is != away && outage.Over() {

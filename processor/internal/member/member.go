@@ -12,7 +12,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/format/joindata"
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/health"
@@ -30,7 +29,7 @@ type member struct {
 	group  *group.Membership
 	fatal  chan<- error
 
-	declared atomic.Pointer[joindata.Standing] // with which the member last joined; nil before its first join
+	declared atomic.Pointer[standing] // with which the member last joined; nil before its first join
 
 	mu      sync.Mutex       // guards the fields below, except tasks; also guards [runningTask.revoked]
 	joined  bool             // the group has made an assignment to us, possibly an empty one

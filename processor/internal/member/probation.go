@@ -27,7 +27,26 @@ const (
 	shortProbation = 5 * time.Second
 )
 
-// trust is how far a processor relies on its links.
+// trouble is how sure a processor is that it cannot work.
+type trouble int32
+
+const (
+	untroubled trouble = iota
+	suspected          // a link is in doubt, or some timers were late
+	certain            // a broker is missed, or the processor is starved
+)
+
+func troubleOf(links reach.State) trouble {
+	switch {
+	case len(links.Missed) > 0:
+		return certain
+	case links.Doubt:
+		return suspected
+	}
+	return untroubled
+}
+
+// trust is how far a processor relies on its links. Starvation counts like a missed broker.
 type trust int
 
 const (
@@ -49,9 +68,8 @@ type probation struct {
 	relapse time.Time     // until when another miss doubles the length
 }
 
-// observe takes in the state of the links. It returns how long the processor has yet to be wary, once no link is in
-// doubt.
-func (p *probation) observe(now time.Time, links reach.State) time.Duration {
+// observe takes in the present trouble. It returns how long the processor has yet to be wary, once that is over.
+func (p *probation) observe(now time.Time, t trouble) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if (p.trust == settling || p.trust == recovering) && !now.Before(p.until) {
@@ -59,13 +77,13 @@ func (p *probation) observe(now time.Time, links reach.State) time.Duration {
 	}
 	hasMissed := p.trust == missing || p.trust == recovering
 	switch {
-	case links.Doubt && hasMissed:
+	case t != untroubled && hasMissed:
 		p.trust = missing
 		return p.length
-	case len(links.Missed) > 0:
+	case t == certain:
 		p.becomeMissing(now)
 		return p.length
-	case links.Doubt:
+	case t == suspected:
 		p.trust = doubting
 		return shortProbation
 	case p.trust == missing:

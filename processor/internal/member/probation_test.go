@@ -8,14 +8,14 @@ import (
 )
 
 func TestProbation(t *testing.T) {
-	good, doubt := reach.State{}, reach.State{Doubt: true}
-	cut := reach.State{Doubt: true, Missed: reach.Brokers{{ID: 2}}}
+	good, doubt := troubleOf(reach.State{}), troubleOf(reach.State{Doubt: true})
+	cut := troubleOf(reach.State{Doubt: true, Missed: reach.Brokers{{ID: 2}}})
 	var p probation
 	p.idle.Store(true)
 	now := time.Unix(0, 0)
 	for i, step := range []struct {
 		after time.Duration
-		links reach.State
+		links trouble
 		want  time.Duration
 	}{
 		{0, good, 0},
