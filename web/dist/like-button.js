@@ -5,12 +5,12 @@ function i(e) {
 	} catch {}
 }
 // client/src/log.ts
-var nl = /* @__PURE__ */ new Set();
-function tu(e, t, ...n) {
-	nl.has(String(t)) || (nl.add(String(t)), console[e](t, ...n));
+var il = /* @__PURE__ */ new Set();
+function ru(e, t, ...n) {
+	il.has(String(t)) || (il.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
-var of = globalThis.HTMLElement ?? Object;
+var cf = globalThis.HTMLElement ?? Object;
 function e(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
@@ -29,7 +29,7 @@ function a(e, t, ...n) {
 }
 var o = 30;
 function s(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > o) && tu("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > o) && ru("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function c(e, t) {
 	let n = document.createElement(e);
@@ -55,94 +55,94 @@ function ee(e, t) {
 		t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 	}
 }
-function u(e, t) {
+function te(e, t) {
 	let n = e.getAttribute("video") || void 0;
 	return n === String(t) ? t ?? n : n;
 }
-function d(e, t, n) {
+function u(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
 }
-var te = (e) => e !== null && e !== "false", ne = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? ""), re = (e) => /^-?\d+$/.test(e ?? "") ? Number(e) : void 0;
-function ie(e) {
-	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ie(e.getRootNode().host));
+var ne = (e) => e !== null && e !== "false", re = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? ""), ie = (e) => /^-?\d+$/.test(e ?? "") ? Number(e) : void 0;
+function ae(e) {
+	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ae(e.getRootNode().host));
 	return i(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
-function ae(e, t) {
-	return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ie(e), te(e.getAttribute("compact")) ? { notation: "compact" } : {});
+function oe(e, t) {
+	return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ae(e), ne(e.getAttribute("compact")) ? { notation: "compact" } : {});
 }
-var oe = /* @__PURE__ */ new WeakMap(), se;
-function ce(e, t) {
+var se = /* @__PURE__ */ new WeakMap(), ce;
+function le(e, t) {
 	if (typeof IntersectionObserver > "u") return () => void 0;
 	let n, r = (e) => {
 		n?.(), n = e ? t() : void 0;
 	};
-	return se ??= new IntersectionObserver((e) => {
-		for (let { target: t, isIntersecting: n } of e) oe.get(t)?.(n);
-	}, { rootMargin: "25%" }), oe.set(e, r), se.observe(e), () => {
-		se.unobserve(e), oe.delete(e), r(!1);
+	return ce ??= new IntersectionObserver((e) => {
+		for (let { target: t, isIntersecting: n } of e) se.get(t)?.(n);
+	}, { rootMargin: "25%" }), se.set(e, r), ce.observe(e), () => {
+		ce.unobserve(e), se.delete(e), r(!1);
 	};
 }
-function le(e, t) {
+function ue(e, t) {
 	let { message: n } = t;
-	d(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
+	u(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
 		error: t,
 		message: n,
 		cancelable: !0
-	})) && tu("error", t);
+	})) && ru("error", t);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
-function ue(e, t) {
+function de(e, t) {
 	if (t.has(e)) throw TypeError("Cannot initialize the same private elements twice on an object");
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldInitSpec.js
-function f(e, t, n) {
-	ue(e, t), t.set(e, n);
+function d(e, t, n) {
+	de(e, t), t.set(e, n);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/assertClassBrand.js
-function p(e, t, n) {
+function f(e, t, n) {
 	if (typeof e == "function" ? e === t : e.has(t)) return arguments.length < 3 ? t : n;
 	throw TypeError("Private element is not present on this object");
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldGet2.js
-function m(e, t) {
-	return e.get(p(e, t));
+function p(e, t) {
+	return e.get(f(e, t));
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateFieldSet2.js
-function h(e, t, n) {
-	return e.set(p(e, t), n), n;
+function m(e, t, n) {
+	return e.set(f(e, t), n), n;
 }
 // client/src/backoff.ts
-var de = 5e3, et = 6e4;
-function tt({ headers: e }) {
+var et = 5e3, tt = 6e4;
+function nt({ headers: e }) {
 	let t = e.get("retry-after");
 	return Number(t) * 1e3 || Date.parse(t ?? "") - Date.now() || 0;
 }
-var nt = /* @__PURE__ */ new WeakMap(), rt = /* @__PURE__ */ new WeakMap(), it = class {
+var rt = /* @__PURE__ */ new WeakMap(), it = /* @__PURE__ */ new WeakMap(), at = class {
 	constructor() {
-		f(this, nt, 0), f(this, rt, 0);
+		d(this, rt, 0), d(this, it, 0);
 	}
 	get waits() {
-		return Date.now() < m(rt, this);
+		return Date.now() < p(it, this);
 	}
 	failed(e) {
 		var t, n;
-		let r = e instanceof Error && e.cause instanceof Response ? tt(e.cause) : 0;
-		h(rt, this, Date.now() + Math.max(r, Math.min(de * (2 ** (h(nt, this, (t = m(nt, this), n = t++, t)), n) - 1), et)));
+		let r = e instanceof Error && e.cause instanceof Response ? nt(e.cause) : 0;
+		m(it, this, Date.now() + Math.max(r, Math.min(et * (2 ** (m(rt, this, (t = p(rt, this), n = t++, t)), n) - 1), tt)));
 	}
 	worked() {
-		h(nt, this, h(rt, this, 0));
+		m(rt, this, m(it, this, 0));
 	}
 }, 
 // client/src/ids.ts
-at = 128, ot = (e) => typeof e == "object" && e ? [...e] : [e], st = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
-function ct(e, t) {
-	return ot(e).flatMap((e) => {
-		let n = lt(e);
-		return n === void 0 ? [String(e)] : (t(st(e, n), String(e)), []);
+ot = 128, st = (e) => typeof e == "object" && e ? [...e] : [e], ct = (e, t) => /* @__PURE__ */ Error(`like counter: video ${JSON.stringify(String(e))}: ${t}`);
+function lt(e, t) {
+	return st(e).flatMap((e) => {
+		let n = ut(e);
+		return n === void 0 ? [String(e)] : (t(ct(e, n), String(e)), []);
 	});
 }
-function lt(e) {
-	if (typeof e == "bigint" || Number.isSafeInteger(e)) return lt(String(e));
+function ut(e) {
+	if (typeof e == "bigint" || Number.isSafeInteger(e)) return ut(String(e));
 	if (typeof e == "number") return "the number is not whole, or too large to be exact; pass the id as a string";
 	if (typeof e != "string") return "the id is neither a string nor a number";
 	if (e === "") return "the id is empty";
@@ -150,58 +150,58 @@ function lt(e) {
 	if (/\p{Cs}/u.test(e)) return "the id has half of a surrogate pair";
 	if (/\p{Cc}/u.test(e)) return "the id has a control character";
 	let t = new TextEncoder().encode(e).length;
-	return t > at ? `the id has ${t} bytes of UTF-8; the limit is ${at}` : void 0;
+	return t > ot ? `the id has ${t} bytes of UTF-8; the limit is ${ot}` : void 0;
 }
-function g(e) {
+function h(e) {
 	throw e;
 }
-var ut = 7e3;
-function dt(e, t) {
+var dt = 7e3;
+function en(e, t) {
 	let n = [], r = 1e400;
 	for (let i of e) {
-		let e = en(i).length + (i.includes(",") ? "&id=" : ",").length;
-		(r + e > ut || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
+		let e = tn(i).length + (i.includes(",") ? "&id=" : ",").length;
+		(r + e > dt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 	}
 	return n;
 }
-var en = (e) => encodeURIComponent(e).replaceAll("'", "%27");
-function tn(e) {
-	let t = e.filter((e) => !e.includes(",")).map(en), n = e.filter((e) => e.includes(",")).map((e) => `id=${en(e)}`);
+var tn = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+function nn(e) {
+	let t = e.filter((e) => !e.includes(",")).map(tn), n = e.filter((e) => e.includes(",")).map((e) => `id=${tn(e)}`);
 	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 }
 // client/src/page.ts
-var _ = globalThis.document;
+var g = globalThis.document;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
-function v(e, t) {
-	ue(e, t), t.add(e);
+function _(e, t) {
+	de(e, t), t.add(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
-function nn(e) {
+function rn(e) {
 	"@babel/helpers - typeof";
-	return nn = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
+	return rn = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
 		return typeof e;
 	} : function(e) {
 		return e && typeof Symbol == "function" && e.constructor === Symbol && e !== Symbol.prototype ? "symbol" : typeof e;
-	}, nn(e);
+	}, rn(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function y(e, t, n) {
+function v(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
 		var t = (
 		// \0@oxc-project+runtime@0.164.0/helpers/esm/toPrimitive.js
 		function(e, t) {
-			if (nn(e) != "object" || !e) return e;
+			if (rn(e) != "object" || !e) return e;
 			var n;
 			if (typeof Symbol < "u" && (n = e[Symbol.toPrimitive]) !== void 0) {
 				var r = n.call(e, t);
-				if (nn(r) != "object") return r;
+				if (rn(r) != "object") return r;
 				throw TypeError("@@toPrimitive must return a primitive value.");
 			}
 			return String(e);
 		})(e, "string");
-		return nn(t) == "symbol" ? t : t + "";
+		return rn(t) == "symbol" ? t : t + "";
 	})(t)) in e ? Object.defineProperty(e, t, {
 		value: n,
 		enumerable: !0,
@@ -209,23 +209,23 @@ function y(e, t, n) {
 		writable: !0
 	}) : e[t] = n, e;
 }
-var rn = /* @__PURE__ */ new WeakMap(), an = /* @__PURE__ */ new WeakSet(), on = class extends EventTarget {
+var an = /* @__PURE__ */ new WeakMap(), on = /* @__PURE__ */ new WeakSet(), sn = class extends EventTarget {
 	constructor(e) {
-		super(), v(this, an), y(this, "readyState", 0), y(this, "onerror", void 0), f(this, rn, new AbortController());
+		super(), _(this, on), v(this, "readyState", 0), v(this, "onerror", void 0), d(this, an, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
-		p(an, this, sn).call(this, e).then(t, t);
+		f(on, this, cn).call(this, e).then(t, t);
 	}
 	close() {
-		this.readyState = 2, m(rn, this).abort();
+		this.readyState = 2, p(an, this).abort();
 	}
 };
-async function sn(e) {
+async function cn(e) {
 	let t = await fetch(e, {
 		method: "POST",
 		headers: { accept: "text/event-stream" },
-		signal: m(rn, this).signal
+		signal: p(an, this).signal
 	});
 	if (!t.ok) return;
 	let n = t.body.getReader(), r = new TextDecoder(), i = "";
@@ -234,71 +234,71 @@ async function sn(e) {
 		if (e) return;
 		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
 		i = a.pop();
-		for (let e of a) p(an, this, cn).call(this, e);
+		for (let e of a) f(on, this, ln).call(this, e);
 	}
 }
-function cn(e) {
+function ln(e) {
 	let [, t, n = ""] = /^event: (.*)\ndata: (.*)$/s.exec(e) ?? [];
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var ln = 20, un = 5e3, dn = 3e4, er = 2, tr = () => !!i(() => navigator.serviceWorker.controller), nr = (e) => JSON.parse(e.data), b = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakMap(), sr = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakSet(), dr = /* @__PURE__ */ new WeakMap(), ei = class {
+var un = 20, dn = 5e3, er = 3e4, tr = 2, nr = () => !!i(() => navigator.serviceWorker.controller), rr = (e) => JSON.parse(e.data), y = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakMap(), sr = /* @__PURE__ */ new WeakMap(), cr = /* @__PURE__ */ new WeakMap(), lr = /* @__PURE__ */ new WeakMap(), ur = /* @__PURE__ */ new WeakMap(), dr = /* @__PURE__ */ new WeakSet(), ei = /* @__PURE__ */ new WeakMap(), ti = class {
 	constructor(e, t = 5e3) {
-		v(this, ur), y(this, "works", !1), f(this, b, void 0), f(this, rr, void 0), f(this, ir, new it()), f(this, ar, !1), f(this, or, void 0), f(this, sr, 1e400), f(this, cr, void 0), f(this, lr, void 0), f(this, dr, () => {
-			h(cr, this, void 0);
-			let e = m(b, this).wanted();
-			if (_?.removeEventListener("visibilitychange", m(dr, this)), e && _?.addEventListener("visibilitychange", m(dr, this)), e && !_?.hidden) return m(b, this).begin();
-			p(ur, this, ti).call(this), clearTimeout(m(lr, this)), h(lr, this, void 0), m(b, this).end?.();
-		}), h(b, this, e), h(rr, this, t);
+		_(this, dr), v(this, "works", !1), d(this, y, void 0), d(this, ir, void 0), d(this, ar, new at()), d(this, or, !1), d(this, sr, void 0), d(this, cr, 1e400), d(this, lr, void 0), d(this, ur, void 0), d(this, ei, () => {
+			m(lr, this, void 0);
+			let e = p(y, this).wanted();
+			if (g?.removeEventListener("visibilitychange", p(ei, this)), e && g?.addEventListener("visibilitychange", p(ei, this)), e && !g?.hidden) return p(y, this).begin();
+			f(dr, this, ni).call(this), clearTimeout(p(ur, this)), m(ur, this, void 0), p(y, this).end?.();
+		}), m(y, this, e), m(ir, this, t);
 	}
 	get opened() {
-		return m(lr, this) !== void 0;
+		return p(ur, this) !== void 0;
 	}
 	update() {
-		m(cr, this) ?? h(cr, this, setTimeout(m(dr, this), ln));
+		p(lr, this) ?? m(lr, this, setTimeout(p(ei, this), un));
 	}
 	open() {
-		p(ur, this, ti).call(this), this.opened || this.pollLater(), h(ar, this, m(ir, this).waits);
-		let e = m(b, this).url(), t = e && !m(ar, this) && function() {
+		f(dr, this, ni).call(this), this.opened || this.pollLater(), m(or, this, p(ar, this).waits);
+		let e = p(y, this).url(), t = e && !p(or, this) && function() {
 			let e = globalThis.window?.top;
 			return !e || e === window || e.length > 0 && e[0] === window;
-		}() && i(() => ((e) => tr() ? new on(e) : new EventSource(e))(e));
+		}() && i(() => ((e) => nr() ? new sn(e) : new EventSource(e))(e));
 		if (!t) return !1;
-		h(or, this, t), h(sr, this, Date.now() + dn);
-		let n = 1e400, r = () => h(sr, this, Date.now() + er * n);
+		m(sr, this, t), m(cr, this, Date.now() + er);
+		let n = 1e400, r = () => m(cr, this, Date.now() + tr * n);
 		t.addEventListener("heartbeat", (e) => {
-			n = nr(e).every, r();
+			n = rr(e).every, r();
 		});
-		for (let [e, n] of Object.entries(m(b, this).events)) t.addEventListener(e, (e) => {
-			this.works = !0, m(ir, this).worked(), r(), n(nr(e));
+		for (let [e, n] of Object.entries(p(y, this).events)) t.addEventListener(e, (e) => {
+			this.works = !0, p(ar, this).worked(), r(), n(rr(e));
 		});
 		return t.onerror = () => {
-			tr() && t.close(), t.readyState === 2 && m(ir, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, h(sr, this, Date.now() + dn);
+			nr() && t.close(), t.readyState === 2 && p(ar, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, m(cr, this, Date.now() + er);
 		}, !0;
 	}
-	pollLater(e = m(rr, this) * (1 + Math.random() / 2)) {
+	pollLater(e = p(ir, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(m(lr, this)), h(lr, this, setTimeout(() => {
+		clearTimeout(p(ur, this)), m(ur, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > m(sr, this);
-			e && this.works && m(b, this).silent?.(), (e || m(ar, this) || m(or, this)?.readyState === 2 || Date.now() > t + un) && this.open(), m(b, this).poll();
+			let e = Date.now() > p(cr, this);
+			e && this.works && p(y, this).silent?.(), (e || p(or, this) || p(sr, this)?.readyState === 2 || Date.now() > t + dn) && this.open(), p(y, this).poll();
 		}, e));
 	}
 };
-function ti() {
-	m(or, this)?.close(), h(or, this, void 0), h(sr, this, 1e400), this.works = !1;
+function ni() {
+	p(sr, this)?.close(), m(sr, this, void 0), m(cr, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var ni = 100, ri = 5e3, ii = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), ai = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), si = /* @__PURE__ */ new WeakMap(), ci = /* @__PURE__ */ new WeakMap(), li = /* @__PURE__ */ new WeakMap(), ui = /* @__PURE__ */ new WeakMap(), di = /* @__PURE__ */ new WeakMap(), ea = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakSet(), ta = class {
+var ri = 100, ii = 5e3, ai = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), oi = /* @__PURE__ */ new WeakMap(), si = /* @__PURE__ */ new WeakMap(), ci = /* @__PURE__ */ new WeakMap(), li = /* @__PURE__ */ new WeakMap(), ui = /* @__PURE__ */ new WeakMap(), di = /* @__PURE__ */ new WeakMap(), ea = /* @__PURE__ */ new WeakMap(), ta = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakSet(), na = class {
 	constructor(e) {
-		v(this, C), f(this, ii, void 0), f(this, x, /* @__PURE__ */ new Map()), f(this, S, void 0), f(this, ai, new it()), f(this, oi, /* @__PURE__ */ new Set()), f(this, si, /* @__PURE__ */ new Set()), f(this, ci, /* @__PURE__ */ new Set()), f(this, li, 0), f(this, ui, void 0), f(this, di, !1), f(this, ea, 0), h(ii, this, e), h(S, this, new ei({
-			wanted: () => aa.call(p(C, this)),
-			begin: () => p(C, this, na).call(this),
+		_(this, S), d(this, ai, void 0), d(this, b, /* @__PURE__ */ new Map()), d(this, x, void 0), d(this, oi, new at()), d(this, si, /* @__PURE__ */ new Set()), d(this, ci, /* @__PURE__ */ new Set()), d(this, li, /* @__PURE__ */ new Set()), d(this, ui, 0), d(this, di, void 0), d(this, ea, !1), d(this, ta, 0), m(ai, this, e), m(x, this, new ti({
+			wanted: () => oa.call(f(S, this)),
+			begin: () => f(S, this, ra).call(this),
 			end: () => this.end(),
-			url: () => m(ci, this).size > 0 ? e.url([...m(ci, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => p(C, this, ca).call(this, t(e))])),
+			url: () => p(li, this).size > 0 ? e.url([...p(li, this)]) : void 0,
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => f(S, this, la).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => p(C, this, sa).call(this, (e) => !m(S, this).works || !m(ci, this).has(e))
+			poll: () => f(S, this, ca).call(this, (e) => !p(x, this).works || !p(li, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -307,165 +307,165 @@ var ni = 100, ri = 5e3, ii = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ 
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(ct(e, (e, t) => a.push(setTimeout(() => eo(i, e, t)))));
+		}, a = [], o = new Set(lt(e, (e, t) => a.push(setTimeout(() => to(i, e, t)))));
 		for (let e of o) {
-			let n = m(x, this).get(e) ?? {
+			let n = p(b, this).get(e) ?? {
 				likes: void 0,
 				followers: /* @__PURE__ */ new Set(),
 				heard: -1e400
 			};
-			m(x, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
+			p(b, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
 		}
-		return m(S, this).update(), () => {
+		return p(x, this).update(), () => {
 			for (let e of a) clearTimeout(e);
 			for (let e of o) {
-				let t = m(x, this).get(e);
-				t?.followers.delete(i) && t.followers.size === 0 && m(x, this).delete(e);
+				let t = p(b, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && p(b, this).delete(e);
 			}
-			m(S, this).update();
+			p(x, this).update();
 		};
 	}
 	prefer(e) {
 		let t = { id: e };
-		return m(si, this).add(t), p(C, this, ia).call(this, ni), () => void m(si, this).delete(t);
+		return p(ci, this).add(t), f(S, this, aa).call(this, ri), () => void p(ci, this).delete(t);
 	}
 	end() {
-		clearTimeout(m(ui, this)), h(ui, this, void 0), h(li, this, 0);
+		clearTimeout(p(di, this)), m(di, this, void 0), m(ui, this, 0);
 	}
 	async read(e, t) {
-		if (e.length === 0 || m(ai, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : m(ii, this).cachedFor), r = m(ea, this);
-		for (let t of e) m(oi, this).add(t);
+		if (e.length === 0 || p(oi, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : p(ai, this).cachedFor), r = p(ta, this);
+		for (let t of e) p(si, this).add(t);
 		try {
 			var i;
-			let r = await m(ii, this).counts(e, (e, t) => p(C, this, la).call(this, e, t), t);
-			return m(ai, this).worked(), h(ea, this, (i = m(ea, this), ++i)), p(C, this, ca).call(this, r, n), aa.call(p(C, this)) || m(S, this).update(), !r.stale;
+			let r = await p(ai, this).counts(e, (e, t) => f(S, this, ua).call(this, e, t), t);
+			return p(oi, this).worked(), m(ta, this, (i = p(ta, this), ++i)), f(S, this, la).call(this, r, n), oa.call(f(S, this)) || p(x, this).update(), !r.stale;
 		} catch (t) {
-			m(ai, this).failed(t), !m(S, this).works && r === m(ea, this) && this.fresh(!0);
-			for (let n of e) p(C, this, la).call(this, t, n);
+			p(oi, this).failed(t), !p(x, this).works && r === p(ta, this) && this.fresh(!0);
+			for (let n of e) f(S, this, ua).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) m(oi, this).delete(t);
+			for (let t of e) p(si, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== m(di, this) && (h(di, this, e), this.showAll());
+		e !== p(ea, this) && (m(ea, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of m(x, this).values()) e.likes && p(C, this, ua).call(this, e, e.likes);
+		for (let e of p(b, this).values()) e.likes && f(S, this, da).call(this, e, e.likes);
 	}
 };
-function na() {
-	let e = !m(S, this).opened;
-	p(C, this, ra).call(this), p(C, this, sa).call(this, () => e);
-}
 function ra() {
-	let { opened: e } = m(S, this), t = new Set([...m(si, this)].map(({ id: e }) => e)), n = p(C, this, oa).call(this, da), r = m(ii, this).streamable(function(e, t) {
+	let e = !p(x, this).opened;
+	f(S, this, ia).call(this), f(S, this, ca).call(this, () => e);
+}
+function ia() {
+	let { opened: e } = p(x, this), t = new Set([...p(ci, this)].map(({ id: e }) => e)), n = f(S, this, sa).call(this, eo), r = p(ai, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => m(ci, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => p(li, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !m(ci, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < m(li, this)) return p(C, this, ia).call(this, Math.min(m(li, this) - Date.now(), ri));
-		h(li, this, Date.now() + ri);
+		if (!r.some((e) => !p(li, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < p(ui, this)) return f(S, this, aa).call(this, Math.min(p(ui, this) - Date.now(), ii));
+		m(ui, this, Date.now() + ii);
 	}
-	h(ci, this, new Set(r)), m(S, this).open();
+	m(li, this, new Set(r)), p(x, this).open();
 }
-function ia(e) {
-	m(S, this).opened && (m(ui, this) ?? h(ui, this, setTimeout(() => {
-		h(ui, this, void 0), p(C, this, ra).call(this);
+function aa(e) {
+	p(x, this).opened && (p(di, this) ?? m(di, this, setTimeout(() => {
+		m(di, this, void 0), f(S, this, ia).call(this);
 	}, e)));
 }
-function aa() {
-	return [...m(x, this).values()].some((e) => da(e) || !e.likes);
-}
-function oa(e) {
-	return [...m(x, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+function oa() {
+	return [...p(b, this).values()].some((e) => eo(e) || !e.likes);
 }
 function sa(e) {
-	let t = p(C, this, oa).call(this, (t, n) => !m(oi, this).has(n) && (!t.likes || da(t) && e(n)));
-	this.read(t, m(S, this).works && t.some((e) => m(ci, this).has(e)));
+	return [...p(b, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
-function ca({ videos: e, stale: t = m(di, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && m(S, this).works ? m(di, this) : t, n);
+function ca(e) {
+	let t = f(S, this, sa).call(this, (t, n) => !p(si, this).has(n) && (!t.likes || eo(t) && e(n)));
+	this.read(t, p(x, this).works && t.some((e) => p(li, this).has(e)));
+}
+function la({ videos: e, stale: t = p(ea, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && p(x, this).works ? p(ea, this) : t, n);
 	for (let t of e) {
-		let e = m(x, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), p(C, this, ua).call(this, e, t));
+		let e = p(b, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), f(S, this, da).call(this, e, t));
 	}
 }
-function la(e, t) {
-	let n = m(x, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) eo(r, e, t);
-}
 function ua(e, t) {
+	let n = p(b, this).get(t);
+	if (n && !n.likes) for (let r of [...n.followers]) to(r, e, t);
+}
+function da(e, t) {
 	let n = this.shown({
 		...t,
-		stale: m(di, this)
+		stale: p(ea, this)
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var da = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function eo({ failed: e, told: t }, n, r) {
+var eo = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function to({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/like-error.ts
-var w = class extends Error {
+var C = class extends Error {
 	constructor(e, t, n, r) {
-		super(`like counter: ${t}`), y(this, "kind", void 0), y(this, "retryAfter", void 0), y(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
+		super(`like counter: ${t}`), v(this, "kind", void 0), v(this, "retryAfter", void 0), v(this, "status", void 0), this.kind = e, this.retryAfter = n, this.status = r;
 	}
 }, 
 // client/src/requests.ts
-to = 1e4;
-async function no(e, t, n) {
-	let r;
+no = 1e4, ro = 35e3;
+async function io(e, t, n) {
+	let r = (t.method ?? "GET") === "GET", i;
 	try {
-		let i = n ? { authorization: `Bearer ${n}` } : {};
-		r = await fetch(e, {
+		let a = n ? { authorization: `Bearer ${n}` } : {};
+		i = await fetch(e, {
 			...t,
-			headers: i,
-			signal: AbortSignal.timeout?.(to)
+			headers: a,
+			signal: AbortSignal.timeout?.(r ? no : ro)
 		});
 	} catch {
-		let n = `COUNTER_${(t.method ?? "GET") === "GET" ? "GATEWAY" : "API"}_ORIGINS`;
-		throw new w("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow this page's origin (${n})`, 0);
+		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`;
+		throw new C("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow this page's origin (${t})`, 0);
 	}
-	let { ok: i, status: a } = r, o = await r.json().catch(() => void 0);
-	if (i && o) return o;
-	let s = a >= 400 && a < 500 && a !== 408 && a !== 429;
-	throw new w("failed", o?.detail ?? `unexpected answer with status ${a}`, s ? void 0 : tt(r), a);
+	let { ok: a, status: o } = i, s = await i.json().catch(() => void 0);
+	if (a && s) return s;
+	let c = o >= 400 && o < 500 && o !== 408 && o !== 429;
+	throw new C("failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : nt(i), o);
 }
-var ro = (e) => String(e).replace(/\/+$/, ""), io = (e) => `/likes/${encodeURIComponent(e)}`, 
+var ao = (e) => String(e).replace(/\/+$/, ""), oo = (e) => `/likes/${encodeURIComponent(e)}`, 
 // client/src/gateway.ts
-ao = (e) => ({
+so = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), oo = /* @__PURE__ */ new WeakMap(), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakSet(), lo = class {
+}), co = /* @__PURE__ */ new WeakMap(), lo = /* @__PURE__ */ new WeakMap(), uo = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), es = class {
 	constructor(e = "", t = 200, n) {
-		v(this, T), f(this, oo, void 0), f(this, so, void 0), f(this, co, void 0), h(oo, this, ro(e)), h(so, this, t), h(co, this, n);
+		_(this, w), d(this, co, void 0), d(this, lo, void 0), d(this, uo, void 0), m(co, this, ao(e)), m(lo, this, t), m(uo, this, n);
 	}
-	async counts(e, t = g) {
-		let n = ct(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await p(T, this, uo).call(this, `videos/likes?${tn(e)}`));
+	async counts(e, t = h) {
+		let n = lt(e, t), r = [];
+		for (let e of this.groups(n)) r.push(await f(w, this, ts).call(this, `videos/likes?${nn(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
-		for (let e of n) i.has(e) || t(st(e, "the gateway left it out; it may be older than this client"), e);
+		for (let e of n) i.has(e) || t(ct(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ao(r)
+			...so(r)
 		};
 	}
 	async history(e, t = {}) {
-		ct([e], g);
+		lt([e], h);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return p(T, this, uo).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return f(w, this, ts).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r?.toISOString(),
 			to: i?.toISOString(),
@@ -473,31 +473,31 @@ ao = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return ct([e], g), p(T, this, uo).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return lt([e], h), f(w, this, ts).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t?.toISOString(),
 			to: n?.toISOString(),
 			tz: r
 		});
 	}
 	trending(e = {}) {
-		return p(T, this, uo).call(this, "videos/trending", {
+		return f(w, this, ts).call(this, "videos/trending", {
 			...e,
 			of: "both"
-		}, m(co, this));
+		}, p(uo, this));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await p(T, this, uo).call(this, `totals?${tn(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await f(w, this, ts).call(this, `totals?${nn(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ao(n)
+			...so(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return p(T, this, es).call(this, `${t}/stream?${tn(e)}&heartbeat=1`);
+		return f(w, this, ns).call(this, `${t}/stream?${nn(e)}&heartbeat=1`);
 	}
 	trendingStream({ window: e, limit: t, tz: n }) {
-		return p(T, this, es).call(this, "videos/trending/stream", {
+		return f(w, this, ns).call(this, "videos/trending/stream", {
 			window: e,
 			limit: t,
 			tz: n,
@@ -506,81 +506,81 @@ ao = (e) => ({
 		});
 	}
 	groups(e) {
-		return dt(e, m(so, this));
+		return en(e, p(lo, this));
 	}
 };
-async function uo(e, t, n) {
+async function ts(e, t, n) {
 	let r = {
 		...i(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(to)
-	}, a = await fetch(p(T, this, es).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(no)
+	}, a = await fetch(f(w, this, ns).call(this, e, t), r);
 	if (a.ok) return a.json();
 	let o = await a.json().catch(() => ({}));
 	throw Error(`like counter: ${o.detail ?? `the gateway answered ${a.status}`}`, { cause: a });
 }
-function es(e, t = {}) {
+function ns(e, t = {}) {
 	let n = Object.entries(t).flatMap(([e, t]) => t === void 0 ? [] : [[e, String(t)]]);
-	return `${m(oo, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+	return `${p(co, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ts = 1e3, ns = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakSet(), as = class {
+var rs = 1e3, is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), ss = class {
 	constructor(e) {
-		v(this, O), f(this, ns, void 0), f(this, rs, /* @__PURE__ */ new Set()), f(this, E, new ei({
-			wanted: () => m(rs, this).size > 0,
-			begin: () => p(O, this, os).call(this),
-			end: () => p(O, this, ss).call(this),
-			url: () => m(ns, this).url,
+		_(this, D), d(this, is, void 0), d(this, as, /* @__PURE__ */ new Set()), d(this, T, new ti({
+			wanted: () => p(as, this).size > 0,
+			begin: () => f(D, this, cs).call(this),
+			end: () => f(D, this, ls).call(this),
+			url: () => p(is, this).url,
 			events: {
-				feed_state: ({ stale: e }) => p(O, this, ls).call(this, e),
-				trending: (e) => p(O, this, us).call(this, e)
+				feed_state: ({ stale: e }) => f(D, this, ds).call(this, e),
+				trending: (e) => f(D, this, ec).call(this, e)
 			},
-			silent: () => p(O, this, ls).call(this, !0),
-			poll: () => void p(O, this, cs).call(this)
-		})), f(this, is, new it()), f(this, D, void 0), h(ns, this, e);
+			silent: () => f(D, this, ds).call(this, !0),
+			poll: () => void f(D, this, us).call(this)
+		})), d(this, os, new at()), d(this, E, void 0), m(is, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return m(D, this) && t(m(D, this)), m(rs, this).add(t), m(E, this).update(), () => {
-			m(rs, this).delete(t), m(E, this).update();
+		return p(E, this) && t(p(E, this)), p(as, this).add(t), p(T, this).update(), () => {
+			p(as, this).delete(t), p(T, this).update();
 		};
 	}
 };
-function os() {
-	m(E, this).opened || m(E, this).pollLater(m(E, this).open() ? ts : 0);
+function cs() {
+	p(T, this).opened || p(T, this).pollLater(p(T, this).open() ? rs : 0);
 }
-function ss() {
-	m(rs, this).size === 0 && h(D, this, void 0);
+function ls() {
+	p(as, this).size === 0 && m(E, this, void 0);
 }
-async function cs() {
-	if (m(E, this).works && m(D, this) || m(is, this).waits) return;
-	let e = m(D, this);
+async function us() {
+	if (p(T, this).works && p(E, this) || p(os, this).waits) return;
+	let e = p(E, this);
 	try {
-		let t = await m(ns, this).request();
-		m(is, this).worked(), m(E, this).opened && (!m(E, this).works || m(D, this) === e) && p(O, this, us).call(this, t);
+		let t = await p(is, this).request();
+		p(os, this).worked(), p(T, this).opened && (!p(T, this).works || p(E, this) === e) && f(D, this, ec).call(this, t);
 	} catch (e) {
-		m(is, this).failed(e), m(E, this).works || p(O, this, ls).call(this, !0);
+		p(os, this).failed(e), p(T, this).works || f(D, this, ds).call(this, !0);
 	}
 }
-function ls(e) {
-	m(D, this) && p(O, this, us).call(this, {
-		...m(D, this),
+function ds(e) {
+	p(E, this) && f(D, this, ec).call(this, {
+		...p(E, this),
 		stale: e
 	});
 }
-function us({ now: e, last: t, stale: n }) {
+function ec({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(m(D, this))) {
-		h(D, this, r);
-		for (let e of [...m(rs, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(p(E, this))) {
+		m(E, this, r);
+		for (let e of [...p(as, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var ds = {
+var tc = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -593,7 +593,7 @@ var ds = {
 			windows: n
 		}]
 	})
-}, ec = ({ id: e, total: t, windows: n }) => ({
+}, nc = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -601,16 +601,16 @@ var ds = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), tc = /* @__PURE__ */ new WeakMap(), nc = /* @__PURE__ */ new WeakMap(), rc = class extends ta {
+}), rc = /* @__PURE__ */ new WeakMap(), ic = /* @__PURE__ */ new WeakMap(), ac = class extends na {
 	constructor(...e) {
-		super(...e), f(this, tc, -1e400), f(this, nc, void 0);
+		super(...e), d(this, rc, -1e400), d(this, ic, void 0);
 	}
 	fresh(e, t) {
-		!e && t && h(tc, this, Math.max(m(tc, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && m(rc, this, Math.max(p(rc, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + m(tc, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + p(rc, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -620,141 +620,141 @@ var ds = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (m(nc, this) ?? h(nc, this, setTimeout(() => {
-			h(nc, this, void 0), this.showAll();
+		return Number.isFinite(r) && (p(ic, this) ?? m(ic, this, setTimeout(() => {
+			m(ic, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(m(nc, this)), h(nc, this, void 0);
+		super.end(), clearTimeout(p(ic, this)), m(ic, this, void 0);
 	}
 }, 
 // client/src/index.ts
-ic = (e) => console.error(e), ac = ({ totals: e, ...t }) => ({
+oc = (e) => console.error(e), sc = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), oc = /* @__PURE__ */ new WeakMap(), sc = /* @__PURE__ */ new WeakMap(), cc = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakSet(), dc = class extends lo {
+}), cc = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), el = /* @__PURE__ */ new WeakSet(), tl = class extends es {
 	constructor(...e) {
-		super(...e), v(this, uc), f(this, oc, new rc({
-			counts: (e, t) => p(uc, this, el).call(this, e, t),
+		super(...e), _(this, el), d(this, cc, new ac({
+			counts: (e, t) => f(el, this, nl).call(this, e, t),
 			cachedFor: 0,
-			events: ds,
+			events: tc,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), f(this, sc, new ta({
-			counts: (e, t, n) => p(uc, this, tl).call(this, e, t, n),
+		})), d(this, lc, new na({
+			counts: (e, t, n) => f(el, this, rl).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...ds,
-				totals: ac
+				...tc,
+				totals: sc
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => m(cc, this) ? this.stream(e, "totals") : this.stream(e)
-		})), f(this, cc, !0), f(this, lc, /* @__PURE__ */ new Map());
+			url: (e) => p(uc, this) ? this.stream(e, "totals") : this.stream(e)
+		})), d(this, uc, !0), d(this, dc, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = ic) {
-		return m(oc, this).follow(e, t, n);
+	follow(e, t, n = oc) {
+		return p(cc, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = ic, { live: r = !0 } = {}) {
-		return m(sc, this).follow(e, t, n, r);
+	followTotals(e, t, n = oc, { live: r = !0 } = {}) {
+		return p(lc, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return m(sc, this).read([String(e)], !0);
+		return p(lc, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [m(oc, this), m(sc, this)].map((t) => t.prefer(String(e)));
+		let t = [p(cc, this), p(lc, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
-		let n = this.trendingStream(e), r = m(lc, this).get(n) ?? new as({
+		let n = this.trendingStream(e), r = p(dc, this).get(n) ?? new ss({
 			request: () => this.trending(e),
 			url: n
 		});
-		return m(lc, this).set(n, r), r.follow(t);
+		return p(dc, this).set(n, r), r.follow(t);
 	}
 };
-async function el(e, t) {
+async function nl(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(ec)
+		videos: n.videos.map(nc)
 	};
 }
-async function tl(e, t, n) {
+async function rl(e, t, n) {
 	try {
-		if (m(cc, this)) return ac(await this.totals(e, n));
+		if (p(uc, this)) return sc(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await p(uc, this, el).call(this, e, t);
-	return h(cc, this, !1), r;
+	let r = await f(el, this, nl).call(this, e, t);
+	return m(uc, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, rl = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function il(e) {
-	let t = ro(e), n = rl.get(t) ?? new dc(t);
-	return rl.set(t, n), n;
+var t = globalThis, al = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ol(e) {
+	let t = ao(e), n = al.get(t) ?? new tl(t);
+	return al.set(t, n), n;
 }
 // client/src/like-counter-element.ts
-var al, ol = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", sl = /* @__PURE__ */ new WeakMap(), cl = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakMap(), dl = /* @__PURE__ */ new WeakMap(), eu = /* @__PURE__ */ new WeakSet(), n = class extends of {
+var sl, cl = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakMap(), dl = /* @__PURE__ */ new WeakMap(), eu = /* @__PURE__ */ new WeakMap(), tu = /* @__PURE__ */ new WeakMap(), nu = /* @__PURE__ */ new WeakSet(), n = class extends cf {
 	constructor(...e) {
-		super(...e), v(this, eu), f(this, sl, void 0), f(this, cl, {}), f(this, ll, {}), f(this, ul, void 0), f(this, dl, void 0);
+		super(...e), _(this, nu), d(this, ll, void 0), d(this, ul, {}), d(this, dl, {}), d(this, eu, void 0), d(this, tu, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		h(dl, this, e), d(this, "video", e);
+		m(tu, this, e), u(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
 	}
 	set gateway(e) {
-		d(this, "gateway", e);
+		u(this, "gateway", e);
 	}
 	connectedCallback() {
-		ee(this, ["video", "gateway"]), this.shadowRoot || a(this, ol, l(), c("span", "count"), document.createElement("i")), p(eu, this, nu).call(this);
+		ee(this, ["video", "gateway"]), this.shadowRoot || a(this, cl, l(), c("span", "count"), document.createElement("i")), f(nu, this, iu).call(this);
 	}
 	disconnectedCallback() {
-		m(sl, this)?.call(this), h(sl, this, void 0);
+		p(ll, this)?.call(this), m(ll, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && h(ul, this, re(n)), m(sl, this) && (e === "video" || e === "gateway" || e === "live" ? p(eu, this, nu).call(this) : n !== t && p(eu, this, ru).call(this, m(ll, this)));
+		e === "total" && m(eu, this, ie(n)), p(ll, this) && (e === "video" || e === "gateway" || e === "live" ? f(nu, this, iu).call(this) : n !== t && f(nu, this, au).call(this, p(dl, this)));
 	}
 };
-function nu() {
-	m(sl, this)?.call(this);
-	let e = u(this, m(dl, this)), t = il(this.gateway ?? al.gatewayOf(this)), n = m(cl, this);
-	h(cl, this, {
+function iu() {
+	p(ll, this)?.call(this);
+	let e = te(this, p(tu, this)), t = ol(this.gateway ?? sl.gatewayOf(this)), n = p(ul, this);
+	m(ul, this, {
 		id: e,
 		counter: t
-	}), n.id !== void 0 && e !== n.id && h(ul, this, void 0), p(eu, this, ru).call(this, e === n.id && t === n.counter ? m(ll, this) : {});
-	let r = t.followTotals(e === void 0 ? [] : [e], (e) => p(eu, this, ru).call(this, e), (e) => {
-		p(eu, this, ru).call(this, {
-			...m(ll, this),
-			stale: (m(ll, this).total ?? m(ul, this)) !== void 0,
+	}), n.id !== void 0 && e !== n.id && m(eu, this, void 0), f(nu, this, au).call(this, e === n.id && t === n.counter ? p(dl, this) : {});
+	let r = t.followTotals(e === void 0 ? [] : [e], (e) => f(nu, this, au).call(this, e), (e) => {
+		f(nu, this, au).call(this, {
+			...p(dl, this),
+			stale: (p(dl, this).total ?? p(eu, this)) !== void 0,
 			error: e
-		}), le(this, e);
-	}, { live: !ne(this, "live") }), i = e === void 0 ? void 0 : ce(this, () => t.prefer(e));
-	h(sl, this, () => {
+		}), ue(this, e);
+	}, { live: !re(this, "live") }), i = e === void 0 ? void 0 : le(this, () => t.prefer(e));
+	m(ll, this, () => {
 		r(), i?.();
 	});
 }
-function ru(e) {
-	let { total: t = m(ul, this), stale: n, error: r } = h(ll, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
-	i.textContent = ae(this, t), a.textContent = t === void 0 ? "" : ` ${p(eu, this, iu).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), d(this, "error", r?.message);
+function au(e) {
+	let { total: t = p(eu, this), stale: n, error: r } = m(dl, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = oe(this, t), a.textContent = t === void 0 ? "" : ` ${f(nu, this, ou).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), u(this, "error", r?.message);
 }
-function iu(e) {
+function ou(e) {
 	let t = this.getAttribute("label");
-	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ie(this)).select(e)}`) ?? t;
+	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ae(this)).select(e)}`) ?? t;
 }
-al = n, y(n, "observedAttributes", [
+sl = n, v(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -769,51 +769,51 @@ al = n, y(n, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), y(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", n);
-var au = 1e4, ou = 4, su = /* @__PURE__ */ new WeakMap(), cu = /* @__PURE__ */ new WeakMap(), lu = /* @__PURE__ */ new WeakMap(), uu = /* @__PURE__ */ new WeakMap(), du = /* @__PURE__ */ new WeakSet(), ed = class {
+]), v(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", n);
+var su = 1e4, cu = 4, lu = /* @__PURE__ */ new WeakMap(), uu = /* @__PURE__ */ new WeakMap(), du = /* @__PURE__ */ new WeakMap(), ed = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakSet(), nd = class {
 	constructor(e) {
-		v(this, du), y(this, "region", c("div", "status")), f(this, su, c("span", "message")), f(this, cu, void 0), f(this, lu, void 0), f(this, uu, 0), h(cu, this, e), this.region.setAttribute("role", "status"), this.region.append(m(su, this));
+		_(this, td), v(this, "region", c("div", "status")), d(this, lu, c("span", "message")), d(this, uu, void 0), d(this, du, void 0), d(this, ed, 0), m(uu, this, e), this.region.setAttribute("role", "status"), this.region.append(p(lu, this));
 	}
 	say(e) {
-		if (clearTimeout(m(lu, this)), m(uu, this) && cancelAnimationFrame(m(uu, this)), m(su, this).textContent = "", !e) return m(su, this).removeAttribute("popover");
-		h(lu, this, setTimeout(() => this.say(""), au)), "showPopover" in m(su, this) && getComputedStyle(m(su, this)).position === "fixed" && p(du, this, td).call(this), m(su, this).textContent = e;
+		if (clearTimeout(p(du, this)), p(ed, this) && cancelAnimationFrame(p(ed, this)), p(lu, this).textContent = "", !e) return p(lu, this).removeAttribute("popover");
+		m(du, this, setTimeout(() => this.say(""), su)), "showPopover" in p(lu, this) && getComputedStyle(p(lu, this)).position === "fixed" && f(td, this, rd).call(this), p(lu, this).textContent = e;
 	}
 };
-function td() {
-	let e = m(su, this);
-	if (h(uu, this, requestAnimationFrame(() => p(du, this, td).call(this))), !e.isConnected) return;
+function rd() {
+	let e = p(lu, this);
+	if (m(ed, this, requestAnimationFrame(() => f(td, this, rd).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = m(cu, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - ou);
-	e.style.setProperty("--x", `${Math.max(ou, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = p(uu, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - cu);
+	e.style.setProperty("--x", `${Math.max(cu, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var nd = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", rd = {
+var id = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", ad = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like."
-}, id = /* @__PURE__ */ new Set(), ad, od = /* @__PURE__ */ new WeakMap(), sd = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), ef = /* @__PURE__ */ new WeakMap(), tf = /* @__PURE__ */ new WeakMap(), nf = /* @__PURE__ */ new WeakMap(), rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakSet(), r = class extends of {
+}, od = /* @__PURE__ */ new Set(), sd, cd = /* @__PURE__ */ new WeakMap(), ld = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), ef = /* @__PURE__ */ new WeakMap(), tf = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), nf = /* @__PURE__ */ new WeakMap(), rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakSet(), r = class extends cf {
 	constructor(...e) {
-		super(...e), v(this, j), f(this, od, void 0), f(this, sd, void 0), f(this, k, void 0), f(this, cd, {}), f(this, ld, {}), f(this, ud, !1), f(this, dd, {}), f(this, A, {}), f(this, ef, !1), f(this, tf, !1), f(this, nf, void 0), f(this, rf, void 0), f(this, af, void 0);
+		super(...e), _(this, A), d(this, cd, void 0), d(this, ld, void 0), d(this, O, void 0), d(this, ud, {}), d(this, dd, {}), d(this, ef, !1), d(this, tf, {}), d(this, k, {}), d(this, nf, !1), d(this, rf, !1), d(this, af, void 0), d(this, of, void 0), d(this, sf, void 0);
 	}
 	static get viewer() {
-		return ad;
+		return sd;
 	}
 	static set viewer(e) {
-		ad = e;
-		for (let e of id) p(j, e, uf).call(e);
+		sd = e;
+		for (let e of od) f(A, e, ep).call(e);
 	}
 	get viewer() {
-		return m(od, this) ?? ad;
+		return p(cd, this) ?? sd;
 	}
 	set viewer(e) {
-		e !== m(od, this) && (h(od, this, e), p(j, this, uf).call(this));
+		e !== p(cd, this) && (m(cd, this, e), f(A, this, ep).call(this));
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		h(sd, this, e), d(this, "video", e);
+		m(ld, this, e), u(this, "video", e);
 	}
 	get disabled() {
 		return this.hasAttribute("disabled");
@@ -836,105 +836,105 @@ var nd = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 			"video",
 			"viewer",
 			"disabled"
-		]), m(k, this) ?? h(k, this, p(j, this, cf).call(this)), id.add(this), p(j, this, df).call(this);
+		]), p(O, this) ?? m(O, this, f(A, this, uf).call(this)), od.add(this), f(A, this, tp).call(this);
 	}
 	disconnectedCallback() {
-		id.delete(this), p(j, this, uf).call(this);
+		od.delete(this), f(A, this, ep).call(this);
 	}
 	formDisabledCallback() {
-		m(k, this) && (m(k, this).button.disabled = this.disabled || this.matches(":disabled"));
+		p(O, this) && (p(O, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		m(ef, this) || (e === "disabled" && !te(n) && (this.disabled = !1), e === "pressed" && (m(ld, this).liked = h(ud, this, te(n))), e === "total" && (m(ld, this).total = re(n)), p(j, this, uf).call(this));
+		p(nf, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(dd, this).liked = m(ef, this, ne(n))), e === "total" && (p(dd, this).total = ie(n)), f(A, this, ep).call(this));
 	}
 	focus(e) {
-		m(k, this)?.button.focus(e);
+		p(O, this)?.button.focus(e);
 	}
 };
-function sf() {
-	return u(this, m(sd, this));
+function lf() {
+	return te(this, p(ld, this));
 }
-function cf() {
+function uf() {
 	let e = c("button", "button"), t = {
 		button: e,
 		heart: l(),
 		label: c("span", "label"),
 		count: c("span", "count"),
-		message: new ed(e)
+		message: new nd(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => p(j, this, np).call(this, e), a(this, nd, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => f(A, this, ip).call(this, e), a(this, id, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
-		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || p(j, this, np).call(this, t);
+		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f(A, this, ip).call(this, t);
 	}), t;
 }
-function lf() {
-	let { button: e, label: t } = m(k, this);
-	t.textContent = this.getAttribute("label") || "Like", d(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
-}
-function uf() {
-	m(tf, this) || (h(tf, this, !0), queueMicrotask(() => {
-		h(tf, this, !1), p(j, this, df).call(this);
-	}));
-}
 function df() {
-	let e = m(rf, this);
-	if (m(af, this)?.call(this), h(rf, this, h(af, this, void 0)), !id.has(this)) return e && h(dd, this, {
-		liked: m(A, this).liked,
-		total: m(A, this).total
-	}), e?.();
-	let [t, n, r, i] = [
-		sf.call(p(j, this)),
-		this.viewer,
-		m(cd, this),
-		ep.call(p(j, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? m(ld, this) : {
-		...m(dd, this),
-		...m(ld, this)
-	};
-	m(ld, this).total !== void 0 && (o.liked ??= m(ud, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && m(A, this).total) ?? o.total);
-	let s = n && n === r.viewer && t === r.id;
-	s || p(j, this, ip).call(this, ""), h(cd, this, {
-		id: t,
-		viewer: n
-	}), h(dd, this, o), h(ld, this, {}), p(j, this, lf).call(this), this.formDisabledCallback(), p(j, this, tp).call(this, s ? m(A, this) : o), t !== void 0 && n && (h(rf, this, n.follow(t, (e) => p(j, this, tp).call(this, e), {
-		count: i,
-		live: !ne(this, "live"),
-		initial: o
-	})), i && h(af, this, ce(this, () => n.counter.prefer(t)))), e?.();
+	let { button: e, label: t } = p(O, this);
+	t.textContent = this.getAttribute("label") || "Like", u(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
 function ep() {
-	return !ne(this, "count");
+	p(rf, this) || (m(rf, this, !0), queueMicrotask(() => {
+		m(rf, this, !1), f(A, this, tp).call(this);
+	}));
 }
-function tp(e) {
-	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = m(k, this), u = m(A, this);
-	h(A, this, e), d(c, "aria-pressed", !!t), d(l, "fill", t ? "currentColor" : "none"), ee.textContent = ep.call(p(j, this)) ? ae(this, n) : "", h(ef, this, !0);
+function tp() {
+	let e = p(of, this);
+	if (p(sf, this)?.call(this), m(of, this, m(sf, this, void 0)), !od.has(this)) return e && m(tf, this, {
+		liked: p(k, this).liked,
+		total: p(k, this).total
+	}), e?.();
+	let [t, n, r, i] = [
+		lf.call(f(A, this)),
+		this.viewer,
+		p(ud, this),
+		np.call(f(A, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? p(dd, this) : {
+		...p(tf, this),
+		...p(dd, this)
+	};
+	p(dd, this).total !== void 0 && (o.liked ??= p(ef, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(k, this).total) ?? o.total);
+	let s = n && n === r.viewer && t === r.id;
+	s || f(A, this, op).call(this, ""), m(ud, this, {
+		id: t,
+		viewer: n
+	}), m(tf, this, o), m(dd, this, {}), f(A, this, df).call(this), this.formDisabledCallback(), f(A, this, rp).call(this, s ? p(k, this) : o), t !== void 0 && n && (m(of, this, n.follow(t, (e) => f(A, this, rp).call(this, e), {
+		count: i,
+		live: !re(this, "live"),
+		initial: o
+	})), i && m(sf, this, le(this, () => n.counter.prefer(t)))), e?.();
+}
+function np() {
+	return !re(this, "count");
+}
+function rp(e) {
+	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(O, this), te = p(k, this);
+	m(k, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = np.call(f(A, this)) ? oe(this, n) : "", m(nf, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
 		pending: i,
 		delayed: a,
 		stale: r,
 		"signed-out": o
-	})) d(this, e, n ? "" : null);
-	d(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), h(ef, this, !1);
-	let te = !t != !u.liked;
-	(te || !a != !u.delayed) && p(j, this, ip).call(this, a ? p(j, this, rp).call(this, "delayed") : ""), te && u.pending && !i && s && "kind" in s && p(j, this, ip).call(this, p(j, this, rp).call(this, s.kind)), s && s.message !== u.error?.message && le(this, s);
+	})) u(this, e, n ? "" : null);
+	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(nf, this, !1);
+	let ne = !t != !te.liked;
+	(ne || !a != !te.delayed) && f(A, this, op).call(this, a ? f(A, this, ap).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f(A, this, op).call(this, f(A, this, ap).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
 }
-function np(e) {
+function ip(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
-	})(e), m(tf, this) && p(j, this, df).call(this);
-	let { id: t, viewer: n } = m(cd, this);
-	if (p(j, this, ip).call(this, m(A, this).delayed ? p(j, this, rp).call(this, "delayed") : ""), t === void 0 || !n) return p(j, this, tp).call(this, {
-		...m(A, this),
+	})(e), p(rf, this) && f(A, this, tp).call(this);
+	let { id: t, viewer: n } = p(ud, this);
+	if (f(A, this, op).call(this, p(k, this).delayed ? f(A, this, ap).call(this, "delayed") : ""), t === void 0 || !n) return f(A, this, rp).call(this, {
+		...p(k, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
-	(m(nf, this)?.id !== t || m(nf, this).ended) && h(nf, this, {
+	(p(af, this)?.id !== t || p(af, this).ended) && m(af, this, {
 		id: t,
-		before: m(A, this).liked
+		before: p(k, this).liked
 	});
-	let r = m(nf, this);
-	h(dd, this, {}), n.toggle(t).then((e) => {
+	let r = p(af, this);
+	m(tf, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -946,20 +946,20 @@ function np(e) {
 		}));
 	}, (e) => {
 		let { kind: n = "failed", remedy: i } = e;
-		r.ended = !0, t === sf.call(p(j, this)) && (n !== "signed-out" || this.dispatchEvent(new Event("signedout", {
+		r.ended = !0, t === lf.call(f(A, this)) && (n !== "signed-out" || this.dispatchEvent(new Event("signedout", {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && tu("warn", i), n === "failed" && m(A, this).signedOut && le(this, e), p(j, this, ip).call(this, p(j, this, rp).call(this, n)));
+		}))) && (i && ru("warn", i), n === "failed" && p(k, this).signedOut && ue(this, e), f(A, this, op).call(this, f(A, this, ap).call(this, n)));
 	});
 }
-function rp(e) {
-	return this.getAttribute(`${e}-text`) ?? rd[e];
+function ap(e) {
+	return this.getAttribute(`${e}-text`) ?? ad[e];
 }
-function ip(e) {
-	m(k, this).message.say(e);
+function op(e) {
+	p(O, this).message.say(e);
 }
-y(r, "observedAttributes", [
+v(r, "observedAttributes", [
 	"video",
 	"count",
 	"live",
@@ -976,200 +976,200 @@ y(r, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), y(r, "formAssociated", !0);
-var ap = 6e4, op = 5e3, sp = {
+]), v(r, "formAssociated", !0);
+var sp = 6e4, cp = 5e3, lp = {
 	first: 500,
 	last: 3e4
-}, cp = 6e4, lp = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), up = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), dp = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), nm = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), rm = /* @__PURE__ */ new WeakMap(), im = /* @__PURE__ */ new WeakMap(), am = /* @__PURE__ */ new WeakMap(), om = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), sm = class e {
+}, up = 6e4, dp = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), nm = /* @__PURE__ */ new WeakMap(), rm = /* @__PURE__ */ new WeakMap(), im = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), am = /* @__PURE__ */ new WeakMap(), om = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), sm = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), cm = class e {
 	constructor(e) {
-		v(this, B), f(this, lp, void 0), f(this, M, void 0), f(this, N, void 0), f(this, P, 0), f(this, F, "idle"), f(this, up, void 0), f(this, I, void 0), f(this, dp, void 0), f(this, L, []), f(this, em, 0), f(this, tm, 0), f(this, nm, !1), f(this, R, 0), f(this, z, 0), f(this, rm, 0), f(this, im, []), f(this, am, void 0), f(this, om, void 0), h(lp, this, e);
+		_(this, B), d(this, dp, void 0), d(this, j, void 0), d(this, M, void 0), d(this, N, 0), d(this, P, "idle"), d(this, em, void 0), d(this, F, void 0), d(this, tm, void 0), d(this, I, []), d(this, nm, 0), d(this, rm, 0), d(this, im, !1), d(this, L, 0), d(this, R, 0), d(this, am, 0), d(this, om, []), d(this, z, void 0), d(this, sm, void 0), m(dp, this, e);
 	}
 	get liked() {
-		return m(F, this) === "await" ? m(up, this).liked : m(F, this) === "write" ? m(N, this).liked : m(M, this);
+		return p(P, this) === "await" ? p(em, this).liked : p(P, this) === "write" ? p(M, this).liked : p(j, this);
 	}
 	get pending() {
-		return m(F, this) !== "idle";
+		return p(P, this) !== "idle";
 	}
 	get unsent() {
-		return m(F, this) === "write" && m(N, this).until ? m(N, this) : void 0;
+		return p(P, this) === "write" && p(M, this).until ? p(M, this) : void 0;
 	}
 	get trace() {
 		return {
-			at: m(P, this),
+			at: p(N, this),
 			liked: this.liked,
-			receipts: m(L, this),
-			unanswered: m(F, this) === "write" || m(F, this) === "await"
+			receipts: p(I, this),
+			unanswered: p(P, this) === "write" || p(P, this) === "await"
 		};
 	}
 	get delayed() {
-		return m(F, this) === "write" && m(nm, this);
+		return p(P, this) === "write" && p(im, this);
 	}
 	get clickError() {
-		return m(am, this);
+		return p(z, this);
 	}
 	get readError() {
-		return m(om, this);
+		return p(sm, this);
 	}
 	get due() {
-		return m(I, this) ? 1e400 : m(F, this) === "await" ? Math.max(m(R, this), m(up, this).until) : m(F, this) === "write" ? m(em, this) : m(R, this);
+		return p(F, this) ? 1e400 : p(P, this) === "await" ? Math.max(p(L, this), p(em, this).until) : p(P, this) === "write" ? p(nm, this) : p(L, this);
 	}
 	busy(e) {
-		return this.pending || m(im, this).some(({ until: t }) => e < t + op);
+		return this.pending || p(om, this).some(({ until: t }) => e < t + cp);
 	}
 	assume(e) {
-		m(M, this) ?? h(M, this, e);
+		p(j, this) ?? m(j, this, e);
 	}
 	press(e, t, n) {
-		p(B, this, lm).call(this, {
+		f(B, this, um).call(this, {
 			liked: e,
-			at: Math.max(t, m(P, this) + 1),
+			at: Math.max(t, p(N, this) + 1),
 			...n && { until: n }
 		});
 	}
 	resume(e, t) {
-		p(B, this, cm).call(this, e.at) && (p(B, this, dm).call(this, {
+		f(B, this, lm).call(this, e.at) && (f(B, this, eh).call(this, {
 			...e,
-			until: t + ap
-		}), p(B, this, lm).call(this, e));
+			until: t + sp
+		}), f(B, this, um).call(this, e));
 	}
 	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && m(F, this) !== "write" && p(B, this, cm).call(this, e)) {
-			if (h(P, this, e), h(N, this, void 0), h(am, this, void 0), h(L, this, [.../* @__PURE__ */ new Set([...m(L, this), ...n])]), this.hear({}), r) {
+		if (t !== void 0 && p(P, this) !== "write" && f(B, this, lm).call(this, e)) {
+			if (m(N, this, e), m(M, this, void 0), m(z, this, void 0), m(I, this, [.../* @__PURE__ */ new Set([...p(I, this), ...n])]), this.hear({}), r) {
 				let n = Math.min(e, i);
-				h(F, this, "await"), h(up, this, {
+				m(P, this, "await"), m(em, this, {
 					liked: t,
 					at: e,
-					until: n + op
-				}), p(B, this, dm).call(this, {
+					until: n + cp
+				}), f(B, this, eh).call(this, {
 					liked: t,
 					at: e,
-					until: n + ap
+					until: n + sp
 				});
-			} else h(M, this, t), h(F, this, m(L, this).length > 0 ? "verify" : "idle");
+			} else m(j, this, t), m(P, this, p(I, this).length > 0 ? "verify" : "idle");
 		}
 	}
 	restored(t) {
-		if (m(F, this) === "write" && !t) return this;
-		let n = new e(m(lp, this));
-		return h(M, n, this.liked), h(L, n, m(L, this)), this.pending && h(F, n, "verify"), n;
+		if (p(P, this) === "write" && !t) return this;
+		let n = new e(p(dp, this));
+		return m(j, n, this.liked), m(I, n, p(I, this)), this.pending && m(P, n, "verify"), n;
 	}
 	hurry() {
-		h(em, this, m(tm, this));
+		m(nm, this, p(rm, this));
 	}
 	letGo() {
-		m(N, this) && h(N, this, {
-			liked: m(N, this).liked,
-			at: m(N, this).at
+		p(M, this) && m(M, this, {
+			liked: p(M, this).liked,
+			at: p(M, this).at
 		}), this.hurry();
 	}
 	hear({ click: e, receipt: t, lost: n }) {
-		h(dp, this, void 0), h(R, this, 0), t && m(L, this).push(t), n && p(B, this, dm).call(this, n), e && (m(I, this) && m(I, this).click.liked !== e.liked && (m(I, this).crossed = !0), e.at > m(P, this) || e.at === m(P, this) && (e.liked || !m(N, this)?.liked) ? (h(P, this, e.at), h(N, this, e), h(M, this, e.liked), h(am, this, void 0), h(z, this, 0), m(I, this) || h(F, this, "idle")) : m(N, this) && m(N, this).liked !== e.liked && p(B, this, th).call(this));
+		m(tm, this, void 0), m(L, this, 0), t && p(I, this).push(t), n && f(B, this, eh).call(this, n), e && (p(F, this) && p(F, this).click.liked !== e.liked && (p(F, this).crossed = !0), e.at > p(N, this) || e.at === p(N, this) && (e.liked || !p(M, this)?.liked) ? (m(N, this, e.at), m(M, this, e), m(j, this, e.liked), m(z, this, void 0), m(R, this, 0), p(F, this) || m(P, this, "idle")) : p(M, this) && p(M, this).liked !== e.liked && f(B, this, nh).call(this));
 	}
 	next(e) {
 		var t;
-		if (!(e < this.due)) return m(F, this) === "write" ? (h(z, this, (t = m(z, this), ++t)), h(I, this, {
-			click: m(N, this),
-			covers: m(L, this).length,
+		if (!(e < this.due)) return p(P, this) === "write" ? (m(R, this, (t = p(R, this), ++t)), m(F, this, {
+			click: p(M, this),
+			covers: p(I, this).length,
 			crossed: !1
-		}), { write: m(N, this) }) : (h(R, this, 1e400), h(dp, this, { after: m(L, this)[0] }));
+		}), { write: p(M, this) }) : (m(L, this, 1e400), m(tm, this, { after: p(I, this)[0] }));
 	}
 	wrote(e, t) {
-		let { click: n, covers: r, crossed: i } = m(I, this), a = n.liked === m(N, this).liked;
-		if (h(I, this, void 0), h(R, this, h(rm, this, 0)), h(nm, this, typeof e != "string"), typeof e == "string") return m(L, this).splice(0, r, e), h(M, this, n.liked), a && !i && h(F, this, "verify"), {
-			click: a ? m(N, this) : n,
+		let { click: n, covers: r, crossed: i } = p(F, this), a = n.liked === p(M, this).liked;
+		if (m(F, this, void 0), m(L, this, m(am, this, 0)), m(im, this, typeof e != "string"), typeof e == "string") return p(I, this).splice(0, r, e), m(j, this, n.liked), a && !i && m(P, this, "verify"), {
+			click: a ? p(M, this) : n,
 			receipt: e
 		};
-		let { retryAfter: o = 1e400 } = e, s = t + o < (m(N, this).until ?? 0), c = a && !s && (o > cp || m(z, this) >= 5);
-		return (s || o <= cp) && (h(tm, this, t + o), h(em, this, t + (c ? o : p(B, this, nh).call(this, m(z, this), o)))), c && (h(nm, this, !1), h(F, this, "idle"), h(N, this, void 0), h(am, this, e)), o < 1e400 ? { lost: p(B, this, dm).call(this, {
+		let { retryAfter: o = 1e400 } = e, s = t + o < (p(M, this).until ?? 0), c = a && !s && (o > up || p(R, this) >= 5);
+		return (s || o <= up) && (m(rm, this, t + o), m(nm, this, t + (c ? o : f(B, this, rh).call(this, p(R, this), o)))), c && (m(im, this, !1), m(P, this, "idle"), m(M, this, void 0), m(z, this, e)), o < 1e400 ? { lost: f(B, this, eh).call(this, {
 			...n,
-			until: t + ap
+			until: t + sp
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		return e === m(dp, this) && (h(dp, this, void 0), h(om, this, t instanceof w ? t : void 0), t instanceof w ? p(B, this, eh).call(this, t.retryAfter, r) : t.stale && !e.after ? (m(M, this) ?? h(M, this, t.liked), p(B, this, eh).call(this, 0, r)) : (h(rm, this, 0), m(L, this).shift(), t.abandoned && m(L, this).length === 0 && t.liked !== m(M, this) && h(am, this, new w("failed", "the click could not be confirmed")), m(L, this).length === 0 ? p(B, this, um).call(this, t.liked, n, r) : h(R, this, 0)), !0);
+		return e === p(tm, this) && (m(tm, this, void 0), m(sm, this, t instanceof C ? t : void 0), t instanceof C ? f(B, this, th).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(j, this) ?? m(j, this, t.liked), f(B, this, th).call(this, 0, r)) : (m(am, this, 0), p(I, this).shift(), t.abandoned && p(I, this).length === 0 && t.liked !== p(j, this) && m(z, this, new C("failed", "the click could not be confirmed")), p(I, this).length === 0 ? f(B, this, dm).call(this, t.liked, n, r) : m(L, this, 0)), !0);
 	}
 };
-function cm(e) {
-	return e > m(P, this) || e === m(P, this) && m(F, this) === "await";
-}
 function lm(e) {
-	h(P, this, e.at), h(N, this, e), h(z, this, 0), this.hurry(), p(B, this, th).call(this);
+	return e > p(N, this) || e === p(N, this) && p(P, this) === "await";
 }
-function um(e, t, n) {
-	let r = m(N, this)?.liked === !e;
-	h(M, this, e);
-	let i = m(im, this).some((n) => n.liked === e && n.at <= m(P, this) && t < n.until + 6e4);
-	if (r && i && (m(z, this) < 5 || n < (m(N, this).until ?? 0))) return h(em, this, Math.max(m(em, this), n + p(B, this, nh).call(this, m(z, this), 0))), p(B, this, th).call(this);
-	r && !e && this.pending && h(am, this, new w("refused", "the like was not counted; the viewer may be at a limit")), r || h(z, this, 0), m(im, this).some((n) => n.liked !== e && t < n.until) && h(R, this, n + op), h(F, this, "idle");
+function um(e) {
+	m(N, this, e.at), m(M, this, e), m(R, this, 0), this.hurry(), f(B, this, nh).call(this);
 }
-function dm(e) {
-	return h(im, this, [...m(im, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+function dm(e, t, n) {
+	let r = p(M, this)?.liked === !e;
+	m(j, this, e);
+	let i = p(om, this).some((n) => n.liked === e && n.at <= p(N, this) && t < n.until + 6e4);
+	if (r && i && (p(R, this) < 5 || n < (p(M, this).until ?? 0))) return m(nm, this, Math.max(p(nm, this), n + f(B, this, rh).call(this, p(R, this), 0))), f(B, this, nh).call(this);
+	r && !e && this.pending && m(z, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(R, this, 0), p(om, this).some((n) => n.liked !== e && t < n.until) && m(L, this, n + cp), m(P, this, "idle");
 }
-function eh(e, t) {
+function eh(e) {
+	return m(om, this, [...p(om, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+}
+function th(e, t) {
 	var n;
-	(h(rm, this, (n = m(rm, this), ++n)) >= 5 || e === void 0) && h(F, this, "idle"), e !== void 0 && h(R, this, t + p(B, this, nh).call(this, m(rm, this), Math.min(e, cp)));
+	(m(am, this, (n = p(am, this), ++n)) >= 5 || e === void 0) && m(P, this, "idle"), e !== void 0 && m(L, this, t + f(B, this, rh).call(this, p(am, this), Math.min(e, up)));
 }
-function th() {
-	h(F, this, "write"), h(dp, this, h(am, this, void 0));
+function nh() {
+	m(P, this, "write"), m(tm, this, m(z, this, void 0));
 }
-function nh(e, t) {
-	return Math.max(t, Math.min(sp.first * 2 ** (e - 1), sp.last)) * (1 + m(lp, this).call(this) / 2);
+function rh(e, t) {
+	return Math.max(t, Math.min(lp.first * 2 ** (e - 1), lp.last)) * (1 + p(dp, this).call(this) / 2);
 }
 // client/src/count.ts
-var rh = 1e4, ih = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), ah = /* @__PURE__ */ new WeakMap(), oh = /* @__PURE__ */ new WeakMap(), sh = /* @__PURE__ */ new WeakSet(), ch = class {
+var ih = 1e4, ah = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), oh = /* @__PURE__ */ new WeakMap(), sh = /* @__PURE__ */ new WeakMap(), ch = /* @__PURE__ */ new WeakSet(), lh = class {
 	constructor() {
-		v(this, sh), f(this, ih, void 0), f(this, V, void 0), f(this, H, void 0), f(this, ah, !1), f(this, oh, void 0);
+		_(this, ch), d(this, ah, void 0), d(this, V, void 0), d(this, H, void 0), d(this, oh, !1), d(this, sh, void 0);
 	}
 	get held() {
-		return m(H, this) === void 0 ? void 0 : {
-			others: m(V, this),
-			until: m(H, this)
+		return p(H, this) === void 0 ? void 0 : {
+			others: p(V, this),
+			until: p(H, this)
 		};
 	}
 	get due() {
-		return m(H, this) ?? 1e400;
+		return p(H, this) ?? 1e400;
 	}
 	hold(e) {
-		m(V, this) ?? h(V, this, p(sh, this, lh).call(this, e) ?? m(oh, this)?.others), h(H, this, 1e400);
+		p(V, this) ?? m(V, this, f(ch, this, uh).call(this, e) ?? p(sh, this)?.others), m(H, this, 1e400);
 	}
 	mark(e) {
-		m(oh, this) ?? h(oh, this, { others: m(V, this) ?? p(sh, this, lh).call(this, e) });
+		p(sh, this) ?? m(sh, this, { others: p(V, this) ?? f(ch, this, uh).call(this, e) });
 	}
 	checked(e) {
-		e && m(oh, this) && this.hold(void 0), h(oh, this, void 0);
+		e && p(sh, this) && this.hold(void 0), m(sh, this, void 0);
 	}
 	resume({ others: e, until: t }) {
-		m(V, this) ?? h(V, this, m(oh, this)?.others), h(H, this, Math.max(m(H, this) ?? 0, t)), e !== void 0 && (h(V, this, Math.max(m(V, this) ?? e, e)), h(ah, this, !0));
+		p(V, this) ?? m(V, this, p(sh, this)?.others), m(H, this, Math.max(p(H, this) ?? 0, t)), e !== void 0 && (m(V, this, Math.max(p(V, this) ?? e, e)), m(oh, this, !0));
 	}
 	release() {
-		h(V, this, h(H, this, void 0)), h(ah, this, !1);
+		m(V, this, m(H, this, void 0)), m(oh, this, !1);
 	}
 	update(e, t, n) {
-		h(ih, this, e), m(H, this) !== void 0 && h(H, this, t ? 1e400 : Math.min(m(H, this), n + rh)), m(V, this) !== void 0 && e !== void 0 && (h(V, this, Math.max(m(V, this), e - 1)), m(ah, this) || h(V, this, Math.min(m(V, this), e)));
+		m(ah, this, e), p(H, this) !== void 0 && m(H, this, t ? 1e400 : Math.min(p(H, this), n + ih)), p(V, this) !== void 0 && e !== void 0 && (m(V, this, Math.max(p(V, this), e - 1)), p(oh, this) || m(V, this, Math.min(p(V, this), e)));
 	}
 	agrees(e) {
-		return m(V, this) !== void 0 && e !== void 0 && this.shown(e) === m(ih, this);
+		return p(V, this) !== void 0 && e !== void 0 && this.shown(e) === p(ah, this);
 	}
 	shown(e) {
-		if (m(ih, this) === void 0) return;
+		if (p(ah, this) === void 0) return;
 		let t = +!!e;
-		return Math.max(t, m(V, this) === void 0 || e === void 0 ? m(ih, this) : m(V, this) + t);
+		return Math.max(t, p(V, this) === void 0 || e === void 0 ? p(ah, this) : p(V, this) + t);
 	}
 };
-function lh(e) {
-	return m(ih, this) === void 0 || e === void 0 ? void 0 : m(ih, this) - Number(e);
+function uh(e) {
+	return p(ah, this) === void 0 || e === void 0 ? void 0 : p(ah, this) - Number(e);
 }
 // client/src/kept.ts
-var uh = /* @__PURE__ */ new WeakMap(), dh = class {
+var dh = /* @__PURE__ */ new WeakMap(), eg = class {
 	constructor(e, t) {
-		f(this, uh, void 0), h(uh, this, `like-button ${e} ${t} `);
+		d(this, dh, void 0), m(dh, this, `like-button ${e} ${t} `);
 	}
 	get(e) {
-		return eg((t) => JSON.parse(t.getItem(m(uh, this) + e) ?? "")) ?? void 0;
+		return tg((t) => JSON.parse(t.getItem(p(dh, this) + e) ?? "")) ?? void 0;
 	}
 	set(e, t) {
-		let n = m(uh, this) + e;
-		return !!eg((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, JSON.stringify(t)), !0));
+		let n = p(dh, this) + e;
+		return !!tg((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, JSON.stringify(t)), !0));
 	}
 	sift(e) {
 		return this.names().flatMap((t) => {
@@ -1178,21 +1178,21 @@ var uh = /* @__PURE__ */ new WeakMap(), dh = class {
 		});
 	}
 	names() {
-		return (eg((e) => Array.from({ length: e.length }, (t, n) => e.key(n) ?? "")) ?? []).filter((e) => e.startsWith(m(uh, this))).map((e) => e.slice(m(uh, this).length));
+		return (tg((e) => Array.from({ length: e.length }, (t, n) => e.key(n) ?? "")) ?? []).filter((e) => e.startsWith(p(dh, this))).map((e) => e.slice(p(dh, this).length));
 	}
-}, eg = (e) => i(() => _ && e(localStorage)), tg = 36e5, ng = /* @__PURE__ */ new WeakMap(), rg = class {
+}, tg = (e) => i(() => g && e(localStorage)), ng = 36e5, rg = /* @__PURE__ */ new WeakMap(), ig = class {
 	constructor(e, t) {
-		f(this, ng, void 0), h(ng, this, new dh(e, "count")), this.prune(t - tg);
+		d(this, rg, void 0), m(rg, this, new eg(e, "count")), this.prune(t - ng);
 	}
 	ids() {
-		return m(ng, this).names();
+		return p(rg, this).names();
 	}
 	get(e) {
-		return m(ng, this).get(e);
+		return p(rg, this).get(e);
 	}
 	set(e, t, n, r) {
 		let i = this.get(e), a = i && r < i.until;
-		a && t < (i.at ?? 0) || (n ? m(ng, this).set(e, n) : a && m(ng, this).set(e, {
+		a && t < (i.at ?? 0) || (n ? p(rg, this).set(e, n) : a && p(rg, this).set(e, {
 			...i,
 			until: r
 		}));
@@ -1202,307 +1202,307 @@ var uh = /* @__PURE__ */ new WeakMap(), dh = class {
 		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
 	}
 	prune(e) {
-		m(ng, this).sift(({ until: t }) => e < t);
+		p(rg, this).sift(({ until: t }) => e < t);
 	}
-}, ig = 1e4, ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakSet(), sg = class {
+}, ag = 1e4, og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakSet(), cg = class {
 	constructor(e) {
-		v(this, og), f(this, ag, void 0), h(ag, this, new dh(e, "click"));
+		_(this, sg), d(this, og, void 0), m(og, this, new eg(e, "click"));
 	}
 	put(e) {
-		return p(og, this, cg).call(this, e) || m(ag, this).set(lg(e), e);
+		return f(sg, this, lg).call(this, e) || p(og, this).set(ug(e), e);
 	}
 	remove(e) {
-		p(og, this, cg).call(this, e) || m(ag, this).set(lg(e));
+		f(sg, this, lg).call(this, e) || p(og, this).set(ug(e));
 	}
 	all(e) {
-		return m(ag, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + ig));
+		return p(og, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + ag));
 	}
 };
-function cg(e) {
-	return (m(ag, this).get(lg(e))?.click?.at ?? 0) > e.click.at;
+function lg(e) {
+	return (p(og, this).get(ug(e))?.click?.at ?? 0) > e.click.at;
 }
-var lg = ({ who: e, id: t }) => JSON.stringify([e, t]);
+var ug = ({ who: e, id: t }) => JSON.stringify([e, t]);
 // client/src/token.ts
-function ug(e) {
+function dg(e) {
 	try {
 		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
 		return t instanceof Object ? t : void 0;
 	} catch {}
 }
-var dg = /* @__PURE__ */ new Set([
+var e_ = /* @__PURE__ */ new Set([
 	"exp",
 	"iat",
 	"nbf",
 	"jti",
 	"nonce"
 ]);
-function e_(e) {
-	let t = ug(e);
-	if (!t) throw new w("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? JSON.stringify(Object.entries(t).filter(([e]) => !dg.has(e))));
+function t_(e) {
+	let t = dg(e);
+	if (!t) throw new C("failed", "the function `token` returned something other than a JWT");
+	return String(t.sub ?? JSON.stringify(Object.entries(t).filter(([e]) => !e_.has(e))));
 }
-var t_ = 864e5, 
+var n_ = 864e5, 
 // client/src/guest.ts
-n_ = "\0guest", r_ = 864e5, i_ = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), a_ = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakSet(), o_ = class {
+r_ = "\0guest", i_ = 864e5, a_ = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), o_ = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakSet(), s_ = class {
 	constructor(e) {
-		v(this, W), f(this, i_, void 0), f(this, U, void 0), f(this, a_, void 0), h(i_, this, e), h(U, this, new dh(e.gateway, "guest"));
+		_(this, W), d(this, a_, void 0), d(this, U, void 0), d(this, o_, void 0), m(a_, this, e), m(U, this, new eg(e.gateway, "guest"));
 	}
 	get exists() {
-		return !!(u_.call(p(W, this)) ?? p(W, this, d_).call(this));
+		return !!(d_.call(f(W, this)) ?? f(W, this, e1).call(this));
 	}
 	get possible() {
-		return this.exists || m(U, this).set("probe", "0".repeat(64)) && m(U, this).set("probe");
+		return this.exists || p(U, this).set("probe", "0".repeat(64)) && p(U, this).set("probe");
 	}
 	async request(e, t, n) {
-		let r = p(W, this, d_).call(this);
+		let r = f(W, this, e1).call(this);
 		try {
-			if (r) return await p(W, this, l_).call(this, "pass", r.token, e, t);
+			if (r) return await f(W, this, u_).call(this, "pass", r.token, e, t);
 		} catch (e) {
-			if (e.status !== 401 || !(u_.call(p(W, this)) ?? n)) throw e;
+			if (e.status !== 401 || !(d_.call(f(W, this)) ?? n)) throw e;
 		}
-		if (!u_.call(p(W, this)) && !m(U, this).set("secret", e1())) throw new w("failed", "the browser's storage is full");
-		(n || !m(a_, this)) && h(a_, this, p(W, this, c_).call(this, n).finally(() => h(a_, this, void 0)));
-		let { token: i, receipt: a } = await m(a_, this);
-		return n && a ? { receipt: a } : p(W, this, l_).call(this, "pass", i, e, t);
+		if (!d_.call(f(W, this)) && !p(U, this).set("secret", t1())) throw new C("failed", "the browser's storage is full");
+		(n || !p(o_, this)) && m(o_, this, f(W, this, l_).call(this, n).finally(() => m(o_, this, void 0)));
+		let { token: i, receipt: a } = await p(o_, this);
+		return n && a ? { receipt: a } : f(W, this, u_).call(this, "pass", i, e, t);
 	}
 	async renew() {
-		let e = p(W, this, d_).call(this);
-		e && Date.now() >= e.since + r_ && await p(W, this, c_).call(this, void 0, e.token);
+		let e = f(W, this, e1).call(this);
+		e && Date.now() >= e.since + i_ && await f(W, this, l_).call(this, void 0, e.token);
 	}
 	async move(e, t) {
-		let n = [...t && this.exists ? ["pass"] : [], ...m(U, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await p(W, this, s_).call(this, t, e).catch((e) => e.status === 401 || g(e));
+		let n = [...t && this.exists ? ["pass"] : [], ...p(U, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await f(W, this, c_).call(this, t, e).catch((e) => e.status === 401 || h(e));
 	}
 };
-async function s_(e, t) {
+async function c_(e, t) {
 	let n = async (t, n) => {
 		if (e === "pass" && this.exists) return this.request(t, n);
-		let { token: r } = p(W, this, d_).call(this, e) ?? g(new w("failed", "another tab has moved the guest", 0));
-		return p(W, this, l_).call(this, e, r, t, n);
+		let { token: r } = f(W, this, e1).call(this, e) ?? h(new C("failed", "another tab has moved the guest", 0));
+		return f(W, this, u_).call(this, e, r, t, n);
 	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
 		...e && { after: e },
 		...r && { cursor: r }
 	})}`);
 	for (;;) {
-		let { likes: a, cursor: o, stale: s } = await i(p(W, this, d_).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : g(e));
-		if (a.length === 0 && s) throw new w("failed", "the guest's likes may be out of date", 0);
+		let { likes: a, cursor: o, stale: s } = await i(f(W, this, e1).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : h(e));
+		if (a.length === 0 && s) throw new C("failed", "the guest's likes may be out of date", 0);
 		if (a.length === 0) break;
 		let c = !1;
-		for (let { id: e } of a) await t(e) ? await n("DELETE", io(e)) : c = !0;
+		for (let { id: e } of a) await t(e) ? await n("DELETE", oo(e)) : c = !0;
 		if (c && !o) return;
 		c && (r = o);
 	}
-	r || (await n("DELETE", ""), m(U, this).set(e), e === "pass" && m(U, this).set("secret"));
+	r || (await n("DELETE", ""), p(U, this).set(e), e === "pass" && p(U, this).set("secret"));
 }
-async function c_(e, t) {
-	let [n, r] = [u_.call(p(W, this)), p(W, this, d_).call(this)], i = await m(i_, this).send("POST", "/guests", t, n ? {
+async function l_(e, t) {
+	let [n, r] = [d_.call(f(W, this)), f(W, this, e1).call(this)], i = await p(a_, this).send("POST", "/guests", t, n ? {
 		secret: n,
 		like: e
-	} : void 0), [a, o] = [p(W, this, d_).call(this), e_(i.token)];
+	} : void 0), [a, o] = [f(W, this, e1).call(this), t_(i.token)];
 	if (a && a.token !== r?.token && !i.receipt) return { token: a.token };
-	let s = a && e_(a.token) === o;
-	return (!a || s || m(U, this).set(`former ${e_(a.token)}`, a)) && (m(U, this).set("pass", {
+	let s = a && t_(a.token) === o;
+	return (!a || s || p(U, this).set(`former ${t_(a.token)}`, a)) && (p(U, this).set("pass", {
 		...s && a,
 		...i,
 		since: Date.now()
-	}), m(U, this).set(`former ${o}`)), i;
+	}), p(U, this).set(`former ${o}`)), i;
 }
-async function l_(e, t, n, r) {
-	let i = await m(i_, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [p(W, this, d_).call(this, e), i];
-	return o && a && e_(a.token) === e_(t) && m(U, this).set(e, {
+async function u_(e, t, n, r) {
+	let i = await p(a_, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(W, this, e1).call(this, e), i];
+	return o && a && t_(a.token) === t_(t) && p(U, this).set(e, {
 		...a,
 		receipt: o
 	}), i;
 }
-function u_() {
-	return m(U, this).get("secret");
+function d_() {
+	return p(U, this).get("secret");
 }
-function d_(e = "pass") {
-	return m(U, this).get(e);
+function e1(e = "pass") {
+	return p(U, this).get(e);
 }
-var e1 = () => Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (e) => e.toString(16).padStart(2, "0")).join(""), 
+var t1 = () => Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (e) => e.toString(16).padStart(2, "0")).join(""), 
 // client/src/pairs.ts
-t1 = 36e5, n1 = /* @__PURE__ */ new WeakMap(), r1 = /* @__PURE__ */ new WeakMap(), i1 = class {
+n1 = 36e5, r1 = /* @__PURE__ */ new WeakMap(), i1 = /* @__PURE__ */ new WeakMap(), a1 = class {
 	constructor(e) {
-		y(this, "receipt", void 0), f(this, n1, void 0), f(this, r1, /* @__PURE__ */ new Map()), h(n1, this, e);
+		v(this, "receipt", void 0), d(this, r1, void 0), d(this, i1, /* @__PURE__ */ new Map()), m(r1, this, e);
 	}
 	forget() {
-		this.receipt = void 0, m(r1, this).clear();
+		this.receipt = void 0, p(i1, this).clear();
 	}
 	abandoned(e, t) {
-		return t - (m(r1, this).get(e) ?? t) >= t1;
+		return t - (p(i1, this).get(e) ?? t) >= n1;
 	}
 	async write(e, t) {
-		let { receipt: n } = await m(n1, this).request(e, t ? io(t) : "", e === "PUT" ? t : void 0);
-		if (typeof n != "string") throw new w("failed", "the answer of the API has no receipt");
+		let { receipt: n } = await p(r1, this).request(e, t ? oo(t) : "", e === "PUT" ? t : void 0);
+		if (typeof n != "string") throw new C("failed", "the answer of the API has no receipt");
 		return this.keep(n);
 	}
 	keep(e) {
-		return m(r1, this).set(e, Date.now()), this.receipt = e;
+		return p(i1, this).set(e, Date.now()), this.receipt = e;
 	}
 	async check(e, t) {
-		let { liked: n, stale: r } = await this.get(tn(e), t);
-		if (!Array.isArray(n)) throw new w("failed", "the answer of the gateway has no list of videos");
+		let { liked: n, stale: r } = await this.get(nn(e), t);
+		if (!Array.isArray(n)) throw new C("failed", "the answer of the gateway has no list of videos");
 		return {
 			liked: n,
 			stale: r
 		};
 	}
 	async get(e, t) {
-		if (!t) return m(n1, this).request("GET", `/likes?${e}`);
+		if (!t) return p(r1, this).request("GET", `/likes?${e}`);
 		let n = Date.now();
 		try {
-			let n = await m(n1, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return m(r1, this).delete(t), n;
+			let n = await p(r1, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return p(i1, this).delete(t), n;
 		} catch (r) {
 			let { status: i, message: a } = r;
 			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (m(r1, this).get(t) ?? -1e400) < t1) throw new w("failed", a, 0, i);
+			if (i === 409 && n - (p(i1, this).get(t) ?? -1e400) < n1) throw new C("failed", a, 0, i);
 			return this.get(e, void 0);
 		}
 	}
 }, 
 // client/src/site.ts
-a1 = /* @__PURE__ */ new WeakMap(), o1 = /* @__PURE__ */ new WeakMap(), s1 = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakSet(), u1 = class {
+o1 = /* @__PURE__ */ new WeakMap(), s1 = /* @__PURE__ */ new WeakMap(), c1 = /* @__PURE__ */ new WeakMap(), l1 = /* @__PURE__ */ new WeakMap(), u1 = /* @__PURE__ */ new WeakSet(), d1 = class {
 	constructor(e = "", t) {
-		v(this, l1), y(this, "gateway", void 0), f(this, a1, void 0), f(this, o1, void 0), f(this, s1, void 0), f(this, c1, void 0), this.gateway = ro(e), h(a1, this, t);
+		_(this, u1), v(this, "gateway", void 0), d(this, o1, void 0), d(this, s1, void 0), d(this, c1, void 0), d(this, l1, void 0), this.gateway = ao(e), m(o1, this, t);
 	}
 	prepare() {
-		m(a1, this) === void 0 && p(l1, this, d1).call(this).catch(() => void 0);
+		p(o1, this) === void 0 && f(u1, this, e0).call(this).catch(() => void 0);
 	}
 	expire() {
-		h(s1, this, void 0);
+		m(c1, this, void 0);
 	}
 	async guests(e) {
-		if (!e) return !!(await p(l1, this, d1).call(this).catch((e) => m(c1, this) ?? g(e))).guests;
-		m(o1, this) ?? h(o1, this, no(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await m(o1, this).catch(() => p(l1, this, d1).call(this));
-		return !!(m(c1, this) ?? h(c1, this, t)).guests;
+		if (!e) return !!(await f(u1, this, e0).call(this).catch((e) => p(l1, this) ?? h(e))).guests;
+		p(s1, this) ?? m(s1, this, io(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await p(s1, this).catch(() => f(u1, this, e0).call(this));
+		return !!(p(l1, this) ?? m(l1, this, t)).guests;
 	}
 	async send(e, t, n, r) {
-		if (e === "GET") return no(this.gateway + t, { method: e }, n);
+		if (e === "GET") return io(this.gateway + t, { method: e }, n);
 		this.prepare();
-		let i = m(a1, this) ?? (m(c1, this) ?? await p(l1, this, d1).call(this)).api;
-		return no(ro(i) + t, {
+		let i = p(o1, this) ?? (p(l1, this) ?? await f(u1, this, e0).call(this)).api;
+		return io(ao(i) + t, {
 			method: e,
 			keepalive: !0,
 			...r && { body: JSON.stringify(r) }
 		}, n).catch(async (e) => {
-			if (m(a1, this) !== void 0) throw e;
+			if (p(o1, this) !== void 0) throw e;
 			this.expire();
-			let t = p(l1, this, d1).call(this).then((e) => e.api !== i, () => !1);
-			throw e.retryAfter === void 0 && await t ? new w("failed", "the API has moved", 0) : e;
+			let t = f(u1, this, e0).call(this).then((e) => e.api !== i, () => !1);
+			throw e.retryAfter === void 0 && await t ? new C("failed", "the API has moved", 0) : e;
 		});
 	}
 };
-function d1() {
-	return m(s1, this) ?? h(s1, this, no(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => h(c1, this, e), (e) => (this.expire(), g(e))));
+function e0() {
+	return p(c1, this) ?? m(c1, this, io(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(l1, this, e), (e) => (this.expire(), h(e))));
 }
 // client/src/session.ts
-var e0 = 1e4, t0 = /* @__PURE__ */ new WeakMap(), n0 = /* @__PURE__ */ new WeakMap(), r0 = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), i0 = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), a0 = /* @__PURE__ */ new WeakMap(), o0 = /* @__PURE__ */ new WeakMap(), s0 = /* @__PURE__ */ new WeakMap(), c0 = /* @__PURE__ */ new WeakMap(), l0 = /* @__PURE__ */ new WeakSet(), u0 = class {
+var t0 = 1e4, n0 = /* @__PURE__ */ new WeakMap(), r0 = /* @__PURE__ */ new WeakMap(), i0 = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), a0 = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), o0 = /* @__PURE__ */ new WeakMap(), s0 = /* @__PURE__ */ new WeakMap(), c0 = /* @__PURE__ */ new WeakMap(), l0 = /* @__PURE__ */ new WeakMap(), u0 = /* @__PURE__ */ new WeakSet(), d0 = class {
 	constructor(e, t, n) {
-		v(this, l0), y(this, "gateway", void 0), y(this, "who", void 0), f(this, t0, void 0), f(this, n0, void 0), f(this, r0, void 0), f(this, G, void 0), f(this, i0, void 0), f(this, K, void 0), f(this, a0, void 0), f(this, o0, !1), f(this, s0, !0), f(this, c0, 0), h(i0, this, new u1(e.gateway, e.api)), this.gateway = m(i0, this).gateway, h(t0, this, e), h(n0, this, t), h(r0, this, n), h(G, this, new o_(m(i0, this)));
+		_(this, u0), v(this, "gateway", void 0), v(this, "who", void 0), d(this, n0, void 0), d(this, r0, void 0), d(this, i0, void 0), d(this, G, void 0), d(this, a0, void 0), d(this, K, void 0), d(this, o0, void 0), d(this, s0, !1), d(this, c0, !0), d(this, l0, 0), m(a0, this, new d1(e.gateway, e.api)), this.gateway = p(a0, this).gateway, m(n0, this, e), m(r0, this, t), m(i0, this, n), m(G, this, new s_(p(a0, this)));
 	}
 	async insist() {
-		if (h(s0, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+		if (m(c0, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		m(i0, this).expire(), h(K, this, void 0), clearTimeout(m(a0, this));
+		p(a0, this).expire(), m(K, this, void 0), clearTimeout(p(o0, this));
 	}
 	reset() {
-		this.expire(), p(l0, this, tv).call(this, void 0);
+		this.expire(), f(u0, this, nv).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = m(K, this) ?? h(K, this, p(l0, this, ev).call(this, p(l0, this, d0).call(this))), t = await e.catch((e) => new w("failed", `no token: ${String(e)}`, 0));
-			if (e === m(K, this) || m(K, this) === void 0 && t instanceof w) {
-				if (t instanceof w) throw this.expire(), t;
-				return p(l0, this, tv).call(this, m(t0, this).name ?? (t === "\0guest" ? "\0guest" : t ? e_(t) : null)), t;
+			let e = p(K, this) ?? m(K, this, f(u0, this, tv).call(this, f(u0, this, ev).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
+			if (e === p(K, this) || p(K, this) === void 0 && t instanceof C) {
+				if (t instanceof C) throw this.expire(), t;
+				return f(u0, this, nv).call(this, p(n0, this).name ?? (t === "\0guest" ? "\0guest" : t ? t_(t) : null)), t;
 			}
 		}
 	}
 	async request(e, t, n) {
-		let r = m(c0, this), i = () => {
-			if (this.who === null || r !== m(c0, this)) throw this.gone();
+		let r = p(l0, this), i = () => {
+			if (this.who === null || r !== p(l0, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [m(K, this), this.who === n_];
-			if (i(), s && !m(G, this).exists && e === "GET") return {
+			let a = await this.identify(), [o, s] = [p(K, this), this.who === r_];
+			if (i(), s && !p(G, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			m(r0, this).call(this) && m(i0, this).prepare();
-			let c = `/viewers/${encodeURIComponent(m(t0, this).name ?? "me")}`, l = await (s ? m(G, this).request(e, t, n) : m(i0, this).send(e, c + t, a)).catch((e) => e);
-			if (i(), !(l instanceof w)) return l;
+			p(i0, this).call(this) && p(a0, this).prepare();
+			let c = `/viewers/${encodeURIComponent(p(n0, this).name ?? "me")}`, l = await (s ? p(G, this).request(e, t, n) : p(a0, this).send(e, c + t, a)).catch((e) => e);
+			if (i(), !(l instanceof C)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === m(K, this) && (h(o0, this, !0), this.expire());
+			o === p(K, this) && (m(s0, this, !0), this.expire());
 		}
 	}
 	async adoptGuest(e) {
-		let t = this.who === n_;
-		t && await m(G, this).renew().catch(() => void 0), await m(G, this).move(e, !t);
+		let t = this.who === r_;
+		t && await p(G, this).renew().catch(() => void 0), await p(G, this).move(e, !t);
 	}
 	gone() {
-		if (this.who !== null) return new w("failed", "the viewer has changed");
-		let e = new w("signed-out", "nobody is signed in");
-		return m(t0, this).token || (e.remedy = `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${m(G, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage"}`), e;
+		if (this.who !== null) return new C("failed", "the viewer has changed");
+		let e = new C("signed-out", "nobody is signed in");
+		return p(n0, this).token || (e.remedy = `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${p(G, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage"}`), e;
 	}
 };
-async function d0() {
-	let e = m(o0, this);
-	h(o0, this, !1);
+async function ev() {
+	let e = p(s0, this);
+	m(s0, this, !1);
 	let t = await new Promise((t, n) => {
-		let r = setTimeout(n, to, "the function did not answer in time");
-		(async () => m(t0, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
+		let r = setTimeout(n, no, "the function did not answer in time");
+		(async () => p(n0, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
 	});
-	if (t || m(t0, this).name !== void 0 || !m(G, this).possible) return t;
-	let { exists: n } = m(G, this);
-	return await m(i0, this).guests(m(s0, this) && !n).catch((e) => n || e.status !== 404 && g(e)) ? n_ : t;
-}
-function ev(e) {
-	let t = () => {
-		if (_?.hidden || !m(r0, this).call(this)) return this.expire();
-		let t = p(l0, this, d0).call(this);
-		t.then(() => {
-			e === m(K, this) && (h(K, this, p(l0, this, ev).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(e0));
-	}, n = (n) => {
-		_ && e === m(K, this) && h(a0, this, setTimeout(t, n));
-	};
-	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-		let { exp: n, iat: r } = ug(e) ?? {};
-		if (typeof n != "number") return t_;
-		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-		return Math.min(t_, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
-	}(e, Date.now())), () => void 0), e;
+	if (t || p(n0, this).name !== void 0 || !p(G, this).possible) return t;
+	let { exists: n } = p(G, this);
+	return await p(a0, this).guests(p(c0, this) && !n).catch((e) => n || e.status !== 404 && h(e)) ? r_ : t;
 }
 function tv(e) {
+	let t = () => {
+		if (g?.hidden || !p(i0, this).call(this)) return this.expire();
+		let t = f(u0, this, ev).call(this);
+		t.then(() => {
+			e === p(K, this) && (m(K, this, f(u0, this, tv).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(t0));
+	}, n = (n) => {
+		g && e === p(K, this) && m(o0, this, setTimeout(t, n));
+	};
+	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
+		let { exp: n, iat: r } = dg(e) ?? {};
+		if (typeof n != "number") return n_;
+		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
+		return Math.min(n_, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+	}(e, Date.now())), () => void 0), e;
+}
+function nv(e) {
 	var t;
 	if (e === this.who && e !== void 0) return;
 	let n = this.who !== void 0 || !e;
-	n && h(c0, this, (t = m(c0, this), ++t)), this.who = e, m(n0, this).call(this, n);
+	n && m(l0, this, (t = p(l0, this), ++t)), this.who = e, p(r0, this).call(this, n);
 }
 // client/src/video.ts
-var nv = 36e5, rv = (e) => ({
+var rv = 36e5, iv = (e) => ({
 	id: e,
-	choice: new sm(Math.random),
-	count: new ch(),
+	choice: new cm(Math.random),
+	count: new lh(),
 	since: Date.now(),
 	followers: /* @__PURE__ */ new Set(),
 	waiters: []
-}), iv = ({ count: e, followers: t }) => !_?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, av = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
-function ov(e, t, n) {
+}), av = ({ count: e, followers: t }) => !g?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, ov = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
+function sv(e, t, n) {
 	let { choice: r, count: i } = e;
-	av(e) || i.hold(r.liked);
+	ov(e) || i.hold(r.liked);
 	let a = t.get(e.id);
 	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
 }
-function sv(e, t, n) {
-	e.count.release(), e.since = n, cv(e, t, void 0, n);
+function cv(e, t, n) {
+	e.count.release(), e.since = n, lv(e, t, void 0, n);
 }
-function cv(e, t, n, r) {
+function lv(e, t, n, r) {
 	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
 		who: n,
 		...i,
@@ -1513,7 +1513,7 @@ function cv(e, t, n, r) {
 		until: Math.min(o.until, r + 36e5)
 	}, r));
 }
-function lv({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
+function uv({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
 	let s = a.get(e);
 	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
 		...s,
@@ -1521,52 +1521,52 @@ function lv({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
 	}, o);
 }
 // client/src/viewer.ts
-var uv = 20, dv = 200, ey = 5e3, ty = 6e5, q = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), ny = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), sy = class {
+var dv = 20, ey = 200, ty = 5e3, ny = 6e5, q = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), ry = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), iy = /* @__PURE__ */ new WeakMap(), ay = /* @__PURE__ */ new WeakMap(), oy = /* @__PURE__ */ new WeakMap(), sy = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), cy = class {
 	constructor(e = {}) {
-		v(this, Q), y(this, "counter", void 0), f(this, q, void 0), f(this, J, void 0), f(this, Y, void 0), f(this, ny, void 0), f(this, X, void 0), f(this, Z, /* @__PURE__ */ new Map()), f(this, ry, !1), f(this, iy, void 0), f(this, ay, void 0), f(this, oy, 1e400), h(q, this, new u0(e, (e) => p(Q, this, r2).call(this, e), () => m(Z, this).size > 0)), h(J, this, new i1(m(q, this))), h(Y, this, !!e.token || e.name !== void 0), h(ny, this, new sg(m(q, this).gateway)), h(X, this, new rg(m(q, this).gateway, Date.now())), this.counter = e.counter ?? il(m(q, this).gateway), m(ny, this).all(Date.now()).length !== 0 && queueMicrotask(() => {
-			m(Y, this) && p(Q, this, i2).call(this, void 0), p(Q, this, n2).call(this);
+		_(this, Q), v(this, "counter", void 0), d(this, q, void 0), d(this, J, void 0), d(this, Y, void 0), d(this, ry, void 0), d(this, X, void 0), d(this, Z, /* @__PURE__ */ new Map()), d(this, iy, !1), d(this, ay, void 0), d(this, oy, void 0), d(this, sy, 1e400), m(q, this, new d0(e, (e) => f(Q, this, i2).call(this, e), () => p(Z, this).size > 0)), m(J, this, new a1(p(q, this))), m(Y, this, !!e.token || e.name !== void 0), m(ry, this, new cg(p(q, this).gateway)), m(X, this, new ig(p(q, this).gateway, Date.now())), this.counter = e.counter ?? ol(p(q, this).gateway), p(ry, this).all(Date.now()).length !== 0 && queueMicrotask(() => {
+			p(Y, this) && f(Q, this, a2).call(this, void 0), f(Q, this, r2).call(this);
 		});
 	}
 	like(e) {
-		return p(Q, this, ly).call(this, e, !0);
+		return f(Q, this, uy).call(this, e, !0);
 	}
 	unlike(e) {
-		return p(Q, this, ly).call(this, e, !1);
+		return f(Q, this, uy).call(this, e, !1);
 	}
 	toggle(e) {
-		return p(Q, this, ly).call(this, e, !m(Z, this).get(String(e))?.choice.liked, Date.now() + nv);
+		return f(Q, this, uy).call(this, e, !p(Z, this).get(String(e))?.choice.liked, Date.now() + rv);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of dt(ct(e, g), dv)) t.push(...(await m(J, this).check(n, cy.call(p(Q, this)))).liked);
+		for (let n of en(lt(e, h), ey)) t.push(...(await p(J, this).check(n, ly.call(f(Q, this)))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return m(J, this).get(`${new URLSearchParams({
+		return p(J, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, cy.call(p(Q, this)));
+		})}`, ly.call(f(Q, this)));
 	}
 	async erase() {
-		let { who: e } = m(q, this);
-		for (let e of m(Z, this).values()) e.choice.letGo(), p(Q, this, $).call(this, e);
-		if (await Promise.all([...m(Z, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== m(q, this).who) throw m(q, this).gone();
+		let { who: e } = p(q, this);
+		for (let e of p(Z, this).values()) e.choice.letGo(), f(Q, this, $).call(this, e);
+		if (await Promise.all([...p(Z, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== p(q, this).who) throw p(q, this).gone();
 		let t = {
 			click: {
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await m(J, this).write("DELETE")
+			receipt: await p(J, this).write("DELETE")
 		};
-		m(X, this).prune(Date.now());
-		for (let e of m(X, this).ids()) p(Q, this, uy).call(this, e);
-		p(Q, this, o2).call(this, void 0, t), p(Q, this, s2).call(this, void 0, t);
+		p(X, this).prune(Date.now());
+		for (let e of p(X, this).ids()) f(Q, this, dy).call(this, e);
+		f(Q, this, s2).call(this, void 0, t), f(Q, this, c2).call(this, void 0, t);
 	}
 	reset() {
-		m(q, this).reset(), p(Q, this, n2).call(this);
+		p(q, this).reset(), f(Q, this, r2).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
-		let [a] = ct([e], (e) => t({
+		let [a] = lt([e], (e) => t({
 			liked: void 0,
 			total: void 0,
 			stale: !1,
@@ -1575,14 +1575,14 @@ var uv = 20, dv = 200, ey = 5e3, ty = 6e5, q = /* @__PURE__ */ new WeakMap(), J 
 			error: e
 		}));
 		if (a === void 0) return () => void 0;
-		let [o, s] = [p(Q, this, uy).call(this, a), {
+		let [o, s] = [f(Q, this, dy).call(this, a), {
 			changed: t,
 			counts: n,
 			live: r
 		}], c = (e) => {
-			Object.assign(o, e), p(Q, this, $).call(this, o);
+			Object.assign(o, e), f(Q, this, $).call(this, o);
 		};
-		o.followers.add(s), m(Y, this) && m(q, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
+		o.followers.add(s), p(Y, this) && p(q, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
 			total: i.total,
 			stale: !1
 		});
@@ -1590,194 +1590,194 @@ var uv = 20, dv = 200, ey = 5e3, ty = 6e5, q = /* @__PURE__ */ new WeakMap(), J 
 			likes: e,
 			countError: void 0
 		}), (e) => c({ countError: e }), { live: r });
-		return p(Q, this, $).call(this, o), () => {
-			l(), o.followers.delete(s), p(Q, this, c2).call(this, Date.now() + uv);
+		return f(Q, this, $).call(this, o), () => {
+			l(), o.followers.delete(s), f(Q, this, l2).call(this, Date.now() + dv);
 		};
 	}
 };
-function cy() {
-	return m(J, this).receipt ?? m(X, this).receipt(Date.now());
+function ly() {
+	return p(J, this).receipt ?? p(X, this).receipt(Date.now());
 }
-async function ly(e, t, n) {
-	let r = ct([e], g)[0];
-	m(q, this).who === null && await m(q, this).insist();
-	let { choice: i, count: a, waiters: o } = p(Q, this, uy).call(this, r);
+async function uy(e, t, n) {
+	let r = lt([e], h)[0];
+	p(q, this).who === null && await p(q, this).insist();
+	let { choice: i, count: a, waiters: o } = f(Q, this, dy).call(this, r);
 	a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	p(Q, this, u2).call(this);
+	f(Q, this, d2).call(this);
 	let c = await s;
-	return c instanceof w ? g(c) : c;
-}
-function uy(e) {
-	_ && !m(ry, this) && p(Q, this, e2).call(this, _);
-	let t = m(Z, this).get(e);
-	return t || (t = rv(e), m(Z, this).set(e, t), p(Q, this, dy).call(this, t)), t;
+	return c instanceof C ? h(c) : c;
 }
 function dy(e) {
-	let { who: t } = m(q, this), n = t === void 0 && !m(Y, this) && m(X, this).get(e.id)?.who === "\0guest";
+	g && !p(iy, this) && f(Q, this, t2).call(this, g);
+	let t = p(Z, this).get(e);
+	return t || (t = iv(e), p(Z, this).set(e, t), f(Q, this, e2).call(this, t)), t;
+}
+function e2(e) {
+	let { who: t } = p(q, this), n = t === void 0 && !p(Y, this) && p(X, this).get(e.id)?.who === "\0guest";
 	{
-		let r = m(X, this), i = n ? n_ : t, { choice: a, count: o, presumed: s } = e;
+		let r = p(X, this), i = n ? r_ : t, { choice: a, count: o, presumed: s } = e;
 		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
 		let c = r.get(e.id);
 		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
 	}
 }
-function e2(e) {
-	h(ry, this, !0);
+function t2(e) {
+	m(iy, this, !0);
 	let t = () => i(() => {
-		h(iy, this, new BroadcastChannel(`like-button ${m(q, this).gateway}`)), m(iy, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === m(q, this).who) return n && p(Q, this, s2).call(this, t, n);
-			n || p(Q, this, n2).call(this);
+		m(ay, this, new BroadcastChannel(`like-button ${p(q, this).gateway}`)), p(ay, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === p(q, this).who) return n && f(Q, this, c2).call(this, t, n);
+			n || f(Q, this, r2).call(this);
 		};
 	}), n = () => {
-		for (let { choice: e, count: t } of m(Z, this).values()) t.mark(e.liked);
+		for (let { choice: e, count: t } of p(Z, this).values()) t.mark(e.liked);
 		if (!e.hidden) {
-			m(q, this).expire();
-			for (let e of m(Z, this).values()) e.choice.hurry(), p(Q, this, dy).call(this, e);
-			p(Q, this, s2).call(this, void 0, {});
+			p(q, this).expire();
+			for (let e of p(Z, this).values()) e.choice.hurry(), f(Q, this, e2).call(this, e);
+			f(Q, this, c2).call(this, void 0, {});
 		}
 	};
 	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		m(iy, this)?.close(), h(iy, this, void 0), p(Q, this, l2).call(this);
-		for (let e of m(Z, this).values()) lv(e, m(X, this), Date.now());
-		for (let { unsent: e } of m(Z, this).values()) e && !e.who && m(ny, this).put({
+		p(ay, this)?.close(), m(ay, this, void 0), f(Q, this, u2).call(this);
+		for (let e of p(Z, this).values()) uv(e, p(X, this), Date.now());
+		for (let { unsent: e } of p(Z, this).values()) e && !e.who && p(ry, this).put({
 			...e,
 			left: Date.now()
 		});
 	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (m(iy, this) || t(), n(), p(Q, this, t2).call(this));
+		e && (p(ay, this) || t(), n(), f(Q, this, n2).call(this));
 	});
 }
-function t2() {
-	for (let e of m(Z, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, p(Q, this, dy).call(this, e), p(Q, this, $).call(this, e);
-	let { who: e } = m(q, this);
-	e && p(Q, this, i2).call(this, e), m(q, this).identify().then(() => m(Y, this) && m(q, this).who && p(Q, this, i2).call(this, void 0), () => void 0);
-}
 function n2() {
-	m(q, this).expire(), m(q, this).identify().catch(() => void 0);
+	for (let e of p(Z, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(Q, this, e2).call(this, e), f(Q, this, $).call(this, e);
+	let { who: e } = p(q, this);
+	e && f(Q, this, a2).call(this, e), p(q, this).identify().then(() => p(Y, this) && p(q, this).who && f(Q, this, a2).call(this, void 0), () => void 0);
 }
-function r2(e) {
-	let { who: t } = m(q, this);
-	if (t !== void 0 && p(Q, this, o2).call(this), e) {
-		m(J, this).forget();
-		for (let e of m(Z, this).values()) {
-			for (let t of e.waiters.splice(0)) t(m(q, this).gone());
-			let { liked: t, pending: n } = e.choice;
-			e.choice = new sm(Math.random), !m(Y, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new ch(), av(e) || e.count.mark(void 0);
-		}
-	}
-	for (let e of m(Z, this).values()) p(Q, this, dy).call(this, e), p(Q, this, $).call(this, e);
-	t && (m(Y, this) && p(Q, this, i2).call(this, void 0), p(Q, this, i2).call(this, t), p(Q, this, a2).call(this, t));
+function r2() {
+	p(q, this).expire(), p(q, this).identify().catch(() => void 0);
 }
 function i2(e) {
+	let { who: t } = p(q, this);
+	if (t !== void 0 && f(Q, this, s2).call(this), e) {
+		p(J, this).forget();
+		for (let e of p(Z, this).values()) {
+			for (let t of e.waiters.splice(0)) t(p(q, this).gone());
+			let { liked: t, pending: n } = e.choice;
+			e.choice = new cm(Math.random), !p(Y, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new lh(), ov(e) || e.count.mark(void 0);
+		}
+	}
+	for (let e of p(Z, this).values()) f(Q, this, e2).call(this, e), f(Q, this, $).call(this, e);
+	t && (p(Y, this) && f(Q, this, a2).call(this, void 0), f(Q, this, a2).call(this, t), f(Q, this, o2).call(this, t));
+}
+function a2(e) {
 	let t = Date.now();
-	for (let n of m(ny, this).all(t).filter(({ who: t }) => t === e)) {
-		let e = p(Q, this, uy).call(this, n.id);
-		n.who !== m(q, this).who && m(ny, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t), p(Q, this, $).call(this, e);
+	for (let n of p(ry, this).all(t).filter(({ who: t }) => t === e)) {
+		let e = f(Q, this, dy).call(this, n.id);
+		n.who !== p(q, this).who && p(ry, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t), f(Q, this, $).call(this, e);
 	}
 }
-async function a2(e, t = ey) {
-	let n = await m(q, this).adoptGuest(async (t) => {
-		if (e !== m(q, this).who) throw m(q, this).gone();
-		let n = await m(J, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : g(e));
+async function o2(e, t = ty) {
+	let n = await p(q, this).adoptGuest(async (t) => {
+		if (e !== p(q, this).who) throw p(q, this).gone();
+		let n = await p(J, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : h(e));
 		if (!n) return !1;
-		p(Q, this, o2).call(this, t, { receipt: n }), p(Q, this, s2).call(this, t, { receipt: n });
-		let { liked: r } = await m(J, this).check([t], n);
-		return r.includes(t) || g(new w("refused", "the viewer may be at a limit", ty));
+		f(Q, this, s2).call(this, t, { receipt: n }), f(Q, this, c2).call(this, t, { receipt: n });
+		let { liked: r } = await p(J, this).check([t], n);
+		return r.includes(t) || h(new C("refused", "the viewer may be at a limit", ny));
 	}).catch((e) => e);
-	e === m(q, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && p(Q, this, i2).call(this, n_) : setTimeout(() => void p(Q, this, a2).call(this, e, Math.min(2 * t, ty)), Math.max(n.retryAfter, t)));
+	e === p(q, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(Q, this, a2).call(this, r_) : setTimeout(() => void f(Q, this, o2).call(this, e, Math.min(2 * t, ny)), Math.max(n.retryAfter, t)));
 }
-function o2(e, t) {
-	m(iy, this)?.postMessage({
-		who: m(q, this).who,
+function s2(e, t) {
+	p(ay, this)?.postMessage({
+		who: p(q, this).who,
 		id: e,
 		news: t
 	});
 }
-function s2(e, t) {
-	t.receipt && m(J, this).keep(t.receipt);
-	for (let [n, r] of m(Z, this)) {
+function c2(e, t) {
+	t.receipt && p(J, this).keep(t.receipt);
+	for (let [n, r] of p(Z, this)) {
 		if (e !== void 0 && e !== n) continue;
 		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? ov(r, m(X, this), m(q, this).who) : i && r.count.hold(void 0), r.choice.hear(t), p(Q, this, $).call(this, r);
+		i && t.click ? sv(r, p(X, this), p(q, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(Q, this, $).call(this, r);
 	}
 }
 function $(e) {
 	let [{ choice: t, count: n }, { who: r }, i] = [
 		e,
-		m(q, this),
+		p(q, this),
 		Date.now()
 	];
-	n.update(e.likes?.total, t.pending, i), cv(e, m(X, this), r, i), function(e, t, n) {
+	n.update(e.likes?.total, t.pending, i), lv(e, p(X, this), r, i), function(e, t, n) {
 		let r = e.choice.unsent;
 		(r !== e.unsent?.click || r && n !== e.unsent?.who) && (e.unsent && t.remove(e.unsent), e.unsent = r && {
 			who: n,
 			id: e.id,
 			click: r
 		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, m(ny, this), m(Y, this) ? r ?? void 0 : n_), p(Q, this, c2).call(this, Math.max(i + uv, Math.min(t.due, iv(e)))), function(e, t) {
-		let { choice: n, count: r, likes: i, countError: a, followers: o, presumed: s } = e, { liked: c, pending: l, delayed: ee, clickError: u, readError: d } = n;
-		if (!l) for (let t of e.waiters.splice(0)) t(u ?? !!c);
-		let te = r.shown(s && !l ? s.liked : c), ne = u ?? (t ? void 0 : d) ?? a, re = {
+	}(e, p(ry, this), p(Y, this) ? r ?? void 0 : r_), f(Q, this, l2).call(this, Math.max(i + dv, Math.min(t.due, av(e)))), function(e, t) {
+		let { choice: n, count: r, likes: i, countError: a, followers: o, presumed: s } = e, { liked: c, pending: l, delayed: ee, clickError: te, readError: u } = n;
+		if (!l) for (let t of e.waiters.splice(0)) t(te ?? !!c);
+		let ne = r.shown(s && !l ? s.liked : c), re = te ?? (t ? void 0 : u) ?? a, ie = {
 			liked: c,
-			total: te,
+			total: ne,
 			stale: !!i && (i.stale || !!a),
 			pending: l,
 			delayed: ee,
 			signedOut: t,
-			error: ne
+			error: re
 		};
-		for (let e of [...o]) Object.entries(re).every(([t, n]) => e.last?.[t] === n) || (e.last = re, queueMicrotask(() => o.has(e) && e.changed(re)));
+		for (let e of [...o]) Object.entries(ie).every(([t, n]) => e.last?.[t] === n) || (e.last = ie, queueMicrotask(() => o.has(e) && e.changed(ie)));
 	}(e, r === null);
 }
-function c2(e) {
-	e >= m(oy, this) || (p(Q, this, l2).call(this), h(oy, this, e), h(ay, this, setTimeout(() => p(Q, this, u2).call(this), e - Date.now())));
-}
-function l2() {
-	clearTimeout(m(ay, this)), h(oy, this, 1e400);
+function l2(e) {
+	e >= p(sy, this) || (f(Q, this, u2).call(this), m(sy, this, e), m(oy, this, setTimeout(() => f(Q, this, d2).call(this), e - Date.now())));
 }
 function u2() {
-	p(Q, this, l2).call(this);
+	clearTimeout(p(oy, this)), m(sy, this, 1e400);
+}
+function d2() {
+	f(Q, this, u2).call(this);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
-	for (let [n, r] of m(Z, this)) {
+	for (let [n, r] of p(Z, this)) {
 		let { choice: i, followers: a } = r;
 		if (a.size === 0 && !i.busy(e)) {
-			m(Z, this).delete(n);
+			p(Z, this).delete(n);
 			continue;
 		}
-		e >= iv(r) && p(Q, this, d2).call(this, r);
+		e >= av(r) && f(Q, this, e4).call(this, r);
 		let o = i.next(e);
-		o && "write" in o ? m(J, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
+		o && "write" in o ? p(J, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && p(Q, this, o2).call(this, n, t), _ && i.delayed && i.unsent && tu("warn", e.message), p(Q, this, $).call(this, r);
-		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), p(Q, this, $).call(this, r);
+			t && f(Q, this, s2).call(this, n, t), g && i.delayed && i.unsent && ru("warn", e.message), f(Q, this, $).call(this, r);
+		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), f(Q, this, $).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of dt([...n.keys()], dv)) p(Q, this, e4).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of en([...n.keys()], ey)) f(Q, this, t4).call(this, t, n, e);
 }
-async function d2(e) {
+async function e4(e) {
 	let { id: t, choice: n, count: r } = e;
-	if (av(e) && r.agrees(n.liked)) return sv(e, m(X, this), Date.now());
+	if (ov(e) && r.agrees(n.liked)) return cv(e, p(X, this), Date.now());
 	if (r.hold(void 0), n.readError) return;
-	let [{ receipt: i }, { liked: a }] = [m(J, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === m(J, this).receipt;
-	o && s && sv(e, m(X, this), Date.now()), p(Q, this, $).call(this, e);
+	let [{ receipt: i }, { liked: a }] = [p(J, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === p(J, this).receipt;
+	o && s && cv(e, p(X, this), Date.now()), f(Q, this, $).call(this, e);
 }
-async function e4(e, t, n) {
-	let r = Date.now(), i = await m(J, this).check(e, n).catch((e) => e), a = !!n && m(J, this).abandoned(n, r);
+async function t4(e, t, n) {
+	let r = Date.now(), i = await p(J, this).check(e, n).catch((e) => e), a = !!n && p(J, this).abandoned(n, r);
 	for (let n of e) {
-		let e = i instanceof w ? i : {
+		let e = i instanceof C ? i : {
 			liked: i.liked.includes(n),
 			stale: i.stale,
 			abandoned: a
-		}, o = m(Z, this).get(n);
+		}, o = p(Z, this).get(n);
 		if (!o) continue;
 		let { choice: s, count: c, choice: { liked: l } } = o;
-		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), p(Q, this, $).call(this, o), c.held?.others === void 0 && iv(o) < 1e400 && this.counter.refresh?.(n);
+		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), f(Q, this, $).call(this, o), c.held?.others === void 0 && av(o) < 1e400 && this.counter.refresh?.(n);
 	}
 }
 // client/src/button.ts
-var t4 = e("like-button", r), 
+var n4 = e("like-button", r), 
 // client/src/embed-button.ts
-n4 = import.meta.url;
-t4.viewer ??= new sy({ gateway: new URL(".", n4) });
-export { t4 as LikeButtonElement, w as LikeError, sy as Viewer };
+r4 = import.meta.url;
+n4.viewer ??= new cy({ gateway: new URL(".", r4) });
+export { n4 as LikeButtonElement, C as LikeError, cy as Viewer };

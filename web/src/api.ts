@@ -25,7 +25,7 @@ export type Part = { videos: readonly Video[]; total: number }
 
 type Trouble = { is: 'refusing' | 'away' | 'blocked'; why: string }
 
-const likeTimeout = 10_000
+const likeTimeout = 35_000 // beyond the longest deadline of the API
 const listTimeout = 10_000
 const probeTimeout = 3000
 const listEvery = 30_000

@@ -6,15 +6,18 @@ import { LikeError } from './like-error.js'
 export type Method = 'GET' | 'PUT' | 'POST' | 'DELETE'
 
 export const timeout = 10_000
+// The API may hold a write for 29 seconds. One that is given up sooner could arrive after the next click or an erasure.
+const writeTimeout = 35_000
 
 /** Returns the JSON of a successful answer, and throws a LikeError for any other. */
 export async function send<T>(url: string, init: RequestInit, token?: string | null): Promise<T> {
+  const reads = (init.method ?? 'GET') === 'GET'
   let answer: Response
   try {
     const headers = token ? { authorization: `Bearer ${token}` } : {}
-    answer = await fetch(url, { ...init, headers, signal: AbortSignal.timeout?.(timeout) })
+    answer = await fetch(url, { ...init, headers, signal: AbortSignal.timeout?.(reads ? timeout : writeTimeout) })
   } catch {
-    const setting = `COUNTER_${(init.method ?? 'GET') === 'GET' ? 'GATEWAY' : 'API'}_ORIGINS`
+    const setting = `COUNTER_${reads ? 'GATEWAY' : 'API'}_ORIGINS`
     const reason = `${url.split('/viewers/')[0]} does not answer, or does not allow this page's origin (${setting})`
     throw new LikeError('failed', reason, 0)
   }
