@@ -151,6 +151,7 @@ services:
     image: distributed-counter/functions
     build: {<<: *build, target: functions}
     mem_limit: 512m
+    stop_grace_period: 45s # after COUNTER_DRAIN, a like may wait for COUNTER_API_DEADLINE
     environment: {<<: *environment, COUNTER_API_ADDR: ":3000"}
     ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${API_PORT:-3000}:3000"]
 

@@ -12,7 +12,10 @@ params:
     architecture: arm64 # or x86_64, if the binary was built with "make build-lambda ARCH=x86_64"
     runtime: provided.al2 # AWS no longer supports this runtime; the binary also runs on provided.al2023
     memorySize: 256 # MB; more memory also gives the function more CPU
-    timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
+    timeout: 10 # seconds; a like gets its answer within this limit, even if the deadline is longer
+    # How long a like waits for Kafka, with its unit. With 25s and a timeout of 29, likes outlast the failure of one
+    # broker. Each waiting like holds an instance (docs/reference/aws.md).
+    deadline: 4s
     # How many instances of the function are reserved, and may run at the same time. With 0, none are reserved, and the
     # function shares the account's limit. Of that limit, 100 must stay free, so a new account may be unable to reserve
     # any. Lambda allows ten requests a second for each instance, and a like with its preflight is two requests, so
@@ -103,6 +106,7 @@ provider:
     COUNTER_KAFKA_PASSWORD: ${param:kafkaPassword}
     COUNTER_KAFKA_SECRET: ${param:kafkaSecret}
     SECRETS_MANAGER_TTL: "10" # seconds for which AWS's Lambda extension for secrets caches a secret
+    COUNTER_API_DEADLINE: ${param:deadline}
     COUNTER_PREFIX: ${param:prefix}
     VIDEO_EVENTS_INGESTION_TOPIC_NAME: ${env:VIDEO_EVENTS_INGESTION_TOPIC_NAME, 'video_clicks_ingestion'}
     COUNTER_VIEWERS: ${param:viewers}

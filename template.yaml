@@ -182,7 +182,15 @@ Parameters:
     Default: 10
     MinValue: 6
     MaxValue: 29
-    Description: The function's time limit in seconds. The function answers a like within COUNTER_API_DEADLINE (4s).
+    Description: The function's time limit in seconds. A like gets its answer within this limit, even if Deadline is longer.
+  Deadline:
+    Type: String
+    Default: 4s
+    AllowedPattern: "([1-9]|[12][0-9])s"
+    ConstraintDescription: must be whole seconds, from 1s to 29s
+    Description: >-
+      How long a like waits for Kafka. With 25s and a Timeout of 29, likes outlast the failure of one broker. Each
+      waiting like holds an instance. See docs/reference/aws.md.
   Concurrency:
     Type: Number
     Default: 0 # a new account can reserve nothing, and a stack that tried would be rolled back
@@ -414,6 +422,7 @@ Resources:
           COUNTER_KAFKA_SASL: !Ref KafkaSasl
           COUNTER_KAFKA_SECRET: !Ref KafkaSecret
           SECRETS_MANAGER_TTL: "10" # seconds for which the extension keeps a secret
+          COUNTER_API_DEADLINE: !Ref Deadline
           COUNTER_PREFIX: !Ref Prefix
           VIDEO_EVENTS_INGESTION_TOPIC_NAME: !Ref IngestionTopic
           COUNTER_VIEWERS: !Ref Viewers

@@ -91,6 +91,24 @@ class Compose(unittest.TestCase):
             pathlib.Path(data, "meta.properties").write_text("node.id=1\ncluster.id=earlier\n")
             self.assertEqual(subprocess.check_output([*shell, script], env=env, text=True), "earlier\n")
 
+    def test_three_brokers_have_the_timeouts_that_the_network_test_tries(self):
+        timeouts = re.findall(r"^ +([a-z.]+\.timeout[a-z.]+)=(\d+)$", (ROOT / "deploy/kafka/nodes.sh").read_text(), re.M)
+        strimzi = next(yaml.safe_load_all((ROOT / "deploy/kubernetes/kafka/kafka.yaml").read_text()))
+        self.assertTrue(timeouts)
+        for name, value in timeouts:
+            self.assertEqual(str(strimzi["spec"]["kafka"]["config"][name]), value)
+            for broker in ("kafka", "kafka-2", "kafka-3"):
+                got = environment(self.files["deploy/docker/three.yml"]["services"][broker])
+                self.assertEqual(str(got["KAFKA_" + name.upper().replace(".", "_")]), value)
+
+    @needs_compose
+    def test_likes_wait_for_one_of_three_brokers(self):
+        for content, want in [("", "25s"), ("COUNTER_API_DEADLINE=3s", "3s")]:
+            with self.subTest(content), tempfile.NamedTemporaryFile() as settings:
+                pathlib.Path(settings.name).write_text(content)
+                api = resolved("deploy/docker/three.yml", ENV_FILE=settings.name)["services"]["api"]
+                self.assertEqual(environment(api)["COUNTER_API_DEADLINE"], want)
+
     @needs_compose
     def test_settings_come_from_the_shell_or_the_file(self):
         own = {"KAFKA_BROKERS": "own:9092", "COUNTER_PAGE_API": ":3001"}

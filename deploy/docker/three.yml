@@ -17,6 +17,10 @@ x-quorum: &quorum
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 2
+  # The others stop waiting for a vanished broker by the time its session ends, and not after 30 seconds.
+  KAFKA_REQUEST_TIMEOUT_MS: 6000
+  KAFKA_SOCKET_CONNECTION_SETUP_TIMEOUT_MS: 1500
+  KAFKA_SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS: 1500
 
 x-program: &program
   depends_on:
@@ -58,7 +62,10 @@ services:
     <<: *program
     extends: {file: ../../docker-compose.yml, service: processor}
     deploy: {replicas: 3}
-  api: {<<: *program, extends: {file: ../../docker-compose.yml, service: api}}
+  api:
+    <<: *program
+    extends: {file: ../../docker-compose.yml, service: api}
+    env_file: [three.env]
   gateway-1: {<<: *program, extends: {file: ../../docker-compose.yml, service: gateway-1}}
   gateway-2: {<<: *program, extends: {file: ../../docker-compose.yml, service: gateway-2}}
   counter:

@@ -119,9 +119,15 @@ settings_of() {
     # Our programs create the topics themselves, with the right settings. A mistyped name must not create a topic.
     auto.create.topics.enable=false
   )
-  # Three brokers are in three zones. A client that names its zone reads from the broker in that zone.
-  [ "$copies" = 1 ] ||
-    settings+=("broker.rack=zone-$1" replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector)
+  [ "$copies" = 1 ] || settings+=(
+    # Three brokers are in three zones. A client that names its zone reads from the broker in that zone.
+    "broker.rack=zone-$1"
+    replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
+    # The others stop waiting for a vanished broker by the time its session ends, and not after 30 seconds.
+    request.timeout.ms=6000
+    socket.connection.setup.timeout.ms=1500
+    socket.connection.setup.timeout.max.ms=1500
+  )
 }
 
 # prepare N BROKERS formats the folder of broker N if the folder is new, and sets $command to the broker's command line.

@@ -201,7 +201,8 @@ class Overlays(unittest.TestCase):
         if name in PROGRAMS:
             drain = seconds(environment(resources, template).get("COUNTER_DRAIN", "0s"))
             self.assertEqual(drain > 0, name != "processor")
-            self.assertGreaterEqual(template["spec"]["terminationGracePeriodSeconds"], drain + 10)
+            wait = seconds(environment(resources, template).get("COUNTER_API_DEADLINE", "4s")) if name == "api" else 0
+            self.assertGreaterEqual(template["spec"]["terminationGracePeriodSeconds"], drain + wait + 10)
 
     @each_overlay
     def test_names_lead_somewhere(self, resources):

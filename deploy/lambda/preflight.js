@@ -1,8 +1,8 @@
 'use strict';
 
 // This Serverless plugin refuses to package a function that could not work after deployment. It checks that the
-// bootstrap was built for the function's architecture, that KAFKA_BROKERS is set, and that the prefix and the
-// settings of access are valid.
+// bootstrap was built for the function's architecture, that KAFKA_BROKERS is set, and that the prefix, the deadline
+// and the settings of access are valid.
 // The command "serverless offline" does not package anything, so it does not call this plugin.
 
 const fs = require('node:fs');
@@ -34,6 +34,10 @@ module.exports = class Preflight {
     const prefix = provider.environment.COUNTER_PREFIX;
     if (!/^[\w.-]{0,64}$/.test(prefix)) {
       throw new classes.Error(`prefix is "${prefix}": expected up to 64 letters, digits, dots, dashes and underscores`);
+    }
+    const deadline = provider.environment.COUNTER_API_DEADLINE;
+    if (deadline !== undefined && !/^([1-9]|[12]\d)s$/.test(deadline)) {
+      throw new classes.Error(`deadline is "${deadline}": expected 1s to 29s, in whole seconds`);
     }
     const fault = faultOfAccess(provider.environment);
     if (fault) throw new classes.Error(fault);

@@ -193,6 +193,16 @@ test('with a prefix and viewers', () => {
   refused(/prefix is "\*"/, () => packaged('prefix=*'));
 });
 
+test('likes wait for a failed broker only on request', () => {
+  const limits = (...params) => {
+    const { Timeout, Environment } = packaged(...params).VideosLambdaFunction.Properties;
+    return [Environment.Variables.COUNTER_API_DEADLINE, Number(Timeout)];
+  };
+  assert.deepEqual(limits(), ['4s', 10]);
+  assert.deepEqual(limits('deadline=25s', 'timeout=29'), ['25s', 29]);
+  for (const wrong of ['25', '30s']) refused(/expected 1s to 29s/, () => packaged(`deadline=${wrong}`));
+});
+
 test('a second deployment, with other origins and limits', () => {
   const origins = 'https://a.example,https://*.b.example';
   const first = template('origins=https://page.example');

@@ -100,12 +100,16 @@ note_changed() {
     say "warning: not applied, because $1 keeps the settings of its start:$names; run make stop-$asked, and then this command again" >&2
 }
 
-# brokers_of_three sets KAFKA_BROKERS and COUNTER_REPLICATION if Kafka has three brokers.
+# brokers_of_three sets KAFKA_BROKERS, and the defaults of deploy/docker/three.yml, if Kafka has three brokers.
 brokers_of_three() {
   [ -z "${KAFKA_BROKERS:-}" ] || return 0
   [[ ${KAFKA_BROKER_URL:-localhost:9094} == *localhost:9094 ]] || names_bundled_kafka || return 0
   [ "${BROKERS:-}" = 3 ] || [ -e "$(folder 2)/kafka.pid" ] || [ -n "$(fleet_containers "${fleets[1]}" kafka)" ] || return 0
   export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=${COUNTER_REPLICATION:-3}
+  [ "$asked" = api ] || return 0
+  set -a
+  . deploy/docker/three.env
+  set +a
 }
 
 # containers_of SERVICE prints the ids of a service's containers, running or not, in both projects.

@@ -9,7 +9,7 @@ spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 50 # after COUNTER_DRAIN, a like may wait for COUNTER_API_DEADLINE
       topologySpreadConstraints:
         - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: &apis {matchLabels: {app.kubernetes.io/name: api}}}
         - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *apis}

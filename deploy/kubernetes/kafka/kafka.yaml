@@ -18,6 +18,10 @@ spec:
       transaction.state.log.min.isr: 2
       share.coordinator.state.topic.replication.factor: 3
       share.coordinator.state.topic.min.isr: 2
+      # The others stop waiting for a vanished broker by the time its session ends, and not after 30 seconds.
+      request.timeout.ms: 6000
+      socket.connection.setup.timeout.ms: 1500
+      socket.connection.setup.timeout.max.ms: 1500
       auto.create.topics.enable: false
       replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector # see COUNTER_KAFKA_RACK
   entityOperator: {userOperator: {}}
