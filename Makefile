@@ -195,7 +195,7 @@ test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about 
 	$(GO) test ./functions -run TestHerd -count 1 -timeout 20m -v -args -kafka
 
 .PHONY: test-network test-network-quick
-test-network: build ## cut the links between ten hosts, and measure how long counts stand still: about sixteen minutes; needs root
+test-network: build ## cut the links between ten hosts, and measure how long counts stand still: about 22 minutes; needs root
 	@scripts/build/go.sh scripts/test/network.sh -seed $(SEED) -cuts $(call text,CUTS)
 test-network-quick: build ## the part of test-network that each change must pass: one cut link
 	@scripts/build/go.sh scripts/test/network.sh -seed 1 -cuts '^link to a coordinator$$'

@@ -97,7 +97,7 @@ func (w *world) startBrokersOnHosts() (all []*broker) {
 	for i, h := range brokerHosts {
 		b := &broker{t: w.T, name: fmt.Sprint("kafka-", i+1), dir: w.dir, on: h, client: addrs[i], env: []string{
 			"KAFKA_FOREGROUND=1", "KAFKA_HEAP=512m", "RUNNER=host", "BROKERS=3", fmt.Sprint("KAFKA_NODE=", i+1),
-			"KAFKA_DATA=" + data, "KAFKA_HOSTS=" + strings.Join(ips, " "),
+			"KAFKA_SETTINGS=" + w.kafka, "KAFKA_DATA=" + data, "KAFKA_HOSTS=" + strings.Join(ips, " "),
 			"JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1", // three optimizing compilers would take the fleet's CPU
 		}}
 		b.launch()

@@ -9,15 +9,20 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 var cuts = flag.String("cuts", "", "a pattern for the faults of TestNetwork; empty skips it")
@@ -85,9 +90,25 @@ var networkFaults = []struct {
 		s.goesOn(10 * time.Second)
 	}},
 	{"coordinator from everything", func(s *split, _ *processor, _ *broker) {
-		s.tasksStay(func() { s.cut(100, s.coordinator().on, allHosts...) })
+		s.outlasts(func() { s.cut(100, s.coordinator().on, allHosts...) })
 	}},
-	{"kill of a coordinator", func(s *split, _ *processor, _ *broker) { s.tasksStay(s.coordinator().kill) }},
+	{"kill of a coordinator", func(s *split, _ *processor, _ *broker) { s.outlasts(s.coordinator().kill) }},
+	{"controller from everything", func(s *split, _ *processor, _ *broker) {
+		s.outlasts(func() { s.cut(100, s.controller().on, allHosts...) })
+	}},
+	{"kill of the controller", func(s *split, _ *processor, _ *broker) { s.outlasts(s.controller().kill) }},
+	{"starved processor", func(s *split, p *processor, _ *broker) {
+		feed := starve(p)
+		defer feed()
+		began := time.Now()
+		s.givesUp(p)
+		s.Logf("the others do its work after %v", time.Since(began).Round(time.Second))
+	}},
+	{"all processors starved", func(s *split, _ *processor, _ *broker) {
+		feed := starve(s.processors...)
+		defer feed()
+		s.tasksStay()
+	}},
 	{"broker from the other brokers", func(s *split, _ *processor, b *broker) {
 		s.cut(100, b.on, brokerHosts...)
 		s.goesOn(10 * time.Second)
@@ -122,17 +143,18 @@ func TestNetwork(t *testing.T) {
 		s.random = rand.New(rand.NewPCG(s.seed, uint64(i))) // a fault makes the same choices with and without the others
 		p, b := s.processors[s.random.IntN(len(s.processors))], s.brokers[s.random.IntN(len(s.brokers))]
 		t.Logf("== %s: %s, %s", fault.name, p.name, b.name)
-		began, moved := time.Now(), s.tasks.moved()
+		began, moved, failed := time.Now(), s.tasks.moved(), s.load.Failed()
 		fault.strike(s, p, b)
 		s.recover()
-		row := fmt.Sprintf("%-32s %5.1f s %5d", fault.name, s.tasks.standstill(began).Seconds(), s.tasks.moved()-moved)
+		row := fmt.Sprintf("%-32s %5.1f s %5d %5d",
+			fault.name, s.tasks.standstill(began).Seconds(), s.load.Failed()-failed, s.tasks.moved()-moved)
 		t.Log(row)
 		table.WriteString("\n" + row)
 	}
 	if table.Len() == 0 {
 		t.Fatalf("no fault matches %q", *cuts)
 	}
-	t.Logf("each fault, the longest standstill, and how often a task moved:%s", &table)
+	t.Logf("each fault, the longest standstill, the refused likes, and how often a task moved:%s", &table)
 	fmt.Fprintln(s.judgeProcess.stdin, "calm")
 	s.checkLoad()
 	time.Sleep(3 * s.pane)
@@ -144,7 +166,8 @@ func TestNetwork(t *testing.T) {
 func newSplit(t *testing.T, moves bool) *split {
 	setup := shortSetup(needKafka(t)).withViewers()
 	setup.pane, setup.rate, setup.videos = time.Second, 100, 30
-	setup.store = []string{"COUNTER_REPLICATION=3"}
+	setup.deadline, setup.kafka = 25*time.Second, os.Getenv("KAFKA_SETTINGS")
+	setup.store = []string{"COUNTER_REPLICATION=3", "COUNTER_API_CONNECTIONS_PER_ADDRESS=4096"}
 	setup.bin = build(t, nil, "./processor", "./functions", "./gateway", "./counter", "./chaos/judge/cmd/judge")
 	s := &split{world: &world{T: t, setup: setup, dir: workDir(t)}}
 	t.Cleanup(func() {
@@ -255,6 +278,41 @@ func (s *split) coordinator() *broker {
 	return s.brokers[found.NodeID-1]
 }
 
+// controller returns the broker that is the active controller. Metadata would name a random one.
+func (s *split) controller() *broker {
+	s.Helper()
+	req := kmsg.NewPtrDescribeQuorumRequest()
+	req.Topics = []kmsg.DescribeQuorumRequestTopic{
+		{Topic: "__cluster_metadata", Partitions: make([]kmsg.DescribeQuorumRequestTopicPartition, 1)},
+	}
+	resp, err := req.RequestWith(s.Context(), s.client)
+	if err != nil || len(resp.Topics) != 1 || resp.Topics[0].Partitions[0].LeaderID < 1 {
+		s.Fatalf("find the controller: %+v, %v", resp, err)
+	}
+	return s.brokers[resp.Topics[0].Partitions[0].LeaderID-1]
+}
+
+// starve lets processors run for only 50 ms of every 500, until feed is called. With less, on a busy machine, their
+// peers would take them for dead.
+func starve(all ...*processor) (feed func()) {
+	var fed atomic.Bool
+	var starving sync.WaitGroup
+	for _, p := range all {
+		starving.Go(func() {
+			for !fed.Load() {
+				p.Cmd.Process.Signal(syscall.SIGSTOP)
+				time.Sleep(450 * time.Millisecond)
+				p.Cmd.Process.Signal(syscall.SIGCONT)
+				time.Sleep(50 * time.Millisecond)
+			}
+		})
+	}
+	return func() {
+		fed.Store(true)
+		starving.Wait()
+	}
+}
+
 // goesOn waits for a while, and then until every task has committed.
 func (s *split) goesOn(after time.Duration) {
 	s.Helper()
@@ -275,15 +333,28 @@ func (s *split) givesUp(p *processor) {
 	}
 }
 
-// tasksStay checks that a broker's failure for everybody does not send the tasks to one processor and back. A few may
+// outlasts checks that the failure of a broker refuses no like, and leaves the tasks in place.
+func (s *split) outlasts(fail func()) {
+	s.Helper()
+	s.load.SetPlain(true)
+	defer s.load.SetPlain(false)
+	time.Sleep(time.Second)
+	failed := s.load.Failed()
+	fail()
+	s.tasksStay()
+	if n := s.load.Failed() - failed; n > 0 {
+		s.Errorf("%d likes were refused, although only one broker has failed:\n%s", n, s.api.tail(10))
+	}
+}
+
+// tasksStay checks that a failure for everybody does not send the tasks to one processor and back. A few may
 // move, because Kafka can end a session while it waits for that broker's copy of the group's offsets.
-func (s *split) tasksStay(fail func()) {
+func (s *split) tasksStay() {
 	s.Helper()
 	moved := s.tasks.moved()
-	fail()
 	s.goesOn(30 * time.Second)
 	if n := s.tasks.moved() - moved; n >= allTasks {
-		s.Errorf("tasks moved %d times, although the broker has failed for all processors", n)
+		s.Errorf("tasks moved %d times, although all processors have the same trouble", n)
 	}
 }
 

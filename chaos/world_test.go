@@ -69,6 +69,14 @@ type setup struct {
 // width returns the number of partitions in both the ingestion and the repartition topic.
 func (s setup) width() int { return cmp.Or(s.wide, partitions) }
 
+// longDeadline returns the deadline if likes may wait beyond the grace, and otherwise 0.
+func (s setup) longDeadline() time.Duration {
+	if s.deadline < s.grace {
+		return 0
+	}
+	return s.deadline
+}
+
 // shortSetup returns the setup of the tests that inject faults. Its pane, grace and
 // deadline are short, so that these tests run quickly.
 func shortSetup(seed uint64) setup {
@@ -198,7 +206,7 @@ func (w *world) startLoad() {
 	w.Helper()
 	l, err := load.New(load.Config{
 		URL: "http://" + w.apiAddr, Videos: ids(w.seed, w.videos), Zipf: w.zipf, Rate: w.rate, Seed: w.seed, Log: w.answers(),
-		Viewers: w.viewers, Key: serverKey,
+		Viewers: w.viewers, Key: serverKey, Deadline: w.longDeadline(),
 	})
 	if err != nil {
 		w.Fatal(err)

@@ -1,7 +1,7 @@
 // Package load sends likes to the API at a steady rate over HTTP, as any client
 // would, and logs the answers.
 //
-// Callers need not care about connections, pacing and retries. Each like has an
+// Callers need not care about connections, pacing and retries. By default, each like has an
 // idempotency key of its own. After a 503, a 429 or a lost connection, the like is sent again
 // with that key, until it is acknowledged. So the counter must count exactly one like per key.
 // judge.ReadAnswers reads the log.
@@ -38,7 +38,13 @@ type Config struct {
 
 	Viewers int    // if it is not 0, half of the requests are intents of this many viewers
 	Key     string // the server key for intents
+
+	// Deadline is the API's deadline, if that is long. The Load then keeps its rate while answers take that long.
+	Deadline time.Duration
 }
+
+// waiting returns the most likes that are sent within the deadline. It adds to the two bounds below.
+func (c Config) waiting() int { return int(2 * float64(c.Rate) * c.Deadline.Seconds()) }
 
 // maxInFlight is the largest number of likes that may wait for an answer. At this limit, new likes are delayed.
 const maxInFlight = 512
@@ -50,7 +56,7 @@ const MaxConnections = 64
 // for a delay of at most maxBehind; after a longer delay, it sends fewer likes than the rate calls for.
 const maxBehind = 100 * time.Millisecond
 
-// requestTimeout is how long a Load waits for one answer. In all tests, the API's own deadline is shorter.
+// requestTimeout is how long a Load waits for one answer. Config.Deadline adds to it.
 const requestTimeout = 5 * time.Second
 
 const (
@@ -76,7 +82,9 @@ type Load struct {
 	file    *os.File
 	name    uint64       // the prefix of all keys, so that no two Loads use the same key
 	keys    atomic.Int64 // the number of keys used so far
+	plain   atomic.Bool
 	retries atomic.Int64
+	failed  atomic.Int64
 	counts  [len(answers)]atomic.Int64
 	lastAck atomic.Int64 // milliseconds since the epoch
 	silence atomic.Int64 // the longest time between two acknowledgements, in milliseconds
@@ -102,8 +110,10 @@ func New(cfg Config) (*Load, error) {
 	return &Load{
 		cfg: cfg, file: f, log: bufio.NewWriter(f), name: rand.Uint64(), giveUp: giveUpAfter,
 		client: &http.Client{
-			Timeout:   requestTimeout,
-			Transport: &http.Transport{MaxConnsPerHost: MaxConnections, MaxIdleConnsPerHost: MaxConnections},
+			Timeout: requestTimeout + cfg.Deadline,
+			Transport: &http.Transport{
+				MaxConnsPerHost: MaxConnections + cfg.waiting(), MaxIdleConnsPerHost: MaxConnections,
+			},
 		},
 	}, nil
 }
@@ -117,7 +127,7 @@ func (l *Load) Run(ctx context.Context) {
 	due := time.Now()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	room := make(chan struct{}, maxInFlight)
+	room := make(chan struct{}, maxInFlight+l.cfg.waiting())
 	var flying sync.WaitGroup
 	defer flying.Wait()
 	for {
@@ -141,6 +151,9 @@ func (l *Load) Run(ctx context.Context) {
 			send()
 			<-room
 		})
+		if l.plain.Load() {
+			flying.Go(func() { l.write(l.first(func() int { return l.try(video, "") }), video) })
+		}
 		due = due.Add(every)
 		if late := time.Since(due); late > maxBehind {
 			due = due.Add(late - maxBehind)
@@ -171,16 +184,26 @@ func (l *Load) like(video string) int {
 	return l.insist(func() int { return l.try(video, key) })
 }
 
+// first makes the first try of a request, and counts it if it fails.
+func (l *Load) first(try func() int) int {
+	answer := try()
+	if answer == unknown || answer == refused {
+		l.failed.Add(1)
+	}
+	return answer
+}
+
 // insist calls try until its answer is known, or it is time to give up.
 func (l *Load) insist(try func() int) int {
 	begun := time.Now()
+	answer := l.first(try)
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
-		answer := try()
 		if answer != unknown || time.Since(begun) > l.giveUp {
 			return answer
 		}
 		l.retries.Add(1)
 		time.Sleep(pause/2 + rand.N(pause/2))
+		answer = try()
 	}
 }
 
@@ -191,7 +214,9 @@ func (l *Load) try(video, key string) int {
 		return refused // the URL is malformed
 	}
 	req.Header.Set("Content-Type", "application/json")
-	req.Header.Set("Idempotency-Key", `"`+key+`"`)
+	if key != "" {
+		req.Header.Set("Idempotency-Key", `"`+key+`"`)
+	}
 	resp, err := l.client.Do(req)
 	if err != nil {
 		return unknown
@@ -233,6 +258,12 @@ func (l *Load) write(answer int, what string) {
 
 // LastAcknowledged returns when a like was last acknowledged.
 func (l *Load) LastAcknowledged() time.Time { return time.UnixMilli(l.lastAck.Load()) }
+
+// SetPlain sets whether likes without a key are sent too, which doubles the rate. Each is sent only once.
+func (l *Load) SetPlain(on bool) { l.plain.Store(on) }
+
+// Failed returns the number of likes and intents whose first try was not acknowledged.
+func (l *Load) Failed() int64 { return l.failed.Load() }
 
 // Unanswered returns the number of likes that were given up.
 func (l *Load) Unanswered() int64 { return l.counts[unknown].Load() }
