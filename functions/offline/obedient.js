@@ -13,7 +13,7 @@ module.exports = `
       const id = next.headers.get('lambda-runtime-aws-request-id');
       const left = next.headers.get('lambda-runtime-deadline-ms') - Date.now();
       const event = await next.json();
-      const own = { id, pid: process.pid, served: ++served, left };
+      const own = { id, pid: process.pid, served: ++served, left, keepAlive: next.headers.get('keep-alive') };
       switch (event.do ?? event.path.split('/').at(-1)) {
         case 'answer': await post('invocation/' + id + '/response', JSON.stringify(event.do ? own : { statusCode: 200, body: JSON.stringify(own) })); break;
         case 'access': await post('invocation/' + id + '/response', JSON.stringify({ statusCode: 200, body: JSON.stringify([event.headers.Authorization, process.env.COUNTER_ANONYMOUS]) })); break;

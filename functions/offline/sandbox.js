@@ -48,7 +48,8 @@ class Sandbox {
 // late answer from an earlier run cannot be taken for the answer to a new event.
 class Life {
   alive = true;
-  #server = http.createServer((request, response) => this.#serve(request, response));
+  // Node would close a connection after five idle seconds, and a bootstrap that answers just then would exit.
+  #server = http.createServer({ keepAliveTimeout: 0 }, (request, response) => this.#serve(request, response));
   #child;
   #asked; // whether the bootstrap has ever asked for an event
   #why; // the reason why the bootstrap exited

@@ -35,6 +35,11 @@ const runs = (pid) => {
   }
 };
 
+test('the connection of a bootstrap has no idle timeout', async (t) => {
+  const { keepAlive } = await invoke(bootstrap(t, obedient), 'answer');
+  assert.strictEqual(keepAlive, null);
+});
+
 test('one bootstrap answers several events', async (t) => {
   const sandbox = bootstrap(t, obedient);
   const first = await invoke(sandbox, 'answer', 5000);
