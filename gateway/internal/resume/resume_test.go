@@ -121,3 +121,11 @@ func TestDecide(t *testing.T) {
 		}
 	}
 }
+
+// These members of format 2 are seldom there, so the recorded folders lack them.
+func TestRareMembers(t *testing.T) {
+	s := Parse([]byte(`{"format":2,"topics":{"t":{"erased":{"3":7}}},"history":{"seam":{"from":1,"to":2,"open":true}}}`))
+	if seam := s.History.Seam; s.Topics["t"].Erased[3] != 7 || seam.From != 1 || seam.To != 2 || !seam.Open {
+		t.Errorf("got %+v", s)
+	}
+}
