@@ -38,8 +38,13 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 		return unanswered(nil, make([]bool, len(records)), err)
 	}
 	defer stop()
-	stopWatching := p.watchSilence(client, start)
-	defer stopWatching()
+	if p.cfg.Patience < p.cfg.Deadline {
+		// Many callers leave before a long deadline. Their likes go on waiting, so they must keep their places, end in
+		// a silence, and count for the circuit breaker.
+		ctx = context.WithoutCancel(ctx)
+		stopWatching := p.watchSilence(client, start)
+		defer stopWatching()
+	}
 	done := make(chan failure, len(records)) // buffered: send may return before all records are answered
 	for i, r := range records {
 		r.Partition = noPartition

@@ -52,9 +52,6 @@ func (h *hearing) mayAsk(pause time.Duration) bool {
 // watchSilence ends the wait of a request that arrived at start, once no broker has answered for Config.Patience.
 // The caller must call stop when the request is answered. A like that is confirmed quickly starts no goroutine.
 func (p *producer) watchSilence(client *kgo.Client, start time.Time) (stop func()) {
-	if p.cfg.Patience == p.cfg.Deadline {
-		return func() {}
-	}
 	answered := make(chan struct{})
 	slow := time.AfterFunc(p.cfg.Patience/4, func() {
 		if p.awaitSilence(client, start, answered) {

@@ -73,6 +73,14 @@ func (w *trio) failLeader(kind outage.Kind) {
 	w.Cleanup(func() { election.Stop() })
 }
 
+// abandon sends a request, and hangs up after a while.
+func (w *trio) abandon(r *http.Request, after time.Duration) {
+	ctx, hangUp := context.WithCancel(w.Context())
+	defer hangUp()
+	go serve(w.api, r.WithContext(ctx))
+	time.Sleep(after)
+}
+
 // values returns the values of both topics, those of each partition in order.
 func (w *trio) values() (all []string) {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(w.kafka.ListenAddrs()...), kgo.Dialer(w.virtual.DialContext),
@@ -152,9 +160,7 @@ func TestFailedBrokerKeepsTheOrder(t *testing.T) {
 	inEachOutage(t, func(w *trio, kind outage.Kind) {
 		w.failLeader(kind)
 		for _, r := range [][2]string{{"PUT", "/likes/cat"}, {"DELETE", "/likes/cat"}, {"PUT", "/likes/dog"}, {"DELETE", ""}} {
-			ctx, leave := context.WithCancel(w.Context())
-			time.AfterFunc(noticedAfter/3, leave)
-			serve(w.api, request(r[0], "/viewers/ann"+r[1], "").WithContext(ctx))
+			w.abandon(request(r[0], "/viewers/ann"+r[1], ""), noticedAfter/3)
 		}
 		if got, want := w.values(), []string{"+cat", "-cat", "+dog", "x"}; !slices.Equal(got, want) {
 			w.Errorf("stored %q, want %q", got, want)
@@ -218,5 +224,35 @@ func TestSilenceDuringTheWait(t *testing.T) {
 		time.AfterFunc(time.Until(allFail), func() { w.network.Begin(kind) })
 		got := like(w.api, "cat")
 		unavailable(w.T, got, time.Since(allFail), "may or may not be stored")
+	})
+}
+
+func TestSilenceEndsAbandonedLikes(t *testing.T) {
+	inEachOutage(t, func(w *trio, kind outage.Kind) {
+		likeBothWays(w.api)
+		w.network.Begin(kind)
+		for n := range 3 {
+			w.abandon(likeNumber(n), deadline/8)
+		}
+		time.Sleep(2 * deadline)
+		w.network.End()
+		if got := w.values(); len(got) != 2 {
+			w.Errorf("stored %q, want only the two likes from before the outage", got)
+		}
+	})
+}
+
+// Some brokers answer, but elect no leader, and no caller stays until the deadline.
+func TestAbandonedLikesOpenTheBreaker(t *testing.T) {
+	inEachOutage(t, func(w *trio, kind outage.Kind) {
+		likeBothWays(w.api)
+		w.network.Begin(kind, w.kafka.ListenAddrs()[0])
+		for range 3 {
+			go w.abandon(likeNumber(0), 10*time.Second)
+		}
+		time.Sleep(longDeadline + time.Second/2)
+		start := time.Now()
+		got := like(w.api, "cat")
+		unavailable(w.T, got, time.Since(start), "Kafka has stored no likes for a while")
 	})
 }
