@@ -11,6 +11,13 @@ const zlib = require('node:zlib');
 
 const machines = { 0x3e: 'x86_64', 0xb7: 'arm64' }; // maps ELF's e_machine to AWS's name for the architecture
 
+// isDeadline reports whether a text is a duration in seconds or milliseconds that COUNTER_API_DEADLINE allows.
+function isDeadline(text) {
+  const [, seconds = 0, milliseconds = 0] = /^(?:([\d.]+)s)?(?:([\d.]+)ms)?$/.exec(text) ?? [];
+  const length = 1000 * seconds + Number(milliseconds);
+  return length >= 10 && length <= 29_000;
+}
+
 module.exports = class Preflight {
   constructor(serverless) {
     const check = () => this.check(serverless);
@@ -36,8 +43,8 @@ module.exports = class Preflight {
       throw new classes.Error(`prefix is "${prefix}": expected up to 64 letters, digits, dots, dashes and underscores`);
     }
     const deadline = provider.environment.COUNTER_API_DEADLINE;
-    if (deadline !== undefined && !/^([1-9]|[12]\d)s$/.test(deadline)) {
-      throw new classes.Error(`deadline is "${deadline}": expected 1s to 29s, in whole seconds`);
+    if (deadline && !isDeadline(deadline)) {
+      throw new classes.Error(`deadline is "${deadline}": expected 10ms to 29s, with its unit`);
     }
     const fault = faultOfAccess(provider.environment);
     if (fault) throw new classes.Error(fault);

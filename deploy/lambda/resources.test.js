@@ -200,7 +200,8 @@ test('likes wait for a failed broker only on request', () => {
   };
   assert.deepEqual(limits(), ['4s', 10]);
   assert.deepEqual(limits('deadline=25s', 'timeout=29'), ['25s', 29]);
-  for (const wrong of ['25', '30s']) refused(/expected 1s to 29s/, () => packaged(`deadline=${wrong}`));
+  for (const own of ['2.5s', '900ms']) assert.deepEqual(limits(`deadline=${own}`), [own, 10]);
+  for (const wrong of ['25', '30s']) refused(/expected 10ms to 29s/, () => packaged(`deadline=${wrong}`));
 });
 
 test('a second deployment, with other origins and limits', () => {
