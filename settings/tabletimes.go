@@ -29,7 +29,7 @@ func timeRows() []setting {
 	return []setting{
 		row("COUNTER_PANE", "1m", "processor, gateway", "the length of the shortest window; the others are 5 and 10 times as long; a processor does not start on data that was counted with another length",
 			duration(func(s *Settings) *time.Duration { return &s.Pane }, 100*time.Millisecond, time.Hour)),
-		row("COUNTER_GRACE", "5s", processor, "how long a window stays open after its end, for likes that are on their way",
+		row("COUNTER_GRACE", "5s", "processor, api", "how long a window stays open after its end, for likes that are on their way; the API only compares it with COUNTER_API_DEADLINE",
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
