@@ -24,8 +24,8 @@ type metrics struct {
 }
 
 // durationBuckets are in seconds. Most likes take less than 4 ms; the greatest bucket
-// is twice the default deadline.
-var durationBuckets = []float64{.001, .002, .004, .01, .02, .05, .1, .2, .5, 1, 2, 4, 8}
+// is beyond the longest deadline.
+var durationBuckets = []float64{.001, .002, .004, .01, .02, .05, .1, .2, .5, 1, 2, 4, 8, 16, 32}
 
 func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
