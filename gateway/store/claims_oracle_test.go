@@ -127,7 +127,10 @@ func (w *world) judgeSums() {
 }
 
 func (w *world) judgeFollowers() {
-	time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(600 * time.Millisecond))) // a new pane may change rankings
+	// A final count or a new pane may change a ranking. A stream asks for it at one tick, and sends it at the next.
+	const twoTicks = 1100 * time.Millisecond
+	time.Sleep(twoTicks - time.Second) // the fleet has rested for a second
+	time.Sleep(time.Until(time.Now().Truncate(pane).Add(twoTicks)))
 	totals, ranking := w.g.get(totalsPath), w.g.get(rankingPath)
 	want := map[string]int{"cat": int(w.totals["cat"]), "dog": int(w.totals["dog"])}
 	if totals.Stale || !maps.Equal(totals.Totals, want) {
