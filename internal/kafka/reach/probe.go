@@ -165,7 +165,9 @@ func (l *Links) serve(ctx context.Context, k *link) {
 		return c, nil
 	}
 	// Each link has a client of its own, which need not ask another broker to find this one.
-	cl, err := base.NewClient(slices.Concat(l.opts, dial.Options(connect), []kgo.Opt{kgo.SeedBrokers(k.Addr)})...)
+	// A new client writes to the list of codecs in its options, so the links must not share one.
+	own := []kgo.Opt{kgo.SeedBrokers(k.Addr), kgo.ProducerBatchCompression(kgo.NoCompression())}
+	cl, err := base.NewClient(slices.Concat(l.opts, dial.Options(connect), own)...)
 	if err != nil {
 		l.update(func() { k.err = err }) // the broker advertises something that is no address
 		return
