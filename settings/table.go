@@ -95,7 +95,7 @@ func processRows() []setting {
 		row("COUNTER_STORE_WRITE_BUFFER_MIB", "", processor, "the size of RocksDB's write buffer, for the store of each repartition partition; while one buffer is written to disk, a second one fills",
 			mebibytes(func(s *Settings) *int { return &s.StoreWriteBufferMiB }, 1, 1<<10)).
 			follows("an eighth of COUNTER_MEMORY_MIB, divided among all write buffers; at most 8 MiB per buffer", later),
-		row("COUNTER_DISK_RESERVE_MIB", "128", "processor, gateway", "the space that must stay free on the disk of COUNTER_DATA_DIR and on that of COUNTER_GATEWAY_DIR: if less is free, nothing is written to that disk. A processor then waits until there is space again, and a gateway keeps changed counts in memory, and adds nothing to its history",
+		row("COUNTER_DISK_RESERVE_MIB", "128", "processor, gateway", "the space that must stay free on the disk of COUNTER_DATA_DIR and on that of COUNTER_GATEWAY_DIR: if less is free, nothing is written to that disk. A processor then waits until there is space again, and a gateway keeps changed counts in memory, while its history may stop growing",
 			mebibytes(func(s *Settings) *int { return &s.DiskReserveMiB }, 1, 1<<20)),
 	}
 }
