@@ -33,7 +33,7 @@ func addRow(p *chart.Plot, r row, tick, x float64) {
 	if !slices.Contains(p.XTicks, tick) {
 		p.XTicks = append(p.XTicks, tick)
 	}
-	name := map[string]string{ours: "this counter", streams: "Kafka Streams"}[r.Who]
+	name := names[r.Who]
 	add := func(label string, dashed bool, ms int64) {
 		i := slices.IndexFunc(p.Curves, func(c chart.Curve) bool { return c.Label == label })
 		if i < 0 {

@@ -1,5 +1,5 @@
 // Command live measures how long likes take to show in running counts, against their rate and against the number of
-// partitions, for one processor and for Kafka Streams. `make bench-live` starts a broker and runs this command.
+// partitions, for one processor, Kafka Streams and Hazelcast Jet. `make bench-live` starts a broker and runs it.
 //
 // The likes are anonymous, and go straight to Kafka, so the API is left out. The command times a sample of them, from
 // sending until a reader of committed records sees them in their video's total. After each row of results, the total
@@ -28,7 +28,13 @@ import (
 const (
 	ours    = "ours"
 	streams = "streams"
+	jet     = "jet"
 )
+
+var names = map[string]string{ours: "this counter", streams: "Kafka Streams", jet: "Hazelcast Jet"}
+
+// javaContestant returns the name of a peer in bench/peers/windows.
+func javaContestant(who string) string { return who + "-live" }
 
 // options holds the command's flags.
 type options struct {
@@ -47,7 +53,7 @@ type options struct {
 
 func main() {
 	o := options{Rig: new(rig.Rig)}
-	flag.StringVar(&o.who, "who", "streams,ours", "the contestants")
+	flag.StringVar(&o.who, "who", "streams,ours", "the contestants: ours, streams, jet")
 	flag.Func("partitions", "measure only these `numbers` of partitions, such as 3,96", numbers(&o.partitions))
 	flag.Func("rates", "measure only these `numbers` of likes per second, such as 500,20k", numbers(&o.rates))
 	flag.IntVar(&o.clients, "clients", 0, "with -partitions or -rates, also run a gateway with this many streams")
@@ -57,7 +63,7 @@ func main() {
 	flag.DurationVar(&o.span, "for", 12*time.Second, "how long a row is measured; at least 30s if it waits for a pane")
 	flag.DurationVar(&o.settle, "settle", 2*time.Second, "how long a rate is sent before it is measured")
 	flag.DurationVar(&o.warm, "warm", 5*time.Second, "how long the processor is warmed up after each start")
-	flag.DurationVar(&o.warmStreams, "warm-streams", 45*time.Second, "how long Kafka Streams is warmed up likewise")
+	flag.DurationVar(&o.warmStreams, "warm-streams", 45*time.Second, "how long Streams or Jet is warmed up likewise")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program that counts")
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program that shows counts")
 	flag.Func("set", "a `NAME=VALUE` for the processor and the gateway; may be repeated", func(setting string) error {
@@ -97,14 +103,17 @@ func run(ctx context.Context, o options) error {
 		return redraw(o.draw)
 	}
 	contestants := strings.Split(o.who, ",")
-	unknown := slices.ContainsFunc(contestants, func(who string) bool { return who != ours && who != streams })
+	unknown := slices.ContainsFunc(contestants, func(who string) bool { return names[who] == "" })
 	if flag.NArg() > 0 || unknown || o.span < time.Second || o.clients < 0 || o.clients > mostClients {
-		return fmt.Errorf("usage: live [flags], with -who among ours and streams, -for at least 1s, "+
+		return fmt.Errorf("usage: live [flags], with -who among ours, streams and jet, -for at least 1s, "+
 			"and -clients at most %d; see -h", mostClients)
 	}
-	if slices.Contains(contestants, streams) {
-		if err := rig.BuildJava(ctx, javaContestant); err != nil {
-			return fmt.Errorf("%w; -who ours leaves Kafka Streams out", err)
+	for _, who := range contestants {
+		if who == ours {
+			continue
+		}
+		if err := rig.BuildJava(ctx, javaContestant(who)); err != nil {
+			return fmt.Errorf("%w; -who ours leaves %s out", err, names[who])
 		}
 	}
 	if err := os.MkdirAll(o.out, 0o750); err != nil {

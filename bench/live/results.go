@@ -56,7 +56,7 @@ func (r row) inTime() bool {
 	return r.All.P99 <= inTimeMS
 }
 
-// sustained reports whether a row shows a sustained rate. Ours is measured at the clients. Kafka Streams has none.
+// sustained reports whether a row shows a sustained rate. Ours is measured at the clients. A peer has none.
 func (r row) sustained() bool {
 	return r.AwaitedPane && r.Finals > 0 && r.inTime() && (r.Who != ours || r.Gateway != nil)
 }
@@ -125,8 +125,8 @@ func (rs results) report(folder string) error {
 	}
 	fmt.Println("\nAfter each of these rows, the total of every video was exact.")
 	fmt.Println("The sustained rate, at which 99 of 100 likes showed within a second across the end of ten minutes,")
-	fmt.Println("ours at the clients of a gateway with a folder, and that of Kafka Streams in Kafka:")
-	for _, who := range []string{ours, streams} {
+	fmt.Println("ours at the clients of a gateway with a folder, and that of a peer in Kafka:")
+	for _, who := range []string{ours, streams, jet} {
 		if best := rs.sustained(who); best.Sent > 0 {
 			fmt.Printf("  %-8s %.0f likes/s, with %d partitions\n", who, best.Sent, best.Partitions)
 		} else {

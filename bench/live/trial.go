@@ -19,9 +19,8 @@ import (
 )
 
 const (
-	javaContestant = "streams-live"
-	javaWarmRate   = 10_000          // a JVM compiles code after a number of calls, so more likes warm it up sooner
-	longestStall   = 2 * time.Minute // Kafka Streams is slow to start with many partitions
+	javaWarmRate = 10_000          // a JVM compiles code after a number of calls, so more likes warm it up sooner
+	longestStall = 2 * time.Minute // Kafka Streams is slow to start with many partitions
 )
 
 // trial is a running contestant, with the sender of its likes and the readers of its counts.
@@ -34,7 +33,7 @@ type trial struct {
 	helpers sync.WaitGroup
 
 	pid        int              // of the contestant
-	processor  *program.Program // nil for Kafka Streams
+	processor  *program.Program // nil for a peer
 	gatewayPID int              // 0 without clients
 
 	sender          sender
@@ -69,8 +68,8 @@ func (t *trial) file(suffix string) string { return filepath.Join(t.o.out, t.ser
 
 // start starts the contestant, and warms it up.
 func (t *trial) start(ctx context.Context) error {
-	if t.series.who == streams {
-		if err := t.startStreams(ctx); err != nil {
+	if t.series.who != ours {
+		if err := t.startPeer(ctx); err != nil {
 			return err
 		}
 		return t.warmUp(ctx, javaWarmRate, t.o.warmStreams)
@@ -81,7 +80,7 @@ func (t *trial) start(ctx context.Context) error {
 	return t.warmUp(ctx, min(baseRate, t.series.rates[0]), t.o.warm)
 }
 
-func (t *trial) startStreams(ctx context.Context) error {
+func (t *trial) startPeer(ctx context.Context) error {
 	topics := t.run.Topics
 	if err := t.o.Create(ctx, t.series.partitions, nil, topics.Ingestion, topics.Live); err != nil {
 		return err
@@ -89,12 +88,12 @@ func (t *trial) startStreams(ctx context.Context) error {
 	if err := t.o.Create(ctx, 1, nil, topics.Aggregations[:]...); err != nil {
 		return err
 	}
-	cmd := t.run.Java(ctx, javaContestant, t.series.partitions)
+	cmd := t.run.Java(ctx, javaContestant(t.series.who), t.series.partitions)
 	if err := cmd.Start(); err != nil {
 		return err
 	}
 	t.pid = cmd.Process.Pid
-	t.keep("Kafka Streams", cmd.Wait)
+	t.keep(names[t.series.who], cmd.Wait)
 	return nil
 }
 
@@ -148,7 +147,7 @@ func (t *trial) note(video int, at time.Time, timed bool) {
 	t.audience.note(video, at, timed)
 }
 
-// see notes a running or final count. It parses only the total, which costs the same for both contestants.
+// see notes a running or final count. It parses only the total, which costs the same for all contestants.
 func (t *trial) see(r *kgo.Record, at time.Time) error {
 	if r.Topic != t.run.Topics.Live {
 		t.finals.Add(1)

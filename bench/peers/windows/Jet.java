@@ -1,5 +1,6 @@
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
+import com.hazelcast.function.FunctionEx;
 import com.hazelcast.jet.accumulator.LongAccumulator;
 import com.hazelcast.jet.aggregate.AggregateOperation;
 import com.hazelcast.jet.aggregate.AggregateOperation1;
@@ -10,6 +11,7 @@ import com.hazelcast.jet.datamodel.KeyedWindowResult;
 import com.hazelcast.jet.kafka.KafkaSinks;
 import com.hazelcast.jet.kafka.KafkaSources;
 import com.hazelcast.jet.pipeline.Pipeline;
+import com.hazelcast.jet.pipeline.Sink;
 import com.hazelcast.jet.pipeline.StreamStage;
 import com.hazelcast.jet.pipeline.WindowDefinition;
 import java.util.Properties;
@@ -27,8 +29,13 @@ public final class Jet {
 
   public static void main(String[] args) {
     Pipeline pipeline = Pipeline.create();
+    countWindows(likes(pipeline));
+    run(pipeline, SECOND);
+  }
+
+  static void countWindows(StreamStage<String> likes) {
     StreamStage<KeyedWindowResult<String, Long>> counts =
-        likes(pipeline).groupingKey(video -> video).window(window(1)).aggregate(counting());
+        likes.groupingKey(video -> video).window(window(1)).aggregate(counting());
     for (int minutes : Run.MINUTES) {
       if (minutes > 1) {
         counts = counts.groupingKey(KeyedWindowResult::key).window(window(minutes))
@@ -36,9 +43,12 @@ public final class Jet {
       }
       publish(counts, minutes);
     }
+  }
+
+  static void run(Pipeline pipeline, long snapshotMs) {
     JobConfig job = new JobConfig()
         .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
-        .setSnapshotIntervalMillis(SECOND);
+        .setSnapshotIntervalMillis(snapshotMs);
     try {
       Hazelcast.newHazelcastInstance(member()).getJet().newJob(pipeline, job).join();
     } catch (RuntimeException e) {
@@ -60,7 +70,7 @@ public final class Jet {
     return config;
   }
 
-  private static StreamStage<String> likes(Pipeline pipeline) {
+  static StreamStage<String> likes(Pipeline pipeline) {
     Properties consumer = new Properties();
     consumer.put("bootstrap.servers", Run.BROKER);
     consumer.put("group.id", Run.TOPIC);
@@ -88,14 +98,17 @@ public final class Jet {
   }
 
   private static void publish(StreamStage<KeyedWindowResult<String, Long>> counts, int minutes) {
+    String topic = Run.output(minutes);
+    counts.map(count -> Run.row(minutes, count.key(), count.result(), count.start()))
+        .writeTo(sink((String row) -> new ProducerRecord<>(topic, row)));
+  }
+
+  static <T> Sink<T> sink(FunctionEx<T, ProducerRecord<String, String>> toRecord) {
     Properties producer = new Properties();
     producer.put("bootstrap.servers", Run.BROKER);
     producer.put("transaction.timeout.ms", Run.TRANSACTION_TIMEOUT_MS);
     producer.put("key.serializer", StringSerializer.class.getName());
     producer.put("value.serializer", StringSerializer.class.getName());
-    String topic = Run.output(minutes);
-    counts.map(count -> Run.row(minutes, count.key(), count.result(), count.start()))
-        .writeTo(KafkaSinks.<String>kafka(producer).toRecordFn(row -> new ProducerRecord<>(topic, row))
-            .exactlyOnce(true).build());
+    return KafkaSinks.<T>kafka(producer).toRecordFn(toRecord).exactlyOnce(true).build();
   }
 }

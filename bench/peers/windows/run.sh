@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a contestant for bench/throughput or bench/live, which set the variables that Run.java reads:
-#   bench/peers/windows/run.sh streams|streams-live|jet [build]
+#   bench/peers/windows/run.sh streams|streams-live|jet|jet-live [build]
 # With "build", it fetches the jars and compiles the contestant instead.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -11,15 +11,16 @@ flags=(-Xmx3g -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
 case $name in
   streams) class=Streams ;;
   streams-live) name=streams class=Live ;;
-  jet)
+  jet | jet-live)
     class=Jet
+    [ "$name" = jet ] || name=jet class=JetLive
     flags+=(--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED)
     for package in java.base/{java.lang,sun.nio.ch} java.management/sun.management \
       jdk.management/com.sun.management.internal; do
       flags+=(--add-opens "$package=ALL-UNNAMED")
     done
     ;;
-  *) die "contestant \"$name\": expected streams, streams-live or jet" ;;
+  *) die "contestant \"$name\": expected streams, streams-live, jet or jet-live" ;;
 esac
 built=$here/../../../dist/peers/$name
 [ "${2:-}" = build ] || exec java "${flags[@]}" -cp "$built:$built/*" "$class"
