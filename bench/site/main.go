@@ -61,6 +61,8 @@ func (b *bench) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	// A regular visitor likes more in seconds than the default allows in an hour.
+	settings = append(settings, "COUNTER_VIEWER_LIKES_PER_HOUR=1000000")
 	run, err := b.Begin(settings...)
 	if err != nil {
 		return err
