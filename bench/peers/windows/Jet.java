@@ -29,7 +29,7 @@ public final class Jet {
 
   public static void main(String[] args) {
     Pipeline pipeline = Pipeline.create();
-    countWindows(likes(pipeline));
+    countWindows(likes(pipeline, SECOND));
     run(pipeline, SECOND);
   }
 
@@ -70,7 +70,7 @@ public final class Jet {
     return config;
   }
 
-  static StreamStage<String> likes(Pipeline pipeline) {
+  static StreamStage<String> likes(Pipeline pipeline, long graceMs) {
     Properties consumer = new Properties();
     consumer.put("bootstrap.servers", Run.BROKER);
     consumer.put("group.id", Run.TOPIC);
@@ -79,7 +79,7 @@ public final class Jet {
     consumer.put("key.deserializer", StringDeserializer.class.getName());
     consumer.put("value.deserializer", StringDeserializer.class.getName());
     return pipeline.readFrom(KafkaSources.<String, String, String>kafka(consumer, ConsumerRecord::value, Run.TOPIC))
-        .withNativeTimestamps(SECOND)
+        .withNativeTimestamps(graceMs)
         .setLocalParallelism(Run.PARTITIONS);
   }
 

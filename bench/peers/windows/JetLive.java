@@ -8,10 +8,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 public final class JetLive {
   /** Each snapshot commits the output. Kafka Streams commits as often. */
   private static final long SNAPSHOT_MS = 100;
+  private static final long GRACE_MS = 5000;
 
   public static void main(String[] args) {
     Pipeline pipeline = Pipeline.create();
-    StreamStage<String> likes = Jet.likes(pipeline);
+    StreamStage<String> likes = Jet.likes(pipeline, GRACE_MS);
     String topic = Run.TOPIC + "-live";
     likes.groupingKey(video -> video)
         .rollingAggregate(AggregateOperations.counting())
