@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -38,9 +38,10 @@ async function makeRun(settings: Record<string, string> = {}) {
     stop = () => (program.kill(), closed)
     await eventually(() => status('GET', `http://127.0.0.1:${admin}/readyz`)).toBe(200)
   }
+  let html = lines.replace('https://likes.example.com', gateway)
   const site = createServer((_, response) => {
     response.setHeader('content-type', 'text/html')
-    response.end(`<!doctype html>${lines.replace('https://likes.example.com', gateway)}`)
+    response.end(`<!doctype html>${html}`)
   })
   onTestFinished(async ({ task }) => {
     for (const context of browser.contexts()) await context.close()
@@ -55,7 +56,13 @@ async function makeRun(settings: Record<string, string> = {}) {
     gateway,
     restart: () => stop().then(start),
     total: async () => ((await (await fetch(`${gateway}/videos/cat/likes`)).json()) as { total: number }).total,
-    async visit(host: string) {
+    /** Saves the site's page as a file, and returns its address. */
+    save() {
+      writeFileSync(join(data, 'page.html'), `<!doctype html>${html}`)
+      return `file://${data}/page.html`
+    },
+    async visit(host: string, content = html) {
+      html = content
       const page = await browser.newPage()
       page.setDefaultTimeout(patience)
       await page.goto(`http://${host}:${(site.address() as AddressInfo).port}`)
@@ -89,6 +96,38 @@ test.sequential.for([
   await button(page, true).click()
   await eventually(run.total).toBe(0)
   await button(page, false).waitFor()
+})
+
+test.sequential('the button that the page of a video shares can like', async () => {
+  const run = await makeRun()
+  const video = await browser.newPage()
+  await video.goto(`${run.gateway}/v/cat`)
+  const page = await run.visit('localhost', await video.getByRole('textbox', { name: 'Button' }).inputValue())
+  await button(page, false).click()
+  await eventually(run.total).toBe(1)
+})
+
+test.sequential('a page that is opened as a file is told to use a server, and not to change a setting', async () => {
+  const run = await makeRun()
+  const page = await browser.newPage()
+  let logged = ''
+  page.on('console', (message) => (logged += message.text()))
+  await page.goto(run.save())
+  await button(page, false).click()
+  await eventually(() => logged).toContain('serve this page')
+  expect(logged).not.toContain('_ORIGINS')
+})
+
+test.sequential("the guide's stream outlasts a proxy's 502", async () => {
+  const run = await makeRun()
+  const example = /^```js\n([^]*?)^```/m.exec(readFileSync(join(root, 'docs/reading.md'), 'utf8'))![1]!
+  const page = await run.visit('localhost', '')
+  const logged: string[] = []
+  page.on('console', (message) => logged.push(message.text()))
+  await page.route(/\/stream/, (route) => route.fulfill({ status: 502 }), { times: 1 })
+  await page.addScriptTag({ content: example.replace('http://localhost:8000', run.gateway) })
+  expect(await status('POST', `${run.api}/videos/cat/likes`)).toBe(200)
+  await eventually(() => logged).toContain('1')
 })
 
 test.sequential('curl needs no token, and neither foreign pages nor other machines gain anything', async () => {

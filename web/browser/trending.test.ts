@@ -19,7 +19,7 @@ test('a liked video outside the list gets a card, and is ranked in every period 
   }
   await eventually(shown).toMatch(/(in a longer window, \S+|of all time; no recent likes) cat \d$/)
   const closed = /\d\d:\d\d\D* cat [1-3]$/ // an hour may end between the likes
-  for (const [name, window, period] of [['All time', 'all', /of all time cat 3$/], ['Hour', '1h', closed], ['Day', '1d', closed], ['Week', '7d', closed]] as const) {
+  for (const [name, window, period] of [['All time', 'all', /of all time cat 3$/], ['Hour', '1h', closed], ['Today', '1d', closed], ['7 days', '7d', closed]] as const) {
     await Promise.all([page.waitForResponse(new RegExp(`trending\\?window=${window}`)), page.getByRole('radio', { name }).check()])
     await eventually(shown).toMatch(period)
   }

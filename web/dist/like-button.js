@@ -435,8 +435,8 @@ async function io(e, t, n) {
 			signal: AbortSignal.timeout?.(r ? no : ro)
 		});
 	} catch {
-		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`;
-		throw new C("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow this page's origin (${t})`, 0);
+		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`, n = globalThis.location?.protocol === "file:" ? "a file: serve this page over HTTP" : `this page's origin (${t})`;
+		throw new C("failed", `${e.split("/viewers/")[0]} does not answer, or does not allow ${n}`, 0);
 	}
 	let { ok: a, status: o } = i, s = await i.json().catch(() => void 0);
 	if (a && s) return s;

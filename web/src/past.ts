@@ -160,10 +160,9 @@ export function ceiling(most: number): number {
 export function ticks(shown: readonly Slot[]): number[] {
   const [first, last] = [shown[0]!, shown.at(-1)!]
   const step = (last.end - first.start) / 6
-  const end = last.end - 0.7 * step // on a phone, a later label would be cut off
   const starts = shown.map(({ start }) => start)
   if (step > 48 * hour) return starts.filter((_, i) => i % (shown.length / 6) === 0)
-  if (step > 24 * hour) return starts.filter((start) => start <= end && new Date(start).getHours() === 0)
+  if (step > 24 * hour) return starts.filter((start) => new Date(start).getHours() === 0)
   const offset = (at: number) => new Date(at).getTimezoneOffset() * 60_000
-  return starts.filter((start) => start <= end && (start - offset(start)) % step === 0)
+  return starts.filter((start) => (start - offset(start)) % step === 0)
 }

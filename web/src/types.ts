@@ -31,8 +31,8 @@ export type Video = { id: string; title: string; thumbnail?: string; link?: stri
 
 /**
  * The page's configuration from the gateway. `windows` is in the order of windowNames. `generator` is true if
- * there is a like generator, and `openViewers` if anybody may name any viewer. `anonymous` is set if
- * COUNTER_ANONYMOUS restricts likes, and `needsKey` if listings are private.
+ * there is a like generator, `viewers` if viewers are on, and `openViewers` if anybody may name any viewer.
+ * `anonymous` is set if COUNTER_ANONYMOUS restricts likes, and `needsKey` if listings are private.
  */
 export type Config = {
   api: string
@@ -40,6 +40,7 @@ export type Config = {
   windows: WindowConfig[]
   maxRooms: number
   generator: boolean
+  viewers?: true
   openViewers?: boolean
   anonymous?: 'single' | 'off'
   needsKey?: true
@@ -117,6 +118,7 @@ export function readConfig(value: unknown): Config | undefined {
     windows: read as WindowConfig[],
     maxRooms: max_rooms,
     generator: generator === true && anonymous !== 'off',
+    ...(isText(viewers) && { viewers: true }),
     openViewers: viewers === 'open',
     ...((anonymous === 'single' || anonymous === 'off') && { anonymous }),
     ...(listings === 'private' && { needsKey: true }),

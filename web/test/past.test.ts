@@ -42,7 +42,7 @@ test('the top of a chart’s scale is a round number, and the labels of its time
   const day = Array.from({ length: 144 }, (_, i) => ({ start: now + i * 10 * minute, end: now + (i + 1) * 10 * minute }))
   const hours = (from: number) => ticks(day.map(({ start, end }) => ({ start: start - now + from, end: end - now + from, likes: 0, is: 'final' }))).map((t) => new Date(t).getHours() % 4)
   expect(hours(at(70))).toEqual([0, 0, 0, 0, 0, 0])
-  expect(hours(at(10)), 'the last label is omitted, because it would be cut off').toEqual([0, 0, 0, 0, 0])
+  expect(hours(at(10)), 'also if the last round time is near the end').toEqual([0, 0, 0, 0, 0, 0])
 })
 
 afterEach(() => void vi.unstubAllEnvs())

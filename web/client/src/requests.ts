@@ -18,8 +18,8 @@ export async function send<T>(url: string, init: RequestInit, token?: string | n
     answer = await fetch(url, { ...init, headers, signal: AbortSignal.timeout?.(reads ? timeout : writeTimeout) })
   } catch {
     const setting = `COUNTER_${reads ? 'GATEWAY' : 'API'}_ORIGINS`
-    const reason = `${url.split('/viewers/')[0]} does not answer, or does not allow this page's origin (${setting})`
-    throw new LikeError('failed', reason, 0)
+    const refused = globalThis.location?.protocol === 'file:' ? 'a file: serve this page over HTTP' : `this page's origin (${setting})`
+    throw new LikeError('failed', `${url.split('/viewers/')[0]} does not answer, or does not allow ${refused}`, 0)
   }
   const { ok, status } = answer
   const body = (await answer.json().catch(() => undefined)) as { detail?: string } | undefined

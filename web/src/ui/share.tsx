@@ -3,17 +3,21 @@ import '../../client/src/element'
 import { counterOf } from '../../client/src/counters'
 import { LikeCounterContext, useLikes } from '../../client/src/react'
 import { number } from '../format'
+import { useStore } from '../hooks'
 import { useServices } from '../services'
 
-/** Offers a link to a video's page, and ways to show the video's likes elsewhere. Each way has a live example. */
+/** Offers a link to a video's page, and ways to show the video's likes elsewhere. */
 export function Share({ id }: { id: string }) {
   const { route, address } = useServices()
+  const { viewers } = useStore(address.config)
   // Escape parentheses as well: the badge's address is used in Markdown, where a parenthesis would end the address.
   const segment = encodeURIComponent(id).replace(/\(/g, '%28').replace(/\)/g, '%29')
   const badge = address.of(`videos/${segment}/badge.svg`)
-  const script = `<script type="module" src="${address.of('like-counter.js')}"></script>`
-  const room = '<style>like-counter { display: inline-flex; align-items: center; vertical-align: middle; min-width: 6em; height: 1.5em }</style>'
   const attribute = id.replace(/&/g, '&amp;').replace(/"/g, '&quot;')
+  const snippet = (element: string, size: string) =>
+    `<script type="module" src="${address.of(`${element}.js`)}"></script>` +
+    `<style>${element} { display: inline-flex; align-items: center; vertical-align: middle; ${size} }</style>` +
+    `<${element} video="${attribute}"></${element}>`
   const gateway = address.of('.')
   return (
     <section className="share" aria-labelledby="share-title">
@@ -21,7 +25,12 @@ export function Share({ id }: { id: string }) {
       <Copyable name="Link" text={route.of({ video: id })}>
         to this page
       </Copyable>
-      <Copyable name="Live count" text={`${script}${room}<like-counter video="${attribute}"></like-counter>`}>
+      {viewers && (
+        <Copyable name="Button" text={snippet('like-button', 'min-width: 11em; min-height: 2.5em')}>
+          for your site's guests or users
+        </Copyable>
+      )}
+      <Copyable name="Live count" text={snippet('like-counter', 'min-width: 6em; height: 1.5em')}>
         for any web page {createElement('like-counter', { video: id, gateway })}
       </Copyable>
       <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>

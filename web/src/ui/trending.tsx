@@ -8,7 +8,7 @@ import { Choice } from './choice'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
-const longer = ['Hour', 'Day', 'Week', 'All time']
+const longer = ['Hour', 'Today', '7 days', 'All time']
 const firstPlaces = 3 // how many places a narrow page shows at first; style/trending.css hides the others
 
 /** The most liked videos of a window, an hour, a day, a week or all time. They need not be in the list of videos. */
@@ -87,7 +87,7 @@ function period(ranking: Ranking & { row: number }, now: number): string {
   if (window !== row) return `in a longer window, ${bounds(ranking)}`
   if (window < windowNames.length) return `${end > now ? 'in the window' : 'in the last window,'} ${bounds(ranking)}`
   if (end > now) return `${since > start ? 'complete ' : ''}since ${dayAndClock(Math.max(since, start))}, to the last full minute`
-  return `${dayAndClock(start)} to ${dayAndClock(end)}${since > start ? `; complete since ${dayAndClock(since)}` : ''}`
+  return `earlier: ${dayAndClock(start)} to ${dayAndClock(end)}${since > start ? `; complete since ${dayAndClock(since)}` : ''}`
 }
 
 /** `likes` is undefined if the video has left the ranking, and only the focus keeps it in the list. */

@@ -48,9 +48,9 @@ export function WindowNumber({ row, counts, connected, seen, heading: Heading = 
 
 /** Names the count of the previous window. A window without likes gets no final count, so nothing is closing. */
 function label({ count, settled }: { count: number | undefined; settled: boolean }, frozen: boolean): string {
-  if (!count) return 'before'
+  if (!count) return 'during'
   if (settled) return 'final'
-  return frozen ? 'before' : 'closing'
+  return frozen ? 'during' : 'closing'
 }
 
 /**
