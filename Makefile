@@ -2,6 +2,7 @@
 
 STORE  ?= auto ## the state store, rocksdb or memory; auto: RocksDB if it is available:  make run STORE=memory
 VIDEO  ?= 93f98662-8907-4f43-bb4c-280501481046 ## the video that is liked:  make like VIDEO=cat
+JSON   ?= ## set to 1 to print the records as they are in Kafka:  make watch JSON=1
 PKG    ?= ./... ## the packages to test:  make test PKG=./likes
 PREFIX ?= ~/.local ## where the programs are installed, below DESTDIR if that is set:  make install PREFIX=/usr/local
 N      ?= 1 ## start processors 1 to N:  make start-processor N=3
@@ -140,7 +141,7 @@ stop-gateway: ## stop the gateway
 .PHONY: watch
 watch: ## print running and final counts as they arrive, from KAFKA_BROKERS
 	@$(BUILD_PLAIN) ./counter
-	@$(ENV) dist/counter watch
+	@$(ENV) dist/counter watch $(if $(filter 1,$(JSON)),--output json)
 
 .PHONY: status
 status: ## what is wrong with the fleet at KAFKA_BROKERS, and what to do

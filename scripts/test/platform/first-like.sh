@@ -70,8 +70,8 @@ like() { curl -sS -w ' status %{http_code}' -X POST "$url/videos/$1/likes"; }
 
 count_a_like() {
   prints "status 200" like cat
-  process_start watch make watch
-  await watch grep -E ' 1min +cat +1 in .* total 1' "$RUN/watch.log"
+  process_start watch make watch JSON=1
+  await watch grep -E '^\{"type":"1min","video_uid":"cat","count":1,.*"total":1[,}]' "$RUN/watch.log"
 }
 
 # only_dog_is_listed checks that a setting of access and a file of the host have arrived.
