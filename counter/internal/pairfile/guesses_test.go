@@ -28,6 +28,7 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{"viewer,video,when\nann,cat,1706745540\n", options{}, "ann>cat", `"when" is ignored, and holds "1706745540". If these are the times`},
 		{"accountId,videoId,type\n17,501,like\n18,501,dislike\n", options{}, "17>501 18>501", `"type" is ignored, and holds "like", "dislike"`},
 		{"user,video,x\n17,501,1\n18,501,-1\n", options{}, "17>501 18>501", `Warning: the column "x"`},
+		{"user,video,dislikes\n17,501,1\n", options{}, "17>501", `Warning: the column "dislikes"`},
 		{"user,video,vote_flag\n17,501,f\n", options{}, "17>501", `Warning: the column "vote_flag"`},
 		{"user,video,deleted_at\n17,501,\n18,501,2024-01-31\n", options{}, "17>501 18>501", "deleted rows"},
 		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"deletedAt":1}`, options{}, "1>2 1>3", `Warning: the column "deletedAt"`},

@@ -43,16 +43,17 @@ var (
 	negativeName = regexp.MustCompile(`dislike|unlike|downvote|delete|remove|discard|revoke|cancel|` +
 		`^(is)?(active|enabled|liked?|up|upvote|positive)$|^(like|vote|reaction|rating)?(flag|value|weight)$|` +
 		`^(score|vote|rating|direction|action|event|verb|entity|table)$|(type|kind|class|model|state|status|reaction|emoji)(id|name)?$`)
-	// countsName matches a column such as "Dislikes", which counts something beside a row's likes.
+	// countsName matches a column such as "Dislikes", which counts something beside a video's total.
 	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$`)
 	negativeValue = regexp.MustCompile(`^(?i)(-1|(dis|un)liked?|(thumbs?_?)?down(voted?)?|deleted|removed|(\S*[\\:.])?(comments?|reply))$`)
 )
 
 // warning returns what an operator should know about the column, or "". It warns of times if timeFlag is not empty.
-func (c *ignored) warning(timeFlag string) string {
+func (c *ignored) warning(timeFlag string, totals bool) string {
 	var values []string
 	name := normal(c.name)
-	negative, times := negativeName.MatchString(name) && !countsName.MatchString(name), timeFlag != ""
+	counts := totals && countsName.MatchString(name)
+	negative, times := negativeName.MatchString(name) && !counts, timeFlag != ""
 	for _, v := range c.values {
 		values = append(values, fmt.Sprintf("%.30q", v.Text))
 		negative = negative || negativeValue.Match(v.Text)
@@ -77,7 +78,7 @@ func (r *Reader) Notes() []string {
 	var names, warnings []string
 	for _, c := range r.ignored {
 		names = append(names, fmt.Sprintf("%.40q", c.name))
-		if w := c.warning(r.timeFlag); w != "" {
+		if w := c.warning(r.timeFlag, r.Totals); w != "" {
 			warnings = append(warnings, w)
 		}
 	}

@@ -61,6 +61,7 @@ func (o Options) dialects() (all []dialect, err error) {
 // A Reader returns the wanted cells of each row. It must be closed.
 type Reader struct {
 	Manifest *Manifest // the one beside the file, or nil
+	Totals   bool      // set by the caller if each row is a total, and not one like
 
 	source     *source
 	in         *bufio.Reader

@@ -11,6 +11,9 @@ import (
 
 const shownRows = 3
 
+// softHyphen is in the label that YouTube Studio gives its first row, the sum. An export may lack rows of that sum.
+const softHyphen = "\u00ad"
+
 // A mark collects what the totals say about the point, or about the comma.
 type mark struct {
 	name     string
@@ -93,6 +96,7 @@ func (c *checker) row(line int64, video, total table.Cell) error {
 	}
 	if c.added == 1 {
 		c.ends[0] = c.ends[1]
+		c.ends[0].video = string(id.Text)
 	}
 	if c.added <= shownRows {
 		c.first = append(c.first, shown{line, string(id.Text), n})
@@ -216,7 +220,12 @@ func (c *checker) checkSumRow() error {
 // is not skipped.
 func (c *checker) doubtEnds(sum int64) {
 	for _, r := range c.ends {
-		if total := c.file.settle(r.total); r.line > 0 && c.added > 2 && total > 0 && sum == 2*total {
+		total := c.file.settle(r.total)
+		switch {
+		case r.line == 0:
+		case table.SumLabel([]byte(strings.ReplaceAll(r.video, softHyphen, ""))):
+			c.file.notef("Warning: line %d is read as a video, but is named like a row of sums. If it is one, delete it.", r.line)
+		case c.added > 2 && total > 0 && sum == 2*total:
 			c.file.notef("Warning: line %d is read as a video, but its total is the sum of all other rows. "+
 				"If it is a row of sums, delete it.", r.line)
 		}

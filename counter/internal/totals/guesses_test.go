@@ -133,6 +133,7 @@ func TestExportsOfOtherSites(t *testing.T) {
 		"Video,Title,Likes\nGe\u00adsamt,,60\ncat,Cat,10\ndog,Dog,20\nowl,Owl,30\n": "line 2 is read as a video",
 		"video,likes\ncat,10\ndog,20\n合計,30\n":                                      "line 4 is read as a video",
 		"video,likes\ncat,10\ndog,20\nowl,31\n":                                     "",
+		"video,likes\nGe\u00adsamt,65\ncat,10\n":                                    "line 2 is read as a video",
 		"video,likes\ncat,10\ndog,10\n":                                             "",
 		"Video,Likes,Dislikes\ncat,10,3\ndog,20,0\n":                                "", // leaving the cat out would cost its likes
 	} {

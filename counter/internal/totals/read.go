@@ -102,6 +102,7 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		f.Close()
 		return nil, in.Explain(err)
 	}
+	in.Totals = true
 	f.Notes = append(in.Notes(), f.Notes...)
 	return f, nil
 }
