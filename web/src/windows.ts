@@ -1,4 +1,4 @@
-import { net, type Bounded, type Final } from './types'
+import { gain, net, type Bounded, type Final } from './types'
 
 /** The known likes of a video. Each array has one entry (a row) per window length, the shortest length first. */
 export type Counts = {
@@ -50,7 +50,15 @@ export function finished(c: Counts, row: number, at: { now: number; ms: number; 
   const last = [c.running[row], c.ended[row]].find((w) => w?.start === before.start)
   if (last) return { ...before, count: measure(last), settled: false }
   const settled = at.now - end > closingTime
-  return { ...before, count: at.connected ? 0 : undefined, settled: settled && at.connected }
+  const empty = at.connected && (settled || !hasUnseenLikes(c, row, end))
+  return { ...before, count: empty ? 0 : undefined, settled: settled && at.connected }
+}
+
+/** Reports whether the page came too late for the window that ended at `end`, and the total suggests likes in it. */
+function hasUnseenLikes(c: Counts, row: number, end: number): boolean {
+  const current = c.running[row]
+  if (current?.start !== end || c.ended[row] || c.total === undefined) return false
+  return c.total - gain(current) !== (c.finals[row]?.total ?? 0)
 }
 
 /** Applies new running counts. If they belong to a newer window, the old window's count moves to the field `ended`. */

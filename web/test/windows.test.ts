@@ -32,3 +32,12 @@ test('a finished window keeps its last known count until the final count comes; 
   expect(finished(received, 0, { ...just, now: minute(9) + 30_000 })).toEqual({ ...window(8, 0), settled: true })
   expect(finished(nothingKnown, 0, { ...just, connected: false }).count).toBeUndefined()
 })
+
+test('a page that opens while a window closes claims 0 for it only if the total agrees', () => {
+  const just = { now: minute(8) + 1000, ms, connected: true }
+  const opened = { ...of(8, 35), finals: [final(6, 8), undefined, undefined] }
+  expect(finished({ ...opened, total: 357 }, 0, just).count).toBeUndefined()
+  expect(finished({ ...opened, total: 43 }, 0, just).count).toBe(0)
+  expect(finished({ ...of(8, 1), total: 1 }, 0, just).count).toBe(0)
+  expect(finished({ ...opened, total: 357 }, 0, { ...just, now: minute(8) + 30_000 }).count, 'imported likes').toBe(0)
+})
