@@ -191,8 +191,8 @@ func newSplit(t *testing.T, moves bool) *split {
 	s.startJudge()
 	for n, h := range processorHosts {
 		p := &processor{w: s.world, n: n, on: h, admin: h.addr(adminPort), data: filepath.Join(s.dir, fmt.Sprint("processor-", n))}
-		s.processors = append(s.processors, p)
 		p.start()
+		s.processors = append(s.processors, p)
 	}
 	s.tasks = s.followTasks()
 	s.awaitShares()

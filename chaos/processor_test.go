@@ -28,8 +28,8 @@ func (w *world) addProcessor() *processor {
 	w.Helper()
 	p := &processor{w: w, n: len(w.processors), admin: freeAddr(w.T)}
 	p.data = filepath.Join(w.dir, fmt.Sprintf("processor-%d", p.n))
-	w.processors = append(w.processors, p)
 	p.start()
+	w.processors = append(w.processors, p)
 	return p
 }
 

@@ -241,11 +241,15 @@ func ids(seed uint64, n int) []string {
 	return all
 }
 
-// explain logs the end of the API's log if the test has failed. Any timeout in a test can be
-// caused by likes that the API has refused, and the API's log shows why they were refused.
+// explain logs the ends of the programs' logs if the test has failed. A timeout can be caused by
+// likes that the API has refused, or by a task that is held up, and only these logs show why.
 func (w *world) explain() {
-	if w.Failed() && w.api != nil {
-		w.Logf("the API:\n%s", w.api.tail(60))
+	if !w.Failed() || w.api == nil {
+		return
+	}
+	w.Logf("the API:\n%s", w.api.tail(60))
+	for _, p := range w.processors {
+		w.Logf("%s:\n%s", p.name, p.tail(20))
 	}
 }
 
