@@ -149,7 +149,7 @@ test_backups_delete_only_what_they_supersede() {
 }
 
 # fake_server RUNNER installs the command likes in $dir. Only the check of settings is real. The runners log their
-# arguments in $dir/calls, and curl prints $dir/HOST.answer.
+# arguments in $dir/calls, curl prints $dir/HOST.answer, and nginx prints $dir/nginx.conf.
 fake_server() {
   local tool
   dir=$(mktemp -d "$tmp/XXXXXX")
@@ -162,13 +162,15 @@ fake_server() {
 #!/usr/bin/env bash
 case "\${0##*/} \$*" in
   "counter server settings"* | "counter key"*) exec "$tmp/counter" "\$@" ;;
+  "systemctl show"*nginx.service) echo 1024 ;;
+  nginx*) cat "$dir/nginx.conf" ;;
   "systemctl show"*) unit=\${5#likes-} && echo "$dir/lib/\${unit%.*} \${DROP_IN:-}" ;;
   systemctl* | docker*) echo "\$*" >>"$dir/calls" ;;
   curl*) cat "$dir/\$(cut -d / -f 3 <<<"\${*: -1}").answer" ;;
 esac
 END
   chmod +x "$dir/opt/bin/fake"
-  for tool in counter processor functions gateway systemctl docker curl id; do ln -s fake "$dir/opt/bin/$tool"; done
+  for tool in counter processor functions gateway systemctl docker curl nginx id; do ln -s fake "$dir/opt/bin/$tool"; done
   echo ok | tee "$dir"/{127.0.0.1:9313,likes.localhost}.answer >"$dir/etc/checked.env"
   want "the first start" "$(likes start)" ""
 }
@@ -231,6 +233,29 @@ test_the_check_asks_as_a_visitor() {
   want "no answer" "$(likes check)" "*cannot reach https://likes.localhost/health*your proxy*refused"
   sed -i s/^COUNTER_ANON/CONTER_ANON/ "$dir/etc/settings.env"
   want "a typo" "$(likes restart)$(cat "$dir/calls")" "*CONTER_ANONYMOUS may be misspelled*refused"
+}
+
+# check_behind LINE… runs the check behind an nginx that has these lines, and the counter's block.
+check_behind() {
+  printf '%s\n' "$@" | cat - $files/nginx.conf >"$dir/nginx.conf"
+  likes check
+}
+
+test_the_check_warns_of_a_small_nginx() {
+  local debian=$'events {\n\tworker_connections 768;\n}' raised='events { worker_connections 8000; }'
+  fake_server systemd
+  echo "$debian" >"$dir/nginx.conf"
+  want "an nginx that is not the counter's proxy" "$(likes check)" "All is well."
+  want "Debian's limit" "$(check_behind "$debian")" "Warning: 2000 *at least 8000 *CLIENTS=192.?All else is well."
+  want "a comment" "$(check_behind "# $raised" 'events {}')" "*CLIENTS=128.*"
+  want "too few files" "$(check_behind "$raised")" "*CLIENTS=256.*"
+  want "the first remedy" "$(check_behind "$raised" 'worker_rlimit_nofile 8000;')" "All is well."
+  sed -i 's/CLIENTS=.*/CLIENTS=192/' "$dir/etc/settings.env"
+  likes restart >/dev/null
+  want "the second remedy" "$(check_behind "$debian")" "All is well."
+  sed -i 's/CLIENTS=.*/CLIENTS=/' "$dir/etc/settings.env"
+  likes restart >/dev/null
+  want "the gateway's default" "$(check_behind "$debian")" "Warning: 20000 *"
 }
 
 test_the_units_are_valid() {

@@ -16,6 +16,13 @@ sed -i 's/80;/443 ssl;/; /server_name/a ssl_certificate likes.crt; ssl_certifica
 on systemctl reload nginx
 eventually "the server is healthy" healthy
 same "the owner's site" "$(status http://127.0.0.1/)" 200
+
+# The owner follows the warning of nginx's limits.
+same "the advice for Debian's nginx" "$(on likes check | grep -o 'CLIENTS=[0-9]*')" CLIENTS=192
+sed -i 's/worker_connections 768/worker_connections 8192/; 1i worker_rlimit_nofile 8192;' "$server/etc/nginx/nginx.conf"
+on systemctl reload nginx
+same "the check with raised limits" "$(on likes check)" "All is well."
+
 rm -f "$work/guest.json"
 visit "false 0" "true 1"
 sign_in
