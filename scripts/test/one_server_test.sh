@@ -248,6 +248,8 @@ test_the_check_warns_of_a_small_nginx() {
   want "an nginx that is not the counter's proxy" "$(likes check)" "All is well."
   want "Debian's limit" "$(check_behind "$debian")" "Warning: 2000 *at least 8000 *CLIENTS=192.?All else is well."
   want "a comment" "$(check_behind "# $raised" 'events {}')" "*CLIENTS=128.*"
+  want "a comment in Latin-1" "$(LC_ALL=C.UTF-8 check_behind "$debian" $'# sp\xe4ter: worker_connections 9;')" "*CLIENTS=192.*"
+  want "a value on its own line" "$(check_behind 'events { worker_connections' '768; }')" "*CLIENTS=192.*"
   want "too few files" "$(check_behind "$raised")" "*CLIENTS=256.*"
   want "the first remedy" "$(check_behind "$raised" 'worker_rlimit_nofile 8000;')" "All is well."
   sed -i 's/CLIENTS=.*/CLIENTS=192/' "$dir/etc/settings.env"
