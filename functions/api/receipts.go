@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"sync"
@@ -14,8 +13,6 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 )
-
-var errTopicInDoubt = errors.New("the topic of intents may have been deleted and created again")
 
 // written is what one Kafka client has written to the topic of intents. A client keeps the first id of a topic: once
 // its metadata shows another, it fails and is replaced. Until then it writes to the new topic unawares, since
@@ -59,7 +56,7 @@ func (m mark) receipt(ctx context.Context, r *kgo.Record) (pairs.Receipt, error)
 		p.kafka.replace(ctx, w.client)
 	}
 	if !ordered || p.kafka.current() != w.client {
-		return pairs.Receipt{}, errTopicInDoubt
+		return pairs.Receipt{}, fmt.Errorf("topic %s may have been deleted and created again", r.Topic)
 	}
 	var err error
 	if topic == "" {
