@@ -53,7 +53,7 @@ class Stack:
         """Returns the properties of each resource in this stack that has the given type."""
         return [
             self.value(each["Properties"])
-            for each in self.template["Resources"].values()
+            for _, each in sorted(self.template["Resources"].items())  # the translator's order is arbitrary
             if each["Type"] == kind and ("Condition" not in each or self.condition(each["Condition"]))
         ]
 
@@ -249,8 +249,10 @@ class Template(unittest.TestCase):
     def test_viewers_change_only_a_variable_and_a_right(self):
         msk = {"KafkaSasl": "aws-msk-iam", "MskCluster": "arn:aws:kafka:eu-central-1:1:cluster/likes/a", "Prefix": "staging."}
         off, on = Stack(**msk), Stack(Viewers="on", **msk)
-        for kind in {each["Type"] for each in on.template["Resources"].values()} - {"AWS::IAM::Role", "AWS::Lambda::Function"}:
-            self.assertEqual(off.of_type(kind), on.of_type(kind), kind)
+        kinds = {each["Type"] for each in on.template["Resources"].values()}
+        changed = {kind for kind in kinds if off.of_type(kind) != on.of_type(kind)}
+        # The alias moves to the version that has the new variable.
+        self.assertEqual(changed, {"AWS::IAM::Role", "AWS::Lambda::Function", "AWS::Lambda::Alias"})
         variables = off.function()["Environment"]["Variables"]
         self.assertEqual([variables["COUNTER_VIEWERS"], variables["MODE"]], ["off", "prod"])
         self.assertEqual(on.function()["Environment"]["Variables"], variables | {"COUNTER_VIEWERS": "on"})
