@@ -12,6 +12,7 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/gateway/internal/query"
+	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/content"
@@ -106,13 +107,16 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 		return err
 	}
 	var h feed.History
-	if window.Unit == 0 {
+	switch window.Unit {
+	case 0:
 		h, err = g.feed.History(window.Index, id, from, to)
 		if !state.AsOf.IsZero() { // the answer lacks the window that is still open
 			pane := likes.PaneOf(state.AsOf.UnixMilli(), g.cfg.Pane)
 			state.AsOf = likes.Windows[window.Index].First(pane).Start(g.cfg.Pane)
 		}
-	} else {
+	case calendar.Day:
+		h, err = ranker.DataOf(g.feed).History().SumsIn(zone, id, boundsOf(window.Unit, from, to, zone), now)
+	default:
 		h, err = g.feed.Sums(id, boundsOf(window.Unit, from, to, zone), now)
 	}
 	if err != nil {
@@ -294,7 +298,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	s, err := g.feed.Sum(id, from, to, now)
+	s, err := ranker.DataOf(g.feed).History().SumIn(zone, id, from, to, now)
 	if err != nil {
 		return unreadable
 	}

@@ -37,6 +37,7 @@ func (q trendingQuery) between(from, to time.Time) (r ranker.Query) {
 	r.To = to
 	r.Prefix = q.prefix
 	r.Widen = q.dated()
+	r.Selection = r.In(q.zone)
 	return r
 }
 

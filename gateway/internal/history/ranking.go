@@ -18,13 +18,31 @@ type Selection struct {
 	From, To time.Time
 	Prefix   string
 	Widen    bool // the bounds move as in [History.Sum], and not as in [History.Sums]
+
+	// These stand for the zone, so that zones with the same days give equal selections. See [calendar.DateAt].
+	fromDate, toDate time.Time
+}
+
+// In returns the selection for the days of a zone: a bound at midnight first moves as in [calendar.Stock.Bound].
+func (s Selection) In(zone *time.Location) Selection {
+	s.fromDate = calendar.DateAt(s.From, zone)
+	s.toDate = calendar.DateAt(s.To, zone)
+	return s
 }
 
 func (s Selection) cover(stock *calendar.Stock) calendar.Cover {
+	from, to := s.From.UnixMilli(), s.To.UnixMilli()
 	if s.Widen {
-		return stock.Cover(s.From.UnixMilli(), s.To.Add(time.Millisecond-1).UnixMilli())
+		to = s.To.Add(time.Millisecond - 1).UnixMilli()
 	}
-	return stock.Cover(stock.Snap(s.From.UnixMilli()), stock.Snap(s.To.UnixMilli()))
+	if s.To.Sub(s.From) >= calendar.ShortestDay { // a part of a day could shrink to nothing
+		from = stock.Bound(from, s.fromDate)
+		to = stock.Bound(to, s.toDate)
+	}
+	if s.Widen {
+		return stock.Cover(from, to)
+	}
+	return stock.Cover(stock.Snap(from), stock.Snap(to))
 }
 
 // SumAll is [History.SumEach] for all videos in [from, to).

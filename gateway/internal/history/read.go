@@ -54,9 +54,14 @@ type Sum struct {
 
 // Sum adds up the final counts of a video in [from, to), widened to the shortest windows that are kept there.
 func (h *History) Sum(id likes.VideoID, from, to, now time.Time) (Sum, error) {
+	return h.SumIn(time.UTC, id, from, to, now)
+}
+
+// SumIn is like [History.Sum], for the days of a zone. See [Selection.In].
+func (h *History) SumIn(zone *time.Location, id likes.VideoID, from, to, now time.Time) (Sum, error) {
 	var s Sum
 	err := h.withStock(id, now, func(stock *calendar.Stock) error {
-		cover := Selection{From: from, To: to, Widen: true}.cover(stock)
+		cover := Selection{From: from, To: to, Widen: true}.In(zone).cover(stock)
 		c, err := h.sum(id, cover, h.lookUp)
 		s = Sum{at(cover.From), at(cover.To), at(cover.Since), c.count, c.late, c.unlikes}
 		return err
@@ -67,13 +72,19 @@ func (h *History) Sum(id likes.VideoID, from, to, now time.Time) (Sum, error) {
 // Sums returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
 // a window whose details are gone moves to the end of that window.
 func (h *History) Sums(id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
+	return h.SumsIn(time.UTC, id, bounds, now)
+}
+
+// SumsIn is like [History.Sums], for the days of a zone. See [Selection.In].
+func (h *History) SumsIn(zone *time.Location, id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
 	var s Series
 	err := h.withStock(id, now, func(stock *calendar.Stock) error {
-		start := stock.Snap(bounds[0].UnixMilli())
+		snap := func(t time.Time) int64 { return stock.Snap(stock.Bound(t.UnixMilli(), calendar.DateAt(t, zone))) }
+		start := snap(bounds[0])
 		s = Series{From: at(start), To: at(start), CompleteSince: at(stock.Cover(start, start).Since)}
 		rows := remembering(h.lookUp)
 		for _, bound := range bounds[1:] {
-			end := stock.Snap(bound.UnixMilli())
+			end := snap(bound)
 			if end <= start {
 				continue
 			}

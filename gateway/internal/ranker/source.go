@@ -42,6 +42,9 @@ func HandleOf(d Data) Handle { return Handle{d} }
 
 func (h Handle) data() Data { return h.of }
 
+// DataOf returns the Data of s.
+func DataOf(s Source) Data { return s.data() }
+
 // stamp identifies all that a ranking depends on.
 type stamp struct {
 	version, erasures uint64
