@@ -56,6 +56,8 @@ func TestClaims(t *testing.T) {
 		"likes lock absence-erase likes likes mend",
 		"full likes erase expire restart likes mend",
 		"likes restart full absence-erase restart mend",
+		"likes overlap likes erase overlap crash",
+		"full likes overlap likes mend overlap",
 	}
 	names := slices.Sorted(maps.Keys(steps))
 	for seed := range *claimSeeds {
@@ -98,6 +100,7 @@ var steps = map[string]func(*world){
 	"expire":        func(w *world) { w.expireFinals(testTopics.Aggregations[:]...) },
 	"expire-one":    func(w *world) { w.expireFinals(testTopics.Aggregations[w.rng.IntN(3)]) },
 	"restart":       (*world).restart,
+	"overlap":       (*world).overlap,
 	"crash":         (*world).crash,
 	"full":          func(w *world) { w.disk.full.Store(true) },
 	"lock":          func(w *world) { w.lock("gateway/LOCK") },
@@ -177,6 +180,21 @@ func (w *world) restart() {
 		w.unsavedRestore = false
 	}
 	w.start()
+}
+
+// overlap starts a successor while the gateway is still draining.
+func (w *world) overlap() {
+	predecessor := w.g
+	w.pastMissing = true
+	w.start()
+	w.someLikes()
+	predecessor.stop()
+	// The store is in memory, but the folder looks for its changes on the real disk.
+	flushed := filepath.Join(w.dir, "counts")
+	must(w.T, os.MkdirAll(flushed, 0o700))
+	must(w.T, os.Chtimes(flushed, time.Time{}, time.Now()))
+	w.pass(12 * time.Second)
+	w.pastMissing = false
 }
 
 func (w *world) crash() {

@@ -27,8 +27,10 @@ import (
 const (
 	header      = "counter-history\t1\t"
 	restoreName = "restore.history.gz"
-	// abandonedAfter is how long another gateway's folder must be unchanged before it is taken over. Until then, that
-	// gateway may only be restarting.
+	// longestOverlap is how long after its start a gateway counts as the successor of the one that has its folder.
+	longestOverlap = 2 * time.Minute
+	// abandonedAfter is how long the store must be unchanged before any other gateway takes it over. Until then, its
+	// owner may only be restarting.
 	abandonedAfter = 10 * time.Minute
 )
 
@@ -55,6 +57,7 @@ type Config struct {
 // [kv.Opener].
 type Folder struct {
 	cfg       Config
+	started   time.Time
 	open      atomic.Pointer[Store]
 	closing   chan struct{}
 	writing   sync.Mutex // held while rows change, so that two scans can begin at the same moment
@@ -68,6 +71,9 @@ var errNotOpen = errors.New("the gateway cannot use its folder: its log says why
 var errForeign = errors.New("another gateway has used this folder, and its history does not fit this one: " +
 	"give each gateway a COUNTER_GATEWAY_DIR of its own, and restart this one")
 
+var errOverlap = fmt.Errorf("cannot use the folder yet, because %w: unless that gateway is stopping, give each "+
+	"gateway a COUNTER_GATEWAY_DIR of its own", kv.ErrInUse)
+
 var errShared = fmt.Errorf("cannot use the folder, because %w, or was in the last %v: give each gateway a "+
 	"COUNTER_GATEWAY_DIR of its own, or stop the other one and restart this one", kv.ErrInUse, abandonedAfter)
 
@@ -76,7 +82,7 @@ func New(cfg Config) *Folder {
 	if cfg.free == nil {
 		cfg.free = freeBytes
 	}
-	return &Folder{cfg: cfg, closing: make(chan struct{})}
+	return &Folder{cfg: cfg, started: time.Now(), closing: make(chan struct{})}
 }
 
 // Open implements [kv.Opener]. It first restores the copy that waits in the folder, if any.
@@ -87,22 +93,26 @@ func (f *Folder) Open() error {
 	if f.yielded {
 		return errForeign
 	}
-	if f.contended && f.changedSince(time.Now().Add(-abandonedAfter)) {
+	isSuccessor := time.Since(f.started) < longestOverlap
+	if f.contended && !isSuccessor && f.changedSince(time.Now().Add(-abandonedAfter)) {
 		return errShared
 	}
 	err := f.openStore()
 	if errors.Is(err, kv.ErrInUse) {
 		f.contended = true
+		if isSuccessor {
+			return fmt.Errorf("%s: %w", f.cfg.Dir, errOverlap)
+		}
 		return fmt.Errorf("%s: %w", f.cfg.Dir, errShared)
 	}
 	return err
 }
 
-// changedSince reports whether an entry of the folder has changed after an instant, as it does with each flush.
+// changedSince reports whether the store has been locked or flushed after an instant. Other files, such as a log, say
+// nothing about its owner.
 func (f *Folder) changedSince(t time.Time) bool {
-	entries, _ := os.ReadDir(f.cfg.Dir) // opening the store reports the error
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		info, err := e.Info()
+	return slices.ContainsFunc([]string{"LOCK", "counts"}, func(name string) bool {
+		info, err := os.Stat(filepath.Join(f.cfg.Dir, name)) // opening the store reports the error
 		return err == nil && info.ModTime().After(t)
 	})
 }

@@ -256,6 +256,17 @@ func TestCopyIsOfOneMoment(t *testing.T) {
 	must(t, f.Close())
 }
 
+func TestSuccessorTakesTheFolderAtOnce(t *testing.T) {
+	owner := open(t, t.TempDir(), io.Discard)
+	successor := New(owner.cfg)
+	if err := successor.Open(); !errors.Is(err, kv.ErrInUse) {
+		t.Fatalf("got %v, want %v", err, kv.ErrInUse)
+	}
+	must(t, owner.Close())
+	must(t, successor.Open())
+	must(t, successor.Close())
+}
+
 // A second gateway names the same folder by mistake. It gets the lock only once the owner has been away for long, and
 // even then leaves another fleet's history alone.
 func TestAnotherGatewaysHistoryIsLeftAlone(t *testing.T) {
@@ -266,6 +277,8 @@ func TestAnotherGatewaysHistoryIsLeftAlone(t *testing.T) {
 	if err := other.Open(); !errors.Is(err, kv.ErrInUse) {
 		t.Fatalf("got %v, want %v", err, kv.ErrInUse)
 	}
+	other.started = other.started.Add(-longestOverlap)
+	must(t, os.Chtimes(dir+"/LOCK", time.Time{}, time.Now().Add(-abandonedAfter))) // the owner has run for long
 	must(t, owner.Close())
 	if err := other.Open(); !errors.Is(err, kv.ErrInUse) {
 		t.Fatalf("while the owner restarts: got %v, want %v", err, kv.ErrInUse)
@@ -275,6 +288,7 @@ func TestAnotherGatewaysHistoryIsLeftAlone(t *testing.T) {
 	for _, entry := range entries {
 		must(t, os.Chtimes(entry, time.Time{}, time.Now().Add(-abandonedAfter)))
 	}
+	must(t, os.WriteFile(dir+"/gateway.log", []byte("a new line"), 0o600))
 	must(t, other.Open())
 	if aside, again := other.SetAside(), other.Open(); !errors.Is(aside, errForeign) || !errors.Is(again, errForeign) {
 		t.Errorf("got %v, and then %v, want two refusals", aside, again)
