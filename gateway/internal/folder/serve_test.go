@@ -1,0 +1,69 @@
+package folder
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/tool"
+)
+
+// cutOff drops the connection after the first part of the body.
+type cutOff struct{ http.ResponseWriter }
+
+func (c cutOff) Write(p []byte) (int, error) {
+	n, _ := c.ResponseWriter.Write(p)
+	return n, io.ErrClosedPipe
+}
+
+func TestDownloadIsWholeOrFails(t *testing.T) {
+	race.SkipShort(t)
+	for _, command := range []string{
+		"wget --no-config --no-proxy --waitretry=0 -O",
+		"wget --no-config --no-proxy --waitretry=0 --continue -O",
+		"curl -q --noproxy * --fail -o",
+		"curl -q --noproxy * --fail --retry 1 --retry-all-errors -C - -o",
+	} {
+		t.Run(command, func(t *testing.T) {
+			words := strings.Fields(command)
+			if _, err := exec.LookPath(words[0]); err != nil {
+				tool.Missing(t, words[0])
+			}
+			f := open(t, t.TempDir(), io.Discard)
+			defer f.Close()
+			fill(t, f, 5000)
+			var dropped atomic.Bool
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if dropped.Swap(true) {
+					f.ServeHTTP(w, r)
+					return
+				}
+				f.ServeHTTP(cutOff{w}, r)
+				if err := f.Write([]kv.Row{{Key: []byte{kv.StateKey}, Value: []byte(`{"later":1}`)}}); err != nil {
+					t.Error(err)
+				}
+			}))
+			defer server.Close()
+			download := func() error {
+				path := filepath.Join(t.TempDir(), "copy")
+				err := exec.CommandContext(t.Context(), words[0], append(words[1:], path, server.URL)...).Run()
+				got, _ := os.ReadFile(path)
+				if err == nil && !bytes.Equal(got, ask(f, "127.0.0.1:1").Body.Bytes()) {
+					t.Error("the download has succeeded, but is no whole copy")
+				}
+				return err
+			}
+			t.Logf("with a dropped connection: %v", download())
+			must(t, download())
+		})
+	}
+}
