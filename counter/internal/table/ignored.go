@@ -54,6 +54,10 @@ var (
 	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$`)
 	negativeValue = regexp.MustCompile(`^(?i)(-1|(dis|un)liked?|(thumbs?_?)?down(voted?)?|deleted|removed|(\S*[\\:.])?(comments?|reply))$`)
 
+	// likeAction and otherAction match what a log of activities calls its rows, as in like-of or LikeAction.
+	likeAction  = action(`liked?|upvoted?|favou?rited?`)
+	otherAction = action(`dislike|repost|reblog|retweet|in.?reply.?to|(mention|bookmark).of`)
+
 	// falseValue also matches what programs write for a missing time.
 	falseValue = regexp.MustCompile(`^(f|false|falsch|faux|falso|n|no|off|0([.,]0+)?|none|null|na[nt]?|<na>|` +
 		`(0000-00-00|0001-01-01|1970-01-01)[ t0:.+z]*)$`)
@@ -61,16 +65,23 @@ var (
 	voidValue = regexp.MustCompile(removalName.String() + `|inactive|disabled|rejected|spam|^-\d`)
 )
 
+func action(verbs string) *regexp.Regexp {
+	return regexp.MustCompile(`^(?i)(\S*[.:#_])?(` + verbs + `)([-_ ]?(of|action|event))?$`)
+}
+
 // marksOtherRows reports whether the column's values suggest that some rows are no likes.
 func (c *ignored) marksOtherRows(totals bool) bool {
 	name := normal(c.name)
 	counts := totals && countsName.MatchString(name)
 	unseen := len(c.values) == keptValues // there may be more values
 	varies := len(c.values) > 1
+	namesLikes := slices.ContainsFunc(c.values, func(v Cell) bool { return likeAction.Match(v.Text) })
 	return slices.ContainsFunc(c.values, func(v Cell) bool {
 		text := strings.ToLower(string(unwrap(v).Text))
 		switch {
-		case negativeValue.MatchString(text):
+		case negativeValue.MatchString(text), otherAction.MatchString(text):
+			return true
+		case namesLikes && !likeAction.MatchString(text) && !likeValue.MatchString(text):
 			return true
 		case counts:
 			return false
@@ -97,7 +108,7 @@ func (c *ignored) warning(timeFlag string, totals bool) string {
 	switch {
 	case values == nil:
 	case c.marksOtherRows(totals):
-		return held + ". If it marks dislikes, deleted rows or likes of other things than videos, leave those rows out of the file: every row counts. " +
+		return held + ". If it marks dislikes, other actions, deleted rows or likes of other things than videos, leave those rows out of the file: every row counts. " +
 			"If it only counts or describes something beside the likes, keep them."
 	case times:
 		return held + ". If these are the times of the likes, choose it with " + timeFlag + "."
