@@ -59,6 +59,7 @@ func useFolder(p *process.Process, cfg *server.Config) (closeFolder func()) {
 		Open: func() (folder.Store, error) { return store.Open(database) },
 	})
 	cfg.Store = s
+	cfg.BackfillDir = dir
 	if cfg.HistoryBytes > 0 {
 		p.Handle("GET /history", s)
 	}

@@ -21,6 +21,7 @@
 //
 // The work is done by packages in gateway/internal: tail reads and saves, counts and history hold what it has read,
 // resume decides what becomes of a store, freshness finds out how complete all that is, and status says so.
+// Package past adds the likes of "counter backfill" to the history.
 //
 // # Memory
 //

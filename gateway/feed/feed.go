@@ -80,6 +80,8 @@ type Config struct {
 	// Store keeps all counts that have not changed in the last seconds. If Store is
 	// nil, all counts stay in memory.
 	Store Store
+	// BackfillDir is where the feed looks for the file of "counter backfill". It may be empty.
+	BackfillDir string
 }
 
 // Feed holds the newest counts of all videos. Run keeps them up to date. All other
@@ -113,7 +115,7 @@ func New(cfg Config) (*Feed, error) {
 			Viewers: cfg.Viewers, Status: f.status, Expiry: m.expiry, Log: cfg.Log,
 		},
 		Brokers: cfg.Brokers, Kafka: cfg.Kafka, Audience: cfg.Audience, HistoryBytes: cfg.HistoryBytes,
-		Disk: kv.DiskOf(cfg.Store), Metrics: m.Metrics, Tracer: cfg.Tracer,
+		Disk: kv.DiskOf(cfg.Store), Metrics: m.Metrics, Tracer: cfg.Tracer, BackfillDir: cfg.BackfillDir,
 	})
 	f.rankable = ranker.HandleOf(f.tail)
 	if err := m.register(cfg.Metrics, f); err != nil {

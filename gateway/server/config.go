@@ -89,6 +89,8 @@ type Config struct {
 	// Store keeps the counts of videos that are not getting likes at the moment. If Store is nil, all counts stay
 	// in memory.
 	Store feed.Store
+	// BackfillDir is where the gateway looks for the file of "counter backfill". It may be empty.
+	BackfillDir string
 	// AddressHeader names a header, such as X-Forwarded-For, that a proxy in front of the gateway must always
 	// set. The last entry of the header is taken as the client's address. If AddressHeader is
 	// empty, the address of the connection is used.

@@ -150,7 +150,7 @@ func newGateway(cfg Config) (*gateway, error) {
 		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.hub,
 		Group: cfg.Group, Changed: g.stateChanged, Log: cfg.Log, Metrics: cfg.Metrics, Kafka: cfg.Kafka,
 		HistoryBytes: cfg.HistoryBytes, Store: cfg.Store, Tracer: cfg.Tracer, Viewers: cfg.Viewers,
-		CommitInterval: cfg.CommitInterval,
+		CommitInterval: cfg.CommitInterval, BackfillDir: cfg.BackfillDir,
 	}
 	if cfg.Health != nil {
 		g.ready = &readiness{health: cfg.Health, state: func() feed.State { return g.feed.State() }}

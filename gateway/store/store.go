@@ -278,6 +278,19 @@ func (s *Store) space() error {
 	return nil // there is enough space, or the free space is unknown
 }
 
+// Flush returns when all earlier writes would outlast a crash.
+func (s *Store) Flush() error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.db == nil {
+		return errClosed
+	}
+	if err := s.writable(); err != nil {
+		return err
+	}
+	return flush(s.db)
+}
+
 // Close writes everything to disk, unless the disk is full or refuses files. It always unlocks the folder.
 func (s *Store) Close() error {
 	s.mu.Lock()

@@ -152,6 +152,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	counter.Hold = guard.Err
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
+	gateway.BackfillDir = p.Settings.DataDir
 	gateway.LocalGuests = apiConfig.LocalGuests
 	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // port 0: fill in the port that the system chose
 		_, port, _ := net.SplitHostPort(on.api.Addr().String())

@@ -68,6 +68,11 @@ func (f *Folder) SaveCopy() (path string, err error) { return f.saveCopy(f) }
 
 // saveCopy writes a copy to the folder set-aside, unless the history is empty.
 func (f *Folder) saveCopy(s Store) (string, error) {
+	return f.saveCopyAs(s, filepath.Join(f.cfg.Dir, kv.SetAside(time.Now())+".history.gz"), 1)
+}
+
+// saveCopyAs writes a copy and returns its path, unless the history has fewer rows than leastRows.
+func (f *Folder) saveCopyAs(s Store, path string, leastRows int) (string, error) {
 	file, err := os.CreateTemp(f.cfg.Dir, "history-*.part")
 	if err != nil {
 		return "", fmt.Errorf("set the history aside: %w", err)
@@ -82,10 +87,9 @@ func (f *Folder) saveCopy(s Store) (string, error) {
 		}
 		return file.Write(p)
 	}, s)
-	if errors.Is(err, errEmpty) || err == nil && rows == 1 {
+	if errors.Is(err, errEmpty) || err == nil && rows-1 < leastRows {
 		return "", nil
 	}
-	path := filepath.Join(f.cfg.Dir, kv.SetAside(time.Now())+".history.gz")
 	if err == nil {
 		err = errors.Join(file.Sync(), file.Close(), os.MkdirAll(filepath.Dir(path), 0o755))
 	}

@@ -252,10 +252,16 @@ func (c *cache) dropOldest(level, mostHalved int) error {
 	} else if err := c.halve(oldest); err != nil {
 		return err
 	}
+	c.dropBefore(level, c.dropped[level])
+	return nil
+}
+
+// dropBefore gives up the windows of a level that begin before an instant, in ms.
+func (c *cache) dropBefore(level int, until int64) {
+	c.dropped[level] = max(c.dropped[level], until)
 	for p, r := range c.periods {
 		if p.level == level && c.end(p) <= c.dropped[level] {
 			c.drop(p, r)
 		}
 	}
-	return nil
 }

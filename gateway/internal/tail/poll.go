@@ -37,6 +37,7 @@ func (s *session) poll(ctx context.Context) error {
 		if err := s.upkeep(); err != nil {
 			return err
 		}
+		s.givePastATurn()
 		s.saver.saveIfDue()
 		if err := s.updateProgress(); err != nil {
 			return err
@@ -56,6 +57,8 @@ func (s *session) pollOnce(ctx context.Context) kgo.Fetches {
 	switch {
 	case s.hasBacklog():
 		longest = max(time.Until(s.restUntil), time.Millisecond)
+	case time.Since(s.pastTurn) < pastWithin:
+		longest = time.Millisecond
 	case s.backfill.client != nil:
 		longest = backfillEvery
 	case s.cfg.Disk != nil:

@@ -40,6 +40,7 @@ type session struct {
 	finals    backlog
 	paused    bool      // the client fetches no final counts
 	restUntil time.Time // after a turn, the CPU is left to others for as long as the turn has taken
+	pastTurn  time.Time // when package past last had a turn
 
 	emptied chan offsets.Set // from watchTopics
 	opened  chan *opening    // from awaitDisk

@@ -57,6 +57,7 @@ type Config struct {
 	Audience     Audience
 	HistoryBytes int
 	Disk         *kv.Disk // may be nil
+	BackfillDir  string
 	Metrics      Metrics
 	Tracer       *trace.Tracer
 }
@@ -72,9 +73,10 @@ func (c *Config) window(at offsets.Partition) int {
 
 // Tail follows the topics of counts. Its exported methods may be called from any goroutine.
 type Tail struct {
-	cfg     Config
-	monitor *freshness.Monitor
-	ready   chan struct{}
+	cfg      Config
+	monitor  *freshness.Monitor
+	ready    chan struct{}
+	pastWork chan func() // from [Tail.inTurn]
 
 	cursor   cursor
 	intake   intake
@@ -85,7 +87,7 @@ type Tail struct {
 
 // New returns a Tail. It has no counts until Run has read some.
 func New(cfg Config) *Tail {
-	t := &Tail{cfg: cfg, ready: make(chan struct{})}
+	t := &Tail{cfg: cfg, ready: make(chan struct{}), pastWork: make(chan func())}
 	t.intake = intake{cfg: &t.cfg, counts: counts.New(cfg.Pane, cfg.Disk)}
 	t.intake.running = cfg.Metrics.Records.WithLabelValues("running")
 	t.intake.finals = cfg.Metrics.Records.WithLabelValues("final")
@@ -130,6 +132,9 @@ func (t *Tail) Run(ctx context.Context) {
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	watching.Go(func() { t.monitor.Run(ctx) })
+	if t.cfg.BackfillDir != "" {
+		watching.Go(func() { t.watchPast(ctx) })
+	}
 	defer t.saver.save()
 	t.saver.probe()
 	logged := "" // the last failure that was logged; it is not logged again while it persists

@@ -1,0 +1,38 @@
+package folder
+
+import (
+	"os"
+	"path/filepath"
+	"time"
+
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/past"
+)
+
+var _ past.Folder = (*Folder)(nil)
+
+// IsOpen implements [past.Folder].
+func (f *Folder) IsOpen() bool { return f.open.Load() != nil }
+
+// CopyOnce implements [past.Folder]. A second copy, after a crash, would have a part of the backfill.
+func (f *Folder) CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error) {
+	path = filepath.Join(f.cfg.Dir, kv.SetAside(at)+".before-backfill.history.gz")
+	if _, err := os.Stat(path); err == nil {
+		return path, false, nil
+	}
+	if err := f.fits(bytes); err != nil {
+		return "", false, err
+	}
+	path, err = f.saveCopyAs(f, path, 0)
+	return path, true, err
+}
+
+// Flush implements [past.Folder]. A store without such a method writes through.
+func (f *Folder) Flush() error {
+	return f.with(func(s Store) error {
+		if buffered, is := s.(interface{ Flush() error }); is {
+			return buffered.Flush()
+		}
+		return nil
+	})
+}

@@ -1,0 +1,134 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"distributed-counter/likes"
+)
+
+// Past has the likes that a backfill gives a video in one of the longest windows. Times are Unix milliseconds.
+type Past struct {
+	Video likes.VideoID
+	Start int64
+	Panes [likes.LongestWindow]uint64
+	Total int64 // before these likes
+	// From and To delimit when the likes were given. That is the window, or more if only their day or hour is known.
+	From, To int64
+}
+
+// count returns the count of the i-th window of a level.
+func (p *Past) count(level, i int) closedCount {
+	panes := int(likes.Windows[level].Panes)
+	c := closedCount{total: p.Total}
+	for pane, n := range p.Panes[:(i+1)*panes] {
+		c.total += int64(n)
+		if pane >= i*panes {
+			c.count += n
+		}
+	}
+	return c
+}
+
+// Likes returns the sum of the panes.
+func (p *Past) Likes() int64 { return int64(p.count(source, 0).count) }
+
+// AddPast adds likes to all levels, unless the history has a count of the video at their time. It needs [HasSums].
+// After an error, it may be called again.
+func (h *History) AddPast(p *Past) (added bool, err error) {
+	err = h.change(func() error {
+		if known, err := h.sums.knows(p); known || err != nil {
+			return err
+		}
+		for level := range likes.Windows {
+			for i := range int(h.length(source) / h.length(level)) {
+				c := p.count(level, i)
+				if c.count == 0 {
+					continue
+				}
+				if err := h.sums.set(level, p.Video, p.Start/h.length(level)+int64(i), c); err != nil {
+					return err
+				}
+			}
+		}
+		added = true
+		return h.evict()
+	})
+	return added, err
+}
+
+// knows reports whether the history has a count of the video at the time of p. A day tells which windows it includes,
+// even if all other levels are dropped.
+func (m *summer) knows(p *Past) (known bool, err error) {
+	parts := m.length(days) / m.length(source)
+	var day sum
+	for n := p.From / m.length(source); n < p.To/m.length(source); n++ {
+		if n == p.From/m.length(source) || n%parts == 0 {
+			if day, err = m.day(p.Video, n/parts); err != nil {
+				return false, err
+			}
+		}
+		if day.has(int(n % parts)) {
+			return true, nil
+		}
+	}
+	// Next to a gap, shorter windows may lack their longest one. Those that equal p's are left from a failed attempt.
+	for level := 0; level < source && err == nil; level++ {
+		begin, end := p.Start/m.length(level), (p.Start+m.length(source))/m.length(level)
+		err = eachWindow(m.rows.row, level, p.Video, begin, end, func(n int64, c closedCount) {
+			known = known || c != p.count(level, int(n-begin))
+		})
+	}
+	return known, err
+}
+
+// day returns the sum of a video on day n.
+func (m *summer) day(id likes.VideoID, n int64) (sum, error) {
+	row, err := m.rows.row(period{days, n / perPeriod}, id)
+	r := reader(keepFrom(row, days, byte(n%perPeriod)))
+	if len(r.Rest) == 0 || r.Rest[0] != byte(n%perPeriod) {
+		return sum{}, err
+	}
+	return r.entry(days), nil
+}
+
+// mostPastPeriods bounds the periods that a backfill adds to the levels below hours, since each save lists them all.
+// That is at least eleven days of minutes, and over a year of the ten minutes that zones such as India's need.
+var mostPastPeriods = [hours]int{512, 512, 2048}
+
+// Footprint is the set of the periods of panes in which a backfill has likes.
+type Footprint map[int64]struct{}
+
+// Add notes a like, at a time in Unix milliseconds.
+func (f Footprint) Add(at int64, pane time.Duration) {
+	f[at/pane.Milliseconds()/perPeriod] = struct{}{}
+}
+
+// MakeRoom drops the oldest short windows, if a backfill would add too many. Only leaving its own out would not do,
+// since a level must have all counts after the instant up to which it is dropped.
+func (h *History) MakeRoom(f Footprint) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	defer h.publish()
+	for level, most := range mostPastPeriods {
+		var added []int64
+		for n := range f {
+			if p := (period{level, n / int64(likes.Windows[level].Panes)}); h.rows.periods[p] == nil {
+				added = append(added, p.number)
+			}
+		}
+		slices.Sort(added)
+		added = slices.Compact(added)
+		if len(added) > most {
+			start := added[len(added)-most] * perPeriod * h.length(level)
+			h.rows.dropBefore(level, start-start%h.length(days))
+		}
+	}
+}
+
+// DroppedBefore returns the instant before which even the days are dropped.
+func (h *History) DroppedBefore() time.Time {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return at(h.rows.dropped[days])
+}

@@ -1,0 +1,213 @@
+package past
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"os"
+	"time"
+
+	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/gateway/internal/history"
+	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/wait"
+	"distributed-counter/likes"
+)
+
+const (
+	perTurn     = 500 // windows; running counts wait meanwhile
+	bytesPerRow = 32  // about what a row of the file takes on the disk
+)
+
+// read passes the rows of the file to see.
+func (j *job) read(see func(backfill.Row) error) (backfill.Header, error) {
+	file, err := os.Open(j.path())
+	if err != nil {
+		return backfill.Header{}, err
+	}
+	defer file.Close()
+	if !j.has(j.file) {
+		return backfill.Header{}, errors.New("the file has changed")
+	}
+	return backfill.Read(file, see)
+}
+
+// check reads the whole file, and changes nothing.
+func (j *job) check(ctx context.Context) (err error) {
+	switch {
+	case j.NoHistory:
+		return errors.New("the gateway keeps no history: remove COUNTER_GATEWAY_HISTORY_MIB=0, and restart it")
+	case !history.HasSums(j.Pane):
+		return errors.New("the gateway keeps no days: that needs a COUNTER_PANE that divides six minutes")
+	}
+	j.footprint = make(history.Footprint)
+	j.oldest = math.MaxInt64
+	j.header, err = j.read(func(r backfill.Row) error {
+		j.rows++
+		j.outcome.Likes += r.Count
+		j.oldest = min(j.oldest, r.At)
+		j.footprint.Add(r.At, j.Pane)
+		return ctx.Err()
+	})
+	return err
+}
+
+// attempt adds the likes in the windows that had ended when the file was found.
+func (j *job) attempt(ctx context.Context, found time.Time) error {
+	j.outcome = backfill.Outcome{Likes: j.outcome.Likes}
+	p := &pass{job: j, closed: found.Truncate(likes.LongestWindow * j.Pane)}
+	j.publish(backfill.Report{Step: "waiting until it has the fleet's own counts, for which processors must run"})
+	// This includes the totals of an import that has just ended.
+	for s := j.Status.Get(); s.HistoryRead.Before(found) || s.History.AsOf.Before(p.closed); s = j.Status.Get() {
+		if !wait.Sleep(ctx, lookEvery/10) {
+			return ctx.Err()
+		}
+	}
+	if j.Folder == nil {
+		return p.addAll(ctx)
+	}
+	if err := p.inTurn(ctx, j.Save); err != nil {
+		return err
+	}
+	j.publish(backfill.Report{Step: "copying its history"})
+	path, fresh, err := j.Folder.CopyOnce(j.file.ModTime(), j.rows*bytesPerRow)
+	if err != nil {
+		return err
+	}
+	j.outcome.Copy = path
+	if err := p.addAll(ctx); err != nil {
+		return err
+	}
+	if fresh && j.outcome.Added == 0 { // there is nothing to undo
+		j.outcome.Copy = ""
+		return os.Remove(path)
+	}
+	if err := p.inTurn(ctx, j.Save); err != nil {
+		return err
+	}
+	return j.Folder.Flush()
+}
+
+// pass goes once through the file, for one history.
+type pass struct {
+	*job
+	closed  time.Time
+	history *history.History
+
+	video    likes.VideoID // that of the last window
+	total    int64         // its likes so far
+	hasTotal bool
+	hasRoom  bool
+}
+
+// window has the rows of a video in one of the longest windows.
+type window struct {
+	history.Past
+	all int64 // as in backfill.Row
+}
+
+func (p *pass) inTurn(ctx context.Context, work func() error) error {
+	return p.InTurn(ctx, func(h *history.History) error {
+		p.history = cmp.Or(p.history, h)
+		if h != p.history {
+			return errors.New("the gateway has read its history anew")
+		}
+		return work()
+	})
+}
+
+func (p *pass) addAll(ctx context.Context) error {
+	var batch []window
+	addBatch := func() error {
+		for i := range batch {
+			if err := p.add(&batch[i]); err != nil {
+				return err
+			}
+		}
+		batch = batch[:0]
+		if dropped := p.history.DroppedBefore(); dropped.UnixMilli() > p.oldest {
+			p.outcome.DroppedBefore = dropped
+		}
+		p.publish(backfill.Report{})
+		return nil
+	}
+	pane := p.Pane.Milliseconds()
+	length := likes.LongestWindow * pane
+	_, err := p.read(func(r backfill.Row) error {
+		start := r.At - r.At%length
+		if n := len(batch); n == 0 || batch[n-1].Video != r.Video || batch[n-1].Start != start {
+			if n == perTurn {
+				if err := p.inTurn(ctx, addBatch); err != nil {
+					return err
+				}
+			}
+			past := history.Past{Video: r.Video, Start: start, From: start, To: start + length}
+			batch = append(batch, window{past, r.All})
+		}
+		w := &batch[len(batch)-1]
+		w.Panes[(r.At-start)/pane] += uint64(r.Count)
+		w.From = min(w.From, r.At-r.Before)
+		w.To = max(w.To, r.At+r.After)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return p.inTurn(ctx, addBatch)
+}
+
+// add adds a window to the history, or notes why not.
+func (p *pass) add(w *window) (err error) {
+	if w.Video != p.video {
+		p.video = w.Video
+		p.total = 0
+		if p.hasTotal, err = p.totalIncludes(w.Video, w.all); err != nil {
+			return err
+		}
+	}
+	n := w.Likes()
+	w.Total = p.total
+	p.total += n
+	firstPane := likes.Final{Video: w.Video, End: time.UnixMilli(w.From).Add(p.Pane)}
+	switch {
+	case !p.hasTotal || p.Counts.Erased(&firstPane):
+		p.outcome.NoTotal += n
+		p.outcome.FirstNoTotal = cmp.Or(p.outcome.FirstNoTotal, w.Video)
+		return nil
+	case w.To > p.closed.UnixMilli():
+		p.outcome.Open += n
+		return nil
+	case !p.hasRoom:
+		p.history.MakeRoom(p.footprint)
+		p.hasRoom = true
+	}
+	added, err := p.history.AddPast(&w.Past)
+	if added {
+		p.outcome.Added += n
+	} else {
+		p.outcome.Known += n
+	}
+	return err
+}
+
+// totalIncludes reports whether a video's total and its unlikes account for at least half of so many likes. Nobody
+// keeps a list of erasures, so only that tells an erased video, which may have been liked again, from the others.
+func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
+	if p.header.IgnoreTotals {
+		return true, nil
+	}
+	var now likes.RunningCounts
+	if err := p.Counts.View(id, func(v counts.Video) { now = v.Live }); err != nil || now.Video == "" {
+		return false, err
+	}
+	half := (all + 1) / 2
+	if now.Total >= half {
+		return true, nil
+	}
+	sum, err := p.history.Sum(id, time.UnixMilli(0), p.closed, p.closed)
+	if open := now.Windows[len(now.Windows)-1]; open.End.After(sum.To) {
+		sum.Unlikes += open.Unlikes
+	}
+	return now.Total+int64(sum.Unlikes) >= half, err
+}

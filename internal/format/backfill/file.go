@@ -1,0 +1,117 @@
+// Package backfill defines the two files by which "counter backfill" and a gateway talk: the dated likes, and the
+// gateway's report on them.
+//
+// The likes are text with tabs, compressed with gzip, whose checksum guards it. Rows are sorted by video and time.
+//
+//	counter-backfill  1  a Header, as JSON
+//	Video  At  Count  All  Before  After
+package backfill
+
+import (
+	"bufio"
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"distributed-counter/likes"
+)
+
+// FileName is the name under which a gateway looks for dated likes.
+const FileName = "backfill.gz"
+
+const magic = "counter-backfill\t1\t"
+
+// Header says how a gateway treats all rows.
+type Header struct {
+	IgnoreTotals bool `json:"ignore_totals,omitempty"` // also take the videos whose totals lack the likes
+}
+
+// Row has the likes of a video at one time.
+type Row struct {
+	Video likes.VideoID
+	At    int64 // in Unix milliseconds
+	Count int64
+	All   int64 // the video's likes in all its rows
+	// Before and After say how many milliseconds around At the row stands for, if it has only a day or an hour.
+	Before, After int64
+}
+
+func (r *Row) numbers() [5]*int64 { return [...]*int64{&r.At, &r.Count, &r.All, &r.Before, &r.After} }
+
+// Writer writes dated likes. It must be closed.
+type Writer struct {
+	text   *bufio.Writer
+	packed *gzip.Writer
+}
+
+// NewWriter begins a file.
+func NewWriter(to io.Writer, h Header) *Writer {
+	packed, _ := gzip.NewWriterLevel(to, gzip.BestSpeed) // the level is valid
+	w := &Writer{text: bufio.NewWriter(packed), packed: packed}
+	header, _ := json.Marshal(h) // it has only a flag
+	fmt.Fprintf(w.text, "%s%s\n", magic, header)
+	return w
+}
+
+// Write adds a row, which must not come before the last one.
+func (w *Writer) Write(r Row) error {
+	line := append(w.text.AvailableBuffer(), r.Video...)
+	for _, n := range r.numbers() {
+		line = strconv.AppendInt(append(line, '\t'), *n, 10)
+	}
+	_, err := w.text.Write(append(line, '\n'))
+	return err
+}
+
+// Close ends the file with its checksum.
+func (w *Writer) Close() error { return cmp.Or(w.text.Flush(), w.packed.Close()) }
+
+var errForeign = errors.New(`"counter backfill" has not written the file, or a newer version has`)
+
+// Read passes the rows of a file to see. Some damage shows only after the last row.
+func Read(from io.Reader, see func(Row) error) (h Header, err error) {
+	text, err := gzip.NewReader(from)
+	if err != nil {
+		return h, fmt.Errorf("%w: %w", errForeign, err)
+	}
+	lines := bufio.NewScanner(text)
+	lines.Scan()
+	header, ours := strings.CutPrefix(lines.Text(), magic)
+	if !ours || json.Unmarshal([]byte(header), &h) != nil {
+		return h, errForeign
+	}
+	var last Row
+	for line := 2; lines.Scan(); line++ {
+		row, valid := parse(lines.Text())
+		if !valid || row.Video < last.Video || row.Video == last.Video && row.At < last.At {
+			return h, fmt.Errorf("the file is cut off or damaged in line %d", line)
+		}
+		if err := see(row); err != nil {
+			return h, err
+		}
+		last = row
+	}
+	if err := lines.Err(); err != nil {
+		return h, fmt.Errorf("the file is cut off or damaged: %w", err)
+	}
+	return h, nil
+}
+
+func parse(line string) (r Row, valid bool) {
+	cell, rest, _ := strings.Cut(line, "\t")
+	r.Video = likes.VideoID(cell)
+	for _, field := range r.numbers() {
+		cell, rest, _ = strings.Cut(rest, "\t")
+		n, err := strconv.ParseUint(cell, 10, 54)
+		if err != nil {
+			return r, false
+		}
+		*field = int64(n)
+	}
+	return r, rest == "" && r.Count > 0 && r.Before <= r.At && likes.CheckVideoID([]byte(r.Video)) == nil
+}
