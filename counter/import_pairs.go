@@ -156,5 +156,9 @@ func describePairs(f *pairfile.File, keepTotals, begun bool) string {
 	plan := fmt.Sprintf("The file has %s, of %s and %s. This adds those that are missing. %s",
 		terminal.Count(f.Pairs, "pair[s]"), terminal.Count(f.Viewers, "viewer[s]"),
 		terminal.Count(f.Videos, "video[s]"), effect)
+	if f.Dated && !f.Saved {
+		plan += "\nImported likes are in no period, although the file has their times. To put them into sums, charts " +
+			"and rankings, run \"counter backfill\" with the same file afterwards."
+	}
 	return strings.Join(append(slices.Clone(f.Notes), plan), "\n")
 }

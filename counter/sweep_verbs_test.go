@@ -26,11 +26,12 @@ type swept struct {
 
 // unswept has the reasons why the other verbs are left out.
 var unswept = map[string]string{
-	"key":    "needs no Kafka",
-	"token":  "needs no Kafka",
-	"idle":   "needs no Kafka",
-	"server": "asks the programs, not Kafka",
-	"watch":  "has no end, and meets the outages in a test of its own",
+	"backfill": "it does not use Kafka",
+	"key":      "needs no Kafka",
+	"token":    "needs no Kafka",
+	"idle":     "needs no Kafka",
+	"server":   "asks the programs, not Kafka",
+	"watch":    "has no end, and meets the outages in a test of its own",
 }
 
 var sweptCommands = []swept{

@@ -1,5 +1,5 @@
-// Package pairfile reads and writes the files of counter import --pairs and counter export --pairs. See
-// docs/reference/files.md.
+// Package pairfile reads and writes the files of counter import --pairs and counter export --pairs, and reads
+// that of counter backfill. See docs/reference/files.md.
 package pairfile
 
 import (
@@ -83,6 +83,7 @@ func (o *Options) Clock() (table.Clock, error) {
 type File struct {
 	Pairs, Viewers, Videos int64
 	Oldest                 int64 // the earliest time of a pair, in Unix milliseconds; 0 if one has none
+	Dated                  bool  // some pair has a time
 	Saved                  bool  // the file has the [HistoryColumn], so counter unlike has written it
 	Windowed               int64 // the pairs that are [pairs.Row.Windowed]
 	// Digest covers the sorted pairs without their times, so it is independent of spelling, order and time zone.
@@ -109,9 +110,7 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 	if m := in.Manifest; m != nil {
 		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
 	}
-	c := &checker{file: f, clock: clock, latest: time.Now().Add(clockSkew).UnixMilli(), progress: o.Progress,
-		viewers: table.IDs{Exact: o.ExactIDs}, videos: table.IDs{Exact: o.ExactIDs}}
-	if err := c.read(ctx, in); err != nil {
+	if err := newChecker(f, clock, o).read(ctx, in); err != nil {
 		f.Close()
 		return nil, in.Explain(err)
 	}
@@ -125,16 +124,22 @@ func (f *File) notef(format string, args ...any) {
 
 // A checker adds rows to a File, and judges what only the whole file can tell.
 type checker struct {
-	file     *File
-	clock    table.Clock
-	latest   int64
-	progress func(rows int64)
+	file        *File
+	clock       table.Clock
+	latest      int64
+	progress    func(rows int64)
+	withoutTime string // the remedy for a time that cannot be corrected
 
 	rows            int64
 	key, value      []byte
 	viewers, videos table.IDs
 	timeless, local table.Sighting
 	first           []string
+}
+
+func newChecker(f *File, clock table.Clock, o Options) *checker {
+	return &checker{file: f, clock: clock, latest: time.Now().Add(clockSkew).UnixMilli(), progress: o.Progress,
+		withoutTime: "pass --time-column none", viewers: table.IDs{Exact: o.ExactIDs}, videos: table.IDs{Exact: o.ExactIDs}}
 }
 
 // tick reports progress at some values of a counter.
@@ -149,14 +154,21 @@ func (c *checker) tick(ctx context.Context, n int64) error {
 }
 
 func (c *checker) read(ctx context.Context, in *table.Reader) error {
+	if err := c.eachRow(ctx, in, c.row); err != nil {
+		return err
+	}
+	return c.finish(ctx)
+}
+
+func (c *checker) eachRow(ctx context.Context, in *table.Reader, see func(line int64, cells []table.Cell) error) error {
 	for {
 		cells, err := in.Next()
 		if errors.Is(err, io.EOF) {
-			return c.finish(ctx)
+			return nil
 		} else if err != nil {
 			return err
 		}
-		if err := c.row(in.Line(), cells); err != nil {
+		if err := see(in.Line(), cells); err != nil {
 			return fmt.Errorf("line %d: %w", in.Line(), err)
 		}
 		if err := c.tick(ctx, c.rows); err != nil {
@@ -166,7 +178,7 @@ func (c *checker) read(ctx context.Context, in *table.Reader) error {
 }
 
 func (c *checker) row(line int64, cells []table.Cell) error {
-	viewer, err := id(&c.viewers, line, cells[0], "viewer", func(b []byte) error { return pairs.CheckViewer(string(b)) })
+	viewer, err := id(&c.viewers, line, cells[0], "viewer", checkViewer)
 	if err != nil {
 		return err
 	}
@@ -232,18 +244,19 @@ func (c *checker) time(line int64, cell table.Cell) (int64, error) {
 	at, local, err := cell.Time(c.clock)
 	switch {
 	case err != nil:
-		return 0, fmt.Errorf("the time %.40q %w, or pass --time-column none", bytes.TrimSpace(cell.Text), err)
+		return 0, fmt.Errorf("the time %.40q %w, or %s", bytes.TrimSpace(cell.Text), err, c.withoutTime)
 	case at > c.latest && local:
 		return 0, fmt.Errorf("the time %.40q is in the future in %v: correct it, or pass --time-zone", cell.Text, c.clock.Zone)
 	case at > c.latest:
-		return 0, fmt.Errorf("the time %.40q is in the future: correct it, or pass --time-column none", cell.Text)
+		return 0, fmt.Errorf("the time %.40q is in the future: correct it, or %s", cell.Text, c.withoutTime)
 	case local:
 		c.local.See(line, cell.Text)
 	}
 	return at, nil
 }
 
-func (c *checker) finish(ctx context.Context) error {
+// finishColumns judges the ids and the times.
+func (c *checker) finishColumns() error {
 	f := c.file
 	for _, column := range []*table.IDs{&c.viewers, &c.videos} {
 		notes, err := column.Finish()
@@ -255,6 +268,14 @@ func (c *checker) finish(ctx context.Context) error {
 	if s := c.local; s.Count > 0 {
 		f.notef("times without a zone, read as %v: %d, the first on line %d (--time-zone names another)", c.clock.Zone, s.Count, s.Line)
 	}
+	return nil
+}
+
+func (c *checker) finish(ctx context.Context) error {
+	if err := c.finishColumns(); err != nil {
+		return err
+	}
+	f := c.file
 	if s := c.timeless; s.Count > 0 {
 		f.notef("rows without a time, which come last in a viewer's list: %d, the first on line %d", s.Count, s.Line)
 	}
@@ -291,6 +312,7 @@ func (c *checker) summarize(ctx context.Context) error {
 		if f.Pairs++; f.Pairs == 1 || row.At < f.Oldest {
 			f.Oldest = row.At
 		}
+		f.Dated = f.Dated || row.At != 0
 		if row.Windowed {
 			f.Windowed++
 		}

@@ -115,7 +115,10 @@ func (r *Reader) want(all wanted, header []Cell) wanted {
 	if len(w) < len(all) {
 		r.timeFlag = all[len(w)].Flag
 	}
-	r.cells, r.optional = make([]Cell, len(w)), w[len(w)-1].Optional
+	r.cells = make([]Cell, len(w))
+	if last := len(w) - 1; w[last].Optional || w[last].Sparse {
+		r.optional = last
+	}
 	return w
 }
 

@@ -36,6 +36,7 @@ func (r *Reader) beginJSON(w wanted) error {
 		return fmt.Errorf("line %d: %w", 1+lines(r.data[:len(r.data)-len(rest)]), err)
 	}
 	r.notef("JSON Lines")
+	r.names = names
 	for i, place := range r.places {
 		r.members = append(r.members, string(names[place].Text))
 		r.notef("%s: %.40q", w[i].Flag, r.members[i])
@@ -92,8 +93,8 @@ func (r *Reader) readObject() (n int, isData bool, err error) {
 		r.cells[i] = value
 		return nil
 	})
-	if last := &r.cells[len(r.cells)-1]; r.optional && last.Kind == bare {
-		*last = Cell{[]byte("null"), jsonOther}
+	if c := &r.cells[r.optional]; r.optional > 0 && c.Kind == bare {
+		*c = Cell{[]byte("null"), jsonOther}
 	}
 	for i, c := range r.cells {
 		if err == nil && c.Kind == bare {

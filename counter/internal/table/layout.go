@@ -19,6 +19,8 @@ type Column struct {
 	Fits   func(Cell) bool // tells its values from a header or a title; nil if any text fits
 	// Optional makes the last column one that is read only if it is chosen, or has a usual name.
 	Optional bool
+	// Sparse lets an object of JSON Lines lack the last column, as it may lack an optional one.
+	Sparse bool
 	// Doubt, if set, returns why a column that was found without a choice may be the wrong one, or "".
 	Doubt func(found Head, all []Head) string
 }

@@ -72,6 +72,7 @@ type Reader struct {
 
 	dialect dialect
 	members []string // the wanted members, if the file is JSON Lines
+	names   []Cell   // the members of its first object, until the first row is read
 	places  []int
 	header  []Cell
 	width   int
@@ -81,7 +82,7 @@ type Reader struct {
 	cells   []Cell
 
 	shape    *shape // what the file is if it turns out to be no table, or nil
-	optional bool   // whether the last of the cells may be missing
+	optional int    // the index of the cell that may be missing, or 0
 	notes    []string
 	long     Sighting // rows with empty cells beyond the last column
 	others   [][]byte // by place, the name of each column that is not read

@@ -1,0 +1,184 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"distributed-counter/counter/internal/atomicfile"
+	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/terminal"
+)
+
+type backfillFlags struct {
+	pairfile.DatedOptions
+	backfill.Header
+	changeFlags
+}
+
+func backfillCommand(c *console) *cobra.Command {
+	var flags backfillFlags
+	cmd := &cobra.Command{
+		Use:   "backfill FILE [FOLDER | OUT.gz]",
+		Short: "Add dated likes to a gateway's history, without changing any total",
+		Long: `Adds old likes to the sums, charts and rankings of a running gateway. Import their
+totals first. The file is that of "counter import --pairs", or has the columns video,
+time and perhaps count; "-" is standard input. It is checked before anything is written.
+
+The command writes backfill.gz into the gateway's FOLDER, by default COUNTER_GATEWAY_DIR,
+and waits for the result. With OUT.gz, it only writes that file. A repetition adds nothing.
+
+With --output json, it prints a "result" of backfilled, queued, written or planned,
+the file's "likes", and how many are "added", "known", "open" or have "no_total".
+It exits with 1 if no video has a total. docs/reference/backfill.md has the rules.`,
+		Example: "  counter backfill --dry-run likes.csv\n  counter backfill likes.csv",
+		Args:    cobra.RangeArgs(1, 2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := c.backfill(cmd.Context(), args, flags); err != nil {
+				return fmt.Errorf("backfill: %w", err)
+			}
+			return nil
+		},
+	}
+	f := cmd.Flags()
+	flags.Flags(f)
+	f.StringVar(&flags.VideoColumn, "video-column", "", "the column of video ids: its name, or its number from 1")
+	f.StringVar(&flags.TimeColumn, "time-column", "", "the column of times")
+	f.StringVar(&flags.ViewerColumn, "viewer-column", "", "the column of viewers, or none")
+	f.StringVar(&flags.CountColumn, "count-column", "", "the column of counts, or none")
+	f.StringVar(&flags.TimeZone, "time-zone", "UTC", "the zone of times that name none")
+	f.StringVar(&flags.DateOrder, "date-order", "", "dmy if 01/02/2024 is in February, mdy if it is in January")
+	f.StringVar(&flags.DecimalMark, "decimal-mark", "", "point if 1,000 is a thousand, comma if 1.000 is")
+	f.BoolVar(&flags.ExactIDs, "exact-ids", false, "take ids as they stand")
+	f.StringVar(&flags.Before, "before", "", "take only the likes before this time")
+	f.BoolVar(&flags.IgnoreTotals, "ignore-totals", false, "also take the videos whose totals lack these likes")
+	f.BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
+	f.BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
+	return cmd
+}
+
+// backfilled is the result of "counter backfill".
+type backfilled struct {
+	backfill.Outcome
+	Result string `json:"result"`
+}
+
+// backfillTarget returns the file to write, and whether it is in a gateway's folder.
+func (c *console) backfillTarget(args []string) (path string, inFolder bool, err error) {
+	path = c.settings.GatewayDir
+	if len(args) > 1 {
+		path = args[1]
+	}
+	target, err := os.Stat(path)
+	source, _ := os.Stat(args[0]) // reading it reports the error
+	switch {
+	case path == "":
+		return "", false, errors.New("a gateway needs a folder to keep old likes: give it a COUNTER_GATEWAY_DIR, and " +
+			"name that folder after the file; for standalone, name its COUNTER_DATA_DIR")
+	case err == nil && target.IsDir():
+		return filepath.Join(path, backfill.FileName), true, nil
+	case os.SameFile(source, target):
+		return "", false, fmt.Errorf("%s would be overwritten: name another file to write", path)
+	case !strings.HasSuffix(path, ".gz"):
+		return "", false, fmt.Errorf("%s is no folder on this machine: name the gateway's folder after the file, "+
+			"or name %s there, and copy that file into the folder", path, backfill.FileName)
+	}
+	return path, false, nil
+}
+
+func (c *console) backfill(ctx context.Context, args []string, flags backfillFlags) error {
+	if err := flags.checkInput(args[0]); err != nil {
+		return err
+	}
+	path, inFolder, err := c.backfillTarget(args)
+	if err != nil && !flags.dryRun {
+		return err
+	}
+	report := c.everyFewSeconds()
+	flags.Progress = func(rows int64) { report("checked " + thousands(rows) + " rows") }
+	file, err := pairfile.ReadDated(ctx, args[0], c.in, flags.DatedOptions)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	c.say(strings.Join(file.Notes, "\n"))
+	if file.Likes == 0 {
+		return errors.New("the file has no dated likes to add")
+	}
+	if inFolder && !flags.dryRun {
+		if err := c.awaitEarlierBackfill(ctx, path); err != nil {
+			return err
+		}
+	}
+	planned := backfill.Outcome{Likes: file.Likes}
+	if err := c.approve(ctx, describeBackfill(file), flags.changeFlags); errors.Is(err, errDryRun) {
+		return c.printLine(backfilled{planned, "planned"}, err.Error())
+	} else if err != nil {
+		return err
+	}
+	modified, err := c.writeBackfill(ctx, path, file, flags.Header)
+	if err != nil {
+		return fmt.Errorf("%w; nothing was changed", err)
+	}
+	if !inFolder {
+		return c.printLine(backfilled{planned, "written"},
+			"wrote "+path+": copy it into the folder of each gateway, as "+backfill.FileName)
+	}
+	c.done("backfill handed to the gateway", "file", path, "likes", file.Likes)
+	r, err := c.followBackfill(ctx, path, modified)
+	if errors.Is(err, errNoGateway) {
+		return c.printLine(backfilled{planned, "queued"}, "the likes wait in "+path+", because "+err.Error())
+	} else if err != nil {
+		return err
+	}
+	return c.printBackfill(r, path)
+}
+
+func describeBackfill(f *pairfile.Dated) string {
+	day := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
+	return fmt.Sprintf("This adds %s of %s to the history, from %s to %s. No total changes.\n"+
+		"A row is left out if the history has a count of its video in the same %s.", terminal.Count(f.Likes, "like[s]"),
+		terminal.Count(f.Videos, "video[s]"), day(f.Oldest), day(f.Newest), cmp.Or(f.Grain(), "ten minutes"))
+}
+
+// writeBackfill returns the time of modification, by which a report names the file.
+func (c *console) writeBackfill(
+	ctx context.Context, path string, file *pairfile.Dated, h backfill.Header,
+) (modified time.Time, err error) {
+	out, err := atomicfile.Create(path, 0o644)
+	if err != nil {
+		return modified, err
+	}
+	defer out.Discard()
+	// The folder is the gateway's, and this may be root.
+	if old, err := os.Lstat(path); err == nil && !old.Mode().IsRegular() {
+		return modified, fmt.Errorf("%s is no plain file: delete it", path)
+	}
+	_ = out.Chmod(0o644) // for the gateway's user, whatever the umask; some file systems have no modes
+	w := backfill.NewWriter(out, h)
+	report := c.everyFewSeconds()
+	var rows int64
+	err = file.Each(func(r backfill.Row) error {
+		rows++
+		if rows%10_000 == 0 {
+			report("wrote " + thousands(rows) + " rows")
+		}
+		return cmp.Or(w.Write(r), ctx.Err())
+	})
+	if err := cmp.Or(err, w.Close(), out.Sync()); err != nil {
+		return modified, err
+	}
+	info, err := out.Stat()
+	if err != nil {
+		return modified, err
+	}
+	return info.ModTime(), out.Rename()
+}

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/terminal"
+	"distributed-counter/internal/wait"
+)
+
+// gatewayPatience is how long a gateway may be silent, as when it restarts.
+const gatewayPatience = 20 * time.Second
+
+var errNoGateway = errors.New("no gateway is working on that file: start one with this folder, " +
+	"upgrade it if it is 0.10.0 or older, or see its log")
+
+// followBackfill shows the gateway's reports on a file, and returns the last one.
+func (c *console) followBackfill(ctx context.Context, path string, modified time.Time) (backfill.Report, error) {
+	show := c.everyFewSeconds()
+	var last backfill.Report
+	for heard := time.Now(); time.Since(heard) < gatewayPatience; {
+		r := backfill.ReadReport(filepath.Dir(path), modified)
+		switch {
+		case r.Done:
+			return r, nil
+		case r.At.Equal(last.At):
+			if time.Since(heard) > 3*time.Second {
+				show("waiting for the gateway")
+			}
+		case r.Step != "":
+			show("the gateway is " + r.Step)
+		default:
+			show("the gateway has read " + thousands(r.Added+r.Known+r.Open+r.NoTotal) + " of " +
+				terminal.Count(r.Likes, "like[s]"))
+		}
+		if !r.At.Equal(last.At) {
+			heard = time.Now()
+		}
+		last = r
+		if !wait.Sleep(ctx, 200*time.Millisecond) {
+			return r, fmt.Errorf("interrupted, but the gateway goes on unless you delete %s", path)
+		}
+	}
+	if now, err := os.Stat(path); err != nil || !now.ModTime().Equal(modified) {
+		return last, fmt.Errorf("%s was deleted or replaced, and some likes may be added: run the command again", path)
+	}
+	return last, errNoGateway
+}
+
+// awaitEarlierBackfill returns when the file in a folder, if there is one, may be replaced.
+func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
+	earlier, err := os.Stat(path)
+	if err != nil {
+		return nil
+	}
+	r, err := c.followBackfill(ctx, path, earlier.ModTime())
+	if err != nil {
+		return fmt.Errorf("an earlier backfill is unfinished (to give it up, delete %s): %w", path, err)
+	}
+	if r.Copy != "" {
+		c.say("An earlier backfill has ended. The history from before it is in " + r.Copy + ".")
+	} else if _, err := os.Stat(path); err == nil && r.Refusal == "" {
+		c.say("Warning: this replaces " + path + ". After a restart, standalone has only the new file's likes.")
+	}
+	return nil
+}
+
+func (c *console) printBackfill(r backfill.Report, path string) error {
+	if r.Refusal != "" {
+		return fmt.Errorf("the gateway has refused %s: %s", path, r.Refusal)
+	}
+	leftOut := func(n int64, why string) {
+		if n > 0 {
+			c.say("Left out: " + terminal.Count(n, "like[s]") + " " + why)
+		}
+	}
+	leftOut(r.Known, "where the history has a count of the video already.")
+	leftOut(r.Open, "whose ten minutes, hour or day had not ended. Run the command again after that.")
+	leftOut(r.NoTotal, "of videos that were erased, or whose totals lack these likes, such as "+
+		terminal.Quote(string(r.FirstNoTotal))+". If they were not erased, import their totals, or add --ignore-totals.")
+	if !r.DroppedBefore.IsZero() {
+		c.say("Warning: to stay within COUNTER_GATEWAY_HISTORY_MIB, the history has dropped all before " +
+			r.DroppedBefore.Format(time.DateOnly) + ". See docs/reference/backfill.md.")
+	}
+	if r.Copy != "" {
+		c.say("To undo the backfill, restore this copy of the history: " + r.Copy)
+	}
+	err := c.printLine(backfilled{r.Outcome, "backfilled"},
+		"added "+thousands(r.Added)+" of "+terminal.Count(r.Likes, "like[s]")+" to the history")
+	if err == nil && r.NoTotal == r.Likes {
+		return errFinding
+	}
+	return err
+}

@@ -1,0 +1,197 @@
+package pairfile
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"distributed-counter/counter/internal/table"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/likes"
+)
+
+// DatedOptions say how to read the file of counter backfill. ViewerColumn and CountColumn may be "none".
+type DatedOptions struct {
+	Options
+	CountColumn string
+	DecimalMark string // point or comma
+	Before      string // a time from which on rows are left out
+}
+
+var (
+	decimalMarks = map[string]byte{"": 0, "point": '.', "comma": ','}
+	countNames   = [][]string{
+		{"count", "likes", "likecount", "likescount", "numlikes"}, {"n", "cnt", "sum", "total", "totallikes"},
+	}
+)
+
+// datedChecker adds rows to a Dated.
+type datedChecker struct {
+	checker
+	dated         *Dated
+	viewer, count int // indexes of cells, or -1
+	decimal       byte
+	commas        bool // separate the cells
+	sum           int64
+}
+
+// ReadDated is like [Read], for pairs with times, or rows of a video, a time and perhaps a count.
+func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions) (*Dated, error) {
+	c, err := newDatedChecker(o)
+	if err != nil {
+		return nil, err
+	}
+	columns := o.columns()
+	viewer, video, at := columns[0], columns[1], columns[2]
+	at.Optional = false
+	at.Sparse = true
+	at.Names = append(at.Names, []string{"day", "hour"})
+	at.Fits = func(cell table.Cell) bool {
+		ms, _, err := cell.Time(table.Clock{Zone: time.UTC, Order: "dmy"})
+		return err == nil && ms > 0
+	}
+	in, err := table.Open(ctx, path, stdin, o.Options.Options, video, at)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	c.commas = in.Commas()
+	// A pair is one like. A number beside it is rather the video's total.
+	counted := o.CountColumn != "" && o.CountColumn != "none"
+	if o.ViewerColumn != "none" && !counted {
+		c.viewer, err = in.Extra(viewer)
+	}
+	if err == nil && o.CountColumn != "none" && c.viewer < 0 {
+		c.count, err = in.Extra(table.Column{Flag: "--count-column", Choice: o.CountColumn, Names: countNames})
+	}
+	if err == nil {
+		err = c.eachRow(ctx, in, c.row)
+	}
+	if err == nil {
+		err = c.finish(ctx)
+	}
+	if err != nil {
+		c.dated.Close()
+		return nil, in.Explain(err)
+	}
+	in.Totals = c.count >= 0
+	c.dated.Notes = slices.Concat(in.Notes(), c.file.Notes)
+	return c.dated, nil
+}
+
+func newDatedChecker(o DatedOptions) (*datedChecker, error) {
+	clock, err := o.Clock()
+	decimal, valid := decimalMarks[o.DecimalMark]
+	switch {
+	case err != nil:
+		return nil, err
+	case !valid:
+		return nil, fmt.Errorf("--decimal-mark %q: choose point or comma", o.DecimalMark)
+	case o.TimeColumn == "none":
+		return nil, errors.New("--time-column none: a like without a time belongs to no period")
+	case cmp.Or(o.ViewerColumn, "none") != "none" && cmp.Or(o.CountColumn, "none") != "none":
+		return nil, errors.New("a viewer likes a video once: leave out --viewer-column or --count-column")
+	}
+	before, _, err := table.Cell{Text: []byte(o.Before)}.Time(clock)
+	if err != nil {
+		return nil, fmt.Errorf("--before %q %w", o.Before, err)
+	}
+	c := &datedChecker{checker: *newChecker(new(File), clock, o.Options), viewer: -1, count: -1, decimal: decimal,
+		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, hourly: true}}
+	c.withoutTime = "delete the row"
+	return c, nil
+}
+
+func (c *datedChecker) row(line int64, cells []table.Cell) error {
+	video, err := id(&c.videos, line, cells[0], "video", likes.CheckVideoID)
+	if err != nil {
+		return err
+	}
+	at, err := c.time(line, cells[1])
+	if err != nil {
+		return err
+	}
+	var viewer []byte
+	count := int64(1)
+	if c.viewer >= 0 {
+		viewer, err = id(&c.viewers, line, cells[c.viewer], "viewer", checkViewer)
+	} else if c.count >= 0 {
+		count, err = c.number(cells[c.count])
+	}
+	if err != nil {
+		return err
+	}
+	c.rows++
+	if at == 0 {
+		c.timeless.See(line, nil)
+		return nil
+	}
+	when := time.UnixMilli(at)
+	if len(c.first) < shownRows {
+		c.first = append(c.first, fmt.Sprintf("%q %d at %s", video, count, when.UTC().Format(time.RFC3339)))
+	}
+	c.dated.hourly = c.dated.hourly && c.count >= 0 && at%60_000 == 0 && when.In(c.clock.Zone).Minute() == 0
+	return c.dated.add(video, viewer, at, count)
+}
+
+func checkViewer(id []byte) error { return pairs.CheckViewer(string(id)) }
+
+// number returns the count in a cell.
+func (c *datedChecker) number(cell table.Cell) (int64, error) {
+	if cell.Null() {
+		return 0, nil
+	}
+	n, err := cell.Number()
+	switch {
+	case err != nil:
+	case n.Value < 0:
+		err = errors.New("is negative: a backfill takes only likes, so correct or delete the row")
+	case n.Doubt == 0:
+	case c.decimal == 0 && (n.Doubt != ',' || !c.commas): // where the comma is the decimal mark, files have semicolons
+		err = errors.New("may have a thousands separator or decimals: pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is")
+	case n.Doubt == c.decimal && n.Value%1000 != 0:
+		err = table.ErrFraction
+	case n.Doubt == c.decimal:
+		n.Value /= 1000
+	}
+	c.sum += n.Value
+	if err == nil && c.sum > table.MaxNumber {
+		err = errors.New("takes the sum of all counts beyond the limit of 2^53")
+	}
+	if err != nil {
+		return 0, fmt.Errorf("the count %.40q %w", bytes.TrimSpace(cell.Text), err)
+	}
+	return n.Value, nil
+}
+
+func (c *datedChecker) finish(ctx context.Context) error {
+	if err := c.finishColumns(); err != nil {
+		return err
+	}
+	f, d := c.file, c.dated
+	if s := c.timeless; s.Count > 0 {
+		f.notef("Warning: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
+	}
+	if c.viewer < 0 && c.count < 0 {
+		f.notef("each row is one like (--count-column names a column of counts)")
+	}
+	if c.first != nil {
+		f.notef("first rows: %s", strings.Join(c.first, ", "))
+	}
+	if err := d.sort(func(n int64) error { return c.tick(ctx, n) }); err != nil {
+		return err
+	}
+	if d.repeated > 0 {
+		f.notef("rows that repeat a pair, which counts once, at its earliest time: %d", d.repeated)
+	}
+	if d.later > 0 {
+		f.notef("likes that --before leaves out: %d", d.later)
+	}
+	return nil
+}
