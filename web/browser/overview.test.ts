@@ -17,7 +17,7 @@ story('the owner sees the site with a read-only key, which the browser remembers
   const page = await here.visit({ timezoneId: 'Asia/Kolkata', viewport: { width: 320, height: 700 } }, 'overview')
   await page.getByLabel('Read-only key').fill(key)
   await page.keyboard.press('Enter')
-  await eventually(() => page.locator('.site dd b').allInnerTexts()).toEqual(['5', '0'])
+  await eventually(() => page.locator('.site dd b').allInnerTexts()).toEqual(['5']) // a new site has nothing to compare with
   await eventually(() => page.locator('.most-liked li > *').allInnerTexts()).toEqual(['007', '3', 'Faust rocks', '2'])
   expect(await axeFindings(page)).toEqual([])
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320)
@@ -42,7 +42,7 @@ story.sequential('a loss shows in the chart, the sum and the file, and long path
   // The site's sums include the likes of the test above, so this history is made up.
   await page.route('**/likes/history?*', (route) => {
     const { from, to } = Object.fromEntries(new URL(route.request().url()).searchParams) as { from: string; to: string }
-    const counts = [{ start: new Date(Date.parse(to) - 3_600_000).toISOString(), end: to, count: 20, unlikes: 300 }]
+    const counts = [{ start: new Date(Date.parse(to) - 86_400_000).toISOString(), end: to, count: 20, unlikes: 300 }]
     return route.fulfill({ json: { from, to, complete_since: from, counts } })
   })
   await page.addInitScript(() => localStorage.setItem('overview-chart', '2')) // 30 days, in every release

@@ -45,6 +45,9 @@ test('in a high-contrast theme, the time windows, the selected option and the st
   expect([open, finished, lamp]).not.toContain(canvas)
   expect(finished, 'finished and open windows have different colors').not.toBe(open)
   await page.getByRole('link', { name: 'Overview' }).click()
+  await page.getByRole('button', { name: /^Period: Last/ }).click()
+  expect(await ground('.period-panel [aria-current=true]')).not.toBe(await ground('.period-panel [aria-current=false]'))
+  await page.goto(`${here.origin}/v/${here.ids[0]}`)
   expect(await ground('.choice input:checked + span')).not.toBe(await ground('.choice input:not(:checked) + span'))
 })
 

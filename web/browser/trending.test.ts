@@ -34,3 +34,23 @@ test('a liked video outside the list gets a card, and is ranked in every period 
   await page.keyboard.press('Shift+Tab')
   await eventually(shown).toMatch(/dog 4 cat 3$/)
 })
+
+test.sequential('the list is in order at every moment while two videos overtake each other', async ({ here }) => {
+  const page = await here.visit()
+  await ready(page)
+  const seen = await page.locator('.trending').evaluateHandle((list) => {
+    const states: { leader: string | undefined; counts: number[] }[] = []
+    new MutationObserver(() => {
+      const counts = [...list.querySelectorAll('li b')].map((count) => Number(count.textContent.replaceAll(',', '')))
+      states.push({ leader: list.querySelector('li a')?.textContent, counts })
+    }).observe(list, { subtree: true, childList: true, characterData: true })
+    return states
+  })
+  let turn = 0
+  await eventually(async () => {
+    turn++
+    await here.like(turn % 2 ? 'hare' : 'hedgehog', turn)
+    return seen.evaluate((states) => states.filter(({ leader }, i) => leader !== states[i - 1]?.leader).length)
+  }).toBeGreaterThan(10)
+  expect((await seen.jsonValue()).filter(({ counts }) => counts.some((count, i) => count > counts[i - 1]!))).toEqual([])
+})

@@ -7,7 +7,7 @@ import { finished, running, windowAt, type Counts } from './windows'
 export type History = { from: string; complete_since: string; counts: (WindowCount & { late?: number; total?: number })[] }
 
 /** One window of a chart. `likes` is negative for a loss, and undefined if the window's count is not known. */
-export type Slot = { start: number; end: number; likes: number | undefined; is: 'final' | 'closing' | 'running' }
+export type Slot = { start: number; end: number; likes: number | undefined; is: 'final' | 'closing' | 'running' | 'future' }
 
 /** What a chart can show: the last n windows of one length. `row` selects the pushed counts that complete them. */
 export type Span = { window: HistoryWindow; n: number; row: number }
@@ -42,7 +42,7 @@ export function wording({ window, n }: Span, ms: number) {
   if (window === '1d') return { name: `${n} days`, each: 'day', when: ({ start }: Bar) => `on ${day(start)}`, tick: day }
   if (window === '1h') {
     const when = (bar: Bar) => `on ${day(bar.start)}, ${bounds(bar)}`
-    return { each: 'hour', when, ...(n > 24 ? { name: `${n / 24} days`, tick: day } : { name: `${n} hours`, tick: clock }) }
+    return { each: 'hour', when, name: `${n / 24} days`, tick: day }
   }
   return {
     name: length(n * ms),
@@ -76,11 +76,14 @@ export function opening(histories: readonly (History | undefined)[]): number {
 
 const fewestBars = 8
 
-/** Leaves out the empty start of a chart of minutes, so that a new video or site fills it. */
-export function zoomed(span: Span, shown: readonly Slot[]): readonly Slot[] {
+/** Leaves out the empty start of a chart, so that a new video or site fills it. */
+export function withoutEmptyStart(shown: readonly Slot[]): readonly Slot[] {
   const first = shown.findIndex(({ likes }) => likes !== 0)
-  return zoned(span) ? shown : shown.slice(Math.max(0, Math.min(first, shown.length - fewestBars)))
+  return shown.slice(Math.max(0, Math.min(first, shown.length - fewestBars)))
 }
+
+/** Returns the bars to draw. Only a chart of minutes loses its empty start. */
+export const zoomed = (span: Span, shown: readonly Slot[]): readonly Slot[] => (zoned(span) ? shown : withoutEmptyStart(shown))
 
 type Known = { counts: Counts; row: number; now: number; ms: number; connected: boolean }
 
@@ -114,6 +117,17 @@ export function periods(limits: readonly number[], history: History | undefined,
   return bars(limits, history, at.now, [running(counts, row, at, gain), ...(before.settled ? [] : [before])])
 }
 
+/**
+ * Gives the old counts of UTC days the bounds of the same dates in a time zone, as the gateway means them. In
+ * Auckland's summer, most of such a day lies on the next date.
+ */
+export function onLocalDates<H extends History>(history: H, midnight: (day: string) => number): H {
+  const local = (at: string): string => new Date(midnight(at.slice(0, 10))).toISOString()
+  const ofUtc = ({ start, end }: WindowCount): boolean => [start, end].every((at) => Date.parse(at) % (24 * hour) === 0)
+  const counts = history.counts.map((count) => (ofUtc(count) ? { ...count, start: local(count.start), end: local(count.end) } : count))
+  return { ...history, counts }
+}
+
 type Open = { start: number; count: number | undefined }
 
 /** Divides a history among bars. A count's middle decides, because the gateway moves bounds whose details are gone. */
@@ -121,7 +135,7 @@ function byBar(limits: readonly number[], history: History | undefined): History
   const all = limits.slice(1).map((): History['counts'] => [])
   for (const final of history?.counts ?? []) {
     const middle = (Date.parse(final.start) + Date.parse(final.end)) / 2
-    all[limits.findIndex((limit) => limit > middle) - 1]?.push(final)
+    all[limits.findIndex((limit) => limit >= middle) - 1]?.push(final)
   }
   return all
 }
@@ -133,6 +147,7 @@ export function bars(limits: readonly number[], history: History | undefined, no
   return limits.slice(1).map((end, i) => {
     const start = limits[i]!
     const parts = [...past[i]!.map(gain), ...open.flatMap((each) => (each.count && each.start >= start && each.start < end ? each.count : []))]
+    if (start > now && parts.length === 0) return { start, end, likes: undefined, is: 'future' }
     const known = history && (parts.length > 0 || start >= since)
     return { start, end, likes: known ? parts.reduce((sum, part) => sum + part, 0) : undefined, is: end > now ? 'running' : 'final' }
   })

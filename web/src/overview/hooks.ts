@@ -1,30 +1,41 @@
 import { useEffect, useState } from 'react'
-import { reason, zone } from '../format'
+import { reason } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
+import type { Moment } from './period'
 
 const closing = 10_000 // milliseconds after the end of a window by which its counts are final
 const retryAfter = 3000
 const timeout = 15_000
 
-/** Requests a listing from the gateway, by default in the viewer's time zone. */
+/** Requests a listing from the gateway. */
 export type Get = <T>(path: string, query: Record<string, string>) => Promise<T>
 
-/** `pane` is the length of the shortest window, in milliseconds. */
-type Load<C, T> = (get: Get, choice: C, now: number, pane: number) => Promise<T>
+type Load<C, T> = (get: Get, choice: C, moment: Moment) => Promise<T>
 
-/** Loads what belongs to a choice, and again whenever a window has closed. After a failure, the last answer stays. */
-export function useListing<C, T>(choice: C, load: Load<C, T>): { answer?: T; trouble?: string } {
+/** `of` is the choice, as JSON. */
+type Loaded<T> = { of?: string; answer?: T; trouble?: string }
+
+/** The last answer of each kind. With it, the page has its height at once after Back, and so its scroll position. */
+const lastLoaded = new WeakMap<object, Loaded<unknown>>()
+
+/**
+ * Loads what belongs to a choice, and again whenever a window has closed. While `busy`, the answer is still that of
+ * the choice before. After a failure, only an answer for the same choice stays.
+ */
+export function useListing<C extends { tz: string }, T>(choice: C, load: Load<C, T>): Loaded<T> & { busy: boolean } {
   const { address, clock, key } = useServices()
   const pane = useStore(address.config).windows[0]!.ms
   const secret = useStore(key.value)
-  const [state, setState] = useState<{ choice?: C; answer?: T; trouble?: string }>({})
+  const of = JSON.stringify(choice)
+  const [state, setState] = useState((lastLoaded.get(load) ?? {}) as Loaded<T>)
   useEffect(() => {
-    let left = false
+    const left = new AbortController() // quick steps must not use up the browser's six connections
     let due = 0
     const get: Get = async (path, query) => {
-      const url = address.of(`${path}?${new URLSearchParams({ tz: zone(), ...query })}`)
-      const answer = await fetch(url, { headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal: AbortSignal.timeout(timeout) })
+      const url = address.of(`${path}?${new URLSearchParams(query)}`)
+      const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeout)])
+      const answer = await fetch(url, { headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal })
       if (answer.ok) return answer.json()
       if (answer.status === 401 && secret) void key.enter(secret) // a revoked key brings the form back
       throw new Error(`like counter: ${((await answer.json()) as { detail?: string }).detail ?? answer.status}`)
@@ -33,20 +44,23 @@ export function useListing<C, T>(choice: C, load: Load<C, T>): { answer?: T; tro
       if (clock.now() < due || document.hidden) return
       due = Infinity
       try {
-        const answer = await load(get, choice, clock.now(), pane)
+        const answer = await load(get, choice, { now: clock.now(), tz: choice.tz, pane })
+        if (left.signal.aborted) return
         due = (Math.floor((clock.now() - closing) / pane) + 1) * pane + closing
-        if (!left) setState({ choice, answer })
+        lastLoaded.set(load, { of, answer })
+        setState({ of, answer })
       } catch (error) {
+        if (left.signal.aborted) return
         due = clock.now() + retryAfter
-        if (!left) setState((last) => ({ ...(last.choice === choice && last), choice, trouble: reason(error as Error) }))
+        setState((last) => ({ ...(last.of === of && last), of, trouble: reason(error as Error) }))
       }
     }
     void refresh()
     const unsubscribe = clock.tick.subscribe(() => void refresh())
     return () => {
-      left = true
+      left.abort()
       unsubscribe()
     }
-  }, [address, clock, key, secret, pane, choice, load])
-  return state.choice === choice ? state : {}
+  }, [address, clock, key, secret, pane, of, load])
+  return { ...state, busy: state.of !== of }
 }

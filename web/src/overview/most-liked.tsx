@@ -1,4 +1,4 @@
-import { useEffect, useRef, type CSSProperties } from 'react'
+import { useEffect, useMemo, useRef, useState, type CSSProperties, type ReactNode } from 'react'
 import { asText } from '../csv'
 import { number } from '../format'
 import { useStore } from '../hooks'
@@ -7,51 +7,59 @@ import { net } from '../types'
 import { Note } from '../ui/note'
 import { VideoLink } from '../ui/view-link'
 import { useListing } from './hooks'
-import { describe, loadRanking, whyEmpty } from './ranking'
-import { RankingForm } from './ranking-form'
-import { useSelection, windows } from './selection'
+import { describe, loadRanking, placesOf, whyEmpty } from './ranking'
+import { SectionFilter } from './section-filter'
+import { readable } from './sections'
+import type { Select, Selection } from './selection'
 
 /** The hundred most liked videos of a period, in the whole site or in a section. */
-export function MostLiked() {
+export function MostLiked({ selection, select }: { selection: Selection; select: Select }): ReactNode {
   const services = useServices()
-  const { selection, select, visit } = useSelection()
-  const { period, section } = selection
-  const { answer, trouble } = useListing(selection, loadRanking)
+  const { section } = selection
+  const { answer, trouble, busy } = useListing(selection, loadRanking)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
-    // On a phone, the chart would hide the ranking that somebody has shared.
+    // On a phone, the chart would hide the section that somebody has shared.
     const hidden = heading.current!.getBoundingClientRect().top > innerHeight / 2
-    if (hidden && (section || !windows.includes(period))) heading.current!.scrollIntoView()
+    if (hidden && section && !answer) heading.current!.scrollIntoView()
   }, [])
+
+  // The last ranking of the whole site keeps the other sections on offer while one is chosen.
+  const [unfiltered, setUnfiltered] = useState(answer)
+  if (answer && !answer.prefix && answer !== unfiltered) setUnfiltered(answer)
+  const listed = useStore(services.videos)
+  const ids = useMemo(
+    () => [unfiltered?.videos, answer?.videos, listed].flatMap((videos) => videos?.map(({ id }) => id) ?? []),
+    [unfiltered, answer, listed],
+  )
+
   const videos = answer?.videos ?? []
-  useStore(services.videos)
+  const places = placesOf(videos.map(net))
   useStore(services.catalog.videos)
   useEffect(() => answer && services.ranked.set(answer.videos.map(({ id }) => id)), [services, answer])
   return (
-    <section className="past most-liked" aria-labelledby="most-liked" aria-busy={!answer && !trouble}>
+    <section className="past most-liked" aria-labelledby="most-liked" aria-busy={busy}>
       <h2 id="most-liked" ref={heading}>
         Most liked
       </h2>
-      <RankingForm selection={selection} select={select} key={visit} />
       <Note
-        text={answer ? describe(answer, selection) : 'Ranking the videos…'}
+        text={answer ? describe(answer) : 'Ranking the videos…'}
         trouble={trouble}
-        file={['most-liked', period, ...(answer?.prefix?.match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])].join('-')}
+        file={['most-liked', answer?.period, ...(readable(answer?.prefix ?? '').match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])].join('-')}
         rows={answer && [['id', 'likes'], ...videos.map((video) => [asText(video.id), net(video)])]}
       />
-      <div role="status">{answer && videos.length === 0 && <p className="empty">{whyEmpty(selection)}</p>}</div>
-      <div className="trending">
-        <ol>
-          {videos.map((video) => (
-            <li key={video.id} style={{ '--part': net(video) / net(videos[0]!) } as CSSProperties}>
-              <span className="trending-title" dir="auto" title={video.id}>
-                <VideoLink id={video.id}>{services.titleOf(video.id)}</VideoLink>
-              </span>
-              <b>{number(net(video))}</b>
-            </li>
-          ))}
-        </ol>
-      </div>
+      <SectionFilter section={section} prefix={(!busy && answer?.prefix) || section} ids={ids} choose={(next) => select({ section: next })} />
+      <div role="status">{answer && videos.length === 0 && <p className="empty">{whyEmpty(answer)}</p>}</div>
+      <ol>
+        {videos.map((video, i) => (
+          <li key={video.id} value={places[i]} style={{ '--part': net(video) / net(videos[0]!) } as CSSProperties}>
+            <span className="trending-title" dir="auto" title={video.id}>
+              <VideoLink id={video.id}>{readable(services.titleOf(video.id))}</VideoLink>
+            </span>
+            <b>{number(net(video))}</b>
+          </li>
+        ))}
+      </ol>
     </section>
   )
 }

@@ -1,93 +1,70 @@
 import type { Freshness, Ranking } from '../../client/src/gateway'
 import { rankingsOf } from '../../client/src/rankings'
 import { quoted } from '../format'
-import { datesOf, dayAfter } from './dates'
 import type { Get } from './hooks'
-import { windows, type Selection } from './selection'
+import { daysOf, presets, queryOf, rangeOf, type Moment, type Range } from './period'
+import { prefixesOf, readable } from './sections'
+import { instantName, periodName, rangeName } from './words'
+import { wallTime } from './zone'
 
-type Ranked = Ranking & Freshness & { prefix?: string }
+/** The periods that are windows of the gateway. Their rankings never wait for those with dates. */
+const windows = ['1d', '7d', '30d', 'all']
 
-/** Requests the ranking of a selection, with the first of its section's prefixes that has likes. */
-export async function loadRanking(get: Get, { period, section, tz }: Selection): Promise<Ranked> {
+type Choice = { period: string; section: string }
+type Response = Ranking & Freshness & { prefix?: string }
+
+export type Ranked = Response & { period: string; moment: Moment }
+
+/** Requests the ranking of a period, with the first of its section's prefixes that has likes. */
+export async function loadRanking(get: Get, { period, section }: Choice, moment: Moment): Promise<Ranked> {
+  const { tz } = moment
+  const time = windows.includes(period) ? { window: period, tz } : queryOf(rangeOf(period, moment), tz)
   let first: Ranked | undefined
   for (const prefix of prefixesOf(section)) {
-    const query = { ...parametersOf(period), ...(prefix && { prefix }), tz }
-    const ranking = await get<Ranked>('videos/trending', { ...query, limit: '100' })
+    const query: Record<string, string> = { ...time, ...(prefix && { prefix }) }
+    const ranking = { ...(await get<Response>('videos/trending', { ...query, limit: '100' })), period, moment }
     if (rankingsOf(query, ranking).now.videos.length > 0) return ranking
     first ??= ranking
   }
   return first!
 }
 
-function parametersOf(period: string): Record<string, string> {
-  if (windows.includes(period)) return { window: period }
-  const dates = datesOf(period)
-  if (!dates) throw new Error(`like counter: ${quoted(period)} is not a period; choose one above`)
-  if (dates.first > dates.last) throw new Error('like counter: the first day is after the last day')
-  return { from: dates.first, to: dayAfter(dates.last) }
-}
-
-/** Returns the prefixes that a typed section may mean, the most literal first. People also paste a page's URL. */
-export function prefixesOf(section: string): string[] {
-  const typed = section.replace(/^["“](.*)["”]$/, '$1').replace(/\*+$/, '')
-  if (!typed) return ['']
-  const path = /^https?:\/\/[^/]+(\/[^?#]*)/i.exec(typed)?.[1]
-  if (path) return [closed(typed), ...new Set([path, decoded(path)].flatMap(spellings))]
-  return [...new Set([typed, typed.toLowerCase()].flatMap(spellings))]
-}
-
-const closed = (name: string, separator = '/') => (/[/:.|]$/.test(name) ? name : name + separator)
-
-function spellings(name: string): string[] {
-  if (name.startsWith('/')) return [closed(name), closed(name.slice(1))]
-  return [closed(name), closed(`/${name}`), closed(name, ':')]
-}
-
-function decoded(path: string): string {
-  try {
-    return decodeURI(path)
-  } catch {
-    return path
-  }
-}
+/** Returns the places of counts that are in falling order. Equal counts share one: 1, 2, 2, 4. */
+export const placesOf = (counts: readonly number[]): number[] => counts.map((count) => counts.indexOf(count) + 1)
 
 /** Says what a ranking covers. */
-export function describe(ranking: Ranked, selection: Selection): string {
-  const section = ranking.prefix ? ` Only ids that begin with ${quoted(ranking.prefix)}.` : ''
-  return describePeriod(ranking, selection) + section
+export function describe(ranking: Ranked): string {
+  const section = ranking.prefix ? ` Only ids that begin with ${quoted(readable(ranking.prefix))}.` : ''
+  return describePeriod(ranking) + section
 }
 
-function describePeriod({ start, end, complete_since, stale, as_of }: Ranked, { period, tz }: Selection): string {
+/** Names a period, or the bounds that the gateway has used in its place. */
+function coverage(period: string, used: Range, moment: Moment): string {
+  const { from, to } = rangeOf(period, moment)
+  const name = periodName(period, moment.pane)
+  if (used.from === Math.max(0, from) && (used.to === to || to > moment.now)) return `${name}.`
+  const sameDate = (bound: number, asked: number): boolean => bound === asked || bound === wallTime(asked, moment.tz)
+  if (daysOf(period, moment) && sameDate(used.from, from) && sameDate(used.to, to)) return `${name}, by the days of UTC.`
+  return `${rangeName(used, moment.tz)}, since older counts follow the hours or days of UTC.`
+}
+
+function describePeriod({ start, end, complete_since, stale, as_of, period, moment }: Ranked): string {
   if (!complete_since) return 'Totals, with imported likes.'
-  const timeZone = known(tz) ? tz : 'UTC'
-  const day = (at: string | number) => new Date(at).toLocaleDateString('en-US', { dateStyle: 'medium', timeZone })
-  const clock = (at: string) => new Date(at).toLocaleTimeString('en-GB', { timeStyle: 'short', timeZone })
-  const instant = (at: string) => `${day(at)}, ${clock(at)}`
-  const asOf = stale && as_of ? `, as of ${instant(as_of)}` : ''
-  const whole = Date.parse(complete_since) <= Date.parse(start)
-  const rest = `(${timeZone})${asOf}.${whole ? '' : ` Likes before ${instant(complete_since)} may be missing.`}`
-  if (windows.includes(period)) return `Likes since ${instant(start)} ${rest}`
-  if (clock(start) === '00:00' && clock(end) === '00:00') {
-    return `Likes from ${day(start)} through ${day(Date.parse(end) - 1)} ${rest}`
-  }
-  return `Likes from ${instant(start)} to ${instant(end)} ${rest} Older counts follow the hours or days of UTC.`
-}
-
-/** Reports whether the browser knows a time zone. The gateway takes more spellings. */
-function known(timeZone: string): boolean {
-  try {
-    return Boolean(new Intl.DateTimeFormat('en', { timeZone }))
-  } catch {
-    return false
-  }
+  const { tz } = moment
+  const used = { from: Date.parse(start), to: Date.parse(end) }
+  const since = Date.parse(complete_since)
+  const sentences = [coverage(period, used, moment)]
+  if (stale && as_of) sentences.push(`As of ${instantName(Date.parse(as_of), tz)}.`)
+  if (since > used.from) sentences.push(`Likes before ${instantName(since, tz)} may be missing.`)
+  return sentences.join(' ')
 }
 
 /** Explains a ranking without videos. */
-export function whyEmpty({ period, section }: Selection): string {
-  if (section) {
+export function whyEmpty({ period, prefix }: Ranked): string {
+  if (prefix) {
     return 'No likes are known in this section and time. A section is the beginning of an id, up to a slash, ' +
       'colon, dot or bar: recipes/pie is in recipes/.'
   }
   if (period === 'all') return 'No video has a like yet.'
-  return `No likes are known in this time.${windows.includes(period) ? ' A new like appears in about a minute.' : ''}`
+  return `No likes are known in this time.${presets.includes(period) ? ' A new like appears in about a minute.' : ''}`
 }

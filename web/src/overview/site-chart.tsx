@@ -1,84 +1,86 @@
-import { useState } from 'react'
-import { dayAndClock, number, zone } from '../format'
-import { bars, caption, edges, table, wording, zoomed, type Span } from '../past'
-import { useServices } from '../services'
-import { recall, remember } from '../storage'
-import { Choice } from '../ui/choice'
+import type { ReactNode } from 'react'
+import type { Rows } from '../csv'
+import { number } from '../format'
+import { table, withoutEmptyStart, type Slot } from '../past'
 import { Note } from '../ui/note'
 import { Plot } from '../ui/plot'
-import { useListing, type Get } from './hooks'
-import { change, loadPeriod, openingSpan, spans } from './period'
+import { useListing } from './hooks'
+import { periodOf } from './period'
+import type { Select, Selection } from './selection'
+import { loadSite, type Site } from './site'
+import { change, instantName, labeled, rangeName, timestamp, unitName, wordsOf } from './words'
 
-// Browsers keep a span as its distance from "24 hours".
-const recallSpan = () => recall('local', 'overview-chart', (i) => (typeof i === 'number' ? spans[i + 1] : undefined))
-const rememberSpan = (span: Span) => remember('local', 'overview-chart', spans.indexOf(span) - 1)
-
-/** If the owner has chosen no span, the first load fills one in, so that the chart does not change it later. */
-type Chosen = { span: Span | undefined }
-
-async function load(get: Get, chosen: Chosen, now: number, pane: number) {
-  chosen.span ??= await openingSpan(get, now, pane)
-  return loadPeriod(get, chosen.span, now, pane)
-}
-
-/** The likes of all videos per minute, hour or day, and their sum beside that of the period before. */
-export function SiteChart({ pane }: { pane: number }) {
-  const now = useServices().clock.now()
-  const [chosen, setChosen] = useState<Chosen>(() => ({ span: recallSpan() }))
-  const choose = (i: number) => {
-    setChosen({ span: spans[i] })
-    rememberSpan(spans[i]!)
-  }
-  const { answer, trouble } = useListing(chosen, load)
-  const span = chosen.span ?? spans[3]!
-  const nameOf = (each: Span) => wording(each, pane).name.replace(/^1 h$/, '60 min')
-  const words = wording(span, pane)
-  const shown = answer?.shown ?? bars(edges(span, now, pane), undefined, now)
-  // This writes 2026-12-27 14:00, which spreadsheets read in any language.
-  const timeStyle = span.window === '1min' ? 'medium' : 'short'
-  const wallClock = new Intl.DateTimeFormat('sv', { dateStyle: 'short', timeStyle })
-  const before = answer?.before
-  const changed = before && answer.whole && change(answer.likes, before.likes)
-  const rows = answer && table(shown, answer.history).map((row) => [wallClock.format(row.start), row.count, row.unlikes, row.gain])
+/** The likes of all videos in a period: their sum, that of the period before, and a chart. */
+export function SiteChart({ period, section, tz, select }: Selection & { select: Select }): ReactNode {
+  const { answer: site, trouble, busy } = useListing({ period, tz }, loadSite)
+  const known = site?.shown.some(({ likes }) => likes !== undefined)
+  const changed = site?.before && change(site.likes, site.before.likes)
   return (
-    <section className="past site" aria-label="Likes over time" aria-busy={!answer && !trouble}>
-      <Choice
-        name="Show the last"
-        options={spans.map(nameOf)}
-        chosen={spans.findIndex((each) => each === chosen.span)}
-        choose={choose}
-      />
+    <section className="past site" aria-label="Likes over time" aria-busy={busy}>
       <dl>
         <div>
           <dt>
-            Last {nameOf(span)}
-            {answer?.whole === false && ', in part'}
+            {section ? 'Likes in all sections' : 'Likes'}
+            {site?.period === 'all' && ', without imported totals'}
+            {known && !site?.whole && ', in part'}
           </dt>
           <dd>
-            <b>{number(answer?.likes)}</b> {changed && <span className="change" data-up={changed.startsWith('+')}>{changed}</span>}
+            <b>{number(known ? site?.likes : undefined)}</b>{' '}
+            {changed && <span className="change" data-up={changed.startsWith('+')}>{changed}</span>}
           </dd>
         </div>
-        <div>
-          <dt>The {nameOf(span)} before</dt>
-          <dd>
-            <b>{number(before?.likes)}</b>
-            <p className="quiet">{before ? `${dayAndClock(before.from)} to ${dayAndClock(before.to)}` : answer && 'older than the history'}</p>
-          </dd>
-        </div>
+        {site?.before && (
+          <div>
+            <dt>The period before</dt>
+            <dd>
+              <b>{number(site.before.likes)}</b>
+              <p className="quiet">{rangeName(site.before, site.moment.tz)}</p>
+            </dd>
+          </div>
+        )}
       </dl>
-      <Plot
-        shown={zoomed(span, shown)}
-        words={words}
-        history={answer?.history}
-        loading={!answer || (!answer.whole && answer.history.counts.length === 0)}
-        key={words.name}
-      />
+      {site ? <Chart site={site} select={select} /> : <div className="no-plot" />}
       <Note
-        text={caption(span, pane, answer?.history, shown)}
+        text={site ? caption(site) : 'Reading the counts…'}
         trouble={trouble}
-        file={`likes-per-${words.each}`}
-        rows={rows && [[`start (${zone()})`, 'likes', 'unlikes', 'net'], ...rows]}
+        file={site ? `likes-per-${unitName(site.unit, site.moment.pane)}` : ''}
+        rows={site && rowsOf(site)}
       />
     </section>
   )
+}
+
+const opens = ({ unit, shown }: Site): boolean => unit !== 'pane' && unit !== 'hour' && shown.length > 1
+
+function Chart({ site, select }: { site: Site; select: Select }): ReactNode {
+  const { unit, moment, history, whole } = site
+  const shown = unit === 'pane' ? withoutEmptyStart(site.shown) : site.shown
+  const open = ({ start, end }: Slot): void => select({ period: periodOf({ from: start, to: end }, moment.tz)! })
+  return (
+    <Plot
+      shown={shown}
+      words={wordsOf(unit, moment)}
+      labeled={labeled(shown, unit, moment.tz)}
+      history={history}
+      loading={!whole && history.counts.length === 0}
+      open={opens(site) ? open : undefined}
+    />
+  )
+}
+
+function caption(site: Site): string {
+  const { unit, moment, history, shown, whole } = site
+  if (shown[0]!.is === 'future') return 'This period has not begun.'
+  const sentences = [`One bar per ${unitName(unit, moment.pane)}.`]
+  if (opens(site)) sentences.push(`Select a bar to open its ${unit}.`)
+  if (unit === 'day' && shown.length === 1) sentences.push('The hours of this day are no longer known.')
+  if (Date.parse(history.from) !== shown[0]!.start && site.period !== 'all') sentences.push('Older bars follow UTC.')
+  if (!whole) sentences.push(`Counts are complete since ${instantName(Date.parse(history.complete_since), moment.tz)}.`)
+  return sentences.join(' ')
+}
+
+function rowsOf({ shown, history, unit, moment: { tz, now } }: Site): Rows {
+  const written = (at: number): string => timestamp(at, tz).slice(0, unit === 'pane' ? undefined : -':00'.length)
+  const begun = table(shown, history).filter(({ start, count }) => start <= now || count)
+  return [[`start (${tz})`, 'likes', 'unlikes', 'net'], ...begun.map((row) => [written(row.start), row.count, row.unlikes, row.gain])]
 }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import { useSelected, useStore } from '../hooks'
-import { caption, edges, opening, periods, slots, spans, table, wording, zoned, zoomed } from '../past'
+import { caption, edges, onLocalDates, opening, periods, slots, spans, table, wording, zoned, zoomed } from '../past'
 import type { History, Span } from '../past'
 import { useServices, type Services } from '../services'
 import { reason, zone } from '../format'
@@ -22,9 +22,10 @@ export function PastChart({ id }: { id: string }) {
   const { at: now } = useCountsTime(true)
   const { history, trouble } = useHistory(id, span, counts.finals[row]?.start)
   const known = { counts, row, now, ms, connected: counts.received }
-  const shown = zoned(span) ? periods(edges(span, now, ms), history, known) : slots(n, history, known)
+  const dated = history && window === '1d' ? onLocalDates(history, (day) => Date.parse(`${day}T00:00`)) : history
+  const shown = zoned(span) ? periods(edges(span, now, ms), dated, known) : slots(n, history, known)
   const words = wording(span, ms)
-  const rows = history && table(shown, history).map((bar) => [instant(bar.start), instant(bar.end), bar.count, bar.late, bar.total, bar.unlikes])
+  const rows = dated && table(shown, dated).map((bar) => [instant(bar.start), instant(bar.end), bar.count, bar.late, bar.total, bar.unlikes])
   return (
     <section className="past" aria-labelledby="past-title" aria-busy={chosen === undefined}>
       <div className="heading">

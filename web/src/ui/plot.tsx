@@ -1,14 +1,26 @@
-import { useState, type CSSProperties, type PointerEvent } from 'react'
+import { useState, type CSSProperties, type MouseEvent } from 'react'
 import { likes, number } from '../format'
-import { ceiling, ticks, type History, type Slot, type wording } from '../past'
+import { ceiling, ticks, type History, type Slot } from '../past'
 
-type PlotProps = { shown: readonly Slot[]; words: ReturnType<typeof wording>; history: History | undefined; loading: boolean }
+/** How a chart writes the time of a bar, and a label on its time axis. */
+export type Words = { when: (bar: Slot) => string; tick: (start: number) => string | undefined }
+
+type PlotProps = {
+  shown: readonly Slot[]
+  words: Words
+  history: History | undefined
+  loading: boolean
+  /** The starts of the bars that get a label. */
+  labeled?: readonly number[]
+  /** Is called for a click on a bar, and for Enter. */
+  open?: ((bar: Slot) => void) | undefined
+}
 
 /**
  * Draws the bars, and shows the count of the chosen bar. The user chooses a bar with a pointer or with the arrow keys.
  * By default, the longest bar is chosen. If a bar is a loss, zero lies in the middle of the scale.
  */
-export function Plot({ shown, words, history, loading }: PlotProps) {
+export function Plot({ shown, words, history, loading, labeled = ticks(shown), open }: PlotProps) {
   const [chosen, choose] = useState<number>()
   const most = shown.reduce((high, slot) => (size(slot) > size(high) ? slot : high))
   const slot = shown.find(({ start }) => start === chosen) ?? most
@@ -17,11 +29,20 @@ export function Plot({ shown, words, history, loading }: PlotProps) {
   const draw = (i: number) => bar(i, shown[i]!.likes, top, bottom)
   const n = shown.length
   const place = shown.indexOf(slot)
-  const at = (start: number) => ({ '--at': (start - shown[0]!.start) / (shown[n - 1]!.end - shown[0]!.start) }) as CSSProperties
-  const point = (event: PointerEvent) => {
+  const last = Math.max(0, shown.findLastIndex(({ is }) => is !== 'future'))
+  const at = (start: number) => ({ '--at': shown.findIndex((each) => each.start === start) / n }) as CSSProperties
+  const under = (event: MouseEvent): Slot | undefined => {
     const { left, width } = event.currentTarget.getBoundingClientRect()
-    choose(shown[Math.min(n - 1, Math.max(0, Math.floor(((event.clientX - left) / width) * n)))]!.start)
+    const i = Math.min(n - 1, Math.max(0, Math.floor(((event.clientX - left) / width) * n)))
+    return i <= last ? shown[i] : undefined
   }
+  const point = (event: MouseEvent) => choose(under(event)?.start)
+  const enter = (bar: Slot | undefined): void => {
+    if (!open || !bar) return
+    choose(undefined)
+    open(bar)
+  }
+  const pointed = slot.start === chosen
   const valueText = `${slot.likes === undefined ? 'not known' : likes(slot.likes)}, ${words.when(slot)}${slot.is === 'final' ? '' : ', not final'}`
   return (
     <div className="plot" style={{ '--bars': n, '--digits': number(bottom || top).length } as CSSProperties}>
@@ -29,17 +50,25 @@ export function Plot({ shown, words, history, loading }: PlotProps) {
         {!loading && !most.likes && (history?.counts.length ? 'As many unlikes as likes in this time.' : 'No likes in this time.')}
         {!loading && Boolean(most.likes) && (
           <>
-            {chosen === undefined && (slot.likes! < 0 ? 'Largest loss: ' : 'Peak: ')}
+            {!pointed && (slot.likes! < 0 ? 'Largest loss: ' : 'Peak: ')}
             <b>{number(slot.likes)}</b> {size(slot) === 1 ? 'like' : 'likes'} {words.when(slot)}
             {slot.is !== 'final' && <span>so far</span>}
           </>
         )}
       </p>
-      <div className="plot-bars" onPointerMove={point} onPointerDown={point} onPointerLeave={() => choose(undefined)}>
+      <div
+        className="plot-bars"
+        data-opens={Boolean(open) && pointed}
+        onPointerMove={point}
+        onPointerDown={point}
+        onPointerLeave={() => choose(undefined)}
+        onClick={(event) => enter(event.target instanceof HTMLInputElement ? slot : under(event))}
+      >
         <svg viewBox={`0 0 ${n * 4} 100`} preserveAspectRatio="none" aria-hidden="true">
+          {pointed && <rect className="plot-column" x={place * 4} width={4} height={100} />}
           <path className="plot-grid" d={`M0 0H${n * 4}M0 50H${n * 4}`} />
-          <path className="plot-past" d={shown.slice(0, -1).map((_, i) => draw(i)).join('')} />
-          <path className={shown[n - 1]!.is === 'final' ? 'plot-past' : 'plot-now'} d={draw(n - 1)} />
+          <path className="plot-past" d={shown.slice(0, last).map((_, i) => draw(i)).join('')} />
+          <path className={shown[last]!.is === 'final' ? 'plot-past' : 'plot-now'} d={draw(last)} />
           <path className="plot-chosen" d={draw(place)} />
           {bottom < 0 && <path className="plot-zero" d={`M0 50H${n * 4}`} />}
         </svg>
@@ -56,17 +85,18 @@ export function Plot({ shown, words, history, loading }: PlotProps) {
         )}
         <input
           type="range"
-          aria-label="Window"
+          aria-label={open ? 'Bar; Enter opens it' : 'Window'}
           min={0}
-          max={n - 1}
+          max={last}
           value={place}
           aria-valuetext={valueText}
           onChange={(event) => choose(shown[event.currentTarget.valueAsNumber]!.start)}
+          onKeyDown={({ key }) => key === 'Enter' && enter(slot)}
           onBlur={() => choose(undefined)}
         />
       </div>
       <p className="plot-times" aria-hidden="true">
-        {ticks(shown).map((start) => (
+        {labeled.map((start) => (
           <span key={start} style={at(start)}>
             {words.tick(start)}
           </span>

@@ -1,4 +1,4 @@
-import { useEffect, useState, type CSSProperties, type FocusEvent } from 'react'
+import { useCallback, useEffect, useState, useSyncExternalStore, type CSSProperties, type FocusEvent } from 'react'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { likesOf } from '../trending'
@@ -13,7 +13,7 @@ const firstPlaces = 3 // how many places a narrow page shows at first; style/tre
 /** The most liked videos of a window, an hour, a day, a week or all time. They need not be in the list of videos. */
 export function Trending() {
   const services = useServices()
-  const { trending, address, videos, live } = services
+  const { trending, address, videos } = services
   const { windows } = useStore(address.config)
   const [row, setRow] = useState(2)
   const [whole, setWhole] = useState(false)
@@ -26,9 +26,7 @@ export function Trending() {
   useEffect(() => trending.start(row), [trending, row])
 
   const list = failure && newest?.row !== row ? undefined : newest
-  const ranked = (list?.videos ?? [])
-    .map((v) => ({ ...v, count: likesOf(v, list!, live.newest(v.id)) }))
-    .sort((a, b) => b.count - a.count)
+  const ranked = useRanked(list)
   const most = ranked[0]?.count ?? 1
   // While the keyboard's focus is in the list, the videos keep their places, so that Enter opens the chosen one.
   const ids = held ?? ranked.map(({ id }) => id)
@@ -63,7 +61,7 @@ export function Trending() {
           <ol onFocus={enter} onBlur={leave}>
             {ids.map((id, place) => (
               // The key is the rank, not the video's id, so the rows stay where they are when the order changes.
-              <Rank key={place} id={id} list={list} most={most} title={services.titleOf(id)} />
+              <Rank key={place} id={id} count={ranked.find((video) => video.id === id)?.count} most={most} title={services.titleOf(id)} />
             ))}
           </ol>
         ) : (
@@ -72,6 +70,18 @@ export function Trending() {
       </div>
     </aside>
   )
+}
+
+/** Returns a ranking's videos with the counts that their cards show, in the order of those counts. */
+function useRanked(list: Ranking | undefined): { id: string; count: number }[] {
+  const { live } = useServices()
+  const subscribe = useCallback((notify: () => void) => {
+    const stops = list?.videos.map(({ id }) => live.of(id).subscribe(notify))
+    return () => stops?.forEach((stop) => stop())
+  }, [list, live])
+  const counted = () => list?.videos.map((video) => ({ id: video.id, count: likesOf(video, list, live.of(video.id).get()) })) ?? []
+  useSyncExternalStore(subscribe, () => counted().map(({ count }) => count).join())
+  return counted().sort((a, b) => b.count - a.count)
 }
 
 /** Says which time a ranking covers. `row` is the index of the length that the viewer chose. */
@@ -84,14 +94,10 @@ function period(ranking: Ranking & { row: number }, now: number): string {
   return `earlier: ${dayAndClock(start)} to ${dayAndClock(end)}${since > start ? `; complete since ${dayAndClock(since)}` : ''}`
 }
 
-type RankProps = { id: string; list: Ranking | undefined; most: number; title: string }
+type RankProps = { id: string; count: number | undefined; most: number; title: string }
 
-/** A place in the list. Its count is updated at the same time as the count on the video's card. */
-function Rank({ id, list, most, title }: RankProps) {
-  const { live } = useServices()
-  const counts = useStore(live.of(id))
-  const place = list?.videos.find((v) => v.id === id) // the focus may keep a video that has left the ranking
-  const count = place && likesOf(place, list!, counts)
+/** A place in the list. It has no count if the focus keeps a video that has left the ranking. */
+function Rank({ id, count, most, title }: RankProps) {
   return (
     <li style={{ '--part': Math.min(1, (count ?? 0) / most) } as CSSProperties}>
       <span className="trending-title" dir="auto" title={title}>

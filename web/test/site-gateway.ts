@@ -1,0 +1,57 @@
+import type { Get } from '../src/overview/hooks'
+
+export type Like = { id: string; at: number; count: number; unlikes?: number }
+
+const hour = 3_600_000
+const quarter = hour / 4
+const iso = (at: number): string => new Date(at).toISOString()
+const formats = new Map<string, Intl.DateTimeFormat>()
+
+/** Returns the date of an instant. It shares no code with the page. */
+export function dateIn(timeZone: string, at: number): string {
+  if (!formats.has(timeZone)) formats.set(timeZone, new Intl.DateTimeFormat('sv', { timeZone }))
+  return formats.get(timeZone)!.format(at)
+}
+
+function instant(text: string, tz: string): number {
+  if (!(Date.parse(text) >= 0)) throw new Error(`like counter: ${text} is no time since 1970`)
+  if (text.includes('T')) return Date.parse(text)
+  let at = Date.parse(text) - 14 * hour
+  while (dateIn(tz, at + 2 * hour) < text) at += 2 * hour
+  while (dateIn(tz, at) < text) at += quarter
+  return Math.max(0, at)
+}
+
+const added = (likes: Like[]): { count: number; unlikes: number } => ({
+  count: likes.reduce((all, { count }) => all + count, 0),
+  unlikes: likes.reduce((all, { unlikes = 0 }) => all + unlikes, 0),
+})
+
+/** Stands in for a gateway that has these likes, oldest first. It serves the site's sums and history, and dated rankings. */
+export function gatewayWith(likes: Like[], now: number, complete_since = iso(0)): Get {
+  const respond = (path: string, query: Record<string, string>): object => {
+    const { tz = 'UTC', window, prefix } = query
+    const from = instant(query['from']!, tz)
+    const to = instant(query['to']!, tz)
+    const within = likes.filter(({ at }) => at >= from && at < to)
+    const common = { from: iso(from), to: iso(to), complete_since, as_of: iso(now), stale: false }
+    if (from >= to) throw new Error('like counter: the period is empty')
+    if (path === 'likes/sum') return { ...common, likes: added(within).count, unlikes: added(within).unlikes }
+    if (path === 'videos/trending') {
+      const ids = [...new Set(within.map(({ id }) => id))].filter((id) => id.startsWith(prefix ?? ''))
+      const videos = ids.map((id) => ({ id, ...added(within.filter((like) => like.id === id)) }))
+      return { ...common, start: common.from, end: common.to, prefix, videos: videos.sort((a, b) => b.count - a.count) }
+    }
+    const length = { '1min': 60_000, '1h': hour, '1d': 24 * hour }[window!]!
+    if (to - from > 1500 * length) throw new Error('like counter: more than 1500 windows')
+    const startOf = (at: number): number => (window === '1d' ? instant(dateIn(tz, at), tz) : at - ((at - from) % length))
+    const starts = within.map(({ at }) => startOf(at))
+    const counts = [...new Set(starts)].map((start) => ({
+      start: iso(start),
+      end: iso(startOf(start + 1.5 * length)),
+      ...added(within.filter((_, i) => starts[i] === start)),
+    }))
+    return { ...common, counts }
+  }
+  return (async (path, query) => respond(path, query)) as Get
+}
