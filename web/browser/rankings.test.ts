@@ -97,7 +97,7 @@ test.sequential.for(names)('%s: a shared ranking opens, and the keyboard changes
     await eventually(ranked).toEqual([`${name}/pie`, '2'])
 
     await tab.goto(`${here.origin}/overview?period=2020-02&tz=UTC`)
-    await eventually(() => tab.evaluate('document.body.innerText')).toContain('February 2020.')
+    await eventually(() => tab.evaluate(`document.querySelector('.most-liked')?.innerText`)).toContain('February 2020')
     await focus('period')
     await tab.type('\t\n\n') // twice the arrow to the left
     await eventually(() => tab.evaluate('location.search')).toContain('period=2019-12&')

@@ -57,8 +57,8 @@ test.for(Object.entries({
 test('a ranking states the bounds that the gateway used', () => {
   const ranking = { complete_since: '1970-01-01', videos: [], as_of: null, stale: false, period: '2026-02' }
   const text = (start: string, end: string) => describe({ ...ranking, start, end, moment: { ...moment, tz: 'Europe/Berlin' } })
-  expect(text('2026-01-31T23:00Z', '2026-02-28T23:00Z')).toBe('February 2026.')
-  expect(text('2026-02-01T00:00Z', '2026-03-01T00:00Z')).toBe('February 2026, by the days of UTC.')
+  expect(text('2026-01-31T23:00Z', '2026-02-28T23:00Z')).toBe('February 2026')
+  expect(text('2026-02-01T00:00Z', '2026-03-01T00:00Z')).toBe('February 2026, by the days of UTC')
   expect(text('2026-01-31T00:00Z', '2026-03-01T00:00Z')).toContain('Jan 31, 2026, 01:00 – Mar 1, 2026, 01:00')
 })
 

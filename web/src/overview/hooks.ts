@@ -34,7 +34,8 @@ export function useListing<C extends { tz: string }, T>(choice: C, load: Load<C,
     let due = 0
     const get: Get = async (path, query) => {
       const url = address.of(`${path}?${new URLSearchParams(query)}`)
-      const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeout)])
+      const late = AbortSignal.timeout(timeout)
+      const signal = AbortSignal.any?.([left.signal, late]) ?? late // Safari has it since 17.4
       const answer = await fetch(url, { headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal })
       if (answer.ok) return answer.json()
       if (answer.status === 401 && secret) void key.enter(secret) // a revoked key brings the form back

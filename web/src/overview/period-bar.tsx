@@ -37,8 +37,10 @@ export function PeriodBar({ period, tz, pane, select }: Props): ReactNode {
         {arrow(1, 'Later')}
       </div>
       <p>
-        {days && `${daysName(days.first, days.last)} · `}
-        {tz.replaceAll('_', ' ')} time{' '}
+        <span>
+          {days && `${daysName(days.first, days.last)}, `}
+          {tz.replaceAll('_', ' ')} time
+        </span>
         {tz !== zone() && (
           <button type="button" className="link" onClick={() => select({ tz: zone() })}>
             Use my time zone

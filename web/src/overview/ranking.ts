@@ -35,7 +35,8 @@ export const placesOf = (counts: readonly number[]): number[] => counts.map((cou
 /** Says what a ranking covers. */
 export function describe(ranking: Ranked): string {
   const section = ranking.prefix ? ` Only ids that begin with ${quoted(readable(ranking.prefix))}.` : ''
-  return describePeriod(ranking) + section
+  const text = describePeriod(ranking) + section
+  return text.includes('. ') ? text : text.slice(0, -1) // a name alone is no sentence
 }
 
 /** Names a period, or the bounds that the gateway has used in its place. */

@@ -12,6 +12,7 @@ const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat =>
 
 const date = format({ dateStyle: 'medium' })
 const weekdayAndDate = format({ weekday: 'short', month: 'short', day: 'numeric', year: 'numeric' })
+const weekdayAndDay = format({ weekday: 'short', month: 'short', day: 'numeric' })
 const monthAndDay = format({ month: 'short', day: 'numeric' })
 const longMonth = format({ month: 'long', year: 'numeric' })
 export const shortMonth = format({ month: 'short', year: 'numeric' })
@@ -64,11 +65,12 @@ export function wordsOf(unit: Unit, { tz }: Moment): Words {
   if (unit === 'pane' || unit === 'hour') {
     return { when: ({ start, end }) => `on ${day(start)}, ${clock(start, tz)}–${clock(end, tz)}`, tick: (at) => clock(at, tz) }
   }
+  if (unit === 'day') return { when: ({ start }) => `on ${weekdayAndDay.format(wallTime(start, tz))}`, tick: day }
   const month = (at: number): string => shortMonth.format(wallTime(at, tz))
   const year = (at: number): string => timestamp(at, tz).slice(0, 4)
   return {
-    when: ({ start, end }) => `${unit === 'day' ? 'on' : 'in'} ${rangeName({ from: start, to: end }, tz)}`,
-    tick: { day, month, year }[unit],
+    when: ({ start, end }) => `in ${rangeName({ from: start, to: end }, tz)}`,
+    tick: unit === 'month' ? month : year,
   }
 }
 

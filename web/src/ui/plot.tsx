@@ -45,7 +45,7 @@ export function Plot({ shown, words, history, loading, labeled = ticks(shown), o
   const pointed = slot.start === chosen
   const valueText = `${slot.likes === undefined ? 'not known' : likes(slot.likes)}, ${words.when(slot)}${slot.is === 'final' ? '' : ', not final'}`
   return (
-    <div className="plot" style={{ '--bars': n, '--digits': number(bottom || top).length } as CSSProperties}>
+    <div className="plot" style={{ '--bars': n, '--digits': Math.max(scale(bottom || top).length, scale(top / 2).length) } as CSSProperties}>
       <p className="plot-read" aria-hidden="true">
         {!loading && !most.likes && (history?.counts.length ? 'As many unlikes as likes in this time.' : 'No likes in this time.')}
         {!loading && Boolean(most.likes) && (
@@ -73,14 +73,14 @@ export function Plot({ shown, words, history, loading, labeled = ticks(shown), o
           {bottom < 0 && <path className="plot-zero" d={`M0 50H${n * 4}`} />}
         </svg>
         <span className="plot-line" data-high="1">
-          {number(top)}
+          {scale(top)}
         </span>
         <span className="plot-line" data-high="0.5">
-          {number((top + bottom) / 2)}
+          {scale((top + bottom) / 2)}
         </span>
         {bottom < 0 && (
           <span className="plot-line" data-high="0">
-            {number(bottom)}
+            {scale(bottom)}
           </span>
         )}
         <input
@@ -105,6 +105,9 @@ export function Plot({ shown, words, history, loading, labeled = ticks(shown), o
     </div>
   )
 }
+
+/** Writes a round number of the scale: 600, 1.2K, 25M. */
+const scale = new Intl.NumberFormat('en', { notation: 'compact' }).format
 
 const size = ({ likes = 0 }: Slot) => Math.abs(likes)
 
