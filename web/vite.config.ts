@@ -33,6 +33,7 @@ const views: Plugin = {
 /** Stubs for Socket.IO's WebTransport and binary events. The page uses neither, but the bundler cannot tell. */
 const stubs: Record<string, string> = {
   'engine.io-client/build/esm/transports/webtransport.js': 'export class WT {}',
+  'engine.io-parser/build/esm/contrib/base64-arraybuffer.js': 'export function decode() {}',
   'socket.io-parser/build/esm/is-binary.js': 'export const isBinary = () => false, hasBinary = isBinary',
   'socket.io-parser/build/esm/binary.js': 'export function deconstructPacket() {} export function reconstructPacket() {}',
 }

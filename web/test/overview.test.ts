@@ -1,10 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { asText, csv } from '../src/csv'
+import { csv } from '../src/csv'
 import type { Get } from '../src/overview/hooks'
 import { faultOf } from '../src/overview/period'
 import { describe, loadRanking, placesOf } from '../src/overview/ranking'
 import { readable, suggestions } from '../src/overview/sections'
 import { keptPeriod, searchOf, selectionOf } from '../src/overview/selection'
+import { asText } from '../src/overview/spreadsheet'
 
 afterEach(() => void vi.unstubAllGlobals())
 

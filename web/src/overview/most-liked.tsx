@@ -1,5 +1,4 @@
 import { useEffect, useMemo, useRef, useState, type CSSProperties, type ReactNode } from 'react'
-import { asText } from '../csv'
 import { number } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
@@ -11,6 +10,7 @@ import { describe, loadRanking, placesOf, whyEmpty } from './ranking'
 import { SectionFilter } from './section-filter'
 import { readable } from './sections'
 import type { Select, Selection } from './selection'
+import { asText } from './spreadsheet'
 
 /** The hundred most liked videos of a period, in the whole site or in a section. */
 export function MostLiked({ selection, select }: { selection: Selection; select: Select }): ReactNode {
