@@ -59,6 +59,8 @@ type copier struct {
 	goal     *extent   // what the mirror must hold to be current; nil once it does
 	checked  time.Time // when the topic was last looked at
 	denied   bool      // the user may not read the settings of the topic
+	// emptied has the offsets that an empty table had reached. A row from before them shows that it is being refilled.
+	emptied map[int32]int64
 }
 
 // copyMirror copies a mirror's topic until this instance no longer leads, or until something fails.
@@ -88,6 +90,9 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	p := &c.progress
 	if *p, err = c.load(ctx, c.db, c.status); err != nil {
 		return err
+	}
+	if p.empty {
+		c.emptied = p.Next
 	}
 	t, err := c.describe(ctx)
 	if err != nil {
@@ -139,12 +144,25 @@ func (c *copier) copyBatch(ctx context.Context) error {
 	if err := c.checkPartitions(ctx); err != nil {
 		return err
 	}
+	if slices.ContainsFunc(records, c.refills) {
+		c.emptied = nil
+		c.status.log.Warn(refilling)
+	}
 	c.status.waits(records)
 	if err := c.store(ctx, c.db, c.status, &c.progress, statements); err != nil {
 		return err
 	}
 	c.status.stored()
 	return nil
+}
+
+// refills reports whether a record brings back a row that an empty table has had.
+func (c *copier) refills(r *kgo.Record) bool {
+	if r.Offset >= c.emptied[r.Partition] || r.Attrs.IsControl() {
+		return false
+	}
+	_, values, _ := c.row(r, len(c.progress.Next))
+	return values != nil
 }
 
 // checkPartitions returns errReplaced if the tombstones just read may belong to keys that have moved to new partitions.

@@ -35,6 +35,7 @@ type database struct {
 	columns string                           // selects the literal %s with each column of the table that it names
 	server  bool                             // it is no file, so a failover can undo transactions
 
+	otherSchemas   string        // is [postgresOtherSchemas], or empty if there is no doubt about the schema
 	columnar       bool          // it skips the blocks of other times without the index of windows
 	mayQuoteSecret bool          // the client may take a part of a password for a name, and quote it in an error
 	limit          time.Duration // of a transaction's first attempt

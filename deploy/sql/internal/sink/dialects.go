@@ -19,6 +19,13 @@ SET LOCAL idle_in_transaction_session_timeout = %d;
 SET LOCAL statement_timeout = %[1]d;
 `
 
+// postgresOtherSchemas selects the current schema beside each other one that has our tables, if the choice may be an
+// accident: PostgreSQL prefers a schema with the role's name, and then the first of the search path.
+const postgresOtherSchemas = `SELECT current_schema(), nspname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+WHERE relname = 'likes_offsets' AND nspname <> current_schema()
+AND (current_schema() = current_user OR nspname = ANY (current_schemas(false)));
+`
+
 // environ returns the variables that psql gets beside the URL.
 func (c *connection) environ() []string {
 	env := []string{"LANGUAGE=en"} // for clientOutage
@@ -54,6 +61,9 @@ func postgres(c connection) *database {
 		index:          "SELECT 1 WHERE to_regclass(quote_ident(current_schema()) || '.' || %s) IS NOT NULL;\n",
 		server:         true,
 		mayQuoteSecret: c.mayQuoteSecret || passwordWord.MatchString(url),
+	}
+	if c.schema == "" {
+		db.otherSchemas = postgresOtherSchemas
 	}
 	db.driver = &driver{db: db, target: c}
 	return db

@@ -40,10 +40,13 @@ WHERE (SELECT count(*) FROM likes_offsets WHERE %s) <> %d;
 }
 
 // rewindIfEmpty returns the SQL that makes an empty table likes start over, if that is wanted. Even if not, it fails
-// in a database that takes no writes. It deletes no offsets, because the role may lack that right.
+// in a database that takes no writes. It deletes no offsets, because the role may lack that right. It selects a row
+// if counts will be copied a second time.
 func rewindIfEmpty(wanted bool) string {
-	return fmt.Sprintf(`UPDATE likes_offsets SET next_offset = 0 WHERE %t AND NOT EXISTS (SELECT 1 FROM likes);
-`, wanted)
+	empty := fmt.Sprintf("%t AND NOT EXISTS (SELECT 1 FROM likes)", wanted)
+	return fmt.Sprintf(`SELECT 1 FROM likes_offsets WHERE next_offset > 0 AND %s LIMIT 1;
+UPDATE likes_offsets SET next_offset = 0 WHERE %[1]s;
+`, empty)
 }
 
 // nextOffsets returns the offset that follows the records in each of their partitions.

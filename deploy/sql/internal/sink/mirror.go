@@ -35,6 +35,7 @@ func (m *mirror) layout() layout {
 // progress says which part of its topic a mirror holds. It is stored as JSON in likes_progress.
 type progress struct {
 	version int64 // how many transactions have changed the mirror
+	empty   bool  // the table had no rows when this was loaded
 
 	Source  string          `json:"source"`  // the topic's id and number of partitions
 	Pass    int64           `json:"pass"`    // when the pass began, in microseconds since the epoch
@@ -82,6 +83,7 @@ func (m *mirror) load(ctx context.Context, db *database, st *status) (progress, 
 	p, err := m.storedProgress(ctx, db, st)
 	if len(rows) == 0 {
 		p.Source = ""
+		p.empty = true
 	}
 	return p, err
 }

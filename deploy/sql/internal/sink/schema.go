@@ -7,6 +7,23 @@ import (
 	"strings"
 )
 
+// refilling is a warning, because a table that was lost looks like one that a job has drained.
+const refilling = "filling an empty table again, also with rows that it has had before: " +
+	"if a job moves its rows elsewhere, see docs/reference/sql.md#moving-rows-to-an-archive"
+
+// warnOfOtherSchemas warns of a second set of our tables, which the user may have meant.
+func (db *database) warnOfOtherSchemas(ctx context.Context, st *status) {
+	if db.otherSchemas == "" {
+		return
+	}
+	rows, _ := db.transact(ctx, st, verbatim(db.otherSchemas)) // the next transaction reports an outage
+	for _, row := range rows {
+		st.log.Warn("another schema has this program's tables too, and this instance does not update those: "+
+			"name the right schema in DATABASE_URL, as in postgres://host/database?schema=public",
+			"schema", row[0], "other_schema", row[len(row)-1])
+	}
+}
+
 // missingTables returns those of our tables that do not exist. It refuses a table that has the name of one of ours, but
 // lacks one of its columns. One to which the user has added columns passes.
 func (db *database) missingTables(ctx context.Context, st *status, ours ...layout) (missing []layout, err error) {

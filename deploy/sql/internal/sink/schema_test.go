@@ -50,16 +50,22 @@ func TestLostTablesAreFilledAgain(t *testing.T) {
 			t.Parallel()
 			db, k := mustOpen(t, start(t)), newViewers(t)
 			stop := func() {}
-			for i, loss := range []string{"", drop, empty} {
+			for i, loss := range []string{"", "", drop, empty} {
 				stop()
 				mustRun(t, db, loss)
 				k.addVideo(i + 1)
-				_, stop = k.startAll(db)
+				var log *logged
+				log, stop = k.startAll(db)
 				k.eachHas(db, i+1)
+				for _, table := range []string{"likes\n", "likes_totals", "viewer_likes"} {
+					if warned := log.has(refilling + `" table=` + table); warned != (loss != "") {
+						t.Errorf("after %q: a warning for %q: %t", loss, table, warned)
+					}
+				}
 			}
 			mustRun(t, db, drop) // while it runs
-			k.addVideo(4)
-			k.eachHas(db, 4)
+			k.addVideo(5)
+			k.eachHas(db, 5)
 		})
 	}
 }
@@ -140,7 +146,7 @@ func TestRoleThatOnlyWritesRows(t *testing.T) {
 				string(regexp.MustCompile(`GRANT SELECT[^;]*;`).Find(manual)))
 			copies(role, false)
 			mustRun(t, owner, "TRUNCATE likes, likes_totals, viewer_likes; REVOKE DELETE ON likes_offsets FROM counter;")
-			copies(role, false)
+			copies(role, true)
 			mustRun(t, owner, "DROP INDEX viewer_likes_video;")
 			copies(role, true)
 			copies(owner, false)
@@ -156,7 +162,58 @@ func TestRoleThatOnlyWritesRows(t *testing.T) {
 					t.Fatalf("%s: got %v, want a remedy", tc.fault, err)
 				}
 				mustRun(t, owner, "GRANT "+rights[1]+" ON "+tc.object+" TO counter;")
-				copies(role, false)
+				copies(role, tc.object != "likes") // a dropped table is refilled
+			}
+		})
+	}
+}
+
+// A job that follows the manual gets each row once, though the program restarts after each of its runs.
+func TestArchiveOfTheManual(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	manual, err := os.ReadFile("../../../../docs/reference/sql.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	placeholder := regexp.MustCompile(`INSERT INTO likes [^;]*;`).FindString(string(manual))
+	move := regexp.MustCompile(`DELETE FROM likes WHERE [^;]*;`).FindString(string(manual))
+	for name, start := range databases {
+		t.Run(name, func(t *testing.T) {
+			db, k := mustOpen(t, start(t)), newKafka(t)
+			mustRun(t, db, tables+placeholder)
+			for minute := range 3 {
+				k.write(kgo.TryCommit, k.final("cat", minute, 1, int64(minute)))
+				stop := k.start(k.sink(db))
+				k.eventually(func() string {
+					got, _ := db.run(t.Context(), "SELECT max(total) FROM likes WHERE video = 'cat';")
+					return cmp.Diff([][]string{{fmt.Sprint(minute)}}, got)
+				})
+				stop()
+				if moved := mustRun(t, db, move); len(moved) != 1 {
+					t.Errorf("run %d has moved %q, want one row", minute, moved)
+				}
+			}
+		})
+	}
+}
+
+func TestTablesInTwoSchemas(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	for _, name := range []string{"postgres", "psql"} {
+		t.Run(name, func(t *testing.T) {
+			url := databases[name](t)
+			mustRun(t, mustOpen(t, url), tables+"CREATE ROLE counter LOGIN SUPERUSER; CREATE SCHEMA counter;")
+			for range 2 { // also once the second set exists
+				if !mustPrepare(t, mustOpen(t, url+"&user=counter")).has("schema=counter other_schema=public") {
+					t.Error("no warning names both schemas")
+				}
+			}
+			for _, meant := range []string{"", "&user=counter&schema=public", "&user=counter&schema=counter"} {
+				if mustPrepare(t, mustOpen(t, url+meant)).has("WARN") {
+					t.Errorf("it warns with %q", meant)
+				}
 			}
 		})
 	}

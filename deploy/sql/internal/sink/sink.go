@@ -225,9 +225,16 @@ func (s *sink) prepare(ctx context.Context) error {
 	if len(missing) > 0 {
 		s.filling = false
 	}
+	if !s.filling {
+		s.db.warnOfOtherSchemas(ctx, s.finals)
+	}
 	// Rewinding makes the other instances fail and prepare. If they rewound too, that would never end.
-	if _, err := s.db.createTables(ctx, s.finals, missing, rewindIfEmpty(!s.filling)); err != nil {
+	rewound, err := s.db.createTables(ctx, s.finals, missing, rewindIfEmpty(!s.filling))
+	if err != nil {
 		return err
+	}
+	if len(rewound) > 0 {
+		s.finals.log.Warn(refilling)
 	}
 	s.filling = true
 	if s.db.columnar {
