@@ -44,6 +44,41 @@ func TestGroupWithAnotherName(t *testing.T) {
 	})
 }
 
+// A group with members has no offsets in the fleet's topics. Likes wait for it, unless it is another fleet's.
+func TestGroupOfAnotherFleet(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.create()
+		w.createProcessors()
+		w.cluster.ControlKey(kmsg.DescribeGroups.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			w.cluster.KeepControl()
+			response := r.ResponseKind().(*kmsg.DescribeGroupsResponse)
+			members := make([]kmsg.DescribeGroupsResponseGroupMember, 1)
+			for _, group := range r.(*kmsg.DescribeGroupsRequest).Groups {
+				response.Groups = append(response.Groups, kmsg.DescribeGroupsResponseGroup{Group: group, Members: members})
+			}
+			return response, nil, true
+		})
+		admin := kadm.NewClient(w.client)
+		if _, err := admin.CreateTopic(w.Context(), 1, 1, nil, "theirs"); err != nil {
+			w.Fatal(err)
+		}
+		for _, group := range []string{"other", "other-count"} {
+			if err := admin.CommitAllOffsets(w.Context(), group, kadm.Offsets{"theirs": {0: {LeaderEpoch: -1}}}); err != nil {
+				w.Fatal(err)
+			}
+		}
+		w.produce(&kgo.Record{Topic: w.topics.Ingestion, Value: []byte("cat")})
+		for group, stale := range map[string]bool{"new": true, "other": false} {
+			f, stop := w.feedOf(group)
+			w.process(20*time.Second, 1)
+			if s := f.State(); s.Stale != stale {
+				w.Errorf("with the %s group: %+v, want stale: %t", group, s, stale)
+			}
+			stop()
+		}
+	})
+}
+
 // Counts are stale before the first processor has started, and after the last has stopped.
 func TestStoppedProcessorsMakeCountsStale(t *testing.T) {
 	inWorld(t, func(w *world) {

@@ -100,13 +100,19 @@ func (p *sampler) takeSample(ctx context.Context) (observation, error) {
 }
 
 // addNewGroups gives empty offsets to the groups of a fleet that has members, but has not committed yet. All likes then
-// wait for them. Without any members, the gateway may just have the wrong names.
+// wait for them. Without any members, or with those of another fleet, the gateway may just have the wrong names.
 func (p *sampler) addNewGroups(ctx context.Context, s *sample) {
 	groups := map[string]*offsets.Set{p.Group: &s.partitioned, p.Group + "-count": &s.counted}
 	if p.Viewers.On {
 		groups[p.Viewers.Group] = &s.applied
 	}
 	described, _ := describe(ctx, p.kafka, slices.Collect(maps.Keys(groups))...) // one that fails has no members
+	for group, committed := range groups {
+		if *committed == nil && len(described[group].Members) > 0 && p.readsOtherTopics(ctx, group) {
+			delete(groups, group)
+			delete(described, group)
+		}
+	}
 	running := len(described[p.Group].Members)+len(described[p.Group+"-count"].Members) > 0
 	for group, committed := range groups {
 		expected := running && committed != &s.applied // the processors may run without VIEWER
@@ -114,6 +120,18 @@ func (p *sampler) addNewGroups(ctx context.Context, s *sample) {
 			*committed = make(offsets.Set)
 		}
 	}
+}
+
+// readsOtherTopics reports whether a group has offsets in a topic that no stage of this fleet reads.
+func (p *sampler) readsOtherTopics(ctx context.Context, group string) bool {
+	fetched, _ := offsetmeta.Fetch(ctx, p.kafka, group) // the next sample asks again
+	ours := []string{p.Topics.Ingestion, p.Topics.Repartition, p.Viewers.Intents}
+	for topic := range fetched {
+		if topic != "" && !slices.Contains(ours, topic) {
+			return true
+		}
+	}
+	return false
 }
 
 // errNoViewer is why the offsets of VIEWER are hidden if its group has none.
