@@ -7,6 +7,8 @@ package main
 
 import (
 	"context"
+	"os"
+	"strings"
 
 	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/internal/kv"
@@ -27,6 +29,10 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	}
 	cfg := setup.Config(p)
 	cfg.Auth.WarnIfClosed(cfg.Viewers)
+	if strings.TrimSpace(os.Getenv("COUNTER_LISTINGS")) == "" {
+		p.Log.Warn("anybody can see the page, the site's history, and rankings that reveal the id of any liked video: " +
+			"set COUNTER_LISTINGS to private, or to public if that is what you want")
+	}
 	cfg.Page = web.Page()
 	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", p.Settings.GatewayAddr); err != nil {
 		return err

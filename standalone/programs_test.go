@@ -68,6 +68,25 @@ func run(t *testing.T, name string, cluster *kafkatest.Cluster, environ ...strin
 	return p, line.URL
 }
 
+func TestGatewaySaysWhatIsPublic(t *testing.T) {
+	race.SkipShort(t)
+	cluster := kafkatest.Start(t)
+	for _, tc := range []struct {
+		name, listings string
+		warns          bool
+	}{{"gateway", "", true}, {"gateway", "public", false}, {"gateway", "private", false}, {"standalone", "", false}} {
+		addr := program.FreeAddr(t)
+		p, _ := run(t, tc.name, cluster, "COUNTER_LISTINGS="+tc.listings, "COUNTER_GATEWAY_ADDR="+addr,
+			"COUNTER_API_KEYS=server:"+strings.Repeat("ab", 32))
+		_, port, _ := strings.Cut(addr, ":")
+		p.Line(t, ":"+port+`"`) // it serves clients
+		if warned := strings.Contains(p.Output(), "set COUNTER_LISTINGS"); warned != tc.warns {
+			t.Errorf("%+v: the log is\n%s", tc, p.Output())
+		}
+		p.Kill(t)
+	}
+}
+
 // If the disk is full, a processor starts and waits instead of exiting, so that a supervisor does
 // not restart it again and again. A processor that keeps its state in memory works even on a full
 // disk. The program standalone, in contrast, prints one line and exits.
