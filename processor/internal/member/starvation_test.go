@@ -1,6 +1,7 @@
 package member
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -14,6 +15,8 @@ func TestStarvation(t *testing.T) {
 		{"a quota", "qqqqqq.qqLq.qq.", "..............."},
 		{"a long pause", ".P..", "...."},
 		{"a long pause now and then", "P........P........P", "..................."},
+		{"pauses with 1.6 s between them", strings.Repeat("P........", 40), strings.Repeat(".", 360)},
+		{"pauses with 1 s between them", strings.Repeat("P.....", 7) + "P", "......" + strings.Repeat("?", 36) + "!"},
 		{"a busy machine", "L..LL....L....", ".............."},
 		{"a short shortage", "LLLL............", "...???????????.."},
 		{"starved during a restore, and after it", "RRRRRRRRRRL", ".?????????!"},
