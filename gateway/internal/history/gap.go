@@ -13,27 +13,37 @@ import (
 // These methods show both sides of a gap. Only the goroutine that changes the history may call them.
 
 // EachVideo calls the function 'use', once or several times, for each video with windows that began before an instant.
-// It passes the total of the last such window, with that instant as End. The function may change the history.
+// It passes the last total that a level knows from before that instant, which is the End. The function may change the
+// history.
 func (h *History) EachVideo(before time.Time, use func(likes.Final) error) error {
 	for level := range levels {
-		cover := calendar.Cover{To: before.UnixMilli()}
-		length := h.length(level)
-		for _, p := range h.rows.periodsOf(level) {
-			start := p.number * perPeriod * length
-			end := min(h.end(p), cover.To+length-1)
-			cover.Pieces = append(cover.Pieces, calendar.Piece{Level: level, From: start, To: end})
+		until, length := before.UnixMilli(), h.length(level)
+		ended := until - until%length
+		if err := h.eachVideoIn(calendar.Piece{Level: level, To: ended}, until, use); err != nil {
+			return err
 		}
-		var failed error
-		err := h.sumAll(context.Background(), cover, "", func(f likes.Final) {
-			if failed == nil {
-				failed = use(f)
-			}
+		// The hour or the day of the instant may also have counts from after the gap, and then has their total.
+		around := calendar.Piece{Level: level, From: ended, To: until + length - 1}
+		err := h.eachVideoIn(around, until, func(f likes.Final) error {
+			f.Total += int64(f.Unlikes) - int64(f.Count)
+			return use(f)
 		})
-		if err := cmp.Or(err, failed); err != nil {
+		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (h *History) eachVideoIn(piece calendar.Piece, end int64, use func(likes.Final) error) error {
+	var failed error
+	cover := calendar.Cover{To: end, Pieces: []calendar.Piece{piece}}
+	err := h.sumAll(context.Background(), cover, "", func(f likes.Final) {
+		if failed == nil {
+			failed = use(f)
+		}
+	})
+	return cmp.Or(err, failed)
 }
 
 // FirstTotal returns the total that a video had when its first window after an instant began. It looks only at the
