@@ -30,6 +30,8 @@ type videoRows struct {
 	size     int // estimated bytes of these rows, including those in the store
 	inMemory map[likes.VideoID][]byte
 	version  uint64 // that of the cache, at the last change of these rows
+	// lastID is an id after which no video has a row. It spares a backfill, whose ids ascend, most reads of the store.
+	lastID likes.VideoID
 }
 
 // replace replaces the row 'before' of a video.
@@ -43,6 +45,7 @@ func (c *cache) replace(p period, id likes.VideoID, before, after []byte) {
 		c.periods[p] = r
 	}
 	r.version = c.version.Add(1)
+	r.lastID = max(r.lastID, id)
 	if _, is := r.inMemory[id]; !is {
 		c.unsaved++
 	}
@@ -67,7 +70,7 @@ func (c *cache) row(p period, id likes.VideoID) ([]byte, error) {
 // looked up in the store.
 func (c *cache) known(p period, id likes.VideoID) ([]byte, bool) {
 	r := c.periods[p]
-	if r == nil || c.isDropped(p, id) {
+	if r == nil || id > r.lastID || c.isDropped(p, id) {
 		return nil, true
 	}
 	row, is := r.inMemory[id]

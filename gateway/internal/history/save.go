@@ -93,6 +93,7 @@ func (h *History) Successor(disk *kv.Disk, s *State) *History {
 		periods: make(map[period]*videoRows), dropped: s.Dropped}
 	for _, saved := range s.Periods {
 		p, r := period{saved.Level, saved.Number}, &videoRows{inMemory: make(map[likes.VideoID][]byte)}
+		r.lastID = likes.VideoID([]byte{kv.EndOfKeys})
 		n.rows.periods[p] = r
 		n.rows.resize(p, r, saved.Size)
 	}
