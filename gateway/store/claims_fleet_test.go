@@ -31,6 +31,8 @@ type like struct {
 	late    bool
 	erased  bool
 	cluster int // the number of the Kafka that took it
+
+	backfilled bool // only its total has come through Kafka
 }
 
 // fleet stands in for the processors. It writes what they would write about the list.

@@ -78,6 +78,7 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 		Group: testGroup, HistoryBytes: 64 << 20, Metrics: g.metrics, Log: log}
 	g.folder = folder.New(folder.Config{Dir: dir, Log: log, Capacity: kv.Capacity{KeepsDays: true}, Open: open})
 	cfg.Store = g.folder
+	cfg.BackfillDir = dir
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- server.Run(ctx, cfg) }()

@@ -77,6 +77,7 @@ func (w *world) judgePeriod(what string, id likes.VideoID, a answer, from, to ti
 	within := func(l like) bool { return !l.at.Before(from) && l.at.Before(to) }
 	least := w.count(id, func(l like) bool {
 		known := l.cluster == w.cluster || w.hasPast() // only the folder knows that there was another cluster
+		known = known && (!l.backfilled || w.backfilled)
 		return within(l) && known && !l.erased && !l.at.Before(a.CompleteSince) && l.at.Before(a.AsOf)
 	})
 	if got < least {
@@ -94,6 +95,7 @@ func (w *world) judgePeriod(what string, id likes.VideoID, a answer, from, to ti
 
 // judgeAtRest checks what must hold once all likes are published.
 func (w *world) judgeAtRest() {
+	w.judgeBackfill()
 	w.judgeFollowers()
 	w.judgeCustomRankings()
 	gauges, badDisk := w.g.gauges(), w.disk.full.Load() || w.disk.refusal() != ""

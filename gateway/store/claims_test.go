@@ -56,6 +56,7 @@ func TestClaims(t *testing.T) {
 		"likes lock absence-erase likes likes mend",
 		"full likes erase expire restart likes mend",
 		"likes restart full absence-erase restart mend",
+		"wait restart lock absence late late late late mend",
 		"likes overlap likes erase overlap crash",
 		"full likes overlap likes mend overlap",
 	}
@@ -110,6 +111,10 @@ var steps = map[string]func(*world){
 	"absence":       func(w *world) { w.absence(func() {}) },
 	"absence-erase": func(w *world) { w.absence(w.eraseDog) },
 	"absence-reset": func(w *world) { w.absence(w.resetDog) },
+
+	"backfill":       (*world).backfill,
+	"backfill-crash": func(w *world) { w.interruptBackfill(w.crash) },
+	"backfill-full":  func(w *world) { w.interruptBackfill(func() { w.disk.full.Store(true) }) },
 }
 
 // world is a fleet and one gateway, whose folder has the only copy of some old days.
@@ -124,6 +129,8 @@ type world struct {
 	anyExpired  bool
 	lastExpiry  time.Time
 	pastMissing bool // the gateway cannot have the old days
+	handedOver  bool // the folder has got the file of a backfill
+	backfilled  bool // and the gateway has been seen to end it
 	breached    map[string]bool
 
 	// The manual names two cases in which an erasure whose tombstones are all gone leaves no trace: the video's new
@@ -307,6 +314,7 @@ func (w *world) expireFinals(topics ...string) {
 func (w *world) restore() {
 	w.mend()
 	w.pass(12 * time.Second)
+	w.judgeBackfill() // its file does not come along
 	request, copied := httptest.NewRequest(http.MethodGet, "/history", nil), httptest.NewRecorder()
 	request.RemoteAddr = "127.0.0.1:1"
 	w.g.folder.ServeHTTP(copied, request)

@@ -41,6 +41,8 @@ func (j *job) check(ctx context.Context) (err error) {
 	case !history.HasSums(j.Pane):
 		return errors.New("the gateway keeps no days: that needs a COUNTER_PANE that divides six minutes")
 	}
+	j.outcome = backfill.Outcome{}
+	j.rows = 0
 	j.footprint = make(history.Footprint)
 	j.oldest = math.MaxInt64
 	j.header, err = j.read(func(r backfill.Row) error {
@@ -55,7 +57,6 @@ func (j *job) check(ctx context.Context) (err error) {
 
 // attempt adds the likes in the windows that had ended when the file was found.
 func (j *job) attempt(ctx context.Context, found time.Time) error {
-	j.outcome = backfill.Outcome{Likes: j.outcome.Likes}
 	p := &pass{job: j, closed: found.Truncate(likes.LongestWindow * j.Pane)}
 	j.publish(backfill.Report{Step: "waiting until it has the fleet's own counts, for which processors must run"})
 	// This includes the totals of an import that has just ended.

@@ -80,7 +80,7 @@ func Watch(ctx context.Context, cfg Config) {
 type job struct {
 	Config
 	file   fs.FileInfo
-	report atomic.Pointer[backfill.Report] // the only field that both goroutines change or see change
+	report atomic.Pointer[backfill.Report] // from run to supervise
 
 	header    backfill.Header
 	footprint history.Footprint
@@ -144,13 +144,15 @@ func (j *job) finish(r *backfill.Report) {
 // run tries until the file is taken or refused, or ctx is done.
 func (j *job) run(ctx context.Context) {
 	found := time.Now()
-	if err := j.check(ctx); err != nil {
-		j.publish(backfill.Report{Done: ctx.Err() == nil, Refusal: err.Error()})
-		return
-	}
 	for ctx.Err() == nil {
 		began := time.Now()
-		err := j.attempt(ctx, found)
+		err := j.check(ctx)
+		if err == nil {
+			err = j.attempt(ctx, found)
+		} else if !errors.As(err, new(*fs.PathError)) { // a missing permission may yet be granted
+			j.publish(backfill.Report{Done: ctx.Err() == nil, Refusal: err.Error()})
+			return
+		}
 		if err == nil {
 			j.publish(backfill.Report{Done: true})
 			return

@@ -1,0 +1,163 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/testing/race"
+)
+
+// These likes of the owl take the gateway several turns, and are more than it keeps minutes of.
+const (
+	pastLikes = 1100
+	pastPath  = "/videos/birds%2Fowl/likes/sum?to=1999-12-01"
+)
+
+func TestClaimsOfBackfills(t *testing.T) {
+	race.SkipSlow(t)
+	for seed, story := range []string{
+		"likes backfill crash backfill restore",
+		"likes erase likes likes restart backfill",
+		"likes absence backfill absence",
+		"likes restore backfill wait",
+		"full backfill likes restart mend",
+		"lock backfill mend",
+		"backfill-full likes crash mend",
+		"backfill-full mend crash",
+		"backfill-crash",
+	} {
+		t.Run(story, func(t *testing.T) { tell(t, uint64(seed), story) })
+	}
+}
+
+// oldTable returns a file with the owl's past, and with all that the fleet has counted of the cat. If the dog was
+// erased, it has a great past.
+func (w *world) oldTable() []byte {
+	if w.count(owl, func(l like) bool { return l.backfilled }) == 0 {
+		for i := range pastLikes {
+			at := w.began.AddDate(0, -3, 0).Add(time.Duration(i) * 37 * time.Minute)
+			w.likes = append(w.likes, like{video: owl, at: at, backfilled: true})
+		}
+		w.pass(2 * time.Second) // for the total
+	}
+	var rows []backfill.Row
+	for _, l := range w.likes {
+		if l.video == "cat" || l.backfilled {
+			rows = append(rows, backfill.Row{Video: l.video, At: l.at.UnixMilli(), Count: 1, All: w.totals[l.video]})
+		}
+	}
+	if w.count("dog", func(l like) bool { return l.erased }) > 0 {
+		rows = append(rows, backfill.Row{Video: "dog", At: w.began.AddDate(0, -1, 0).UnixMilli(), Count: 999, All: 999})
+	}
+	slices.SortFunc(rows, func(a, b backfill.Row) int { return cmp.Or(cmp.Compare(a.Video, b.Video), cmp.Compare(a.At, b.At)) })
+	var file bytes.Buffer
+	out := backfill.NewWriter(&file, backfill.Header{})
+	for _, r := range rows {
+		must(w.T, out.Write(r))
+	}
+	must(w.T, out.Close())
+	return file.Bytes()
+}
+
+func (w *world) handOver(file []byte) {
+	must(w.T, os.WriteFile(filepath.Join(w.dir, backfill.FileName), file, 0o600))
+	w.handedOver = true
+}
+
+func (w *world) backfill() {
+	w.handOver(w.oldTable())
+	w.pass(5 * time.Second)
+}
+
+// interruptBackfill calls fault when the gateway has added the first likes, or seems unable to.
+func (w *world) interruptBackfill(fault func()) (added int) {
+	w.handOver(w.oldTable())
+	for ms := 0; ms < 20_000 && added == 0; ms++ {
+		if ms%1000 == 0 {
+			w.work()
+		}
+		time.Sleep(time.Millisecond)
+		if len(w.copies()) > 0 {
+			added = w.g.get(pastPath).Likes
+		}
+	}
+	fault()
+	return added
+}
+
+func (w *world) copies() []string {
+	paths, _ := filepath.Glob(filepath.Join(w.dir, "set-aside", "*.before-backfill.history.gz"))
+	return paths
+}
+
+// hasBackfill reports whether the gateway has deleted the file, which says that it has the likes for good.
+func (w *world) hasBackfill() bool {
+	_, err := os.Stat(filepath.Join(w.dir, backfill.FileName))
+	return w.handedOver && err != nil
+}
+
+// judgeBackfill checks that a backfill ends while the disk is good, and lasts.
+func (w *world) judgeBackfill() {
+	if !w.handedOver || !w.hasPast() || w.disk.full.Load() && !w.hasBackfill() {
+		return
+	}
+	for waited := 0; waited < 90 && !w.hasBackfill(); waited++ {
+		w.pass(time.Second)
+	}
+	w.backfilled = true
+	for _, path := range []string{pastPath, "/likes/sum?to=1999-12-01"} {
+		if got := w.g.get(path).Likes; got != pastLikes || !w.hasBackfill() {
+			w.wrong("a backfill adds each like once", "%s has %d of %d; ended: %t", path, got, pastLikes, w.hasBackfill())
+		}
+	}
+}
+
+func TestUndoOfAnInterruptedBackfill(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0)
+		if added := w.interruptBackfill(w.restart); added == 0 || added == pastLikes {
+			t.Fatalf("the restart came after %d likes", added)
+		}
+		w.judgeBackfill()
+		w.backfill()
+		w.judgeBackfill()
+		w.like(false, "cat", owl)
+		w.pass(time.Minute)
+		copies := w.copies()
+		if len(copies) != 1 {
+			t.Fatalf("the copies are %v, want one", copies)
+		}
+		must(t, os.Rename(copies[0], filepath.Join(w.dir, "restore.history.gz")))
+		w.handedOver = false
+		w.backfilled = false
+		w.restart()
+		w.pass(pane + closesIn)
+		w.judgeAtRest()
+		if got := w.g.get(pastPath).Likes; got != 0 {
+			t.Errorf("%d likes are left", got)
+		}
+	})
+}
+
+func TestBackfillWaitsForTheWholeFile(t *testing.T) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0)
+		file := w.oldTable()
+		w.handOver(file[:len(file)-1])
+		w.pass(20 * time.Second)
+		if got := w.g.get(pastPath).Likes; got != 0 {
+			t.Errorf("%d likes are taken from a file that is cut off", got)
+		}
+		w.handOver(file)
+		w.judgeBackfill()
+	})
+}
