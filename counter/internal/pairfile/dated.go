@@ -31,6 +31,26 @@ var (
 	}
 )
 
+func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
+	columns := o.columns()
+	viewer, video, at = columns[0], columns[1], columns[2]
+	others := slices.Concat(slices.Concat(viewer.Names, countNames)...)
+	video.Doubt = func(found table.Head, _ []table.Head) string {
+		if found.Is(others...) {
+			return fmt.Sprintf("the column %q does not seem to hold videos", found.Name)
+		}
+		return ""
+	}
+	at.Optional = false
+	at.Sparse = true
+	at.Names = append(at.Names, []string{"day", "hour"})
+	at.Fits = func(cell table.Cell) bool {
+		ms, _, err := cell.Time(table.Clock{Zone: time.UTC, Order: "dmy"})
+		return err == nil && ms > 0
+	}
+	return viewer, video, at
+}
+
 // datedChecker adds rows to a Dated.
 type datedChecker struct {
 	checker
@@ -39,6 +59,7 @@ type datedChecker struct {
 	decimal       byte
 	commas        bool // separate the cells
 	sum           int64
+	nulls         table.Sighting // counts
 }
 
 // ReadDated is like [Read], for pairs with times, or rows of a video, a time and perhaps a count.
@@ -47,15 +68,7 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 	if err != nil {
 		return nil, err
 	}
-	columns := o.columns()
-	viewer, video, at := columns[0], columns[1], columns[2]
-	at.Optional = false
-	at.Sparse = true
-	at.Names = append(at.Names, []string{"day", "hour"})
-	at.Fits = func(cell table.Cell) bool {
-		ms, _, err := cell.Time(table.Clock{Zone: time.UTC, Order: "dmy"})
-		return err == nil && ms > 0
-	}
+	viewer, video, at := o.datedColumns()
 	in, err := table.Open(ctx, path, stdin, o.Options.Options, video, at)
 	if err != nil {
 		return nil, err
@@ -122,7 +135,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	if c.viewer >= 0 {
 		viewer, err = id(&c.viewers, line, cells[c.viewer], "viewer", checkViewer)
 	} else if c.count >= 0 {
-		count, err = c.number(cells[c.count])
+		count, err = c.number(line, cells[c.count])
 	}
 	if err != nil {
 		return err
@@ -143,8 +156,9 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 func checkViewer(id []byte) error { return pairs.CheckViewer(string(id)) }
 
 // number returns the count in a cell.
-func (c *datedChecker) number(cell table.Cell) (int64, error) {
+func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 	if cell.Null() {
+		c.nulls.See(line, nil)
 		return 0, nil
 	}
 	n, err := cell.Number()
@@ -177,6 +191,9 @@ func (c *datedChecker) finish(ctx context.Context) error {
 	f, d := c.file, c.dated
 	if s := c.timeless; s.Count > 0 {
 		f.notef("Warning: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
+	}
+	if s := c.nulls; s.Count > 0 {
+		f.notef("empty or NULL counts read as 0: %d, the first on line %d", s.Count, s.Line)
 	}
 	if c.viewer < 0 && c.count < 0 {
 		f.notef("each row is one like (--count-column names a column of counts)")

@@ -48,6 +48,14 @@ func TestDatedSpellings(t *testing.T) {
 	}
 }
 
+func TestDatedWithoutVideos(t *testing.T) {
+	for _, header := range []string{"date,likes", "created_at,user_id"} {
+		if got := datedRows(t, header+"\n2019-03-01,12", pairfile.DatedOptions{}); !strings.Contains(got, "--video-column") {
+			t.Errorf("%s gives %s", header, got)
+		}
+	}
+}
+
 func TestDatedCounts(t *testing.T) {
 	type options = pairfile.DatedOptions
 	in := func(zone string) options { return options{Options: pairfile.Options{TimeZone: zone}} }
