@@ -21,7 +21,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// The manual's recipe counts each old like in its own minute. Only the day of its example is changed, to a recent one.
+// The manual's recipe counts each old like in its own minute. Its example gets a recent day, and one untidy row.
 func TestFillingInOldLikes(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
@@ -38,7 +38,7 @@ func TestFillingInOldLikes(t *testing.T) {
 	for name, text := range map[string]string{
 		"go.mod": read(t, "../go.mod"), "go.sum": read(t, "../go.sum"),
 		"docs/examples/fill.go": read(t, "../docs/examples/fill.go"),
-		"old-likes.csv":         strings.ReplaceAll(block("csv"), "2026-01-31", day),
+		"old-likes.csv":         strings.NewReplacer("2026-01-31", day, ",dog\n", ", dog \r").Replace(block("csv")),
 	} {
 		if err := clone.write(name, text); err != nil {
 			t.Fatal(err)

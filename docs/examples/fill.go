@@ -8,8 +8,10 @@ import (
 	"context"
 	"encoding/csv"
 	"fmt"
+	"io"
 	"log"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,14 +22,7 @@ import (
 const topic, partitions, copies, retention = "video_clicks_ingestion", 3, 1, 30 * 24 * time.Hour
 
 func main() {
-	rows, err := csv.NewReader(os.Stdin).ReadAll()
-	check(err)
-	var likes []*kgo.Record
-	for _, row := range rows {
-		at, err := time.Parse(time.RFC3339, row[0])
-		check(err)
-		likes = append(likes, &kgo.Record{Topic: topic, Value: []byte(row[1]), Timestamp: at})
-	}
+	likes := read()
 	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv("KAFKA_BROKERS"), ",")...))
 	check(err)
 	_, err = kadm.NewClient(client).CreateTopic(context.Background(), partitions, copies, map[string]*string{
@@ -38,6 +33,29 @@ func main() {
 	}, topic)
 	check(err)
 	check(client.ProduceSync(context.Background(), likes...).FirstErr())
+}
+
+// read returns the likes, oldest first.
+func read() (likes []*kgo.Record) {
+	text, err := io.ReadAll(os.Stdin)
+	check(err)
+	in := csv.NewReader(strings.NewReader(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))))
+	in.TrimLeadingSpace = true
+	rows, err := in.ReadAll()
+	check(err)
+	for _, row := range rows {
+		if len(row) < 2 || strings.TrimSpace(row[1]) == "" {
+			log.Fatalf("%q: expected a time, a comma and a video", row)
+		}
+		at, err := time.Parse(time.RFC3339, strings.Trim(row[0], " \t\ufeff"))
+		check(err)
+		if time.Since(at) > retention/2 {
+			log.Fatalf("%q is older than half the retention: raise that, or use counter backfill", row)
+		}
+		likes = append(likes, &kgo.Record{Topic: topic, Value: []byte(strings.TrimSpace(row[1])), Timestamp: at})
+	}
+	slices.SortFunc(likes, func(a, b *kgo.Record) int { return a.Timestamp.Compare(b.Timestamp) })
+	return likes
 }
 
 func check(err error) {
