@@ -11,7 +11,8 @@ type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; ret
 export function Connections() {
   const { address, api, live, statusText } = useServices()
   const counts = useCountsState()
-  const likes = likesState(useStore(api.health), useStore(address.config).anonymous === 'off')
+  const { anonymous, generator } = useStore(address.config)
+  const likes = likesState(useStore(api.health), anonymous === 'off')
 
   useEffect(() => {
     if (counts.tone === 'waiting' || likes.tone === 'waiting') return
@@ -20,6 +21,8 @@ export function Connections() {
 
   return (
     <>
+      {/* The page has its generator with MODE=dev, in which the processor generates likes too. */}
+      {generator && <p className="generated">Demo with generated likes</p>}
       <ul className="connections" aria-label="Connections">
         <Lamp state={counts} />
         <Lamp state={likes} />
