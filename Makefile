@@ -78,7 +78,7 @@ run: build ## count likes, and show them; open http://localhost:8000
 	@$(ENV) scripts/run/run.sh
 
 .PHONY: demo
-demo: build ## the same as "make run", but windows last 2, 10 and 20 seconds, and likes are generated; starts from zero each time
+demo: build ## like "make run", but with generated videos, likes and history; windows last 2, 10 and 20 seconds; starts anew each time
 	@$(ENV) scripts/run/run.sh demo
 
 .PHONY: like
@@ -366,7 +366,7 @@ deps: ## find or install RocksDB's library, or report why it is unavailable
 
 .PHONY: build
 build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), counter-sql, watch
-	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./deploy/sql/counter-sql ./standalone/watch
+	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./deploy/sql/counter-sql ./standalone/watch ./standalone/internal/demo
 	@$(BUILD) ./processor ./standalone
 
 .PHONY: start-web

@@ -40,11 +40,11 @@ func curl(s settings.Settings, p stack.Place) string {
 }
 
 // exampleVideo returns an id that can be liked, as a segment of a path. By default it is "cat", which fits on a narrow
-// terminal.
+// terminal. In a demo it is a listed video, since only those have a card.
 func exampleVideo(s settings.Settings, p stack.Place) string {
 	rule := s.VideoRule()
 	id := rule.Example()
-	if s.ListedOnly {
+	if s.ListedOnly || s.Dev && s.VideosFile != "" {
 		id = ""
 	}
 	for _, v := range p.Videos {

@@ -2,32 +2,43 @@
 # Runs everything in one process, until Ctrl-C:
 #   scripts/run/run.sh        with the current settings
 #   scripts/run/run.sh demo   with short windows: a "minute" lasts two seconds, so a "10min" window closes every
-#                        20 seconds. The demo generates likes. Each start deletes the state of the previous demo
+#                             20 seconds. The demo generates videos, their past and their likes. Each start deletes
+#                             the state of the previous demo
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/settings.sh
 
-# Refuse to start if the broker's port is in use, since this script may be running already. Check this first, because a
-# second demo would otherwise delete the data of the running demo.
+# prepare_demo sets up the demo's settings and its folder, and starts the program that sends its likes.
+prepare_demo() {
+  local setting name pid plan RUN=data/demo
+  for setting in MODE=dev COUNTER_{DATA_DIR=$RUN,PANE=2s,GRACE=1s,IDLE_AFTER=500ms,API_DEADLINE=800ms,DEV_INTERVAL=500ms}; do
+    name=${setting%=*}
+    [[ -z ${!name:-} || $name=${!name} == "$setting" ]] || not_applied "$name" "the demo has $setting"
+    export "${setting?}"
+  done
+  ! pid=$(process_pid demo) || die "another make demo (pid $pid) uses $RUN: stop that first"
+  rm -rf $RUN
+  mkdir -p $RUN
+  say "$$ $(process_born $$)" >$RUN/demo.pid
+  # Videos of the user's own start from zero. So does a broker on port 0, which the import could not find.
+  if [[ -z ${COUNTER_VIDEOS_FILE:-}${COUNTER_VIDEO_IDS:-} && ${kafka##*:} != 0 ]]; then
+    say "generating a year of likes in $RUN" >&2
+    dist/demo past
+    plan=$(dist/counter backfill --yes --ignore-totals $RUN/likes.csv $RUN/backfill.gz 2>&1) || die "$plan"
+    export COUNTER_VIDEOS_FILE=$RUN/videos.json
+  fi
+  dist/demo live $$ &
+}
+
+# Refuse to start if the broker's port is in use, since this script may be running already.
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 if tcp_answers 127.0.0.1 "${kafka##*:}"; then
   die "$kafka is in use: is another make run going, or did you start make demo or make start-kafka? Stop that first, or set COUNTER_KAFKA_ADDR to another address"
 fi
 case ${1:-} in
   "") ;;
-  demo)
-    for setting in MODE=dev COUNTER_{DATA_DIR=data/demo,PANE=2s,GRACE=1s,IDLE_AFTER=500ms,API_DEADLINE=800ms,DEV_INTERVAL=100ms}; do
-      name=${setting%=*}
-      [[ -z ${!name:-} || $name=${!name} == "$setting" ]] || not_applied "$name" "the demo has $setting"
-      export "${setting?}"
-    done
-    rm -rf "$COUNTER_DATA_DIR"
-    api=${COUNTER_API_ADDR:-3000} # if that answers already, it is another API, which may count real likes
-    if ! tcp_answers 127.0.0.1 "${api##*:}"; then
-      standalone/demo-likes.sh $$ &
-    fi
-    ;;
+  demo) prepare_demo ;;
   *) die "usage: scripts/run/run.sh [demo]" ;;
 esac
 # Guests let a like button work without a sign-in. A secret may change with each start, since a guest's id does not
