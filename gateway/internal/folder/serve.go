@@ -23,7 +23,7 @@ func (f *Folder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the history is served only on loopback", http.StatusForbidden)
 		return
 	}
-	// Other clients fail or begin anew if they get a whole copy instead of its rest. Wget skips what it has, and appends
+	// Other clients fail or restart if they get a whole copy instead of its rest. Wget skips what it has, and appends
 	// the remainder. It would take 416 for success.
 	if isBlindResume(r) && strings.HasPrefix(r.UserAgent(), "Wget/") {
 		http.Error(w, "a copy of the history cannot be resumed: delete the part, and download it again",

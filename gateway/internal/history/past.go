@@ -19,7 +19,7 @@ type Past struct {
 
 // count returns the count of the i-th window of a level.
 func (p *Past) count(level, i int) closedCount {
-	panes := int(likes.Windows[level].Panes)
+	panes := likes.Windows[level].Panes
 	c := closedCount{total: p.Total}
 	for pane, n := range p.Panes[:(i+1)*panes] {
 		c.total += int64(n)

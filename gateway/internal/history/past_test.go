@@ -145,8 +145,8 @@ func TestPastYieldsToWhatTheHistoryHas(t *testing.T) {
 		t.Error("likes are added beside a minute whose longer windows have expired")
 	}
 	add(h, 2, likes.Final{Video: "dog", Start: firstDay.Add(26 * time.Hour), Count: 1})
-	for hour, want := range map[time.Duration]bool{5: false, 29: true} { // days in New York
-		day := pastOf(likes.Final{Video: "dog", Start: firstDay.Add(hour * time.Hour), Count: 5})
+	for hour, want := range map[int]bool{5: false, 29: true} { // days in New York
+		day := pastOf(likes.Final{Video: "dog", Start: firstDay.Add(time.Duration(hour) * time.Hour), Count: 5})
 		day.To = day.From + 24*time.Hour.Milliseconds()
 		if added, _ := h.AddPast(day); added != want {
 			t.Errorf("the day from hour %d is added: %t", hour, added)
