@@ -292,11 +292,18 @@ note_page_api() {
     say "if your API or sam local is at $COUNTER_PAGE_API: make stop-gateway start-gateway COUNTER_PAGE_API=$COUNTER_PAGE_API"
 }
 
+# healthcheck EXECUTABLE ADDRESS asks a program on the host whether it is ready. It leaves out the settings, since a
+# wrong one would fail the check of a program that runs without it. Other variables stay, such as LD_LIBRARY_PATH.
+healthcheck() (
+  for name in $GIVEN_SETTINGS "${!COUNTER_@}" "${!OTEL_@}"; do unset "$name"; done
+  COUNTER_ADMIN_ADDR=$2 exec "$1" healthcheck
+)
+
 # start NAME DIRECTORY COMMAND starts a program with its state in DIRECTORY, and waits until it is ready.
 start() {
   local name=$1 executable=$3 port=9100 pid admin
   is_ready() {
-    if [ $goal = live ]; then tcp_answers "${host:-localhost}" "${admin##*:}"; else env -i "COUNTER_ADMIN_ADDR=$admin" "$executable" healthcheck; fi
+    if [ $goal = live ]; then tcp_answers "${host:-localhost}" "${admin##*:}"; else healthcheck "$executable" "$admin"; fi
   }
   is_running() { process_pid "$name" >/dev/null; }
   last_lines() { tail -10 "$RUN/$name.log"; }

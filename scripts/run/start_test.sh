@@ -225,6 +225,14 @@ test_a_start_fails_with_the_reason_unless_the_processor_is_ready() {
   ended processor-1
 }
 
+test_the_healthcheck_gets_the_path_of_libraries_but_no_settings() {
+  machine libraries
+  fake_processor
+  say '[ "$LD_LIBRARY_PATH" = /own ] && [ -z "$LOG_LEVEL$COUNTER_TYPO" ] && [ -n "$COUNTER_ADMIN_ADDR" ]' >"$dir/healthcheck"
+  want "a start" "$(script env START_WAIT=0 LD_LIBRARY_PATH=/own LOG_LEVEL=loud COUNTER_TYPO=1 "${with_status[@]}")" "*status 0 "
+  ended processor-1
+}
+
 test_a_process_on_another_kafka_is_not_taken_for_started() {
   machine elsewhere
   fake_processor
