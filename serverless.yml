@@ -130,6 +130,7 @@ provider:
 package:
   individually: true # otherwise "serverless deploy" looks for a zip of the whole service, and fails
 
+# A function that you add inherits the provider's runtime, architecture, environment and role (docs/reference/aws.md).
 functions:
   videos:
     handler: bootstrap
@@ -192,7 +193,8 @@ functions:
           path: guests
           method: options
 
-resources: ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters
+resources: # add your own as a further item
+  - ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters
 
 plugins:
   - ./deploy/lambda/parameters.js # keeps a misspelled or forgotten parameter from opening the API

@@ -1,13 +1,26 @@
 # This template deploys the Lambda with AWS SAM. Like serverless.yml, it creates a REST API.
+# Only the parameter KafkaBrokers is required. The function is VideosFunction, under Resources, and its code is in
+# functions/. docs/reference/aws.md shows how to add your own.
 #
 #   sam build
 #   sam local start-api                               http://localhost:3001, without the stage in the path
 #   sam deploy --stack-name likes --resolve-s3 --capabilities CAPABILITY_IAM --parameter-overrides LambdaRuntime=provided.al2023 KafkaBrokers=HOST:PORT,…
 #
-# Each build also copies this file to dist/videos.yaml, for one architecture: see samconfig.toml.
+# A plain "sam deploy" or "sam local" does not read this file, but dist/videos.yaml, as samconfig.toml says. Each build
+# generates that copy, for one architecture and without the marked parts below, so build after you edit this file.
 AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: Takes likes over HTTP and puts each durably into Kafka.
+
+# [versions: dist/videos.yaml has these parts only after make build-lambda VERSIONS=on
+# AWS's console updates a stack without publishing a version, so the alias would keep its settings.
+Metadata:
+  AWS::CloudFormation::Interface:
+    ParameterGroups:
+      - Label:
+          default: Change parameters only with sam deploy. A change in this console does not reach the live function.
+        Parameters: [KafkaBrokers, Anonymous, Listings, ApiKeys, Origin]
+# versions]
 
 Parameters:
   Stage:
@@ -25,7 +38,6 @@ Parameters:
     Type: String
     Default: arm64
     AllowedValues: [arm64, x86_64]
-    ConstraintDescription: must be that of the build. Run "make build-lambda ARCH=arm64" or "make build-lambda ARCH=x86_64", and deploy again
     Description: The function's architecture. dist/videos.yaml allows only the one of "make build-lambda ARCH=…".
   KafkaBrokers:
     Type: String
@@ -246,13 +258,12 @@ Parameters:
     Description: >-
       If set to "on", the API logs each request. API Gateway needs a role for that. Set the role once per account and region,
       as "CloudWatch log role ARN" in the settings of API Gateway.
-  # [versions: dist/videos.yaml has these parts only after make build-lambda VERSIONS=on
   # [parameters
   NoCodeSha256:
     Type: String
     Default: ""
     AllowedValues: [""]
-    Description: Leave this empty. As AutoPublishCodeSha256, it makes SAM fill in the function's Description.
+    Description: Leave this empty. It is no setting, but helps SAM to publish a version whenever a parameter changes.
   # parameters]
   ProvisionedConcurrency:
     Type: Number
@@ -266,7 +277,6 @@ Parameters:
     Description: >-
       If set to "true", a new version gets a tenth of the requests for five minutes, and then all requests. If an alarm
       goes off in those minutes, the old version gets all requests again. Alarms exist only if AlarmTopic is set.
-  # versions]
 
 # With these parameters the function would refuse to start, so CloudFormation refuses them first.
 Rules:
@@ -381,8 +391,10 @@ Resources:
       BuildMethod: makefile
       ProjectRootDirectory: scripts/build/sam
     Properties:
-      # SAM publishes a version when the text of these properties changes, and fills in parameters only in this one.
-      # So list each parameter of the function here. AWS::LanguageExtensions would need a further right to deploy.
+      # The description is the first item of this list. The others make a changed parameter go live: SAM publishes a
+      # version only if the text of these properties changes, and "!Ref Anonymous" is the same text for every value.
+      # Only in Description does SAM first replace parameters by their values, so list each one that the function uses.
+      # AWS::LanguageExtensions would replace them everywhere, but needs a further right to deploy.
       Description: !Select
         - 0
         - [
@@ -411,6 +423,8 @@ Resources:
       # [versions
       AutoPublishAlias: live
       AutoPublishAliasAllProperties: true
+      # SAM replaces the parameters in Description only if this property is set. An empty text would count as not set,
+      # so it refers to an empty parameter. dist/videos.yaml has the time of its build here.
       AutoPublishCodeSha256: !Ref NoCodeSha256
       ProvisionedConcurrencyConfig: !If
         - HasProvisioned
@@ -738,6 +752,11 @@ Resources:
       OKActions: *notify
 
 Outputs:
+  # [versions
+  Changes:
+    Description: After a change in the console, the output Access may show settings that are not in force.
+    Value: Change parameters only with sam deploy. A change in the console does not reach the live function.
+  # versions]
   Url:
     Description: The address of the API. To send a like, POST to the path /videos/ID/likes under this address.
     Value: !Sub https://${Api}.execute-api.${AWS::Region}.${AWS::URLSuffix}/${Stage}

@@ -6,21 +6,22 @@
 const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
+const { ours } = require('./functions');
 
 module.exports = class Build {
   /**
    * @param {object} serverless
-   * @param {object} _options
+   * @param {{function?: string}} options
    * @param {{log: {warning(text: string): void}}} tools
    */
-  constructor(serverless, _options, { log }) {
+  constructor(serverless, options, { log }) {
     this.serverless = serverless;
     this.log = log;
     this.hooks = {
       'before:offline:start': () => this.buildForOffline(),
       'before:offline:start:init': () => this.buildForOffline(),
       'before:package:initialize': () => this.buildForLambda(),
-      'before:deploy:function:packageFunction': () => this.buildForLambda(),
+      'before:deploy:function:packageFunction': () => this.buildForLambda(options.function),
     };
   }
 
@@ -34,10 +35,11 @@ module.exports = class Build {
     }
   }
 
-  buildForLambda() {
-    const { provider, functions } = this.serverless.service;
+  /** @param {string} [only] the name of the one function that is deployed */
+  buildForLambda(only) {
+    const { provider } = this.serverless.service;
     const zip = 'dist/videos.zip';
-    for (const { package: { artifact }, architecture = provider.architecture } of Object.values(functions)) {
+    for (const [, { package: { artifact }, architecture = provider.architecture }] of ours(this.serverless, only)) {
       if (!this.mayReplace(artifact, zip) || !this.run('scripts/build/may-rebuild.sh')) {
         this.log.warning(
           `${artifact} is packaged as it is, and may lack your latest changes: make build-lambda ARCH=${architecture} builds ${zip}`,

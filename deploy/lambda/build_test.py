@@ -18,7 +18,7 @@ import zipfile
 
 from deploy_test import mock_aws
 from samcli.yamlhelper import yaml_parse
-from template_test import ROOT
+from template_test import ROOT, Stack
 
 OWN = "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
 OTHER = "x86_64" if OWN == "arm64" else "arm64"
@@ -26,6 +26,8 @@ ELF_MACHINES = {"x86_64": 0x3E, "arm64": 0xB7}
 UNAME = {"x86_64": "x86_64", "arm64": "aarch64"}
 FLAGS = "--stack-name likes --resolve-s3 --capabilities CAPABILITY_IAM --no-execute-changeset"
 BUILT = ".aws-sam/build/template.yaml"
+PREPARE = "scripts/run/sam.sh prepare"  # the last step of make start-processor
+PACKAGE = "node_modules/.bin/serverless package --param kafkaBrokers=broker.example:9092"
 
 # The defaults of two releases, of which users may have a copy.
 GLOBAL = 'version = 0.1\n[default.global.parameters]\ntemplate_file = "dist/videos.yaml"\n'
@@ -46,6 +48,7 @@ CASES = [
     ("", "make build-lambda", "sam deploy --config-env prod", "arm64"),
     ("sam build", "make build-lambda", "sam deploy --config-env prod", "arm64"),
     # The command lines of the releases.
+    ("", PREPARE, "sam deploy -t template.yaml", "arm64"),
     ("sam build", f"make build-lambda ARCH={OTHER}", "sam deploy", OTHER),
     (f"make build-lambda ARCH={OTHER} VERSIONS=on", "sam build", "sam deploy", OTHER),
     ("make build-lambda", "sam build -t dist/videos.yaml", f"sam deploy -t {BUILT}", OWN),
@@ -66,12 +69,16 @@ class Checkout(unittest.TestCase):
         for name, text in (CONFIGS | {"samconfig.toml": config}).items():
             (self.folder / name).write_text(text)
 
-        self.aws, self.env = mock_aws(self, self.folder, {})
+        self.aws, self.env = mock_aws(self, {})
         names = ["GOCACHE", "GOMODCACHE"]
         values = subprocess.check_output(["go", "env", *names], cwd=ROOT, text=True).splitlines()
-        subprocess.run(["go", "mod", "download", "github.com/aws/aws-lambda-go"], cwd=ROOT, check=True)
+        modules = ["github.com/aws/aws-lambda-go", "go.yaml.in/yaml/v3"]
+        subprocess.run(["go", "mod", "download", *modules], cwd=ROOT, check=True)
         self.env |= dict(zip(names, values, strict=True)) | {"GOTOOLCHAIN": "local", "SLS_TELEMETRY_DISABLED": "1"}
-        self.env["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
+        # This Docker has the fleet's network, and does nothing.
+        (self.folder / "bin").mkdir()
+        (self.folder / "bin/docker").symlink_to(shutil.which("true"))
+        self.env["PATH"] = os.pathsep.join([f"{self.folder}/bin", os.path.dirname(sys.executable), os.environ["PATH"]])
         self.edit()
 
     def edit(self):
@@ -93,16 +100,32 @@ class Checkout(unittest.TestCase):
         self.assertEqual(code.read(name)[18], ELF_MACHINES[architecture])
         self.assertTrue(self.word.encode() in code.read(name), "the code is outdated")
 
+    def install_serverless(self):
+        subprocess.run([ROOT / "scripts/run/serverless.sh", "check"], check=True)
+        (self.folder / "node_modules").symlink_to(ROOT / "node_modules")
 
-class Sam(Checkout):
+    def uploaded(self, uri):
+        return zipfile.ZipFile(io.BytesIO(self.aws.uploads[uri.rpartition("/")[2]]))
+
     def deploy(self, line):
         """Returns the uploaded template, its code, and the architecture that CloudFormation gets."""
         self.aws.sent.clear()
         self.sh(f"{line} {FLAGS}")
         template = yaml_parse(self.aws.template)
-        key = template["Resources"]["VideosFunction"]["Properties"]["CodeUri"].rpartition("/")[2]
+        code = self.uploaded(template["Resources"]["VideosFunction"]["Properties"]["CodeUri"])
         architecture = self.aws.sent.get("Architecture", template["Parameters"]["Architecture"]["Default"])
-        return template, zipfile.ZipFile(io.BytesIO(self.aws.uploads[key])), architecture
+        return template, code, architecture
+
+
+class Sam(Checkout):
+    def test_both_templates_pass_the_linter(self):
+        self.sh("make build-lambda && scripts/run/sam.sh validate && sam validate -t dist/videos.yaml")
+
+    def test_sam_local_gets_each_build(self):
+        (name,) = set(re.findall(r'template_file = "(dist/videos .*)"', (ROOT / "samconfig.toml").read_text()))
+        for architecture in OTHER, OWN:
+            self.sh(f"make build-lambda ARCH={architecture}")
+            self.assertEqual(Stack(self.folder / name).function()["Architectures"], [architecture])
 
     def test_a_build_and_a_deployment_ship_the_latest_edit(self):
         resources = yaml_parse((ROOT / "template.yaml").read_text())["Resources"].keys()
@@ -122,7 +145,7 @@ class Sam(Checkout):
                 others = [name for name in code.namelist() if not name.startswith(("bootstrap", "Makefile", "videos/"))]
                 self.assertEqual(others, ["ca.pem"] if before else [])
                 if deployment == "sam deploy":
-                    self.assertEqual("GradualDeployment" in template["Parameters"], "VERSIONS=on" in before)
+                    self.assertEqual("AutoPublishAlias" in self.aws.template, "VERSIONS=on" in before)
 
     def test_the_bootstrap_for_both_architectures_starts_the_function(self):
         self.sh("sam build")
@@ -152,10 +175,30 @@ class Sam(Checkout):
         template, _, architecture = self.deploy("sam build && sam deploy")
         parameter = template["Parameters"]["Architecture"]
         self.assertNotIn(architecture, parameter["AllowedValues"])
-        self.sh(re.search(f'"(make [^"]*{OTHER})"', parameter["ConstraintDescription"])[1])
+        move, stay = re.findall('"(.*?)"', parameter["ConstraintDescription"])
+        self.assertEqual([self.deploy(f"sam deploy --parameter-overrides {move}")[2]], parameter["AllowedValues"])
+        self.sh(stay)
         template, code, architecture = self.deploy("sam deploy")
         self.assertIn(architecture, template["Parameters"]["Architecture"]["AllowedValues"])
         self.check_code(code, OTHER)
+
+    def test_ready_instances_and_a_canary_go_only_on_request(self):
+        def stack(line):
+            self.deploy(line)
+            (self.folder / "sent.yaml").write_text(self.aws.template)
+            return Stack(self.folder / "sent.yaml", **self.aws.sent)
+
+        self.aws.deployed = {"ProvisionedConcurrency": "5", "GradualDeployment": "true"}
+        (refusal,) = stack("make build-lambda && sam deploy").refusals()
+        for name, value in self.aws.deployed.items():
+            self.assertFalse(Stack(self.folder / "sent.yaml", **{name: value}).accepted(), name)
+        self.assertTrue(Stack(self.folder / "sent.yaml").accepted())
+
+        other_template, other_build, give_up = re.findall('"(.*?)"', refusal)
+        self.assertTrue(stack(f"sam deploy --parameter-overrides {give_up}").accepted())
+        for kept in stack(other_template), stack(f"{other_build} && sam deploy"):
+            self.assertTrue(kept.accepted())
+            self.assertIn("ProvisionedConcurrencyConfig", kept.of_type("AWS::Lambda::Alias")[0])
 
     def test_a_build_in_a_container_is_refused_with_a_remedy(self):
         # A container gets only the Makefile's folder.
@@ -169,18 +212,15 @@ class Sam(Checkout):
 
 
 class Serverless(Checkout):
-    PACKAGE = "node_modules/.bin/serverless package --param kafkaBrokers=broker.example:9092"
-
     def setUp(self):
         super().setUp()
-        subprocess.run([ROOT / "scripts/run/serverless.sh", "check"], check=True)
-        (self.folder / "node_modules").symlink_to(ROOT / "node_modules")
+        self.install_serverless()
 
     def test_a_package_has_the_latest_edit(self):
         for before, architecture in ("true", "arm64"), ("true", "x86_64"), ("make build-lambda", OTHER):
             self.sh(before)
             self.edit()
-            self.assertNotIn("as it is", self.sh(f"{self.PACKAGE} --param architecture={architecture}"))
+            self.assertNotIn("as it is", self.sh(f"{PACKAGE} --param architecture={architecture}"))
             with zipfile.ZipFile(self.folder / "dist/videos.zip") as code:
                 self.check_code(code, architecture)
         self.assertEqual((self.folder / "dist/videos/bootstrap").read_bytes()[18], ELF_MACHINES[OWN])
@@ -188,7 +228,7 @@ class Serverless(Checkout):
     def test_a_job_that_exports_its_commit_packs_each_edit(self):
         for commit in "ab":
             self.edit()
-            self.sh(f"COMMIT={commit} {self.PACKAGE}")
+            self.sh(f"COMMIT={commit} {PACKAGE}")
         with zipfile.ZipFile(self.folder / "dist/videos.zip") as code:
             self.check_code(code, "arm64")
 
@@ -201,7 +241,7 @@ class Serverless(Checkout):
             self.sh(f"make build-lambda ARCH=arm64 && {special}")
             kept = (self.folder / "dist/videos.zip").read_bytes()
             self.edit()
-            self.assertIn("as it is", self.sh(self.PACKAGE))
+            self.assertIn("as it is", self.sh(PACKAGE))
             self.assertTrue((self.folder / "dist/videos.zip").read_bytes() == kept, special)
 
 

@@ -1,6 +1,7 @@
 """Runs the manual's "sam deploy" against a mock of AWS:  scripts/run/sam.sh python deploy/lambda/deploy_test.py"""
 
 import http.server
+import json
 import pathlib
 import re
 import shutil
@@ -8,10 +9,11 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 import urllib.parse
 
-from template_test import ROOT, Stack
+from template_test import ROOT, Stack, generate
 
 # The stack in which "--resolve-s3" finds its bucket.
 BUCKET_STACK = {
@@ -86,19 +88,25 @@ class Aws(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def mock_aws(test, folder, deployed):
+def mock_aws(test, deployed):
     """Serves Aws until the test ends. Returns the server, and an environment that leads sam there."""
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Aws)
     server.deployed = deployed
     server.sent = {}
     server.uploads = {}
-    threading.Thread(target=server.serve_forever).start()
+    threading.Thread(target=server.serve_forever, args=[0.05]).start()
     test.addCleanup(server.server_close)
     test.addCleanup(server.shutdown)
 
+    # Otherwise sam would look for a newer release of itself.
+    home = pathlib.Path(tempfile.mkdtemp())
+    test.addCleanup(shutil.rmtree, home, ignore_errors=True)  # Go may still be writing its counters there
+    (home / ".aws-sam").mkdir()
+    (home / ".aws-sam/metadata.json").write_text(json.dumps({"lastVersionCheck": time.time()}))
+
     # Nothing is inherited, so no profile or proxy can lead to AWS.
     env = {
-        "HOME": str(folder),
+        "HOME": str(home),
         "AWS_ENDPOINT_URL": f"http://127.0.0.1:{server.server_port}",
         "AWS_EC2_METADATA_DISABLED": "true",
         "AWS_ACCESS_KEY_ID": "a",
@@ -116,11 +124,10 @@ class Deploy(unittest.TestCase):
         self.addCleanup(shutil.rmtree, folder)
         (folder / "dist/videos").mkdir(parents=True)
         (folder / "dist/videos/bootstrap").touch()
-        template = (ROOT / "template.yaml").read_text().replace("CodeUri: dist/lambda", "CodeUri: videos")
-        (folder / "dist/videos.yaml").write_text(template)
+        generate(folder / "dist")
         shutil.copy(ROOT / "samconfig.toml", folder)
 
-        server, env = mock_aws(self, folder, deployed)
+        server, env = mock_aws(self, deployed)
         manual = re.search(r"^    sam (deploy .*)", (ROOT / "docs/reference/aws.md").read_text(), re.MULTILINE)[1]
         arguments = manual.replace("HOST:PORT,…", "broker.example:9092").split()
         command = [sys.executable, "-m", "samcli", *arguments, *parameters, "--no-execute-changeset"]

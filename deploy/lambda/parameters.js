@@ -1,15 +1,16 @@
 'use strict';
 
-// This Serverless plugin keeps a misspelled or forgotten parameter from opening the API. The framework itself ignores
-// unknown parameters, and remembers none from one deployment to the next.
+// This Serverless plugin keeps a misspelled or forgotten parameter from opening the API, and warns if it may stop
+// the likes. The framework itself ignores unknown parameters, and remembers none from one deployment to the next.
 
+const prepareFunction = require('./deploy-function');
 const request = require('./request');
 
 const rank = (anonymous) => ['off', 'single', 'open'].indexOf(anonymous);
 const limit = (number) => Number(number) || Infinity;
 
-// For each parameter of access: its variable, and whether a change lets more in. The others can only lock callers out.
-const access = {
+// For each parameter: its variable, and whether a change lets more in. The others can only make likes fail.
+const variables = {
   anonymous: ['COUNTER_ANONYMOUS', (from, to) => rank(to) > rank(from)],
   listings: ['COUNTER_LISTINGS', (from, to) => to === 'public'],
   videoIds: ['COUNTER_VIDEO_IDS', (from, to) => to === ''],
@@ -21,6 +22,18 @@ const access = {
   tokenSecret: ['COUNTER_TOKEN_SECRET_ID'],
   viewers: ['COUNTER_VIEWERS'],
   guests: ['COUNTER_GUESTS'],
+  tokenKeys: ['COUNTER_TOKEN_KEYS'],
+  tokenSecretIssuer: ['COUNTER_TOKEN_SECRET_ISSUER'],
+  prefix: ['COUNTER_PREFIX'],
+  deadline: ['COUNTER_API_DEADLINE'],
+  collector: ['OTEL_EXPORTER_OTLP_ENDPOINT'],
+  kafkaTls: ['COUNTER_KAFKA_TLS'],
+  kafkaTlsCa: ['COUNTER_KAFKA_TLS_CA'],
+  kafkaTlsSecret: ['COUNTER_KAFKA_TLS_CERT'],
+  kafkaSasl: ['COUNTER_KAFKA_SASL'],
+  kafkaSecret: ['COUNTER_KAFKA_SECRET'],
+  kafkaUser: ['COUNTER_KAFKA_USER'],
+  kafkaPassword: ['COUNTER_KAFKA_PASSWORD'],
 };
 
 const fold = (name) => name.toLowerCase().replace(/[\s_-]/g, '');
@@ -70,6 +83,7 @@ module.exports = class Parameters {
 
   // compare refuses a deployment that lets more in than the deployed one only because parameters are left out.
   async compare({ stack }) {
+    if (!stack && this.options.function !== 'videos') return;
     const { service, classes } = this.serverless;
     const omitted = (name) => !service.custom.statedParameters?.includes(name);
     const { name: FunctionName, environment } = service.getFunction('videos');
@@ -80,12 +94,14 @@ module.exports = class Parameters {
     if (unreadable) throw this.cannotCompare(unreadable.Message);
     const after = { ...service.provider.environment, ...environment };
     const loosened = [];
-    for (const [name, [variable, loosens]] of Object.entries(access)) {
+    for (const [name, [variable, loosens]] of Object.entries(variables)) {
       const [from, to] = [before[variable], String(after[variable] ?? '')];
       if (!omitted(name) || !from || from === to) continue;
       if (loosens?.(from, to)) loosened.push([name, from, to]);
-      else this.log.warning(`parameter ${name} is not given, so its deployed value changes to "${to}"`);
+      else this.warnOfDefault(name, name === 'kafkaPassword' && to ? '…' : to);
     }
+    this.compareProperties(deployed.Configuration, omitted, stack);
+    if (!stack) prepareFunction(this.serverless, deployed.Configuration, this.options, this.log);
     if (stack && omitted('requestsPerAddress') && (await this.removesFirewall())) {
       loosened.push(['requestsPerAddress', 'LIMIT', '0']);
     }
@@ -97,6 +113,27 @@ module.exports = class Parameters {
         `To keep the restrictions, add: ${loosened.map(([name, from]) => flag(name, from)).join(' ')}\n` +
         `To lift them, add: ${loosened.map(([name, , to]) => flag(name, to)).join(' ')}`,
     );
+  }
+
+  // compareProperties warns of what the function loses besides its variables.
+  compareProperties(deployed, omitted, stack) {
+    const { service } = this.serverless;
+    const fn = { ...service.provider, ...service.getFunction('videos') };
+    const before = { memorySize: deployed.MemorySize, timeout: deployed.Timeout };
+    if (stack) before.runtime = deployed.Runtime;
+    for (const [name, from] of Object.entries(before)) {
+      if (omitted(name) && from && String(from) !== String(fn[name])) this.warnOfDefault(name, fn[name]);
+    }
+    if (!stack) return;
+    const { VpcConfig, Layers = [] } = service.provider.compiledCloudFormationTemplate.Resources.VideosLambdaFunction.Properties;
+    if (omitted('subnets') && deployed.VpcConfig?.SubnetIds?.length && !VpcConfig) this.warnOfDefault('subnets', '');
+    if (Layers.length < deployed.Layers?.length) {
+      this.log.warning(`the function keeps only ${Layers.length} of its layers: ${deployed.Layers.map(({ Arn }) => Arn).join(', ')}`);
+    }
+  }
+
+  warnOfDefault(name, value) {
+    this.log.warning(`parameter ${name} is not given, so its deployed value changes to "${value}"`);
   }
 
   // keepReservation keeps the default from adding, raising or removing a reservation. The account may have no room for

@@ -2,12 +2,13 @@
 
 // This Serverless plugin refuses to package a function that could not work after deployment. It checks that the
 // bootstrap was built for the function's architecture, that KAFKA_BROKERS is set, and that the prefix, the deadline
-// and the settings of access are valid.
+// and the settings of access are valid. Of a user's functions, it checks only the zips.
 // The command "serverless offline" does not package anything, so it does not call this plugin.
 
 const fs = require('node:fs');
 const path = require('node:path');
 const zlib = require('node:zlib');
+const { added, ours } = require('./functions');
 
 const machines = { 0x3e: 'x86_64', 0xb7: 'arm64' }; // maps ELF's e_machine to AWS's name for the architecture
 
@@ -19,25 +20,62 @@ function isDeadline(text) {
 }
 
 module.exports = class Preflight {
-  constructor(serverless) {
-    const check = () => this.check(serverless);
-    this.hooks = { 'before:package:initialize': check, 'before:deploy:function:packageFunction': check };
-    this.hooks['before:aws:deploy:deploy:createStack'] = () => this.checkPackage(serverless);
+  constructor(serverless, options) {
+    this.hooks = {
+      initialize: () => this.excludeLocalFiles(serverless),
+      'before:package:initialize': () => this.check(serverless),
+      'before:package:compileFunctions': () => this.checkAdded(serverless),
+      'before:deploy:function:packageFunction': () => this.check(serverless, options.function),
+      'before:deploy:function:deploy': () => this.checkAdded(serverless, options.function),
+      'before:aws:deploy:deploy:createStack': () => this.checkPackage(serverless),
+    };
+  }
+
+  // excludeLocalFiles keeps this machine's secrets, counts and tools out of a user's function, for which the framework
+  // zips the whole checkout by default. Patterns of the service cannot do that, as they also apply inside each layer.
+  excludeLocalFiles(serverless) {
+    for (const [, fn] of added(serverless)) {
+      if (!fn.handler || fn.package?.artifact) continue;
+      const named = [fn.handler, ...(serverless.service.package.patterns ?? [])].map((each) => path.posix.normalize(each));
+      const local = ['config/.env', 'data/', 'dist/', 'web/', '.aws-sam/'].filter((start) => !named.some((each) => each.startsWith(start)));
+      fn.package = { ...fn.package, patterns: [...local.map((start) => `!${start}**`), ...(fn.package?.patterns ?? [])] };
+    }
+  }
+
+  // checkAdded refuses a user's function that Lambda could not start. Such a function inherits our runtime and
+  // architecture, which is easy to overlook.
+  checkAdded(serverless, only) {
+    const { service: { provider }, serviceDir, classes } = serverless;
+    for (const [name, fn] of added(serverless, only)) {
+      const { runtime, architecture, layers } = { ...provider, ...fn };
+      const zip = path.resolve(serviceDir, fn.package?.artifact ?? `.serverless/${name}.zip`);
+      if (fn.image || !runtime.startsWith('provided') || !fs.existsSync(zip)) continue;
+      const built = architectureOf(zip);
+      if (built === architecture || built === 'a shell' || (!built && layers?.length)) continue; // a layer may have it
+      throw new classes.Error(
+        `function ${name} has the runtime ${runtime}, but no bootstrap for ${architecture}. Give it another runtime, ` +
+          `or set its package.artifact to dist/${name}.zip, and run this with the FOLDER of its Go code:\n` +
+          `CGO_ENABLED=0 GOOS=linux GOARCH=${architecture === 'arm64' ? 'arm64' : 'amd64'} go build -o dist/${name}/bootstrap ./FOLDER && ` +
+          `go run github.com/aws/aws-lambda-go/cmd/build-lambda-zip -o dist/${name}.zip dist/${name}/bootstrap`,
+      );
+    }
   }
 
   // checkPackage serves "deploy --package". A package only names its zip, which a later build may have replaced.
   checkPackage({ service, serviceDir, classes }) {
-    for (const { package: { artifact }, architecture = service.provider.architecture } of Object.values(service.functions)) {
-      const built = architectureOf(path.resolve(serviceDir, artifact));
-      if (built && built !== architecture) {
+    for (const { package: { artifact } = {}, architecture = service.provider.architecture } of Object.values(service.functions)) {
+      const built = artifact && architectureOf(path.resolve(serviceDir, artifact));
+      if (built && built !== 'a shell' && built !== architecture) {
         throw new classes.Error(`the package is for ${architecture}, but ${artifact} is for ${built}: run serverless package again`);
       }
     }
   }
 
-  check({ service, serviceDir, classes }) {
-    const { provider } = service;
-    for (const [name, { package: { artifact }, architecture = provider.architecture }] of Object.entries(service.functions)) {
+  check(serverless, only) {
+    const { service: { provider }, serviceDir, classes } = serverless;
+    const functions = ours(serverless, only);
+    if (functions.length === 0) return;
+    for (const [name, { package: { artifact }, architecture = provider.architecture }] of functions) {
       const built = architectureOf(path.resolve(serviceDir, artifact));
       if (built !== architecture) {
         throw new classes.Error(
@@ -99,6 +137,7 @@ function faultOfAccess(variables) {
 function architectureOf(file) {
   const program = fs.existsSync(file) ? bootstrap(fs.readFileSync(file)) : undefined;
   if (!program) return undefined;
+  if (program.toString('latin1', 0, 2) === '#!') return 'a shell';
   const machine = program.readUInt32BE(0) === 0x7f454c46 ? program.readUInt16LE(18) : undefined;
   return machines[machine] ?? 'another system';
 }

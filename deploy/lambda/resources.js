@@ -39,7 +39,11 @@ module.exports = async ({ resolveVariable }) => {
   if (tokenSecret) policies.MayReadTokenSecret = mayRead('read-token-secret', tokenSecret);
   if (certificate) policies.MayReadCertificate = mayRead('read-certificate', certificate, await param('kafkaSecretKey'));
   if (secret || tokenSecret || certificate) layers.push(secretsExtension(await param('architecture')));
-  if (layers.length > 0) properties.Layers = layers;
+  if (layers.length > 0) {
+    // This list replaces the one that the framework makes of the user's layers.
+    const own = (await resolveVariable('self:functions.videos.layers, self:provider.layers, null')) ?? [];
+    properties.Layers = [...new Set([...own, ...layers])];
+  }
   if (subnets.length > 0) {
     properties.VpcConfig = { SubnetIds: subnets, SecurityGroupIds: list(await param('securityGroups')) };
     policies.MayEnterVpc = mayEnterVpc();

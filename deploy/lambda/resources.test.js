@@ -40,12 +40,20 @@ before(() => {
   build(arm64);
 });
 
+// These variables replace the environment, so that no profile or proxy can lead to AWS.
+const offline = { AWS_EC2_METADATA_DISABLED: 'true', SAM_CLI_TELEMETRY: '0', SLS_TELEMETRY_DISABLED: '1' };
+const idle = mockAws({}, []); // packaging asks AWS nothing
+before(async () => {
+  await once(idle.listen(0, '127.0.0.1').unref(), 'listening');
+  offline.AWS_ENDPOINT_URL = `http://127.0.0.1:${idle.address().port}`;
+});
+
 // serverless runs "serverless package" with the parameters (NAME=VALUE each). It returns the template.
 function serverless(...params) {
   const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
   for (const param of params) args.push('--param', param);
   // A deployment must ignore the two variables below, which are meant for programs that run on this machine.
-  const env = { ...process.env, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
+  const env = { HOME: folder, ...offline, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
   execFileSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' });
   const text = fs.readFileSync(path.join(folder, 'packaged', 'cloudformation-template-update-stack.json'), 'utf8');
   return JSON.parse(text);
@@ -289,16 +297,13 @@ async function deploys(expected, deployed, args = '') {
   const changes = [];
   const server = mockAws(deployed, changes);
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  // Nothing is inherited, so no profile or proxy can lead to AWS.
   const env = {
+    ...offline,
     HOME: folder,
     AWS_ENDPOINT_URL: `http://127.0.0.1:${server.address().port}`,
-    AWS_EC2_METADATA_DISABLED: 'true',
     AWS_ACCESS_KEY_ID: 'a',
     AWS_SECRET_ACCESS_KEY: 'b',
-    SAM_CLI_TELEMETRY: '0',
     SLS_AWS_MONITORING_FREQUENCY: '1',
-    SLS_TELEMETRY_DISABLED: '1',
   };
   const command = `"$0" node_modules/.bin/serverless deploy ${args} --param kafkaBrokers=broker.example:9092 2>&1`;
   const child = execFile('/bin/sh', ['-c', command, process.execPath], { cwd: folder, env });
@@ -365,11 +370,16 @@ test('a deployment changes a reservation only if it says so', async () => {
   assert.equal(deployed.reserved, undefined);
 });
 
-test('an edited default lowers a reservation, but adds none', async (t) => {
+// edit replaces a text in serverless.yml until the test ends.
+function edit(t, from, to) {
   const file = path.join(folder, 'serverless.yml');
   const original = fs.readFileSync(file, 'utf8');
   t.after(() => fs.writeFileSync(file, original));
-  fs.writeFileSync(file, original.replace('concurrency: 0', 'concurrency: 200'));
+  fs.writeFileSync(file, original.replace(from, to));
+}
+
+test('an edited default lowers a reservation, but adds none', async (t) => {
+  edit(t, 'concurrency: 0', 'concurrency: 200');
   for (const [reserved, expected] of [[500, 200], [undefined, undefined]]) {
     const deployed = { Variables: {}, reserved };
     await deploys(true, deployed);
@@ -379,4 +389,56 @@ test('an edited default lowers a reservation, but adds none', async (t) => {
 
 test('a deployment stops if it cannot see the deployed function', async () => {
   assert.match(await deploys(false, { failure: 'AccessDeniedException' }), /lambda:GetFunction/);
+});
+
+const layer = (name) => `arn:aws:lambda:eu-central-1:123456789012:layer:${name}`;
+const extension = 'AWS-Parameters-and-Secrets-Lambda-Extension-Arm64:17';
+const kafkaSecret = 'arn:aws:secretsmanager:eu-central-1:123456789012:secret:x';
+const withSecret = `--param kafkaSecret=${kafkaSecret}`;
+const withLayers = (...names) => ({
+  Variables: { COUNTER_KAFKA_SECRET: kafkaSecret },
+  configuration: { Layers: names.map((name) => ({ Arn: layer(name) })) },
+});
+
+// layersAfter deploys the function alone, and returns the names of its layers.
+async function layersAfter(names, args) {
+  const deployed = withLayers(...names);
+  await deploys(true, deployed, `function -f videos ${args}`);
+  return deployed.configuration.Layers.map(({ Arn }) => Arn.split(':layer:')[1]);
+}
+
+test('a deployment of the function alone keeps the layers that it needs', async () => {
+  assert.deepEqual(await layersAfter([extension, 'ca:1'], `${withSecret} --param kafkaTlsCaLayer=${layer('ca:2')}`), [extension, 'ca:2']);
+  assert.deepEqual(await layersAfter(['ca:1'], '--param kafkaTlsCa=/opt/ca.pem'), ['ca:1']);
+  assert.deepEqual(await layersAfter(['unused:1'], ''), []);
+});
+
+test("a user's layers apply beside the one that reads secrets", async (t) => {
+  edit(t, '  videos:\n', `  videos:\n    layers: ["${layer('new:1')}"]\n`);
+  assert.deepEqual(await layersAfter([extension, 'old:1'], withSecret), [extension, 'new:1']);
+  assert.match(packaged(`kafkaSecret=${kafkaSecret}`).VideosLambdaFunction.Properties.Layers.join(), /new:1,.*secrets/);
+});
+
+test('a deployment of the function alone names what only the stack can change', async () => {
+  const onX86 = { Variables: {}, configuration: { Architectures: ['x86_64'] } };
+  assert.match(await deploys(false, onX86, 'function -f videos'), /--param architecture=x86_64/);
+  await deploys(true, onX86, 'function -f videos --update-config');
+  assert.match(await deploys(false, withLayers(), `function -f videos ${withSecret}`), /run "serverless deploy"/);
+  assert.match(await deploys(true, withLayers(extension), `function -f videos ${withSecret}2`), /role's rights/);
+});
+
+test('a deployment names each forgotten parameter of the way to Kafka', async () => {
+  const deployed = withLayers(extension);
+  Object.assign(deployed.Variables, { COUNTER_PREFIX: 'a.', COUNTER_KAFKA_TLS: 'on', COUNTER_KAFKA_PASSWORD: 'hidden' });
+  Object.assign(deployed.configuration, { MemorySize: 256, Timeout: 29, VpcConfig: { SubnetIds: ['subnet-1'] } });
+  const output = await deploys(true, deployed);
+  assert.deepEqual(output.match(/\w+(?= is not given)/g), ['prefix', 'kafkaTls', 'kafkaSecret', 'kafkaPassword', 'timeout', 'subnets']);
+  assert.ok(output.includes(extension) && !output.includes('hidden'), output);
+});
+
+test("a user's function deploys alone, whatever ours has", async (t) => {
+  const hello = '{runtime: nodejs22.x, handler: a.b, package: {patterns: ["!**", package.json]}}';
+  edit(t, '\nfunctions:\n', `\n  excludeDevDependencies: false\nfunctions:\n  hello: ${hello}\n`);
+  await deploys(true, { Variables: { COUNTER_ANONYMOUS: 'off' } }, 'function -f hello');
+  await deploys(true, { Variables: {} });
 });

@@ -5,6 +5,8 @@ Stack.value evaluates them instead.
 """
 
 import contextlib
+import copy
+import functools
 import io
 import json
 import logging
@@ -27,6 +29,21 @@ TOKEN_SECRET = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:tokens"
 NOTHING = object()  # the value of !Ref AWS::NoValue
 
 
+parse_once = functools.cache(yaml_parse)
+
+
+def read(template):
+    """Returns a parsed template, which the caller may change."""
+    return copy.deepcopy(parse_once(template.read_text()))
+
+
+def generate(folder, *flags):
+    """Writes the copy of template.yaml that a build makes into a folder, and returns its path."""
+    command = ["go", "run", "-trimpath", "./scripts/build/internal/samcopy", *flags, f"{folder}/videos"]
+    subprocess.run(command, cwd=ROOT, check=True, env=os.environ | {"CGO_ENABLED": "0"})
+    return pathlib.Path(folder, "videos.yaml")
+
+
 class NoManagedPolicies:
     """Replaces the translator's loader of managed policies, which calls AWS.
 
@@ -41,7 +58,7 @@ class Stack:
     """A stack that the template would create with some parameters."""
 
     def __init__(self, template=ROOT / "template.yaml", **parameters):
-        source = yaml_parse(pathlib.Path(template).read_text())
+        source = read(template)
         self.parameters = {name: each["Default"] for name, each in source["Parameters"].items() if "Default" in each}
         self.parameters |= {"KafkaBrokers": "broker.example:9092", **parameters}
         # The translator accepts no local folder. So replace the folder with an S3 URL, as "sam package" does.
@@ -76,8 +93,12 @@ class Stack:
         """Reports whether the parameters fit their patterns and the template's rules."""
         declared = self.template["Parameters"]
         patterns = [re.fullmatch(declared[name].get("AllowedPattern", ".*"), str(each)) for name, each in self.parameters.items()]
-        rules = [rule for rule in self.value(self.template["Rules"]).values() if rule["RuleCondition"]]
-        return all(patterns) and all(each["Assert"] for rule in rules for each in rule["Assertions"])
+        return all(patterns) and not self.refusals()
+
+    def refusals(self):
+        """Returns the messages of the rules that the parameters break."""
+        rules = [rule for rule in self.value(self.template["Rules"]).values() if rule.get("RuleCondition", True)]
+        return [each["AssertDescription"] for rule in rules for each in rule["Assertions"] if not each["Assert"]]
 
     def condition(self, name):
         return self.value(self.template["Conditions"][name])
@@ -300,7 +321,7 @@ class Template(unittest.TestCase):
                 self.assertNotIn("--guided", command)  # it saves Anonymous=open, which later deployments send again
 
     def test_brokers_have_no_default(self):
-        template = yaml_parse((ROOT / "template.yaml").read_text())
+        template = read(ROOT / "template.yaml")
         brokers = template["Parameters"]["KafkaBrokers"]
         self.assertNotIn("Default", brokers)
         for text, accepted in {"": False, "broker": False, "a:1": True, "a.example:9092,b.example:9092": True, "a:1,": False}.items():
@@ -368,27 +389,40 @@ class Template(unittest.TestCase):
     def test_what_was_built_deploys_as_no_other_architecture(self):
         for architecture, versions in {"arm64": "off", "x86_64": "on"}.items():
             with tempfile.TemporaryDirectory() as folder:
-                command = [ROOT / "scripts/build/lambda.sh", architecture, f"{folder}/videos"]
-                subprocess.run(command, check=True, capture_output=True, env=os.environ | {"VERSIONS": versions})
-                built = pathlib.Path(folder, "videos.yaml")
+                built = generate(folder, f"-architecture={architecture}", f"-versions={versions == 'on'}")
                 parameters = yaml_parse(built.read_text())["Parameters"]
                 self.assertEqual(parameters["Architecture"]["Default"], architecture)
                 self.assertEqual(parameters["Architecture"]["AllowedValues"], [architecture])
                 self.assertEqual(Stack(built).function()["Architectures"], [architecture])
-                code = yaml_parse(built.read_text())["Resources"]["VideosFunction"]["Properties"]["CodeUri"]
-                self.assertTrue((pathlib.Path(folder) / code / "bootstrap").is_file())
                 if versions == "off":
                     # There must be no alias. An alias points to a published version, and such a version would keep
                     # its old settings when a deployment changes only parameters.
                     self.assertEqual(Stack(built).of_type("AWS::Lambda::Alias"), [])
-                    self.assertNotIn("GradualDeployment", parameters)
                 else:
                     self.assertRegex(built.read_text(), r'Sha256: "\d{10}"', "SAM would not publish a second build")
                     self.check_versions(built)
 
+    def test_the_copy_differs_only_in_what_the_build_chooses(self):
+        with tempfile.TemporaryDirectory() as folder:
+            both = [yaml_parse(each.read_text()) for each in (ROOT / "template.yaml", generate(folder, "-versions"))]
+        del both[0]["Parameters"]["NoCodeSha256"]
+        for template in both:
+            function = template["Resources"]["VideosFunction"]
+            del template["Parameters"]["Architecture"], function["Metadata"]
+            for name in "CodeUri", "Description", "AutoPublishCodeSha256":
+                del function["Properties"][name]
+        self.assertEqual(*both)
+
+    def test_the_console_shows_whether_it_can_change_a_stack(self):
+        with tempfile.TemporaryDirectory() as folder:
+            for stack in Stack(), Stack(generate(folder, "-versions")), Stack(generate(folder)):
+                has_alias = bool(stack.of_type("AWS::Lambda::Alias"))
+                for section in "Metadata", "Outputs":
+                    self.assertEqual("sam deploy" in json.dumps(stack.template.get(section)), has_alias, section)
+
     def test_each_change_of_the_function_publishes_a_version(self):
         def version(code="s3://bucket/key", **changed):
-            source = yaml_parse((ROOT / "template.yaml").read_text())
+            source = read(ROOT / "template.yaml")
             self.assertEqual(source["Transform"], "AWS::Serverless-2016-10-31", "a role may be allowed no other")
             source["Resources"]["VideosFunction"]["Properties"]["CodeUri"] = code
             resources = transform(source, stack.parameters | changed, NoManagedPolicies())["Resources"]
@@ -399,7 +433,7 @@ class Template(unittest.TestCase):
         self.assertLess(len(stack.function()["Description"]), 100)
         self.assertEqual(version(Burst=7, Concurrency=5), first, "Lambda refuses a version that equals the last one")
         self.assertNotEqual(version(code="s3://bucket/new"), first)
-        function = yaml_parse((ROOT / "template.yaml").read_text())["Resources"]["VideosFunction"]["Properties"]
+        function = read(ROOT / "template.yaml")["Resources"]["VideosFunction"]["Properties"]
         used = set(re.findall(r'"Ref": "(\w+)"', json.dumps(function))) & stack.parameters.keys()
         for name in (used | {"Tracing"}) - {"Concurrency", "ProvisionedConcurrency", "GradualDeployment", "NoCodeSha256"}:
             self.assertNotEqual(version(**{name: "x86_64"}), first, name)

@@ -30,6 +30,8 @@ func TestTemplatesMatchTheAPI(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		// Only the lines of our function count, since a user may add others.
+		text = regexp.MustCompile(`(?ms)^  (VideosFunction|videos):.*?^ {0,2}\w`).Find(text)
 		got := map[string][]string{}
 		for _, m := range route.FindAllSubmatch(text, -1) {
 			got[string(m[1])] = append(got[string(m[1])], strings.ToUpper(string(m[2])))

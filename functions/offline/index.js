@@ -7,6 +7,7 @@
 //
 // The plugin affects only `serverless offline`. Nothing that is packaged or deployed changes.
 
+const fs = require('node:fs');
 const path = require('node:path');
 const { Pool, pools } = require('./pool');
 
@@ -14,8 +15,8 @@ const { Pool, pools } = require('./pool');
 const settings = /^(COUNTER_|KAFKA_|VIDEO_|VIEWER_|LIKES_|MODE$|LOG_LEVEL$)/;
 
 module.exports = class Offline {
-  constructor(serverless) {
-    const prepare = () => this.prepare(serverless);
+  constructor(serverless, _options, { log }) {
+    const prepare = () => this.prepare(serverless, log);
     this.hooks = {
       'before:offline:start:init': prepare,
       'before:offline:start': prepare,
@@ -26,14 +27,18 @@ module.exports = class Offline {
 
   // prepare makes handler.js the handler of each function that has a bootstrap. The bootstrap is
   // dist/FUNCTION/bootstrap, or FUNCTION/bootstrap in the folder that the setting custom.bootstraps names.
-  prepare({ service, serviceDir }) {
+  prepare({ service, serviceDir }, log) {
     const folder = service.custom?.bootstraps ?? 'dist';
     const own = Object.entries(process.env).filter(([name]) => settings.test(name));
     for (const [name, fn] of Object.entries(service.functions)) {
-      if (!(fn.runtime ?? service.provider.runtime ?? '').startsWith('provided')) continue;
+      if (fn.image || !(fn.runtime ?? service.provider.runtime ?? '').startsWith('provided')) continue;
+      const bootstrap = path.join(folder, name, 'bootstrap');
+      if (!fs.existsSync(path.resolve(serviceDir, bootstrap))) {
+        log.warning(`function ${name} has no executable. Give it another runtime, or run: go build -o ${bootstrap} ./FOLDER`);
+      }
       pools.set(
         fn.name,
-        new Pool(path.resolve(serviceDir, folder, name, 'bootstrap'), {
+        new Pool(path.resolve(serviceDir, bootstrap), {
           AWS_REGION: service.provider.region,
           AWS_LAMBDA_FUNCTION_NAME: fn.name,
           AWS_LAMBDA_FUNCTION_VERSION: '$LATEST',

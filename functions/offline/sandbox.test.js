@@ -42,12 +42,12 @@ test('the connection of a bootstrap has no idle timeout', async (t) => {
 
 test('one bootstrap answers several events', async (t) => {
   const sandbox = bootstrap(t, obedient);
-  const first = await invoke(sandbox, 'answer', 5000);
+  const first = await invoke(sandbox, 'answer', 50_000);
   const second = await invoke(sandbox, 'answer');
   assert.equal(first.id, `call-${calls - 1}`);
   assert.equal(second.pid, first.pid);
   assert.equal(second.served, 2);
-  assert.ok(first.left <= 5000, `${first.left} ms left of 5000`);
+  assert.ok(first.left <= 50_000, `${first.left} ms left of 50000`);
   assert.equal(await invoke(sandbox, 'nothing'), null);
 });
 

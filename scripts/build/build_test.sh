@@ -198,22 +198,6 @@ test_the_processor_may_use_the_resolver_of_the_c_library() {
   want "builds with netgo" "$(make -n build | grep -c netgo)" 0
 }
 
-# sam local reads a copy of the template, which must have the architecture of the latest build.
-test_sam_local_gets_each_build_of_the_lambda() {
-  local architecture template
-  machine lambda
-  cp template.yaml "$dir"
-  mkdir "$dir/fake" "$dir/dist/videos"
-  ln -s "$(type -P true)" "$dir/fake/go"
-  ln -s "$(type -P false)" "$dir/fake/docker"
-  touch "$dir"/dist/videos{/bootstrap,.zip}
-  template=$(sed -n '/^.default.local_start_api/,/^$/s/^template_file = "\(.*\)"/\1/p' samconfig.toml)
-  for architecture in arm64 x86_64; do
-    PATH=$dir/fake:$PATH "$dir/scripts/build/lambda.sh" $architecture >/dev/null
-    want $architecture "$(grep -cF "AllowedValues: [$architecture]" "$dir/$template")" 1
-  done
-}
-
 test_progress_keeps_errors_and_the_status() {
   local out status=0
   out=$(scripts/build/progress.sh building bash -c 'echo internal/cpu; echo "# a/b" >&2; echo "x.go:1: wrong" >&2; exit 3' 2>&1) || status=$?

@@ -23,10 +23,12 @@ case $architecture in
   *) die "ARCH=$architecture: expected arm64, x86_64 or own" ;;
 esac
 folder=${2:-dist/videos}
+sam_folder=.aws-sam/build
+[[ ${ARTIFACTS_DIR:-} != */VideosFunction ]] || sam_folder=${ARTIFACTS_DIR%/*} # follows sam build --build-dir
 
 case ${VERSIONS:-off} in
-  on) versions="s/AutoPublishCodeSha256: .*/AutoPublishCodeSha256: \"$(date +%s)\"/" ;;
-  off) versions='/# \[versions/,/# versions\]/d' ;;
+  on) versions=true ;;
+  off) versions=false ;;
   *) die "VERSIONS=$VERSIONS: expected on or off" ;;
 esac
 
@@ -43,9 +45,8 @@ compile "$system" $goarch "$folder/bootstrap"
 GOOS='' GOARCH='' go run github.com/aws/aws-lambda-go/cmd/build-lambda-zip -o "$folder.zip" "$folder/bootstrap" 2>&1 |
   sed '/ wrote /d' >&2
 say "$(cksum <"$folder.zip") ${VERSION:-} ${COMMIT:-}" >"$folder.cksum"
-sed -e "$versions" -e '/# \[parameters/,/# parameters\]/d' \
-  -e "/^  Architecture:/,/^  [^ ]/ { s/Default: .*/Default: $architecture/; s/AllowedValues: .*/AllowedValues: [$architecture]/; }" \
-  -e "s|CodeUri: .*|CodeUri: $(basename "$folder")|" -e '/ProjectRootDirectory: /d' template.yaml >"$folder.yaml"
+CGO_ENABLED=0 GOOS='' GOARCH='' GOFLAGS='' go run -trimpath ./scripts/build/internal/samcopy -architecture $architecture \
+  -versions=$versions -built "$sam_folder" "$folder"
 say "$folder/bootstrap: $system/$goarch, $(($(wc -c <"$folder/bootstrap") / 1000)) kB; zipped $(($(wc -c <"$folder.zip") / 1000)) kB"
 [ "$folder" -ef dist/videos ] || exit 0
 cp scripts/build/sam/videos.mk dist/videos/Makefile

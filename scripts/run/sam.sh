@@ -41,6 +41,13 @@ need_python() {
   python=$(sed -n '1s/^#!//p' "$(command -v "$sam")")
 }
 
+# build_additions TEMPLATE builds the user's functions and layers, if a generated template has any. That also builds
+# dist/videos again.
+build_additions() {
+  grep -q '# from sam build' "$1" && scripts/build/may-rebuild.sh || return 0
+  "${sam:-sam}" build --template-file template.yaml
+}
+
 network=${NETWORK:-main-net}
 has_network() { docker network inspect "$network" >/dev/null 2>&1; }
 
@@ -49,8 +56,12 @@ case ${1:-} in
   prepare)
     [ ! -e dist/videos.yaml ] || scripts/run/sam.sh copy
     command -v sam >/dev/null && has_network || exit 0
-    if scripts/build/may-rebuild.sh; then exec make -s -C scripts/build/sam rebuild; fi
-    say "the Lambda in dist/videos stays as you built it; after an edit, run sam build"
+    if scripts/build/may-rebuild.sh; then
+      make -s -C scripts/build/sam rebuild
+      build_additions dist/videos.yaml
+    else
+      say "the Lambda in dist/videos stays as you built it; after an edit, run sam build"
+    fi
     exit
     ;;
   copy) # behind a symbolic link, sam would look for the code in the wrong folder
@@ -87,6 +98,7 @@ sam=sam
 command -v sam >/dev/null || need_sam
 [ "${1:-}" != check ] || exit 0
 
+build_additions dist/sam-local/videos.yaml
 note_skipped_brokers
 # sam prefers this variable to the template's parameter KafkaBrokers, but localhost does not work in a container.
 export KAFKA_BROKERS=$outside
@@ -104,10 +116,12 @@ fi
 
 # sam passes on only the variables that its template lists.
 template=dist/sam-local/videos-$port.yaml
+ours='/^  VideosFunction:/,/^  [^ ]/'
+listed=$(sed -n "${ours}p" dist/sam-local/videos.yaml)
 for name in $(given_settings); do
-  grep -q "^ *$name:" dist/sam-local/videos.yaml || say "          $name: ''"
+  grep -q "^ *$name:" <<<"$listed" || say "          $name: ''"
 done >"$template.names"
-sed "/^        Variables:/r $template.names" dist/sam-local/videos.yaml >"$template"
+sed -e "$ours{" -e "/^        Variables:/r $template.names" -e '}' dist/sam-local/videos.yaml >"$template"
 exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file "$template" \
   --docker-network "$network" --port "$port" \
   --parameter-overrides "KafkaBrokers=kafka.broker.1.local:9092 LambdaRuntime=${LAMBDA_RUNTIME:-provided.al2}" "$@"

@@ -34,7 +34,7 @@ function xml(value) {
 
 // mockAws returns a server that lets "serverless deploy" update a stack, and notes each write in changes. The stack's
 // function has the given Variables, unless asking for it ends in the given failure. Its reservation, deployed.reserved,
-// follows each uploaded template.
+// follows each uploaded template. deployed.configuration has its further properties, whose layers follow updates.
 module.exports = function mockAws(deployed, changes) {
   const { Variables, firewall, failure } = deployed;
   return http.createServer(async (request, response) => {
@@ -45,10 +45,15 @@ module.exports = function mockAws(deployed, changes) {
     const form = new URLSearchParams(body);
     const action = form.get('Action');
     if (!/^(get|head|describe|list)/i.test(action ?? request.method)) changes.push(action ?? request.url);
-    if (request.url.endsWith(`/functions/${stack}-videos`)) {
+    if (request.url.endsWith('/configuration')) {
+      const { Layers } = JSON.parse(body);
+      if (Layers) deployed.configuration.Layers = Layers.map((Arn) => ({ Arn }));
+      response.end('{}');
+    } else if (new RegExp(`/functions/${stack}-\\w+$`).test(request.url)) {
       if (failure) response.writeHead(400, { 'x-amzn-ErrorType': failure });
       const Concurrency = { ReservedConcurrentExecutions: deployed.reserved };
-      response.end(JSON.stringify({ Configuration: { Environment: { Variables } }, Concurrency }));
+      const Configuration = { State: 'Active', LastUpdateStatus: 'Successful', Environment: { Variables }, ...deployed.configuration };
+      response.end(JSON.stringify({ Configuration, Concurrency }));
     } else if (form.get('LogicalResourceId') === 'Firewall' && !firewall) {
       const missing = { Code: 'ValidationError', Message: `Resource Firewall does not exist for stack ${stack}` };
       response.writeHead(400).end(xml({ ErrorResponse: { Error: missing } }));

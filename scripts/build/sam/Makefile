@@ -5,7 +5,7 @@ root := $(shell dirname "$(strip $(MAKEFILE_LIST))")/../../..
 # Keep the choices of the last "make build-lambda", which may be meant for AWS.
 built := "$(root)/dist/videos.yaml"
 export ARCH     ?= $(or $(shell sed -n '/^  Architecture:/,/Default:/s/.*Default: //p' $(built) 2>/dev/null),own)
-export VERSIONS ?= $(shell grep -qs AutoPublishAlias $(built) && echo on)
+export VERSIONS ?= $(shell sed -n '/^  VideosFunction:/,/^  [A-Za-z]/p' $(built) 2>/dev/null | grep -q AutoPublishAlias && echo on)
 
 .PHONY: build-VideosFunction
 build-VideosFunction: rebuild

@@ -4,6 +4,9 @@ here := $(shell dirname "$(strip $(MAKEFILE_LIST))")
 
 .PHONY: build-VideosFunction
 build-VideosFunction:
+	@if grep -qs '# from sam build' "$(here).yaml"; then \
+		echo "dist/videos.yaml lacks the sources of your own functions: run sam build -t template.yaml" >&2; exit 1; \
+	fi
 	@if "$(here)/../../scripts/build/may-rebuild.sh" 2>/dev/null; then \
 		$(MAKE) -s -C "$(here)/../../scripts/build/sam" rebuild; \
 	else \

@@ -1,0 +1,58 @@
+// Samcopy writes FOLDER.yaml, the copy of template.yaml that deploys the executable in FOLDER:
+//
+//	samcopy -architecture arm64 [-versions] [-built .aws-sam/build] FOLDER
+//
+// It runs in the repository's root, and prints what the user must know about their own resources.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+)
+
+func main() {
+	log.SetFlags(0)
+	var b build
+	flag.StringVar(&b.architecture, "architecture", "arm64", "the executable's architecture, arm64 or x86_64")
+	flag.StringVar(&b.samFolder, "built", ".aws-sam/build", "the folder that sam build fills")
+	versions := flag.Bool("versions", false, "publish a version of the function for this build")
+	flag.Parse()
+	if flag.NArg() != 1 {
+		log.Fatal("usage: samcopy [FLAG…] FOLDER")
+	}
+	b.folder = flag.Arg(0)
+	if *versions {
+		b.version = strconv.FormatInt(time.Now().Unix(), 10)
+	}
+	if err := run(b); err != nil {
+		log.Fatalf("copy template.yaml to %s.yaml: %v", b.folder, err)
+	}
+}
+
+func run(b build) error {
+	source, err := os.ReadFile("template.yaml")
+	if err != nil {
+		return err
+	}
+	root, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	b.root, err = filepath.EvalSymlinks(root) // as sam does
+	if err != nil {
+		return err
+	}
+	text, notes, err := b.copyTemplate(source)
+	if err != nil {
+		return err
+	}
+	for _, note := range notes {
+		fmt.Println(note) // sam build hides the standard error of a build that succeeds
+	}
+	return os.WriteFile(b.folder+".yaml", text, 0o644)
+}
