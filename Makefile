@@ -242,6 +242,12 @@ test-web: build ## the page: unit tests, then browsers against the real programs
 check-web: ## fail if the committed page, web/dist, differs from a fresh build
 	@scripts/build/web.sh check
 
+.PHONY: test-lambda
+test-lambda: ## the part of check-platform that each change must pass: SAM and the Serverless Framework, against mocks of AWS
+	@scripts/build/deps.sh go
+	@scripts/run/serverless.sh check
+	@echo sam serverless | xargs -n 1 -P 2 scripts/test/check-platform.sh
+
 .PHONY: check-platform
 check-platform: ## check what would be deployed: template.yaml, serverless.yml, the compose files, deploy/kubernetes
 	@scripts/build/deps.sh go
@@ -396,7 +402,7 @@ clean: ## remove everything built or fetched: dist/
 	rm -rf dist
 
 .PHONY: clean-data
-clean-data: ## remove all state: data/, and the containers and volumes of the fleet
+clean-data: ## remove all state: data/, and the containers and volumes of the fleet, which all clones on this machine share
 	@$(ENV) scripts/run/clean-data.sh
 
 define USAGE

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks what would be deployed, without deploying it:  scripts/test/check-platform.sh [STEP…]
-#   sam         runs sam validate --lint on template.yaml, and checks what AWS's translator makes of that file
+#   sam         lints template.yaml, and checks what AWS's translator makes of it, and what each kind of build uploads
 #   checkov     scans template.yaml for security risks, except those in deploy/lambda/checkov.yaml. Fetches 220 MB once
 #   serverless  tests the plugin that runs the Lambda, and checks what "serverless package" makes of serverless.yml
 #   viewers     sends the likes of a viewer and a guest through SAM's router and emulator, and through serverless
@@ -15,6 +15,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
+unset PYTHONDONTWRITEBYTECODE         # sam is installed without bytecode, and would compile itself at each start
 
 [ $# -gt 0 ] || set -- sam checkov serverless viewers compose kubernetes types
 
@@ -62,11 +63,7 @@ apiserver() {
 failed=()
 for step in "$@"; do
   case $step in
-    sam)
-      scripts/run/sam.sh validate &&
-        scripts/run/sam.sh python -m unittest discover --start-directory deploy/lambda --pattern '*_test.py' ||
-        failed+=(sam)
-      ;;
+    sam) scripts/run/sam.sh python -m unittest discover --verbose --start-directory deploy/lambda --pattern '*_test.py' || failed+=(sam) ;;
     checkov) risks || failed+=(checkov) ;;
     serverless) scripts/run/serverless.sh test || failed+=(serverless) ;;
     viewers) viewers || failed+=(viewers) ;;
