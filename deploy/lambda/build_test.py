@@ -103,6 +103,7 @@ class Checkout(unittest.TestCase):
     def install_serverless(self):
         subprocess.run([ROOT / "scripts/run/serverless.sh", "check"], check=True)
         (self.folder / "node_modules").symlink_to(ROOT / "node_modules")
+        self.env["SLS_SCHEMA_CACHE_BASE_DIR"] = str(ROOT / "dist")  # compiling the schema takes seconds
 
     def uploaded(self, uri):
         return zipfile.ZipFile(io.BytesIO(self.aws.uploads[uri.rpartition("/")[2]]))

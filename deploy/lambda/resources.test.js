@@ -41,7 +41,13 @@ before(() => {
 });
 
 // These variables replace the environment, so that no profile or proxy can lead to AWS.
-const offline = { AWS_EC2_METADATA_DISABLED: 'true', SAM_CLI_TELEMETRY: '0', SLS_TELEMETRY_DISABLED: '1' };
+const offline = {
+  HOME: folder,
+  AWS_EC2_METADATA_DISABLED: 'true',
+  SAM_CLI_TELEMETRY: '0',
+  SLS_TELEMETRY_DISABLED: '1',
+  SLS_SCHEMA_CACHE_BASE_DIR: path.join(folder, 'cache'), // in this HOME, each run would delete it, and take three times as long
+};
 const idle = mockAws({}, []); // packaging asks AWS nothing
 before(async () => {
   await once(idle.listen(0, '127.0.0.1').unref(), 'listening');
@@ -53,7 +59,7 @@ function serverless(...params) {
   const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
   for (const param of params) args.push('--param', param);
   // A deployment must ignore the two variables below, which are meant for programs that run on this machine.
-  const env = { HOME: folder, ...offline, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
+  const env = { ...offline, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
   execFileSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' });
   const text = fs.readFileSync(path.join(folder, 'packaged', 'cloudformation-template-update-stack.json'), 'utf8');
   return JSON.parse(text);
@@ -299,7 +305,6 @@ async function deploys(expected, deployed, args = '') {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const env = {
     ...offline,
-    HOME: folder,
     AWS_ENDPOINT_URL: `http://127.0.0.1:${server.address().port}`,
     AWS_ACCESS_KEY_ID: 'a',
     AWS_SECRET_ACCESS_KEY: 'b',
