@@ -8,7 +8,6 @@ package main
 import (
 	"flag"
 	"fmt"
-	"log"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -16,21 +15,22 @@ import (
 )
 
 func main() {
-	log.SetFlags(0)
 	var b build
 	flag.StringVar(&b.architecture, "architecture", "arm64", "the executable's architecture, arm64 or x86_64")
 	flag.StringVar(&b.samFolder, "built", ".aws-sam/build", "the folder that sam build fills")
 	versions := flag.Bool("versions", false, "publish a version of the function for this build")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		log.Fatal("usage: samcopy [FLAG…] FOLDER")
+		fmt.Fprintln(os.Stderr, "usage: samcopy [FLAG…] FOLDER")
+		os.Exit(2)
 	}
 	b.folder = flag.Arg(0)
 	if *versions {
 		b.version = strconv.FormatInt(time.Now().Unix(), 10)
 	}
 	if err := run(b); err != nil {
-		log.Fatalf("copy template.yaml to %s.yaml: %v", b.folder, err)
+		fmt.Fprintf(os.Stderr, "copy template.yaml to %s.yaml: %v\n", b.folder, err)
+		os.Exit(1)
 	}
 }
 
