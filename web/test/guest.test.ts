@@ -109,6 +109,16 @@ test('the watch in with-watch.json takes a late like back', async () => {
   expect(pairs()).toEqual([`${who} cat`, `${who} dog`])
 })
 
+test('the watch in with-watch.json leaves a later like alone, and is removed', async () => {
+  const who = restore('with-watch.json')
+  await pass(minutes)
+  servers.pairs.add(`${who} owl`)
+  await visit()
+  await pass(2 * minutes)
+  expect(pairs()).toEqual([`${who} cat`, `${who} dog`, `${who} owl`])
+  expect([...storage.keys()].filter((key) => / watch .*owl/.test(key))).toEqual([])
+})
+
 test('a guest without a secret can like while its token is refused, and has each like once afterwards', async () => {
   const who = restore('3b7bb7e1.json')
   await visit()

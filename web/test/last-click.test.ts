@@ -1,5 +1,6 @@
 // The model of choice.test.ts has tabs that stay open. This one has whole pages that come and go, and APIs in which
 // writes wait, as while a broker fails. Writes keep their order in one API, and overtake those in another.
+// A second device and the site's server change the like without this browser's knowledge.
 
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { fire, freeze, leave, minutes, open, pass, problem, servers, storage, tokenOf } from './fakes'
@@ -9,6 +10,7 @@ import { Viewer } from '../client/src/viewer'
 const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 100) }, (_, i) => i + 1)
 const step = 250
 const deadline = 25_000
+const watchEnds = 70_000 // a minute after a write is lost, plus the time for the last read
 
 /** What becomes of a write. With `fails`, it gets status 503 at once, and arrives all the same. */
 type Route = { api: number; wait: number; fails?: boolean }
@@ -16,15 +18,18 @@ type Write = { api: number; at: number; arrive: () => Promise<Response>; answer?
 
 let route: () => Route
 let waiting: Write[]
+let sent: number // how many writes the browser has sent
 
 beforeEach(() => {
   Object.assign(document, { hidden: false })
   servers.guests = 0
   waiting = []
+  sent = 0
   vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
     const arrive = () => servers.fetch(url, init)
     const writes = init.method === 'PUT' || init.method === 'DELETE' || String(init.body).includes('"like"')
     if (!writes) return arrive()
+    sent++
     const { api, wait, fails } = route()
     const at = Math.max(Date.now() + wait, ...waiting.filter((write) => write.api === api).map((write) => write.at))
     return new Promise((answer) => {
@@ -65,15 +70,26 @@ function delayNext(): void {
 }
 
 const liked = (): boolean => servers.pairs.size > 0
-const watches = (): string[] => [...storage.keys()].filter((key) => key.includes(' watch '))
+const entries = (kind: string): string[] => [...storage.keys()].filter((key) => key.includes(` ${kind} `))
+const watches = (): string[] => entries('watch')
+
+/** Waits until each click has a receipt. Earlier writes may still wait in an API. */
+async function confirm(): Promise<void> {
+  while (entries('click').length > 0) await run(step)
+}
 
 describe.for(['ann', 'guest'])('%s', (who) => {
   const options = who === 'guest' ? {} : { token: () => tokenOf(who) }
+  const viewer = who === 'guest' ? 'guest1' : who
   let page: ReturnType<typeof open>
 
   async function visit(): Promise<void> {
     page = open(options)
     await run(step)
+  }
+
+  function visitWithoutButton(): void {
+    new Viewer({ gateway: 'http://likes.example', ...options })
   }
 
   /** Clicks, and returns whether that was a like. */
@@ -131,14 +147,56 @@ describe.for(['ann', 'guest'])('%s', (who) => {
     expect([liked(), page.shown()]).toMatchObject([last, { liked: last, pending: false, error: undefined }])
   })
 
-  test.for(seeds)('with two APIs, the last click wins when the visitor returns to any page; seed %d', async (seed) => {
+  test.for(seeds)('with two APIs, the last click wins when the visitor soon returns to any page; seed %d', async (seed) => {
     const last = await browse(seed, 2)
     await close()
     await run(deadline)
-    await pass(30 * minutes)
-    new Viewer({ gateway: 'http://likes.example', ...options })
-    await run(minutes)
+    visitWithoutButton()
+    await run(3 * minutes)
     expect(liked()).toBe(last)
+  })
+
+  describe.for(['a click on another device', 'an erasure'])('%s stands', (change) => {
+    /** Makes the change, lets the visitor come back, and checks that the browser writes nothing. */
+    async function expectToStand(last: boolean, comeBack: () => unknown): Promise<void> {
+      const like = change !== 'an erasure' && !last
+      const path = change === 'an erasure' ? '' : '/likes/cat'
+      const headers = { authorization: `Bearer ${tokenOf(viewer)}` }
+      await servers.fetch(`http://api.example/viewers/me${path}`, { method: like ? 'PUT' : 'DELETE', headers })
+      sent = 0
+      await comeBack()
+      await run(minutes)
+      await visit()
+      expect([sent, liked(), page.shown(), watches()]).toMatchObject([0, like, { liked: like, error: undefined }, []])
+    }
+
+    test.for(seeds)('when the visitor returns after the watch; seed %d', async (seed) => {
+      const last = await browse(seed, 2)
+      await confirm()
+      const back = await close()
+      await run(seed % 2 ? watchEnds : 10 * minutes)
+      await expectToStand(last, [visit, visitWithoutButton, back][seed % 3]!)
+    })
+
+    test.for(seeds)('when an open page becomes visible after the watch; seed %d', async (seed) => {
+      const last = await browse(seed, 2)
+      do {
+        await confirm()
+        sent = 0
+        await run(watchEnds)
+      } while (sent > 0)
+      await expectToStand(last, () => fire('visibilitychange'))
+    })
+
+    test('when a page wakes up that slept through the watch', async () => {
+      route = () => ({ api: 0, wait: 0 })
+      await visit()
+      await click()
+      await overtake()
+      waiting = []
+      vi.setSystemTime(Date.now() + 2 * minutes)
+      await expectToStand(true, () => fire('visibilitychange'))
+    })
   })
 
   test.for(seeds)('with one API, the last click wins although the visitor never returns; seed %d', async (seed) => {
@@ -180,14 +238,14 @@ describe.for(['ann', 'guest'])('%s', (who) => {
     await overtake()
     await run(3 * minutes)
     expect([liked(), watches()]).toEqual([false, []])
-    servers.pairs.add(`${who === 'guest' ? 'guest1' : who} cat`)
+    servers.pairs.add(`${viewer} cat`)
     await close()
     await visit()
     await run(minutes)
     expect(page.shown().liked).toBe(true)
   })
 
-  test('a watch is not for another user, and ends after an hour', async () => {
+  test('a watch is not for another user, and ends after a minute', async () => {
     await overtake()
     await close()
     servers.pairs.add('bob cat')
@@ -195,7 +253,6 @@ describe.for(['ann', 'guest'])('%s', (who) => {
     await run(minutes)
     expect(servers.asked).not.toContain('DELETE bob cat')
     await close()
-    await pass(60 * minutes)
     await visit()
     expect(watches()).toEqual([])
   })
@@ -208,7 +265,7 @@ describe.for(['ann', 'guest'])('%s', (who) => {
     void page.viewer[call]('cat')
     await run(1000)
     await close()
-    await run(minutes)
+    await run(deadline)
     await visit()
     await run(minutes)
     expect(liked()).toBe(false)

@@ -36,11 +36,6 @@ const watchEvery = 5000 // between reads while such a write could undo a click
 const pause = { first: 500, last: 30_000 }
 const longestWait = 60_000 // a click without `until` fails at once if Retry-After asks for more
 
-/** Reports whether a lost write may undo a click that is still tried, or may have undone it unseen. */
-export function contested({ click, lost }: Watch, now: number): boolean {
-  return !!click?.until && now < click.until && lost.some(({ liked, at }) => liked !== click.liked && at <= click.at)
-}
-
 /**
  * Whether one viewer likes one video, as one tab sees it. A click shows at once, is written, and is then verified by a
  * read with the write's receipt. Only one write is under way at a time, so clicks arrive in order. The exceptions are
@@ -54,7 +49,7 @@ export class Choice {
   #at = 0 // of the last click, failed or not
   #stage: 'idle' | 'write' | 'await' | 'verify' = 'idle' // 'await' is for another page's unanswered write
   #awaited: Lost | undefined // that write; no read is sent before its `until`
-  #writing: { click: Click; sent: number; covers: number; crossed: boolean } | undefined // `covers` counts the older receipts
+  #writing: { click: Click; covers: number; crossed: boolean } | undefined // `covers` counts the older receipts
   #underWay: Click | undefined // the newest write, from `next` or `leave`, until an answer comes
   #reading: Read | undefined // the read whose answer still counts
   #receipts: string[] = [] // they are opaque and so have no order: each is read in turn
@@ -64,8 +59,7 @@ export class Choice {
   #readAt = 0
   #writes = 0 // since the click was made or last confirmed
   #misses = 0 // failed reads in a row
-  #lost: Lost[] = [] // the last lost like and unlike of any tab
-  #checkedAt = 0 // a lost write that had to arrive by then has been read or overwritten
+  #lost: Lost[] = [] // the last lost like and unlike of any tab, until a read shows how they have ended
   #clickError: LikeError | undefined
   #readError: LikeError | undefined
 
@@ -96,7 +90,7 @@ export class Choice {
 
   get watch(): Watch {
     const written = this.#stage !== 'write' && this.#click?.until
-    return { at: this.#at, click: written ? this.#click : undefined, lost: this.#lost.filter(({ until }) => this.#checkedAt < until) }
+    return { at: this.#at, click: written ? this.#click : undefined, lost: this.#lost }
   }
 
   /** Whether a click waits for another attempt. */
@@ -123,7 +117,7 @@ export class Choice {
 
   /** Reports whether there is work left even if nobody looks at the button. */
   busy(now: number): boolean {
-    return this.pending || contested(this.watch, now) || this.#lost.some(({ until }) => now < until + watchEvery)
+    return this.pending || this.#lost.some(({ until }) => now < until + watchEvery)
   }
 
   /** Shows what the page was rendered with, until the server answers. */
@@ -184,7 +178,7 @@ export class Choice {
     const click = this.#click!
     if (hidden && this.#writing?.click === click) return undefined
     if (this.#writing) this.#lose({ ...this.#writing.click, until: now + lateness })
-    const opposed = this.watch.lost.some(({ liked }) => liked !== click.liked)
+    const opposed = this.#lost.some(({ liked }) => liked !== click.liked)
     const ready = this.#writes === 0 && now >= this.#notBefore
     if (this.#underWay?.liked === click.liked || !(opposed || ready)) return undefined
     this.#lose({ ...click, until: now + lateness })
@@ -246,13 +240,13 @@ export class Choice {
     }
     this.#writes++
     this.#underWay = this.#click
-    this.#writing = { click: this.#click!, sent: now, covers: this.#receipts.length, crossed: false }
+    this.#writing = { click: this.#click!, covers: this.#receipts.length, crossed: false }
     return { write: this.#click! }
   }
 
   /** Takes in the receipt of the write, or its error. */
   wrote(result: string | LikeError, now: number): News | undefined {
-    const { click, sent, covers, crossed } = this.#writing!
+    const { click, covers, crossed } = this.#writing!
     const current = click.liked === this.#click!.liked
     this.#writing = undefined
     this.#underWay = undefined
@@ -260,7 +254,6 @@ export class Choice {
     this.#failing = typeof result !== 'string'
     if (typeof result === 'string') {
       this.#receipts.splice(0, covers, result)
-      this.#checkedAt = sent
       this.#known = click.liked
       if (current && !crossed) this.#stage = 'verify'
       return { click: current ? this.#click! : click, receipt: result }
@@ -325,15 +318,15 @@ export class Choice {
     this.#known = liked
     // The read that finds a late write may itself be delayed, hence the margin.
     const byLost = this.#lost.some((lost) => lost.liked === liked && lost.at <= this.#at && sent < lost.until + lateness)
-    const unwatched = contested(this.watch, sent) // no page may have been open when the write arrived
-    this.#checkedAt = sent
-    if (undone && (byLost || unwatched) && (this.#writes < attempts || now < (this.#click!.until ?? 0))) {
+    // Once a lost write can no longer arrive, any further change is another device's, or an erasure.
+    this.#lost = this.#lost.filter(({ until }) => sent < until)
+    if (undone && byLost && (this.#writes < attempts || now < (this.#click!.until ?? 0))) {
       this.#writeAt = Math.max(this.#writeAt, now + this.#pause(this.#writes, 0))
       return this.#write()
     }
     if (undone && !liked && this.pending) this.#clickError = new LikeError('refused', 'the like was not counted; the viewer may be at a limit')
     if (!undone) this.#writes = 0
-    if (this.#lost.some((lost) => lost.liked !== liked && sent < lost.until)) this.#readAt = now + watchEvery
+    if (this.#lost.some((lost) => lost.liked !== liked)) this.#readAt = now + watchEvery
     this.#stage = 'idle'
   }
 

@@ -1,7 +1,7 @@
 // What a Viewer keeps in the browser, so that it outlives the page: unsent clicks, recent ones, watches and a guest.
 
 import { attempt } from './attempt.js'
-import { contested, type Click, type Trace, type Watch } from './choice.js'
+import type { Click, Trace, Watch } from './choice.js'
 import type { Held } from './count.js'
 import { page } from './page.js'
 
@@ -127,9 +127,10 @@ export class Watches {
     this.#shelf = new Shelf(gateway, 'watch')
   }
 
+  /** Returns a watch, with those of its lost writes that can still arrive. */
   get(pair: Pair, now: number): Watch | undefined {
     const watch = this.#shelf.get<Watch>(nameOf(pair))
-    return watch && isNeeded(watch, now) ? watch : undefined
+    return watch && isNeeded(watch, now) ? { ...watch, lost: watch.lost.filter(({ until }) => now < until) } : undefined
   }
 
   /** Sets a watch, or removes it if it is over. */
@@ -144,11 +145,12 @@ export class Watches {
 
   /** Returns the pairs whose clicks a late write may undo, and removes the watches that are over. */
   contested(now: number): Pair[] {
-    return this.#shelf.sift<Pair & Watch>((watch) => isNeeded(watch, now)).filter((watch) => contested(watch, now))
+    return this.#shelf.sift<Pair & Watch>((watch) => isNeeded(watch, now))
+      .filter(({ click, lost }) => click && lost.some(({ liked }) => liked !== click.liked))
   }
 }
 
 // A lost write that agrees with the last click can still undo the next one.
-const isNeeded = (watch: Watch, now: number): boolean => !!attempt(() => contested(watch, now) || watch.lost.some(({ until }) => now < until))
+const isNeeded = (watch: Watch, now: number): boolean => !!attempt(() => watch.lost.some(({ until }) => now < until))
 
 const nameOf = ({ who, id }: Pair): string => JSON.stringify([who, id])
