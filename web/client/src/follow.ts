@@ -1,7 +1,7 @@
 import { Backoff } from './backoff.js'
-import type { Freshness } from './gateway.js'
 import { validIds, type ErrorListener, type VideoIds } from './ids.js'
 import { Stream } from './stream.js'
+import type { Freshness } from './types.js'
 
 /** A video's likes of all time. `total` is below zero if more likes were taken back than sent. */
 export type Total = {

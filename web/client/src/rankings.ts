@@ -1,6 +1,6 @@
 // This module gives the rankings of windows and of dates one shape.
 
-import type { Freshness, Ranking, TrendingQuery } from './gateway.js'
+import type { Freshness, Ranking, TrendingQuery } from './types.js'
 
 type Both = { now: Ranking; last: Ranking }
 

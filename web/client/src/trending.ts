@@ -1,8 +1,8 @@
 import { Backoff } from './backoff.js'
-import type { Freshness, Ranking, TrendingQuery } from './gateway.js'
 import { logOnce } from './log.js'
 import { matches, rankingsOf, type RankingResponse } from './rankings.js'
 import { Stream } from './stream.js'
+import type { Freshness, Ranking, TrendingQuery } from './types.js'
 
 export type { TrendingQuery }
 

@@ -1,5 +1,5 @@
 import { Following, type Source, type Total } from './follow.js'
-import type { Freshness, VideoCounts, WindowCount, WindowName } from './gateway.js'
+import type { Freshness, VideoCounts, WindowCount, WindowName } from './types.js'
 
 /** The current likes of a video. */
 export type Likes = Total & {
