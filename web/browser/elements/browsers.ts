@@ -62,6 +62,17 @@ async function firefox(extraPrefsFirefox = {}): Promise<Tab> {
   }
 }
 
+// Outside a task of the page, WebKit would run microtasks in the middle of the script. If Back restores a cached page
+// before that task, the driver neither answers nor times out, so the script must fail by itself.
+const runInTask = `return new Promise((resolve, reject) => {
+  const left = () => reject(new Error('the page was left'))
+  addEventListener('pagehide', left)
+  new Promise((done) => setTimeout(done, 0, arguments[0]))
+    .then((text) => (0, eval)(text))
+    .then(resolve, reject)
+    .finally(() => removeEventListener('pagehide', left))
+})`
+
 async function webkit(): Promise<Tab> {
   const [home, [port]] = [mkdtempSync(join(tmpdir(), 'like-counter-')), await freePorts(1)]
   const screen = spawn('Xvfb', ['-displayfd', '1', '-screen', '0', '1024x768x24', '-nolisten', 'tcp', '-fbdir', home], { stdio: ['ignore', 'pipe', 'ignore'] })
@@ -89,8 +100,7 @@ async function webkit(): Promise<Tab> {
   }
   return {
     goto: (url) => send('/url', { url }),
-    // Outside a task of the page, WebKit would run microtasks in the middle of the script.
-    run: (script) => send('/execute/sync', { script: 'return new Promise((done) => setTimeout(done, 0, arguments[0])).then((text) => (0, eval)(text))', args: [script] }),
+    run: (script) => send('/execute/sync', { script: runInTask, args: [script] }),
     evaluate: (expression) => send('/execute/sync', { script: `return ${expression}`, args: [] }),
     click: (x, y) => send('/actions', { actions: [{ type: 'pointer', id: 'mouse', actions: [
       { type: 'pointerMove', x, y }, { type: 'pointerDown', button: 0 }, { type: 'pointerUp', button: 0 }] }] }),

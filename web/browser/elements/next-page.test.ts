@@ -96,7 +96,7 @@ const some: Case[] = [
 const moves = Object.keys(ways).flatMap((way) => ['unanswered', 200, 900].map((moment) => [way, moment] as Move))
 const all = some.flatMap(({ as }) => moves.map((move) => ({ as, like: move, unlike: move })))
 
-inBrowsers({ main: true, keepsPages: true, settings }, () => {
+inBrowsers({ main: true, keepsPages: true, settings }, (browser) => {
   // A lone like is committed at once. Only steady likes make it wait for the interval.
   let others: ReturnType<typeof setInterval>
   const likes: Promise<void>[] = []
@@ -113,5 +113,13 @@ inBrowsers({ main: true, keepsPages: true, settings }, () => {
     await filmed(true)
     await clickAndGo(as, true, like)
     await clickAndGo(as, false, unlike)
+  })
+
+  // `filmed` keeps asking while the visitor goes back.
+  test.runIf(browser === 'webkit')('a script that Back interrupts fails, and does not hang', async () => {
+    await site.visit('first')
+    await site.visit('second')
+    await expect(site.tab.run('new Promise(() => history.back())')).rejects.toThrow()
+    await site.until('document.body.textContent', 'first')
   })
 })
