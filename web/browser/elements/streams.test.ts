@@ -60,7 +60,44 @@ async function worksWithoutStream(): Promise<void> {
   expect(streamRequests()).not.toEqual([])
 }
 
+/** Returns a script that follows ten rankings. `ranked` has the total of the site's video in each, and `stops` ends them. */
+const tenRankings = (): string => `<script type="module">
+  import { LikeCounter } from '${site.gateway}/like-counter.js'
+  window.ranked = Array(10).fill(null)
+  window.stops = ranked.map((_, nth) => new LikeCounter('${site.gateway}').followTrending({ window: '10min', limit: 50 + nth }, ({ now, last }) => {
+    ranked[nth] = [...now.videos, ...last.videos].find(({ id }) => id === '${site.id}')?.total ?? 0
+  }))
+</script>`
+
 inBrowsers({ main: false, settings: { COUNTER_GATEWAY_CLIENTS: String(clients) } }, () => {
+  test('ten live rankings and a button work on one page over HTTP/1.1', async () => {
+    const open = openStreams()
+    const streamed = () => [...open].map(({ req }) => /totals|limit=\d+/.exec(req.url!)![0]).sort()
+    await site.visit(site.button + tenRankings())
+    await site.until('window.ranked', Array(10).fill(0))
+    await site.signIn() // the button comes last, and with another copy of the client
+    await site.shows('0')
+    await site.click()
+    await site.shows('♥1')
+    await site.until('ranked', Array(10).fill(1))
+    await eventually(streamed).toEqual(['limit=50', 'limit=51', 'limit=52', 'totals'])
+    await site.tab.run('stops.slice(0, 9).forEach((stop) => stop())')
+    await eventually(streamed).toEqual(['limit=59', 'totals'])
+  })
+
+  test('ten counters on a page and ten rankings in its frame leave a connection free', async () => {
+    const open = openStreams()
+    await site.visit(`<iframe srcdoc="${(hurried + tenRankings()).replaceAll('"', '&quot;')}"></iframe>${hurried}<script type="module">
+      import { LikeCounter } from '${site.gateway}/like-counter.js'
+      window.totals = Array(10).fill(null)
+      totals.forEach((_, nth) => new LikeCounter('${site.gateway}').follow('${site.id}', ({ total }) => (totals[nth] = total)))
+    </script>`)
+    await site.until('[window.totals, frames[0].ranked].flat()', Array(20).fill(0))
+    await site.like('ann')
+    await site.until('[totals, frames[0].ranked].flat()', Array(20).fill(1))
+    await eventually(() => open.size).toBe(5)
+  })
+
   test("under a site's service worker, each stream ends with its page", async () => {
     await installWorker()
     const open = openStreams()

@@ -22,12 +22,15 @@ export type Reader = {
   silent?: () => void
   /** Requests the data that the stream does not deliver. It is called regularly, even while the stream works. */
   poll: () => void
+  /** Whether the reader leaves the last of a page's streams to others. */
+  lowPriority?: boolean
 }
 
 const gather = 20 // milliseconds that `update` waits, so that components that mount together share one stream
 const sleptAfter = 5000 // milliseconds; if a timer is overdue by more than this, the computer has slept
 const connectsIn = 30_000 // milliseconds; a stream that delivers no first event in this time is replaced
 const missedBeats = 2 // a stream is dead once it has been silent for this many intervals between heartbeats
+const streamsOfPage = 4
 
 /**
  * Reports whether a service worker sees this page's requests. A worker that caches answers reads its copy of a stream
@@ -40,14 +43,21 @@ const connect = (url: string) => (hasServiceWorker() ? new PostedSource(url) : n
 
 const dataOf = (event: Event): unknown => JSON.parse((event as MessageEvent<string>).data)
 
+// The open streams of all copies of the client in this document.
+const shared = globalThis as unknown as Record<symbol, Set<Stream> | undefined>
+const streams = (shared[Symbol.for('like-counter streams')] ??= new Set<Stream>())
+
 /**
- * Reports whether this document may open a stream. A page and its first frame may; other frames only poll. Over
- * HTTP/1.1, six streams would take all of a browser's connections to the gateway. Frames cannot share a stream through
- * Web Locks or a BroadcastChannel if they are sandboxed or differ in origin, but any frame can see its own position.
+ * Reports whether this document may open another stream. Over HTTP/1.1, six streams would take all of a browser's
+ * connections to the gateway, and a script cannot see the protocol of another origin. So a page gets four, its first
+ * frame one, and all else polls. Frames cannot share a stream through Web Locks or a BroadcastChannel if they are
+ * sandboxed or differ in origin, but any frame can see its own position.
  */
-function mayStream(): boolean {
+function mayStream({ lowPriority }: Reader): boolean {
   const top = globalThis.window?.top
-  return !top || top === window || (top.length > 0 && top[0] === window)
+  if (!top) return true
+  if (top === window) return streams.size < (lowPriority ? streamsOfPage - 1 : streamsOfPage)
+  return top.length > 0 && top[0] === window && streams.size === 0
 }
 
 /**
@@ -61,7 +71,7 @@ export class Stream {
   readonly #reader: Reader
   readonly #pollEvery: number
   readonly #backoff = new Backoff()
-  #owed = false // whether a stream is to be opened when the backoff ends
+  #owed = false // whether a stream is to be opened once the backoff has ended and the page has room
   #source: EventSource | PostedSource | undefined
   #deadAt = Infinity // when the stream counts as dead, unless an event arrives before
   #begins: ReturnType<typeof setTimeout> | undefined
@@ -90,11 +100,12 @@ export class Stream {
   open(): boolean {
     this.#close()
     if (!this.opened) this.pollLater() // a new stream must not put off the poll of what it does not carry
-    this.#owed = this.#backoff.waits
+    this.#owed = this.#backoff.waits || !mayStream(this.#reader)
     const url = this.#reader.url()
-    const source = url && !this.#owed && mayStream() && attempt(() => connect(url))
+    const source = url && !this.#owed && attempt(() => connect(url))
     if (!source) return false
     this.#source = source
+    streams.add(this)
     this.#deadAt = Date.now() + connectsIn
     let beatEvery = Infinity // an older gateway sends no heartbeats, so its silence means nothing
     const heard = () => (this.#deadAt = Date.now() + missedBeats * beatEvery)
@@ -139,6 +150,7 @@ export class Stream {
   #close(): void {
     this.#source?.close()
     this.#source = undefined
+    streams.delete(this)
     this.#deadAt = Infinity
     this.works = false
   }

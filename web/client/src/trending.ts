@@ -39,6 +39,7 @@ export class FollowingTrending {
     },
     silent: () => this.#fresh(true),
     poll: () => void this.#poll(),
+    lowPriority: true, // a button's number comes first
   })
   readonly #backoff = new Backoff()
   #newest: Trending | undefined
