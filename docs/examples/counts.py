@@ -22,4 +22,5 @@ while True:
     if message.value() is None:  # the video was erased
         continue
     final = json.loads(message.value())
-    print(final["video_uid"], final["window_start"], final["count"])
+    gained = final["count"] - final.get("unlikes", 0)
+    print(final["video_uid"], final["window_start"], gained)

@@ -1,8 +1,8 @@
 import { build } from 'vite'
 
-/** Bundles the text of a module, whose imports are relative to this folder. */
+/** Bundles the text of a module, which may have JSX. Its imports are relative to this folder. */
 export async function bundle(source: string): Promise<string> {
-  const entry = new URL('app.js', import.meta.url).pathname
+  const entry = new URL('app.jsx', import.meta.url).pathname
   const built = await build({
     configFile: false,
     logLevel: 'error',

@@ -90,6 +90,27 @@ test('a page in React draws the likes of several videos, and the most liked ones
   await eventually(() => page.locator('body').innerText()).toBe('0 + 2, trending')
 })
 
+test("the manual's rankings show one like for a heart that was switched off and on ten times", async ({ here }) => {
+  const page = await here.open()
+  // With real clicks, a window could end between them.
+  const now = { videos: [{ id: 'cat', count: 11, unlikes: 10, total: 5 }] }
+  await page.route('**/trending/stream?*', (route) => route.abort())
+  await page.route('**/trending?*', (route) => route.fulfill({ json: { now, last: { videos: [] }, stale: false } }))
+  await visitExample(page, here)
+  await eventually(() => page.locator('#most b').innerText()).toBe('1')
+
+  const manual = readFileSync(new URL('../client/README.md', import.meta.url), 'utf8')
+  const hooks = /```jsx\n([^`]+)```/.exec(manual)![1]!
+    .replace('https://likes.example', here.origin)
+    .replace("'like-counter'", "'../client/src/index'")
+    .replace("'like-counter/react'", "'../client/src/react'")
+  const script = await bundle(`${hooks}
+    import { createRoot } from 'react-dom/client'
+    createRoot(document.body).render(<App />)`)
+  await page.goto(await here.site('<!doctype html><body></body><script type="module" src="/app.js"></script>', script))
+  await eventually(() => page.locator('li').innerText()).toBe('cat: 1')
+})
+
 test('a page in React hears of an invalid date, and gets no ranking', async ({ here }) => {
   const page = await here.open()
   const messages: string[] = []

@@ -58,7 +58,10 @@ export type History<W extends HistoryWindow = WindowName> = Freshness & {
 /** The likes of a video's closed minutes between `from` and `to`, which are the bounds that the gateway used. */
 export type Sum = Freshness & { id: string; from: string; to: string; complete_since: string; likes: number; unlikes?: number; late: number }
 
-/** Only a ranking of an hour or of days has `complete_since`. Likes from before it may be missing. */
+/**
+ * Videos are ranked by `count` minus `unlikes`. Only a ranking of an hour or of days has `complete_since`. Likes from
+ * before it may be missing.
+ */
 export type Ranking = {
   start: string
   end: string
