@@ -1,18 +1,18 @@
 // client/src/attempt.ts
-function Y(e) {
+function v(e) {
 	try {
 		return e();
 	} catch {}
 }
 // client/src/log.ts
-var is = /* @__PURE__ */ new Set();
-function n(e, t, ...n) {
-	is.has(String(t)) || (is.add(String(t)), console[e](t, ...n));
+var ts = /* @__PURE__ */ new Set();
+function cs(e, t, ...n) {
+	ts.has(String(t)) || (ts.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
 var r = globalThis.HTMLElement ?? Object;
 function i(e, t, ...n) {
-	let r = Y(() => {
+	let r = v(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
 	});
@@ -25,7 +25,7 @@ function i(e, t, ...n) {
 }
 var a = 30;
 function o(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && n("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && cs("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function s(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
@@ -33,7 +33,7 @@ function s(e, t, n) {
 var ee = (e) => e !== null && e !== "false", te = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
 function ne(e) {
 	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ne(e.getRootNode().host));
-	return Y(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
+	return v(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
 var re = /* @__PURE__ */ new WeakMap(), ie;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
@@ -179,63 +179,65 @@ function dt(e) {
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var en = 20, tn = 5e3, nn = 3e4, rn = 2, an = () => !!Y(() => navigator.serviceWorker.controller), on = (e) => JSON.parse(e.data), v = /* @__PURE__ */ new WeakMap(), sn = /* @__PURE__ */ new WeakMap(), y = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), cn = /* @__PURE__ */ new WeakSet(), ln = /* @__PURE__ */ new WeakMap(), un = class {
+var en = 20, tn = 5e3, nn = 3e4, rn = 2, an = 4, on = () => !!v(() => navigator.serviceWorker.controller), sn = (e) => JSON.parse(e.data), e = globalThis, y = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Set();
+function cn({ lowPriority: e }) {
+	let t = globalThis.window?.top;
+	return t ? t === window ? y.size < (e ? 3 : an) : t.length > 0 && t[0] === window && y.size === 0 : !0;
+}
+var b = /* @__PURE__ */ new WeakMap(), ln = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), un = /* @__PURE__ */ new WeakSet(), D = /* @__PURE__ */ new WeakMap(), dn = class {
 	constructor(e, t = 5e3) {
-		h(this, cn), _(this, "works", !1), c(this, v, void 0), c(this, sn, void 0), c(this, y, new le()), c(this, b, !1), c(this, x, void 0), c(this, S, 1e400), c(this, C, void 0), c(this, w, void 0), c(this, ln, () => {
-			d(C, this, void 0);
-			let e = u(v, this).wanted();
-			if (ot?.removeEventListener("visibilitychange", u(ln, this)), e && ot?.addEventListener("visibilitychange", u(ln, this)), e && !ot?.hidden) return u(v, this).begin();
-			l(cn, this, dn).call(this), clearTimeout(u(w, this)), d(w, this, void 0), u(v, this).end?.();
-		}), d(v, this, e), d(sn, this, t);
+		h(this, un), _(this, "works", !1), c(this, b, void 0), c(this, ln, void 0), c(this, x, new le()), c(this, S, !1), c(this, C, void 0), c(this, w, 1e400), c(this, T, void 0), c(this, E, void 0), c(this, D, () => {
+			d(T, this, void 0);
+			let e = u(b, this).wanted();
+			if (ot?.removeEventListener("visibilitychange", u(D, this)), e && ot?.addEventListener("visibilitychange", u(D, this)), e && !ot?.hidden) return u(b, this).begin();
+			l(un, this, er).call(this), clearTimeout(u(E, this)), d(E, this, void 0), u(b, this).end?.();
+		}), d(b, this, e), d(ln, this, t);
 	}
 	get opened() {
-		return u(w, this) !== void 0;
+		return u(E, this) !== void 0;
 	}
 	update() {
-		u(C, this) ?? d(C, this, setTimeout(u(ln, this), en));
+		u(T, this) ?? d(T, this, setTimeout(u(D, this), en));
 	}
 	open() {
-		l(cn, this, dn).call(this), this.opened || this.pollLater(), d(b, this, u(y, this).waits);
-		let e = u(v, this).url(), t = e && !u(b, this) && function() {
-			let e = globalThis.window?.top;
-			return !e || e === window || e.length > 0 && e[0] === window;
-		}() && Y(() => ((e) => an() ? new lt(e) : new EventSource(e))(e));
+		l(un, this, er).call(this), this.opened || this.pollLater(), d(S, this, u(x, this).waits || !cn(u(b, this)));
+		let e = u(b, this).url(), t = e && !u(S, this) && v(() => ((e) => on() ? new lt(e) : new EventSource(e))(e));
 		if (!t) return !1;
-		d(x, this, t), d(S, this, Date.now() + nn);
-		let n = 1e400, r = () => d(S, this, Date.now() + rn * n);
+		d(C, this, t), y.add(this), d(w, this, Date.now() + nn);
+		let n = 1e400, r = () => d(w, this, Date.now() + rn * n);
 		t.addEventListener("heartbeat", (e) => {
-			n = on(e).every, r();
+			n = sn(e).every, r();
 		});
-		for (let [e, n] of Object.entries(u(v, this).events)) t.addEventListener(e, (e) => {
-			this.works = !0, u(y, this).worked(), r(), n(on(e));
+		for (let [e, n] of Object.entries(u(b, this).events)) t.addEventListener(e, (e) => {
+			this.works = !0, u(x, this).worked(), r(), n(sn(e));
 		});
 		return t.onerror = () => {
-			an() && t.close(), t.readyState === 2 && u(y, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(S, this, Date.now() + nn);
+			on() && t.close(), t.readyState === 2 && u(x, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(w, this, Date.now() + nn);
 		}, !0;
 	}
-	pollLater(e = u(sn, this) * (1 + Math.random() / 2)) {
+	pollLater(e = u(ln, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(u(w, this)), d(w, this, setTimeout(() => {
+		clearTimeout(u(E, this)), d(E, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > u(S, this);
-			e && this.works && u(v, this).silent?.(), (e || u(b, this) || u(x, this)?.readyState === 2 || Date.now() > t + tn) && this.open(), u(v, this).poll();
+			let e = Date.now() > u(w, this);
+			e && this.works && u(b, this).silent?.(), (e || u(S, this) || u(C, this)?.readyState === 2 || Date.now() > t + tn) && this.open(), u(b, this).poll();
 		}, e));
 	}
 };
-function dn() {
-	u(x, this)?.close(), d(x, this, void 0), d(S, this, 1e400), this.works = !1;
+function er() {
+	u(C, this)?.close(), d(C, this, void 0), y.delete(this), d(w, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var er = 100, tr = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakSet(), nr = class {
+var tr = 100, nr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), rr = class {
 	constructor(e) {
-		h(this, I), c(this, T, void 0), c(this, E, /* @__PURE__ */ new Map()), c(this, D, void 0), c(this, O, new le()), c(this, k, /* @__PURE__ */ new Set()), c(this, A, /* @__PURE__ */ new Set()), c(this, j, /* @__PURE__ */ new Set()), c(this, M, 0), c(this, N, void 0), c(this, P, !1), c(this, F, 0), d(T, this, e), d(D, this, new un({
-			wanted: () => or.call(l(I, this)),
-			begin: () => l(I, this, rr).call(this),
+		h(this, z), c(this, O, void 0), c(this, k, /* @__PURE__ */ new Map()), c(this, A, void 0), c(this, j, new le()), c(this, M, /* @__PURE__ */ new Set()), c(this, N, /* @__PURE__ */ new Set()), c(this, P, /* @__PURE__ */ new Set()), c(this, F, 0), c(this, I, void 0), c(this, L, !1), c(this, R, 0), d(O, this, e), d(A, this, new dn({
+			wanted: () => sr.call(l(z, this)),
+			begin: () => l(z, this, ir).call(this),
 			end: () => this.end(),
-			url: () => u(j, this).size > 0 ? e.url([...u(j, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(I, this, lr).call(this, t(e))])),
+			url: () => u(P, this).size > 0 ? e.url([...u(P, this)]) : void 0,
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(z, this, ur).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => l(I, this, cr).call(this, (e) => !u(D, this).works || !u(j, this).has(e))
+			poll: () => l(z, this, lr).call(this, (e) => !u(A, this).works || !u(P, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -244,120 +246,120 @@ var er = 100, tr = 5e3, T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ti(i, e, t)))));
+		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ni(i, e, t)))));
 		for (let e of o) {
-			let n = u(E, this).get(e) ?? {
+			let n = u(k, this).get(e) ?? {
 				likes: void 0,
 				followers: /* @__PURE__ */ new Set(),
 				heard: -1e400
 			};
-			u(E, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
+			u(k, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
 		}
-		return u(D, this).update(), () => {
+		return u(A, this).update(), () => {
 			for (let e of a) clearTimeout(e);
 			for (let e of o) {
-				let t = u(E, this).get(e);
-				t?.followers.delete(i) && t.followers.size === 0 && u(E, this).delete(e);
+				let t = u(k, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && u(k, this).delete(e);
 			}
-			u(D, this).update();
+			u(A, this).update();
 		};
 	}
 	prefer(e) {
 		let t = { id: e };
-		return u(A, this).add(t), l(I, this, ar).call(this, er), () => void u(A, this).delete(t);
+		return u(N, this).add(t), l(z, this, or).call(this, tr), () => void u(N, this).delete(t);
 	}
 	end() {
-		clearTimeout(u(N, this)), d(N, this, void 0), d(M, this, 0);
+		clearTimeout(u(I, this)), d(I, this, void 0), d(F, this, 0);
 	}
 	async read(e, t) {
-		if (e.length === 0 || u(O, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : u(T, this).cachedFor), r = u(F, this);
-		for (let t of e) u(k, this).add(t);
+		if (e.length === 0 || u(j, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : u(O, this).cachedFor), r = u(R, this);
+		for (let t of e) u(M, this).add(t);
 		try {
 			var i;
-			let r = await u(T, this).counts(e, (e, t) => l(I, this, ur).call(this, e, t), t);
-			return u(O, this).worked(), d(F, this, (i = u(F, this), ++i)), l(I, this, lr).call(this, r, n), or.call(l(I, this)) || u(D, this).update(), !r.stale;
+			let r = await u(O, this).counts(e, (e, t) => l(z, this, dr).call(this, e, t), t);
+			return u(j, this).worked(), d(R, this, (i = u(R, this), ++i)), l(z, this, ur).call(this, r, n), sr.call(l(z, this)) || u(A, this).update(), !r.stale;
 		} catch (t) {
-			u(O, this).failed(t), !u(D, this).works && r === u(F, this) && this.fresh(!0);
-			for (let n of e) l(I, this, ur).call(this, t, n);
+			u(j, this).failed(t), !u(A, this).works && r === u(R, this) && this.fresh(!0);
+			for (let n of e) l(z, this, dr).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) u(k, this).delete(t);
+			for (let t of e) u(M, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== u(P, this) && (d(P, this, e), this.showAll());
+		e !== u(L, this) && (d(L, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of u(E, this).values()) e.likes && l(I, this, dr).call(this, e, e.likes);
+		for (let e of u(k, this).values()) e.likes && l(z, this, ei).call(this, e, e.likes);
 	}
 };
-function rr() {
-	let e = !u(D, this).opened;
-	l(I, this, ir).call(this), l(I, this, cr).call(this, () => e);
-}
 function ir() {
-	let { opened: e } = u(D, this), t = new Set([...u(A, this)].map(({ id: e }) => e)), n = l(I, this, sr).call(this, ei), r = u(T, this).streamable(function(e, t) {
+	let e = !u(A, this).opened;
+	l(z, this, ar).call(this), l(z, this, lr).call(this, () => e);
+}
+function ar() {
+	let { opened: e } = u(A, this), t = new Set([...u(N, this)].map(({ id: e }) => e)), n = l(z, this, cr).call(this, ti), r = u(O, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => u(j, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => u(P, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !u(j, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < u(M, this)) return l(I, this, ar).call(this, Math.min(u(M, this) - Date.now(), tr));
-		d(M, this, Date.now() + tr);
+		if (!r.some((e) => !u(P, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < u(F, this)) return l(z, this, or).call(this, Math.min(u(F, this) - Date.now(), nr));
+		d(F, this, Date.now() + nr);
 	}
-	d(j, this, new Set(r)), u(D, this).open();
+	d(P, this, new Set(r)), u(A, this).open();
 }
-function ar(e) {
-	u(D, this).opened && (u(N, this) ?? d(N, this, setTimeout(() => {
-		d(N, this, void 0), l(I, this, ir).call(this);
+function or(e) {
+	u(A, this).opened && (u(I, this) ?? d(I, this, setTimeout(() => {
+		d(I, this, void 0), l(z, this, ar).call(this);
 	}, e)));
 }
-function or() {
-	return [...u(E, this).values()].some((e) => ei(e) || !e.likes);
-}
-function sr(e) {
-	return [...u(E, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+function sr() {
+	return [...u(k, this).values()].some((e) => ti(e) || !e.likes);
 }
 function cr(e) {
-	let t = l(I, this, sr).call(this, (t, n) => !u(k, this).has(n) && (!t.likes || ei(t) && e(n)));
-	this.read(t, u(D, this).works && t.some((e) => u(j, this).has(e)));
+	return [...u(k, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
-function lr({ videos: e, stale: t = u(P, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && u(D, this).works ? u(P, this) : t, n);
+function lr(e) {
+	let t = l(z, this, cr).call(this, (t, n) => !u(M, this).has(n) && (!t.likes || ti(t) && e(n)));
+	this.read(t, u(A, this).works && t.some((e) => u(P, this).has(e)));
+}
+function ur({ videos: e, stale: t = u(L, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && u(A, this).works ? u(L, this) : t, n);
 	for (let t of e) {
-		let e = u(E, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(I, this, dr).call(this, e, t));
+		let e = u(k, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(z, this, ei).call(this, e, t));
 	}
 }
-function ur(e, t) {
-	let n = u(E, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) ti(r, e, t);
-}
 function dr(e, t) {
+	let n = u(k, this).get(t);
+	if (n && !n.likes) for (let r of [...n.followers]) ni(r, e, t);
+}
+function ei(e, t) {
 	let n = this.shown({
 		...t,
-		stale: u(P, this)
+		stale: u(L, this)
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var ei = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function ti({ failed: e, told: t }, n, r) {
+var ti = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function ni({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ni = ({ from: e, to: t }) => e || t ? "now" : "both", ri = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function ii(e, t) {
-	if (!ri(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
+var ri = ({ from: e, to: t }) => e || t ? "now" : "both", ii = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
+function ai(e, t) {
+	if (!ii(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
 	if (!("videos" in t)) return t;
 	let { as_of: n, stale: r, ...i } = t;
 	return {
@@ -372,29 +374,29 @@ function ii(e, t) {
 	};
 }
 // client/src/requests.ts
-var ai = 1e4, oi = (e) => String(e).replace(/\/+$/, ""), 
+var oi = 1e4, si = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-si = (e) => ({
+ci = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), ci = (e) => e.toISOString?.() ?? String(e), li = /* @__PURE__ */ new WeakMap(), ui = /* @__PURE__ */ new WeakMap(), di = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakSet(), ea = class {
+}), li = (e) => e.toISOString?.() ?? String(e), ui = /* @__PURE__ */ new WeakMap(), di = /* @__PURE__ */ new WeakMap(), ea = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ta = class {
 	constructor(e = "", t = 200, n) {
-		h(this, L), c(this, li, void 0), c(this, ui, void 0), c(this, di, void 0), d(li, this, oi(e)), d(ui, this, t), d(di, this, n);
+		h(this, B), c(this, ui, void 0), c(this, di, void 0), c(this, ea, void 0), d(ui, this, si(e)), d(di, this, t), d(ea, this, n);
 	}
 	async counts(e, t = nt) {
 		let n = m(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await l(L, this, R).call(this, `videos/likes?${at(e)}`));
+		for (let e of this.groups(n)) r.push(await l(B, this, V).call(this, `videos/likes?${at(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(et(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...si(r)
+			...ci(r)
 		};
 	}
 	async history(e, t = {}) {
 		m([e], nt);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return l(L, this, R).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return l(B, this, V).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
@@ -402,39 +404,39 @@ si = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return m([e], nt), l(L, this, R).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return m([e], nt), l(B, this, V).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r
 		});
 	}
 	async trending(e = {}) {
-		return ii(e, await l(L, this, R).call(this, "videos/trending", {
+		return ai(e, await l(B, this, V).call(this, "videos/trending", {
 			...e,
-			of: ni(e)
-		}, u(di, this)));
+			of: ri(e)
+		}, u(ea, this)));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await l(L, this, R).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await l(B, this, V).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...si(n)
+			...ci(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(L, this, ta).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
+		return l(B, this, na).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { window: t, limit: n, tz: r, from: i, to: a, prefix: o } = e;
-		return l(L, this, ta).call(this, "videos/trending/stream", {
+		return l(B, this, na).call(this, "videos/trending/stream", {
 			window: t,
 			limit: n,
 			tz: r,
 			from: i,
 			to: a,
 			prefix: o,
-			of: ni(e),
+			of: ri(e),
 			heartbeat: 1
 		});
 	}
@@ -446,86 +448,87 @@ si = (e) => ({
 				(r + e > rt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(ui, this));
+		}(e, u(di, this));
 	}
 };
-async function R(e, t, n) {
+async function V(e, t, n) {
 	let r = {
-		...Y(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
+		...v(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ai)
-	}, i = await fetch(l(L, this, ta).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(oi)
+	}, i = await fetch(l(B, this, na).call(this, e, t), r);
 	if (i.ok) return i.json();
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function ta(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, ci(t)]]);
-	return `${u(li, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function na(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, li(t)]]);
+	return `${u(ui, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var na = 1e3, z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakSet(), ra = class {
+var ra = 1e3, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakSet(), ia = class {
 	constructor(e) {
-		h(this, W), c(this, z, void 0), c(this, B, /* @__PURE__ */ new Set()), c(this, V, new un({
-			wanted: () => u(B, this).size > 0,
-			begin: () => l(W, this, ia).call(this),
-			end: () => l(W, this, aa).call(this),
-			url: () => u(z, this).url,
+		h(this, q), c(this, H, void 0), c(this, U, /* @__PURE__ */ new Set()), c(this, W, new dn({
+			wanted: () => u(U, this).size > 0,
+			begin: () => l(q, this, aa).call(this),
+			end: () => l(q, this, oa).call(this),
+			url: () => u(H, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(W, this, ca).call(this, e),
-				trending: (e) => l(W, this, sa).call(this, e)
+				feed_state: ({ stale: e }) => l(q, this, la).call(this, e),
+				trending: (e) => l(q, this, ca).call(this, e)
 			},
-			silent: () => l(W, this, ca).call(this, !0),
-			poll: () => void l(W, this, oa).call(this)
-		})), c(this, H, new le()), c(this, U, void 0), d(z, this, e);
+			silent: () => l(q, this, la).call(this, !0),
+			poll: () => void l(q, this, sa).call(this),
+			lowPriority: !0
+		})), c(this, G, new le()), c(this, K, void 0), d(H, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return u(U, this) && t(u(U, this)), u(B, this).add(t), u(V, this).update(), () => {
-			u(B, this).delete(t), u(V, this).update();
+		return u(K, this) && t(u(K, this)), u(U, this).add(t), u(W, this).update(), () => {
+			u(U, this).delete(t), u(W, this).update();
 		};
 	}
 };
-function ia() {
-	u(V, this).opened || u(V, this).pollLater(u(V, this).open() ? na : 0);
-}
 function aa() {
-	u(B, this).size === 0 && d(U, this, void 0);
+	u(W, this).opened || u(W, this).pollLater(u(W, this).open() ? ra : 0);
 }
-async function oa() {
-	if (u(V, this).works && u(U, this) || u(H, this).waits) return;
-	let e = u(U, this);
+function oa() {
+	u(U, this).size === 0 && d(K, this, void 0);
+}
+async function sa() {
+	if (u(W, this).works && u(K, this) || u(G, this).waits) return;
+	let e = u(K, this);
 	try {
-		let t = await u(z, this).request();
-		u(H, this).worked(), u(V, this).opened && (!u(V, this).works || u(U, this) === e) && l(W, this, la).call(this, t);
+		let t = await u(H, this).request();
+		u(G, this).worked(), u(W, this).opened && (!u(W, this).works || u(K, this) === e) && l(q, this, ua).call(this, t);
 	} catch (e) {
-		u(H, this).failed(e);
-		let { cause: t, message: r } = e;
-		(e instanceof RangeError || t?.status === 400) && n("error", r), u(V, this).works || l(W, this, ca).call(this, !0);
+		u(G, this).failed(e);
+		let { cause: t, message: n } = e;
+		(e instanceof RangeError || t?.status === 400) && cs("error", n), u(W, this).works || l(q, this, la).call(this, !0);
 	}
 }
-function sa(e) {
-	ri(u(z, this).query, e) && l(W, this, la).call(this, ii(u(z, this).query, e));
-}
 function ca(e) {
-	u(U, this) && l(W, this, la).call(this, {
-		...u(U, this),
+	ii(u(H, this).query, e) && l(q, this, ua).call(this, ai(u(H, this).query, e));
+}
+function la(e) {
+	u(K, this) && l(q, this, ua).call(this, {
+		...u(K, this),
 		stale: e
 	});
 }
-function la({ now: e, last: t, stale: n }) {
+function ua({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(u(U, this))) {
-		d(U, this, r);
-		for (let e of [...u(B, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(u(K, this))) {
+		d(K, this, r);
+		for (let e of [...u(U, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var ua = {
+var da = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -538,7 +541,7 @@ var ua = {
 			windows: n
 		}]
 	})
-}, da = ({ id: e, total: t, windows: n }) => ({
+}, eo = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -546,16 +549,16 @@ var ua = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), eo = class extends nr {
+}), to = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), no = class extends rr {
 	constructor(...e) {
-		super(...e), c(this, G, -1e400), c(this, K, void 0);
+		super(...e), c(this, to, -1e400), c(this, J, void 0);
 	}
 	fresh(e, t) {
-		!e && t && d(G, this, Math.max(u(G, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && d(to, this, Math.max(u(to, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + u(G, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + u(to, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -565,54 +568,54 @@ var ua = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (u(K, this) ?? d(K, this, setTimeout(() => {
-			d(K, this, void 0), this.showAll();
+		return Number.isFinite(r) && (u(J, this) ?? d(J, this, setTimeout(() => {
+			d(J, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(u(K, this)), d(K, this, void 0);
+		super.end(), clearTimeout(u(J, this)), d(J, this, void 0);
 	}
 }, 
 // client/src/index.ts
-to = (e) => console.error(e), no = ({ totals: e, ...t }) => ({
+ro = (e) => console.error(e), io = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), ro = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), io = /* @__PURE__ */ new WeakMap(), ao = /* @__PURE__ */ new WeakSet(), oo = class extends ea {
+}), ao = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), oo = /* @__PURE__ */ new WeakMap(), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakSet(), lo = class extends ta {
 	constructor(...e) {
-		super(...e), h(this, ao), c(this, ro, new eo({
-			counts: (e, t) => l(ao, this, so).call(this, e, t),
+		super(...e), h(this, co), c(this, ao, new no({
+			counts: (e, t) => l(co, this, uo).call(this, e, t),
 			cachedFor: 0,
-			events: ua,
+			events: da,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, q, new nr({
-			counts: (e, t, n) => l(ao, this, co).call(this, e, t, n),
+		})), c(this, Y, new rr({
+			counts: (e, t, n) => l(co, this, es).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...ua,
-				totals: no
+				...da,
+				totals: io
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => u(J, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, J, !0), c(this, io, /* @__PURE__ */ new Map());
+			url: (e) => u(oo, this) ? this.stream(e, "totals") : this.stream(e)
+		})), c(this, oo, !0), c(this, so, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = to) {
-		return u(ro, this).follow(e, t, n);
+	follow(e, t, n = ro) {
+		return u(ao, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = to, { live: r = !0 } = {}) {
-		return u(q, this).follow(e, t, n, r);
+	followTotals(e, t, n = ro, { live: r = !0 } = {}) {
+		return u(Y, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return u(q, this).read([String(e)], !0);
+		return u(Y, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(ro, this), u(q, this)].map((t) => t.prefer(String(e)));
+		let t = [u(ao, this), u(Y, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -620,43 +623,43 @@ to = (e) => console.error(e), no = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = u(io, this).get(n) ?? new ra(i);
-		return u(io, this).set(n, a), a.follow(t);
+		}, a = u(so, this).get(n) ?? new ia(i);
+		return u(so, this).set(n, a), a.follow(t);
 	}
 };
-async function so(e, t) {
+async function uo(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(da)
+		videos: n.videos.map(eo)
 	};
 }
-async function co(e, t, n) {
+async function es(e, t, n) {
 	try {
-		if (u(J, this)) return no(await this.totals(e, n));
+		if (u(oo, this)) return io(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(ao, this, so).call(this, e, t);
-	return d(J, this, !1), r;
+	let r = await l(co, this, uo).call(this, e, t);
+	return d(oo, this, !1), r;
 }
 // client/src/counters.ts
-var e = globalThis, lo = e[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function uo(e) {
-	let t = oi(e), n = lo.get(t) ?? new oo(t);
-	return lo.set(t, n), n;
+var t = globalThis, ns = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function rs(e) {
+	let t = si(e), n = ns.get(t) ?? new lo(t);
+	return ns.set(t, n), n;
 }
 // client/src/like-counter-element.ts
-var es, ts = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), ns = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), t = class extends r {
+var is, as = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), ss = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), n = class extends r {
 	constructor(...e) {
-		super(...e), h(this, $), c(this, X, void 0), c(this, ns, {}), c(this, Z, {}), c(this, Q, void 0), c(this, rs, void 0);
+		super(...e), h(this, $), c(this, X, void 0), c(this, os, {}), c(this, Z, {}), c(this, Q, void 0), c(this, ss, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(rs, this, e), s(this, "video", e);
+		d(ss, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -670,7 +673,7 @@ var es, ts = ":host{position:relative;display:inline-flex;align-items:center;gap
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || i(this, ts, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, as, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -686,39 +689,39 @@ var es, ts = ":host{position:relative;display:inline-flex;align-items:center;gap
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l($, this, as).call(this);
+		}("span", "count"), document.createElement("i")), l($, this, ls).call(this);
 	}
 	disconnectedCallback() {
 		u(X, this)?.call(this), d(X, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, as).call(this) : n !== t && l($, this, os).call(this, u(Z, this)));
+		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, ls).call(this) : n !== t && l($, this, us).call(this, u(Z, this)));
 	}
 };
-function as() {
+function ls() {
 	u(X, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(rs, this)), t = uo(this.gateway ?? es.gatewayOf(this)), r = u(ns, this);
-	d(ns, this, {
+	}(this, u(ss, this)), t = rs(this.gateway ?? is.gatewayOf(this)), n = u(os, this);
+	d(os, this, {
 		id: e,
 		counter: t
-	}), r.id !== void 0 && e !== r.id && d(Q, this, void 0), l($, this, os).call(this, e === r.id && t === r.counter ? u(Z, this) : {});
-	let i = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, os).call(this, e), (e) => {
-		l($, this, os).call(this, {
+	}), n.id !== void 0 && e !== n.id && d(Q, this, void 0), l($, this, us).call(this, e === n.id && t === n.counter ? u(Z, this) : {});
+	let r = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, us).call(this, e), (e) => {
+		l($, this, us).call(this, {
 			...u(Z, this),
 			stale: (u(Z, this).total ?? u(Q, this)) !== void 0,
 			error: e
 		}), function(e, t) {
-			let { message: r } = t;
-			s(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
+			let { message: n } = t;
+			s(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
 				error: t,
-				message: r,
+				message: n,
 				cancelable: !0
-			})) && n("error", t);
+			})) && cs("error", t);
 		}(this, e);
-	}, { live: !te(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
+	}, { live: !te(this, "live") }), i = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
 			n?.(), n = e ? t() : void 0;
@@ -730,20 +733,20 @@ function as() {
 		};
 	}(this, () => t.prefer(e));
 	d(X, this, () => {
-		i(), a?.();
+		r(), i?.();
 	});
 }
-function os(e) {
+function us(e) {
 	let { total: t = u(Q, this), stale: n, error: r } = d(Z, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
 	i.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), a.textContent = t === void 0 ? "" : ` ${l($, this, ss).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l($, this, ds).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function ss(e) {
+function ds(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-es = t, _(t, "observedAttributes", [
+is = n, _(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -758,8 +761,8 @@ es = t, _(t, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), _(t, "gatewayOf", () => ""), t.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
+]), _(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
-}("like-counter", t);
-export { oo as LikeCounter, uo as counterOf };
+}("like-counter", n);
+export { lo as LikeCounter, rs as counterOf };
