@@ -16,8 +16,8 @@ func DateAt(t time.Time, zone *time.Location) time.Time {
 }
 
 // Bound returns the instant that stands for t as a bound of local days, given the result of [DateAt]. If only a whole
-// UTC day is left around a local midnight, that is the UTC midnight of the same date. Widening would count that UTC
-// day for both of the local days that it overlaps.
+// UTC day is left around a local midnight, that is the UTC midnight of the same date. Within a shorter window, it
+// is that window's end. Widening would count the window for both of the local days that it overlaps.
 func (s *Stock) Bound(t int64, date time.Time) int64 {
 	if date.IsZero() {
 		return t
@@ -25,5 +25,5 @@ func (s *Stock) Bound(t int64, date time.Time) int64 {
 	if around := s.Cover(t, t+1); around.To-around.From == Day.Length().Milliseconds() {
 		return date.UnixMilli()
 	}
-	return t
+	return s.Snap(t)
 }

@@ -85,7 +85,7 @@ func (a *aged) begin(id likes.VideoID, n int) time.Time {
 	if a.shortest(id, a.midnight(n)) == day {
 		return a.first.AddDate(0, 0, n)
 	}
-	return a.midnight(n)
+	return a.roundUp(id, a.midnight(n))
 }
 
 // recount returns the plain sum of a period.
@@ -117,7 +117,7 @@ func (a *aged) checkDays(t *rapid.T, id likes.VideoID, first, end int) {
 	var got, want []history.Sum
 	for n := first; n < end; n++ {
 		bounds = append(bounds, a.midnight(n+1))
-		want = append(want, a.recount(a.roundUp(id, a.begin(id, n)), a.roundUp(id, a.begin(id, n+1))))
+		want = append(want, a.recount(a.begin(id, n), a.begin(id, n+1)))
 	}
 	chart, err := a.SumsIn(a.zone, id, bounds, a.now)
 	for _, c := range chart.Counts {
@@ -127,7 +127,7 @@ func (a *aged) checkDays(t *rapid.T, id likes.VideoID, first, end int) {
 		t.Fatalf("the days of %q between %v: got %+v, %v, want %+v", id, bounds, got, err, want)
 	}
 	from, to := a.midnight(first), a.midnight(end)
-	a.checkSum(t, id, from, to, a.recount(a.roundDown(id, a.begin(id, first)), chart.To))
+	a.checkSum(t, id, from, to, a.recount(chart.From, chart.To))
 	if id != history.Site {
 		a.checkRanking(t, history.Selection{From: from, To: to}, a.recount(chart.From, chart.To))
 	}
