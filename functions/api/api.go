@@ -241,6 +241,9 @@ func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res resource) err
 		w.Header().Set("Allow", res.methods)
 		return problem.New(http.StatusMethodNotAllowed, "this resource takes "+res.methods+res.hint)
 	}
+	if r.URL.RawQuery != "" && res.name != "metadata" { // only the list takes parameters
+		problem.WarnOfUnknown(w.Header(), r.URL.RawQuery)
+	}
 	return res.serve(w, r)
 }
 

@@ -45,3 +45,25 @@ func TestOtherOriginsCanPageTheList(t *testing.T) {
 		t.Errorf("pages may read %q, want Link and X-Total-Count", got)
 	}
 }
+
+func TestIgnoredParametersCauseAWarning(t *testing.T) {
+	a, err := New(Config{Brokers: []string{"127.0.0.1:0"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.Close()
+	for path, want := range map[string]string{
+		"/videos/metadata?page=2":                           "'page': it takes only offset, limit, q, ids",
+		"/videos/metadata?page=2&limit=0":                   "limit is ignored",
+		"/videos/metadata?limit=1&ids[]=a&_=1":              "",
+		"/whoami?token=secret":                              "'token': it takes none",
+		"/whoami?%0D%0A" + strings.Repeat("é", 5000) + "=1": "it takes none",
+	} {
+		w := httptest.NewRecorder()
+		a.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
+		got := w.Header().Get("Warning")
+		if w.Code != http.StatusOK || !strings.Contains(got, want) || (got == "") != (want == "") || len(got) > 500 {
+			t.Errorf("%.50s: got %d with the warning %q, want 200 and %q", path, w.Code, got, want)
+		}
+	}
+}

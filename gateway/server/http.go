@@ -11,7 +11,6 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/page"
-	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/content"
 	"distributed-counter/internal/http/problem"
@@ -126,11 +125,7 @@ func (g *gateway) resource(r *http.Request) resource {
 					return err
 				}
 			}
-			doubt := query.WarnIn(w.Header())
-			if route.strict {
-				doubt = query.Refuse
-			}
-			q, err := query.Parse(r.URL.RawQuery, route.query, doubt)
+			q, err := route.parse(w.Header(), r.URL.RawQuery)
 			if err != nil {
 				return err
 			}

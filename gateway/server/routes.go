@@ -162,7 +162,8 @@ var routes = []route{
 	{
 		path: "/videos/{id}/likes/sum", name: "sum", serve: ofVideo((*gateway).serveSum), strict: true,
 		summary: "The sum of a video's final counts in a period, without imported or erased likes. " +
-			"The period is widened to the shortest windows that the history still has; " +
+			"The period is widened to the shortest windows that the history still has, " +
+			"but neighboring days in 'tz' never overlap; " +
 			"'from' and 'to' in the response are the bounds used. " +
 			"Counts before complete_since may be missing.",
 		query:   sumParameters,
@@ -241,6 +242,19 @@ var ownRoutes = []route{
 			"with the name. Other gateways request the name to find the owner of a session; clients do not need it.",
 		other: "text/plain", sample: "kqzmwhtb",
 	},
+}
+
+// parse returns the arguments in a query, and adds a warning to the headers if a part of it has no effect.
+func (r *route) parse(h http.Header, rawQuery string) (query.Args, error) {
+	names := make([]string, 0, 8) // a constant capacity keeps it off the heap
+	for _, p := range r.query {
+		names = append(names, p.Name)
+	}
+	problem.WarnOfUnknown(h, rawQuery, names...)
+	if r.strict {
+		return query.Parse(rawQuery, r.query, query.Refuse)
+	}
+	return query.Parse(rawQuery, r.query, query.WarnIn(h))
 }
 
 // needsHistory reports whether the route answers 404 in a gateway that keeps no history.

@@ -24,7 +24,7 @@ const defaultPage = 50
 
 // viewerRoute is apart from routes, since its answers are private.
 var viewerRoute = route{
-	path: "/viewers/{viewer}/likes", name: "viewer_likes",
+	path: "/viewers/{viewer}/likes", name: "viewer_likes", strict: true,
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
@@ -93,9 +93,12 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q, err := query.Parse(r.URL.RawQuery, viewerRoute.query, query.Refuse)
+	q, err := viewerRoute.parse(w.Header(), r.URL.RawQuery)
 	if err != nil {
 		return err
+	}
+	if _, err := query.Optional(q, "counts", query.ParseSwitch); err != nil {
+		problem.Warn(w.Header(), "counts is ignored: expected one value, 1 or 0")
 	}
 	after, err := query.Optional(q, "after", pairs.ParseReceipt)
 	if err != nil {

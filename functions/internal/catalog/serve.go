@@ -77,6 +77,7 @@ func (s *Server) Has(id []byte) bool {
 
 // Serve answers a request, or returns a [problem.Error] for the caller to answer with.
 func (s *Server) Serve(w http.ResponseWriter, r *http.Request) error {
+	problem.WarnOfUnknown(w.Header(), r.URL.RawQuery, listParameters...)
 	q := parseListQuery(r.URL.RawQuery, func(format string, args ...any) {
 		problem.Warn(w.Header(), fmt.Sprintf(format, args...))
 	})

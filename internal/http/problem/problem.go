@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"distributed-counter/internal/http/auth"
 )
@@ -67,7 +68,7 @@ func Write(w http.ResponseWriter, r *http.Request, err error, otherwise string) 
 // Warn adds the header Warning to the answer to a request that is accepted, although a part of it has no effect.
 // Only the first warning is kept, so that a long request cannot cause long headers.
 func Warn(h http.Header, text string) {
-	if h.Get("Warning") == "" {
+	if old := h.Get("Warning"); old == "" || strings.HasPrefix(old, `299 - "`+unknownWarning) {
 		h.Set("Warning", "299 - "+strconv.QuoteToASCII(text)) // 299 is "miscellaneous persistent warning"
 	}
 }
