@@ -8,7 +8,7 @@
 // "no counts", which is for requests that need no counts.
 //
 // With -rankings, it measures the rankings of a year instead: their cost, and what many different ones do to the
-// gateway's memory and to its other clients.
+// gateway's memory and to its other clients. With -visitors, it measures visitors who ask for "now minus a week".
 package main
 
 import (
@@ -37,6 +37,7 @@ type options struct {
 
 	rankings int
 	days     int
+	visitors int
 }
 
 func main() {
@@ -50,6 +51,8 @@ func main() {
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last run")
 	flag.IntVar(&o.rankings, "rankings", 0, "measure only rankings, and ask for this many different ones; try -videos 100000")
 	flag.IntVar(&o.days, "days", 1, "with -rankings, the days of the year on which each video is liked")
+	flag.IntVar(&o.visitors, "visitors", 0,
+		"measure only this many requests a second for the last week's ranking; try -videos 100000 -span 75s")
 	o.Main("bench videos", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -72,6 +75,9 @@ func run(ctx context.Context, o options) (err error) {
 	defer p.client.Close()
 	if err := p.fill(ctx, o); err != nil {
 		return err
+	}
+	if o.visitors > 0 {
+		return measureVisitors(ctx, o, p, run)
 	}
 	if o.rankings > 0 {
 		return measureRankings(ctx, o, p, run)

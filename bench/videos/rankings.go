@@ -158,13 +158,18 @@ func (f *flood) different() string {
 	return query
 }
 
-func (f *flood) ask(ctx context.Context, client *http.Client, query string, address int) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, f.url+"/videos/trending?"+query, nil)
+// getFrom sends a request in the name of one of many addresses.
+func getFrom(ctx context.Context, client *http.Client, url string, address int) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	req.Header.Set(addressHeader, fmt.Sprint("192.0.2.", address))
-	resp, err := client.Do(req)
+	return client.Do(req)
+}
+
+func (f *flood) ask(ctx context.Context, client *http.Client, query string, address int) error {
+	resp, err := getFrom(ctx, client, f.url+"/videos/trending?"+query, address)
 	if err != nil {
 		return err
 	}

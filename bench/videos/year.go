@@ -27,12 +27,16 @@ type year struct {
 
 // final returns a Kafka record with a count of video i, in the longest window that ends at an instant.
 func (p *publisher) final(i int, end time.Time, count uint64) *kgo.Record {
-	const longest = len(likes.Windows) - 1
+	return p.finalOf(len(likes.Windows)-1, i, end, count)
+}
+
+// finalOf is like final, for any index of likes.Windows.
+func (p *publisher) finalOf(window, i int, end time.Time, count uint64) *kgo.Record {
 	id := likes.VideoID(fmt.Sprintf("%d/%s", i%sections, videoID(i)))
-	f := likes.Final{Type: likes.Windows[longest].Name, Video: id, Count: count, Total: int64(count),
-		Start: end.Add(-likes.LongestWindow * time.Minute), End: end}
+	f := likes.Final{Type: likes.Windows[window].Name, Video: id, Count: count, Total: int64(count),
+		Start: end.Add(-time.Duration(likes.Windows[window].Panes) * time.Minute), End: end}
 	at := int32(likes.Partition([]byte(id), partitions))
-	return &kgo.Record{Topic: p.topics.Aggregations[longest], Partition: at, Key: []byte(id), Value: f.Append(nil)}
+	return &kgo.Record{Topic: p.topics.Aggregations[window], Partition: at, Key: []byte(id), Value: f.Append(nil)}
 }
 
 // publishYear publishes the final counts of the year before today.
@@ -58,14 +62,16 @@ func (p *publisher) publishYear(ctx context.Context, o options) (year, error) {
 
 // last returns the query for the year's last days. Each variant selects the same likes, but is new to the cache.
 func (y year) last(days, variant int) string {
-	from := y.end.AddDate(0, 0, -days).Add(time.Duration(variant))
-	return "from=" + from.Format(time.RFC3339Nano) + "&to=" + y.end.Format(time.DateOnly)
+	to := y.end.Add(3*day + time.Duration(variant)*time.Minute) // in the future, no bound is widened
+	return "from=" + y.end.AddDate(0, 0, -days).Format(time.DateOnly) + "&to=" + to.Format(time.RFC3339)
 }
 
 // answer has the members of a sum and of a ranking.
 type answer struct {
-	Likes  uint64
-	Videos []struct {
+	From, To time.Time
+	Stale    bool
+	Likes    uint64
+	Videos   []struct {
 		ID    string
 		Count uint64
 	}

@@ -6,20 +6,29 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/server"
 	"distributed-counter/likes"
 )
 
-// A small history keeps only the UTC days of December 1999. On each, the cat got as many likes as the date says.
+// withOldDays starts a gateway whose small history keeps only the UTC days of December 1999. On each, the cat got as
+// many likes as the date says.
+func withOldDays(w *world, store feed.Store) *replica {
+	w.create()
+	for date := 1; date <= 31; date++ {
+		for window := range likes.Windows {
+			w.finalEnding(time.Date(1999, 12, date, 12, 0, 0, 0, time.UTC), window, "cat", uint64(date), 1)
+		}
+	}
+	return w.gateway(func(c *server.Config) {
+		c.HistoryBytes = 4000
+		c.Store = store
+	})
+}
+
 func TestOldDaysKeepTheirDates(t *testing.T) {
 	inWorld(t, func(w *world) {
-		w.create()
-		for date := 1; date <= 31; date++ {
-			for window := range likes.Windows {
-				w.finalEnding(time.Date(1999, 12, date, 12, 0, 0, 0, time.UTC), window, "cat", uint64(date), 1)
-			}
-		}
-		g := w.gateway(func(c *server.Config) { c.HistoryBytes = 4000 })
+		g := withOldDays(w, nil)
 		defer g.stop()
 		const (
 			tenth  = "from=1999-12-10&to=1999-12-11"

@@ -76,6 +76,7 @@ func (h *History) SumEach(
 // Fingerprint identifies the result of [History.SumEach]. New counts leave that of an earlier month alone.
 type Fingerprint struct {
 	history weak.Pointer[History]
+	prefix  string
 	cover   string
 	periods int
 	version uint64 // the newest among the periods
@@ -85,7 +86,7 @@ type Fingerprint struct {
 func (h *History) Fingerprint(s Selection, now time.Time) Fingerprint {
 	stock := h.stock(anyVideo, now)
 	cover := s.cover(&stock)
-	f := Fingerprint{history: weak.Make(h), cover: fmt.Sprint(cover)}
+	f := Fingerprint{history: weak.Make(h), prefix: s.Prefix, cover: fmt.Sprint(cover)}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, piece := range cover.Pieces {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/likes"
 )
@@ -50,6 +51,7 @@ type Ranker struct {
 	mu       sync.Mutex // guards the rest, and all entries; it is not held during a computation
 	rankings map[Query]*entry
 	queue    queue
+	paid     time.Time // when the budget has made up for all computations so far
 }
 
 // entry is the ranking of one query.
@@ -79,7 +81,13 @@ func (r *Ranker) present(q Query) (s stamp, now time.Time, st status.Status) {
 // Get returns at once what is known about a ranking, without the videos that were erased since. If that is outdated,
 // the ranking is computed in the turn of one of the given clients, or of another that has asked for it.
 func (r *Ranker) Get(q Query, clients iter.Seq[string]) Result {
-	present, _, st := r.present(q)
+	present, now, st := r.present(q)
+	result := r.lookUp(q.key(r.cfg.Pane), clients, present, st)
+	result.Ranking = result.withBoundsOf(q, now, r.cfg.Pane)
+	return result
+}
+
+func (r *Ranker) lookUp(q Query, clients iter.Seq[string], present stamp, st status.Status) Result {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e := r.rankings[q]
@@ -123,7 +131,6 @@ func (r *Ranker) enqueue(e *entry, clients iter.Seq[string]) (err error) {
 
 // Run computes the rankings that clients wait for, until ctx is done.
 func (r *Ranker) Run(ctx context.Context) {
-	var paid time.Time // when the budget has made up for all computations so far
 	for ctx.Err() == nil {
 		e := r.choose()
 		if e == nil {
@@ -133,12 +140,9 @@ func (r *Ranker) Run(ctx context.Context) {
 			}
 			continue
 		}
-		if oldest := time.Now().Add(-saved); paid.Before(oldest) {
-			paid = oldest
-		}
-		paid = paid.Add(share * r.compute(ctx, e))
+		r.compute(ctx, e)
 		select {
-		case <-time.After(time.Until(paid)):
+		case <-time.After(time.Until(r.paid)): // only this goroutine changes that field
 		case <-ctx.Done():
 		}
 		r.endTurn() // after the pause, so that a client that has come meanwhile is ahead of this one
@@ -158,13 +162,13 @@ func (r *Ranker) endTurn() {
 	r.queue.endTurn()
 }
 
-// compute renews a ranking, and returns how long that took.
-func (r *Ranker) compute(ctx context.Context, e *entry) time.Duration {
+// compute renews a ranking, and charges the budget.
+func (r *Ranker) compute(ctx context.Context, e *entry) {
 	began := time.Now()
 	present, now, st := r.present(e.query)
-	ranking, err := e.query.rank(ctx, r.data, now, e.result.Ranking) // only this goroutine changes that field
+	ranking, err := e.query.rank(ctx, r.data, now, r.find)
 	if ctx.Err() != nil {
-		return 0 // the last result is better than this error
+		return // the last result is better than this error
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -172,10 +176,26 @@ func (r *Ranker) compute(ctx context.Context, e *entry) time.Duration {
 	e.stamp = present
 	e.computed = began
 	e.used = time.Now()
-	e.rest = began.Add(reuse * time.Since(began))
+	took := time.Since(began)
+	e.rest = began.Add(reuse * took)
 	r.evict()
 	r.queue.remove(e)
-	return time.Since(began)
+	if oldest := began.Add(-saved); r.paid.Before(oldest) {
+		r.paid = oldest
+	}
+	r.paid = r.paid.Add(share * took)
+}
+
+// find returns a known ranking with a fingerprint. Different queries have the same if they widen to the same bounds.
+func (r *Ranker) find(f history.Fingerprint) (Ranking, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range r.rankings {
+		if e.result.fingerprint == f {
+			return e.result.Ranking, true
+		}
+	}
+	return Ranking{}, false
 }
 
 // evict forgets the rankings that are of no use, and makes room for one more. The caller holds mu.

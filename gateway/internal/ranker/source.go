@@ -23,6 +23,7 @@ type Ranking struct {
 	counts.Ranking
 	CompleteSince time.Time
 	fingerprint   history.Fingerprint
+	cost          time.Duration // of its scan of the history
 }
 
 // Data holds what is ranked.
@@ -58,8 +59,10 @@ func (q Query) stamp(d Data, pane likes.Pane) stamp {
 	return stamp{d.History().Version(), d.Counts().Erasures(), pane}
 }
 
-// rank reads all videos that the query selects, unless its last ranking still holds.
-func (q Query) rank(ctx context.Context, d Data, now time.Time, last Ranking) (Ranking, error) {
+// rank reads all videos that the query selects, unless it finds a ranking that still holds.
+func (q Query) rank(
+	ctx context.Context, d Data, now time.Time, find func(history.Fingerprint) (Ranking, bool),
+) (Ranking, error) {
 	if q.Totals {
 		best, err := d.Counts().RankTotals(q.Prefix)
 		return Ranking{Ranking: counts.Ranking{Videos: best.Shown()}}, err
@@ -69,9 +72,10 @@ func (q Query) rank(ctx context.Context, d Data, now time.Time, last Ranking) (R
 	}
 	h := d.History()
 	fingerprint := h.Fingerprint(q.Selection, now)
-	if fingerprint == last.fingerprint {
-		return last, nil
+	if known, found := find(fingerprint); found {
+		return known, nil
 	}
+	began := time.Now()
 	var best counts.Top
 	s, err := h.SumEach(ctx, q.Selection, now, func() { best = counts.Top{} }, func(c likes.Final) {
 		best.Insert(counts.Ranked{Video: c.Video, Count: c.Count, Unlikes: c.Unlikes, Total: c.Total})
@@ -79,5 +83,6 @@ func (q Query) rank(ctx context.Context, d Data, now time.Time, last Ranking) (R
 	if err != nil {
 		return Ranking{}, err
 	}
-	return Ranking{counts.Ranking{Start: s.From, End: s.To, Videos: best.Shown()}, s.CompleteSince, fingerprint}, nil
+	ranking := counts.Ranking{Start: s.From, End: s.To, Videos: best.Shown()}
+	return Ranking{ranking, s.CompleteSince, fingerprint, time.Since(began)}, nil
 }
