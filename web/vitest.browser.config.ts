@@ -2,10 +2,10 @@ import { defineConfig } from 'vitest/config'
 
 // These tests run browsers against the real gateway, API and processor. They mostly wait for windows to
 // close, so two files run at a time, with three concurrent tests in each. Each test has its own API and gateway.
-// The mode 'bench' runs the benchmarks instead.
+// The mode 'bench' runs the benchmarks instead, and the mode 'pictures' takes the pictures of the manual.
 export default defineConfig(({ mode }) => ({
   test: {
-    include: [mode === 'bench' ? 'browser/**/*.bench.ts' : 'browser/**/*.test.ts'],
+    include: [`browser/**/*.${['bench', 'pictures'].includes(mode) ? mode : 'test'}.ts`],
     environment: 'node',
     sequence: { concurrent: true },
     maxConcurrency: 3,
