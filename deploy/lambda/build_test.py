@@ -103,6 +103,8 @@ class Checkout(unittest.TestCase):
     def install_serverless(self):
         subprocess.run([ROOT / "scripts/run/serverless.sh", "check"], check=True)
         (self.folder / "node_modules").symlink_to(ROOT / "node_modules")
+        for fetched in ROOT.glob("dist/node/node_modules/node-*/bin"):  # the system's Node.js is too old
+            self.env["PATH"] = f"{fetched}{os.pathsep}{self.env['PATH']}"
         self.env["SLS_SCHEMA_CACHE_BASE_DIR"] = str(ROOT / "dist")  # compiling the schema takes seconds
 
     def uploaded(self, uri):

@@ -15,7 +15,6 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
-unset PYTHONDONTWRITEBYTECODE         # sam is installed without bytecode, and would compile itself at each start
 
 [ $# -gt 0 ] || set -- sam checkov serverless viewers compose kubernetes types
 
@@ -63,7 +62,8 @@ apiserver() {
 failed=()
 for step in "$@"; do
   case $step in
-    sam) scripts/run/sam.sh python -m unittest discover --verbose --start-directory deploy/lambda --pattern '*_test.py' || failed+=(sam) ;;
+    # -B writes no bytecode into deploy/lambda, which the step serverless may be copying.
+    sam) scripts/run/sam.sh python -B -m unittest discover --verbose --start-directory deploy/lambda --pattern '*_test.py' || failed+=(sam) ;;
     checkov) risks || failed+=(checkov) ;;
     serverless) scripts/run/serverless.sh test || failed+=(serverless) ;;
     viewers) viewers || failed+=(viewers) ;;
