@@ -45,7 +45,8 @@ need_python() {
 # dist/videos again.
 build_additions() {
   grep -q '# from sam build' "$1" && scripts/build/may-rebuild.sh || return 0
-  "${sam:-sam}" build --template-file template.yaml
+  # With cgo, a Go function would need this machine's C library.
+  CGO_ENABLED=${CGO_ENABLED:-0} "${sam:-sam}" build --template-file template.yaml
 }
 
 network=${NETWORK:-main-net}
