@@ -120,7 +120,8 @@ func (j *job) supervise(ctx context.Context) {
 			j.Log.Info("backfilling the history", "step", r.Step, "likes", r.Likes, "added", r.Added)
 		}
 	}
-	if r := j.report.Load(); r.Done {
+	// A file that has changed since its refusal was still being copied, and is taken anew.
+	if r := j.report.Load(); r.Done && (r.Refusal == "" || j.has(j.file)) {
 		j.finish(r)
 	}
 }
