@@ -69,7 +69,8 @@ test('the pictures of the manual', async ({ onTestFinished }) => {
   // A whole window passes, so that each card has its chart and its final counts. The animation begins in the next.
   await sleep(2.65 * loop - (Date.now() % loop))
   // The page moves the windows' bars in ten steps a pane. The animation also has the positions in between.
-  await page.addStyleTag({ content: `.track i { transition: transform ${pane / 10}ms linear }` })
+  const firstStep = '[style*="--now: 0.00"], [style*="--now: 0;"]' // in which the bars would glide backward
+  await page.addStyleTag({ content: `.now:not(${firstStep}) .track i { transition: transform ${pane / 10}ms linear }` })
   const frames = await record(page)
   await page.screenshot({ path: join(images, 'page.png') })
 
