@@ -37,10 +37,10 @@ func visitorsClock() time.Time {
 type visits struct {
 	name string
 
-	mu                      sync.Mutex // guards the rest
-	times                   program.Times
-	refused, widened, stale int
-	answers                 []answer
+	mu             sync.Mutex // guards the rest
+	times          program.Times
+	refused, stale int
+	answers        []answer
 }
 
 // measureVisitors asks for the last week by the visitors' clocks, and once a second for a section, while minutes close.
@@ -122,9 +122,6 @@ func (v *visits) ask(ctx context.Context, client *http.Client, url string, addre
 		return nil
 	}
 	v.answers = append(v.answers, a)
-	if resp.Header.Get("Warning") != "" {
-		v.widened++
-	}
 	if a.Stale {
 		v.stale++
 	}
@@ -134,7 +131,7 @@ func (v *visits) ask(ctx context.Context, client *http.Client, url string, addre
 func (v *visits) print() {
 	counts := []program.Value{
 		{N: float64(len(v.times)), Unit: "requests"}, {N: float64(v.refused), Unit: "refused"},
-		{N: float64(v.widened), Unit: "widened"}, {N: float64(v.stale), Unit: "stale"},
+		{N: float64(v.stale), Unit: "stale"},
 	}
 	program.PrintLine(os.Stdout, "Visitors/"+v.name, append(counts, v.times.Values()...)...)
 }

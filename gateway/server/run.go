@@ -133,7 +133,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	}
 	g.hub = followers.NewHub(cfg.EventNames)
 	g.rooms = &rooms{maxRooms: cfg.MaxRooms, hub: g.hub, metrics: newRoomMetrics()}
-	g.trends = newTrends(g.hub, g.trending, g.affordable)
+	g.trends = newTrends(g.hub, g.trending)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward
 	g.io, err = socketio.New(socketio.Config{

@@ -218,12 +218,7 @@ func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	served := g.affordable(asked)
-	if served != asked {
-		problem.Warn(w.Header(), "the gateway is busy, and has widened the period: "+
-			"round 'from' and 'to' to the hour, so that all visitors share one ranking")
-	}
-	answer, err := g.awaitTrending(r, served, rankingPatience)
+	answer, err := g.awaitTrending(r, asked, rankingPatience)
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func lastWeek(clock time.Time, withEnd bool) string {
 	return query
 }
 
-// While rankings are cheap, each visitor gets the bounds of a sum. Those within one minute share a scan.
+// Each visitor gets the bounds of a sum. Those within one minute share a scan.
 func TestVisitorsShareARanking(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g, store := withSlowRankings(w)
@@ -61,7 +61,7 @@ func TestPeriodsThatWidenAlikeShareAScan(t *testing.T) {
 	})
 }
 
-// The clocks differ by up to an hour, which needs far more rankings than the budget allows.
+// The clocks differ by up to a minute. A scan for each visitor would need far more than the budget.
 func TestVisitorsWithWrongClocksAreServed(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g, _ := withSlowRankings(w)
@@ -69,9 +69,6 @@ func TestVisitorsWithWrongClocksAreServed(t *testing.T) {
 		var visitors sync.WaitGroup
 		visit := func(query, address string, want period, tolerance time.Duration) {
 			resp, body := g.get("GET", "/videos/trending?"+query, "Client", address)
-			if resp.Header.Get("Warning") == "" {
-				tolerance = min(tolerance, pane)
-			}
 			got := decode[period](w, body)
 			early := want.From.Sub(got.From)
 			if !strings.Contains(body, `"stale":false`) || early < 0 || early > tolerance || got.To.Before(want.To) {
@@ -80,12 +77,12 @@ func TestVisitorsWithWrongClocksAreServed(t *testing.T) {
 		}
 		var streams []*stream
 		for i := range 600 {
-			clock := time.Now().Add(time.Duration(i*37%61-30)*pane + time.Microsecond)
+			clock := time.Now().Add(time.Duration(i*37%61-30)*time.Second + time.Microsecond)
 			want, address := period{From: clock.Add(-sevenDays)}, fmt.Sprint("192.0.2.", i%250)
 			if i%2 == 0 {
 				want.To = clock
 			}
-			visitors.Go(func() { visit(lastWeek(clock, i%2 == 0), address, want, time.Hour) })
+			visitors.Go(func() { visit(lastWeek(clock, i%2 == 0), address, want, pane) })
 			if i%20 == 0 {
 				streams = append(streams, g.follow("/videos/trending/stream?"+lastWeek(clock, false), "Client", address))
 			}

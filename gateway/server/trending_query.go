@@ -41,16 +41,6 @@ func (q trendingQuery) between(from, to time.Time) (r ranker.Query) {
 	return r
 }
 
-// affordable returns the query, with a wider period if [ranker.Ranker.Coarsen] asks for that.
-func (g *gateway) affordable(q trendingQuery) trendingQuery {
-	if q.dated() {
-		coarse := g.customRanker.Coarsen(q.between(q.from, q.to))
-		q.from = coarse.From
-		q.to = coarse.To
-	}
-	return q
-}
-
 func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
 	if t.window, err = query.WindowOf(q, query.TrendingWindows); err != nil {
 		return t, err

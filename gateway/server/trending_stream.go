@@ -25,9 +25,8 @@ const trendingPause = 500 * time.Millisecond
 // trends sends rankings to the clients that follow them. Clients with the same query share a room and its
 // messages, so each ranking is computed and encoded once, however many clients follow it.
 type trends struct {
-	hub        *followers.Hub
-	answer     func(trendingQuery, iter.Seq[string]) (trendingAnswer, error) // see [gateway.trending]
-	affordable func(trendingQuery) trendingQuery                             // see [gateway.affordable]
+	hub    *followers.Hub
+	answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error) // see [gateway.trending]
 
 	mu       sync.Mutex // guards what follows, and orders the messages to each client; held for one query at a time
 	followed map[trendingQuery]*followedRanking
@@ -35,17 +34,13 @@ type trends struct {
 
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
-	served  trendingQuery    // once its period is widened, it stays so, or counts would go up and down
 	clients map[string]int   // the number of streams of each address
 	lasting []byte           // JSON of the last answer sent, without as_of if it was fresh; nil at first
 	event   *followers.Event // the newest answer; nil at first
 }
 
-func newTrends(
-	hub *followers.Hub, answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error),
-	affordable func(trendingQuery) trendingQuery,
-) *trends {
-	return &trends{hub: hub, answer: answer, affordable: affordable, followed: make(map[trendingQuery]*followedRanking)}
+func newTrends(hub *followers.Hub, answer func(trendingQuery, iter.Seq[string]) (trendingAnswer, error)) *trends {
+	return &trends{hub: hub, answer: answer, followed: make(map[trendingQuery]*followedRanking)}
 }
 
 // serveTrendingStream answers GET /videos/trending/stream with server-sent events.
@@ -54,7 +49,6 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 	if err != nil {
 		return err
 	}
-	asked = g.affordable(asked)
 	return g.stream(w, r, q, func(f *followers.Follower) (leave func()) {
 		if caughtUp(g.feed) == nil {
 			// Without a fresh ranking to begin with, a short wait usually saves the time until the next update.
@@ -104,7 +98,7 @@ func (t *trends) enter(f *followers.Follower, asked trendingQuery, address strin
 	defer t.mu.Unlock()
 	ranking := t.followed[asked]
 	if ranking == nil {
-		ranking = &followedRanking{served: asked, clients: make(map[string]int)}
+		ranking = &followedRanking{clients: make(map[string]int)}
 		t.followed[asked] = ranking
 	}
 	ranking.clients[address]++
@@ -132,8 +126,7 @@ func (t *trends) renew(asked trendingQuery, ranking *followedRanking) {
 	if !t.hub.Ready() {
 		return
 	}
-	ranking.served = t.affordable(ranking.served)
-	answer, err := t.answer(ranking.served, maps.Keys(ranking.clients))
+	answer, err := t.answer(asked, maps.Keys(ranking.clients))
 	if err != nil {
 		return // the next update tries again; the store logs its errors
 	}

@@ -51,7 +51,6 @@ type Ranker struct {
 	mu       sync.Mutex // guards the rest, and all entries; it is not held during a computation
 	rankings map[Query]*entry
 	queue    queue
-	paid     time.Time // when the budget has made up for all computations so far
 }
 
 // entry is the ranking of one query.
@@ -131,6 +130,7 @@ func (r *Ranker) enqueue(e *entry, clients iter.Seq[string]) (err error) {
 
 // Run computes the rankings that clients wait for, until ctx is done.
 func (r *Ranker) Run(ctx context.Context) {
+	var paid time.Time // when the budget has made up for all computations so far
 	for ctx.Err() == nil {
 		e := r.choose()
 		if e == nil {
@@ -140,9 +140,12 @@ func (r *Ranker) Run(ctx context.Context) {
 			}
 			continue
 		}
-		r.compute(ctx, e)
+		if oldest := time.Now().Add(-saved); paid.Before(oldest) {
+			paid = oldest
+		}
+		paid = paid.Add(share * r.compute(ctx, e))
 		select {
-		case <-time.After(time.Until(r.paid)): // only this goroutine changes that field
+		case <-time.After(time.Until(paid)):
 		case <-ctx.Done():
 		}
 		r.endTurn() // after the pause, so that a client that has come meanwhile is ahead of this one
@@ -162,13 +165,13 @@ func (r *Ranker) endTurn() {
 	r.queue.endTurn()
 }
 
-// compute renews a ranking, and charges the budget.
-func (r *Ranker) compute(ctx context.Context, e *entry) {
+// compute renews a ranking, and returns how long that took.
+func (r *Ranker) compute(ctx context.Context, e *entry) time.Duration {
 	began := time.Now()
 	present, now, st := r.present(e.query)
 	ranking, err := e.query.rank(ctx, r.data, now, r.find)
 	if ctx.Err() != nil {
-		return // the last result is better than this error
+		return 0 // the last result is better than this error
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -180,10 +183,7 @@ func (r *Ranker) compute(ctx context.Context, e *entry) {
 	e.rest = began.Add(reuse * took)
 	r.evict()
 	r.queue.remove(e)
-	if oldest := began.Add(-saved); r.paid.Before(oldest) {
-		r.paid = oldest
-	}
-	r.paid = r.paid.Add(share * took)
+	return took
 }
 
 // find returns a known ranking with a fingerprint. Different queries have the same if they widen to the same bounds.

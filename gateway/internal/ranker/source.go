@@ -23,7 +23,6 @@ type Ranking struct {
 	counts.Ranking
 	CompleteSince time.Time
 	fingerprint   history.Fingerprint
-	cost          time.Duration // of its scan of the history
 }
 
 // Data holds what is ranked.
@@ -75,7 +74,6 @@ func (q Query) rank(
 	if known, found := find(fingerprint); found {
 		return known, nil
 	}
-	began := time.Now()
 	var best counts.Top
 	s, err := h.SumEach(ctx, q.Selection, now, func() { best = counts.Top{} }, func(c likes.Final) {
 		best.Insert(counts.Ranked{Video: c.Video, Count: c.Count, Unlikes: c.Unlikes, Total: c.Total})
@@ -84,5 +82,5 @@ func (q Query) rank(
 		return Ranking{}, err
 	}
 	ranking := counts.Ranking{Start: s.From, End: s.To, Videos: best.Shown()}
-	return Ranking{ranking, s.CompleteSince, fingerprint, time.Since(began)}, nil
+	return Ranking{ranking, s.CompleteSince, fingerprint}, nil
 }
