@@ -51,14 +51,15 @@ func (b build) copyTemplate(source []byte) (text []byte, notes []string, err err
 
 	notes = append(unlistedParameters(original), b.relocate(template)...)
 	b.pinArchitecture(get(template, "Parameters", "Architecture"))
-	if b.version == "" {
+	declares := func(parameter string) bool { return !get(template, "Parameters", parameter).IsZero() }
+	if b.version != "" {
+		b.stampVersion(template)
+	} else if declares("ProvisionedConcurrency") && declares("GradualDeployment") {
 		rule, err := parse(fmt.Appendf(nil, needsVersions, b.architecture))
 		if err != nil {
 			return nil, nil, err
 		}
 		set(get(template, "Rules"), "NeedsVersions", rule)
-	} else {
-		set(ourFunction(template), "AutoPublishCodeSha256", scalar(b.version))
 	}
 
 	out := bytes.NewBufferString("# Each build generates this file from template.yaml, so edit that one.\n")
@@ -83,11 +84,21 @@ func parse(text []byte) (*yaml.Node, error) {
 
 // cut removes the lines from each comment "[marker" to the next comment "marker]".
 func cut(text []byte, marker string) []byte {
-	return regexp.MustCompile(`(?ms)^ *# \[`+marker+`.*?# `+marker+`\]\r?\n`).ReplaceAll(text, nil)
+	return regexp.MustCompile(`(?ms)^ *# \[`+marker+`.*?# `+marker+`\][^\n]*\n`).ReplaceAll(text, nil)
 }
 
 func ourFunction(template *yaml.Node) *yaml.Node {
 	return get(template, "Resources", "VideosFunction", "Properties")
+}
+
+// stampVersion makes our function publish a version, also where the user has renamed or copied it.
+func (b build) stampVersion(template *yaml.Node) {
+	for name, resource := range members(get(template, "Resources")) {
+		properties := get(resource, "Properties")
+		if name == "VideosFunction" || refers(get(properties, "AutoPublishCodeSha256"), "NoCodeSha256") {
+			set(properties, "AutoPublishCodeSha256", scalar(b.version))
+		}
+	}
 }
 
 func (b build) pinArchitecture(parameter *yaml.Node) {

@@ -88,9 +88,31 @@ func TestAnUnlistedParameterIsNamed(t *testing.T) {
 }
 
 func TestMarkersHoldWithTheLineEndsOfWindows(t *testing.T) {
-	source := head + "  # [versions: a\n  Gone: a\n  # versions]\n  Kept: a\n"
+	source := head + "  # [versions: a\n  Gone: a\n  # versions] \n  Kept: a\n"
 	template, _ := copied(t, "\ufeff"+strings.ReplaceAll(source, "\n", "\r\n"))
 	if !get(template, "Resources", "Gone").IsZero() || get(template, "Resources", "Kept").IsZero() {
 		t.Error("the copy lacks the wrong lines")
+	}
+}
+
+func TestTheRuleNeedsItsParameters(t *testing.T) {
+	for parameters, want := range map[string]bool{
+		"{ProvisionedConcurrency: {}, GradualDeployment: {}}": true,
+		"{Color: {}}": false,
+	} {
+		template, _ := copied(t, "Rules: {}\nParameters: "+parameters)
+		if got := !get(template, "Rules", "NeedsVersions").IsZero(); got != want {
+			t.Errorf("%s: has the rule: %t, want %t", parameters, got, want)
+		}
+	}
+}
+
+func TestACopyOfOurFunctionGetsTheVersion(t *testing.T) {
+	b := build{root: t.TempDir(), folder: "dist/videos", version: "17"}
+	for value, want := range map[string]string{"!Ref NoCodeSha256": `"17"`, "own": "own"} {
+		text, _, err := b.copyTemplate([]byte(head + "  Mine: {Properties: {AutoPublishCodeSha256: " + value + "}}"))
+		if err != nil || !strings.Contains(string(text), "AutoPublishCodeSha256: "+want) {
+			t.Errorf("%s: error %v, want %s in:\n%s", value, err, want, text)
+		}
 	}
 }
