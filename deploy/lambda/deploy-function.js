@@ -3,8 +3,10 @@
 // "serverless deploy function" bypasses CloudFormation. It sends the function's code, variables, memory, timeout and
 // layers, but knows nothing of resources.js, and changes neither the architecture nor the role's rights.
 
+const { missingFrom, readsSecrets } = require('./layers');
+
 const secrets = ['COUNTER_KAFKA_SECRET', 'COUNTER_KAFKA_TLS_CERT', 'COUNTER_TOKEN_SECRET_ID'];
-const files = ['COUNTER_KAFKA_TLS_CA', 'COUNTER_TOKEN_KEYS'];
+const files = ['COUNTER_KAFKA_TLS_CA', 'COUNTER_KAFKA_TLS_CERT', 'COUNTER_TOKEN_KEYS'];
 const ofMskPolicy = [
   'COUNTER_KAFKA_SASL',
   'KAFKA_BROKERS',
@@ -14,11 +16,14 @@ const ofMskPolicy = [
   'VIEWER_INTENTS_TOPIC_NAME',
 ];
 
-/** @type {(layer: string) => boolean} */
-const readsSecrets = (layer) => /parameters-and-secrets-lambda-extension/i.test(layer);
-
-/** @type {(arn: string) => string} */
-const withoutVersion = (arn) => arn.replace(/:\d+$/, '');
+/**
+ * secretsOf returns the names of the variables that name a secret. A client certificate may also be a file.
+ * @param {Record<string, unknown>} variables
+ * @returns {string[]}
+ */
+function secretsOf(variables) {
+  return secrets.filter((name) => (files.includes(name) ? String(variables[name]).startsWith('arn:') : variables[name]));
+}
 
 /**
  * prepareFunction gives the function videos the layers that it needs, and refuses a deployment that could not work.
@@ -42,13 +47,17 @@ module.exports = function prepareFunction({ service, classes }, deployed, option
   const after = { ...service.provider.environment, ...fn.environment };
   const had = (deployed.Layers ?? []).map(({ Arn }) => Arn);
   const layers = chooseLayers(service, had, after);
-  if (layers.length === 0 && secrets.some((name) => after[name])) {
+  if (layers.length === 0 && secretsOf(after).length > 0) {
     throw new classes.Error('nothing was deployed, because the function lacks the layer that reads secrets: run "serverless deploy"');
+  }
+  if (secretsOf(after).length > 0 && !layers.some(readsSecrets)) {
+    // A layer of the user's own may have the extension under another name.
+    log.warning(`the function lacks AWS's layer that reads secrets, so likes may fail until you run "serverless deploy"`);
   }
   fn.layers = layers;
   for (const arn of missingFrom(layers, had)) log.warning(`the function loses the layer ${arn}`);
 
-  const granted = secrets.filter((name) => after[name]);
+  const granted = secretsOf(after);
   if (after.COUNTER_KAFKA_SASL === 'aws-msk-iam') granted.push(...ofMskPolicy);
   for (const name of granted.filter((each) => after[each] !== before[each])) {
     log.warning(`${name} changes, but the role's rights do not, so likes may fail until you run "serverless deploy"`);
@@ -68,19 +77,9 @@ function chooseLayers(service, deployed, variables) {
   // Only CloudFormation can resolve a Ref, or the reference to the newest extension.
   if (declared.some((layer) => typeof layer !== 'string')) return deployed;
   const named = declared.filter((layer) => !layer.startsWith('{{'));
-  const needsExtension = secrets.some((name) => variables[name]);
+  const needsExtension = secretsOf(variables).length > 0;
   const needsFile = files.some((name) => String(variables[name]).startsWith('/opt/'));
   // If the user lists no layers, the deployed ones come from parameters, which may be left out now.
   const isNeeded = (arn) => (own ? needsExtension && readsSecrets(arn) : needsExtension || needsFile);
   return [...missingFrom(named, deployed).filter(isNeeded), ...named]; // the files of a later layer win
-}
-
-/**
- * missingFrom returns the candidates of which the layers have no version.
- * @param {string[]} layers
- * @param {string[]} candidates
- * @returns {string[]}
- */
-function missingFrom(layers, candidates) {
-  return candidates.filter((arn) => !layers.map(withoutVersion).includes(withoutVersion(arn)));
 }

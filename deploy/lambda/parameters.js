@@ -102,6 +102,7 @@ module.exports = class Parameters {
     }
     this.compareProperties(deployed.Configuration, omitted, stack);
     if (!stack) prepareFunction(this.serverless, deployed.Configuration, this.options, this.log);
+    if (stack && omitted('kafkaSecretKey') && (await this.removesKey())) this.warnOfDefault('kafkaSecretKey', '');
     if (stack && omitted('requestsPerAddress') && (await this.removesFirewall())) {
       loosened.push(['requestsPerAddress', 'LIMIT', '0']);
     }
@@ -146,6 +147,22 @@ module.exports = class Parameters {
     if (byDefault === deployed || byDefault < deployed) return;
     lambda.ReservedConcurrentExecutions = deployed;
     this.log.warning(`parameter concurrency is not given, so the deployed reservation stays: ${deployed ?? 'none'}`);
+  }
+
+  // removesKey reports whether the role loses the right to decrypt a secret that the function still reads.
+  async removesKey() {
+    const { Resources } = this.serverless.service.provider.compiledCloudFormationTemplate;
+    const decrypts = (policy) => JSON.stringify(policy ?? {}).includes('kms:Decrypt');
+    const keyless = ['MayReadSecret', 'MayReadCertificate'].filter((name) => Resources[name] && !decrypts(Resources[name]));
+    if (keyless.length === 0) return false;
+    try {
+      const { TemplateBody } = await request(this.aws, 'CloudFormation', 'getTemplate', { StackName: this.aws.naming.getStackName() });
+      return keyless.some((name) => decrypts(JSON.parse(TemplateBody).Resources[name]));
+    } catch (error) {
+      // A deployment does not otherwise need cloudformation:GetTemplate.
+      this.log.warning(`cannot tell whether the deployed stack has a kafkaSecretKey, which it would lose: ${error.message}`);
+      return false;
+    }
   }
 
   async removesFirewall() {

@@ -7,6 +7,8 @@
 //     read a secret or to write to Amazon MSK.
 // deploy/lambda/resources.test.js checks the result.
 
+const { missingFrom, readsSecrets } = require('./layers');
+
 const role = { Ref: 'IamRoleLambdaExecution' };
 const api = { Ref: 'ApiGatewayRestApi' };
 
@@ -38,12 +40,10 @@ module.exports = async ({ resolveVariable }) => {
   if (secret) policies.MayReadSecret = mayRead('read-secret', secret, await param('kafkaSecretKey'));
   if (tokenSecret) policies.MayReadTokenSecret = mayRead('read-token-secret', tokenSecret);
   if (certificate) policies.MayReadCertificate = mayRead('read-certificate', certificate, await param('kafkaSecretKey'));
-  if (secret || tokenSecret || certificate) layers.push(secretsExtension(await param('architecture')));
-  if (layers.length > 0) {
-    // This list replaces the one that the framework makes of the user's layers.
-    const own = (await resolveVariable('self:functions.videos.layers, self:provider.layers, null')) ?? [];
-    properties.Layers = [...new Set([...own, ...layers])];
-  }
+  const own = (await resolveVariable('self:functions.videos.layers, self:provider.layers, null')) ?? [];
+  if ((secret || tokenSecret || certificate) && !own.some(readsSecrets)) layers.push(secretsExtension(await param('architecture')));
+  // This list replaces the one that the framework makes of the user's layers. Lambda refuses two versions of a layer.
+  if (layers.length > 0) properties.Layers = [...missingFrom(layers, own), ...layers];
   if (subnets.length > 0) {
     properties.VpcConfig = { SubnetIds: subnets, SecurityGroupIds: list(await param('securityGroups')) };
     policies.MayEnterVpc = mayEnterVpc();

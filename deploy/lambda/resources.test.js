@@ -424,6 +424,29 @@ test("a user's layers apply beside the one that reads secrets", async (t) => {
   assert.match(packaged(`kafkaSecret=${kafkaSecret}`).VideosLambdaFunction.Properties.Layers.join(), /new:1,.*secrets/);
 });
 
+test('no layer comes in two versions', (t) => {
+  edit(t, '  videos:\n', `  videos:\n    layers: ["${layer(extension)}", "${layer('ca:1')}", {Ref: Own}]\n`);
+  const { Layers } = packaged(`kafkaSecret=${kafkaSecret}`, `kafkaTlsCaLayer=${layer('ca:2')}`).VideosLambdaFunction.Properties;
+  assert.deepEqual(Layers, [layer(extension), { Ref: 'Own' }, layer('ca:2')]);
+});
+
+test('a client certificate in a file needs no layer', async (t) => {
+  edit(t, /\$\{param:kafkaTlsSecret\}/g, 'client.pem');
+  assert.doesNotMatch(await deploys(true, { Variables: {} }, 'function -f videos'), /likes may fail/);
+});
+
+test('another layer does not pass for the one that reads secrets', async () => {
+  assert.match(await deploys(true, withLayers('ca:1'), `function -f videos ${withSecret}`), /lacks AWS's layer/);
+});
+
+test('a deployment names a forgotten key of a secret', async () => {
+  const deployed = withLayers(extension);
+  assert.match(await deploys(true, { ...deployed }, withSecret), /cannot tell .* kafkaSecretKey/);
+  assert.doesNotMatch(await deploys(true, deployed, `${withSecret} --param kafkaSecretKey=arn:aws:kms:::key/a`), /kafkaSecretKey/);
+  assert.match(await deploys(true, deployed, withSecret), /kafkaSecretKey is not given/);
+  assert.doesNotMatch(await deploys(true, deployed, withSecret), /kafkaSecretKey/, 'the stack has no key to lose');
+});
+
 test('a deployment of the function alone names what only the stack can change', async () => {
   const onX86 = { Variables: {}, configuration: { Architectures: ['x86_64'] } };
   assert.match(await deploys(false, onX86, 'function -f videos'), /--param architecture=x86_64/);

@@ -40,6 +40,7 @@ module.exports = function mockAws(deployed, changes) {
   return http.createServer(async (request, response) => {
     const body = await text(request);
     if (request.method === 'PUT' && request.url.includes('compiled-cloudformation-template.json')) {
+      deployed.template = body;
       deployed.reserved = JSON.parse(body).Resources.VideosLambdaFunction.Properties.ReservedConcurrentExecutions;
     }
     const form = new URLSearchParams(body);
@@ -54,6 +55,9 @@ module.exports = function mockAws(deployed, changes) {
       const Concurrency = { ReservedConcurrentExecutions: deployed.reserved };
       const Configuration = { State: 'Active', LastUpdateStatus: 'Successful', Environment: { Variables }, ...deployed.configuration };
       response.end(JSON.stringify({ Configuration, Concurrency }));
+    } else if (action === 'GetTemplate' && deployed.template) {
+      const TemplateBody = deployed.template.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+      response.end(xml({ GetTemplateResponse: { GetTemplateResult: { TemplateBody } } }));
     } else if (form.get('LogicalResourceId') === 'Firewall' && !firewall) {
       const missing = { Code: 'ValidationError', Message: `Resource Firewall does not exist for stack ${stack}` };
       response.writeHead(400).end(xml({ ErrorResponse: { Error: missing } }));
