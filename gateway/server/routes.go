@@ -161,7 +161,7 @@ var routes = []route{
 	},
 	{
 		path: "/videos/{id}/likes/sum", name: "sum", serve: ofVideo((*gateway).serveSum), strict: true,
-		summary: "The sum of a video's final counts in a period, without imported or erased likes. " +
+		summary: "The sum of a video's final counts in a period, without erased likes. Imported likes need a backfill. " +
 			"The period is widened to the shortest windows that the history still has, " +
 			"but neighboring days in 'tz' never overlap; " +
 			"'from' and 'to' in the response are the bounds used. " +
