@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,7 @@ var (
 	countNames   = [][]string{
 		{"count", "likes", "likecount", "likescount", "numlikes"}, {"n", "cnt", "sum", "total", "totallikes"},
 	}
+	writtenMidnight = regexp.MustCompile(`[T ]00:00(:00([.,]0+)?)? ?(Z|UTC|GMT|[-+]\d)`) // with its zone
 )
 
 func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
@@ -60,6 +62,7 @@ type datedChecker struct {
 	commas        bool // separate the cells
 	sum           int64
 	nulls         table.Sighting // counts
+	timesOfDay    bool           // some time is no writtenMidnight
 }
 
 // ReadDated is like [Read], for pairs with times, or rows of a video, a time and perhaps a count.
@@ -134,6 +137,9 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	count := int64(1)
 	if c.viewer >= 0 {
 		viewer, err = id(&c.viewers, line, cells[c.viewer], "viewer", checkViewer)
+		if err != nil && cells[c.viewer].Null() {
+			err = fmt.Errorf("%w, or pass --viewer-column none to count every row", err)
+		}
 	} else if c.count >= 0 {
 		count, err = c.number(line, cells[c.count])
 	}
@@ -149,6 +155,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	if len(c.first) < shownRows {
 		c.first = append(c.first, fmt.Sprintf("%q %d at %s", video, count, when.UTC().Format(time.RFC3339)))
 	}
+	c.timesOfDay = c.timesOfDay || !writtenMidnight.Match(cells[1].Text)
 	c.dated.hourly = c.dated.hourly && c.count >= 0 && at%60_000 == 0 && when.In(c.clock.Zone).Minute() == 0
 	return c.dated.add(video, viewer, at, count)
 }
@@ -189,6 +196,11 @@ func (c *datedChecker) finish(ctx context.Context) error {
 		return err
 	}
 	f, d := c.file, c.dated
+	// If a day passed for its first hour, the likes that the fleet has counted later on that day would count twice.
+	if !c.timesOfDay && len(d.midnights) == 0 {
+		return fmt.Errorf("all times are midnights, but not in %v: name the zone of these days, "+
+			"as in --time-zone Europe/Berlin, or write only the dates", c.clock.Zone)
+	}
 	if s := c.timeless; s.Count > 0 {
 		f.notef("Warning: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
 	}

@@ -56,6 +56,18 @@ func TestDatedWithoutVideos(t *testing.T) {
 	}
 }
 
+func TestDatedAnonymousLikes(t *testing.T) {
+	const text = "user,video,time\n,cat,2019-03-01 09:15\nNULL,cat,2019-03-01 09:16"
+	var o pairfile.DatedOptions
+	if got := datedRows(t, text, o); !strings.Contains(got, "--viewer-column none") {
+		t.Errorf("the refusal lacks the flag: %s", got)
+	}
+	o.ViewerColumn = "none"
+	if got := datedRows(t, text, o); got != "cat 03-01 09:15 1/2, cat 03-01 09:16 1/2" {
+		t.Errorf("the flag gives %s", got)
+	}
+}
+
 func TestDatedCounts(t *testing.T) {
 	type options = pairfile.DatedOptions
 	in := func(zone string) options { return options{Options: pairfile.Options{TimeZone: zone}} }
@@ -67,6 +79,10 @@ func TestDatedCounts(t *testing.T) {
 		{`cat,2019-03-31,"1,200"`, options{}, "cat 03-31 00:00 1200/1200 -0h +24h"},
 		{"cat,2019-03-31,5", in("Europe/Berlin"), "cat 03-31 00:00 5/5 -1h +22h"},
 		{"cat,2019-03-31,5", in("America/New_York"), "cat 03-31 04:00 5/5 -0h +24h"},
+		{"cat,2019-03-31 00:00:00+01,5\ncat,2019-04-01T00:00:00.000+02:00,5", options{}, "all times are midnights"},
+		{"cat,2019-03-31 00:00:00+01,5", in("Europe/Berlin"), "cat 03-31 00:00 5/5 -1h +22h"},
+		{"cat,2019-03-31 00:00:00+00,5", in("Europe/Berlin"), "cat 03-31 00:00 5/5 -0h +24h"},
+		{"cat,2019-03-30 00:00:00+01,5\ncat,2019-03-30 10:00:00+01,5", options{}, "cat 03-29 23:00 5/10 -0h +1h"},
 		{"cat,2019-03-31 07:00,5", options{}, "cat 03-31 07:00 5/5 -0h +1h"},
 		{"cat,2019-03-30,5\ncat,2019-03-31,5", options{Before: "2019-03-31"}, "cat 03-30 00:00 5/5"},
 		{"cat,2019-03-31,2.000", options{DecimalMark: "point"}, "cat 03-31 00:00 2/2"},
