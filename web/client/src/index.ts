@@ -69,7 +69,7 @@ export class LikeCounter extends Gateway {
   /**
    * Calls the listener with the rankings of the most liked videos whenever they change. If the client already knows
    * the rankings, it also calls the listener at once. Returns a function that unsubscribes. As in `follow`, the client
-   * polls if the gateway cannot push, or if the page has three streams already. All listeners of the same rankings
+   * polls if the gateway cannot push, or if HTTP/1.1 leaves no connection free. All listeners of the same rankings
    * share one connection.
    */
   followTrending(of: TrendingQuery, changed: TrendingListener): () => void {

@@ -1,5 +1,6 @@
 import { attempt } from './attempt.js'
 import { Backoff } from './backoff.js'
+import { connections, mayStream } from './connections.js'
 import { page } from './page.js'
 import { closed, PostedSource } from './posted-source.js'
 
@@ -30,7 +31,6 @@ const gather = 20 // milliseconds that `update` waits, so that components that m
 const sleptAfter = 5000 // milliseconds; if a timer is overdue by more than this, the computer has slept
 const connectsIn = 30_000 // milliseconds; a stream that delivers no first event in this time is replaced
 const missedBeats = 2 // a stream is dead once it has been silent for this many intervals between heartbeats
-const streamsOfPage = 4
 
 /**
  * Reports whether a service worker sees this page's requests. A worker that caches answers reads its copy of a stream
@@ -42,23 +42,6 @@ const hasServiceWorker = (): boolean => !!attempt(() => navigator.serviceWorker.
 const connect = (url: string) => (hasServiceWorker() ? new PostedSource(url) : new EventSource(url))
 
 const dataOf = (event: Event): unknown => JSON.parse((event as MessageEvent<string>).data)
-
-// The open streams of all copies of the client in this document.
-const shared = globalThis as unknown as Record<symbol, Set<Stream> | undefined>
-const streams = (shared[Symbol.for('like-counter streams')] ??= new Set<Stream>())
-
-/**
- * Reports whether this document may open another stream. Over HTTP/1.1, six streams would take all of a browser's
- * connections to the gateway, and a script cannot see the protocol of another origin. So a page gets four, its first
- * frame one, and all else polls. Frames cannot share a stream through Web Locks or a BroadcastChannel if they are
- * sandboxed or differ in origin, but any frame can see its own position.
- */
-function mayStream({ lowPriority }: Reader): boolean {
-  const top = globalThis.window?.top
-  if (!top) return true
-  if (top === window) return streams.size < (lowPriority ? streamsOfPage - 1 : streamsOfPage)
-  return top.length > 0 && top[0] === window && streams.size === 0
-}
 
 /**
  * Keeps a stream of server-sent events open, and lets its reader poll. While the page is hidden, the stream is
@@ -100,12 +83,14 @@ export class Stream {
   open(): boolean {
     this.#close()
     if (!this.opened) this.pollLater() // a new stream must not put off the poll of what it does not carry
-    this.#owed = this.#backoff.waits || !mayStream(this.#reader)
     const url = this.#reader.url()
-    const source = url && !this.#owed && attempt(() => connect(url))
+    if (!url) return false
+    const connection = { url, lowPriority: this.#reader.lowPriority }
+    this.#owed = this.#backoff.waits || !mayStream(connection, this.#retry)
+    const source = !this.#owed && attempt(() => connect(url))
     if (!source) return false
     this.#source = source
-    streams.add(this)
+    connections.set(this, connection)
     this.#deadAt = Date.now() + connectsIn
     let beatEvery = Infinity // an older gateway sends no heartbeats, so its silence means nothing
     const heard = () => (this.#deadAt = Date.now() + missedBeats * beatEvery)
@@ -150,9 +135,14 @@ export class Stream {
   #close(): void {
     this.#source?.close()
     this.#source = undefined
-    streams.delete(this)
+    connections.delete(this)
+    this.#owed = false
     this.#deadAt = Infinity
     this.works = false
+  }
+
+  readonly #retry = (): void => {
+    if (this.#owed) this.open()
   }
 
   readonly #begin = (): void => {
