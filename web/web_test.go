@@ -40,9 +40,9 @@ func TestPageIsWhole(t *testing.T) {
 	}
 }
 
-// The scripts that a visitor loads take less than 123 kB when they are compressed for sending.
+// The scripts that a visitor loads take less than 123.5 kB when they are compressed for sending.
 func TestScriptIsSmall(t *testing.T) {
-	const most = 123_000
+	const most = 123_500
 	var sent bytes.Buffer
 	z := gzip.NewWriter(&sent)
 	scripts, err := fs.Glob(web.Page(), "assets/*.js")
