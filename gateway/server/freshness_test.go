@@ -99,6 +99,9 @@ func TestFreshnessInHeaders(t *testing.T) {
 				if exposed := resp.Header.Get("Access-Control-Expose-Headers"); exposed != "ETag, Retry-After, Counts-As-Of, Counts-Stale, Warning" {
 					t.Errorf("%s: pages may read the headers %q, want ETag, Retry-After, Counts-* and Warning", path, exposed)
 				}
+				if got := resp.Header.Get("Timing-Allow-Origin"); got != resp.Header.Get("Access-Control-Allow-Origin") {
+					t.Errorf("%s: Timing-Allow-Origin is %q, want the page's origin", path, got)
+				}
 				again, _ := g.get("GET", path, "If-None-Match", resp.Header.Get("ETag"))
 				if again.StatusCode != 304 || again.Header.Get("Counts-Stale") != stale {
 					t.Errorf("%s with If-None-Match: got %d %v, want 304 with Counts-Stale: %s",

@@ -73,6 +73,9 @@ func (f Freshness) SetHeaders(h http.Header) {
 		h.Set(AsOfHeader, f.AsOf.String())
 	}
 	h.Set(StaleHeader, strconv.FormatBool(f.Stale))
+	if origin := h.Get("Access-Control-Allow-Origin"); origin != "" {
+		h.Set("Timing-Allow-Origin", origin) // lets a client that polls see the protocol, and so whether it may stream
+	}
 }
 
 // FreshnessOf returns the freshness of counts that are read in a state of the feed.
