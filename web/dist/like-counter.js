@@ -1,18 +1,18 @@
 // client/src/attempt.ts
-function v(e) {
+function g(e) {
 	try {
 		return e();
 	} catch {}
 }
 // client/src/log.ts
-var ts = /* @__PURE__ */ new Set();
-function cs(e, t, ...n) {
-	ts.has(String(t)) || (ts.add(String(t)), console[e](t, ...n));
+var cs = /* @__PURE__ */ new Set();
+function rc(e, t, ...n) {
+	cs.has(String(t)) || (cs.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
 var r = globalThis.HTMLElement ?? Object;
 function i(e, t, ...n) {
-	let r = v(() => {
+	let r = g(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
 	});
@@ -25,7 +25,7 @@ function i(e, t, ...n) {
 }
 var a = 30;
 function o(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && cs("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && rc("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function s(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
@@ -33,7 +33,7 @@ function s(e, t, n) {
 var ee = (e) => e !== null && e !== "false", te = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
 function ne(e) {
 	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ne(e.getRootNode().host));
-	return v(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
+	return g(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
 var re = /* @__PURE__ */ new WeakMap(), ie;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
@@ -107,38 +107,62 @@ function at(e) {
 	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 }
 // client/src/page.ts
-var ot = globalThis.document;
+var h = globalThis.document, 
+// client/src/connections.ts
+ot = 4, st = 2, e = globalThis, ct = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), lt = /* @__PURE__ */ new Map(), ut = /* @__PURE__ */ new Set(), dt, en = (e) => g(() => new URL(e, h?.baseURI).origin) ?? "";
+function tn({ url: e, lowPriority: t }, n) {
+	let r = globalThis.window?.top;
+	if (!r) return !0;
+	if (r !== window && !(r.length > 0 && r[0] === window)) return !1;
+	let i = r === window ? ot : st, a = en(e), o = [...ct.values()].filter((e) => en(e.url) === a), s = t && o.every((e) => e.lowPriority) ? 1 : 0;
+	if (o.length + s < i) return !0;
+	if (a.startsWith("http:")) return !1;
+	let ee = lt.get(a);
+	return ee === void 0 ? (dt ??= g(nn), ut.add(n), !1) : !ee.startsWith("http/1");
+}
+function nn() {
+	let e = new PerformanceObserver((e) => {
+		for (let { name: t, initiatorType: n, nextHopProtocol: r } of e.getEntries()) {
+			let e = en(t);
+			n === "fetch" && lt.set(e, r || lt.get(e) || "");
+		}
+		let t = [...ut];
+		ut.clear();
+		for (let e of t) e();
+	});
+	return e.observe({ entryTypes: ["resource"] }), e;
+}
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
-function h(e, t) {
+function _(e, t) {
 	ae(e, t), t.add(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
-function g(e) {
+function v(e) {
 	"@babel/helpers - typeof";
-	return g = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
+	return v = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
 		return typeof e;
 	} : function(e) {
 		return e && typeof Symbol == "function" && e.constructor === Symbol && e !== Symbol.prototype ? "symbol" : typeof e;
-	}, g(e);
+	}, v(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function _(e, t, n) {
+function y(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
 		var t = (
 		// \0@oxc-project+runtime@0.164.0/helpers/esm/toPrimitive.js
 		function(e, t) {
-			if (g(e) != "object" || !e) return e;
+			if (v(e) != "object" || !e) return e;
 			var n;
 			if (typeof Symbol < "u" && (n = e[Symbol.toPrimitive]) !== void 0) {
 				var r = n.call(e, t);
-				if (g(r) != "object") return r;
+				if (v(r) != "object") return r;
 				throw TypeError("@@toPrimitive must return a primitive value.");
 			}
 			return String(e);
 		})(e, "string");
-		return g(t) == "symbol" ? t : t + "";
+		return v(t) == "symbol" ? t : t + "";
 	})(t)) in e ? Object.defineProperty(e, t, {
 		value: n,
 		enumerable: !0,
@@ -146,23 +170,23 @@ function _(e, t, n) {
 		writable: !0
 	}) : e[t] = n, e;
 }
-var st = /* @__PURE__ */ new WeakMap(), ct = /* @__PURE__ */ new WeakSet(), lt = class extends EventTarget {
+var rn = /* @__PURE__ */ new WeakMap(), an = /* @__PURE__ */ new WeakSet(), on = class extends EventTarget {
 	constructor(e) {
-		super(), h(this, ct), _(this, "readyState", 0), _(this, "onerror", void 0), c(this, st, new AbortController());
+		super(), _(this, an), y(this, "readyState", 0), y(this, "onerror", void 0), c(this, rn, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
-		l(ct, this, ut).call(this, e).then(t, t);
+		l(an, this, sn).call(this, e).then(t, t);
 	}
 	close() {
-		this.readyState = 2, u(st, this).abort();
+		this.readyState = 2, u(rn, this).abort();
 	}
 };
-async function ut(e) {
+async function sn(e) {
 	let t = await fetch(e, {
 		method: "POST",
 		headers: { accept: "text/event-stream" },
-		signal: u(st, this).signal
+		signal: u(rn, this).signal
 	});
 	if (!t.ok) return;
 	let n = t.body.getReader(), r = new TextDecoder(), i = "";
@@ -171,73 +195,77 @@ async function ut(e) {
 		if (e) return;
 		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
 		i = a.pop();
-		for (let e of a) l(ct, this, dt).call(this, e);
+		for (let e of a) l(an, this, cn).call(this, e);
 	}
 }
-function dt(e) {
+function cn(e) {
 	let [, t, n = ""] = /^event: (.*)\ndata: (.*)$/s.exec(e) ?? [];
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var en = 20, tn = 5e3, nn = 3e4, rn = 2, an = 4, on = () => !!v(() => navigator.serviceWorker.controller), sn = (e) => JSON.parse(e.data), e = globalThis, y = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Set();
-function cn({ lowPriority: e }) {
-	let t = globalThis.window?.top;
-	return t ? t === window ? y.size < (e ? 3 : an) : t.length > 0 && t[0] === window && y.size === 0 : !0;
-}
-var b = /* @__PURE__ */ new WeakMap(), ln = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), un = /* @__PURE__ */ new WeakSet(), D = /* @__PURE__ */ new WeakMap(), dn = class {
+var ln = 20, un = 5e3, dn = 3e4, er = 2, tr = () => !!g(() => navigator.serviceWorker.controller), nr = (e) => JSON.parse(e.data), b = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakSet(), ar = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), or = class {
 	constructor(e, t = 5e3) {
-		h(this, un), _(this, "works", !1), c(this, b, void 0), c(this, ln, void 0), c(this, x, new le()), c(this, S, !1), c(this, C, void 0), c(this, w, 1e400), c(this, T, void 0), c(this, E, void 0), c(this, D, () => {
+		_(this, ir), y(this, "works", !1), c(this, b, void 0), c(this, rr, void 0), c(this, x, new le()), c(this, S, !1), c(this, C, void 0), c(this, w, 1e400), c(this, T, void 0), c(this, E, void 0), c(this, ar, () => {
+			u(S, this) && this.open();
+		}), c(this, D, () => {
 			d(T, this, void 0);
 			let e = u(b, this).wanted();
-			if (ot?.removeEventListener("visibilitychange", u(D, this)), e && ot?.addEventListener("visibilitychange", u(D, this)), e && !ot?.hidden) return u(b, this).begin();
-			l(un, this, er).call(this), clearTimeout(u(E, this)), d(E, this, void 0), u(b, this).end?.();
-		}), d(b, this, e), d(ln, this, t);
+			if (h?.removeEventListener("visibilitychange", u(D, this)), e && h?.addEventListener("visibilitychange", u(D, this)), e && !h?.hidden) return u(b, this).begin();
+			l(ir, this, sr).call(this), clearTimeout(u(E, this)), d(E, this, void 0), u(b, this).end?.();
+		}), d(b, this, e), d(rr, this, t);
 	}
 	get opened() {
 		return u(E, this) !== void 0;
 	}
 	update() {
-		u(T, this) ?? d(T, this, setTimeout(u(D, this), en));
+		u(T, this) ?? d(T, this, setTimeout(u(D, this), ln));
 	}
 	open() {
-		l(un, this, er).call(this), this.opened || this.pollLater(), d(S, this, u(x, this).waits || !cn(u(b, this)));
-		let e = u(b, this).url(), t = e && !u(S, this) && v(() => ((e) => on() ? new lt(e) : new EventSource(e))(e));
-		if (!t) return !1;
-		d(C, this, t), y.add(this), d(w, this, Date.now() + nn);
-		let n = 1e400, r = () => d(w, this, Date.now() + rn * n);
-		t.addEventListener("heartbeat", (e) => {
-			n = sn(e).every, r();
+		l(ir, this, sr).call(this), this.opened || this.pollLater();
+		let e = u(b, this).url();
+		if (!e) return !1;
+		let t = {
+			url: e,
+			lowPriority: u(b, this).lowPriority
+		};
+		d(S, this, u(x, this).waits || !tn(t, u(ar, this)));
+		let n = !u(S, this) && g(() => ((e) => tr() ? new on(e) : new EventSource(e))(e));
+		if (!n) return !1;
+		d(C, this, n), ct.set(this, t), d(w, this, Date.now() + dn);
+		let r = 1e400, i = () => d(w, this, Date.now() + er * r);
+		n.addEventListener("heartbeat", (e) => {
+			r = nr(e).every, i();
 		});
-		for (let [e, n] of Object.entries(u(b, this).events)) t.addEventListener(e, (e) => {
-			this.works = !0, u(x, this).worked(), r(), n(sn(e));
+		for (let [e, t] of Object.entries(u(b, this).events)) n.addEventListener(e, (e) => {
+			this.works = !0, u(x, this).worked(), i(), t(nr(e));
 		});
-		return t.onerror = () => {
-			on() && t.close(), t.readyState === 2 && u(x, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, n = 1e400, d(w, this, Date.now() + nn);
+		return n.onerror = () => {
+			tr() && n.close(), n.readyState === 2 && u(x, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, d(w, this, Date.now() + dn);
 		}, !0;
 	}
-	pollLater(e = u(ln, this) * (1 + Math.random() / 2)) {
+	pollLater(e = u(rr, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
 		clearTimeout(u(E, this)), d(E, this, setTimeout(() => {
 			this.pollLater();
 			let e = Date.now() > u(w, this);
-			e && this.works && u(b, this).silent?.(), (e || u(S, this) || u(C, this)?.readyState === 2 || Date.now() > t + tn) && this.open(), u(b, this).poll();
+			e && this.works && u(b, this).silent?.(), (e || u(S, this) || u(C, this)?.readyState === 2 || Date.now() > t + un) && this.open(), u(b, this).poll();
 		}, e));
 	}
 };
-function er() {
-	u(C, this)?.close(), d(C, this, void 0), y.delete(this), d(w, this, 1e400), this.works = !1;
+function sr() {
+	u(C, this)?.close(), d(C, this, void 0), ct.delete(this), d(S, this, !1), d(w, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var tr = 100, nr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), rr = class {
+var cr = 100, lr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), ur = class {
 	constructor(e) {
-		h(this, z), c(this, O, void 0), c(this, k, /* @__PURE__ */ new Map()), c(this, A, void 0), c(this, j, new le()), c(this, M, /* @__PURE__ */ new Set()), c(this, N, /* @__PURE__ */ new Set()), c(this, P, /* @__PURE__ */ new Set()), c(this, F, 0), c(this, I, void 0), c(this, L, !1), c(this, R, 0), d(O, this, e), d(A, this, new dn({
-			wanted: () => sr.call(l(z, this)),
-			begin: () => l(z, this, ir).call(this),
+		_(this, z), c(this, O, void 0), c(this, k, /* @__PURE__ */ new Map()), c(this, A, void 0), c(this, j, new le()), c(this, M, /* @__PURE__ */ new Set()), c(this, N, /* @__PURE__ */ new Set()), c(this, P, /* @__PURE__ */ new Set()), c(this, F, 0), c(this, I, void 0), c(this, L, !1), c(this, R, 0), d(O, this, e), d(A, this, new or({
+			wanted: () => ni.call(l(z, this)),
+			begin: () => l(z, this, dr).call(this),
 			end: () => this.end(),
 			url: () => u(P, this).size > 0 ? e.url([...u(P, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(z, this, ur).call(this, t(e))])),
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(z, this, ai).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => l(z, this, lr).call(this, (e) => !u(A, this).works || !u(P, this).has(e))
+			poll: () => l(z, this, ii).call(this, (e) => !u(A, this).works || !u(P, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -246,7 +274,7 @@ var tr = 100, nr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => ni(i, e, t)))));
+		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => li(i, e, t)))));
 		for (let e of o) {
 			let n = u(k, this).get(e) ?? {
 				likes: void 0,
@@ -266,7 +294,7 @@ var tr = 100, nr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ n
 	}
 	prefer(e) {
 		let t = { id: e };
-		return u(N, this).add(t), l(z, this, or).call(this, tr), () => void u(N, this).delete(t);
+		return u(N, this).add(t), l(z, this, ti).call(this, cr), () => void u(N, this).delete(t);
 	}
 	end() {
 		clearTimeout(u(I, this)), d(I, this, void 0), d(F, this, 0);
@@ -277,11 +305,11 @@ var tr = 100, nr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ n
 		for (let t of e) u(M, this).add(t);
 		try {
 			var i;
-			let r = await u(O, this).counts(e, (e, t) => l(z, this, dr).call(this, e, t), t);
-			return u(j, this).worked(), d(R, this, (i = u(R, this), ++i)), l(z, this, ur).call(this, r, n), sr.call(l(z, this)) || u(A, this).update(), !r.stale;
+			let r = await u(O, this).counts(e, (e, t) => l(z, this, oi).call(this, e, t), t);
+			return u(j, this).worked(), d(R, this, (i = u(R, this), ++i)), l(z, this, ai).call(this, r, n), ni.call(l(z, this)) || u(A, this).update(), !r.stale;
 		} catch (t) {
 			u(j, this).failed(t), !u(A, this).works && r === u(R, this) && this.fresh(!0);
-			for (let n of e) l(z, this, dr).call(this, t, n);
+			for (let n of e) l(z, this, oi).call(this, t, n);
 			return !1;
 		} finally {
 			for (let t of e) u(M, this).delete(t);
@@ -294,15 +322,15 @@ var tr = 100, nr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ n
 		return e;
 	}
 	showAll() {
-		for (let e of u(k, this).values()) e.likes && l(z, this, ei).call(this, e, e.likes);
+		for (let e of u(k, this).values()) e.likes && l(z, this, si).call(this, e, e.likes);
 	}
 };
-function ir() {
+function dr() {
 	let e = !u(A, this).opened;
-	l(z, this, ar).call(this), l(z, this, lr).call(this, () => e);
+	l(z, this, ei).call(this), l(z, this, ii).call(this, () => e);
 }
-function ar() {
-	let { opened: e } = u(A, this), t = new Set([...u(N, this)].map(({ id: e }) => e)), n = l(z, this, cr).call(this, ti), r = u(O, this).streamable(function(e, t) {
+function ei() {
+	let { opened: e } = u(A, this), t = new Set([...u(N, this)].map(({ id: e }) => e)), n = l(z, this, ri).call(this, ci), r = u(O, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
@@ -311,38 +339,38 @@ function ar() {
 	}(n, t)), i = n.filter((e) => u(P, this).has(e)).length < r.length;
 	if (e) {
 		if (!r.some((e) => !u(P, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < u(F, this)) return l(z, this, or).call(this, Math.min(u(F, this) - Date.now(), nr));
-		d(F, this, Date.now() + nr);
+		if (Date.now() < u(F, this)) return l(z, this, ti).call(this, Math.min(u(F, this) - Date.now(), lr));
+		d(F, this, Date.now() + lr);
 	}
 	d(P, this, new Set(r)), u(A, this).open();
 }
-function or(e) {
+function ti(e) {
 	u(A, this).opened && (u(I, this) ?? d(I, this, setTimeout(() => {
-		d(I, this, void 0), l(z, this, ar).call(this);
+		d(I, this, void 0), l(z, this, ei).call(this);
 	}, e)));
 }
-function sr() {
-	return [...u(k, this).values()].some((e) => ti(e) || !e.likes);
+function ni() {
+	return [...u(k, this).values()].some((e) => ci(e) || !e.likes);
 }
-function cr(e) {
+function ri(e) {
 	return [...u(k, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
-function lr(e) {
-	let t = l(z, this, cr).call(this, (t, n) => !u(M, this).has(n) && (!t.likes || ti(t) && e(n)));
+function ii(e) {
+	let t = l(z, this, ri).call(this, (t, n) => !u(M, this).has(n) && (!t.likes || ci(t) && e(n)));
 	this.read(t, u(A, this).works && t.some((e) => u(P, this).has(e)));
 }
-function ur({ videos: e, stale: t = u(L, this), as_of: n }, r) {
+function ai({ videos: e, stale: t = u(L, this), as_of: n }, r) {
 	this.fresh(r !== void 0 && u(A, this).works ? u(L, this) : t, n);
 	for (let t of e) {
 		let e = u(k, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(z, this, ei).call(this, e, t));
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(z, this, si).call(this, e, t));
 	}
 }
-function dr(e, t) {
+function oi(e, t) {
 	let n = u(k, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) ni(r, e, t);
+	if (n && !n.likes) for (let r of [...n.followers]) li(r, e, t);
 }
-function ei(e, t) {
+function si(e, t) {
 	let n = this.shown({
 		...t,
 		stale: u(L, this)
@@ -352,14 +380,14 @@ function ei(e, t) {
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var ti = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function ni({ failed: e, told: t }, n, r) {
+var ci = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function li({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ri = ({ from: e, to: t }) => e || t ? "now" : "both", ii = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function ai(e, t) {
-	if (!ii(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
+var ui = ({ from: e, to: t }) => e || t ? "now" : "both", di = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
+function ea(e, t) {
+	if (!di(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
 	if (!("videos" in t)) return t;
 	let { as_of: n, stale: r, ...i } = t;
 	return {
@@ -374,14 +402,14 @@ function ai(e, t) {
 	};
 }
 // client/src/requests.ts
-var oi = 1e4, si = (e) => String(e).replace(/\/+$/, ""), 
+var ta = 1e4, na = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-ci = (e) => ({
+ra = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), li = (e) => e.toISOString?.() ?? String(e), ui = /* @__PURE__ */ new WeakMap(), di = /* @__PURE__ */ new WeakMap(), ea = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ta = class {
+}), ia = (e) => e.toISOString?.() ?? String(e), aa = /* @__PURE__ */ new WeakMap(), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ca = class {
 	constructor(e = "", t = 200, n) {
-		h(this, B), c(this, ui, void 0), c(this, di, void 0), c(this, ea, void 0), d(ui, this, si(e)), d(di, this, t), d(ea, this, n);
+		_(this, B), c(this, aa, void 0), c(this, oa, void 0), c(this, sa, void 0), d(aa, this, na(e)), d(oa, this, t), d(sa, this, n);
 	}
 	async counts(e, t = nt) {
 		let n = m(e, t), r = [];
@@ -390,7 +418,7 @@ ci = (e) => ({
 		for (let e of n) i.has(e) || t(et(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ci(r)
+			...ra(r)
 		};
 	}
 	async history(e, t = {}) {
@@ -411,32 +439,32 @@ ci = (e) => ({
 		});
 	}
 	async trending(e = {}) {
-		return ai(e, await l(B, this, V).call(this, "videos/trending", {
+		return ea(e, await l(B, this, V).call(this, "videos/trending", {
 			...e,
-			of: ri(e)
-		}, u(ea, this)));
+			of: ui(e)
+		}, u(sa, this)));
 	}
 	async totals(e, t) {
 		let n = [];
 		for (let r of this.groups([...e].sort())) n.push(await l(B, this, V).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ci(n)
+			...ra(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(B, this, na).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
+		return l(B, this, la).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { window: t, limit: n, tz: r, from: i, to: a, prefix: o } = e;
-		return l(B, this, na).call(this, "videos/trending/stream", {
+		return l(B, this, la).call(this, "videos/trending/stream", {
 			window: t,
 			limit: n,
 			tz: r,
 			from: i,
 			to: a,
 			prefix: o,
-			of: ri(e),
+			of: ui(e),
 			heartbeat: 1
 		});
 	}
@@ -448,87 +476,87 @@ ci = (e) => ({
 				(r + e > rt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(di, this));
+		}(e, u(oa, this));
 	}
 };
 async function V(e, t, n) {
 	let r = {
-		...v(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
+		...g(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(oi)
-	}, i = await fetch(l(B, this, na).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(ta)
+	}, i = await fetch(l(B, this, la).call(this, e, t), r);
 	if (i.ok) return i.json();
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function na(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, li(t)]]);
-	return `${u(ui, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function la(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, ia(t)]]);
+	return `${u(aa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ra = 1e3, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakSet(), ia = class {
+var ua = 1e3, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), da = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), eo = class {
 	constructor(e) {
-		h(this, q), c(this, H, void 0), c(this, U, /* @__PURE__ */ new Set()), c(this, W, new dn({
+		_(this, K), c(this, H, void 0), c(this, U, /* @__PURE__ */ new Set()), c(this, W, new or({
 			wanted: () => u(U, this).size > 0,
-			begin: () => l(q, this, aa).call(this),
-			end: () => l(q, this, oa).call(this),
+			begin: () => l(K, this, to).call(this),
+			end: () => l(K, this, no).call(this),
 			url: () => u(H, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(q, this, la).call(this, e),
-				trending: (e) => l(q, this, ca).call(this, e)
+				feed_state: ({ stale: e }) => l(K, this, ao).call(this, e),
+				trending: (e) => l(K, this, io).call(this, e)
 			},
-			silent: () => l(q, this, la).call(this, !0),
-			poll: () => void l(q, this, sa).call(this),
+			silent: () => l(K, this, ao).call(this, !0),
+			poll: () => void l(K, this, ro).call(this),
 			lowPriority: !0
-		})), c(this, G, new le()), c(this, K, void 0), d(H, this, e);
+		})), c(this, da, new le()), c(this, G, void 0), d(H, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return u(K, this) && t(u(K, this)), u(U, this).add(t), u(W, this).update(), () => {
+		return u(G, this) && t(u(G, this)), u(U, this).add(t), u(W, this).update(), () => {
 			u(U, this).delete(t), u(W, this).update();
 		};
 	}
 };
-function aa() {
-	u(W, this).opened || u(W, this).pollLater(u(W, this).open() ? ra : 0);
+function to() {
+	u(W, this).opened || u(W, this).pollLater(u(W, this).open() ? ua : 0);
 }
-function oa() {
-	u(U, this).size === 0 && d(K, this, void 0);
+function no() {
+	u(U, this).size === 0 && d(G, this, void 0);
 }
-async function sa() {
-	if (u(W, this).works && u(K, this) || u(G, this).waits) return;
-	let e = u(K, this);
+async function ro() {
+	if (u(W, this).works && u(G, this) || u(da, this).waits) return;
+	let e = u(G, this);
 	try {
 		let t = await u(H, this).request();
-		u(G, this).worked(), u(W, this).opened && (!u(W, this).works || u(K, this) === e) && l(q, this, ua).call(this, t);
+		u(da, this).worked(), u(W, this).opened && (!u(W, this).works || u(G, this) === e) && l(K, this, oo).call(this, t);
 	} catch (e) {
-		u(G, this).failed(e);
+		u(da, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || t?.status === 400) && cs("error", n), u(W, this).works || l(q, this, la).call(this, !0);
+		(e instanceof RangeError || t?.status === 400) && rc("error", n), u(W, this).works || l(K, this, ao).call(this, !0);
 	}
 }
-function ca(e) {
-	ii(u(H, this).query, e) && l(q, this, ua).call(this, ai(u(H, this).query, e));
+function io(e) {
+	di(u(H, this).query, e) && l(K, this, oo).call(this, ea(u(H, this).query, e));
 }
-function la(e) {
-	u(K, this) && l(q, this, ua).call(this, {
-		...u(K, this),
+function ao(e) {
+	u(G, this) && l(K, this, oo).call(this, {
+		...u(G, this),
 		stale: e
 	});
 }
-function ua({ now: e, last: t, stale: n }) {
+function oo({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(u(K, this))) {
-		d(K, this, r);
+	if (JSON.stringify(r) !== JSON.stringify(u(G, this))) {
+		d(G, this, r);
 		for (let e of [...u(U, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var da = {
+var so = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -541,7 +569,7 @@ var da = {
 			windows: n
 		}]
 	})
-}, eo = ({ id: e, total: t, windows: n }) => ({
+}, co = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -549,16 +577,16 @@ var da = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), to = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), no = class extends rr {
+}), lo = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), uo = class extends ur {
 	constructor(...e) {
-		super(...e), c(this, to, -1e400), c(this, J, void 0);
+		super(...e), c(this, lo, -1e400), c(this, q, void 0);
 	}
 	fresh(e, t) {
-		!e && t && d(to, this, Math.max(u(to, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && d(lo, this, Math.max(u(lo, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + u(to, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + u(lo, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -568,54 +596,54 @@ var da = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (u(J, this) ?? d(J, this, setTimeout(() => {
-			d(J, this, void 0), this.showAll();
+		return Number.isFinite(r) && (u(q, this) ?? d(q, this, setTimeout(() => {
+			d(q, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(u(J, this)), d(J, this, void 0);
+		super.end(), clearTimeout(u(q, this)), d(q, this, void 0);
 	}
 }, 
 // client/src/index.ts
-ro = (e) => console.error(e), io = ({ totals: e, ...t }) => ({
+es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), ao = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), oo = /* @__PURE__ */ new WeakMap(), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakSet(), lo = class extends ta {
+}), ns = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakSet(), as = class extends ca {
 	constructor(...e) {
-		super(...e), h(this, co), c(this, ao, new no({
-			counts: (e, t) => l(co, this, uo).call(this, e, t),
+		super(...e), _(this, Y), c(this, ns, new uo({
+			counts: (e, t) => l(Y, this, os).call(this, e, t),
 			cachedFor: 0,
-			events: da,
+			events: so,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, Y, new rr({
-			counts: (e, t, n) => l(co, this, es).call(this, e, t, n),
+		})), c(this, J, new ur({
+			counts: (e, t, n) => l(Y, this, ss).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...da,
-				totals: io
+				...so,
+				totals: ts
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => u(oo, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, oo, !0), c(this, so, /* @__PURE__ */ new Map());
+			url: (e) => u(rs, this) ? this.stream(e, "totals") : this.stream(e)
+		})), c(this, rs, !0), c(this, is, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = ro) {
-		return u(ao, this).follow(e, t, n);
+	follow(e, t, n = es) {
+		return u(ns, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = ro, { live: r = !0 } = {}) {
-		return u(Y, this).follow(e, t, n, r);
+	followTotals(e, t, n = es, { live: r = !0 } = {}) {
+		return u(J, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return u(Y, this).read([String(e)], !0);
+		return u(J, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(ao, this), u(Y, this)].map((t) => t.prefer(String(e)));
+		let t = [u(ns, this), u(J, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -623,43 +651,43 @@ ro = (e) => console.error(e), io = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = u(so, this).get(n) ?? new ia(i);
-		return u(so, this).set(n, a), a.follow(t);
+		}, a = u(is, this).get(n) ?? new eo(i);
+		return u(is, this).set(n, a), a.follow(t);
 	}
 };
-async function uo(e, t) {
+async function os(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(eo)
+		videos: n.videos.map(co)
 	};
 }
-async function es(e, t, n) {
+async function ss(e, t, n) {
 	try {
-		if (u(oo, this)) return io(await this.totals(e, n));
+		if (u(rs, this)) return ts(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(co, this, uo).call(this, e, t);
-	return d(oo, this, !1), r;
+	let r = await l(Y, this, os).call(this, e, t);
+	return d(rs, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, ns = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function rs(e) {
-	let t = si(e), n = ns.get(t) ?? new lo(t);
-	return ns.set(t, n), n;
+var t = globalThis, ls = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function us(e) {
+	let t = na(e), n = ls.get(t) ?? new as(t);
+	return ls.set(t, n), n;
 }
 // client/src/like-counter-element.ts
-var is, as = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), ss = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), n = class extends r {
+var ds, ec = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), nc = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), n = class extends r {
 	constructor(...e) {
-		super(...e), h(this, $), c(this, X, void 0), c(this, os, {}), c(this, Z, {}), c(this, Q, void 0), c(this, ss, void 0);
+		super(...e), _(this, $), c(this, X, void 0), c(this, tc, {}), c(this, Z, {}), c(this, Q, void 0), c(this, nc, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(ss, this, e), s(this, "video", e);
+		d(nc, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -673,7 +701,7 @@ var is, as = ":host{position:relative;display:inline-flex;align-items:center;gap
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || i(this, as, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, ec, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -689,27 +717,27 @@ var is, as = ":host{position:relative;display:inline-flex;align-items:center;gap
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l($, this, ls).call(this);
+		}("span", "count"), document.createElement("i")), l($, this, ic).call(this);
 	}
 	disconnectedCallback() {
 		u(X, this)?.call(this), d(X, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, ls).call(this) : n !== t && l($, this, us).call(this, u(Z, this)));
+		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, ic).call(this) : n !== t && l($, this, ac).call(this, u(Z, this)));
 	}
 };
-function ls() {
+function ic() {
 	u(X, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(ss, this)), t = rs(this.gateway ?? is.gatewayOf(this)), n = u(os, this);
-	d(os, this, {
+	}(this, u(nc, this)), t = us(this.gateway ?? ds.gatewayOf(this)), n = u(tc, this);
+	d(tc, this, {
 		id: e,
 		counter: t
-	}), n.id !== void 0 && e !== n.id && d(Q, this, void 0), l($, this, us).call(this, e === n.id && t === n.counter ? u(Z, this) : {});
-	let r = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, us).call(this, e), (e) => {
-		l($, this, us).call(this, {
+	}), n.id !== void 0 && e !== n.id && d(Q, this, void 0), l($, this, ac).call(this, e === n.id && t === n.counter ? u(Z, this) : {});
+	let r = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, ac).call(this, e), (e) => {
+		l($, this, ac).call(this, {
 			...u(Z, this),
 			stale: (u(Z, this).total ?? u(Q, this)) !== void 0,
 			error: e
@@ -719,7 +747,7 @@ function ls() {
 				error: t,
 				message: n,
 				cancelable: !0
-			})) && cs("error", t);
+			})) && rc("error", t);
 		}(this, e);
 	}, { live: !te(this, "live") }), i = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
@@ -736,17 +764,17 @@ function ls() {
 		r(), i?.();
 	});
 }
-function us(e) {
+function ac(e) {
 	let { total: t = u(Q, this), stale: n, error: r } = d(Z, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
 	i.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), a.textContent = t === void 0 ? "" : ` ${l($, this, ds).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l($, this, oc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function ds(e) {
+function oc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-is = n, _(n, "observedAttributes", [
+ds = n, y(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -761,8 +789,8 @@ is = n, _(n, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), _(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
+]), y(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { lo as LikeCounter, rs as counterOf };
+export { as as LikeCounter, us as counterOf };
