@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"encoding/binary"
 	"slices"
 
@@ -75,11 +76,48 @@ func setCount(row []byte, window byte, c *closedCount) (changed []byte, old *clo
 
 // keepFrom returns a row without the counts of windows before the given one.
 func keepFrom(row []byte, level int, window byte) []byte {
-	r := reader(row)
-	for len(r.Rest) > 0 && r.Rest[0] < window {
-		r.entry(level)
+	for len(row) > 0 && row[0] < window {
+		row = row[entrySize(row, level):]
 	}
-	return r.Rest
+	return row
+}
+
+// entrySize returns how many bytes [rowReader.entry] would read, without decoding them.
+func entrySize(row []byte, level int) int {
+	size := 1
+	for varints := 4; varints > 0 && size < len(row); size++ {
+		if row[size] < 0x80 {
+			varints--
+		}
+	}
+	if level <= source {
+		return size
+	}
+	_, size = uvarintAt(row, size)
+	parts, size := uvarintAt(row, size)
+	return size + int(min(parts, uint64(len(row)-size)))
+}
+
+// fromDifference returns two rows without the entries that both begin with, and the first window that is left.
+func fromDifference(level int, a, b []byte) (restOfA, restOfB []byte, first byte) {
+	same := 0
+	if bytes.HasPrefix(b, a) {
+		same = len(a)
+	}
+	for same < len(a) {
+		end := same + entrySize(a[same:], level)
+		if !bytes.HasPrefix(b[same:], a[same:end]) {
+			break
+		}
+		same = end
+	}
+	first = perPeriod
+	for _, row := range [...][]byte{a, b} {
+		if same < len(row) {
+			first = min(first, row[same])
+		}
+	}
+	return a[same:], b[same:], first
 }
 
 // eachCount calls the function 'use' with each count of a row, in order.

@@ -24,7 +24,10 @@ func (t *tally) add(level int, row []byte, sign int64) {
 	})
 }
 
-func (t *tally) row(level int) []byte {
+func (t *tally) row(level int) []byte { return t.after(nil, level) }
+
+// after returns a new row with the entries of earlier windows, and then those of t.
+func (t *tally) after(earlier []byte, level int) []byte {
 	row := make([]byte, 0, 512)
 	for i, s := range t {
 		c := closedCount{count: uint64(s.count), late: uint64(s.late), unlikes: uint64(s.unlikes)}
@@ -36,7 +39,7 @@ func (t *tally) row(level int) []byte {
 			row = append(row, 0, 0) // a sum that names no parts
 		}
 	}
-	return slices.Clone(row)
+	return slices.Concat(earlier, row)
 }
 
 // changeSite applies the change of a video's row to the row of the [Site].
@@ -48,11 +51,14 @@ func (m *summer) changeSite(p period, before, after []byte) error {
 	if err != nil {
 		return err
 	}
+	// Nearly always, only the newest window changes. Decoding the others would take most of a count's time.
+	before, after, first := fromDifference(p.level, before, after)
+	changing := keepFrom(site, p.level, first)
 	var t tally
-	t.add(p.level, site, 1)
+	t.add(p.level, changing, 1)
 	t.add(p.level, before, -1)
 	t.add(p.level, after, 1)
-	m.rows.replace(p, Site, site, t.row(p.level))
+	m.rows.replace(p, Site, site, t.after(site[:len(site)-len(changing)], p.level))
 	return nil
 }
 
