@@ -80,6 +80,7 @@ func (s *Store) reopen() error {
 	case s.scanning.Load() > 0:
 		return errScanning
 	case s.db != nil:
+		s.iterators.close()
 		_ = s.db.Close() // it has nothing to write
 	}
 	if err := s.openPebble(false); err != nil {

@@ -73,6 +73,7 @@ type Store struct {
 	readOnly    atomic.Bool            // the disk took no files when the database was opened
 	scanning    atomic.Int32           // the number of scans
 	compactions *scheduler
+	iterators   *iterators
 
 	mu      sync.RWMutex   // only Close and reopen take the write lock
 	db      *pebble.DB     // nil once closed
@@ -100,6 +101,7 @@ func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 		cfg.fs = vfs.Default
 	}
 	s := &Store{cfg: cfg, tune: &tune, flushed: time.Now()}
+	s.iterators = &iterators{open: make(map[byte]*pebble.Iterator)}
 	if err := cfg.fs.MkdirAll(cfg.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder of the store: %w", err)
 	}
@@ -134,12 +136,24 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 	if s.db == nil {
 		return nil, errClosed
 	}
+	value, err := s.get(key)
+	if err != nil {
+		s.warn(fmt.Errorf("read: %w", err))
+	}
+	return value, err
+}
+
+// get reads a row, without waiting for another reader or a write. The caller holds mu.
+func (s *Store) get(key []byte) ([]byte, error) {
+	if len(key) > 1 && key[0] == kv.HistoryKey && s.iterators.mu.TryLock() {
+		defer s.iterators.mu.Unlock()
+		return s.iterators.get(s.db, key)
+	}
 	value, closer, err := s.db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
-		s.warn(fmt.Errorf("read: %w", err))
 		return nil, err
 	}
 	defer closer.Close()
@@ -175,6 +189,7 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 
 // Write implements feed.Store.
 func (s *Store) Write(rows []feed.Row) error {
+	s.iterators.close()
 	if err := s.admit(); err != nil {
 		s.flushed = time.Time{} // Kafka may no longer have what piles up meanwhile, so flush that at once
 		return err
@@ -245,7 +260,7 @@ func (s *Store) apply(fill func(*pebble.Batch) error) error {
 	b := s.db.NewBatch()
 	err := fill(b)
 	if err == nil {
-		err = b.Commit(pebble.NoSync)
+		err = s.iterators.commit(b)
 	}
 	err = errors.Join(err, b.Close())
 	if err == nil && time.Since(s.flushed) >= flushEvery {
@@ -308,6 +323,7 @@ func (s *Store) Close() error {
 		err = flush(db)
 	}
 	s.scans.Wait()
+	s.iterators.close()
 	if err = errors.Join(err, db.Close(), lock.Close()); err != nil {
 		return fmt.Errorf("close the store in %s: %w", s.cfg.Dir, err)
 	}
