@@ -66,7 +66,9 @@ func TestBackfillAfterACutOver(t *testing.T) {
 	if !maps.Equal(ranked, in2019) {
 		t.Errorf("2019 has %v, want %v", ranked, in2019)
 	}
-	var chart struct{ Counts []struct{ Count, Total int64 } }
+	var chart struct {
+		Counts []struct{ Count, Total int64 }
+	}
 	site.getJSON("/videos/v0/likes/history?window=1d&from=2018-05-01&to=2020-07-01", &chart)
 	var sum int64
 	for _, day := range chart.Counts {

@@ -48,14 +48,14 @@ func inOrderOfPublication(videos int) (ids []likes.VideoID) {
 func (y *year) publish(ids []likes.VideoID, minute int) (counts int) {
 	end := firstDay.Add(time.Duration(minute) * time.Minute)
 	for i, w := range likes.Windows {
-		if minute%int(w.Panes) != 0 {
+		if minute%w.Panes != 0 {
 			continue
 		}
 		c := likes.Final{Type: w.Name, Start: end.Add(-time.Duration(w.Panes) * time.Minute), End: end}
 		for n, id := range ids {
 			perMinute := 1 + n%200
 			c.Video = id
-			c.Count = uint64(perMinute * int(w.Panes))
+			c.Count = uint64(perMinute * w.Panes)
 			c.Total = int64(n + perMinute*minute)
 			if err := y.history.Add(i, &c); err != nil { // must would be a part of the cost
 				y.t.Fatal(err)
