@@ -51,7 +51,7 @@ func (m *summer) changeSite(p period, before, after []byte) error {
 	if err != nil {
 		return err
 	}
-	// Nearly always, only the newest window changes. Decoding the others would take most of a count's time.
+	// Nearly always, only the newest window changes. Decoding the others would add an eighth to a count's time.
 	before, after, first := fromDifference(p.level, before, after)
 	changing := keepFrom(site, p.level, first)
 	var t tally
