@@ -169,3 +169,13 @@ func TestOneSlowMinuteIsForgotten(t *testing.T) {
 		t.Errorf("a turn still takes %v", s.longest)
 	}
 }
+
+// The first turn of running counts cannot tell a slow commit from a narrow link. Later ones have found that out.
+func TestTheFirstChunkUsesWhatRunningCountsHaveLearned(t *testing.T) {
+	s := newSender(0)
+	s.send(broker{EndTxn: 500 * ms}, work{Running: 1500})
+	turn := s.schedule.Next(s.now, Facts{Pane: true, Interval: 100 * ms, Most: 5000, Record: chunkBytes})
+	if want := (Turn{Kind: Chunk, Records: 5000}); turn != want {
+		t.Errorf("got %+v, want %+v", turn, want)
+	}
+}

@@ -128,21 +128,20 @@ func (s *Schedule) Capped(behind bool) bool {
 }
 
 func (s *Schedule) choose(now time.Time, f Facts) Turn {
-	chunk := Turn{Kind: Chunk, Records: s.room(Chunk, f)}
 	switch f.State {
 	case Repairing:
 		return Turn{Kind: Repair, Records: f.Most}
 	case Importing:
 		return Turn{Kind: Import, Records: s.room(Import, f)}
 	case Draining:
-		return chunk
+		return Turn{Kind: Chunk, Records: s.room(Chunk, f)}
 	case Replaying:
 		return Turn{}
 	case Counting:
 	}
 	running := s.running(now, f)
 	if f.Pane && (running.Kind == Nothing || s.last == Running && !s.probing) {
-		return chunk
+		return Turn{Kind: Chunk, Records: s.room(Chunk, f)}
 	}
 	if f.Resend && running.Kind == Nothing {
 		resend := s.resend(now, f)
@@ -205,7 +204,8 @@ func (s *Schedule) room(kind Kind, f Facts) int {
 	return min(f.Most, max(size.limit()/f.Record, 1))
 }
 
-// sizeOf returns the limit for a kind of turn. Chunks begin with what running counts have found out.
+// sizeOf returns the limit for a kind of turn. Chunks begin with what running counts have found out by then,
+// so it must not be asked about a chunk that is not sent.
 func (s *Schedule) sizeOf(kind Kind) *turnSize {
 	if kind == Running || kind == Resend {
 		return &s.runningSize
