@@ -93,20 +93,35 @@ func (k *Ranking) update(r Ranked) {
 		// was never higher than it is now, so the list has no older entry that would have to be removed.
 		return
 	}
-	if i := slices.IndexFunc(k.Videos, func(o Ranked) bool { return o.Video == r.Video }); i >= 0 {
+	place, _ := slices.BinarySearchFunc(k.Videos, r, rank)
+	if i := k.find(r.Video, place); i >= 0 {
 		if r.records() < k.Videos[i].records() {
 			return // r holds outdated running counts: the final count, which is in another topic, was read first
 		}
+		if i >= place {
+			copy(k.Videos[place+1:], k.Videos[place:i])
+			k.Videos[place] = r
+			return
+		}
 		k.Videos = slices.Delete(k.Videos, i, i+1)
+		place--
 	}
 	if behind {
 		return
 	}
-	i, _ := slices.BinarySearchFunc(k.Videos, r, rank)
-	k.Videos = slices.Insert(k.Videos, i, r)
+	k.Videos = slices.Insert(k.Videos, place, r)
 	if len(k.Videos) > maxKept {
 		k.Videos, k.more = k.Videos[:maxKept], true
 	}
+}
+
+// find returns the index of a video, or -1. It begins at the video's new place, since most rise by few places or none.
+func (k *Ranking) find(id likes.VideoID, place int) int {
+	same := func(o Ranked) bool { return o.Video == id }
+	if i := slices.IndexFunc(k.Videos[place:], same); i >= 0 {
+		return place + i
+	}
+	return slices.IndexFunc(k.Videos[:place], same)
 }
 
 // shown returns the part of a board's ranking that [Counts.Trending] hands out: at most MaxTrending videos, each with
