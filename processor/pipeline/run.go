@@ -179,17 +179,6 @@ func (c *Config) leisure() time.Duration {
 	return min(c.CommitInterval, time.Second)
 }
 
-// mostNarrow is the greatest number of partitions, in both topics together, whose commits cannot crowd the brokers.
-const mostNarrow = 24
-
-func (c *Config) tempo() *commit.Tempo {
-	t := &commit.Tempo{Short: c.ShortInterval}
-	if c.IngestionPartitions+c.RepartitionPartitions > mostNarrow {
-		t.Wide = c.CommitInterval
-	}
-	return t
-}
-
 // newEnv creates the services that the stages share.
 func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota *health.Throttle) (*task.Env, error) {
 	var err error

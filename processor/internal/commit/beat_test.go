@@ -53,6 +53,47 @@ func TestIntervalFollowsTheLoad(t *testing.T) {
 	}
 }
 
+// Commits are quick in all cases. The likes go to 10,000 videos in turn, so nearly each needs a running count.
+func TestAHeavyLoadEndsTheDefaultShortInterval(t *testing.T) {
+	race.SkipSlow(t)
+	for name, tt := range map[string]struct {
+		short time.Duration
+		rate  int
+		want  float64 // transactions per second, in each of the six tasks
+	}{
+		"an ordinary load":  {50 * time.Millisecond, 20_000, 20},
+		"a heavy load":      {50 * time.Millisecond, 54_000, 10},
+		"a chosen interval": {40 * time.Millisecond, 54_000, 25},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cfg, kafka := pipelinetest.New(t)
+				cfg.ShortInterval = tt.short
+				cfg.LiveBudget = 20_000
+				cfg.Client = (&pipelinetest.Link{VirtualNetwork: kafka.Net, Commit: 4 * time.Millisecond}).Options()
+				defer pipelinetest.Start(t, cfg)()
+				time.Sleep(10 * time.Second)
+				cl := pipelinetest.Reader(kafka, cfg.Topics.Dead)
+				second := func() float64 {
+					for i := range tt.rate {
+						video := fmt.Append(nil, i%10_000)
+						cl.Produce(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Partition: int32(i % 3), Value: video}, nil)
+						if i%(tt.rate/200) == 0 {
+							time.Sleep(5 * time.Millisecond)
+						}
+					}
+					return pipelinetest.Metrics(t, cfg)["likes_transactions_total"]
+				}
+				before := second()
+				// COUNT's probes come on top.
+				if got := (second() - before) / 6; got < tt.want-1 || got > tt.want+3 {
+					t.Errorf("each task committed %.1f times a second, want %v", got, tt.want)
+				}
+			})
+		})
+	}
+}
+
 // Under a steady stream, likes are fetched only shortly before each commit, and not as each of them arrives.
 // TestALikeWaitsOnce shows that the likes are still fetched in time for that commit.
 func TestLikesAreFetchedBeforeTheBeat(t *testing.T) {

@@ -35,6 +35,7 @@ type countRun struct {
 	repair changelogRepair
 	traced task.TracedLikes
 
+	takenAt  time.Time        // when the last transaction with several running counts began
 	resentTo string           // the last video whose running counts were sent again
 	batch    state.WriteBatch // reused
 	value    []byte           // reused for the value of a record
@@ -198,11 +199,15 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		return err
 	}
 	c.env.Metrics.Committed(c.stage.Name, took)
+	weight := c.env.Tempo.Weigh(took, txn.running, txn.began.Sub(c.takenAt))
+	if txn.running > 1 { // a probe leaves the others waiting
+		c.takenAt = txn.began
+	}
 	if txn.small {
-		c.env.Tempo.Committed(took)
+		c.env.Tempo.Committed(weight)
 		result.Rest = c.env.Tempo.Rest(took)
 	} else {
-		c.env.Tempo.CommittedFull(took)
+		c.env.Tempo.CommittedFull(weight)
 	}
 	c.traced.Committed()
 	c.task.Progress.NoteSent(c.fresh.taken)

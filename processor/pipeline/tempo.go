@@ -1,0 +1,29 @@
+package pipeline
+
+import (
+	"time"
+
+	"distributed-counter/processor/internal/commit"
+)
+
+const (
+	// mostNarrow is the greatest number of partitions, in both topics together, whose commits cannot crowd the brokers.
+	mostNarrow = 24
+	// heavyLoad is in running counts a second, of the whole fleet. It is three quarters of the default budget.
+	heavyLoad = 45_000
+)
+
+func (c *Config) tempo() *commit.Tempo {
+	t := &commit.Tempo{Short: c.ShortInterval}
+	if c.IngestionPartitions+c.RepartitionPartitions > mostNarrow {
+		t.Wide = c.CommitInterval
+	} else if c.hasDefaultIntervals() { // those that an operator has chosen apply under any load
+		t.Heavy = heavyLoad / c.RepartitionPartitions
+	}
+	return t
+}
+
+func (c *Config) hasDefaultIntervals() bool {
+	const usual = 100 * time.Millisecond
+	return c.CommitInterval == usual && c.LiveInterval == usual && c.ShortInterval == usual/2
+}
