@@ -9,6 +9,7 @@
 //
 // With -rankings, it measures the rankings of a year instead: their cost, and what many different ones do to the
 // gateway's memory and to its other clients. With -visitors, it measures visitors who ask for "now minus a week".
+// With -minutes, it measures whether the history keeps up when every video is liked in every minute.
 package main
 
 import (
@@ -38,6 +39,7 @@ type options struct {
 	rankings int
 	days     int
 	visitors int
+	minutes  int
 }
 
 func main() {
@@ -53,6 +55,8 @@ func main() {
 	flag.IntVar(&o.days, "days", 1, "with -rankings, the days of the year on which each video is liked")
 	flag.IntVar(&o.visitors, "visitors", 0,
 		"measure only this many requests a second for the last week's ranking; try -videos 100000 -span 75s")
+	flag.IntVar(&o.minutes, "minutes", 0,
+		"measure only this many minutes in which every video is liked; try 10 with -videos 1000000")
 	o.Main("bench videos", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -75,6 +79,9 @@ func run(ctx context.Context, o options) (err error) {
 	defer p.client.Close()
 	if err := p.fill(ctx, o); err != nil {
 		return err
+	}
+	if o.minutes > 0 {
+		return measureMinutes(ctx, o, p, run)
 	}
 	if o.visitors > 0 {
 		return measureVisitors(ctx, o, p, run)

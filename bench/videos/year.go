@@ -33,10 +33,16 @@ func (p *publisher) final(i int, end time.Time, count uint64) *kgo.Record {
 // finalOf is like final, for any index of likes.Windows.
 func (p *publisher) finalOf(window, i int, end time.Time, count uint64) *kgo.Record {
 	id := likes.VideoID(fmt.Sprintf("%d/%s", i%sections, videoID(i)))
-	f := likes.Final{Type: likes.Windows[window].Name, Video: id, Count: count, Total: int64(count),
-		Start: end.Add(-time.Duration(likes.Windows[window].Panes) * time.Minute), End: end}
-	at := int32(likes.Partition([]byte(id), partitions))
-	return &kgo.Record{Topic: p.topics.Aggregations[window], Partition: at, Key: []byte(id), Value: f.Append(nil)}
+	return p.finalRecord(window, likes.Final{Video: id, End: end, Count: count, Total: int64(count)})
+}
+
+// finalRecord gives a count the type and the start of its window, and returns its record.
+func (p *publisher) finalRecord(window int, f likes.Final) *kgo.Record {
+	f.Type = likes.Windows[window].Name
+	f.Start = f.End.Add(-time.Duration(likes.Windows[window].Panes) * time.Minute)
+	key := []byte(f.Video)
+	at := int32(likes.Partition(key, partitions))
+	return &kgo.Record{Topic: p.topics.Aggregations[window], Partition: at, Key: key, Value: f.Append(nil)}
 }
 
 // publishYear publishes the final counts of the year before today.
