@@ -120,8 +120,35 @@ func (n node) members(prefix string) (rows []string) {
 
 func row(name, text string) string { return "| `" + name + "` | " + text + " |\n" }
 
+// joinRows makes one row of those that have the same meaning, such as the members of the three windows.
+func joinRows(rows []string) (joined []string) {
+	for _, next := range rows {
+		name, meaning, _ := strings.Cut(strings.TrimPrefix(next, "| "), " | ")
+		end := " | " + meaning
+		if i := slices.IndexFunc(joined, func(r string) bool { return strings.HasSuffix(r, end) }); i >= 0 {
+			joined[i] = strings.TrimSuffix(joined[i], end) + ", " + name + end
+		} else {
+			joined = append(joined, next)
+		}
+	}
+	return joined
+}
+
 // markdown is a page in the making. Its methods leave out what is empty.
-type markdown struct{ strings.Builder }
+type markdown struct {
+	strings.Builder
+	section string            // a link to the present section
+	tables  map[string]string // by a table's rows, a link to the first section that has them
+}
+
+// notInAnchor matches what is dropped from a heading to form its anchor.
+var notInAnchor = regexp.MustCompile(`[^\w -]`)
+
+func (m *markdown) heading(title string) {
+	m.paragraph("### " + title)
+	anchor := strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+	m.section = "[" + title + "](#" + anchor + ")"
+}
 
 func (m *markdown) paragraph(text string) {
 	if text != "" {
@@ -133,6 +160,18 @@ func (m *markdown) table(of string, rows []string) {
 	if rows != nil {
 		m.WriteString("\n| " + of + " | meaning |\n|---|---|\n" + strings.Join(rows, ""))
 	}
+}
+
+// tableOnce adds a table, or a link if an earlier section has the same rows. It reports whether the rows are new.
+func (m *markdown) tableOnce(of, plural string, rows []string) bool {
+	text := strings.Join(rows, "")
+	if first, seen := m.tables[text]; seen && rows != nil {
+		m.paragraph("The " + plural + " are those of " + first + ".")
+		return false
+	}
+	m.tables[text] = m.section
+	m.table(of, rows)
+	return true
 }
 
 // example adds an example, whose JSON keeps the order of its members.
@@ -148,7 +187,7 @@ func (m *markdown) example(label, text string) {
 
 func (m *markdown) request(r reference.Request, document node) {
 	operation := document.at("paths", r.Path, strings.ToLower(r.Method))
-	m.paragraph("### " + r.Method + " " + r.Path)
+	m.heading(r.Method + " " + r.Path)
 	m.paragraph(operation.text("summary"))
 	m.paragraph(operation.text("description"))
 	var parameters, statuses []string
@@ -167,7 +206,7 @@ func (m *markdown) request(r reference.Request, document node) {
 	for _, status := range operation.at("responses").names() {
 		statuses = append(statuses, row(status, operation.text("responses", status, "description")))
 	}
-	m.table("status", statuses)
+	m.tableOnce("status", "statuses", statuses)
 }
 
 func (m *markdown) events() {
@@ -191,11 +230,11 @@ func (m *markdown) events() {
 	m.table("path or topic", channels)
 	for _, message := range messages {
 		described := document.at("components", "messages", message.Name)
-		m.paragraph("### " + message.Name)
+		m.heading(message.Name)
 		m.paragraph(described.text("summary"))
 		m.table("header", described.at("headers").members(""))
-		m.table("member", described.at("payload").members(""))
-		if strings.HasPrefix(message.Example, "{") {
+		isNew := m.tableOnce("member", "members", joinRows(described.at("payload").members("")))
+		if isNew && strings.HasPrefix(message.Example, "{") {
 			m.example("An example", message.Example)
 		}
 	}
@@ -204,7 +243,7 @@ func (m *markdown) events() {
 // routesPage returns the text of docs/reference/routes.md.
 func routesPage(t *testing.T) string {
 	t.Helper()
-	var m markdown
+	m := markdown{tables: make(map[string]string)}
 	m.WriteString(strings.ReplaceAll(routesTitle, "´", "`"))
 	api := reference.API()
 	m.paragraph("## The API")
