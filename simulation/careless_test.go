@@ -14,7 +14,7 @@ import (
 func TestCarelessOperator(t *testing.T) {
 	race.SkipSlow(t)
 	var sum counters
-	first, last := uint64(1), uint64(cmp.Or(*seeds, 2*len(slips)))
+	first, last := *firstSeed, *firstSeed+uint64(cmp.Or(*seeds, 2*len(slips)))-1
 	if *onlySeed > 0 {
 		first, last = *onlySeed, *onlySeed
 	}
