@@ -211,12 +211,12 @@ test_help_lists_each_target_once() {
   local target listed
   listed=$(make --no-print-directory help)
   # shellcheck disable=SC2013 # the loop is meant to read words, not lines
-  for target in $(sed -n 's/^\.PHONY: //p' Makefile); do
+  for target in $(sed -n 's/^\.PHONY: //p' Makefile scripts/*/*.mk); do
     case $target in start-producer | stop-producer) continue ;; esac
     want "make help lists $target" "$(grep -c "^  make $target " <<<"$listed")" 1
   done
-  want "targets without .PHONY" "$(grep -o '^[a-z-]*:' Makefile | tr -d : | sort |
-    comm -23 - <(sed -n 's/^\.PHONY: //p' Makefile | tr ' ' '\n' | sort) | tr '\n' ' ')" ""
+  want "targets without .PHONY" "$(grep -ho '^[a-z-]*:' Makefile scripts/*/*.mk | tr -d : | sort |
+    comm -23 - <(sed -n 's/^\.PHONY: //p' Makefile scripts/*/*.mk | tr ' ' '\n' | sort) | tr '\n' ' ')" ""
   want "the first targets in make help" "$(sed -n 's/^  make \([a-z]*\) .*/\1/p' <<<"$listed" | sed -n 1,5p | tr '\n' ' ')" "run demo like test install "
   want "start-producer is an alias of start-api" "$(make -n start-producer RUNNER=host)" "*start.sh api*"
 }
@@ -231,6 +231,7 @@ test_make_alone_fits_one_screen() {
 
 test_a_mistyped_target_gets_a_hint() {
   want "strat-kafka" "$(make strat-kafka 2>&1)" "there is no target strat-kafka: did you mean make start-kafka?*"
+  want "an included target" "$(make simulat 2>&1)" "*did you mean make simulate?*"
   want "rnu" "$(make rnu 2>&1)" "*did you mean make run?*"
   want "xyzzy" "$(make xyzzy 2>&1)" "there is no target xyzzy (make help lists the targets)*"
 }

@@ -25,5 +25,5 @@ nearest=$(awk -v wanted="$1" '
     n = distance(wanted, target)
     if (best == "" || n < least) { best = target; least = n }
   }
-  END { if (least * 3 <= length(wanted)) print best }' Makefile)
+  END { if (least * 3 <= length(wanted)) print best }' Makefile scripts/*/*.mk)
 die "there is no target $1${nearest:+: did you mean make $nearest?} (make help lists the targets)"

@@ -29,7 +29,7 @@ func TestProgramsHaveDistinctNames(t *testing.T) {
 // An installed program has no Makefile, so neither its strings nor the files in it may recommend a target.
 func TestProgramsRecommendNoMakeTarget(t *testing.T) {
 	var targets []string
-	for _, m := range regexp.MustCompile(`(?m)^([a-z-]+):`).FindAllStringSubmatch(read(t, filepath.Join(root, "Makefile")), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^([a-z-]+):`).FindAllStringSubmatch(makefiles(t, root), -1) {
 		targets = append(targets, m[1])
 	}
 	advice := regexp.MustCompile(`make (` + strings.Join(targets, "|") + `)\b`)

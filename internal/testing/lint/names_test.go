@@ -17,6 +17,9 @@ import (
 func namesInFiles(t *testing.T, dir string) (lines []string) {
 	t.Helper()
 	text := func(name string) []byte {
+		if name == "Makefile" {
+			return []byte(makefiles(t, dir))
+		}
 		content, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil && !os.IsNotExist(err) {
 			t.Fatal(err)
@@ -62,6 +65,16 @@ func namesInFiles(t *testing.T, dir string) (lines []string) {
 		lines = append(lines, "message "+name)
 	}
 	return lines
+}
+
+// makefiles returns the text of a checkout's Makefile, and of the files that it includes.
+func makefiles(t *testing.T, dir string) string {
+	t.Helper()
+	text := read(t, filepath.Join(dir, "Makefile"))
+	for _, include := range regexp.MustCompile(`(?m)^include (\S+)`).FindAllStringSubmatch(text, -1) {
+		text += read(t, filepath.Join(dir, include[1]))
+	}
+	return text
 }
 
 // namesInCode returns a line for each metric, route, command and flag that Go code defines. It reads the source,

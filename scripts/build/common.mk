@@ -1,0 +1,36 @@
+# The functions and commands that the Makefile's targets share.
+
+# TYPED has the names of the variables on the command line.
+export TYPED := $(strip $(foreach name,$(.VARIABLES),$(if $(filter command,$(origin $(name))),$(name))))
+
+# $(call text,NAME) is the variable NAME as one word for the shell, as the user typed it. $(call arg,NAME) is the
+# same, but expands references such as $(HOME). Both remove the space between a default and its comment.
+REFERENCES := $$( $${
+quote = '$(subst ','\'',$1)'
+text  = $(call quote,$(if $(filter file,$(origin $1)),$(strip $($1)),$(value $1)))
+arg   = $(if $(strip $(foreach r,$(REFERENCES),$(findstring $r,$(value $1)))),$(call quote,$($1)),$(call text,$1))
+unexport VIDEO # make would expand it for the environment of each command
+
+# Warn of a setting that loses a $, as the password a$b would, and of one that none of the targets uses.
+bare_dollar = $(findstring $$,$(subst $(firstword $(REFERENCES)),,$(subst $(lastword $(REFERENCES)),,$(subst $$$$,,$(value $1)))))
+ifeq ($(MAKELEVEL),0)
+$(foreach name,$(filter COUNTER_% OTEL_%,$(TYPED)),$(if $(call bare_dollar,$(name)),$(warning make expands the $$ in $(name): write $$$$ to keep it)))
+$(if $(and $(TYPED),$(MAKECMDGOALS)),$(shell scripts/run/unread.sh $(call quote,$(MAKECMDGOALS)) $(call quote,$(TYPED))))
+endif
+
+# Programs are compiled for the RocksDB of this machine, or without RocksDB: scripts/build/deps.sh decides,
+# and scripts/build/go.sh runs go accordingly. This applies to processor and standalone.
+# The API, the gateway and counter are always built without cgo. TAGS has further flags for go build. It is empty,
+# because with the tag netgo a processor could not reach a broker whose name only the C library resolves.
+override STORE := $(strip $(STORE))
+export STORE
+GO          := scripts/build/go.sh go
+TAGS        :=
+VERSION    := $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
+COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
+LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X distributed-counter/process.commit=$(COMMIT) $(1)"
+BUILD       = scripts/build/progress.sh "building the processor" $(GO) build -v -buildvcs=false $(TAGS) $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
+BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(TAGS) $(LDFLAGS) -o dist/
+
+# If the installed Go is an old patch release, deps.sh fetches a newer one, and links to it here.
+export PATH := $(CURDIR)/dist/.go:$(PATH)

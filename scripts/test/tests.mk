@@ -1,0 +1,122 @@
+# The Makefile's tests and checks.
+
+##@ Is it right?
+
+KILLS ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
+SEED ?= 0 ## the seed of the faults on Kafka; 0 takes a new one:  make test-kafka SEED=7
+CUTS ?= . ## a pattern for the faults of the network, by default all:  make test-network CUTS=loss
+SEEDS ?= 1000 ## the number of random runs:  make simulate SEEDS=20
+FIRST ?= 1 ## the seed of the first random run:  make simulate FIRST=5000
+FUZZTIME ?= 1m ## how long each fuzz target runs:  make fuzz PKG=./likes FUZZTIME=10s
+STEPS ?= ## the nightly steps to run, by default all; scripts/test/nightly.sh lists them:  make test-nightly STEPS="nocgo fuzz"
+DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
+
+.PHONY: check-changed
+check-changed: deps ## format, lint and test what differs from main, and the packages that import it: about five minutes
+	@scripts/build/go.sh scripts/test/check.sh changed
+
+.PHONY: test-race
+test-race: deps ## the tests that are fast enough for the race detector, with the detector
+	@scripts/build/go.sh scripts/test/test.sh race $(PKG)
+
+.PHONY: test-all
+test-all: deps ## all tests, with the slow ones and the race detector
+	@scripts/build/go.sh scripts/test/test.sh all $(PKG)
+
+.PHONY: test-nightly
+test-nightly: deps ## the checks that take too long for each change, with new seeds: many hours, unless STEPS selects some
+	@scripts/test/nightly.sh $(STEPS)
+
+.PHONY: test-kafka-quick
+test-kafka-quick: deps ## the part of test-kafka that each change must pass, with the same faults in every run
+	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers|wide)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
+
+.PHONY: test-kafka
+test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about thirty minutes
+	$(GO) test ./chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
+	$(GO) test ./functions -run TestHerd -count 1 -timeout 20m -v -args -kafka
+
+.PHONY: test-network test-network-quick
+test-network: build ## cut the links between ten hosts, and measure how long counts stand still: about 22 minutes; needs root
+	@scripts/build/go.sh scripts/test/network.sh -seed $(SEED) -cuts $(call text,CUTS)
+test-network-quick: build ## the part of test-network that each change must pass: one cut link
+	@scripts/build/go.sh scripts/test/network.sh -seed 1 -cuts '^link to a coordinator$$'
+
+.PHONY: test-kafka-kills
+test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
+	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
+
+.PHONY: test-kafka-long
+test-kafka-long: deps ## test-kafka in full, on Kafka 3.9, on 4.1, on the default and on the newest; run it overnight
+	$(GO) test ./processor -count 1 -v -args -long
+	KAFKA_VERSION=3.9.2 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
+	KAFKA_VERSION=4.1.1 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
+	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
+	KAFKA_VERSION=4.4.0 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
+
+.PHONY: test-upgrade
+test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to KAFKA_VERSION
+	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 40m -v -args -kafka -long
+
+.PHONY: test-one-server
+test-one-server: ## run docs/one-server.md on fresh containers of Debian 13, with systemd; RUNNER=docker runs it with Compose, DEBIAN=bookworm on Debian 12; needs root
+	@scripts/build/deps.sh go
+	@scripts/test/one-server.sh $(if $(filter docker,$(RUNNER)),compose,systemd)
+
+.PHONY: soak
+soak: deps ## count 1,000 likes/s, half of them viewers', on a real Kafka for DURATION: do memory, goroutines or disk use grow?
+	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
+
+.PHONY: test-clients
+test-clients: deps ## third-party Socket.IO and Kafka clients, and generated HTTP clients, against the real programs
+	@scripts/build/deps.sh clients
+	@gateway/clients/run
+	$(GO) test ./gateway/server -run 'TestClients(Of|ComparedWith)The' -count 1 -timeout 10m -args -clients
+	@scripts/test/topic-clients.sh
+	@scripts/test/generated-clients.sh
+	@scripts/test/provider.sh
+
+.PHONY: test-web
+test-web: build ## the page: unit tests, then browsers against the real programs: about eight minutes
+	@scripts/build/web.sh test
+
+.PHONY: check-web
+check-web: ## fail if the committed page, web/dist, differs from a fresh build
+	@scripts/build/web.sh check
+
+.PHONY: test-lambda
+test-lambda: ## the part of check-platform that each change must pass: SAM and the Serverless Framework, against mocks of AWS
+	@scripts/build/deps.sh go
+	@scripts/run/serverless.sh check
+	@echo sam serverless | xargs -n 1 -P 2 scripts/test/check-platform.sh
+
+.PHONY: check-platform
+check-platform: ## check what would be deployed: template.yaml, serverless.yml, the compose files, deploy/kubernetes
+	@scripts/build/deps.sh go
+	@scripts/test/check-platform.sh
+
+.PHONY: test-platform
+test-platform: ## the manifests on a Kubernetes API server, check-platform, then the fleet in containers; needs micromamba, Docker and Node.js
+	@scripts/build/deps.sh go
+	@scripts/test/test-platform.sh
+
+.PHONY: test-kubernetes
+test-kubernetes: ## the manifests on the cluster of KUBECONFIG: lost pods and volumes, scaling, a bad rollout, a backup and a restore
+	@scripts/test/kubernetes.sh
+
+.PHONY: check
+check: deps ## format, vet, tidy, the linters of each language, the tests of scripts, import rules and links
+	@scripts/build/go.sh scripts/test/check.sh
+
+.PHONY: check-security
+check-security: ## known vulnerabilities in what is shipped, by govulncheck and npm audit; needs the internet
+	@scripts/build/deps.sh go
+	@scripts/test/vulnerabilities.sh
+
+.PHONY: simulate
+simulate: deps ## simulate SEEDS random runs with crashes, and check each run against a plain recount
+	$(GO) test -tags synctests,pebblegozstd ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS) -first $(FIRST)
+
+.PHONY: fuzz
+fuzz: deps ## run each fuzz target of PKG for FUZZTIME
+	@scripts/build/go.sh scripts/test/fuzz.sh $(FUZZTIME) $(PKG)
