@@ -28,15 +28,15 @@ func (c *crowd) insist(video string, n int64, lost int) {
 	c.keyed = append(c.keyed, l)
 	key := "viewer " + strconv.Itoa(len(c.keyed))
 	c.mu.Unlock()
+	method := http.MethodPost
+	if n < 0 {
+		method = http.MethodDelete
+	}
+	r := httptest.NewRequest(method, "/dev/videos/"+url.PathEscape(video)+"/likes", nil)
+	r.Header.Set("Idempotency-Key", strconv.Quote(key))
 	for wait := 50 * time.Millisecond; time.Since(l.first) < insistFor; wait = min(2*wait, 3*time.Second) {
-		method := http.MethodPost
-		if n < 0 {
-			method = http.MethodDelete
-		}
-		r := httptest.NewRequest(method, "/dev/videos/"+url.PathEscape(video)+"/likes", nil)
-		r.Header.Set("Idempotency-Key", strconv.Quote(key))
 		answer := httptest.NewRecorder()
-		c.api.ServeHTTP(answer, r)
+		c.api.ServeHTTP(answer, r.Clone(r.Context()))
 		c.mu.Lock()
 		c.last, l.last = time.Now(), time.Now()
 		c.w.counters.add("likes sent with a key")
