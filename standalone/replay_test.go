@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -51,12 +52,17 @@ func TestReplayOfEveryRelease(t *testing.T) {
 		t.Fatalf("recordings: %q, %v, want at least one", files, err)
 	}
 	_, _ = os.ReadDir("../counter") // so that Go's cache of test results notices a change of that program
+	var distinct []chapter
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
 		chapters := readChapters(t, file)
 		accept(t, name, chapters)
 		for _, c := range chapters {
-			t.Run(name+"/"+c.name, c.check)
+			// Most chapters are the same in several releases, and run under the name of only one.
+			if !slices.ContainsFunc(distinct, func(d chapter) bool { return reflect.DeepEqual(c, d) }) {
+				distinct = append(distinct, c)
+				t.Run(name+"/"+c.name, c.check)
+			}
 		}
 	}
 }

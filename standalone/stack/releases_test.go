@@ -8,11 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/settings"
@@ -21,6 +23,8 @@ import (
 
 var record = flag.String("record", "", "save a data folder of this version as testdata/`VERSION`.zip, "+
 	"so that tests can check that later versions read it")
+
+func TestMain(m *testing.M) { program.Main(m) }
 
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is
@@ -35,8 +39,12 @@ func TestDataOfEveryRelease(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("data of releases: %q, %v, want at least one file", files, err)
 	}
+	newest := newestRelease(t) + ".zip"
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
+			if filepath.Base(file) != newest {
+				race.SkipShort(t)
+			}
 			t.Parallel()
 			place, _ := start(t, small(t, unpack(t, file)))
 			insist(t, place, "cat")
@@ -53,6 +61,17 @@ func TestDataOfEveryRelease(t *testing.T) {
 			}
 		})
 	}
+}
+
+// newestRelease returns the commit by which the recordings of the last release are named.
+func newestRelease(t *testing.T) string {
+	t.Helper()
+	changelog, err := os.ReadFile("../../CHANGELOG.md")
+	match := regexp.MustCompile(`\nReleased on \S+, from commit (\w+)`).FindSubmatch(changelog)
+	if match == nil {
+		t.Fatalf("find a release in CHANGELOG.md: %v", err)
+	}
+	return string(match[1])
 }
 
 // insist sends a like with a key until it is accepted, as a client should. The broker's answers wait for the disk, which
@@ -186,7 +205,8 @@ func importFiles(t *testing.T, at *stack.Place, result string) {
 // runCounter runs a command of counter that changes the fleet, and expects the given result.
 func runCounter(t *testing.T, at *stack.Place, result, input string, args ...string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", slices.Concat([]string{"run", "../../counter"}, args, []string{"--yes", "--output=json"})...)
+	counter := filepath.Join(program.Shared(t, "./counter"), "counter")
+	cmd := exec.CommandContext(t.Context(), counter, slices.Concat(args, []string{"--yes", "--output=json"})...)
 	cmd.Env = append(os.Environ(), "KAFKA_BROKERS="+at.Kafka[0], "COUNTER_PANE=300ms", "COUNTER_VIEWERS=on")
 	cmd.Stdin, cmd.Stderr = strings.NewReader(input), t.Output()
 	if out, err := cmd.Output(); err != nil || !strings.Contains(string(out), `"`+result+`"`) {

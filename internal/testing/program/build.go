@@ -5,7 +5,6 @@ package program
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,14 +29,9 @@ var shared struct {
 
 // Main runs a package's tests, deletes the programs that [Shared] has built for them, and exits. Call it from TestMain.
 func Main(m *testing.M) {
-	dir, err := os.MkdirTemp("", "programs")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "create a folder for programs:", err)
-		os.Exit(1)
-	}
-	shared.dir, shared.built = dir, make(map[[2]string]bool)
+	shared.built = make(map[[2]string]bool)
 	code := m.Run()
-	_ = os.RemoveAll(dir) // a failed cleanup must not change the exit status
+	_ = os.RemoveAll(shared.dir) // a failed cleanup must not change the exit status
 	os.Exit(code)
 }
 
@@ -52,8 +46,14 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 	t.Helper()
 	shared.Lock()
 	defer shared.Unlock()
-	if shared.dir == "" {
+	if shared.built == nil {
 		t.Fatal("nobody would delete shared programs: call program.Main in TestMain")
+	}
+	if shared.dir == "" { // not in Main, because a test may start its own program again, and kill it
+		var err error
+		if shared.dir, err = os.MkdirTemp("", "programs"); err != nil {
+			t.Fatal(err)
+		}
 	}
 	dir = filepath.Join(shared.dir, "with-"+tag)
 	for _, pkg := range packages {
