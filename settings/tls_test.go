@@ -16,6 +16,7 @@ import (
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )
@@ -77,6 +78,7 @@ func TestFormsOfCertificates(t *testing.T) {
 }
 
 func TestRemedyForCertificates(t *testing.T) {
+	race.SkipShort(t)
 	c, stranger := kafkatest.NewCertificate(t, time.Hour), kafkatest.NewCertificate(t, time.Hour)
 	var kafka *kafkatest.Cluster
 	for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {

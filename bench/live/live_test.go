@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/testing/race"
 )
 
 func TestLedgerTimesEachLikeUntilItsTotal(t *testing.T) {
@@ -82,6 +84,7 @@ func TestRowsWithAPaneMeetTheEndOfTenMinutes(t *testing.T) {
 }
 
 func TestRecoveryEndsWithTheLastLateLikes(t *testing.T) {
+	race.SkipSlow(t)
 	l := new(ledger)
 	for video, ms := range [][2]int64{{10_000, 40_000}, {61_500, 65_500}, {70_000, 70_100}} {
 		l.send(video, time.UnixMilli(ms[0]), true)

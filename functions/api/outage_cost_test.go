@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -55,6 +56,7 @@ func (w *world) crowd(d time.Duration) *tally {
 // In an outage of any kind, nearly all likes are refused at once. At most two seconds after the outage has
 // ended, all likes are accepted again. Exactly the likes that were answered 200 are stored.
 func TestOutageIsCheapAndEnds(t *testing.T) {
+	race.SkipShort(t)
 	for _, tc := range []struct {
 		name  string
 		begin func(*world, *kfake.Cluster) (end func())

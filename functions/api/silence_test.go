@@ -18,6 +18,7 @@ import (
 	"distributed-counter/functions/api"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/outage"
+	"distributed-counter/internal/testing/race"
 )
 
 const (
@@ -119,6 +120,7 @@ func inEachOutage(t *testing.T, test func(*trio, outage.Kind)) {
 }
 
 func TestFailedBrokerRefusesNoLike(t *testing.T) {
+	race.SkipShort(t)
 	inEachOutage(t, func(w *trio, kind outage.Kind) {
 		const rate, sent = 200, 4000
 		time.AfterFunc(time.Second, func() { w.failLeader(kind) })

@@ -8,6 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/testing/race"
 )
 
 // slow makes Kafka take some time for each request that the API sends, until the returned
@@ -29,6 +31,7 @@ func (w *world) slow(c *kfake.Cluster, each time.Duration) (end func()) {
 // A busy machine can make Kafka slow for minutes. Likes are accepted even if each request
 // to Kafka takes a fifth of a like's deadline. That is still true after an outage.
 func TestSlowBroker(t *testing.T) {
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		kafka := w.start(topic)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/race"
 )
 
 // balancer is a plain TCP balancer on loopback. It gives each new connection to the next backend. It
@@ -153,6 +154,7 @@ func TestBalancedUpgrade(t *testing.T) {
 // Unknown session ids are refused, including the ids of a replica that has
 // stopped. A client of that replica can then open a new session.
 func TestBalancedUnknownSessions(t *testing.T) {
+	race.SkipShort(t)
 	f := newFleet(t, 2)
 	first := liveEvent(f.running("cat", 1, 1))
 	unknown := func(what string, p *poller) {

@@ -13,11 +13,13 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/testing/race"
 )
 
 // MaxPerAddress does not apply to a gateway's peers, because each peer forwards the polls
 // of many clients.
 func TestPeersAreNotBoundedAsOneAddress(t *testing.T) {
+	race.SkipShort(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("needs a network in which all of 127.0.0.0/8 is this machine")
 	}

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/testing/race"
 )
 
 const sevenDays = 7 * 24 * time.Hour
@@ -63,6 +65,7 @@ func TestPeriodsThatWidenAlikeShareAScan(t *testing.T) {
 
 // The clocks differ by up to a minute. A scan for each visitor would need far more than the budget.
 func TestVisitorsWithWrongClocksAreServed(t *testing.T) {
+	race.SkipShort(t)
 	inWorld(t, func(w *world) {
 		g, _ := withSlowRankings(w)
 		defer g.stop()

@@ -24,6 +24,7 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -74,6 +75,7 @@ func TestWireOfEveryRelease(t *testing.T) {
 // A gateway may write to a socket in another way than to a pipe, so this test uses TCP. Its time is real, so it leaves
 // out what takes long, and waits for each event.
 func TestWireOfEveryReleaseOverTCP(t *testing.T) {
+	race.SkipShort(t)
 	w := &world{T: t, topics: likes.DefaultTopics(), cluster: kafkatest.StartInMemory(t)}
 	w.client = w.cluster.Client(kgo.ProducerLinger(0))
 	w.create()

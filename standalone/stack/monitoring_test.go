@@ -17,6 +17,7 @@ import (
 
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/process"
 )
@@ -33,6 +34,7 @@ const fleetLabels = "cluster, env, environment, fleet, job, namespace"
 // text for missing data, and panels that look back a week. The panels' queries are evaluated
 // only if promtool is installed, or if the environment variable PROMTOOL holds its path.
 func TestMonitoring(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	s := small(t, t.TempDir())
 	p, err := process.Start(s, fleettest.Warnings(t))

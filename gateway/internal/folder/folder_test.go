@@ -26,6 +26,7 @@ import (
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/store"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -220,6 +221,7 @@ func TestBadCopyChangesNothing(t *testing.T) {
 
 // A copy has the rows of one write, although the store changes meanwhile.
 func TestCopyIsOfOneMoment(t *testing.T) {
+	race.SkipShort(t)
 	f := open(t, t.TempDir(), io.Discard)
 	write := func(n int) error {
 		rows := []kv.Row{{Key: []byte{kv.StateKey}, Value: []byte(strconv.Itoa(n))}}

@@ -23,6 +23,7 @@ import (
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/gateway/store"
+	"distributed-counter/internal/testing/race"
 )
 
 var historyRows = flag.Int("rows", 100_000, "the rows of the history in TestLargeCopy")
@@ -78,6 +79,7 @@ func watchHeap(t *testing.T) {
 
 // A copy needs neither space nor haste. What does need space waits for it, and loses nothing.
 func TestLargeCopy(t *testing.T) {
+	race.SkipSlow(t)
 	watchHeap(t)
 	var space uint64
 	from := onDisk(t, t.TempDir(), &space)
@@ -139,6 +141,7 @@ func TestCloseCutsACopyOff(t *testing.T) {
 }
 
 func TestRangeOfACopy(t *testing.T) {
+	race.SkipSlow(t)
 	f := open(t, t.TempDir(), io.Discard)
 	defer f.Close()
 	fill(t, f, 30_000)

@@ -11,6 +11,7 @@ import (
 	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
 
@@ -136,6 +137,7 @@ func (a *aged) checkDays(t *rapid.T, id likes.VideoID, first, end int) {
 // Local days equal a plain recount on both sides of the edges at which minutes and hours end, and across them. Parts
 // of a day, and periods between other instants, are widened.
 func TestDaysAddUpInEveryZone(t *testing.T) {
+	race.SkipDetector(t)
 	rapid.Check(t, func(t *rapid.T) {
 		zone, err := time.LoadLocation(rapid.SampledFrom(zoneNames).Draw(t, "zone"))
 		if err != nil {

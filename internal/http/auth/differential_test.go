@@ -17,6 +17,7 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/testing/race"
 )
 
 const secondSecret = "second " + secret
@@ -192,6 +193,7 @@ func compare(t *testing.T, tokens []string) (accepted int) {
 }
 
 func TestSameTokensAsReleased(t *testing.T) {
+	race.SkipSlow(t)
 	var ofHeaders, ofClaims int
 	for _, header := range oddHeaders {
 		ofHeaders += compare(t, append(signings(header, usualClaims), spellings(header, usualClaims)...))
@@ -205,6 +207,7 @@ func TestSameTokensAsReleased(t *testing.T) {
 }
 
 func TestSameMutatedTokensAsReleased(t *testing.T) {
+	race.SkipSlow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
 	pieces := append(strings.Split("{}[]\",:\\ .=-0eA\x00\xff", ""), "", `"sub":"bob",`, `"b64":false,`)

@@ -15,7 +15,7 @@ const newExports = "testdata/new-exports.txt"
 // TestNoNewExports checks that each exported name outside internal/ is released or listed with a reason. The next
 // release would have to keep it for good.
 func TestNoNewExports(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	var released []string
 	for _, release := range recordedReleases(t)[1:] { // a name that only the oldest has is lost, and would be new again
 		released = append(released, release.lines...)
@@ -27,7 +27,7 @@ func TestNoNewExports(t *testing.T) {
 
 // A package that another module can import either belongs to the Go API and has an example, or says that it does not.
 func TestPublicPackagesSayWhatTheyAre(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	const notice = "This package is public only for compatibility, and is not meant for other modules."
 	p, public := load(t, "."), make(map[string]bool)
 	for name := range p.exported() {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"distributed-counter/internal/testing/race"
 )
 
 // inMemory matches the ways to start a Kafka on an in-memory network, as tests under fake time do.
@@ -16,6 +18,7 @@ var inMemory = regexp.MustCompile(`kfake\.VirtualNetwork|kafkatest\.StartInMemor
 // A test that uses a Kafka client under fake time hangs now and then, unless
 // its package calls faketime.Main.
 func TestFakeTimeHasItsBuildTag(t *testing.T) {
+	race.SkipDetector(t)
 	needs, has := make(map[string]bool), make(map[string]bool)
 	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		switch {

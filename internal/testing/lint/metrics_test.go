@@ -20,6 +20,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/process"
 	"distributed-counter/settings"
 )
@@ -284,6 +285,7 @@ func alertsTable(t *testing.T, tables string) string {
 }
 
 func TestMetricsPageIsUpToDate(t *testing.T) {
+	race.SkipDetector(t)
 	sections := metricsBySection(t)
 	want := strings.ReplaceAll(metricsIntroduction, "´", "`")
 	for _, owner := range metricOwners {

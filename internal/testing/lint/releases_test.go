@@ -65,7 +65,7 @@ func recordedReleases(t *testing.T) (releases []recordedRelease) {
 
 // TestNothingIsGone checks that this checkout offers all that each release has offered.
 func TestNothingIsGone(t *testing.T) {
-	race.SkipShort(t)
+	race.SkipSlow(t)
 	now := load(t, ".")
 	marked := read(t, oldest)
 	for i, release := range recordedReleases(t) {

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"distributed-counter/internal/testing/race"
 )
 
 const root = "../../.."
@@ -29,6 +31,7 @@ var (
 )
 
 func TestLinks(t *testing.T) {
+	race.SkipDetector(t)
 	for _, problem := range brokenLinks(t, os.DirFS(root)) {
 		t.Error(problem)
 	}

@@ -14,6 +14,15 @@ func SkipSlow(t *testing.T) {
 	}
 }
 
+// SkipDetector skips a test under the race detector only. It is for quick tests that compute in a single goroutine,
+// where the detector takes ten times as long and can find nothing.
+func SkipDetector(t *testing.T) {
+	t.Helper()
+	if Enabled {
+		SkipSlow(t)
+	}
+}
+
 // SkipShort skips a test with -short only. It is for tests that take seconds, and that the race
 // detector should still see.
 func SkipShort(t *testing.T) {

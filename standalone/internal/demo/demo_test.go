@@ -4,6 +4,8 @@ import (
 	"math"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/testing/race"
 )
 
 const pane = 2 * time.Second
@@ -31,6 +33,7 @@ func sum(start time.Time, span, before time.Duration) (likes float64) {
 }
 
 func TestTheLiveLikesContinueThePast(t *testing.T) {
+	race.SkipSlow(t)
 	const span, devInterval = 30 * time.Minute, 500 * time.Millisecond
 	for _, start := range starts() {
 		live := float64(span / devInterval)
@@ -46,6 +49,7 @@ func TestTheLiveLikesContinueThePast(t *testing.T) {
 }
 
 func TestAPeriodIsLikeTheOneBefore(t *testing.T) {
+	race.SkipSlow(t)
 	for _, start := range starts() {
 		for _, span := range []time.Duration{day, 7 * day, 30 * day} {
 			if change := sum(start, span, 0)/sum(start, span, span) - 1; math.Abs(change) > 0.5 {
