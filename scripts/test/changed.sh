@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Prints what differs from main, whether it is committed or not:  scripts/test/changed.sh files | packages
+# Prints what differs from main, whether it is committed or not:  scripts/test/changed.sh files | edited | packages
 #   files     the files
-#   packages  the Go packages with such a file in or below their folder, and those that import changed code
+#   edited    the Go packages with such a file in or below their folder
+#   packages  these packages, and those that import changed code
 # Main is origin/main if the clone has it, so that commits to the local main count as changes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -11,11 +12,12 @@ base=$(git merge-base HEAD origin/main 2>/dev/null || git merge-base HEAD main 2
   die "there is no branch main to compare with: fetch it, or run make check test"
 files=$(git -c core.quotePath=false diff --name-only --no-renames "$base" && git -c core.quotePath=false ls-files --others --exclude-standard)
 
+# packages [importers]
 packages() {
-  if grep -qxE 'go[.](mod|sum)|[.]golangci[.]yml' <<<"$files"; then say ./... && return; fi
+  if [ $# != 0 ] && grep -qxE 'go[.](mod|sum)|[.]golangci[.]yml' <<<"$files"; then say ./... && return; fi
   # With -test, Go also lists each package's test program, as PACKAGE.test, which depends on all that the tests import.
   go list -e -test -f '{{if not .ForTest}}{{.ImportPath}} {{join .Deps " "}}{{end}}' ./... |
-    FILES=$files awk -v module="$(go list -m)" '
+    FILES=$files awk -v importers=$# -v module="$(go list -m)" '
       { sub(/[.]test$/, "", $1); imports[$1] = imports[$1] " " $0 " " }
       END {
         n = split(ENVIRON["FILES"], file, "\n")
@@ -24,7 +26,7 @@ packages() {
           while (sub(/\/[^\/]*$/, "", p) && !(p in imports)) continue
           if (!(p in imports)) continue
           affected[p]
-          if (file[i] !~ /_test[.]go$|\/testdata\//) for (q in imports) if (index(imports[q], " " p " ")) affected[q]
+          if (importers && file[i] !~ /_test[.]go$|\/testdata\//) for (q in imports) if (index(imports[q], " " p " ")) affected[q]
         }
         for (p in affected) print "." substr(p, length(module) + 1)
       }' | sort
@@ -32,6 +34,7 @@ packages() {
 
 case ${1:-} in
   files) printf '%s' "$files" ;;
-  packages) packages ;;
-  *) die "usage: scripts/test/changed.sh files | packages" ;;
+  edited) packages ;;
+  packages) packages importers ;;
+  *) die "usage: scripts/test/changed.sh files | edited | packages" ;;
 esac

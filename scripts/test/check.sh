@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks everything that can be checked without running the programs:  scripts/build/go.sh scripts/test/check.sh
-# With the argument "changed", it checks only what differs from main, formats it, and also runs its quick tests.
+# With the argument "changed", it checks only what differs from main, formats it, and also runs its tests.
 # All steps run, even if one fails. The last line and the exit status show whether any step failed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
@@ -13,6 +13,8 @@ if [ "${1:-}" = changed ]; then
   changed=$(scripts/test/changed.sh files) || exit 1
   [ -n "$changed" ] || { say "nothing differs from main"; exit 0; }
   affected=$(scripts/test/changed.sh packages) || exit 1
+  edited=$(scripts/test/changed.sh edited) || exit 1
+  importers=$(grep -vFx "$edited" <<<"$affected")
   # shellcheck disable=SC2206 # the paths of packages have no spaces
   packages=($affected)
 fi
@@ -67,7 +69,11 @@ step "one server" "$scripts" scripts/test/one_server_test.sh
 step "import rules and manual" . go test -tags synctests,pebblegozstd -vet=off -timeout 40m \
   ./internal/testing/lint ./internal/testing/manual
 if [ $target = check-changed ]; then
-  [ ${#packages[@]} = 0 ] || step tests . scripts/test/test.sh quick "${packages[@]}"
+  # shellcheck disable=SC2086 # one word for each package
+  {
+    [ -z "$edited" ] || step "all tests of the changed packages" . scripts/test/test.sh plain $edited
+    [ -z "$importers" ] || step "quick tests of their importers" . scripts/test/test.sh quick $importers
+  }
   step "the committed page" ^web/ scripts/build/web.sh check
   step "the page's tests" ^web/ scripts/build/web.sh unit
 fi

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|race|all] PACKAGE…
-#   quick  the tests that -short leaves in
+# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|plain|race|all] PACKAGE…
+#   quick  the tests that -short leaves in; ./... then leaves out bench/ and scripts/
+#   plain  all tests, without the race detector
 #   race   the tests that are not too slow for the race detector, with the detector
 #   all    the tier "race", and then the tests that it has left out
-# The events of each pass, with the time of each test, go to dist/tests/.
+# The events of each pass, with the time of each test, go to dist/tests/, or to the folder TEST_EVENTS.
 # Package internal/testing/faketime explains the tag synctests. With pebblegozstd, Pebble uses the zstd that the gateway
 # ships with, although tests have cgo.
 set -euo pipefail
@@ -20,16 +21,17 @@ fi
 export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
 export GORACE=${GORACE:-atexit_sleep_ms=0}
 tier=all
-case ${1:-} in quick | race | all) tier=$1 && shift ;; esac
+case ${1:-} in quick | plain | race | all) tier=$1 && shift ;; esac
 go_tool gotest.tools/gotestsum v1.13.0 "ten seconds"
-mkdir -p dist/tests
+events=${TEST_EVENTS:-dist/tests}
+mkdir -p "$events"
 cores=$(getconf _NPROCESSORS_ONLN)
 status=0
 
 # pass NAME ARGUMENT… runs go test. Many tests wait for real time to pass, so more of them run at once than there are
 # cores. make check vets the packages.
 pass() {
-  "$tool" --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "dist/tests/$1.json" -- \
+  "$tool" --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "$events/$1.json" -- \
     -tags synctests,pebblegozstd -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
 }
 
@@ -40,16 +42,35 @@ compile() {
     go build -v -tags synctests,pebblegozstd "$@" ./internal/testing/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
 }
 
+# explain_skips says why the quick pass has skipped tests. Package internal/testing/race writes the first reason.
+explain_skips() {
+  local all slow
+  all=$(grep -c '"Action":"skip".*"Test":' "$events/quick.json") || return 0
+  slow=$(grep -c '"Output":.*too slow for -short' "$events/quick.json") || true
+  ((slow == 0)) || say "Skipped as slow: $slow. \"make test-all\" runs them$left_out."
+  ((all == slow)) || say "Skipped for other reasons: $((all - slow)). Most need Apache Kafka (\"make test-kafka\"), a tool or a flag." \
+    "Each test's reason is in $events/quick.json."
+}
+
 # The packages that take longest start first, so that the others run beside them.
 longest='^distributed-counter/(simulation|counter|counter/fleet|standalone|standalone/stack|functions|processor/pipeline)$'
 listed=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@")
 [ -n "$listed" ] || { say "there are no tests in $*"; exit 0; }
+left_out=""
+if [[ $tier == quick && $* == ./... ]]; then
+  listed=$(grep -vE '^distributed-counter/(bench|scripts)/' <<<"$listed")
+  left_out=", and the tests of bench/ and scripts/"
+fi
 # shellcheck disable=SC2207 # import paths have no spaces
 packages=($(grep -E "$longest" <<<"$listed" || true) $(grep -vE "$longest" <<<"$listed" || true))
 
 if [ "$tier" = quick ]; then
   compile
   pass quick -short -parallel $((2 * cores)) "${packages[@]}"
+  explain_skips
+elif [ "$tier" = plain ]; then
+  compile
+  pass plain "${packages[@]}"
 elif [ "$tier" = all ] && [ "$(go env CGO_ENABLED)" != 1 ]; then
   say "testing without the race detector, which needs cgo"
   compile
@@ -59,7 +80,7 @@ else
   compile -race
   pass race -race "${packages[@]}"
   # race.SkipSlow sets this attribute.
-  slow=$(sed -n '/"Key":"tier","Value":"slow"/s/.*"Package":"\([^"]*\)","Test":"\([^"/]*\).*/\1 \2/p' dist/tests/race.json)
+  slow=$(sed -n '/"Key":"tier","Value":"slow"/s/.*"Package":"\([^"]*\)","Test":"\([^"/]*\).*/\1 \2/p' "$events/race.json")
   if [ "$tier" = all ] && [ -n "$slow" ]; then
     say "testing what is too slow for the race detector"
     # shellcheck disable=SC2046 # one word for each package

@@ -12,7 +12,7 @@ STEPS ?= ## the nightly steps to run, by default all; scripts/test/nightly.sh li
 DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
 
 .PHONY: check-changed
-check-changed: deps ## format, lint and test what differs from main, and the packages that import it: about five minutes
+check-changed: deps ## format, lint and test what differs from main, slow tests included, and run the quick tests of its importers
 	@scripts/build/go.sh scripts/test/check.sh changed
 
 .PHONY: test-race
