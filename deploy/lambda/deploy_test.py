@@ -104,9 +104,13 @@ def mock_aws(test, deployed):
     (home / ".aws-sam").mkdir()
     (home / ".aws-sam/metadata.json").write_text(json.dumps({"lastVersionCheck": time.time()}))
 
+    # Each run of sam is short, and is quicker without collecting garbage.
+    (home / "sitecustomize.py").write_text("import atexit, gc\ngc.disable()\natexit.register(gc.freeze)\n")
+
     # Nothing is inherited, so no profile or proxy can lead to AWS.
     env = {
         "HOME": str(home),
+        "PYTHONPATH": str(home),
         "AWS_ENDPOINT_URL": f"http://127.0.0.1:{server.server_port}",
         "AWS_EC2_METADATA_DISABLED": "true",
         "AWS_ACCESS_KEY_ID": "a",

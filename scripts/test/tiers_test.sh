@@ -16,6 +16,21 @@ test_both_forges_run_every_target_and_step() {
   done
 }
 
+test_ci_runs_each_target_and_fails_with_any() {
+  local failing
+  machine ci
+  cp -r .ci "$dir"
+  sed -i.old -E '/^step (unpack|packages|duckdb)/d' "$dir/.ci/run" # these install tools
+  printf '#!/bin/sh\nprintf "distributed-counter/%%s\\n" likes simulation web\n' >"$dir/scripts/build/go.sh"
+  printf '#!/bin/sh\necho "made $* <$PKG>"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
+  chmod +x "$dir/bin/make"
+  ci() { PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
+  want "no failure" "$(ci none)" '*made test-all <distributed-counter/likes distributed-counter/web>*all passed in * s'
+  for failing in $(words '^targets=\((.*)\)' .ci/run) PKG=./simulation; do
+    want "$failing" "$(ci "$failing")" "*made*$failing <*FAILED*refused"
+  done
+}
+
 test_a_change_affects_its_package_and_those_that_import_it() {
   local p
   machine changed
@@ -27,7 +42,7 @@ test_a_change_affects_its_package_and_those_that_import_it() {
   say 'import _ "example/middle"' >>high/high.go
   say 'package tested_test;' 'import _ "example/middle"' >tested/tested_test.go
   commit() { git add . && git -c user.name=test -c user.email=test@example.com commit -qm "$1"; }
-  affected() { GOFLAGS=-buildvcs=false scripts/test/changed.sh packages | xargs; }
+  affected() { GOFLAGS=-buildvcs=false scripts/test/changed.sh "${1:-packages}" | xargs; }
   git init -q -b main . && commit first
   want "no change" "$(affected)" ""
   say data >"middle/testdata/a new file"
@@ -37,6 +52,7 @@ test_a_change_affects_its_package_and_those_that_import_it() {
   want "a committed change" "$(affected)" "./high ./low ./middle ./tested"
   say '// changed' >>go.mod
   want "the module" "$(affected)" "./..."
+  want "without importers" "$(affected edited)" "./low ./middle"
 }
 
 test_a_failed_step_fails_the_night_but_does_not_end_it() {
