@@ -25,7 +25,12 @@ func (o outcome) is(f Fact) bool    { return o.facts[f] }
 func (o outcome) isNot(f Fact) bool { return o.asked(f) && !o.is(f) }
 
 // outcomes begins with the given facts, and answers each question both ways.
-func outcomes(t *testing.T, table Table, facts Facts) (all []outcome) {
+func outcomes(t *testing.T, table Table, facts Facts) []outcome {
+	return slices.DeleteFunc(steps(t, table, facts), func(o outcome) bool { return o.Action == Gather })
+}
+
+// steps is like outcomes, but also returns each question, with the facts that were known when it was asked.
+func steps(t *testing.T, table Table, facts Facts) (all []outcome) {
 	o := outcome{table.Decide(facts), facts}
 	if o.Action != Gather {
 		return []outcome{o}
@@ -36,9 +41,9 @@ func outcomes(t *testing.T, table Table, facts Facts) (all []outcome) {
 	for _, answer := range []bool{false, true} {
 		more := maps.Clone(facts)
 		more[o.Fact] = answer
-		all = append(all, outcomes(t, table, more)...)
+		all = append(all, steps(t, table, more)...)
 	}
-	return all
+	return append(all, o)
 }
 
 // given returns all facts of a table, of which only the named ones are true.
@@ -76,6 +81,79 @@ func TestStoreThatIsAheadIsNeverDeleted(t *testing.T) {
 			if o.Action == Restore && !useless && !replaceable && !fits && !o.is(MissedErasure) {
 				t.Fatalf("%s deletes a store that may be ahead, given %v", stage, o.facts)
 			}
+		}
+	}
+}
+
+// Only a whole store of this fleet that is ahead may overwrite the changelog.
+func TestRewriteNeedsProof(t *testing.T) {
+	for stage, table := range tables {
+		for _, o := range outcomes(t, table, Facts{}) {
+			if o.Action != Rewrite {
+				continue
+			}
+			needs := map[string]bool{
+				"the task leads":          o.isNot(Standby),
+				"the store is whole":      o.isNot(Partial),
+				"the settings fit":        o.isNot(OtherSettings),
+				"the store is ahead":      o.isNot(Complete) || o.isNot(Overtaken),
+				"its own topic is lost":   o.isNot(OtherChangelog) || o.isNot(OtherOrigin),
+				"Kafka was not put back":  o.isNot(Complete) || o.isNot(SameTopic) || o.isNot(PutBack),
+				"later commits come back": o.isNot(LaterFinals) || o.isNot(InputGone),
+			}
+			if stage == "COUNT" {
+				needs["the store has a position"] = o.isNot(Blank)
+				needs["the partitions are the same"] = o.isNot(OtherPartitions)
+				needs["no newer store has begun"] = o.isNot(Unfinished) || o.isNot(NewerRewrite)
+				needs["no other counts are overwritten"] = o.isNot(OtherChangelog) || o.isNot(HasCounts)
+			} else {
+				needs["the store differs"] = o.is(Differs)
+				needs["the topic is this fleet's"] = o.isNot(OtherFleet)
+				needs["no other pairs are overwritten"] = o.isNot(OtherChangelog) || o.isNot(Complete)
+			}
+			for need, proven := range needs {
+				if !proven {
+					t.Fatalf("%s rewrites the changelog without proof that %s, given %v", stage, need, o.facts)
+				}
+			}
+		}
+	}
+}
+
+// Gathering a fact also prepares what later steps use, so some facts must come before others.
+func TestOrderOfGathering(t *testing.T) {
+	gather := func(f Fact) Verdict { return Verdict{Gather, f} }
+	for _, tt := range []struct {
+		table Table
+		given Facts
+		first Fact
+		then  Verdict
+		why   string
+	}{
+		{Count, Facts{}, OtherLayout, gather(Irreplaceable), "the check needs the store's layout"},
+		{Count, Facts{}, Partial, gather(OtherPartitions), "one scan also finds the videos of other partitions"},
+		{Count, Facts{}, LaterFinals, gather(InputGone), "it finds the final counts that a replay must reach"},
+		{Count, Facts{}, Overtaken, gather(PutBack), "only a store that is ahead may note a loss"},
+		{Count, Facts{}, CountedBefore, Verdict{Begin, not(Complete)}, "it sets the first position"},
+		{Count, Facts{}, LaterFinals, Verdict{Action: Rewrite}, "it notes which final counts exist"},
+		{Viewer, Facts{}, OtherFleet, gather(OtherSettings), "the store's position must replace the changelog's"},
+		{Viewer, Facts{}, OtherFleet, gather(InputGone), "it sets the position"},
+		{Viewer, Facts{}, Differs, gather(InputGone), "it tells a first start from a loss"},
+		{Viewer, Facts{Differs: true}, OtherSettings, gather(InputGone), "it switches to the store's position"},
+		{Viewer, Facts{Complete: true}, PutBack, gather(OtherSettings), "a store that is set aside must leave no position"},
+		{Viewer, Facts{}, Overtaken, gather(PutBack), "only a store that is ahead may note a loss"},
+		{Viewer, Facts{}, TooOld, Verdict{CatchUp, not(Differs)}, "it finds the changelog's first offset"},
+		{Viewer, Facts{Standby: false}, InputGone, Verdict{CatchUp, not(Differs)}, "it finds the intents to replay"},
+	} {
+		reached := false
+		for _, o := range steps(t, tt.table, tt.given) {
+			reached = reached || o.Verdict == tt.then
+			if o.Verdict == tt.then && !o.asked(tt.first) {
+				t.Fatalf("%q must be gathered before %q, because %s; given %v", tt.first, tt.then, tt.why, o.facts)
+			}
+		}
+		if !reached {
+			t.Errorf("no facts lead to %q", tt.then)
 		}
 	}
 }
@@ -128,63 +206,65 @@ func TestRowsOfTheManual(t *testing.T) {
 		table  Table
 		isTrue []Fact
 		want   Action
+		cause  Fact // chooses the message, and how a store is replaced
 	}{
-		{Count, when(Damaged, OtherLayout, OtherChangelog, Irreplaceable), Wait},
-		{Count, when(Damaged, OtherLayout, OtherChangelog), SetAside},
-		{Count, when(Damaged, OtherLayout), Restore},
-		{Count, when(Damaged), Restore},
-		{Count, when(HalfRestored), Restore},
-		{Count, when(MissedErasure), Restore},
-		{Count, when(Opened, Blank), CatchUp},
-		{Count, when(CaughtUp, Unfinished, CountedBefore), Exit},
-		{Count, when(CaughtUp, NoPosition), Begin},
-		{Count, when(CaughtUp, Complete, MayLackEnd, LaterFinals, OtherFleet), Exit},
-		{Count, when(CaughtUp, Complete, MayLackEnd, LaterFinals, InputGone), Exit},
-		{Count, when(CaughtUp, Complete, MayLackEnd, LaterFinals), Recount},
-		{Count, when(CaughtUp, Complete, MayLackEnd), Resume},
-		{Count, when(Differs, Standby), Compare},
-		{Count, when(Differs), Fence},
-		{Count, when(OtherChangelog, Complete, HasCounts, OtherFleet), Exit},
-		{Count, when(OtherChangelog, Complete, HasCounts, OtherOrigin), SetAside},
-		{Count, when(OtherChangelog, NoPosition, OtherOrigin), Exit},
-		{Count, when(Blank, Complete, Overtaken), Restore},
-		{Count, when(Complete, Overtaken, Standby), SetAside},
-		{Count, when(Complete, Standby, OtherSettings), Exit},
-		{Count, when(Complete, Standby), Wait},
-		{Count, when(Complete, SameTopic, PutBack), SetAside},
-		{Count, when(NoPosition, Partial), Exit},
-		{Count, when(Complete, Partial), SetAside},
-		{Count, when(NoPosition, OtherSettings), Exit},
-		{Count, when(NoPosition, OtherChangelog, OtherPartitions), Exit},
-		{Count, when(Unfinished, Overtaken, NewerRewrite), Exit},
-		{Count, when(NoPosition, LaterFinals, InputGone), Exit},
-		{Count, when(NoPosition, OtherChangelog, LaterFinals), Rewrite},
-		{Count, when(Unfinished, Overtaken), Rewrite},
-		{Count, when(Complete, SameTopic, HasCounts), Rewrite},
+		{Count, when(Damaged, OtherLayout, OtherChangelog, Irreplaceable), Wait, Irreplaceable},
+		{Count, when(Damaged, OtherLayout, OtherChangelog), SetAside, OtherLayout},
+		{Count, when(Damaged, OtherLayout), Restore, OtherLayout},
+		{Count, when(Damaged), Restore, Damaged},
+		{Count, when(HalfRestored), Restore, HalfRestored},
+		{Count, when(MissedErasure), Restore, MissedErasure},
+		{Count, when(Opened, Blank), CatchUp, Opened},
+		{Count, when(CaughtUp, Unfinished, CountedBefore), Exit, CountedBefore},
+		{Count, when(CaughtUp, NoPosition), Begin, not(Complete)},
+		{Count, when(CaughtUp, Complete, MayLackEnd, LaterFinals, OtherFleet), Exit, OtherFleet},
+		{Count, when(CaughtUp, Complete, MayLackEnd, LaterFinals, InputGone), Exit, InputGone},
+		{Count, when(CaughtUp, Complete, MayLackEnd, LaterFinals), Recount, LaterFinals},
+		{Count, when(CaughtUp, Complete, MayLackEnd), Resume, CaughtUp},
+		{Count, when(Differs, Standby), Compare, Differs},
+		{Count, when(Differs), Fence, Differs},
+		{Count, when(OtherChangelog, Complete, HasCounts, OtherFleet), Exit, OtherFleet},
+		{Count, when(OtherChangelog, Complete, HasCounts, OtherOrigin), SetAside, OtherChangelog},
+		{Count, when(OtherChangelog, NoPosition, OtherOrigin), Exit, OtherOrigin},
+		{Count, when(Blank, Complete, Overtaken), Restore, Blank},
+		{Count, when(Complete, Overtaken, Standby), SetAside, Overtaken},
+		{Count, when(Complete, Standby, OtherSettings), Exit, OtherSettings},
+		{Count, when(Complete, Standby), Wait, Standby},
+		{Count, when(Complete, SameTopic, PutBack), SetAside, PutBack},
+		{Count, when(NoPosition, Partial), Exit, NoPosition},
+		{Count, when(Complete, Partial), SetAside, Partial},
+		{Count, when(NoPosition, OtherSettings), Exit, OtherSettings},
+		{Count, when(NoPosition, OtherChangelog, OtherPartitions), Exit, OtherPartitions},
+		{Count, when(Unfinished, Overtaken, NewerRewrite), Exit, NewerRewrite},
+		{Count, when(NoPosition, LaterFinals, InputGone), Exit, InputGone},
+		{Count, when(NoPosition, OtherChangelog, LaterFinals), Rewrite, ""},
+		{Count, when(Unfinished, Overtaken), Rewrite, ""},
+		{Count, when(Complete, SameTopic, HasCounts), Rewrite, ""},
 
-		{Viewer, when(Differs, OtherChangelog, Complete, OtherFleet), Wait},
-		{Viewer, when(Unfinished, TooOld), Wait},
-		{Viewer, when(Complete, InputGone, TooOld), Wait},
-		{Viewer, when(Complete, TooOld), Restore},
-		{Viewer, when(Unfinished, Standby), CatchUp},
-		{Viewer, when(Differs, OtherChangelog, Complete, Blank), Restore},
-		{Viewer, when(Differs, OtherChangelog, NoPosition, OtherIntents, OtherOrigin, Blank), Restore},
-		{Viewer, when(Differs, OtherChangelog, Complete, Mirrored), Wait},
-		{Viewer, when(Differs, OtherChangelog, Complete), SetAside},
-		{Viewer, when(Differs, OtherChangelog, NoPosition, OtherOrigin, Partial), SetAside},
-		{Viewer, when(Differs, OtherChangelog, NoPosition, OtherOrigin), Wait},
-		{Viewer, when(Differs, Complete, Partial), SetAside},
-		{Viewer, when(Differs, Complete, Overtaken, Standby), SetAside},
-		{Viewer, when(Differs, Complete, Standby), Wait},
-		{Viewer, when(Differs, Complete, PutBack), SetAside},
-		{Viewer, when(Differs, NoPosition, OtherSettings), Wait},
-		{Viewer, when(Differs, NoPosition, InputGone), Wait},
-		{Viewer, when(Differs, NoPosition, OtherChangelog, TooOld), Rewrite},
-		{Viewer, when(Differs, Unfinished, Overtaken), Rewrite},
-		{Viewer, when(Differs, Complete), Rewrite},
+		{Viewer, when(Differs, OtherChangelog, Complete, OtherFleet), Wait, OtherFleet},
+		{Viewer, when(Unfinished, TooOld), Wait, Unfinished},
+		{Viewer, when(Complete, InputGone, TooOld), Wait, InputGone},
+		{Viewer, when(Complete, TooOld), Restore, TooOld},
+		{Viewer, when(Unfinished, Standby), CatchUp, not(Differs)},
+		{Viewer, when(Differs, OtherChangelog, Complete, Blank), Restore, Blank},
+		{Viewer, when(Differs, OtherChangelog, NoPosition, OtherIntents, OtherOrigin, Blank), Restore, Blank},
+		{Viewer, when(Differs, OtherChangelog, Complete, Mirrored), Wait, Mirrored},
+		{Viewer, when(Differs, OtherChangelog, Complete), SetAside, OtherChangelog},
+		{Viewer, when(Differs, OtherChangelog, NoPosition, OtherOrigin, Partial), SetAside, OtherChangelog},
+		{Viewer, when(Differs, OtherChangelog, NoPosition, OtherOrigin), Wait, OtherOrigin},
+		{Viewer, when(Differs, NoPosition, Partial), SetAside, NoPosition},
+		{Viewer, when(Differs, Complete, Partial), SetAside, Partial},
+		{Viewer, when(Differs, Complete, Overtaken, Standby), SetAside, Overtaken},
+		{Viewer, when(Differs, Complete, Standby), Wait, Standby},
+		{Viewer, when(Differs, Complete, PutBack), SetAside, PutBack},
+		{Viewer, when(Differs, NoPosition, OtherSettings), Wait, OtherSettings},
+		{Viewer, when(Differs, NoPosition, InputGone), Wait, InputGone},
+		{Viewer, when(Differs, NoPosition, OtherChangelog, TooOld), Rewrite, ""},
+		{Viewer, when(Differs, Unfinished, Overtaken), Rewrite, ""},
+		{Viewer, when(Differs, Complete), Rewrite, ""},
 	} {
-		if got := tt.table.Decide(given(tt.table, tt.isTrue...)); got.Action != tt.want {
-			t.Errorf("given %q, the verdict is %q, want %q", tt.isTrue, got, tt.want)
+		if got := tt.table.Decide(given(tt.table, tt.isTrue...)); got != (Verdict{tt.want, tt.cause}) {
+			t.Errorf("given %q, the verdict is %q, want %q because %q", tt.isTrue, got, tt.want, tt.cause)
 		}
 	}
 }
