@@ -46,14 +46,21 @@ func TestCopiesFollowTheStore(t *testing.T) {
 	rows, _ := f.Changed()
 	d.Write(rows)
 	f.Saved()
-	inMemory := 0
-	for i := range f.values.shards {
-		inMemory += len(f.values.shards[i].videos)
+	expectFull := func(after string) {
+		t.Helper()
+		inMemory := 0
+		for i := range f.values.shards {
+			inMemory += len(f.values.shards[i].videos)
+		}
+		if most := copiesBytes / bytesPerCopy; inMemory > most || inMemory < most*9/10 {
+			t.Errorf("%d videos stay in memory after %s, want nearly %d", inMemory, after, most)
+		}
 	}
-	if most := copiesBytes / bytesPerCopy; inMemory > most || inMemory < most*9/10 {
-		t.Errorf("%d saved videos stay in memory, want nearly %d", inMemory, most)
-	}
+	expectFull("a save")
 	each(expect)
+	expectFull("reads")
+	each(func(id likes.VideoID, _ int64) { expect("unknown "+id, 0) })
+	expectFull("reads of unknown ids")
 	expect("0", 1)
 	f.Clear()
 	expect("0", 0)
