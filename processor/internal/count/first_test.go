@@ -140,7 +140,7 @@ func (tt outdatedStore) run(t *testing.T, folderLost bool) {
 // rewriting the changelog from the store that it has. Otherwise the two processors would
 // take turns exiting forever, and the changelog would never be complete.
 func TestSplitStoresCompleteTheChangelog(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Cfg.RepartitionPartitions = 2

@@ -70,7 +70,6 @@ func topicsOf(name string) likes.Topics {
 }
 
 func TestWrongClusterIsRefused(t *testing.T) {
-	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		right, f := newCluster(t, "right")
 		count(right, "cat", 7)
@@ -138,7 +137,7 @@ func TestStoresOfOtherTopicsAreRefused(t *testing.T) {
 // A folder of an earlier release records no origin, so its stores fill the wrong cluster's changelog.
 // They must not come back as the survivors of a loss.
 func TestStoresReturnFromAnotherCluster(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		right, f := newCluster(t, "right")
 		count(right, "cat", 7)

@@ -20,7 +20,6 @@ import (
 
 // withStore runs a test after a processor has counted seven likes of cat into its only store, and has stopped.
 func withStore(t *testing.T, test func(*testing.T, *pipelinetest.Storage, *watchedDisks)) {
-	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		d := &watchedDisks{Disks: new(pipelinetest.Disks)}
@@ -100,6 +99,7 @@ func (d *watchedDisks) changeHead(t *testing.T, change func(*state.Head)) {
 }
 
 func TestDamagedStoreIsRestored(t *testing.T) {
+	race.SkipShort(t)
 	withStore(t, func(t *testing.T, s *pipelinetest.Storage, d *watchedDisks) {
 		d.openErr = state.ErrDamaged
 		s.GoesOn()
@@ -117,6 +117,7 @@ func TestStoreOfAnotherLayoutAndChangelogIsSetAside(t *testing.T) {
 }
 
 func TestStoreThatMissedAnErasureIsRestored(t *testing.T) {
+	race.SkipShort(t)
 	withStore(t, func(t *testing.T, s *pipelinetest.Storage, d *watchedDisks) {
 		s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Changelog, Key: schema.ErasedKey})
 		s.GoesOn()

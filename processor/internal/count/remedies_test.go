@@ -50,7 +50,7 @@ func TestRemedyForLostPosition(t *testing.T) {
 // must not continue with only some of the counts, so it exits with an error. The test
 // follows the remedy in that error.
 func TestRemedyForIncompleteChangelog(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Start()

@@ -141,7 +141,6 @@ func TestScrubBeginsAgain(t *testing.T) {
 // The scrub finds a foreign record that no task has noticed, and the counts are written
 // again. The record stays in the topic, but the next scrub does not report it.
 func TestScrubMendsReplacedCounts(t *testing.T) {
-	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Start()

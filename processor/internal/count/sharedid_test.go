@@ -35,7 +35,6 @@ func (f *folder) recordWithoutBrokers(t *testing.T) {
 }
 
 func TestAnotherContainerOfKafkaIsRefused(t *testing.T) {
-	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFolder(t)
 		bundled, own := clusterAt(t, imageID, 9001, f), clusterAt(t, imageID, 9002, f)

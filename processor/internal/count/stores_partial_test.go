@@ -80,7 +80,7 @@ func TestPartOfALostChangelog(t *testing.T) {
 // an error. The test follows the last remedy in that error, which includes deleting the store. If the
 // store were kept, the processor would end with the same error again.
 func TestRemedyForPartOfAStore(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.Counted(t)
 		old, partition := s.Cfg.Stores, int(s.PartitionOf("cat"))

@@ -17,7 +17,7 @@ import (
 // processor recounts the likes whose counts were in the lost records. But no window gets a second final count, even
 // if the processor is stopped during the recount.
 func TestFinalCountsWrittenOnce(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	for name, tt := range map[string]struct {
 		before  int  // number of panes that are published before the processor gets a new store
 		after   int  // number of further panes that are published before the changelog loses records
@@ -123,7 +123,7 @@ func TestProcessorEndsIfTotalsAreLost(t *testing.T) {
 // All topics with the counter's state are deleted, and there is no store. The
 // likes are counted again, but their final counts are not written again.
 func TestFinalCountsOutliveState(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		videos := videosBeside(s, "cat", 5)

@@ -96,7 +96,7 @@ func TestWrongClockOfAProcessor(t *testing.T) {
 
 // If the brokers' clock is wrong for a while, the watermarks suffer no lasting harm.
 func TestBrokersClockJumps(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		cfg, kafka := pipelinetest.New(t)
 		pipelinetest.AppendTimes(kafka)

@@ -111,7 +111,6 @@ func TestKeysAreReadAgain(t *testing.T) {
 
 // All keys are read again, even if there are so many that the combiner gets them in several calls.
 func TestManyKeysAreReadAgain(t *testing.T) {
-	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		const keys = 5000
@@ -161,7 +160,7 @@ func TestKeysOfATruncatedPartition(t *testing.T) {
 
 // Without a disk, the oldest keys are forgotten and counting goes on. A restart forgets the same keys.
 func TestNoRoomForKeys(t *testing.T) {
-	race.SkipSlow(t)
+	race.SkipDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := pipelinetest.NewStorage(t)
 		s.Cfg.Keys.Most, s.Cfg.Keys.Window = 2, time.Minute

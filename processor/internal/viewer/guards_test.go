@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
@@ -35,6 +36,7 @@ func staging(c *pipeline.Config) {
 }
 
 func TestOtherNamesAreRefusedBeforeAnyWrite(t *testing.T) {
+	race.SkipShort(t)
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		s.Start()
 		s.click("ann", "+cat")
@@ -101,6 +103,7 @@ func (d *fullDisk) Space() error {
 }
 
 func TestViewerHandsOverOnAFullDisk(t *testing.T) {
+	race.SkipShort(t)
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		disk := &fullDisk{Stores: s.Cfg.Stores}
 		s.Cfg.Stores, s.Cfg.Standbys = disk, 1
@@ -151,6 +154,7 @@ func TestViewerDistrustsADeposedLeader(t *testing.T) {
 
 // Kafka compacts a segment only once a later record has begun a new one.
 func TestQuietPartitionIsWritten(t *testing.T) {
+	race.SkipShort(t)
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		s.Start()
 		s.click("ann", "+cat", "x")

@@ -147,6 +147,7 @@ func (s halfScanned) Scan(cursor []byte, n int, videos []string) ([]pairs.Row, [
 }
 
 func TestHalfARefillIsNotTakenForAll(t *testing.T) {
+	race.SkipShort(t)
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		const viewers = 2000
 		s.Cfg.Memory.ViewerTransaction = 16 << 10
@@ -174,6 +175,7 @@ func TestHalfARefillIsNotTakenForAll(t *testing.T) {
 
 // New likes and intents take the offsets and the leader epochs of those that the stores have.
 func TestKafkaIsPutBack(t *testing.T) {
+	race.SkipShort(t)
 	for _, restartedTwice := range []bool{false, true} {
 		withViewers(t, func(t *testing.T, s *viewerSite) {
 			cold := func(change func() error) {

@@ -23,7 +23,6 @@ import (
 )
 
 func withViewers(t *testing.T, test func(*testing.T, *viewerSite)) {
-	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) { test(t, newViewerSite(t)) })
 }
 
@@ -187,6 +186,7 @@ func TestViewerChangelogLosesItsEnd(t *testing.T) {
 
 // Whatever happens to the topic of intents, the pairs stay, and later intents count.
 func TestViewerIntentsAreLost(t *testing.T) {
+	race.SkipShort(t)
 	for line, lose := range map[string]func(*viewerSite){
 		"has lost records that were read": func(s *viewerSite) { s.Truncate(pairs.DefaultIntents, 0, 1) },
 		"deleted and created again":       func(s *viewerSite) { s.DeleteTopic(pairs.DefaultIntents) },
@@ -274,6 +274,7 @@ func (s stuckPairs) Apply(rows []pairs.Row, head pairstore.Head) error {
 
 // A restore that stands still for longer than a stuck task may neither holds up other likes nor ends the process.
 func TestViewerSlowRestore(t *testing.T) {
+	race.SkipShort(t)
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		const viewers = 10_000
 		s.Start()
