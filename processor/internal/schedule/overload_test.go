@@ -175,7 +175,17 @@ func TestTheFirstChunkUsesWhatRunningCountsHaveLearned(t *testing.T) {
 	s := newSender(0)
 	s.send(broker{EndTxn: 500 * ms}, work{Running: 1500})
 	turn := s.schedule.Next(s.now, Facts{Pane: true, Interval: 100 * ms, Most: 5000, Record: chunkBytes})
-	if want := (Turn{Kind: Chunk, Records: 5000}); turn != want {
+	if want := (Turn{Kind: Chunk, Records: smallTurn / chunkBytes}); turn != want {
 		t.Errorf("got %+v, want %+v", turn, want)
+	}
+}
+
+func TestTheFirstChunkStaysShortWithASlowLeader(t *testing.T) {
+	b := broker{Produce: ms, EndTxn: ms, Finals: 200 * ms, PerByte: 1}
+	s := newSender(0)
+	s.send(b, work{Running: 20_000})
+	s.send(b, work{Finals: 30_000, Trickle: true})
+	if s.longest > time.Second {
+		t.Errorf("a turn takes %v", s.longest)
 	}
 }

@@ -210,8 +210,10 @@ func (s *Schedule) sizeOf(kind Kind) *turnSize {
 	if kind == Running || kind == Resend {
 		return &s.runningSize
 	}
-	if s.chunkSize.bytes == 0 && s.runningSize.bytes > 0 {
-		s.chunkSize = s.runningSize
+	if s.chunkSize.bytes == 0 && s.chunkSize.first == 0 && s.runningSize.bytes > 0 {
+		// The bound keeps the first chunk short if its partitions have a slower leader.
+		first := min(s.runningSize.limit(), smallTurn)
+		s.chunkSize = turnSize{overhead: s.runningSize.overhead, first: first, most: s.chunkSize.most}
 	}
 	return &s.chunkSize
 }

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"time"
 
 	"distributed-counter/processor/internal/commit"
@@ -15,6 +16,7 @@ import (
 // A small fixed size would starve the final counts if the broker is far away.
 type turnSize struct {
 	overhead overhead
+	first    int // replaces firstTurn, unless it is 0
 	most     int // what [Facts.Most] allowed the turn under way, in bytes
 
 	// The last full turn.
@@ -36,7 +38,7 @@ const (
 // limit returns the most bytes of the next turn.
 func (s *turnSize) limit() int {
 	if s.bytes == 0 {
-		return firstTurn
+		return cmp.Or(s.first, firstTurn)
 	}
 	// If the overhead is large, small transactions would hardly shorten the wait of running counts, and would slow the
 	// publication down. So the goal for a transaction's duration grows with it.
