@@ -34,7 +34,7 @@ func NextBeat(t time.Time, interval time.Duration) time.Time {
 }
 
 // Tempo chooses the interval of the beat. While transactions are quick, the brokers and this process have room
-// for more of them, so tasks use the short interval. If transactions are slow or heavy, tasks return to
+// for more of them, so tasks use the short interval. If they are slow, or the [Load] is heavy, tasks return to
 // the configured intervals. In a wide fleet, those can [stretch]. A tempo is safe for concurrent use.
 //
 // Under fake time, at 500 likes a second and with commits of 10 ms, the median like is in a running count after 45 ms,
@@ -91,14 +91,4 @@ func (t *Tempo) CommittedFull(took time.Duration) {
 	usual := time.Duration(t.usual.Load())
 	took = min(took, 2*t.Short) // capped, so that a single pause of a broker is not mistaken for load
 	t.usual.Store(int64(usual + (took-usual)/16))
-}
-
-// Weigh returns the duration to note for a transaction whose running counts have gathered for some time. A heavy one
-// counts as slow, however quick it was: a longer interval merges more likes into each count, which spares the brokers
-// and every gateway.
-func (t *Tempo) Weigh(took time.Duration, running int, gathered time.Duration) time.Duration {
-	if t.Heavy > 0 && float64(running) >= float64(t.Heavy)*max(gathered, t.Short).Seconds() {
-		return max(took, 2*t.Short)
-	}
-	return took
 }

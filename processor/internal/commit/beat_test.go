@@ -84,6 +84,7 @@ func TestAHeavyLoadEndsTheDefaultShortInterval(t *testing.T) {
 					}
 					return pipelinetest.Metrics(t, cfg)["likes_transactions_total"]
 				}
+				second() // the load is judged after a second
 				before := second()
 				// COUNT's probes come on top.
 				if got := (second() - before) / 6; got < tt.want-1 || got > tt.want+3 {

@@ -28,6 +28,7 @@ type countRun struct {
 
 	counter  *window.Counter
 	schedule schedule.Schedule
+	load     commit.Load
 
 	in     input
 	txn    underWay
@@ -35,7 +36,6 @@ type countRun struct {
 	repair changelogRepair
 	traced task.TracedLikes
 
-	takenAt  time.Time        // when the last transaction with several running counts began
 	resentTo string           // the last video whose running counts were sent again
 	batch    state.WriteBatch // reused
 	value    []byte           // reused for the value of a record
@@ -176,6 +176,7 @@ type underWay struct {
 	done    chan error // gets the result; nil once that is handled
 	began   time.Time
 	running int  // running counts that use up the budget
+	liked   int  // those of them that show new likes, in a turn of running counts
 	small   bool // it has only running counts, and fewer than it may have
 	// apply updates the store and the counter. It is called only once the commit is certain, so the store is never
 	// ahead of Kafka.
@@ -199,10 +200,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		return err
 	}
 	c.env.Metrics.Committed(c.stage.Name, took)
-	weight := c.env.Tempo.Weigh(took, txn.running, txn.began.Sub(c.takenAt))
-	if txn.running > 1 { // a probe leaves the others waiting
-		c.takenAt = txn.began
-	}
+	weight := c.load.Weigh(c.env.Tempo, time.Now(), txn.liked, took)
 	if txn.small {
 		c.env.Tempo.Committed(weight)
 		result.Rest = c.env.Tempo.Rest(took)

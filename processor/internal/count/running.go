@@ -22,6 +22,7 @@ func (c *countRun) sendRunning(ctx context.Context, limit int) error {
 	if err != nil {
 		return fmt.Errorf("take running counts: %w", err)
 	}
+	liked = len(running)
 	if c.resending() && len(running) < limit {
 		again, err := c.resend(limit - len(running))
 		if err != nil {
@@ -37,7 +38,7 @@ func (c *countRun) sendRunning(ctx context.Context, limit int) error {
 		c.noteRunningSent()
 		return nil
 	}
-	c.commit(ctx, underWay{running: len(running), small: len(running) < limit, apply: apply})
+	c.commit(ctx, underWay{running: len(running), liked: liked, small: len(running) < limit, apply: apply})
 	return nil
 }
 
