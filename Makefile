@@ -10,9 +10,11 @@ PREFIX ?= ~/.local ## where the programs are installed, below DESTDIR if that is
 # Tests choose their own settings.
 ENV := scripts/run/env.sh
 
-include scripts/build/common.mk # how targets quote arguments and compile
-include scripts/test/tests.mk # all checks except "make test"
-include scripts/bench/benchmarks.mk
+# Only "make -f" from another folder needs a path, which must have no space.
+MAKEFILE_DIR := $(if $(wildcard scripts/build/common.mk),,$(dir $(lastword $(MAKEFILE_LIST))))
+include $(MAKEFILE_DIR)scripts/build/common.mk # how targets quote arguments and compile
+include $(MAKEFILE_DIR)scripts/test/tests.mk # all checks except "make test"
+include $(MAKEFILE_DIR)scripts/bench/benchmarks.mk
 
 ##@ Start here: everything in one process, including Kafka
 
@@ -29,7 +31,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: two minutes, after a first run of about ten
+test: deps ## the quick tests, end to end on the embedded broker included: two minutes, after a longer first run
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install

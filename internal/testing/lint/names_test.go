@@ -71,7 +71,7 @@ func namesInFiles(t *testing.T, dir string) (lines []string) {
 func makefiles(t *testing.T, dir string) string {
 	t.Helper()
 	text := read(t, filepath.Join(dir, "Makefile"))
-	for _, include := range regexp.MustCompile(`(?m)^include (\S+)`).FindAllStringSubmatch(text, -1) {
+	for _, include := range regexp.MustCompile(`(?m)^include \$\(\w+\)(\S+)`).FindAllStringSubmatch(text, -1) {
 		text += read(t, filepath.Join(dir, include[1]))
 	}
 	return text
