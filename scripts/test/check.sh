@@ -15,6 +15,7 @@ if [ "${1:-}" = changed ]; then
   affected=$(scripts/test/changed.sh packages) || exit 1
   edited=$(scripts/test/changed.sh edited) || exit 1
   importers=$(grep -vFx "$edited" <<<"$affected")
+  [ "$importers" != ./... ] || importers=$(go list ./...) || exit 1 # the quick tier would leave some out
   # shellcheck disable=SC2206 # the paths of packages have no spaces
   packages=($affected)
 fi
