@@ -8,7 +8,6 @@
 #
 # A plain "sam deploy" or "sam local" does not read this file, but dist/videos.yaml, as samconfig.toml says. Each build
 # generates that copy, for one architecture and without the marked parts below, so build after you edit this file.
-# "sam local" reads it under a second name, which says what to run, because SAM prints only the name of a missing file.
 AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: Takes likes over HTTP and puts each durably into Kafka.

@@ -14,8 +14,8 @@ func SkipSlow(t *testing.T) {
 	}
 }
 
-// SkipDetector skips a test under the race detector only. It is for quick tests that compute in a single goroutine,
-// where the detector takes ten times as long and can find nothing.
+// SkipDetector skips a test under the race detector only. It is for quick tests that the detector makes ten times
+// slower: those that compute in a single goroutine, and those in which minutes of fake time pass.
 func SkipDetector(t *testing.T) {
 	t.Helper()
 	if Enabled {
