@@ -194,8 +194,10 @@ func (c *countRun) commit(ctx context.Context, txn underWay) {
 func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	txn, took := c.txn, time.Since(c.txn.began)
 	c.txn = underWay{began: txn.began}
-	result := schedule.Result{Running: txn.running, Bytes: c.producer.Records.Size(), Took: took}
-	c.task.Size.Done(c.producer.Records.Len(), result.Bytes, took, err != nil)
+	result := schedule.Result{
+		Running: txn.running, Records: c.producer.Records.Len(), Bytes: c.producer.Records.Size(), Took: took,
+	}
+	c.task.Size.Done(result.Records, result.Bytes, took, err != nil)
 	if err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ func newSender(seed uint64) *sender {
 
 func (s *sender) commit(b broker, kind Kind, records int) (committed bool) {
 	request := func(d time.Duration) time.Duration { return d + time.Duration(s.random.Int64N(int64(b.Jitter)+1)) }
-	r := Result{Bytes: records * countBytes}
+	r := Result{Records: records, Bytes: records * countBytes}
 	if kind == Chunk {
 		b.Produce += b.Finals
 		r.Bytes = records * chunkBytes
@@ -187,5 +187,22 @@ func TestTheFirstChunkStaysShortWithASlowLeader(t *testing.T) {
 	s.send(b, work{Finals: 30_000, Trickle: true})
 	if s.longest > time.Second {
 		t.Errorf("a turn takes %v", s.longest)
+	}
+}
+
+// A far broker keeps the limit at its lowest, where even a small chunk takes up much of it.
+func TestASmallPublicationWaitsForNoProbe(t *testing.T) {
+	far := broker{Jitter: time.Second}
+	for seed := range uint64(100) {
+		s := newSender(seed)
+		s.send(far, work{Finals: 1000, Trickle: true})
+		s.send(far, work{Finals: 60, Trickle: true}) // with the probes that the large one has made due
+		for minute := range 10 {
+			s.now = s.now.Add(time.Minute)
+			s.longest = 0
+			if took := s.send(far, work{Finals: 60, Trickle: true}); took > 2*s.longest {
+				t.Fatalf("seed %d, minute %d: %v is more than two turns of %v", seed, minute, took, s.longest)
+			}
+		}
 	}
 }

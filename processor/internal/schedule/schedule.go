@@ -65,6 +65,7 @@ type Turn struct {
 // Result describes a committed transaction.
 type Result struct {
 	Running int // running counts that use up the budget
+	Records int
 	Bytes   int
 	Took    time.Duration // from the first request to the commit
 	Rest    time.Duration // see [commit.Tempo.Rest]
@@ -77,6 +78,7 @@ type Schedule struct {
 
 	last      Kind      // of the last turn
 	lastAt    time.Time // when it began
+	allowed   int       // how many records it may have
 	probing   bool      // whether it is a probe
 	runningAt time.Time // when the last turn of running counts began
 	restEnds  time.Time
@@ -99,6 +101,7 @@ func (s *Schedule) Next(now time.Time, f Facts) Turn {
 		return t
 	}
 	s.last, s.lastAt = t.Kind, now
+	s.allowed = t.Records
 	size := s.sizeOf(t.Kind)
 	size.most = f.Most * f.Record
 	s.probing = t.Records == 1 && size.overhead.probeDue
@@ -114,7 +117,12 @@ func (s *Schedule) Done(now time.Time, r Result) {
 	if size := s.sizeOf(s.last); s.probing || r.Bytes <= tinyTurn {
 		size.overhead.tinyTurn(r.Took)
 	} else {
-		size.done(now, r.Bytes, r.Took, now.Sub(s.lastAt)-r.Took)
+		full := size.done(r.Bytes, r.Took, now.Sub(s.lastAt)-r.Took)
+		// If all that waited fits the lowest limit, probes can change nothing, and would only delay the next turn.
+		fitsAnyLimit := r.Records < s.allowed && r.Bytes <= commit.LeastTransaction
+		if full && !fitsAnyLimit {
+			size.overhead.fullTurn(s.lastAt, now)
+		}
 	}
 	s.restEnds = time.Time{}
 	if s.last == Running { // chunks do not rest, so a rest after each of them would never end

@@ -187,7 +187,7 @@ func result(t *testing.T, args []string) Result {
 		n[name] = number(t, value)
 	}
 	return Result{
-		Running: n["running"], Bytes: n["records"] * 256,
+		Running: n["running"], Records: n["records"], Bytes: n["records"] * 256,
 		Took: time.Duration(n["took"]) * time.Millisecond, Rest: time.Duration(n["rest"]) * time.Millisecond,
 	}
 }

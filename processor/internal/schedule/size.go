@@ -55,13 +55,13 @@ func (s *turnSize) limit() int {
 }
 
 // done notes a committed transaction: its size and its duration. The argument own is the time that the task needed to
-// prepare the transaction, and to update its store afterwards.
-func (s *turnSize) done(now time.Time, bytes int, took, own time.Duration) {
+// prepare the transaction, and to update its store afterwards. done reports whether the turn counts as full.
+func (s *turnSize) done(bytes int, took, own time.Duration) bool {
 	if bytes < min(s.limit(), s.most)/4 { // the records of a full turn may be much smaller than expected
-		return // a small transaction does not show how fast the link is
+		return false // a small transaction does not show how fast the link is
 	}
 	s.bytes = bytes
 	s.took = took
 	s.own = own
-	s.overhead.fullTurn(now.Add(-took-own), now)
+	return true
 }

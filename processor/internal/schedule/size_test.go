@@ -22,7 +22,7 @@ func TestTurnSize(t *testing.T) {
 	} {
 		var s turnSize
 		for range 10 {
-			s.done(start, s.limit(), time.Duration(s.limit())*perByte, tt.own(s.limit()))
+			s.done(s.limit(), time.Duration(s.limit())*perByte, tt.own(s.limit()))
 		}
 		if got := s.limit(); got != tt.want {
 			t.Errorf("%s: turns have %d bytes, want %d", tt.name, got, tt.want)
@@ -34,7 +34,7 @@ func TestTurnSize(t *testing.T) {
 func TestTurnsDoNotVanish(t *testing.T) {
 	var s turnSize
 	for range 100 {
-		s.done(start, s.limit(), 30*time.Millisecond+time.Duration(s.limit())*perByte, time.Second)
+		s.done(s.limit(), 30*time.Millisecond+time.Duration(s.limit())*perByte, time.Second)
 	}
 	if got := s.limit(); got < smallTurn/2 {
 		t.Errorf("turns have %d bytes, want at least %d", got, smallTurn/2)

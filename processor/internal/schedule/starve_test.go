@@ -66,7 +66,7 @@ func (w *world) step() {
 func (w *world) commit(turn Turn) {
 	records := rapid.IntRange(1, turn.Records).Draw(w.t, "records")
 	r := Result{
-		Bytes: records * w.facts.Record, Took: w.duration(2*w.facts.Interval, "took"),
+		Records: records, Bytes: records * w.facts.Record, Took: w.duration(2*w.facts.Interval, "took"),
 		Rest: w.duration(2*time.Second, "rest"),
 	}
 	w.now = w.now.Add(r.Took)
