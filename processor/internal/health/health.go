@@ -100,6 +100,16 @@ func (r *Reminders) Due(cause string) bool {
 	return (*r)[cause].Due()
 }
 
+// Over notes that all trouble has ended, so that its return is logged at once. But a task may fall behind and catch up
+// again and again while another stage fails. Without a known cause, a further warning would add nothing.
+func (r *Reminders) Over() {
+	for cause, reminder := range *r {
+		if cause != CauseOther {
+			reminder.Over()
+		}
+	}
+}
+
 // LastValues remembers a value for each key, so that only changes are logged. It is safe for concurrent use.
 type LastValues struct{ byKey sync.Map }
 

@@ -69,7 +69,7 @@ func (m *member) report() {
 	}
 	m.env.Metrics.SetHeldUp(m.info.Name, held)
 	if len(held) == 0 {
-		m.logged = nil
+		m.logged.Over()
 	}
 	if unready != nil {
 		m.groups.Health.Set(m.info.Name, unready)
