@@ -15,6 +15,18 @@ func (l *gatewayLife) trouble(d time.Duration) {
 	l.troubles = append(l.troubles, trouble{time.Now(), time.Now().Add(d + recovery)})
 }
 
+// transferTime returns how long a frame of the gateway takes on its link. After a fault, a narrow link may need longer
+// for the missed counts than [recovery] allows. No gateway can show them sooner, so that time is a trouble.
+func (l *gatewayLife) transferTime(f *frame) time.Duration {
+	d := l.g.w.transferTime(f)
+	if d > upToDate/2 {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.troubles = append(l.troubles, trouble{time.Now(), time.Now().Add(d)})
+	}
+	return d
+}
+
 // injectGatewayFaults injects random faults into gateways for the duration d. It has its own random
 // numbers, so the faults of processors and of the broker do not affect its choices.
 func (w *world) injectGatewayFaults(d time.Duration) {

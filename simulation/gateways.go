@@ -116,6 +116,7 @@ func (g *gatewayHost) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &gatewayLife{g: g, wire: g.w.newWire(), cancel: cancel, done: make(chan struct{}), began: time.Now(),
 		viewer: &viewerNetwork{Network: sockettest.Listen()}}
+	l.wire.transfer = l.transferTime
 	l.wire.mutate = g.w.mutateGateway
 	g.run = l
 	g.w.note("%s starts", g.name)
