@@ -101,7 +101,7 @@ func (r *Reminders) Due(cause string) bool {
 }
 
 // Over notes that all trouble has ended, so that its return is logged at once. But a task may fall behind and catch up
-// again and again while another stage fails. Without a known cause, a further warning would add nothing.
+// again and again while another stage fails. So a warning with the cause "other" still waits for its minute.
 func (r *Reminders) Over() {
 	for cause, reminder := range *r {
 		if cause != CauseOther {

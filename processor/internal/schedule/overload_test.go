@@ -206,3 +206,21 @@ func TestASmallPublicationWaitsForNoProbe(t *testing.T) {
 		}
 	}
 }
+
+// A partial counter imports totals without running counts, and so uses half of each turn.
+func TestHalfEmptyTurnsOfAnImportGrow(t *testing.T) {
+	const valueBytes = 40
+	s := Schedule{Budget: 20_000}
+	now := start
+	turns := 0
+	for left := 200_000; left > 0; turns++ {
+		turn := s.Next(now, Facts{State: Importing, Most: 100_000, Record: valueBytes})
+		records := turn.Records/2 + 1
+		now = now.Add(200 * ms)
+		s.Done(now, Result{Records: records, Bytes: records * valueBytes, Took: 200 * ms})
+		left -= records
+	}
+	if turns > 20 {
+		t.Errorf("the import takes %d transactions", turns)
+	}
+}

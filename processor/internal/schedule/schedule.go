@@ -119,7 +119,8 @@ func (s *Schedule) Done(now time.Time, r Result) {
 	} else {
 		full := size.done(r.Bytes, r.Took, now.Sub(s.lastAt)-r.Took)
 		// If all that waited fits the lowest limit, probes can change nothing, and would only delay the next turn.
-		fitsAnyLimit := r.Records < s.allowed && r.Bytes <= commit.LeastTransaction
+		// An import without running counts has only half of the allowed records, however many wait.
+		fitsAnyLimit := s.last != Import && r.Records < s.allowed && r.Bytes <= commit.LeastTransaction
 		if full && !fitsAnyLimit {
 			size.overhead.fullTurn(s.lastAt, now)
 		}
