@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -19,10 +20,14 @@ func (l *gatewayLife) trouble(d time.Duration) {
 // for the missed counts than [recovery] allows. No gateway can show them sooner, so that time is a trouble.
 func (l *gatewayLife) transferTime(f *frame) time.Duration {
 	d := l.g.w.transferTime(f)
-	if d > upToDate/2 {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		l.troubles = append(l.troubles, trouble{time.Now(), time.Now().Add(d)})
+	if d <= upToDate/2 {
+		return d
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := time.Now()
+	if slices.ContainsFunc(l.troubles, func(t trouble) bool { return now.Before(t.to.Add(upToDate)) }) {
+		l.troubles = append(l.troubles, trouble{now, now.Add(d)})
 	}
 	return d
 }
