@@ -180,6 +180,6 @@ visit "true 3" "false 2"
 
 say "== Backfill"
 printf 'video,time\ncat,2020-05-01T12:00:00Z\n' >"$server/root/likes.csv"
-on likes counter backfill likes.csv
+on likes counter backfill --yes likes.csv
 same "the likes of 2020" \
   "$(curl --silent "$counter/videos/cat/likes/sum?from=2020-01-01&to=2021-01-01" | grep -o '"likes":[0-9]*')" '"likes":1'
