@@ -164,9 +164,12 @@ func (o *observer) setAside(topic string, id [16]byte) {
 
 // takeBack undoes setAside for a topic that was not deleted after all. The topic must have
 // no open transaction.
-func (o *observer) takeBack(topic string, id [16]byte) {
+func (o *observer) takeBack(topic string, id [16]byte, partitions int) {
 	o.mu.Lock()
 	next := make(map[int32]kgo.Offset)
+	for p := range int32(partitions) {
+		next[p] = kgo.NewOffset().AtStart() // for those that have no record yet
+	}
 	for at, records := range o.past {
 		first := slices.IndexFunc(records, func(r *seen) bool { return r.topic == id })
 		if at.topic != topic || first < 0 {

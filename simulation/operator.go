@@ -123,7 +123,7 @@ func (w *world) tryResize(rng random, to int) error {
 	})
 	for _, t := range replaced {
 		if w.cluster.TopicInfo(t).TopicID == ids[t] {
-			w.observer.takeBack(t, ids[t])
+			w.observer.takeBack(t, ids[t], len(w.cluster.PartitionInfos(t)))
 		} else {
 			w.observer.cl.AddConsumeTopics(t)
 		}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -116,6 +117,7 @@ func (w *world) loseEndsOf(topics []string, rng random) {
 		ends[at] = end
 		w.elect(at, w.rand(at.topic, int(at.partition)))
 	}
+	maps.DeleteFunc(ends, func(at topicPartition, _ int64) bool { return at.topic == w.topics.Positions })
 	w.observer.cutOff(ends)
 	time.Sleep(rng.around(5 * time.Second))
 }
@@ -182,19 +184,19 @@ func (w *world) forgetOpen(at topicPartition) error {
 	return os.WriteFile(name, text, 0o600)
 }
 
-// cutOff notes that partitions have lost their ends, and resumes reading each partition at its new end.
+// cutOff notes that observed partitions have lost their ends, and resumes reading each partition at its new end.
 func (o *observer) cutOff(ends map[topicPartition]int64) {
 	next := make(map[string]map[int32]kgo.Offset)
 	o.mu.Lock()
 	for at, end := range ends {
-		h := o.parts[at]
-		if h == nil {
-			continue // the partition is not observed, or has no record
-		}
 		if next[at.topic] == nil {
 			next[at.topic] = make(map[int32]kgo.Offset)
 		}
 		next[at.topic][at.partition] = kgo.NewOffset().At(end)
+		h := o.parts[at]
+		if h == nil {
+			continue // the partition has no record yet
+		}
 		for _, r := range h.records[end:] {
 			r.cut = true
 			if r.outcome == undecided {
