@@ -142,3 +142,23 @@ func TestLongestViewer(t *testing.T) {
 	s.eventually("the likes are taken back", func() bool { return s.total(video(0)) == 1 && s.total(video(1)) == 0 })
 	s.must(exitGood, "EXACT", "audit", "--viewers")
 }
+
+// Earlier positions stay in the topic until Kafka compacts it.
+func TestOnlyTheLastPositionCanRefuseAnExport(t *testing.T) {
+	for refusal, earlier := range map[string][]byte{
+		"writing lost pairs back": pairs.Position{Owners: 1, Refill: true}.Encode(),
+		"at offset 1":             []byte("of another program"),
+	} {
+		t.Run(refusal, func(t *testing.T) {
+			cluster := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes))
+			s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}}
+			cl := cluster.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes))
+			key := []byte(pairs.PositionKey)
+			kafkatest.Produce(t, cl, kgo.KeyStringRecord("ann\tcat", "1000"), kgo.KeySliceRecord(key, earlier))
+			s.must(exitUnknown, refusal, "export", "--pairs")
+			whole := pairs.Position{Owners: 1, Pairs: 2}.Encode()
+			kafkatest.Produce(t, cl, kgo.KeyStringRecord("bob\tcat", "1000"), kgo.KeySliceRecord(key, whole))
+			s.must(exitGood, "exported 2 pairs", "export", "--pairs")
+		})
+	}
+}

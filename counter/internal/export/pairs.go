@@ -1,7 +1,9 @@
 package export
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -77,18 +79,22 @@ func readPairsOf(
 	owned := func(row pairs.Row) bool {
 		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == r.Partition
 	}
+	var unusable error // of the last position; a later one ends a refill, or replaces a foreign record
 	for range maxRounds {
 		next, gap := r.From, false
-		err := t.Read(ctx, r, m, func(rec *kgo.Record) (err error) {
+		err := t.Read(ctx, r, m, func(rec *kgo.Record) error {
 			if gap, next = gap || rec.Offset > next, rec.Offset+1; !viewers.IsPosition(rec) {
 				return to.Take(rec, owned)
 			}
 			next++ // a position ends its transaction, so the marker follows
-			pos, err = viewers.ParsePosition(rec)
-			return err
+			pos, unusable = viewers.ParsePosition(rec)
+			if errors.Is(unusable, pairs.ErrNewer) {
+				return unusable
+			}
+			return nil
 		})
-		if err != nil || !gap && next >= r.To {
-			return pos, err
+		if err != nil || unusable != nil || !gap && next >= r.To {
+			return pos, cmp.Or(err, unusable)
 		}
 		now, err := t.Committed(ctx)
 		if err != nil {
