@@ -144,7 +144,7 @@ func TestLongestViewer(t *testing.T) {
 }
 
 // Earlier positions stay in the topic until Kafka compacts it.
-func TestOnlyTheLastPositionCanRefuseAnExport(t *testing.T) {
+func TestExportPassesOverEarlierPositions(t *testing.T) {
 	for refusal, earlier := range map[string][]byte{
 		"writing lost pairs back": pairs.Position{Owners: 1, Refill: true}.Encode(),
 		"at offset 1":             []byte("of another program"),
@@ -159,6 +159,10 @@ func TestOnlyTheLastPositionCanRefuseAnExport(t *testing.T) {
 			whole := pairs.Position{Owners: 1, Pairs: 2}.Encode()
 			kafkatest.Produce(t, cl, kgo.KeyStringRecord("bob\tcat", "1000"), kgo.KeySliceRecord(key, whole))
 			s.must(exitGood, "exported 2 pairs", "export", "--pairs")
+
+			// A newer version may have written rows that this one would miss.
+			kafkatest.Produce(t, cl, kgo.KeyStringRecord(pairs.PositionKey, `{"version":99}`), kgo.KeySliceRecord(key, whole))
+			s.must(exitUnknown, "newer version", "export", "--pairs")
 		})
 	}
 }

@@ -86,10 +86,12 @@ func readPairsOf(
 			if gap, next = gap || rec.Offset > next, rec.Offset+1; !viewers.IsPosition(rec) {
 				return to.Take(rec, owned)
 			}
-			next++ // a position ends its transaction, so the marker follows
 			pos, unusable = viewers.ParsePosition(rec)
 			if errors.Is(unusable, pairs.ErrNewer) {
 				return unusable
+			}
+			if unusable == nil {
+				next++ // a position ends its transaction, so the marker follows
 			}
 			return nil
 		})
