@@ -17,7 +17,7 @@ func (l *gatewayLife) trouble(d time.Duration) {
 }
 
 // transferTime returns how long a frame of the gateway takes on its link. After a fault, a narrow link may need longer
-// for the missed counts than [recovery] allows. No gateway can show them sooner, so that time is a trouble.
+// for the missed counts than [recovery] allows. So their time on the wire counts as a trouble.
 func (l *gatewayLife) transferTime(f *frame) time.Duration {
 	d := l.g.w.transferTime(f)
 	if d <= upToDate/2 {
