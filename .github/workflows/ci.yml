@@ -37,6 +37,22 @@ jobs:
           restore-keys: check/${{ matrix.TARGET }}/
       - run: .ci/run ${{ matrix.TARGET }}
 
+  # Runs the targets for users with Apple's own bash, make and other programs. The runner has Java and Maven for Kafka.
+  macos:
+    if: github.event_name != 'schedule'
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false, fetch-depth: 0}
+      - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
+        with: {go-version: stable}
+      - run: printf '%s\n' /usr/bin /bin >>"$GITHUB_PATH" # ahead of Homebrew's programs
+      - run: make help install build-lambda PREFIX="$RUNNER_TEMP/installed"
+      - run: make start-processor start-api start-gateway like status logs RUNNER=host FOLLOW=0
+      - run: make stop-gateway stop-api stop-processor stop-kafka clean-data
+      - run: make test
+
   # Also runs at night, to find vulnerabilities that have become known since the last push.
   vulnerabilities:
     runs-on: ubuntu-24.04
