@@ -149,12 +149,12 @@ build-lambda: ## dist/videos/bootstrap, videos.zip, videos.yaml and lambda/: wha
 	@scripts/build/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
 
 .PHONY: release
-release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers, Lambda and npm:  make release VERSION=v1.2.3
+release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers, Lambda and npm; needs Linux:  make release VERSION=v1.2.3
 	@scripts/build/deps.sh go
 	@scripts/release/release.sh $(call arg,VERSION)
 
 .PHONY: test-release
-test-release: ## try the Linux programs and the client that "make release" built; the other architecture runs in an emulator
+test-release: ## try the Linux programs and the client that "make release" built; the other architecture runs in an emulator; needs Linux
 	@scripts/release/test-release.sh $(call arg,VERSION)
 
 .PHONY: clean

@@ -2,6 +2,7 @@
 # Writes a backup, and copies of the settings and the history, to /var/backups/likes. An old file is deleted only in
 # favor of a new one that goes on from it, because an emptied fleet or gateway has flawless backups too.
 # A failure leaves the file "failed", which makes /health answer 503 and "likes check" fail until a backup succeeds.
+# Needs Linux.
 set -euo pipefail
 shopt -s nullglob
 umask 077

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Fetches Apache Kafka's jars from Maven Central, unless the folder has them already:  fetch-kafka.sh FOLDER
 # The folder is replaced only if the jars are exactly those in kafka.sha256.
+# Needs Linux.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 folder=$1

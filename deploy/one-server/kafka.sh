@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs Kafka for likes-kafka.service. At the first start, it formats Kafka's folder.
+# Needs Linux.
 set -euo pipefail
 # With little load, the optimizing compiler, a concurrent collector and statistics cost more than they save, and
 # code would stay interpreted for long. The benchmark of a site reads these flags, and compose.yml repeats them.

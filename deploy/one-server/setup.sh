@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs or upgrades the like counter on this server, and starts it. Run it from an unpacked release, or from a
 # clone after "make build". It never changes the value of an existing setting, a secret or data.
+# Needs Linux.
 set -euo pipefail
 umask 022
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Removes what setup.sh has installed, for "likes uninstall". It reads no settings, so bad ones cannot stop it.
+# Needs Linux.
 set -euo pipefail
 data=(/etc/likes /var/lib/likes /var/backups/likes)
 

@@ -4,6 +4,7 @@
 # program (-h lists them). With PEERS=1, bench also measures Kafka Streams and Hazelcast Jet, and bench-pairs
 # PostgreSQL and Redis. All these are in bench/peers.
 # The broker is warmed up first, unless BENCH_WARM=0.
+# Needs Linux, for /proc.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root"

@@ -6,6 +6,7 @@
 #   ip link set likes-I nomaster             disconnects the host: all packets to and from it are dropped
 #   ip link set likes-I master likes-net     connects it again
 # This machine is 198.18.77.254. The addresses are reserved for benchmarks (RFC 2544).
+# Needs Linux, for its namespaces.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -140,7 +140,7 @@ test_an_outdated_patch_release_fails_the_night() {
   rm -f "$dir/bin/go"
   printf '#!/bin/sh\nfor v in $RELEASES; do printf " v0.0.1-go$v.linux-amd64"; done\n' >"$dir/bin/go"
   chmod +x "$dir/bin/go"
-  sed -i 's/^go_patched=[^ ]*/go_patched=1.26.9/' "$dir/scripts/build/deps.sh"
+  sed -i.old 's/^go_patched=[^ ]*/go_patched=1.26.9/' "$dir/scripts/build/deps.sh"
   releases() { RELEASES=$1 PATH=$dir/bin:$PATH "$dir/scripts/test/go-release.sh" 2>&1 || say refused; }
   want "the newest" "$(releases '1.26.8 1.26.9 1.27.12 1.26rc1')" "Go 1.26.9 is the newest patch release"
   want "a newer one" "$(releases '1.26.10 1.26.9')" "*is 1.26.10: set go_patched*refused"

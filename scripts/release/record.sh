@@ -2,6 +2,7 @@
 # Records what a release writes, offers and answers, for the tests of all later versions:
 #   scripts/release/record.sh COMMIT-OR-TAG
 # The release's own code writes the data, in a temporary clone. The recordings are named after its commit.
+# Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

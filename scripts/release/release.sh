@@ -15,6 +15,7 @@
 #   STORE  rocksdb: the Linux builds of processor and standalone are linked with RocksDB; this requires Debian 12
 #          memory: both programs are built without RocksDB and keep state in memory, as they do on macOS and Windows
 #          auto (default): RocksDB on Debian 12, otherwise memory
+# Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -11,6 +11,7 @@
 #     This check needs root, since chroot stands in for a container engine
 #   - the client, which npm has installed from its tarball into an empty project, reads the total from standalone
 # The script installs qemu-user-static, skopeo, curl, unzip and Node.js if they are missing.
+# Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -2,6 +2,7 @@
 # Runs TestNetwork of package chaos on ten hosts:  scripts/build/go.sh scripts/test/network.sh FLAG…
 # The test, the hosts and their bridge live in namespaces of their own. So nothing has a route to anywhere else, this
 # machine's firewall is not involved, and nothing is left behind.
+# Needs Linux, for its namespaces.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/lib/process.sh"

@@ -5,6 +5,7 @@
 # With "compose", Docker runs inside the server, with the images and the plugin for Compose of this machine's Docker.
 # STORIES chooses among the files in scripts/test/one-server/, each of which begins with a fresh server.
 # DEBIAN is the servers' release: trixie, which is Debian 13, or bookworm.
+# Needs Linux, for its namespaces.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests that the files of deploy/one-server are valid and agree:  scripts/test/one_server_test.sh
 # It installs nothing. one-server.sh does, in containers.
+# Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -10,6 +10,7 @@
 # make check-platform, and the Go tests of features that the containers do not exercise. At the end, it lists the checks
 # that this machine could not run.
 #   LIKES  likes to send through each entry point (150)
+# Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -13,6 +13,7 @@
 #
 # The script tests the last commit. The fresh machine inherits this machine's mirrors, proxies, certificates and Go
 # settings. Mounts are made in a separate namespace, so none is left behind. The script picks free ports.
+# Needs Linux, for its namespaces.
 set -euo pipefail
 self=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/${BASH_SOURCE[0]##*/}
 

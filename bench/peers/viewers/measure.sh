@@ -3,6 +3,7 @@
 # Each keeps a pair per like and a counter per video, and changes both atomically. Like Kafka, neither waits for the
 # disk. Each gets the pairs of WORKLOAD.pairs in bulk, and is then timed for as many intents as WORKLOAD.intents has.
 # Each line of the output has a system, a workload, the new likes, the seconds, and the server's CPU seconds.
+# Needs Linux, for /proc.
 set -euo pipefail
 intents=$(realpath "${INTENTS:?is missing: run make bench-pairs PEERS=1}")
 mapfile -t workloads < <(basename -s .pairs "$intents"/*.pairs)

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # A story of one-server.sh: the life of a server with Caddy, from its set-up to a restore on another one.
+# Needs Linux.
 # minutes_have LIKES fails unless the history has so many likes of the cat.
 minutes_have() {
   curl --silent --fail "$counter/videos/cat/likes/history?format=csv&from=$(date -u -d -1day +%FT%TZ)" |

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # A story of one-server.sh: a server of an earlier release, with settings of its owner, is upgraded.
+# Needs Linux.
 new_server old
 say "== Set up $release"
 cp -r "$kept/$release/programs" "$server/root/old"

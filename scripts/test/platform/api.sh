@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # This file has the checks of the API's entry points, such as the API's container and the Lambda under AWS SAM. The load
 # test is not in this file. scripts/test/test-platform.sh sources this file.
+# Needs Linux, for GNU's programs and a current bash.
 
 # invoke_events runs "sam local invoke" with each Lambda event in functions/events. Each event sends one like.
 # invoke_events logs that like as acknowledged, so that the judge (chaos/judge) expects the like in the counts.

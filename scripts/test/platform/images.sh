@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # This file has the checks of the images. scripts/test/test-platform.sh sources it.
+# Needs Linux, for GNU's programs and a current bash.
 
 programs=(processor functions gateway counter counter-sql)
 declare -A largest=([processor]=40 [functions]=25 [gateway]=30 [counter]=25 [counter-sql]=25) # MB, unpacked
