@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"unicode/utf8"
 )
@@ -18,17 +19,12 @@ func SyntaxError(text []byte, firstLine int) error {
 	if json.Valid(text) {
 		return nil
 	}
-	// The NUL is never valid. So the error is always about a byte, even if the text merely ends early.
-	var syntax *json.SyntaxError
-	if err := json.Unmarshal(append(text[:len(text):len(text)], 0), new(json.RawMessage)); !errors.As(err, &syntax) {
-		return err
-	}
-	at := min(int(syntax.Offset)-1, len(text))
+	at := firstInvalid(text)
 	line := firstLine + bytes.Count(text[:at], []byte("\n"))
 	if at == len(text) {
 		return fmt.Errorf("line %d: %w", line, ErrEndsEarly)
 	}
-	c, _ := utf8.DecodeRune(text[at:]) // encoding/json would quote only its first byte
+	c, _ := utf8.DecodeRune(text[at:])
 	before := bytes.TrimRight(text[:at], Space)
 	cause := fmt.Sprintf("unexpected %q", c)
 	switch {
@@ -36,7 +32,7 @@ func SyntaxError(text []byte, firstLine int) error {
 		cause = fmt.Sprintf("an extra comma before %q", c)
 	case c == '{' && bytes.HasSuffix(before, []byte("}")):
 		cause = "no comma before '{'"
-	case strings.HasSuffix(syntax.Error(), "in string literal"):
+	case c < ' ' && endsInString(text[:at]):
 		cause += " within quotes"
 	case strings.ContainsRune("'‘“”„", c):
 		cause += " in place of a straight double quote"
@@ -45,4 +41,52 @@ func SyntaxError(text []byte, firstLine int) error {
 		cause += fmt.Sprintf(", after %#q", bytes.ToValidUTF8(before[max(len(before)-30, 0):], nil))
 	}
 	return fmt.Errorf("line %d: %s", line, cause)
+}
+
+// firstInvalid returns the index of the first byte with which no valid JSON goes on, or the length of the text.
+// The offsets and texts of encoding/json's errors differ between versions of Go. So this function passes the text
+// to a decoder byte by byte, and sees where it stops.
+func firstInvalid(text []byte) int {
+	if rest := bytes.TrimLeft(text, Space); len(rest) > 0 && (rest[0] == ',' || rest[0] == ':') {
+		return len(text) - len(rest) // a decoder may read past a separator before it refuses it
+	}
+	source := &trickle{text: text}
+	decoder := json.NewDecoder(source)
+	err := decoder.Decode(new(json.RawMessage))
+	switch {
+	case err == nil: // a whole value, after which only space may follow
+		return len(text) - len(bytes.TrimLeft(text[decoder.InputOffset():], Space))
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return len(text)
+	}
+	return source.given - 1
+}
+
+// trickle is a reader that gives one byte at a time.
+type trickle struct {
+	text  []byte
+	given int
+}
+
+func (t *trickle) Read(p []byte) (int, error) {
+	if t.given == len(t.text) {
+		return 0, io.EOF
+	}
+	n := copy(p, t.text[t.given:t.given+1])
+	t.given += n
+	return n, nil
+}
+
+// endsInString reports whether the beginning of valid JSON ends between a string's quotes.
+func endsInString(text []byte) bool {
+	quoted := false
+	for i := 0; i < len(text); i++ {
+		switch text[i] {
+		case '"':
+			quoted = !quoted
+		case '\\':
+			i++
+		}
+	}
+	return quoted
 }
