@@ -1,13 +1,13 @@
 package web_test
 
 import (
-	"bytes"
-	"compress/gzip"
 	"io/fs"
+	"net/http/httptest"
 	"regexp"
 	"strings"
 	"testing"
 
+	"distributed-counter/internal/http/content"
 	"distributed-counter/web"
 )
 
@@ -43,19 +43,27 @@ func TestPageIsWhole(t *testing.T) {
 // The scripts that a visitor loads take less than 123.5 kB when they are compressed for sending.
 func TestScriptIsSmall(t *testing.T) {
 	const most = 123_500
-	var sent bytes.Buffer
-	z := gzip.NewWriter(&sent)
+	sent := 0
 	scripts, err := fs.Glob(web.Page(), "assets/*.js")
 	if err != nil || len(scripts) == 0 {
 		t.Fatalf("found the scripts %v (error %v), want at least one script", scripts, err)
 	}
 	for _, name := range scripts {
 		if !strings.HasPrefix(name, "assets/generator-") && !strings.HasPrefix(name, "assets/overview-") { // on demand
-			_, _ = z.Write([]byte(read(t, name)))
+			sent += compressed(read(t, name))
 		}
 	}
-	_ = z.Close()
-	if sent.Len() >= most {
-		t.Errorf("the scripts are %d bytes compressed, want less than %d", sent.Len(), most)
+	if sent >= most {
+		t.Errorf("the scripts are %d bytes compressed, want less than %d", sent, most)
 	}
+}
+
+// compressed returns the number of bytes that the gateway sends for a script. The standard library's gzip would give
+// another number with each version of Go.
+func compressed(script string) int {
+	request := httptest.NewRequest("GET", "/", nil)
+	request.Header.Set("Accept-Encoding", "gzip")
+	response := httptest.NewRecorder()
+	content.New("text/javascript", "", []byte(script)).ServeHTTP(response, request)
+	return response.Body.Len()
 }
