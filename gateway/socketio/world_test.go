@@ -47,7 +47,7 @@ func (a *app) note(format string, args ...any) {
 }
 
 func (a *app) Connect(s *socketio.Socket, auth json.RawMessage) error {
-	a.note("connect %s %s", s.Namespace(), auth)
+	a.note("connect %s %s", s.Namespace(), string(auth))
 	a.mu.Lock()
 	a.sockets = append(a.sockets, s)
 	a.mu.Unlock()

@@ -200,6 +200,7 @@ func TestTricklingPost(t *testing.T) {
 		}
 		conn.Close()
 		w.endedWith(engineio.PingTimeout)
+		time.Sleep(time.Second) // net/http lingers for half a second before it closes a connection with unread data
 	})
 }
 
