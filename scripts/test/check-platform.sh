@@ -9,6 +9,7 @@
 #               compose is missing, the library compose-go reads the files instead
 #   kubernetes  builds deploy/kubernetes with kustomize, and checks the result against the schemas and the programs
 #   types       decodes deploy/kubernetes strictly into the Go types of Kubernetes. It compiles these types once
+#   zones       checks that the programs embed the newest rules of time zones
 #   apiserver   applies deploy/kubernetes to a real Kubernetes API server on loopback. It runs only if it is named
 # All steps run, even if one fails. The exit status shows whether any step failed.
 set -uo pipefail
@@ -16,7 +17,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
 
-[ $# -gt 0 ] || set -- sam checkov serverless viewers compose kubernetes types
+[ $# -gt 0 ] || set -- sam checkov serverless viewers compose kubernetes types zones
 
 # The function risks runs checkov. The version is pinned, because the rules differ between versions.
 risks() {
@@ -70,8 +71,9 @@ for step in "$@"; do
     compose) scripts/run/sam.sh python deploy/docker/compose_test.py || failed+=(compose) ;;
     kubernetes) scripts/run/sam.sh python -m unittest discover --start-directory deploy/kubernetes --pattern 'kubernetes*_test.py' || failed+=(kubernetes) ;;
     types) scripts/run/sam.sh python deploy/kubernetes/decode_test.py || failed+=(types) ;;
+    zones) scripts/run/sam.sh python scripts/release/zones.py --check || failed+=(zones) ;;
     apiserver) apiserver || failed+=(apiserver) ;;
-    *) die "$step: expected sam, checkov, serverless, viewers, compose, kubernetes, types or apiserver" ;;
+    *) die "$step: expected sam, checkov, serverless, viewers, compose, kubernetes, types, zones or apiserver" ;;
   esac
 done
 [ ${#failed[@]} = 0 ] || die "scripts/test/check-platform.sh: failed: ${failed[*]}"

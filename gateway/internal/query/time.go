@@ -10,9 +10,9 @@ import (
 	"strings"
 	"sync"
 	"time"
-	_ "time/tzdata" // a container may have no zones of its own
 
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/internal/zones"
 	"distributed-counter/likes"
 )
 
@@ -170,8 +170,8 @@ var (
 
 	errZone = errors.New("expected a time zone such as Europe/Berlin, UTC, or an offset in quarter hours such as +05:30")
 
-	// zones holds each zone that was asked for under its name in lower case, so that equal zones are equal pointers.
-	zones sync.Map
+	// keptZones holds each zone that was asked for under its name in lower case, so that equal zones are equal pointers.
+	keptZones sync.Map
 )
 
 // ParseZone parses the IANA name of a time zone, or an offset from UTC.
@@ -187,11 +187,11 @@ func ParseZone(text string) (*time.Location, error) {
 	if !zoneForm.MatchString(name) {
 		return nil, errZone
 	}
-	if zone, known := zones.Load(key); known {
+	if zone, known := keptZones.Load(key); known {
 		return zone.(*time.Location), nil
 	}
 	for _, spelling := range []string{name, wordStart.ReplaceAllStringFunc(key, strings.ToUpper)} {
-		if zone, err := time.LoadLocation(spelling); err == nil {
+		if zone, err := zones.Load(spelling); err == nil {
 			return keepZone(key, zone), nil
 		}
 	}
@@ -213,6 +213,6 @@ func fixedZone(west bool, hours, minutes string) *time.Location {
 }
 
 func keepZone(key string, zone *time.Location) *time.Location {
-	kept, _ := zones.LoadOrStore(key, zone)
+	kept, _ := keptZones.LoadOrStore(key, zone)
 	return kept.(*time.Location)
 }
