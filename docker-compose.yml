@@ -59,7 +59,6 @@ x-build: &build
 x-gateway: &gateway
   <<: *program
   image: distributed-counter/gateway
-  build: {<<: *build, target: gateway}
   mem_limit: 1g # a gateway, like the API, collects garbage more often when it comes near its memory limit
   environment:
     <<: *environment
@@ -93,6 +92,12 @@ services:
         esac
         meta=$$KAFKA_LOG_DIRS/meta.properties # a volume keeps its cluster id
         [ ! -e "$$meta" ] || CLUSTER_ID=$$(sed -n 's/^cluster.id=//p' "$$meta")
+        # Log only to the console, which Docker bounds, and not also to files that nothing deletes.
+        export KAFKA_GC_LOG_OPTS=$${KAFKA_GC_LOG_OPTS:--Xlog:gc=off}
+        case ${KAFKA_VERSION:-4.2.2} in
+          3.*) ;; # its logger cannot do without a file of settings
+          *) export KAFKA_LOG4J_OPTS=$${KAFKA_LOG4J_OPTS:--Dlog4j2.level=$${KAFKA_LOG4J_ROOT_LOGLEVEL:-INFO}} ;;
+        esac
         exec /etc/kafka/docker/run
     hostname: kafka.broker.1.local
     mem_limit: 2g # room for the Java heap (KAFKA_HEAP_OPTS) and for the page cache
@@ -157,11 +162,14 @@ services:
 
   gateway-1:
     <<: *gateway
+    build: {<<: *build, target: gateway}
     ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_1_PORT:-8000}:8000"]
     volumes: ["gateway-1:/data"]
 
+  # This gateway runs the image that gateway-1 builds. Two builds of one tag at once can fail.
   gateway-2:
     <<: *gateway
+    pull_policy: never
     ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
 

@@ -91,6 +91,13 @@ class Compose(unittest.TestCase):
             pathlib.Path(data, "meta.properties").write_text("node.id=1\ncluster.id=earlier\n")
             self.assertEqual(subprocess.check_output([*shell, script], env=env, text=True), "earlier\n")
 
+    @needs_compose
+    def test_kafka_logs_to_the_console_only(self):
+        *shell, script = self.files["docker-compose.yml"]["services"]["kafka"]["command"]
+        script = script.replace("$$", "$").replace("/etc/kafka/docker/run", "printenv KAFKA_{GC_LOG,LOG4J}_OPTS")
+        got = subprocess.check_output([*shell, script], env={"PATH": os.environ["PATH"]}, text=True)
+        self.assertEqual(got.split(), ["-Xlog:gc=off", "-Dlog4j2.level=INFO"])
+
     def test_three_brokers_have_the_timeouts_that_the_network_test_tries(self):
         timeouts = re.findall(r"^ +([a-z.]+\.timeout[a-z.]+)=(\d+)$", (ROOT / "deploy/kafka/nodes.sh").read_text(), re.M)
         strimzi = next(yaml.safe_load_all((ROOT / "deploy/kubernetes/kafka/kafka.yaml").read_text()))
@@ -127,6 +134,14 @@ class Compose(unittest.TestCase):
                         self.assertEqual({each: got[each].replace("$$", "$") for each in want}, want, name)
                         self.assertRegex(got["KAFKA_BROKER_URL"], "^kafka.broker.1.local:9092", name)
                         self.assertEqual(got["COUNTER_LOCALHOST_BROKERS"], got["KAFKA_BROKER_URL"], name)
+
+    def test_each_image_is_built_once(self):
+        for file, config in self.files.items():
+            ours = [each for each in config["services"].values() if each["image"].startswith("distributed-counter/")]
+            built = [each["image"] for each in ours if "build" in each]
+            self.assertCountEqual(built, {each["image"] for each in ours}, file)
+            for service in ours:
+                self.assertTrue("build" in service or service["pull_policy"] == "never", service["image"])
 
     def test_counter_sorts_on_a_disk(self):
         for file, config in self.files.items():
