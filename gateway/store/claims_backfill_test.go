@@ -32,13 +32,30 @@ func TestClaimsOfBackfills(t *testing.T) {
 		"backfill-full likes crash mend",
 		"backfill-full mend crash",
 		"backfill-crash",
+		"likes erase import backfill restore-here erase crash",
+		"likes erase restart import merge backfill restore-here crash",
+		"likes erase import backfill lock mend",
 	} {
 		t.Run(story, func(t *testing.T) { tell(t, uint64(seed), story) })
 	}
 }
 
-// oldTable returns a file with the owl's past, and with all that the fleet has counted of the cat. If the dog was
-// erased, it has a great past.
+// importDog gives the dog the total of old likes, unless it has that. They outweigh all that the fleet counts of it.
+func (w *world) importDog() {
+	if w.hasImportedDog() {
+		return
+	}
+	for hour := range 100 {
+		w.likes = append(w.likes, like{video: "dog", at: w.began.AddDate(0, 0, -11).Add(time.Duration(-hour) * time.Hour), backfilled: true})
+	}
+}
+
+func (w *world) hasImportedDog() bool {
+	return w.count("dog", func(l like) bool { return l.backfilled && !l.erased }) > 0
+}
+
+// oldTable returns a file with the owl's past, with what was imported of the dog, and with all that the fleet has
+// counted of the cat. If the dog is still erased, it has a great past.
 func (w *world) oldTable() []byte {
 	if w.count(owl, func(l like) bool { return l.backfilled }) == 0 {
 		for i := range pastLikes {
@@ -49,20 +66,25 @@ func (w *world) oldTable() []byte {
 	}
 	var rows []backfill.Row
 	for _, l := range w.likes {
-		if l.video == "cat" || l.backfilled {
+		if l.video == "cat" || l.backfilled && !l.erased {
 			rows = append(rows, backfill.Row{Video: l.video, At: l.at.UnixMilli(), Count: 1, All: w.totals[l.video]})
 		}
 	}
-	if w.count("dog", func(l like) bool { return l.erased }) > 0 {
+	if w.count("dog", func(l like) bool { return l.erased }) > 0 && !w.hasImportedDog() {
 		rows = append(rows, backfill.Row{Video: "dog", At: w.began.AddDate(0, -1, 0).UnixMilli(), Count: 999, All: 999})
 	}
+	w.inTable = len(w.likes)
+	return fileOf(w.T, backfill.Header{}, rows...)
+}
+
+func fileOf(t *testing.T, h backfill.Header, rows ...backfill.Row) []byte {
 	slices.SortFunc(rows, func(a, b backfill.Row) int { return cmp.Or(cmp.Compare(a.Video, b.Video), cmp.Compare(a.At, b.At)) })
 	var file bytes.Buffer
-	out := backfill.NewWriter(&file, backfill.Header{})
+	out := backfill.NewWriter(&file, h)
 	for _, r := range rows {
-		must(w.T, out.Write(r))
+		must(t, out.Write(r))
 	}
-	must(w.T, out.Close())
+	must(t, out.Close())
 	return file.Bytes()
 }
 
@@ -111,7 +133,9 @@ func (w *world) judgeBackfill() {
 	for waited := 0; waited < 90 && !w.hasBackfill(); waited++ {
 		w.pass(time.Second)
 	}
-	w.backfilled = true
+	for i := range w.inTable {
+		w.likes[i].inHistory = true
+	}
 	for _, path := range []string{pastPath, "/likes/sum?to=1999-12-01"} {
 		if got := w.g.get(path).Likes; got != pastLikes || !w.hasBackfill() {
 			w.wrong("a backfill adds each like once", "%s has %d of %d; ended: %t", path, got, pastLikes, w.hasBackfill())
@@ -137,7 +161,9 @@ func TestUndoOfAnInterruptedBackfill(t *testing.T) {
 		}
 		must(t, os.Rename(copies[0], filepath.Join(w.dir, "restore.history.gz")))
 		w.handedOver = false
-		w.backfilled = false
+		for i := range w.likes {
+			w.likes[i].inHistory = false
+		}
 		w.restart()
 		w.pass(pane + closesIn)
 		w.judgeAtRest()
@@ -159,5 +185,36 @@ func TestBackfillWaitsForTheWholeFile(t *testing.T) {
 		}
 		w.handOver(file)
 		w.judgeBackfill()
+	})
+}
+
+// New likes bring no erased past back, even if they are as many, and even if totals are ignored. An import does.
+func TestBackfillOfAnErasedVideo(t *testing.T) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0)
+		w.eraseDog()
+		w.like(false, "dog", "dog")
+		w.pass(2 * time.Minute)
+		added := func(h backfill.Header) int {
+			w.handOver(fileOf(t, h, backfill.Row{Video: "dog", At: w.began.AddDate(0, -2, 0).UnixMilli(), Count: 2, All: 2}))
+			for waited := 0; waited < 90 && !w.hasBackfill(); waited++ {
+				w.work()
+				time.Sleep(time.Second)
+			}
+			if !w.hasBackfill() {
+				t.Fatal("the backfill has not ended")
+			}
+			return w.g.get("/videos/dog/likes/sum?to=1999-12-01").Likes
+		}
+		for _, h := range []backfill.Header{{}, {IgnoreTotals: true}} {
+			if got := added(h); got != 0 {
+				t.Errorf("%+v: %d erased likes are back", h, got)
+			}
+		}
+		w.importDog()
+		if got := added(backfill.Header{}); got != 2 {
+			t.Errorf("%d of 2 likes are added after an import", got)
+		}
 	})
 }

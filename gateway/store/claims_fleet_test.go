@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"strconv"
@@ -32,8 +33,21 @@ type like struct {
 	erased  bool
 	cluster int // the number of the Kafka that took it
 
-	backfilled bool // only its total has come through Kafka
+	backfilled bool          // only its total has come through Kafka
+	inHistory  bool          // a backfill of it has been seen to end
+	mergedInto likes.VideoID // the video whose total has it now, if that is another
 }
+
+// owner returns the video whose total includes the like, or "" if none does.
+func (l like) owner() likes.VideoID {
+	if l.erased {
+		return ""
+	}
+	return cmp.Or(l.mergedInto, l.video)
+}
+
+// isDue reports whether a history must have the like, as far as backfills go.
+func (l like) isDue() bool { return !l.erased && (!l.backfilled || l.inHistory) }
 
 // fleet stands in for the processors. It writes what they would write about the list.
 type fleet struct {
@@ -150,8 +164,8 @@ func (f *fleet) commit(group, topic string, next int64, notes string) {
 func (f *fleet) endingAt(end time.Time) (records []*kgo.Record) {
 	totals := make(map[likes.VideoID]int64)
 	for _, l := range f.likes {
-		if !l.erased && l.at.Before(end) {
-			totals[l.video]++
+		if l.at.Before(end) {
+			totals[l.owner()]++
 		}
 	}
 	for i, w := range likes.Windows {
@@ -181,10 +195,10 @@ func (f *fleet) endingAt(end time.Time) (records []*kgo.Record) {
 	return records
 }
 
-// addOldDay publishes a like each of the cat, the dog and the owl, on a day that is long over.
+// addOldDay publishes a like each of the cat, the dog, the fox and the owl, on a day that is long over.
 func (f *fleet) addOldDay(daysAgo int) {
 	end := time.Now().AddDate(0, 0, -daysAgo).Truncate(time.Hour)
-	for _, id := range []likes.VideoID{"cat", "dog", owl} {
+	for _, id := range []likes.VideoID{"cat", "dog", "fox", owl} {
 		f.likes = append(f.likes, like{video: id, at: end.Add(-time.Second), cluster: f.cluster})
 	}
 	f.work() // for the totals
@@ -201,6 +215,19 @@ func (f *fleet) erase(id likes.VideoID) {
 	for _, topic := range append(testTopics.Aggregations[:], testTopics.Live) {
 		kafkatest.Produce(f.T, f.client, &kgo.Record{Topic: topic, Key: []byte(id), Headers: until})
 	}
+}
+
+// merge moves a video's total to another video. The windows stay where they are.
+func (f *fleet) merge(from, into likes.VideoID) {
+	f.work()
+	for i, l := range f.likes {
+		if l.owner() == from {
+			f.likes[i].mergedInto = into
+		}
+	}
+	f.totals[into] += f.totals[from]
+	f.totals[from] = 0
+	kafkatest.Produce(f.T, f.client, f.running(from), f.running(into))
 }
 
 // expire deletes all records of the topics, as their retention does.

@@ -42,7 +42,7 @@ func (w *world) judge() {
 		w.wrong("fresh totals are recent", "as of %v", totals.AsOf)
 	}
 	for id, got := range totals.Totals {
-		least := w.count(likes.VideoID(id), func(l like) bool { return !l.erased && l.at.Before(totals.AsOf) })
+		least := w.count("", func(l like) bool { return l.owner() == likes.VideoID(id) && l.at.Before(totals.AsOf) })
 		if got < least {
 			w.wrong("a total has all likes before as_of", "%s has %d, want %d", id, got, least)
 		}
@@ -77,8 +77,7 @@ func (w *world) judgePeriod(what string, id likes.VideoID, a answer, from, to ti
 	within := func(l like) bool { return !l.at.Before(from) && l.at.Before(to) }
 	least := w.count(id, func(l like) bool {
 		known := l.cluster == w.cluster || w.hasPast() // only the folder knows that there was another cluster
-		known = known && (!l.backfilled || w.backfilled)
-		return within(l) && known && !l.erased && !l.at.Before(a.CompleteSince) && l.at.Before(a.AsOf)
+		return within(l) && known && l.isDue() && !l.at.Before(a.CompleteSince) && l.at.Before(a.AsOf)
 	})
 	if got < least {
 		w.wrong("a period has all likes between complete_since and as_of",
@@ -112,9 +111,11 @@ func (w *world) judgeAtRest() {
 	if w.hasPast() && old.Likes != oldDays {
 		w.wrong("the past stays readable", "%d of %d old days", old.Likes, oldDays)
 	}
-	oldDog := w.count("dog", func(l like) bool { return !l.erased && l.at.Before(w.began) })
-	if got := w.g.get("/videos/dog/likes/sum?to=" + w.began.Format(time.DateOnly)); w.hasPast() && got.Likes < oldDog {
-		w.wrong("only an erased video loses its past", "%d of %d old days", got.Likes, oldDog)
+	for _, id := range []string{"dog", "fox"} {
+		want := w.count(likes.VideoID(id), func(l like) bool { return l.isDue() && l.at.Before(w.began) })
+		if got := w.g.get("/videos/" + id + "/likes/sum?to=" + w.began.Format(time.DateOnly)); w.hasPast() && got.Likes < want {
+			w.wrong("only an erased video loses its past", "%s has %d of %d old likes", id, got.Likes, want)
+		}
 	}
 	if !badDisk {
 		w.judgeSums()

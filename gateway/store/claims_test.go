@@ -59,6 +59,7 @@ func TestClaims(t *testing.T) {
 		"wait restart lock absence late late late late mend",
 		"likes overlap likes erase overlap crash",
 		"full likes overlap likes mend overlap",
+		"likes merge likes absence restore",
 	}
 	names := slices.Sorted(maps.Keys(steps))
 	for seed := range *claimSeeds {
@@ -98,6 +99,8 @@ var steps = map[string]func(*world){
 	"hold":          (*world).hold,
 	"wait":          func(w *world) { w.pass(2 * time.Minute) },
 	"erase":         (*world).eraseDog,
+	"import":        (*world).importDog,
+	"merge":         func(w *world) { w.merge("fox", "cat") },
 	"expire":        func(w *world) { w.expireFinals(testTopics.Aggregations[:]...) },
 	"expire-one":    func(w *world) { w.expireFinals(testTopics.Aggregations[w.rng.IntN(3)]) },
 	"restart":       (*world).restart,
@@ -108,6 +111,7 @@ var steps = map[string]func(*world){
 	"lock-database": func(w *world) { w.lock("counts/LOCK") },
 	"mend":          (*world).mend,
 	"restore":       (*world).restore,
+	"restore-here":  (*world).restoreHere,
 	"absence":       func(w *world) { w.absence(func() {}) },
 	"absence-erase": func(w *world) { w.absence(w.eraseDog) },
 	"absence-reset": func(w *world) { w.absence(w.resetDog) },
@@ -130,7 +134,7 @@ type world struct {
 	lastExpiry  time.Time
 	pastMissing bool // the gateway cannot have the old days
 	handedOver  bool // the folder has got the file of a backfill
-	backfilled  bool // and the gateway has been seen to end it
+	inTable     int  // the likes before this index were known when that file was made
 	breached    map[string]bool
 
 	// The manual names two cases in which an erasure whose tombstones are all gone leaves no trace: the video's new
@@ -312,6 +316,19 @@ func (w *world) expireFinals(topics ...string) {
 
 // restore copies the history, and puts it into an empty folder beside an empty cluster.
 func (w *world) restore() {
+	w.moveHistory()
+	w.newKafka(w.rng.Uint64())
+	w.start()
+}
+
+// restoreHere is like restore, on the same cluster, whose recent records the gateway then reads again.
+func (w *world) restoreHere() {
+	w.moveHistory()
+	w.start()
+}
+
+// moveHistory stops the gateway, and gives it an empty folder with a copy of its history.
+func (w *world) moveHistory() {
 	w.mend()
 	w.pass(12 * time.Second)
 	w.judgeBackfill() // its file does not come along
@@ -321,9 +338,7 @@ func (w *world) restore() {
 	w.g.stop()
 	w.dir, w.disk = w.TempDir(), newFaultyDisk(w.T)
 	must(w.T, os.WriteFile(filepath.Join(w.dir, "restore.history.gz"), copied.Body.Bytes(), 0o600))
-	w.newKafka(w.rng.Uint64())
 	w.unsavedRestore = true
-	w.start()
 }
 
 // Only the longest windows are kept for long. A gateway without a history still sums a like once its pane has closed.

@@ -39,13 +39,16 @@ func (c *Counts) Erasures() uint64 {
 	return c.erasures.applied
 }
 
-// WithoutErased returns a copy of a ranking, without the videos that were erased after [Counts.Erasures] returned n.
-func (c *Counts) WithoutErased(videos []Ranked, n uint64) []Ranked {
+// ErasedAfter reports whether a video was erased after [Counts.Erasures] returned n.
+func (c *Counts) ErasedAfter(id likes.VideoID, n uint64) bool {
 	c.erasures.mu.Lock()
 	defer c.erasures.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(videos), func(r Ranked) bool {
-		return c.erasures.last[maphash.String(c.erasures.seed, string(r.Video))] > n
-	})
+	return c.erasures.last[maphash.String(c.erasures.seed, string(id))] > n
+}
+
+// WithoutErased returns a copy of a ranking, without the videos for which [Counts.ErasedAfter] holds.
+func (c *Counts) WithoutErased(videos []Ranked, n uint64) []Ranked {
+	return slices.DeleteFunc(slices.Clone(videos), func(r Ranked) bool { return c.ErasedAfter(r.Video, n) })
 }
 
 func (e *erasures) add(id likes.VideoID, until time.Time) {
@@ -60,8 +63,12 @@ func (e *erasures) add(id likes.VideoID, until time.Time) {
 
 // Erased reports whether a known erasure covers a final count.
 func (c *Counts) Erased(final *likes.Final) bool {
-	hash := maphash.String(c.erasures.seed, string(final.Video))
-	return len(c.erasures.until) > 0 && !final.End.After(c.erasures.until[hash])
+	return len(c.erasures.until) > 0 && !final.End.After(c.ErasedUntil(final.Video))
+}
+
+// ErasedUntil returns the cutoff of a video's last known erasure, or the zero time.
+func (c *Counts) ErasedUntil(id likes.VideoID) time.Time {
+	return c.erasures.until[maphash.String(c.erasures.seed, string(id))]
 }
 
 // NoteErasure makes an erasure known to [Counts.Erased]. It changes no count.

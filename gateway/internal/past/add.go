@@ -65,6 +65,7 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 			return ctx.Err()
 		}
 	}
+	p.erasures = j.Counts.Erasures()
 	if j.Folder == nil {
 		return p.addAll(ctx)
 	}
@@ -93,12 +94,14 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 // pass goes once through the file, for one history.
 type pass struct {
 	*job
-	closed  time.Time
-	history *history.History
+	closed   time.Time
+	erasures uint64 // those before the pass; see [counts.Counts.Erasures]
+	history  *history.History
 
 	video    likes.VideoID // that of the last window
 	total    int64         // its likes so far
 	hasTotal bool
+	erased   bool // during the pass, or as in [pass.isStillErased]
 	hasRoom  bool
 }
 
@@ -166,13 +169,17 @@ func (p *pass) add(w *window) (err error) {
 		if p.hasTotal, err = p.totalIncludes(w.Video, w.all); err != nil {
 			return err
 		}
+		if p.erased, err = p.isStillErased(w.Video); err != nil {
+			return err
+		}
 	}
+	p.erased = p.erased || p.Counts.ErasedAfter(w.Video, p.erasures)
 	n := w.Likes()
 	w.Total = p.total
 	p.total += n
 	firstPane := likes.Final{Video: w.Video, End: time.UnixMilli(w.From).Add(p.Pane)}
 	switch {
-	case !p.hasTotal || p.Counts.Erased(&firstPane):
+	case !p.hasTotal || p.erased && p.Counts.Erased(&firstPane):
 		p.outcome.NoTotal += n
 		p.outcome.FirstNoTotal = cmp.Or(p.outcome.FirstNoTotal, w.Video)
 		return nil
@@ -190,6 +197,33 @@ func (p *pass) add(w *window) (err error) {
 		p.outcome.Known += n
 	}
 	return err
+}
+
+// isStillErased reports whether a video is known to be erased, and its total has only the likes that were counted
+// since. Any more have come from an import, which brings the video's past back.
+func (p *pass) isStillErased(id likes.VideoID) (bool, error) {
+	until := p.Counts.ErasedUntil(id)
+	if until.IsZero() {
+		return false, nil
+	}
+	var now likes.RunningCounts
+	if err := p.Counts.View(id, func(v counts.Video) { now = v.Live }); err != nil {
+		return false, err
+	}
+	var counted int64
+	end := p.closed
+	if open := now.Windows[len(now.Windows)-1]; open.End.After(end) {
+		end = open.Start
+		counted = int64(open.Count) - int64(open.Unlikes)
+	}
+	if until.Before(end) {
+		sum, err := p.history.Sum(id, until, end, end)
+		if err != nil {
+			return false, err
+		}
+		counted += int64(sum.Likes) - int64(sum.Unlikes)
+	}
+	return now.Total <= counted, nil
 }
 
 // totalIncludes reports whether a video's total and its unlikes account for at least half of so many likes. Nobody

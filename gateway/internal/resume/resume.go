@@ -67,6 +67,8 @@ type Decision struct {
 	Reason  error         // for KeepHistory and SetAside
 	From    offsets.Set   // the first records to read
 	History history.State // is true once those records and all later ones are read
+	// Backfilled is as in State, if the history goes on.
+	Backfilled Position
 	// MayLackErasures is set if tombstones may have expired unread. The history must be compared with the counts.
 	MayLackErasures bool
 }
@@ -91,6 +93,7 @@ func Decide(s *State, f *Facts) Decision {
 		d.MayLackErasures = !f.NoHistory
 	}
 	d.History = s.History
+	d.Backfilled = s.Backfilled
 	if d.Reason == nil {
 		d.Verdict, d.From = Continue, s.next(f)
 	} else {
@@ -99,6 +102,7 @@ func Decide(s *State, f *Facts) Decision {
 	}
 	if f.NoHistory { // it gets no new counts, and the gap would go unnoticed later
 		d.History = history.State{}
+		d.Backfilled = Position{}
 	}
 	if !d.History.Done {
 		for window := range likes.Windows {

@@ -33,6 +33,14 @@ type State struct {
 	Rewound bool `json:"rewound,omitempty"`
 	// Restored takes the place of Topics in a history that an operator has put back from a copy, without counts.
 	Restored map[string]Topic `json:"restored,omitempty"`
+	// Backfilled is how far the history had read at its last backfill. Earlier releases drop it.
+	Backfilled Position `json:"backfilled,omitzero"`
+}
+
+// Position is how far all topics have been read.
+type Position struct {
+	Topics map[string]Topic `json:"topics"`
+	Newest int64            `json:"newest"` // as in State
 }
 
 // Latest returns Newest, or else a bound for it that allows for clocks that differ.

@@ -142,7 +142,7 @@ func (b *backfill) takeNext() error {
 		if r.Offset >= s.end {
 			break
 		}
-		if err := b.intake.take(r, toHistory); err != nil {
+		if err := b.intake.take(r, b.cursor.usesOf(r, toHistory)); err != nil {
 			return err
 		}
 	}

@@ -119,6 +119,7 @@ func (t *Tail) attach(o *opening) {
 func (t *Tail) replaceHistory(o *opening) {
 	from := t.finalsOf(o.From)
 	t.cursor.setHistory(from, t.backfill.plan(o, from))
+	t.cursor.backfilled = o.Backfilled
 	t.cursor.beforeGap = nil
 	if o.MayLackErasures {
 		t.cursor.beforeGap = o.saved

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/gateway/internal/freshness"
 	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
@@ -50,6 +52,9 @@ type cursor struct {
 	// beforeGap is the saved state of a history that may lack erasures, or else nil. Nothing is said of that history,
 	// and it is saved with these old offsets, so that the gap is found again after a crash.
 	beforeGap *resume.State
+	// backfilled is as in resume.State. The history takes no record before it again: a tombstone would erase likes that
+	// were backfilled after it, and without its tombstone, an erased count would return.
+	backfilled resume.Position
 
 	moved     bool // since the last call of publish
 	published atomic.Pointer[freshness.Progress]
@@ -159,6 +164,21 @@ func (c *cursor) setHistory(from offsets.Set, older spans) {
 	for at, next := range from {
 		c.missed.set(at, span{next: next, end: c.next[at]})
 	}
+}
+
+// markBackfill notes that the history, which lacks no record, gets likes from a backfill.
+func (c *cursor) markBackfill() { c.backfilled = resume.Position{Topics: c.topics(), Newest: c.newest} }
+
+// usesOf adds sparesHistory to the uses of a record that the history had taken before its last backfill. The timestamp
+// tells such a record from a new one at the same offset, after Kafka has lost some.
+func (c *cursor) usesOf(r *kgo.Record, u uses) uses {
+	if r.Timestamp.UnixMilli() > c.backfilled.Newest {
+		return u
+	}
+	if then := c.backfilled.Topics[r.Topic]; then.ID == c.layout[r.Topic].ID && r.Offset < then.Next[r.Partition] {
+		return u | sparesHistory
+	}
+	return u
 }
 
 // closeGap notes that the history lacks no erasure.

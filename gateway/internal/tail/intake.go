@@ -40,6 +40,7 @@ const (
 	toCounts uses = 1 << iota
 	toHistory
 	toAudience
+	sparesHistory // overrides toHistory, and holds for tombstones too
 )
 
 // take stores the counts of one record.
@@ -83,7 +84,7 @@ func (in *intake) takeFinal(r *kgo.Record, u uses) error {
 			return err
 		}
 	}
-	if u&toHistory != 0 {
+	if u&toHistory != 0 && u&sparesHistory == 0 {
 		if err := in.history.Load().Add(window, &final); err != nil {
 			return err
 		}
@@ -141,8 +142,13 @@ func erasedUntil(r *kgo.Record) (until time.Time, is bool) {
 func (in *intake) takeErasure(r *kgo.Record, until time.Time, u uses) error {
 	id, running := likes.VideoID(r.Key), r.Topic == in.cfg.Topics.Live
 	in.counts.NoteErasure(id, until)
-	if err := in.history.Load().Erase(id, until); err != nil || u&toCounts == 0 {
-		return err
+	if u&sparesHistory == 0 {
+		if err := in.history.Load().Erase(id, until); err != nil {
+			return err
+		}
+	}
+	if u&toCounts == 0 {
+		return nil
 	}
 	in.erasures.Add(id, until, running)
 	if err := in.counts.Erase(id, until, running); err != nil {

@@ -50,6 +50,7 @@ func (s *session) givePastATurn() {
 	}
 	select {
 	case work := <-s.pastWork:
+		c.markBackfill()
 		work()
 		s.pastTurn = time.Now()
 	default:

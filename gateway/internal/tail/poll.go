@@ -150,7 +150,7 @@ func (t *Tail) take(b batch) error {
 	}
 	t.intake.now = time.Now()
 	for _, r := range b.records {
-		if err := t.intake.take(r, u); err != nil {
+		if err := t.intake.take(r, t.cursor.usesOf(r, u)); err != nil {
 			return err
 		}
 	}

@@ -198,7 +198,7 @@ func (s *saver) copyIfDue() error {
 func (s *saver) write() error {
 	h := s.intake.history.Load()
 	state := resume.State{Format: resume.Format, Pane: s.cfg.Pane, At: s.at.UTC(), Topics: s.cursor.topics(),
-		Away: s.intake.erasures, Newest: s.cursor.newest, Rewound: s.cursor.rewound}
+		Away: s.intake.erasures, Newest: s.cursor.newest, Rewound: s.cursor.rewound, Backfilled: s.cursor.backfilled}
 	if old := s.cursor.beforeGap; old != nil {
 		state.Topics = old.Topics
 		state.At = old.At
