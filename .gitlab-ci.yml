@@ -62,7 +62,7 @@ search:
   timeout: 6h
   rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}]
   parallel:
-    matrix: [{STEP: [simulate, outages, claims, fuzz, kafka-long, soak]}]
+    matrix: [{STEP: [newest-go, simulate, outages, claims, fuzz, kafka-long, soak]}]
 
 build:
   stage: build

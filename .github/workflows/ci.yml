@@ -112,7 +112,7 @@ jobs:
     timeout-minutes: 360
     strategy:
       fail-fast: false
-      matrix: {STEP: [simulate, outages, claims, fuzz, kafka-long, soak]}
+      matrix: {STEP: [newest-go, simulate, outages, claims, fuzz, kafka-long, soak]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0} # the step kafka-long needs the history

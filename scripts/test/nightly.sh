@@ -6,12 +6,12 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 
-steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes simulate outages claims fuzz kafka-long soak)
+steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes newest-go simulate outages claims fuzz kafka-long soak)
 
 # run STEP
 run() {
   # The clock gives each night its own range of seeds. The ranges do not overlap below 86,400 seeds a night.
-  local first
+  local first go
   first=$(date +%s)
   case $1 in
     tests) # with new cases for the property tests, and new kinds of damage to stores
@@ -31,6 +31,7 @@ run() {
     one-server) make test-one-server ;;
     containers) make test-platform ;;
     kubernetes) scripts/test/kubernetes-kind.sh ;;
+    newest-go) go=$(scripts/test/go-release.sh newest) && GOTOOLCHAIN=$go make test-all ;;
     simulate) # After nine simulated days, the embedded broker's data must have stopped growing.
       scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
         scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&

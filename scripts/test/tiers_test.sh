@@ -22,10 +22,11 @@ test_ci_runs_each_target_and_fails_with_any() {
   cp -r .ci "$dir"
   sed -i.old -E '/^step (unpack|packages|duckdb)/d' "$dir/.ci/run" # these install tools
   printf '#!/bin/sh\nprintf "distributed-counter/%%s\\n" likes simulation web\n' >"$dir/scripts/build/go.sh"
-  printf '#!/bin/sh\necho "made $* <$PKG>"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
+  printf '#!/bin/sh\necho "made $* <$PKG> with $GOTOOLCHAIN"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
   chmod +x "$dir/bin/make"
-  ci() { PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
+  ci() { GOTOOLCHAIN=local PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
   want "no failure" "$(ci none)" '*made test-all <distributed-counter/likes distributed-counter/web>*all passed in * s'
+  want "the versions of Go" "$(ci none)" '*made test <> with go1.*made check-web <> with local*'
   for failing in $(words '^targets=\((.*)\)' .ci/run) PKG=./simulation; do
     want "$failing" "$(ci "$failing")" "*made*$failing <*FAILED*refused"
   done
@@ -63,6 +64,18 @@ test_a_failed_step_fails_the_night_but_does_not_end_it() {
   want "a failed step" "$(nightly fuzz soak)" '*made fuzz*made soak*STEPS="fuzz"*refused'
   want "a passed step" "$(nightly soak)" '*made soak*passed after * s'
   want "an unknown step" "$(nightly soak sock)" 'there is no nightly step sock*refused'
+}
+
+test_a_nightly_step_uses_the_newest_go() {
+  machine newest
+  rm -f "$dir/bin/go"
+  printf '#!/bin/sh\nfor v in $RELEASES; do printf " v0.0.1-go$v.linux-amd64"; done\n' >"$dir/bin/go"
+  printf '#!/bin/sh\necho "made $1 with $GOTOOLCHAIN,"\n' >"$dir/bin/make"
+  chmod +x "$dir"/bin/{go,make}
+  night() { RELEASES=$1 PATH=$dir/bin:$PATH "$dir/scripts/test/nightly.sh" newest-go 2>&1 || say refused; }
+  want "a candidate" "$(night '1.27.9 1.27.10 1.27rc1 1.28rc1')" '*made test-all with go1.28rc1,*'
+  want "its release" "$(night '1.27.10 1.28.0 1.28rc2')" '*made test-all with go1.28.0,*'
+  want "no list" "$(night '')" '*FAILED*refused'
 }
 
 test_fuzzing_finds_each_target_and_prints_the_input_that_fails() {
