@@ -62,10 +62,10 @@ nodes_of_data() {
 # is_newer FOLDER… reports whether a broker's data needs Kafka 4.3 or newer: whether its log of metadata sets the
 # feature metadata.version to 30 (octal 036) or more. docker-compose.yml repeats this check.
 is_newer() {
-  LC_ALL=C grep -q $'\021metadata.version[\036-\177]' < <(
-    for each; do cat "$each"/__cluster_metadata-0/*.{checkpoint,log} || true; done 2>/dev/null |
-      LC_ALL=C tr -d '\000\200-\377' 2>/dev/null
-  )
+  local each
+  for each; do cat "$each"/__cluster_metadata-0/*.{checkpoint,log} || true; done 2>/dev/null |
+    LC_ALL=C tr -d '\000\200-\377' |
+    LC_ALL=C grep -c $'\021metadata.version[\036-\176]' | grep -qvx 0 # a lone grep -q would break the pipe
 }
 
 # volumes_are_newer PROJECT is like is_newer, for the brokers of a compose project.
@@ -165,6 +165,7 @@ prepare() {
 
 need_java() {
   local install="apt-get install default-jre-headless maven" java
+  [[ $OSTYPE != darwin* ]] || install="brew install --cask temurin && brew install maven"
   java=$(java -version 2>&1 | sed -n 's/.*version "\([0-9]*\).*/\1/p') || java=
   [ "${java:-0}" -ge 17 ] || die "Kafka needs Docker, or Java 17 or newer (found: ${java:-none}): $install"
   [ -e "$jars" ] || command -v mvn >/dev/null || die "Kafka needs Docker, or Maven to fetch its jars: $install"

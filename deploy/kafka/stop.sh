@@ -11,13 +11,16 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 # All three brokers stop at the same time. If they stopped one by one, the last broker could not deregister, because
 # no majority of controllers would be left.
 bound=30 # seconds until SIGKILL
-stopped=0
+stops=""
 for i in 1 2 3; do
   RUN=$(folder $i)
   [ -e "$RUN/kafka.pid" ] || continue
   process_stop kafka $bound &
-  stopped=$((stopped + 1))
+  stops+=" $!"
 done
-wait
-if [ -z "${KAFKA_DATA:-}" ]; then fleet_stop kafka && stopped=$((stopped + 1)); fi
-((stopped > 0)) || say "kafka is not running"
+status=0
+# shellcheck disable=SC2086 # one word for each job
+wait_all $stops || status=1
+cd "$root"
+{ [ -z "${KAFKA_DATA:-}" ] && fleet_stop kafka; } || [ -n "$stops" ] || say "kafka is not running"
+exit $status

@@ -7,7 +7,13 @@
 #
 #   KAFKA_VERSION  the version of Kafka; see start.sh. MirrorMaker has a fixed version.
 set -euo pipefail
-root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
+self=${BASH_SOURCE[0]}
+while [ -L "$self" ]; do # readlink has no -f before macOS 12.3
+  target=$(readlink "$self")
+  [[ $target == /* ]] || target=$(dirname "$self")/$target
+  self=$target
+done
+root=$(cd -P "$(dirname "$self")/../.." && pwd)
 . "$root/scripts/lib/process.sh"
 . "$root/deploy/kafka/nodes.sh"
 

@@ -16,8 +16,13 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 # tool NAME [ARGUMENT…] runs one of the page's build tools.
 tool() {
-  local -A at=([tsc]=typescript/bin/tsc [vite]=vite/bin/vite.js [vitest]=vitest/vitest.mjs)
-  "$node" "node_modules/${at[$1]}" "${@:2}"
+  local path
+  case $1 in
+    tsc) path=typescript/bin/tsc ;;
+    vite) path=vite/bin/vite.js ;;
+    vitest) path=vitest/vitest.mjs ;;
+  esac
+  "$node" "node_modules/$path" "${@:2}"
 }
 
 need_browsers() {

@@ -7,6 +7,8 @@ fleets=("${FLEET:-distributed-counter}" "${FLEET:-distributed-counter}-three")
 
 # This file exists if Kafka has run in a container. It tells of the volume while Docker does not answer.
 volume_mark=data/run/${fleets[0]}.volume
+# This file exists from the start of a container until a stop finds none left.
+containers_mark=data/run/${fleets[0]}.containers
 
 # fleet_containers PROJECT [SERVICE-PREFIX [FLAG…]] prints the ids of a project's containers. Each FLAG, such as
 # --all, is passed to docker ps.
@@ -34,25 +36,46 @@ fleet_project() {
 fleet_file() { if [ "$1" = "${fleets[1]}" ]; then echo deploy/docker/three.yml; else echo docker-compose.yml; fi; }
 
 # fleet_stop PREFIX stops and removes the containers of all services whose names begin with PREFIX, in every fleet.
-# If a fleet has no container left, the function also removes the fleet's network. Volumes stay. The function fails
-# if no container matches PREFIX.
+# If a fleet has no container left, the function also removes the fleet's network. Volumes stay. The function returns
+# 1 if no container matches PREFIX. It exits if it cannot find or stop them.
 fleet_stop() {
-  local project ids=()
-  has_docker || return
-  for project in "${fleets[@]}"; do mapfile -t -O ${#ids[@]} ids < <(fleet_containers "$project" "$1" --all); done
-  [ ${#ids[@]} -gt 0 ] || return
-  docker stop "${ids[@]}" >/dev/null
-  docker rm -v "${ids[@]}" >/dev/null
-  for project in "${fleets[@]}"; do fleet_forget_network "$project"; done
+  local project listed ids=() left=""
+  has_docker || { note_silent_docker "$1"; return 1; }
+  for project in "${fleets[@]}"; do
+    listed=$(fleet_containers "$project" "$1" --all) || die "$1: docker ps failed, so its containers may still run"
+    ids+=($listed)
+  done
+  if [ ${#ids[@]} != 0 ]; then
+    docker stop "${ids[@]}" >/dev/null || die "$1: docker stop failed, so its containers may still run: see above"
+    docker rm -v "${ids[@]}" >/dev/null || die "$1: its containers are stopped, but docker rm failed: see above"
+  fi
+  for project in "${fleets[@]}"; do
+    if ! listed=$(fleet_containers "$project" "" --all) || [ -n "$listed" ]; then
+      left=1
+    elif [ ${#ids[@]} != 0 ]; then
+      fleet_forget_network "$project"
+    fi
+  done
+  [ -n "$left" ] || rm -f "$containers_mark"
+  [ ${#ids[@]} != 0 ] || return 1
   say "$1: stopped ${#ids[@]} container(s)"
 }
 
-# fleet_forget_network PROJECT removes the project's network if none of its containers is left.
+# note_silent_docker PREFIX exits if a stop cannot reach the containers that were started here. They may be running, or
+# come back with Docker. Without such containers it only warns, since many people have a Docker that is not started.
+note_silent_docker() {
+  [ "${RUNNER:-}" != host ] || return 0
+  [[ ! -e $containers_mark && ${RUNNER:-} != docker ]] ||
+    die "$1: Docker does not answer, so its containers are not stopped: docker info says why. To stop only processes, add RUNNER=host"
+  ! command -v docker >/dev/null || say "warning: Docker does not answer, so any containers of $1 are not stopped" >&2
+}
+
+# fleet_forget_network PROJECT removes the project's network.
 fleet_forget_network() {
   local networks
-  [ -z "$(fleet_containers "$1" "" --all)" ] || return 0
-  mapfile -t networks < <(docker network ls --quiet --filter "label=com.docker.compose.project=$1")
-  [ ${#networks[@]} = 0 ] || docker network rm "${networks[@]}" >/dev/null 2>&1 ||
+  networks=$(docker network ls --quiet --filter "label=com.docker.compose.project=$1")
+  # shellcheck disable=SC2086 # one word for each network
+  [ -z "$networks" ] || docker network rm $networks >/dev/null 2>&1 ||
     say "the network of $1 was not removed, because other containers, such as those of sam local, still use it"
 }
 

@@ -24,6 +24,7 @@ machine() {
   for tool in bash env go git awk sed cat cut grep tail tr mkdir mv rm uname dirname id sleep; do
     ln -s "$(command -v $tool)" "$dir/bin/$tool"
   done
+  [ -r /proc/self/stat ] || ln -s "$(command -v ps)" "$dir/bin/ps"
 }
 
 run_tests() {

@@ -6,6 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/fleet.sh
 
+need_process_table
 RUN=data/run
 for file in data/run/*.pid; do
   name=${file##*/}
@@ -16,21 +17,23 @@ for file in data/*/kafka.pid; do
   ! process_pid kafka >/dev/null || die "Kafka is running with its data in $RUN: stop it with make stop-kafka, or wait until the measurement ends"
 done
 for project in "${fleets[@]}"; do
-  [ -z "$(fleet_containers "$project")" ] ||
+  running=$(fleet_containers "$project") || ! has_docker || die "docker ps failed, so containers may be running: nothing is removed"
+  [ -z "$running" ] ||
     die "containers of $project are running: stop them with make stop-gateway stop-processor stop-api stop-kafka, or docker compose -p $project stop"
 done
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 ! tcp_answers 127.0.0.1 "${kafka##*:}" || die "something serves Kafka at $kafka; perhaps the command make run is using this data: stop it first"
 
-gone=()
+gone=""
 # remove KIND FLAG… removes the containers, volumes or networks of $project, by running "docker KIND rm FLAG…".
 remove() {
-  local kind=$1 ids
+  local kind=$1 listed ids
   shift
-  mapfile -t ids < <(docker "$kind" ls --quiet ${all:+--all} --filter "label=com.docker.compose.project=$project")
-  [ ${#ids[@]} -gt 0 ] || return 0
+  listed=$(docker "$kind" ls --quiet ${all:+--all} --filter "label=com.docker.compose.project=$project")
+  [ -n "$listed" ] || return 0
+  ids=($listed)
   docker "$kind" rm "$@" "${ids[@]}" >/dev/null
-  gone+=("${#ids[@]} ${kind}s of $project")
+  gone+=", ${#ids[@]} ${kind}s of $project"
 }
 if has_docker; then
   for project in "${fleets[@]}"; do
@@ -43,7 +46,6 @@ elif command -v docker >/dev/null; then
 fi
 if [ -e data ]; then
   rm -rf data
-  gone=(data/ "${gone[@]}")
+  gone=", data/$gone"
 fi
-list=${gone[*]/%/,}
-say "${list:+removed }${list:-there was no state to remove,}" | sed 's/,$//'
+if [ -n "$gone" ]; then say "removed ${gone#, }"; else say "there was no state to remove"; fi

@@ -35,6 +35,10 @@ if [[ " $* " == *" up "* && " $* " != *" --no-deps "* ]]; then
   mkdir -p "${volume_mark%/*}"
   : >"$volume_mark"
 fi
+if [[ " $* " == *" up "* ]]; then
+  mkdir -p "${containers_mark%/*}"
+  : >"$containers_mark"
+fi
 inline_certificates
 
 exec docker compose --project-name "$project" --file "$file" "$@"

@@ -8,20 +8,20 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/fleet.sh
 
 lines=${LINES:-20}
-follow=()
-[ "${FOLLOW:-1}" = 0 ] || follow=(--follow)
+follow=1
+[ "${FOLLOW:-1}" != 0 ] || follow=""
 shopt -s nullglob
 files=(data/run/*.log data/kafka/kafka.lo[g] data/kafka-[23]/kafka.log)
 jobs=()
 trap '[ ${#jobs[@]} = 0 ] || kill "${jobs[@]}" 2>/dev/null || true' EXIT
 if [ ${#files[@]} -gt 0 ]; then
-  tail --lines "$lines" "${follow[@]/--follow/--follow=name}" "${files[@]}" &
+  tail -n "$lines" ${follow:+-F} "${files[@]}" &
   jobs+=($!)
 fi
 if has_docker && has_compose; then
   for project in "${fleets[@]}"; do
     [ -n "$(fleet_containers "$project" "" --all)" ] || continue
-    docker compose --project-name "$project" --file "$(fleet_file "$project")" logs --tail "$lines" "${follow[@]}" &
+    docker compose --project-name "$project" --file "$(fleet_file "$project")" logs --tail "$lines" ${follow:+--follow} &
     jobs+=($!)
   done
 fi

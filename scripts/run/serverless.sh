@@ -35,7 +35,7 @@ free_port() {
 }
 
 port=${PORT:-3000}
-flags=("$@")
+flags=(--stage dev "$@")
 # default FLAG VALUE adds a flag unless the caller gave it, because serverless refuses a flag that is given twice.
 default() { [[ " ${flags[*]} " == *" $1"[\ =]* ]] || flags+=("$1" "$2"); }
 
@@ -45,4 +45,4 @@ if [ -z "${PORT:-}" ] && [[ " $* " != *" --httpPort"* ]] && tcp_answers 127.0.0.
 fi
 default --httpPort "$port"
 default --lambdaPort "$(free_port $((port + 2)))" # where serverless offline accepts direct invocations; 3002 by default
-exec "$node" node_modules/.bin/serverless offline start --stage dev "${flags[@]}"
+exec "$node" node_modules/.bin/serverless offline start "${flags[@]}"

@@ -253,7 +253,7 @@ note_open_ports() {
 # Running containers stay as they are, even if there are more than N.
 in_fleet() {
   local flags=(--detach --no-recreate --remove-orphans) count=${2:-1} wait=${START_WAIT:-600} program=${1%-1} running id restarts
-  running=$(fleet_containers "$project" "$1" | wc -l)
+  running=$(fleet_containers "$project" "$1" | awk 'END { print NR }')
   if ((running < count)); then
     build_image "$1" || die "the image of $1 could not be built: see above"
     say "starting $1 on $kafka"
@@ -397,6 +397,7 @@ case ${1:-} in
   processor) [[ ${2:-1} =~ ^[1-9][0-9]?$ ]] || die "N=$2: expected a number of processors from 1 to 99" ;;
   *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
 esac
+need_process_table
 trap '[ $? = 0 ] || note_left_running; note_typed' EXIT
 choose_runner "$1"
 asked=$1 count=${2:-1} given_brokers=${KAFKA_BROKERS:-}

@@ -31,7 +31,9 @@ test_processors_beyond_n_are_named() {
   for name in processor-1 processor-2 processor-3; do running $name; done
   want "N=2 while three processors run" "$(script scripts/run/start.sh processor 2)" "processor-1 is already running*processor-2 is already running*still running as well: processor-3; N=2 *"
   ended processor-3
-  want "N=2 while two processors run" "$(script scripts/run/start.sh processor 2)" "processor-1 is already running (pid *), log: * processor-2 is already running (pid *), log: data/run/processor-2.log "
+  local keeps=""
+  [ -e /proc/self ] || keeps="it keeps * KAFKA_BROKERS  "
+  want "N=2 while two processors run" "$(script scripts/run/start.sh processor 2)" "processor-1 is already running (pid *), log: * processor-2 is already running (pid *), log: data/run/processor-2.log $keeps"
   ended processor-1 processor-2
 }
 
@@ -96,7 +98,6 @@ refusal='any words [code=foreign_stores]'
 # and has the state in $dir/state. Its healthcheck runs $dir/healthcheck.
 fake_docker() {
   machine "$1"
-  ln -s "$(command -v wc)" "$dir/bin/wc"
   touch "$dir"/{containers,volumes,images,log,environment,healthcheck}
   say running 0 >"$dir/state"
   cat >"$dir/bin/docker" <<'END'
@@ -363,7 +364,7 @@ arrived() { ! grep -qx " *$1:" "$dir/settings.yml" || sed -n "s/^$1=//p" "$dir/s
 test_each_setting_reaches_a_container_or_is_named() {
   local program name output all withheld=""
   fake_docker settings
-  mapfile -t all < <(awk '/^[A-Z]/ && !/^KAFKA_BROKER/ { print $1 "=secret:1" }' scripts/lib/settings.txt)
+  read -ra all <<<"$(awk '/^[A-Z]/ && !/^KAFKA_BROKER/ { printf "%s=secret:1 ", $1 }' scripts/lib/settings.txt)"
   for program in api gateway processor; do
     output=$(bundled RUNNER=docker TYPED=MODE "${all[@]}" scripts/run/start.sh $program)
     want "values in messages" "$(grep -c secret: <<<"$output")" 0

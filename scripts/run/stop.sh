@@ -9,15 +9,17 @@ RUN=data/run
 bound=30 # seconds until SIGKILL; a clean stop takes about one second
 case ${1:-} in api | gateway | processor) ;; *) die "usage: scripts/run/stop.sh api | gateway | processor" ;; esac
 
-stopped=0
+stops=""
 files=("$RUN/$1".pid "$RUN/$1"-*.pid)
 [ "$1" != api ] || files+=("$RUN/producer.pid") # the API's former name
 for file in "${files[@]}"; do
   [ -e "$file" ] || continue
   name=${file##*/}
   process_stop "${name%.pid}" $bound &
-  stopped=$((stopped + 1))
+  stops+=" $!"
 done
-wait
-fleet_stop "$1" && stopped=$((stopped + 1))
-[ $stopped -gt 0 ] || say "no $1 runs"
+status=0
+# shellcheck disable=SC2086 # one word for each job
+wait_all $stops || status=1
+fleet_stop "$1" || [ -n "$stops" ] || say "no $1 runs"
+exit $status
