@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tests the output of make, and the scripts that configure the build for a machine:  scripts/build/build_test.sh
+# Needs Linux, and a current make.
 unset MAKEFLAGS MFLAGS MAKELEVEL # if these were inherited from make check, each make below would print its folder
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

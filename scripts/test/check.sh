@@ -56,13 +56,16 @@ step "image: lint" ^scripts/release/image/ in_module scripts/release/image ../..
 step "image: tidy" ^scripts/release/image/ in_module scripts/release/image go mod tidy -diff
 step "image: tests" ^scripts/release/image/ in_module scripts/release/image go test -count 1 -timeout 40m .
 step shell "[.]sh$|$scripts" scripts/test/lint.sh shell
+step portable "[.]sh$|$scripts" scripts/test/lint.sh portable
 step python '[.]py$' scripts/test/lint.sh python
 step javascript '[.][cm]?[jt]sx?$' scripts/test/lint.sh javascript
 step linters ^scripts/test/ scripts/test/lint_test.sh
+step "portable: tests" ^scripts/test/ scripts/test/portable_test.sh
 step paths "$scripts" scripts/test/paths_test.sh
 step tiers "$scripts" scripts/test/tiers_test.sh
 step building "$scripts" scripts/build/build_test.sh
 step starting "$scripts" scripts/run/start_test.sh
+step stopping "$scripts" scripts/run/stop_test.sh
 step settings "$scripts" scripts/run/env_test.sh
 step installing "$scripts" scripts/build/install_test.sh
 step "one server" "$scripts" scripts/test/one_server_test.sh

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Checks the sources of one language other than Go:  scripts/test/lint.sh shell | python | javascript
+# Checks the sources of one language other than Go:  scripts/test/lint.sh shell | portable | python | javascript
 #   shell       ShellCheck
+#   portable    what a Mac's own tools lack, in shell scripts and makefiles: see portable.sh
 #   python      Ruff's rules and format, and mypy --strict for all but tests
 #   javascript  ESLint, for TypeScript too
 # The files in lint-exempt.txt are left out. ShellCheck is the system's package. The other linters are fetched into
@@ -48,6 +49,8 @@ lint_shell() {
   shellcheck -x --severity=warning --exclude=SC2034,SC2154,SC2054,SC2206,SC2089,SC2090,SC2100 "$@"
 }
 
+lint_portable() { scripts/test/portable.sh "$@"; }
+
 lint_python() {
   local file status=0
   from_pypi ruff 0.17.8
@@ -74,11 +77,12 @@ lint_javascript() {
 
 case ${1:-} in
   shell) found=$(shell_scripts) ;;
+  portable) found=$(shell_scripts && sources '/Makefile$|[.]mk$') ;;
   python) found=$(sources '[.]py$') ;;
   javascript) found=$(sources '[.][cm]?[jt]sx?$') ;;
-  *) die "usage: scripts/test/lint.sh shell | python | javascript" ;;
+  *) die "usage: scripts/test/lint.sh shell | portable | python | javascript" ;;
 esac
-[ -n "$found" ] || exit 0
 files=()
-while IFS= read -r file; do files+=("$file"); done <<<"$found"
+while IFS= read -r file; do [ -z "$file" ] || files+=("$file"); done <<<"$found"
+[ ${#files[@]} != 0 ] || exit 0
 "lint_$1" "${files[@]}"

@@ -7,10 +7,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 # Many scripts run only for a release or a benchmark, so a wrong path in them would show late.
 test_each_named_file_exists() {
-  local path
+  local path skipped=(--exclude-dir={.git,.aws-sam,.serverless,data,dist,node_modules,testdata})
   while read -r path; do
     [ -e "$path" ] || want "a file that is named" "$path" "one that exists"
-  done < <(grep -rIohE --exclude-dir={.git,.aws-sam,.serverless,data,dist,node_modules,testdata} \
+  done < <(grep -rIohE "${skipped[@]}" \
     '\b(deploy|scripts)/[A-Za-z0-9_./-]+\.(sh|py|js|json|txt|ya?ml)\b' . | sort -u)
 }
 
