@@ -14,6 +14,8 @@ var (
 	errUnit   = errors.New("is no Unix time since 1990: write it as 2024-01-31T23:59:00Z")
 	errNoDate = errors.New("is not in the calendar, or before 1970")
 	errOrder  = errors.New("may begin with its day or its month: pass --date-order dmy or --date-order mdy")
+	// 24/11/26 may also begin with its year.
+	errShortYear = errors.New("has a year of two digits: if that comes last, pass --date-order dmy or --date-order mdy")
 )
 
 var (
@@ -21,7 +23,7 @@ var (
 	timeOfDay = regexp.MustCompile(`(?i)(?:T|,? +)(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?:[ \x{202f}]?([AP])M)?` +
 		`(?: ?(Z|UTC|GMT))?(?: ?([-+])(\d\d)(?::?(\d\d))?(?: [A-Z]{3,4}$| \(.*\))?)?`)
 	yearFirst = regexp.MustCompile(`^(\d{4})[-/.](\d\d?)[-/.](\d\d?)$`)
-	yearLast  = regexp.MustCompile(`^(\d\d?)([-/.])(\d\d?)[-/.](\d{4})$`)
+	yearLast  = regexp.MustCompile(`^(\d\d?)([-/.])(\d\d?)[-/.](\d{4}|\d\d)$`)
 	weekday   = regexp.MustCompile(`^(?i)(mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `)
 	unixTime  = regexp.MustCompile(`^(\d{9,10})[.,](\d{1,9})$`)
 )
@@ -129,20 +131,30 @@ func (c Clock) date(text string) (year int, month time.Month, day int, err error
 		switch {
 		case c.Order == "mdy", c.Order == "" && m[2] != "." && second > 12:
 			first, second = second, first
+		case c.Order == "" && len(m[4]) == 2:
+			return 0, 0, 0, errShortYear
 		case c.Order == "" && m[2] != "." && first <= 12 && first != second: // with points, the day comes first
 			return 0, 0, 0, errOrder
 		}
-		return atoi(m[4]), time.Month(second), first, nil
+		return fullYear(m[4]), time.Month(second), first, nil
 	}
 	text = weekday.ReplaceAllString(text, "")
 	words := strings.FieldsFunc(text, func(c rune) bool { return c == ' ' || c == ',' || c == '-' })
 	text = strings.Join(words, " ")
-	for _, layout := range []string{"2 Jan 2006", "Jan 2 2006", "2 January 2006", "January 2 2006"} {
+	for _, layout := range []string{"2 Jan 2006", "Jan 2 2006", "2 January 2006", "January 2 2006", "2 Jan 06"} {
 		if t, err := time.Parse(layout, text); err == nil {
 			return t.Year(), t.Month(), t.Day(), nil
 		}
 	}
 	return 0, 0, 0, errNoTime
+}
+
+// fullYear takes a year of two digits for one from 1969 to 2068, as POSIX does.
+func fullYear(digits string) int {
+	if t, err := time.Parse("06", digits); err == nil {
+		return t.Year()
+	}
+	return atoi(digits)
 }
 
 // atoi returns 0 for a part that is missing.
