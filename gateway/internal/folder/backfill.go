@@ -3,6 +3,7 @@ package folder
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"distributed-counter/gateway/internal/kv"
@@ -11,12 +12,14 @@ import (
 
 var _ past.Folder = (*Folder)(nil)
 
+const copySuffix = ".before-backfill.history.gz"
+
 // IsOpen implements [past.Folder].
 func (f *Folder) IsOpen() bool { return f.open.Load() != nil }
 
 // CopyOnce implements [past.Folder]. A second copy, after a crash, would have a part of the backfill.
 func (f *Folder) CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error) {
-	path = filepath.Join(f.cfg.Dir, kv.SetAside(at)+".before-backfill.history.gz")
+	path = filepath.Join(f.cfg.Dir, kv.SetAside(at)+copySuffix)
 	if _, err := os.Stat(path); err == nil {
 		return path, false, nil
 	}
@@ -25,6 +28,18 @@ func (f *Folder) CopyOnce(at time.Time, bytes int64) (path string, fresh bool, e
 	}
 	path, err = f.saveCopyAs(f, path, 0)
 	return path, true, err
+}
+
+// LastCopy implements [past.Folder].
+func (f *Folder) LastCopy() (path string) {
+	dir := filepath.Join(f.cfg.Dir, filepath.Dir(kv.SetAside(time.Time{})))
+	files, _ := os.ReadDir(dir) // in the order of their times; without the folder, there is no copy
+	for _, file := range files {
+		if strings.HasSuffix(file.Name(), copySuffix) {
+			path = filepath.Join(dir, file.Name())
+		}
+	}
+	return path
 }
 
 // Flush implements [past.Folder]. A store without such a method writes through.

@@ -57,6 +57,13 @@ func (h *History) AddPast(p *Past) (added bool, err error) {
 	return added, err
 }
 
+// Knows reports whether [History.AddPast] would leave the likes out.
+func (h *History) Knows(p *Past) (bool, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.sums.knows(p)
+}
+
 // knows reports whether the history has a count of the video at the time of p. A day tells which windows it includes,
 // even if all other levels are dropped.
 func (m *summer) knows(p *Past) (known bool, err error) {

@@ -42,6 +42,7 @@ func (j *job) check(ctx context.Context) (err error) {
 		return errors.New("the gateway keeps no days: that needs a COUNTER_PANE that divides six minutes")
 	}
 	j.outcome = backfill.Outcome{}
+	j.balance = nil
 	j.rows = 0
 	j.footprint = make(history.Footprint)
 	j.oldest = math.MaxInt64
@@ -66,8 +67,11 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 		}
 	}
 	p.erasures = j.Counts.Erasures()
+	if err := p.reconcile(ctx); err != nil {
+		return err
+	}
 	if j.Folder == nil {
-		return p.addAll(ctx)
+		return p.eachWindow(ctx, p.add)
 	}
 	if err := p.inTurn(ctx, j.Save); err != nil {
 		return err
@@ -78,7 +82,8 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 		return err
 	}
 	j.outcome.Copy = path
-	if err := p.addAll(ctx); err != nil {
+	j.outcome.Resumed = !fresh
+	if err := p.eachWindow(ctx, p.add); err != nil {
 		return err
 	}
 	if fresh && j.outcome.Added == 0 { // there is nothing to undo
@@ -97,6 +102,7 @@ type pass struct {
 	closed   time.Time
 	erasures uint64 // those before the pass; see [counts.Counts.Erasures]
 	history  *history.History
+	step     string // as in backfill.Report
 
 	video    likes.VideoID // that of the last window
 	total    int64         // its likes so far
@@ -108,7 +114,8 @@ type pass struct {
 // window has the rows of a video in one of the longest windows.
 type window struct {
 	history.Past
-	all int64 // as in backfill.Row
+	all     int64 // as in backfill.Row
+	highest int64 // the count of its greatest row
 }
 
 func (p *pass) inTurn(ctx context.Context, work func() error) error {
@@ -121,11 +128,12 @@ func (p *pass) inTurn(ctx context.Context, work func() error) error {
 	})
 }
 
-func (p *pass) addAll(ctx context.Context) error {
+// eachWindow passes the file's windows to see, in the goroutine that changes the history.
+func (p *pass) eachWindow(ctx context.Context, see func(*window) error) error {
 	var batch []window
-	addBatch := func() error {
+	seeBatch := func() error {
 		for i := range batch {
-			if err := p.add(&batch[i]); err != nil {
+			if err := see(&batch[i]); err != nil {
 				return err
 			}
 		}
@@ -133,7 +141,7 @@ func (p *pass) addAll(ctx context.Context) error {
 		if dropped := p.history.DroppedBefore(); dropped.UnixMilli() > p.oldest {
 			p.outcome.DroppedBefore = dropped
 		}
-		p.publish(backfill.Report{})
+		p.publish(backfill.Report{Step: p.step})
 		return nil
 	}
 	pane := p.Pane.Milliseconds()
@@ -142,15 +150,16 @@ func (p *pass) addAll(ctx context.Context) error {
 		start := r.At - r.At%length
 		if n := len(batch); n == 0 || batch[n-1].Video != r.Video || batch[n-1].Start != start {
 			if n == perTurn {
-				if err := p.inTurn(ctx, addBatch); err != nil {
+				if err := p.inTurn(ctx, seeBatch); err != nil {
 					return err
 				}
 			}
 			past := history.Past{Video: r.Video, Start: start, From: start, To: start + length}
-			batch = append(batch, window{past, r.All})
+			batch = append(batch, window{Past: past, all: r.All})
 		}
 		w := &batch[len(batch)-1]
 		w.Panes[(r.At-start)/pane] += uint64(r.Count)
+		w.highest = max(w.highest, r.Count)
 		w.From = min(w.From, r.At-r.Before)
 		w.To = max(w.To, r.At+r.After)
 		return nil
@@ -158,19 +167,37 @@ func (p *pass) addAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.inTurn(ctx, addBatch)
+	return p.inTurn(ctx, seeBatch)
 }
 
 // add adds a window to the history, or notes why not.
-func (p *pass) add(w *window) (err error) {
+func (p *pass) add(w *window) error {
+	if admitted, err := p.admits(w); !admitted || err != nil {
+		return err
+	}
+	if !p.hasRoom {
+		p.history.MakeRoom(p.footprint)
+		p.hasRoom = true
+	}
+	added, err := p.history.AddPast(&w.Past)
+	if added {
+		p.outcome.Added += w.Likes()
+	} else {
+		p.outcome.Known += w.Likes()
+	}
+	return err
+}
+
+// admits reports whether a window may be added, or notes why not. It must see all windows, in order.
+func (p *pass) admits(w *window) (admitted bool, err error) {
 	if w.Video != p.video {
 		p.video = w.Video
 		p.total = 0
 		if p.hasTotal, err = p.totalIncludes(w.Video, w.all); err != nil {
-			return err
+			return false, err
 		}
 		if p.erased, err = p.isStillErased(w.Video); err != nil {
-			return err
+			return false, err
 		}
 	}
 	p.erased = p.erased || p.Counts.ErasedAfter(w.Video, p.erasures)
@@ -182,21 +209,12 @@ func (p *pass) add(w *window) (err error) {
 	case !p.hasTotal || p.erased && p.Counts.Erased(&firstPane):
 		p.outcome.NoTotal += n
 		p.outcome.FirstNoTotal = cmp.Or(p.outcome.FirstNoTotal, w.Video)
-		return nil
+		return false, nil
 	case w.To > p.closed.UnixMilli():
 		p.outcome.Open += n
-		return nil
-	case !p.hasRoom:
-		p.history.MakeRoom(p.footprint)
-		p.hasRoom = true
+		return false, nil
 	}
-	added, err := p.history.AddPast(&w.Past)
-	if added {
-		p.outcome.Added += n
-	} else {
-		p.outcome.Known += n
-	}
-	return err
+	return true, nil
 }
 
 // isStillErased reports whether a video is known to be erased, and its total has only the likes that were counted

@@ -1,7 +1,8 @@
 // Package past adds the dated likes of "counter backfill" to the history of a running gateway.
 //
-// It checks the whole file, copies the history, adds the likes, and deletes the file once they are on the disk. A
-// window that the history has stays as it is. So after a crash or an error, it simply begins again.
+// It checks the whole file, compares it with the totals, copies the history, adds the likes, and deletes the file once
+// they are on the disk. A window that the history has stays as it is. So after a crash or an error, it simply begins
+// again.
 package past
 
 import (
@@ -33,6 +34,8 @@ type Folder interface {
 	// CopyOnce copies the saved history, unless it has done so for this instant. It fails unless so many further bytes
 	// fit on the disk.
 	CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error)
+	// LastCopy returns the path of the newest such copy, or "".
+	LastCopy() string
 	// Flush makes all that was saved outlast a crash.
 	Flush() error
 }
@@ -87,11 +90,14 @@ type job struct {
 	rows      int64
 	oldest    int64 // in Unix milliseconds
 	outcome   backfill.Outcome
+	balance   *backfill.Balance
+	refused   bool // because of the totals
 }
 
 func (j *job) publish(r backfill.Report) {
 	r.File = j.file.ModTime()
 	r.Outcome = j.outcome
+	r.Balance = j.balance
 	j.report.Store(&r)
 }
 
@@ -133,9 +139,10 @@ func (j *job) finish(r *backfill.Report) {
 	} else {
 		j.Log.Info("backfilled the history", "likes", r.Likes, "added", r.Added, "known", r.Known, "open", r.Open,
 			"no_total", r.NoTotal, "copy", r.Copy)
-		if j.Folder != nil && j.has(j.file) {
-			err = os.Remove(j.path())
-		}
+	}
+	// A file that contradicts the totals goes too, or a later start could take it unasked.
+	if (r.Refusal == "" || j.refused) && j.Folder != nil && j.has(j.file) {
+		err = os.Remove(j.path())
 	}
 	if err := errors.Join(err, r.Write(j.Dir)); err != nil {
 		j.Log.Warn("cannot delete the file of a backfill, or report on it", "err", err)
@@ -152,6 +159,11 @@ func (j *job) run(ctx context.Context) {
 			err = j.attempt(ctx, found)
 		} else if !errors.As(err, new(*fs.PathError)) { // a missing permission may yet be granted
 			j.publish(backfill.Report{Done: ctx.Err() == nil, Refusal: err.Error()})
+			return
+		}
+		if errors.As(err, new(refusal)) {
+			j.refused = true
+			j.publish(backfill.Report{Done: true, Refusal: err.Error()})
 			return
 		}
 		if err == nil {

@@ -29,6 +29,8 @@ const magic = "counter-backfill\t1\t"
 // Header says how a gateway treats all rows.
 type Header struct {
 	IgnoreTotals bool `json:"ignore_totals,omitempty"` // also take the videos whose totals lack the likes
+	// MayBeCumulative asks the gateway to refuse the file if the totals show that its counts are snapshots of them.
+	MayBeCumulative bool `json:"may_be_cumulative,omitempty"`
 }
 
 // Row has the likes of a video at one time.
@@ -53,7 +55,7 @@ type Writer struct {
 func NewWriter(to io.Writer, h Header) *Writer {
 	packed, _ := gzip.NewWriterLevel(to, gzip.BestSpeed) // the level is valid
 	w := &Writer{text: bufio.NewWriter(packed), packed: packed}
-	header, _ := json.Marshal(h) // it has only a flag
+	header, _ := json.Marshal(h) // it has only flags
 	fmt.Fprintf(w.text, "%s%s\n", magic, header)
 	return w
 }

@@ -19,6 +19,13 @@ type Report struct {
 	Done    bool      `json:"done"`
 	Refusal string    `json:"refusal,omitempty"` // why it has taken nothing
 	Outcome
+	Balance *Balance `json:"balance,omitempty"` // nil until the gateway has it; 0.11.0 has none
+}
+
+// Balance compares the history with the totals, for the videos that the file may add to.
+type Balance struct {
+	Before int64 `json:"before"` // the likes less the unlikes in the history, without those that are Added
+	Totals int64 `json:"totals"`
 }
 
 // Outcome says what has become of the likes so far.
@@ -32,6 +39,7 @@ type Outcome struct {
 	FirstNoTotal  likes.VideoID `json:"first_no_total,omitempty"`
 	DroppedBefore time.Time     `json:"dropped_before,omitzero"` // set if the history has no room for the oldest likes
 	Copy          string        `json:"copy,omitempty"`          // the path of the history without the likes
+	Resumed       bool          `json:"resumed,omitempty"`       // after an interruption, so Known includes what was added before it
 }
 
 // ReadReport returns the report in a folder. It is empty unless it is about the file that was modified at an instant.
