@@ -245,9 +245,13 @@ func (u *unlikeFlags) describe(p *unlike.Plan, save string) string {
 		lines = append(lines, earlierProcessors("even imported likes count as unlikes in the history, "+
 			"and a like that is given anew meanwhile is taken back too"))
 	case p.Windowed == 0:
-		lines = append(lines, "No history changes, since imported likes are not in it.")
+		lines = append(lines, "No history changes.")
 	default:
 		lines = append(lines, "The history gets "+terminal.Count(p.Windowed, "unlike[s]")+" at the present time.")
+	}
+	if p.Windowed < p.Pairs && !p.Earlier {
+		lines = append(lines, "If a backfill has put the imported likes into the charts and rankings, they stay there. "+
+			"To remove them, undo that backfill, and backfill a file without them: see docs/reference/backfill.md.")
 	}
 	if n := p.Assumed[unlike.Clicked]; n > 0 {
 		lines = append(lines, "This assumes that "+terminal.Count(n, "like[s] [was|were] clicked. "+
