@@ -26,22 +26,29 @@ type backfillFlags struct {
 
 func backfillCommand(c *console) *cobra.Command {
 	var flags backfillFlags
+	var cumulative bool
 	cmd := &cobra.Command{
 		Use:   "backfill FILE [FOLDER | OUT.gz]",
 		Short: "Add dated likes to a gateway's history, without changing any total",
 		Long: `Adds old likes to the sums, charts and rankings of a running gateway. Import their
 totals first. The file is that of "counter import --pairs", or has the columns video,
 time and perhaps count; "-" is standard input. It is checked before anything is written.
+If its columns could mean two things, the command stops, and names the option.
 
 The command writes backfill.gz into the gateway's FOLDER, by default COUNTER_GATEWAY_DIR,
 and waits for the result. With OUT.gz, it only writes that file. A repetition adds nothing.
+The gateway compares the file with the totals, and refuses one that would double the history.
 
 With --output json, it prints a "result" of backfilled, queued, written or planned,
 the file's "likes", and how many are "added", "known", "open" or have "no_total".
+"history" is how many likes of these videos the history then has, beside their "totals".
 It exits with 1 if no video has a total. docs/reference/backfill.md has the rules.`,
 		Example: "  counter backfill --dry-run likes.csv\n  counter backfill likes.csv",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("cumulative") {
+				flags.Cumulative = &cumulative
+			}
 			if err := c.backfill(cmd.Context(), args, flags); err != nil {
 				return fmt.Errorf("backfill: %w", err)
 			}
@@ -54,12 +61,13 @@ It exits with 1 if no video has a total. docs/reference/backfill.md has the rule
 	f.StringVar(&flags.TimeColumn, "time-column", "", "the column of times")
 	f.StringVar(&flags.ViewerColumn, "viewer-column", "", "the column of viewers, or none")
 	f.StringVar(&flags.CountColumn, "count-column", "", "the column of counts, or none")
+	f.BoolVar(&cumulative, "cumulative", false, "each count is the video's total so far; =false if it has only new likes")
 	f.StringVar(&flags.TimeZone, "time-zone", "UTC", "the zone of times that name none")
 	f.StringVar(&flags.DateOrder, "date-order", "", "dmy if 01/02/2024 is in February, mdy if it is in January")
 	f.StringVar(&flags.DecimalMark, "decimal-mark", "", "point if 1,000 is a thousand, comma if 1.000 is")
 	f.BoolVar(&flags.ExactIDs, "exact-ids", false, "take ids as they stand")
 	f.StringVar(&flags.Before, "before", "", "take only the likes before this time")
-	f.BoolVar(&flags.IgnoreTotals, "ignore-totals", false, "also take the videos whose totals lack these likes")
+	f.BoolVar(&flags.IgnoreTotals, "ignore-totals", false, "also add likes that the totals lack")
 	f.BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	f.BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	return cmd
@@ -68,7 +76,9 @@ It exits with 1 if no video has a total. docs/reference/backfill.md has the rule
 // backfilled is the result of "counter backfill".
 type backfilled struct {
 	backfill.Outcome
-	Result string `json:"result"`
+	Result  string `json:"result"`
+	History *int64 `json:"history,omitempty"`
+	Totals  *int64 `json:"totals,omitempty"`
 }
 
 // backfillTarget returns the file to write, and whether it is in a gateway's folder.
@@ -120,22 +130,23 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	}
 	planned := backfill.Outcome{Likes: file.Likes}
 	if err := c.approve(ctx, describeBackfill(file), flags.changeFlags); errors.Is(err, errDryRun) {
-		return c.printLine(backfilled{planned, "planned"}, err.Error())
+		return c.printLine(backfilled{Outcome: planned, Result: "planned"}, err.Error())
 	} else if err != nil {
 		return err
 	}
+	flags.MayBeCumulative = file.MayBeCumulative
 	modified, err := c.writeBackfill(ctx, path, file, flags.Header)
 	if err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	if !inFolder {
-		return c.printLine(backfilled{planned, "written"},
+		return c.printLine(backfilled{Outcome: planned, Result: "written"},
 			"wrote "+path+": copy it into the folder of each gateway, as "+backfill.FileName)
 	}
 	c.done("backfill handed to the gateway", "file", path, "likes", file.Likes)
 	r, err := c.followBackfill(ctx, path, modified)
 	if errors.Is(err, errNoGateway) {
-		return c.printLine(backfilled{planned, "queued"}, "the likes wait in "+path+", because "+err.Error())
+		return c.printLine(backfilled{Outcome: planned, Result: "queued"}, "the likes wait in "+path+", because "+err.Error())
 	} else if err != nil {
 		return err
 	}

@@ -79,19 +79,37 @@ func (c *console) printBackfill(r backfill.Report, path string) error {
 			c.say("Left out: " + terminal.Count(n, "like[s]") + " " + why)
 		}
 	}
-	leftOut(r.Known, "where the history has a count of the video already.")
+	if r.Resumed {
+		c.say("The gateway was interrupted, and has resumed this backfill. It had added " + thousands(r.Known) +
+			" of the likes before that, or had a count of their video and time already.")
+	} else {
+		leftOut(r.Known, "where the history has a count of the video already.")
+	}
 	leftOut(r.Open, "whose ten minutes, hour or day had not ended. Run the command again after that.")
 	leftOut(r.NoTotal, "of videos that were erased, or whose totals lack these likes, such as "+
-		terminal.Quote(string(r.FirstNoTotal))+". If they were not erased, import their totals, or add --ignore-totals.")
+		terminal.Quote(string(r.FirstNoTotal))+". If they were merged into other videos, undo this backfill, and run it "+
+		"again with the new ids in the file. If they were never imported, import them, and run it again. "+
+		"If the history should have more likes than the totals, add --ignore-totals.")
 	if !r.DroppedBefore.IsZero() {
 		c.say("Warning: to stay within COUNTER_GATEWAY_HISTORY_MIB, the history has dropped all before " +
 			r.DroppedBefore.Format(time.DateOnly) + ". See docs/reference/backfill.md.")
 	}
+	result := backfilled{Outcome: r.Outcome, Result: "backfilled"}
+	line := "added " + thousands(r.Added) + " of " + terminal.Count(r.Likes, "like[s]") + " to the history"
+	if b := r.Balance; b != nil && r.Added+r.Known > 0 {
+		history := b.Before + r.Added
+		result.History, result.Totals = &history, &b.Totals
+		line += "; it now has " + terminal.Count(history, "like[s]") + " of these videos, whose totals are " + thousands(b.Totals)
+		if excess := history - b.Totals; 20*excess > r.Added+r.Known {
+			c.say("Warning: the history has " + terminal.Count(excess, "like[s]") + " more than the totals. That is right " +
+				"if the file includes likes that were taken back. Otherwise, undo the backfill, and check the file's " +
+				"columns and time zone.")
+		}
+	}
 	if r.Copy != "" {
 		c.say("To undo the backfill, restore this copy of the history: " + r.Copy)
 	}
-	err := c.printLine(backfilled{r.Outcome, "backfilled"},
-		"added "+thousands(r.Added)+" of "+terminal.Count(r.Likes, "like[s]")+" to the history")
+	err := c.printLine(result, line)
 	if err == nil && r.NoTotal == r.Likes {
 		return errFinding
 	}

@@ -23,6 +23,7 @@ type DatedOptions struct {
 	CountColumn string
 	DecimalMark string // point or comma
 	Before      string // a time from which on rows are left out
+	Cumulative  *bool  // whether each count is the video's total so far; nil leaves that open
 }
 
 var (
@@ -31,6 +32,7 @@ var (
 		{"count", "likes", "likecount", "likescount", "numlikes"}, {"n", "cnt", "sum", "total", "totallikes"},
 	}
 	writtenMidnight = regexp.MustCompile(`[T ]00:00(:00([.,]0+)?)? ?(Z|UTC|GMT|[-+]\d)`) // with its zone
+	compactDate     = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)                       // as analytics tools write a day
 )
 
 func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
@@ -38,7 +40,7 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	viewer, video, at = columns[0], columns[1], columns[2]
 	others := slices.Concat(slices.Concat(viewer.Names, countNames)...)
 	video.Doubt = func(found table.Head, _ []table.Head) string {
-		if found.Is(others...) {
+		if found.Is(others...) || namesLikes(found.Name) {
 			return fmt.Sprintf("the column %q does not seem to hold videos", found.Name)
 		}
 		return ""
@@ -47,7 +49,7 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	at.Sparse = true
 	at.Names = append(at.Names, []string{"day", "hour"})
 	at.Fits = func(cell table.Cell) bool {
-		ms, _, err := cell.Time(table.Clock{Zone: time.UTC, Order: "dmy"})
+		ms, _, err := cell.Time(table.Clock{Zone: time.UTC, Order: cmp.Or(o.DateOrder, "dmy")})
 		return err == nil && ms > 0
 	}
 	return viewer, video, at
@@ -57,12 +59,13 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 type datedChecker struct {
 	checker
 	dated         *Dated
+	in            *table.Reader
 	viewer, count int // indexes of cells, or -1
 	decimal       byte
-	commas        bool // separate the cells
 	sum           int64
 	nulls         table.Sighting // counts
 	timesOfDay    bool           // some time is no writtenMidnight
+	others        []otherColumn
 }
 
 // ReadDated is like [Read], for pairs with times, or rows of a video, a time and perhaps a count.
@@ -77,20 +80,26 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 		return nil, err
 	}
 	defer in.Close()
-	c.commas = in.Commas()
+	c.in = in
 	// A pair is one like. A number beside it is rather the video's total.
-	counted := o.CountColumn != "" && o.CountColumn != "none"
+	counted := o.CountColumn != "" && o.CountColumn != "none" || c.dated.cumulative
 	if o.ViewerColumn != "none" && !counted {
 		c.viewer, err = in.Extra(viewer)
 	}
 	if err == nil && o.CountColumn != "none" && c.viewer < 0 {
 		c.count, err = in.Extra(table.Column{Flag: "--count-column", Choice: o.CountColumn, Names: countNames})
 	}
+	if err == nil && c.dated.cumulative && c.count < 0 {
+		err = errors.New("--cumulative needs a column of totals: name it with --count-column")
+	}
 	if err == nil {
 		err = c.eachRow(ctx, in, c.row)
 	}
 	if err == nil {
 		err = c.finish(ctx)
+	}
+	if err == nil {
+		err = c.checkShape(o)
 	}
 	if err != nil {
 		c.dated.Close()
@@ -120,6 +129,7 @@ func newDatedChecker(o DatedOptions) (*datedChecker, error) {
 	}
 	c := &datedChecker{checker: *newChecker(new(File), clock, o.Options), viewer: -1, count: -1, decimal: decimal,
 		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, hourly: true}}
+	c.dated.cumulative = o.Cumulative != nil && *o.Cumulative
 	c.withoutTime = "delete the row"
 	return c, nil
 }
@@ -128,6 +138,9 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	video, err := id(&c.videos, line, cells[0], "video", likes.CheckVideoID)
 	if err != nil {
 		return err
+	}
+	if text := bytes.TrimSpace(cells[1].Text); len(text) == len("20240131") {
+		cells[1].Text = compactDate.ReplaceAll(text, []byte("$1-$2-$3"))
 	}
 	at, err := c.time(line, cells[1])
 	if err != nil {
@@ -149,6 +162,10 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	c.rows++
 	if at == 0 {
 		c.timeless.See(line, nil)
+		return nil
+	}
+	c.watchOthers(at)
+	if c.dated.cumulative && cells[c.count].Null() { // a missing snapshot is no total of 0
 		return nil
 	}
 	when := time.UnixMilli(at)
@@ -174,7 +191,7 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 	case n.Value < 0:
 		err = errors.New("is negative: a backfill takes only likes, so correct or delete the row")
 	case n.Doubt == 0:
-	case c.decimal == 0 && (n.Doubt != ',' || !c.commas): // where the comma is the decimal mark, files have semicolons
+	case c.decimal == 0 && (n.Doubt != ',' || !c.in.Commas()): // where the comma is the decimal mark, files have semicolons
 		err = errors.New("may have a thousands separator or decimals: pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is")
 	case n.Doubt == c.decimal && n.Value%1000 != 0:
 		err = table.ErrFraction
@@ -205,7 +222,7 @@ func (c *datedChecker) finish(ctx context.Context) error {
 		f.notef("Warning: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
 	}
 	if s := c.nulls; s.Count > 0 {
-		f.notef("empty or NULL counts read as 0: %d, the first on line %d", s.Count, s.Line)
+		f.notef("empty or NULL counts, which add nothing: %d, the first on line %d", s.Count, s.Line)
 	}
 	if c.viewer < 0 && c.count < 0 {
 		f.notef("each row is one like (--count-column names a column of counts)")

@@ -17,7 +17,11 @@ type Dated struct {
 	Likes, Videos  int64
 	Oldest, Newest int64    // in Unix milliseconds
 	Notes          []string // as in File
+	// MayBeCumulative says that the counts look like snapshots of totals, and that no option settles it.
+	MayBeCumulative bool
 
+	cumulative      bool
+	shape           shape
 	before          int64 // later rows are left out, unless it is 0
 	repeated, later int64
 	midnights       []*time.Location // the zones in which all times are midnight
@@ -49,17 +53,38 @@ func eachPut(s *spool.Sorter, see func(video, viewer []byte, at, count int64) er
 }
 
 func (d *Dated) add(video, viewer []byte, at, count int64) error {
-	d.midnights = slices.DeleteFunc(d.midnights, func(zone *time.Location) bool {
-		return time.UnixMilli(at-1).In(zone).Day() == time.UnixMilli(at).In(zone).Day()
-	})
+	d.midnights = slices.DeleteFunc(d.midnights, func(zone *time.Location) bool { return !isMidnight(at, zone) })
 	return put(&d.byViewer, at, count, video, viewer)
+}
+
+func isMidnight(ms int64, zone *time.Location) bool {
+	return time.UnixMilli(ms-1).In(zone).Day() != time.UnixMilli(ms).In(zone).Day()
 }
 
 // sort fills byTime, with each pair once. It tells tick how many rows it has seen.
 func (d *Dated) sort(tick func(rows int64) error) error {
 	var lastVideo, lastViewer []byte
+	var last timedCount
+	var snapshots []timedCount // of lastVideo
 	var rows, all int64
+	take := func(c timedCount) error {
+		if c.count == 0 || d.before > 0 && c.at >= d.before {
+			d.later += c.count
+			return nil
+		}
+		rows++
+		all += c.count
+		d.Oldest = min(cmp.Or(d.Oldest, c.at), c.at)
+		d.Newest = max(d.Newest, c.at)
+		return cmp.Or(put(&d.byTime, c.at, c.count, lastVideo), tick(rows))
+	}
 	endVideo := func() error {
+		for _, c := range differences(snapshots) {
+			if err := take(c); err != nil {
+				return err
+			}
+		}
+		snapshots = snapshots[:0]
 		if all == 0 {
 			return nil
 		}
@@ -68,28 +93,47 @@ func (d *Dated) sort(tick func(rows int64) error) error {
 		return put(&d.byTime, 0, all, lastVideo)
 	}
 	err := eachPut(&d.byViewer, func(video, viewer []byte, at, count int64) error {
+		before := last
+		last = timedCount{at, count}
 		if !bytes.Equal(video, lastVideo) {
 			if err := endVideo(); err != nil {
 				return err
 			}
 			lastVideo = append(lastVideo[:0], video...)
 			all = 0
-		} else if len(viewer) > 0 && bytes.Equal(viewer, lastViewer) {
-			d.repeated++
-			return nil
+		} else if bytes.Equal(viewer, lastViewer) {
+			d.shape.step(before, last)
+			if len(viewer) > 0 {
+				d.repeated++
+				return nil
+			}
 		}
 		lastViewer = append(lastViewer[:0], viewer...)
-		if count == 0 || d.before > 0 && at >= d.before {
-			d.later += count
+		if d.cumulative {
+			snapshots = append(snapshots, last)
 			return nil
 		}
-		rows++
-		all += count
-		d.Oldest = min(cmp.Or(d.Oldest, at), at)
-		d.Newest = max(d.Newest, at)
-		return cmp.Or(put(&d.byTime, at, count, video), tick(rows))
+		return take(last)
 	})
 	return cmp.Or(err, endVideo())
+}
+
+// timedCount is a count, with its time in Unix milliseconds.
+type timedCount struct{ at, count int64 }
+
+// differences turns the snapshots of a total into new likes, which add up to the last snapshot. A backfill has no
+// unlikes, so a total that has fallen adds nothing until it passes its earlier peak.
+func differences(snapshots []timedCount) []timedCount {
+	var rises []timedCount
+	var reached int64
+	for _, s := range snapshots {
+		total := min(s.count, snapshots[len(snapshots)-1].count)
+		if total > reached {
+			rises = append(rises, timedCount{s.at, total - reached})
+			reached = total
+		}
+	}
+	return rises
 }
 
 // Grain returns "day" or "hour" if each row stands for a whole one, and otherwise "".
@@ -113,12 +157,14 @@ func (d *Dated) Each(see func(backfill.Row) error) error {
 		}
 		row := backfill.Row{Video: head.Video, All: head.All, At: at, Count: count}
 		if len(d.midnights) > 0 {
-			// East of Greenwich, midnight is on the UTC day before, and UTC days are what a history keeps longest.
 			midnight := time.UnixMilli(at).In(d.midnights[0])
-			_, east := midnight.Zone()
-			row.Before = int64(max(east, 0)) * 1000
-			row.At += row.Before
-			row.After = midnight.AddDate(0, 0, 1).UnixMilli() - row.At
+			end := midnight.AddDate(0, 0, 1).UnixMilli()
+			year, month, day := midnight.Date()
+			// At 10:00 UTC, the clocks from Hawaii to New Zealand show the same date.
+			row.At = time.Date(year, month, day, 10, 0, 0, 0, time.UTC).UnixMilli()
+			row.At = max(at, min(row.At, end-time.Hour.Milliseconds()))
+			row.Before = row.At - at
+			row.After = end - row.At
 		} else if d.hourly {
 			row.After = time.Hour.Milliseconds()
 		}

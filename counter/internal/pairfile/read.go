@@ -40,6 +40,8 @@ type Options struct {
 	Progress func(rows int64)
 }
 
+var createdNames = []string{"createdat", "createdon", "created", "insertedat"}
+
 func (o *Options) columns() []table.Column {
 	columns := []table.Column{
 		{Flag: "--viewer-column", Choice: o.ViewerColumn, Names: [][]string{
@@ -54,8 +56,7 @@ func (o *Options) columns() []table.Column {
 		return columns
 	}
 	return append(columns, table.Column{Flag: "--time-column", Choice: o.TimeColumn, Optional: true, Names: [][]string{
-		{"likedat"}, {"createdat", "createdon", "created", "insertedat"},
-		{"time", "timestamp", "datetime", "at"}, {"date"},
+		{"likedat"}, createdNames, {"time", "timestamp", "datetime", "at"}, {"date"},
 	}})
 }
 

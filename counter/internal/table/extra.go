@@ -34,3 +34,11 @@ func (r *Reader) Extra(c Column) (int, error) {
 	r.cells = append(r.cells, Cell{})
 	return len(r.cells) - 1, nil
 }
+
+// Name returns the name of the column from which [Reader.Next] takes a cell, or "" if it has none.
+func (r *Reader) Name(cell int) string {
+	if r.members != nil {
+		return r.members[cell]
+	}
+	return heads(r.header, nil, r.width)[r.places[cell]].Name
+}

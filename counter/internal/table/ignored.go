@@ -18,6 +18,7 @@ type ignored struct {
 	name   string
 	values []Cell // the first different ones that are not null
 	nulls  bool   // some cells are null
+	cell   Cell   // that of the current row
 }
 
 // ignore notes a cell of a column that is not read.
@@ -30,6 +31,7 @@ func (r *Reader) ignore(name []byte, value Cell) {
 		column = &ignored{name: string(name)}
 		r.byName[column.name], r.ignored = column, append(r.ignored, column)
 	}
+	column.cell = value
 	if len(column.values) == keptValues {
 		return
 	}
@@ -41,6 +43,14 @@ func (r *Reader) ignore(name []byte, value Cell) {
 	text = text[:min(len(text), 100)]
 	if !slices.ContainsFunc(column.values, func(c Cell) bool { return string(c.Text) == string(text) }) {
 		column.values = append(column.values, Cell{slices.Clone(text), value.Kind})
+	}
+}
+
+// EachIgnored calls see with the current row's cell of each column that is not read. A column keeps its index.
+func (r *Reader) EachIgnored(see func(index int, name string, cell Cell)) {
+	for i, c := range r.ignored {
+		see(i, c.name, unwrap(c.cell))
+		c.cell = Cell{} // the next row may lack it
 	}
 }
 

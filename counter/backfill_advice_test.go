@@ -1,0 +1,156 @@
+package main
+
+import (
+	"compress/gzip"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	gateway "distributed-counter/gateway/server"
+	"distributed-counter/internal/format/backfill"
+)
+
+// backfillSite is a site with a gateway that takes backfills as that of standalone does.
+type backfillSite struct {
+	*site
+	gateway *viewer
+	dir     string
+}
+
+func inBackfillSite(t *testing.T, test func(*backfillSite)) {
+	inEmptySite(t, func(s *site) {
+		b := &backfillSite{site: s, dir: t.TempDir()}
+		s.set("COUNTER_GATEWAY_DIR=" + b.dir)
+		b.startGateway()
+		defer func() { b.gateway.end() }()
+		test(b)
+	})
+}
+
+func (b *backfillSite) startGateway() {
+	b.gateway = b.view(func(c *gateway.Config) { c.BackfillDir, c.Pane, c.HistoryBytes = b.dir, time.Second, 16<<20 })
+}
+
+func (b *backfillSite) restartGateway() {
+	b.gateway.end()
+	b.startGateway()
+	time.Sleep(5 * time.Second)
+}
+
+// feeds runs a command with a table on its input. Bars separate the rows.
+func (b *backfillSite) feeds(command, table string, status int, texts ...string) string {
+	b.Helper()
+	b.input = strings.NewReader(strings.ReplaceAll(table, "|", "\n"))
+	got, printed := b.execute(command + " --yes -")
+	for _, text := range texts {
+		if got != status || !strings.Contains(printed, text) {
+			b.Fatalf("counter %s: status %d, want %d and %q: %s", command, got, status, text, printed)
+		}
+	}
+	return printed
+}
+
+// has checks the likes of a video in the history of 1999.
+func (b *backfillSite) has(video string, likes int) {
+	b.Helper()
+	b.gateway.gets("/videos/"+video+"/likes/sum?from=1999-01-01&to=2000-01-01", 200, fmt.Sprintf(`"likes":%d,`, likes))
+}
+
+func TestBackfillOfSnapshots(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		b.feeds("import", "video,total|cat,101|dog,30|eel,3000", exitGood, "imported")
+		const two = "video,date,total|cat,1999-03-01,100|cat,1999-03-02,101"
+		const five = "video,date,total|eel,1999-03-01,2000|eel,1999-03-02,2010|eel,1999-03-03,2009|eel,1999-03-04,2020|eel,1999-03-05,2021"
+		b.feeds("backfill", two, exitUnknown, "nothing was added", "--cumulative")
+		b.feeds("backfill --ignore-totals", five, exitUnknown, "nothing was added", "--cumulative")
+		b.has("cat", 0)
+		b.feeds("backfill --cumulative", two, exitGood, "now has 101 likes of these videos, whose totals are 101")
+		b.has("cat", 101)
+		b.feeds("backfill --cumulative -o json", five, exitGood, `"history":2021`, `"totals":3000`)
+		b.has("eel", 2021)
+		b.feeds("backfill", "video,date,total|dog,1999-03-01,5|dog,1999-03-02,10|dog,1999-03-03,15", exitGood, "added 30 of 30")
+		b.has("dog", 30)
+	})
+}
+
+func TestBackfillThatWouldDouble(t *testing.T) {
+	const timed = "video,time|cat,1999-03-01 09:15|cat,1999-03-01 14:15|cat,1999-03-02 09:15"
+	for name, first := range map[string]string{
+		"another zone": timed, "daily counts": "video,date,likes|cat,1999-03-01,2|cat,1999-03-02,1",
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBackfillSite(t, func(b *backfillSite) {
+				b.feeds("import", "video,total|cat,3", exitGood, "imported")
+				b.feeds("backfill", first, exitGood, "added 3 of 3")
+				b.feeds("backfill", first, exitGood, "added 0 of 3", "now has 3 likes")
+				b.feeds("backfill --time-zone Europe/Berlin", timed, exitUnknown, "nothing was added", "restart standalone")
+				b.has("cat", 3)
+				b.restartGateway()
+				b.has("cat", 3)
+				b.gateway.gets("/videos/cat/likes/sum?from=1999-03-01T08:00:00Z&to=1999-03-01T09:00:00Z", 200, `"likes":1,`)
+			})
+		})
+	}
+}
+
+func TestBackfillOfSeparateYears(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		b.feeds("import", "video,total|cat,100", exitGood, "imported")
+		if printed := b.feeds("backfill", "video,date,likes|cat,1998-03-01,90", exitGood, "now has 90"); strings.Contains(printed, "more than") {
+			t.Errorf("a part of the likes gets a warning: %s", printed)
+		}
+		const lastYear = "video,time,likes|cat,1999-03-01 09:15,12|cat,1999-03-05 09:15,8"
+		b.feeds("backfill", lastYear, exitGood, "now has 110", "10 likes more than the totals")
+		b.feeds("backfill --time-zone -01:00", lastYear+"|cat,1999-03-01 07:15,1", exitUnknown, "nothing was added", "--ignore-totals")
+		b.has("cat", 20)
+		b.feeds("backfill --time-zone -01:00 --ignore-totals", lastYear, exitGood, "now has 130")
+		b.has("cat", 40)
+	})
+}
+
+func TestBackfillAfterOtherChores(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		const pairs = "viewer,video,time|ann,old,1999-03-01 09:15|bob,old,1999-03-02 09:15|ann,new,1999-03-03 09:15|cy,new,1999-03-02 09:15"
+		b.feeds("backfill", pairs, exitFinding, "import them")
+		b.feeds("import --pairs", pairs, exitGood, "imported")
+		b.works("merge --yes old new")
+		b.feeds("backfill", pairs, exitGood, "added 2 of 4", "merged", "new ids")
+
+		b.Must(os.Remove(filepath.Join(b.dir, backfill.FileName)))
+		b.restartGateway()
+		renamed := strings.ReplaceAll(pairs, "old", "new")
+		b.feeds("backfill", renamed, exitGood, "now has 3 likes of these videos, whose totals are 3")
+		b.has("new", 3)
+
+		b.input = strings.NewReader("viewer,video\ncy,new")
+		if _, plan := b.execute("unlike --yes --file - --save " + filepath.Join(b.dir, "saved.csv")); !strings.Contains(plan, "undo that backfill") {
+			t.Errorf("the plan does not name the undo: %s", plan)
+		}
+		b.has("new", 3)
+		b.Must(os.Remove(filepath.Join(b.dir, backfill.FileName)))
+		b.restartGateway()
+		b.feeds("backfill", renamed[:strings.LastIndex(renamed, "|")], exitGood, "now has 2 likes of these videos, whose totals are 2")
+		b.has("new", 2)
+	})
+}
+
+// 0.11.0 has put a day's likes at its beginning, or at midnight in UTC if that is later.
+func TestBackfillRepeatsAnEarlierRelease(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		b.feeds("import", "video,total|berlin,5|newyork,5|utc,5", exitGood, "imported")
+		file, err := os.Create(filepath.Join(b.dir, backfill.FileName))
+		b.Must(err)
+		text := gzip.NewWriter(file)
+		fmt.Fprint(text, "counter-backfill\t1\t{}\n", "berlin\t920246400000\t5\t5\t3600000\t82800000\n",
+			"newyork\t920264400000\t5\t5\t0\t86400000\n", "utc\t920246400000\t5\t5\t0\t86400000\n")
+		b.Must(text.Close())
+		b.Must(file.Close())
+		for video, zone := range map[string]string{"berlin": "Europe/Berlin", "newyork": "America/New_York", "utc": "UTC"} {
+			b.feeds("backfill --time-zone "+zone, "video,date,likes|"+video+",1999-03-01,5", exitGood, "added 0 of 5")
+			b.has(video, 5)
+		}
+	})
+}

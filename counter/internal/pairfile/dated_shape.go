@@ -1,0 +1,230 @@
+package pairfile
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"distributed-counter/counter/internal/table"
+	"distributed-counter/internal/terminal"
+)
+
+// This file notices when a table may mean something else than the names of its columns say. A doubt never changes how
+// the table is read: it stops the command or, if the reading is still plausible, becomes a warning.
+
+const (
+	watchedCells = 1000 // of each column that is not read
+	// convincingRises is how often counts must rise, and hardly fall, until they cannot be each day's new likes.
+	convincingRises = 50
+)
+
+var (
+	likesName   = regexp.MustCompile(`(?i)likes|votes|hearts|reactions|favou?rites|thumbs|(like|vote).?(count|total|sum)|^(count|sum)\W`)
+	unlikesName = regexp.MustCompile(`(?i)(dis|un)like|down|removed|lost`)
+	ratingName  = regexp.MustCompile(`(?i)rating|^(stars?|score|weight)$`)
+	// otherDateName matches a date that is not that of the likes.
+	otherDateName = regexp.MustCompile(`(?i)publi|upload|releas|updat|modif|export`)
+)
+
+func namesLikes(name string) bool {
+	return likesName.MatchString(name) && !unlikesName.MatchString(name)
+}
+
+// shape counts the steps from each row to the next one of the same video, and of the same viewer if there is one.
+type shape struct {
+	steps        int64
+	sameTime     int64
+	wholeHours   int64 // the rows are so far apart, give or take the minutes by which a scheduled job varies
+	nextDay      int64 // in UTC
+	rises, falls int64
+}
+
+func (s *shape) step(from, to timedCount) {
+	s.steps++
+	gap := time.Duration(to.at-from.at) * time.Millisecond
+	if hours := gap.Round(time.Hour); hours > 0 && (gap-hours).Abs() < 5*time.Minute {
+		s.wholeHours++
+	}
+	if day := 24 * time.Hour.Milliseconds(); to.at/day == from.at/day+1 {
+		s.nextDay++
+	}
+	switch {
+	case gap == 0:
+		s.sameTime++
+	case to.count > from.count:
+		s.rises++
+	case to.count < from.count:
+		s.falls++
+	}
+}
+
+// otherColumn counts the kinds of cells in a column that is not read.
+type otherColumn struct {
+	table.Head
+	cells          int64 // that are not null
+	numbers, ones  int64
+	highest        int64
+	last, numbered int64 // the last number, and how many were one more than that before them
+	dates          int64 // without a time of day
+	otherDays      int64 // dates that do not include the row's time
+}
+
+// watchOthers notes the unread cells of a row that has a time.
+func (c *datedChecker) watchOthers(at int64) {
+	c.in.EachIgnored(func(i int, name string, cell table.Cell) {
+		if i == len(c.others) {
+			c.others = append(c.others, otherColumn{Head: table.Head{Name: name}})
+		}
+		o := &c.others[i]
+		if o.cells == watchedCells || cell.Null() {
+			return
+		}
+		o.cells++
+		if ms, _, err := cell.Time(c.clock); err == nil && ms > 0 {
+			if isMidnight(ms, c.clock.Zone) || writtenMidnight.Match(cell.Text) {
+				o.dates++
+			}
+			if at < ms || at >= time.UnixMilli(ms).In(c.clock.Zone).AddDate(0, 0, 1).UnixMilli() {
+				o.otherDays++
+			}
+		} else if n, err := cell.Number(); cell.Numeric() && !errors.Is(err, table.ErrFraction) {
+			o.numbers++
+			if n.Value == 1 {
+				o.ones++
+			}
+			if o.numbers > 1 && n.Value == o.last+1 {
+				o.numbered++
+			}
+			o.last = n.Value
+			o.highest = max(o.highest, n.Value)
+		}
+	})
+}
+
+// mayCount reports whether the column has numbers that are no ids, and that would change the result.
+func (o *otherColumn) mayCount() bool {
+	return 2*o.numbers > o.cells && o.ones < o.numbers && !o.IsKey()
+}
+
+// describes reports whether the column rather describes or numbers single likes.
+func (o *otherColumn) describes() bool {
+	rating := ratingName.MatchString(o.Name) && o.highest <= 10
+	rowNumber := o.numbers > 1 && o.numbered == o.numbers-1
+	return rating || rowNumber || o.Is("user", "viewer", "voter", "liker")
+}
+
+// checkShape judges what no option has settled, after the rows are sorted.
+func (c *datedChecker) checkShape(o DatedOptions) error {
+	if o.CountColumn == "" && (c.viewer < 0 || o.ViewerColumn == "") {
+		if err := c.doubtCountColumn(); err != nil {
+			return err
+		}
+	}
+	if c.count < 0 {
+		return nil
+	}
+	if o.TimeColumn == "" {
+		if err := c.doubtTimeColumn(); err != nil {
+			return err
+		}
+	}
+	if c.dated.cumulative {
+		c.noteSnapshots()
+		return nil
+	}
+	if n := c.dated.shape.sameTime; n > 0 && c.dated.Grain() != "" {
+		c.file.notef("Warning: rows that repeat a video and a time are added up: %d. "+
+			"If some are copies, or count other things than likes, leave them out.", n)
+	}
+	if o.Cumulative == nil {
+		return c.doubtCounts()
+	}
+	return nil
+}
+
+// doubtCountColumn looks for an unread column that may have the likes of each row.
+func (c *datedChecker) doubtCountColumn() error {
+	d, s := c.dated, c.dated.shape
+	if c.viewer >= 0 && d.repeated < d.Likes { // otherwise, the "viewer" may be the video's owner
+		return nil
+	}
+	daily := d.Grain() == "day"
+	periodic := daily || s.steps > 1 && 10*s.wholeHours >= 9*s.steps || s.steps >= 10 && 10*s.nextDay >= 9*s.steps
+	oncePerPeriod := periodic && s.sameTime == 0 && (daily || s.steps >= 10)
+	var names, ofLikes []string
+	doubt := false
+	for _, o := range c.others {
+		if !o.mayCount() {
+			continue
+		}
+		names = append(names, strconv.Quote(o.Name))
+		if namesLikes(o.Name) {
+			ofLikes = append(ofLikes, terminal.Argument(o.Name))
+		}
+		doubt = doubt || periodic && namesLikes(o.Name) || oncePerPeriod && !o.describes()
+	}
+	choice := "NAME"
+	if len(ofLikes) == 1 {
+		choice = ofLikes[0]
+	}
+	question := fmt.Sprintf("the numbers in %s are not read. If a column has each row's likes, pass --count-column %s",
+		strings.Join(names, ", "), choice)
+	switch {
+	case c.count < 0 && doubt:
+		return fmt.Errorf("the rows look like counts of days or hours, but %s. If each row is one like, pass --count-column none", question)
+	case c.count < 0 && periodic && names != nil, ofLikes != nil && (c.count < 0 || !namesLikes(c.in.Name(c.count))):
+		c.file.notef("Warning: %s.", question)
+	}
+	return nil
+}
+
+// doubtTimeColumn looks for an unread column that may have the day of each count.
+func (c *datedChecker) doubtTimeColumn() error {
+	found := table.Head{Name: c.in.Name(1)}
+	if found.Is("date", "day", "hour", "likedat") {
+		return nil
+	}
+	for _, o := range c.others {
+		if o.dates < o.cells || o.otherDays == 0 || otherDateName.MatchString(o.Name) {
+			continue
+		}
+		question := fmt.Sprintf("the column %q has other days than %q: choose the one that says when the likes were given, "+
+			"as in --time-column %s", o.Name, found.Name, terminal.Argument(o.Name))
+		if found.Is(createdNames...) || o.Is("date", "day") {
+			return errors.New(question)
+		}
+		c.file.notef("Warning: %s.", question)
+	}
+	return nil
+}
+
+// doubtCounts notices snapshots of totals. A few rising counts may be chance, so the gateway then asks the totals.
+func (c *datedChecker) doubtCounts() error {
+	const question = "the counts of a video hardly ever fall, like snapshots of its total. If each is the total so far, " +
+		"pass --cumulative. If each has only new likes, pass --cumulative=false"
+	d, s := c.dated, c.dated.shape
+	switch {
+	case s.rises >= convincingRises && 10*s.falls <= s.rises:
+		return errors.New(question)
+	case s.steps > s.sameTime && 3*s.falls <= s.rises && c.sum > c.rows:
+		d.MayBeCumulative = true
+		c.file.notef("Warning: %s.", question)
+	case s.steps == 0 && d.Oldest < d.Newest && d.Videos > 2 && c.sum > c.rows:
+		c.file.notef("Warning: each video has only one row. If that has its total, all its likes are put at that one time.")
+	}
+	return nil
+}
+
+func (c *datedChecker) noteSnapshots() {
+	s := c.dated.shape
+	c.file.notef("each count is a total so far: a video's first one counts in full, and each later one with its rise")
+	if s.falls > 0 {
+		c.file.notef("Warning: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
+	}
+	if s.sameTime > 0 {
+		c.file.notef("Warning: rows that repeat a video and a time, and are not added up: %d", s.sameTime)
+	}
+}
