@@ -10,8 +10,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 test_each_rocksdb_has_its_binding() {
   local case row
-  for case in 7.8.3=v1.7.15 7.10.2=v1.7.15 8.9.1=v1.8.12 8.11.4=v1.8.12 9.8.4=v1.9.8 9.10.0=v1.9.8 10.1.3=v1.10.0 \
-    10.4.2=v1.10.2 10.9.1=v1.10.7 10.10.1=v1.10.7 5.18.3=none 6.11.4=none 7.7.3=none 8.1.1=none 9.1.0=none 11.1.2=none; do
+  for case in 7.8.3=v1.7.15 7.10.2=v1.7.15 8.9.1=v1.8.12 8.11.4=v1.8.12 9.8.4=v1.9.8 9.10.0=v1.9.8 9.11.2=v1.9.9 \
+    10.1.3=v1.10.0 11.1.2=v1.11.1 11.8.1=v1.11.1 \
+    10.4.2=v1.10.2 10.9.1=v1.10.7 10.10.1=v1.10.7 5.18.3=none 6.11.4=none 7.7.3=none 8.1.1=none 9.1.0=none 11.0.4=none; do
     row=$(rocksdb_row "${case%=*}") || row="- none"
     want "binding of RocksDB ${case%=*}" "$(cut -d ' ' -f 2 <<<"$row")" "${case#*=}"
   done
@@ -60,7 +61,7 @@ test_without_a_compiler_state_is_in_memory() {
 test_a_rocksdb_without_binding_is_not_used() {
   machine old
   compilers 6.11.4
-  want "RocksDB 6.11" "$(decide STORE=auto)" "building without RocksDB: RocksDB is 6.11.4, but there are Go bindings only for 7.8+*store=memory"
+  want "RocksDB 6.11" "$(decide STORE=auto)" "building without RocksDB: RocksDB is 6.11.4, but there are Go bindings only for 7.8 to 7.x, *store=memory"
   want "STORE=rocksdb with RocksDB 6.11" "$(decide STORE=rocksdb)" "STORE=rocksdb: RocksDB is 6.11.4*"
   want "no cgo" "$(decide STORE=auto CGO_ENABLED=0)" "building without RocksDB: CGO_ENABLED is 0*store=memory"
 }
@@ -75,7 +76,7 @@ test_in_german_apt_is_understood() {
   # shellcheck disable=SC2016 # the generated script expands the variables
   printf '#!/bin/sh\n[ "$LC_ALL" = C ] && echo "  Candidate: 6.11.4-3" || echo "  Installationskandidat: 6.11.4-3"\n' >"$dir/bin/apt-cache"
   chmod +x "$dir/bin/id" "$dir/bin/apt-cache"
-  want "a German apt-cache offers 6.11" "$(decide STORE=auto LC_ALL=)" "*: this Linux release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
+  want "a German apt-cache offers 6.11" "$(decide STORE=auto LC_ALL=)" "*: this Linux release has RocksDB 6.11.4, but there are Go bindings only for 7.8 to 7.x, *"
 }
 
 # A newer RocksDB may lack functions that the Go binding calls. So whenever the installed RocksDB changes, deps.sh
@@ -84,9 +85,35 @@ test_a_binding_that_does_not_link_is_not_used() {
   machine new
   decide STORE=auto >/dev/null
   compilers 9.10.0
-  want "RocksDB 9.10" "$(decide STORE=auto)" "*no such thing*grocksdb v1.9.8, does not link with RocksDB 9.10.0*store=memory"
+  want "RocksDB 9.10" "$(decide STORE=auto)" "*no such thing*RocksDB 9.10.0 is installed, but *v1.9.8, does not build*install RocksDB 9.8,*store=memory"
   want "go.mod of 9.10" "$(grep grocksdb "$dir/dist/go.mod")" "*grocksdb v1.9.8"
   want "RocksDB 9.10: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
+}
+
+test_a_binding_that_cannot_be_fetched_is_named() {
+  machine offline
+  compilers 9.11.2
+  want "no network" "$(decide STORE=auto GOPROXY=off GOMODCACHE="$dir/modules")" "*v1.9.9, cannot be fetched*GOPROXY*store=memory"
+}
+
+test_a_missing_library_beside_rocksdb_is_named() {
+  machine snappy
+  compilers 11.8.1
+  printf '#!/bin/sh\ncat >/dev/null\necho "ld: cannot find -lsnappy" >&2\nexit 1\n' >"$dir/bin/gcc"
+  want "no snappy" "$(decide STORE=auto)" "*RocksDB 11.8.1 is installed, but *cannot find -lsnappy*store=memory"
+}
+
+test_a_mac_is_told_of_homebrew() {
+  local remedy
+  machine mac
+  rm "$dir/bin/uname"
+  printf '#!/bin/sh\necho Darwin\n' >"$dir/bin/uname"
+  printf '#!/bin/sh\n[ "$1" = install ] || echo /brew\n' >"$dir/bin/brew"
+  chmod +x "$dir"/bin/{uname,brew}
+  remedy=$(decide STORE=auto | sed -n 's/.*For RocksDB: \(.*\); then make deps.*/\1/p')
+  want "the settings after the remedy" "$(PATH=$dir/bin bash -c "$remedy"' && echo "$STORE $CGO_CFLAGS $CGO_LDFLAGS"')" \
+    "rocksdb -O2 -I/brew/include -L/brew/lib"
+  want "STORE=rocksdb without it" "$(decide STORE=rocksdb)" "STORE=rocksdb: *missing: brew install rocksdb *"
 }
 
 # fake_go VERSION installs a go command that can fetch another one unless $dir/offline exists. Its cache is empty

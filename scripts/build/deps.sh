@@ -27,6 +27,9 @@ go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
 go_patched=1.26.12 # the newest patch release of that version
 packages="g++ librocksdb-dev"
 stamp=dist/.store
+other_version_remedy="install one of those, and name its folders in CGO_CFLAGS and CGO_LDFLAGS"
+# shellcheck disable=SC2016 # the user's shell runs brew
+homebrew_remedy='brew install rocksdb && export STORE=rocksdb CGO_CFLAGS="-O2 -I$(brew --prefix)/include" CGO_LDFLAGS="-L$(brew --prefix)/lib"'
 
 # patch_go fetches Go $go_patched if the installed one is older, because the programs contain its standard library. It
 # links to it as dist/.go, which make puts first in PATH. A toolchain line in go.mod would stop every offline build.
@@ -84,35 +87,62 @@ need_memory() {
       $'\nTo try it anyway, add LOW_MEMORY=try.'
 }
 
+# explain_link sets $why and $remedy for a machine on which no program links with RocksDB.
+explain_link() {
+  local version error
+  why="RocksDB's library or a C++ compiler is missing"
+  if version=$(rocksdb_found); then
+    error=$(rocksdb_link 2>&1 | sed -n 1p) || true
+    why="RocksDB $version is installed, but a program does not link with it ($error)"
+    remedy="install what is missing, or name its folder with -L in CGO_LDFLAGS; the link needs $rocksdb_libraries"
+  elif [ "$(uname -s)" = Darwin ]; then
+    remedy=$homebrew_remedy
+  elif is_debian; then
+    remedy="apt-get install $packages"
+  else
+    remedy="install a C++ compiler, RocksDB with its headers, and the zstd, lz4, zlib and snappy libraries; CGO_CFLAGS and CGO_LDFLAGS can name their folders"
+  fi
+}
+
+# install_rocksdb installs Debian's or Ubuntu's RocksDB. On failure, it sets $why and $remedy.
+install_rocksdb() {
+  local offered
+  explain_link
+  is_debian || return 1
+  become_root || { why="$why, and only root can install software"; return 1; }
+  # Check which version apt offers before installing: a RocksDB without a binding would be of no use.
+  apt_update || { why="apt-get update failed (see above)"; return 1; }
+  offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/.*Candidate: \([0-9][0-9.]*\).*/\1/p')
+  [ -n "$offered" ] || {
+    why="apt offers no librocksdb-dev"
+    remedy="add a source that has it, which on Ubuntu is: add-apt-repository universe"
+    return 1
+  }
+  rocksdb_row "$offered" >/dev/null || {
+    why="this Linux release has RocksDB $offered, but there are Go bindings only for $(rocksdb_versions)"
+    remedy=$other_version_remedy
+    return 1
+  }
+  # shellcheck disable=SC2086 # $packages must be split into words
+  apt_install $packages || { why="apt-get could not install $packages (see above)"; return 1; }
+  rocksdb_links || { explain_link; return 1; }
+}
+
 # find_rocksdb finds the RocksDB library, or installs the library where possible. It sets $found to
 # the version, and $row to the version's row in the table of Go bindings. If it fails, it sets $why to the
 # reason, and $remedy to what to do.
 find_rocksdb() {
-  local offered
-  why="" remedy="install a C++ compiler and RocksDB $(rocksdb_versions) with its headers (CGO_CFLAGS and CGO_LDFLAGS name its folders), and the zstd, lz4, zlib and snappy libraries"
-  if ! rocksdb_links; then
-    is_debian || { why="RocksDB's library or a C++ compiler is missing"; return 1; }
-    remedy="apt-get install $packages"
-    become_root || { why="RocksDB's library or a C++ compiler is missing, and only root can install software"; return 1; }
-    # Check which version apt offers before installing: a RocksDB without a binding would be of no use.
-    apt_update || { why="apt-get update failed (see above)"; return 1; }
-    offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/.*Candidate: \([0-9][0-9.]*\).*/\1/p')
-    [ -n "$offered" ] || { why="this Linux release has no librocksdb-dev"; return 1; }
-    rocksdb_row "$offered" >/dev/null || {
-      why="this Linux release has RocksDB $offered, but there are Go bindings only for $(rocksdb_versions)"
-      remedy="install one of those from source, and name it with CGO_CFLAGS and CGO_LDFLAGS"
-      return 1
-    }
-    # shellcheck disable=SC2086 # $packages must be split into words
-    apt_install $packages || { why="apt-get could not install $packages (see above)"; return 1; }
-    rocksdb_links || {
-      why="a program does not link with RocksDB $offered"
-      remedy="install what this command reports as missing: echo 'int main(void) { return 0; }' | cc -xc - -o /dev/null $rocksdb_libraries"
-      return 1
-    }
-  fi
-  found=$(rocksdb_found) || { why="RocksDB's headers or a C++ compiler are missing"; return 1; }
-  row=$(rocksdb_row "$found") || { why="RocksDB is $found, but there are Go bindings only for $(rocksdb_versions)"; return 1; }
+  rocksdb_links || install_rocksdb || return 1
+  found=$(rocksdb_found) || {
+    why="RocksDB is installed, but the C++ compiler, $(go env CXX), is missing or does not find its headers"
+    remedy="install a C++ compiler, or name one in CXX"
+    return 1
+  }
+  row=$(rocksdb_row "$found") || {
+    why="RocksDB is $found, but there are Go bindings only for $(rocksdb_versions)"
+    remedy=$other_version_remedy
+    return 1
+  }
 }
 
 # use_rocksdb finds RocksDB, writes the stamp, and checks that a Go program links with RocksDB. On
@@ -120,7 +150,12 @@ find_rocksdb() {
 use_rocksdb() {
   local tag modfile=""
   [ -z "$no_cgo" ] || { why="CGO_ENABLED is 0" remedy="unset it"; return 1; }
-  [ "$(uname -s)" = Linux ] || [ "$store" = rocksdb ] || { why="by default, the build looks for RocksDB only on Linux" remedy="set STORE=rocksdb to look for it here, too"; return 1; }
+  if [ "$(uname -s)" != Linux ] && [ "$store" != rocksdb ]; then
+    why="by default, the build looks for RocksDB only on Linux"
+    remedy="set STORE=rocksdb to look for it here, too"
+    [ "$(uname -s)" != Darwin ] || remedy=$homebrew_remedy
+    return 1
+  fi
   find_rocksdb || return 1
   tag=$(cut -d ' ' -f 2 <<<"$row")
   if [ "$tag" != "$(rocksdb_in_go_mod)" ]; then
@@ -128,13 +163,18 @@ use_rocksdb() {
     rocksdb_modfile "$row" dist
   fi
   write_stamp store=rocksdb "rocksdb=$found" "grocksdb=$tag" "modfile=$modfile"
-  rocksdb_fits || {
-    rm -f $stamp
-    why="the Go binding, grocksdb $tag, does not link with RocksDB $found (see above)"
-    remedy="install RocksDB $(rocksdb_versions)"
-    return 1
-  }
-  say "RocksDB $found${modfile:+ (grocksdb $tag)}, $(go env GOVERSION)"
+  if rocksdb_fits; then
+    say "RocksDB $found${modfile:+ (grocksdb $tag)}, $(go env GOVERSION)"
+    return 0
+  elif rocksdb_fetched; then
+    why="RocksDB $found is installed, but the Go binding, grocksdb $tag, does not build with it (see above)"
+    remedy="if the errors name RocksDB's functions, install RocksDB ${row%% *}, which that binding fits, and name its folders in CGO_CFLAGS and CGO_LDFLAGS"
+  else
+    why="RocksDB $found is installed, but its Go binding, grocksdb $tag, cannot be fetched (see above)"
+    remedy="check the network and GOPROXY"
+  fi
+  rm -f $stamp
+  return 1
 }
 
 # The function "asked" prints the settings that the stamp depends on: STORE, and the cgo and compiler settings.

@@ -7,19 +7,21 @@ rocksdb_libraries="-lrocksdb -pthread -lstdc++ -ldl -lm -lzstd -llz4 -lz -lsnapp
 
 # rocksdb_found prints the version of RocksDB that a program would be compiled with. It fails if there is no RocksDB.
 rocksdb_found() {
-  local flags header
-  flags="${CGO_CFLAGS:-} $(pkg-config --cflags rocksdb 2>/dev/null || true)"
+  local header
   # shellcheck disable=SC2086 # the flags must be split into words
   header=$(printf '#include <rocksdb/version.h>\nROCKSDB_MAJOR.ROCKSDB_MINOR.ROCKSDB_PATCH\n' |
-    $(go env CXX) $flags -E -P -xc++ - 2>/dev/null) || return 1
+    $(go env CXX) ${CGO_CFLAGS:-} -E -P -xc++ - 2>/dev/null) || return 1
   tail -1 <<<"$header" | tr -d ' '
 }
 
 # rocksdb_links reports whether a C program that uses RocksDB can be linked.
-rocksdb_links() {
+rocksdb_links() { rocksdb_link 2>/dev/null; }
+
+# rocksdb_link links that program, and lets the compiler print its errors.
+rocksdb_link() {
   # shellcheck disable=SC2086 # the flags must be split into words
   printf '#include <rocksdb/c.h>\nint main(void) { return rocksdb_options_create() == 0; }\n' |
-    $(go env CC) -xc - -o /dev/null ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-} $rocksdb_libraries 2>/dev/null
+    $(go env CC) -xc - -o /dev/null ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-} $rocksdb_libraries
 }
 
 # rocksdb_row VERSION prints the row of rocksdb.txt for that version of RocksDB. It fails if no row applies.
@@ -30,9 +32,9 @@ rocksdb_row() {
     END { if (row == "") { exit 1 }; print row }' $rocksdb_table
 }
 
-# rocksdb_versions prints the versions that rocksdb.txt supports, as text for a message: "7.8+, 8.9+" and so on.
+# rocksdb_versions prints the versions that rocksdb.txt supports, as text for a message: "7.8 to 7.x" and so on.
 rocksdb_versions() {
-  awk '/^[0-9]/ { split($1, r, "."); if (!(r[1] in seen)) { seen[r[1]] = 1; list = list ", " $1 "+" } }
+  awk '/^[0-9]/ { split($1, r, "."); if (!(r[1] in seen)) { seen[r[1]] = 1; list = list ", " $1 " to " r[1] ".x" } }
     END { print substr(list, 3) }' $rocksdb_table
 }
 
@@ -54,6 +56,9 @@ rocksdb_modfile() {
 
 # rocksdb_in_go_mod prints the tag of grocksdb in go.mod.
 rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p' go.mod; }
+
+# rocksdb_fetched reports whether Go has the sources of the binding that go.sh would use, or can fetch them.
+rocksdb_fetched() { scripts/build/go.sh go list github.com/linxGnu/grocksdb >/dev/null 2>&1; }
 
 # rocksdb_fits reports whether a Go program links with the binding that go.sh would use. Each version of the
 # binding calls every function of one version of RocksDB. A newer RocksDB may lack some of these functions, and linking
