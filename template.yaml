@@ -8,6 +8,7 @@
 #
 # A plain "sam deploy" or "sam local" does not read this file, but dist/videos.yaml, as samconfig.toml says. Each build
 # generates that copy, for one architecture and without the marked parts below, so build after you edit this file.
+# A build of a single other function, as in "sam build Hello", does not generate it.
 AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: Takes likes over HTTP and puts each durably into Kafka.
@@ -414,7 +415,7 @@ Resources:
       Architectures: [!Ref Architecture]
       MemorySize: !Ref MemorySize
       Timeout: !Ref Timeout
-      Role: !GetAtt Role.Arn
+      Role: !GetAtt Role.Arn # give the function further rights there: SAM ignores Policies beside a Role
       LoggingConfig:
         LogGroup: !Ref Log
         LogFormat: JSON

@@ -3,6 +3,7 @@
 scripts/run/sam.sh python deploy/lambda/additions_test.py
 """
 
+import contextlib
 import json
 import re
 import socket
@@ -11,10 +12,12 @@ import unittest
 import urllib.request
 import zipfile
 
-from build_test import ELF_MACHINES, FLAGS, OTHER, OWN, PACKAGE, PREPARE, Checkout
-from template_test import ROOT
+from build_test import ELF_MACHINES, FLAGS, OTHER, OWN, PACKAGE, PREPARE, Checkout, slow
+from samcli.yamlhelper import yaml_parse
+from template_test import ROOT, Stack
 
-SAM_EXAMPLE, SERVERLESS_EXAMPLE = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/reference/aws.md").read_text())
+MANUAL = (ROOT / "docs/reference/aws.md").read_text()
+SAM_EXAMPLE, SERVERLESS_EXAMPLE, POLICY_EXAMPLE = re.findall(r"(?s)```yaml\n(.*?)```", MANUAL)
 
 FILES = {
     "hello/index.js": "exports.handler = async () => ({ statusCode: 200, body: require('greeting') });",
@@ -93,6 +96,10 @@ class Extended(Checkout):
 
 
 class Sam(Extended):
+    def check_hello(self, template):
+        code = self.uploaded(template["Resources"]["Hello"]["Properties"]["CodeUri"])
+        self.assertIn("node_modules/greeting/index.js", code.namelist())
+
     def check_upload(self, line):
         template, code, architecture = self.deploy(f"{line} --parameter-overrides Color=blue")
         properties = {name: each["Properties"] for name, each in template["Resources"].items()}
@@ -106,6 +113,24 @@ class Sam(Extended):
         self.assertEqual(self.aws.sent["Color"], "blue")
         return properties["VideosFunction"]
 
+    def test_the_function_of_the_manual_ships(self):
+        self.add("template.yaml", "Resources:", SAM_EXAMPLE)
+        template, _, _ = self.deploy("sam build && sam deploy")
+        self.check_hello(template)
+
+    def test_rights_beside_the_role_get_a_warning_with_a_remedy(self):
+        self.add("template.yaml", "Resources:", "  Table: {Type: AWS::Serverless::SimpleTable}")
+        with_table = (self.folder / "template.yaml").read_text()
+        self.add("template.yaml", "      Role:", "      Policies: [DynamoDBReadPolicy: {TableName: !Ref Table}]")
+        role = re.search(r"warning: .* of the resource (\w+)", self.sh("make build-lambda"))[1]
+        self.assertNotIn("dynamodb:GetItem", Stack(self.folder / "dist/videos.yaml").allowed())
+
+        self.write("template.yaml", with_table)
+        self.add("template.yaml", f"  {role}:\n(.*\n)*?      Policies:", POLICY_EXAMPLE)
+        self.assertNotIn("warning", self.sh("make build-lambda"))
+        self.assertIn("dynamodb:GetItem", Stack(self.folder / "dist/videos.yaml").allowed())
+
+    @slow
     def test_each_addition_ships_as_its_own(self):
         self.add("template.yaml", "Resources:", SAM_RESOURCES)
         self.add("template.yaml", "Parameters:", "  Color: {Type: String, Default: red}")
@@ -117,13 +142,32 @@ class Sam(Extended):
         self.check_upload("sam deploy --config-env prod")
         self.check_upload(f"rm -r .aws-sam && {PREPARE} && sam deploy")
 
+    @slow
     def test_a_build_of_the_copy_is_refused_with_a_remedy(self):
         self.add("template.yaml", "Resources:", SAM_EXAMPLE)
         refusal = self.sh("make build-lambda && sam build -t dist/videos.yaml", succeeds=False)
-        remedy = re.search("run (sam build -t .*)", refusal)[1]
+        remedy = re.search("run (sam build -t [^,]*)", refusal)[1]
         template, _, _ = self.deploy(f"{remedy} --build-dir elsewhere && sam deploy")
-        self.assertIn("index.js", self.uploaded(template["Resources"]["Hello"]["Properties"]["CodeUri"]).namelist())
+        self.check_hello(template)
 
+    @slow
+    def test_a_sync_of_the_copy_is_refused_with_a_remedy(self):
+        self.add("template.yaml", "Resources:", SAM_EXAMPLE)
+        flags = "--stack-name likes --parameter-overrides KafkaBrokers=broker.example:9092"
+        refusal = self.sh(f"sam build && echo y | sam sync {flags}", succeeds=False)
+        remedy = re.search("sam sync -t .*", refusal)[0]
+        self.edit()
+        self.sh(f"echo y | {remedy} {flags}")
+        resources = yaml_parse(self.aws.template)["Resources"]
+        self.check_code(self.uploaded(resources["VideosFunction"]["Properties"]["CodeUri"]), "arm64")
+        self.assertIn("index.js", self.uploaded(resources["Hello"]["Properties"]["CodeUri"]).namelist())
+
+        # The sync has moved the dependencies of Hello into a layer, which a deployment would lack.
+        self.aws.created = False
+        template, _, _ = self.deploy("sam deploy")
+        self.check_hello(template)
+
+    @slow
     def test_a_nested_stack_is_refused_with_a_remedy(self):
         function = SAM_EXAMPLE.partition("      Events:")[0]
         self.write("inner.yaml", f"Transform: AWS::Serverless-2016-10-31\nResources:\n{function}")
@@ -147,6 +191,7 @@ class Serverless(Extended):
         # The framework cannot tell its own packages behind a link, and would zip them all.
         self.add("serverless.yml", "package:", '  excludeDevDependencies: false\n  patterns: ["!node_modules/**"]')
 
+    @slow
     def test_each_addition_ships_as_its_own(self):
         local = ("config/.env", "data/", "dist/")
         self.write("config/.env", "COUNTER_TOKEN_SECRET=a")
@@ -173,26 +218,46 @@ class Serverless(Extended):
         self.assertEqual(resources["SecondLambdaFunction"]["Properties"]["Environment"]["Variables"]["COLOR"], "blue")
         self.assertLessEqual({"ApiGatewayMethodHelloGet", "Queue", "Refused"}, resources.keys())
 
-    def test_each_function_runs_beside_ours(self):
-        self.write("functions/main.go", FILES["second/main.go"].replace("from Go, in ", "ours"))
+    @contextlib.contextmanager
+    def offline(self, *flags):
+        """Runs serverless offline. Yields what it has printed at its start, and a function that gets a path."""
         with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as two:
             port, other = one.getsockname()[1], two.getsockname()[1]
+
+        def get(path):
+            direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            with direct.open(f"http://127.0.0.1:{port}/dev/{path}") as answer:
+                return answer.read()
+
         command = f"node_modules/.bin/serverless offline start --host 127.0.0.1 --httpPort {port} --lambdaPort {other}"
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
-        with subprocess.Popen(command.split(), cwd=self.folder, env=self.env, **pipes) as offline:
+        with subprocess.Popen([*command.split(), *flags], cwd=self.folder, env=self.env, **pipes) as offline:
             try:
                 log = ""
                 while "Server ready" not in log:
                     line = offline.stdout.readline()
                     self.assertTrue(line, log)
                     log += line
-                self.sh(re.search("go build .*", log)[0].replace("FOLDER", "second"))
-                direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-                for path, want in {"hello": b"from Node", "second": b"from Go, in red", "whoami": b"ours"}.items():
-                    with direct.open(f"http://127.0.0.1:{port}/dev/{path}") as answer:
-                        self.assertEqual(answer.read(), want)
+                yield log, get
             finally:
                 offline.kill()
+
+    def test_each_function_runs_beside_ours(self):
+        self.write("functions/main.go", FILES["second/main.go"].replace("from Go, in ", "ours"))
+        with self.offline() as (log, get):
+            self.sh(re.search("go build .*", log)[0].replace("FOLDER", "second"))
+            for path, want in {"hello": b"from Node", "second": b"from Go, in red", "whoami": b"ours"}.items():
+                self.assertEqual(get(path), want)
+
+    @slow
+    def test_an_edit_takes_a_new_start_as_the_warning_says(self):
+        with self.offline("--reloadHandler") as (log, get):
+            self.assertRegex(log, "reloadHandler .*hello")
+            self.assertEqual(get("hello"), b"from Node")
+            self.write("hello/index.js", FILES["hello/index.js"].replace("require('greeting')", "'edited'"))
+            self.assertEqual(get("hello"), b"from Node", "the warning is needless")
+        with self.offline("--reloadHandler") as (_, get):
+            self.assertEqual(get("hello"), b"edited")
 
 
 if __name__ == "__main__":

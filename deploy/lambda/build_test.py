@@ -1,6 +1,7 @@
 """Checks what each way to build and deploy uploads:  scripts/run/sam.sh python deploy/lambda/build_test.py
 
 The tools, templates and scripts are the real ones. AWS is a mock, and the function is a Go program that prints a word.
+Each run of a tool takes seconds, so the rarer ways are tried only with SLOW_TESTS=1, which make check-platform sets.
 """
 
 import io
@@ -28,6 +29,8 @@ FLAGS = "--stack-name likes --resolve-s3 --capabilities CAPABILITY_IAM --no-exec
 BUILT = ".aws-sam/build/template.yaml"
 PREPARE = "scripts/run/sam.sh prepare"  # the last step of make start-processor
 PACKAGE = "node_modules/.bin/serverless package --param kafkaBrokers=broker.example:9092"
+SLOW_TESTS = bool(os.environ.get("SLOW_TESTS"))
+slow = unittest.skipUnless(SLOW_TESTS, "needs SLOW_TESTS=1")
 
 # The defaults of two releases, of which users may have a copy.
 GLOBAL = 'version = 0.1\n[default.global.parameters]\ntemplate_file = "dist/videos.yaml"\n'
@@ -35,8 +38,12 @@ BUILD = '[default.build.parameters]\ntemplate_file = "scripts/build/sam/template
 CONFIGS = {"own.toml": "version = 0.1\n", "83df2219.toml": GLOBAL, "3c626850.toml": GLOBAL + BUILD}
 
 # Each case has the commands before an edit, those after it, the deployment, and the architecture that it asks for.
-CASES = [
+USUAL_CASES = [
     ("", "sam build", "sam deploy", OWN),
+    ("sam build", f"make build-lambda ARCH={OTHER}", "sam deploy", OTHER),
+    ("", "make build-lambda", "sam deploy --config-env prod", "arm64"),
+]
+RARE_CASES = [
     ("sam build", "sam build", f"sam deploy -t {BUILT}", "arm64"),
     ("", "sam build", "cd .aws-sam/build && sam deploy", "arm64"),
     ("make build-lambda", "sam build -t template.yaml", "sam deploy", OWN),
@@ -45,11 +52,9 @@ CASES = [
     ("", "sam build --config-file own.toml", "sam deploy --config-file own.toml", "arm64"),
     ("sam build --cached && sam build --cached", "sam build --cached --parallel", f"sam deploy -t {BUILT}", "arm64"),
     ("", "sam build", "sam deploy --config-env prod --parameter-overrides Architecture=x86_64", "x86_64"),
-    ("", "make build-lambda", "sam deploy --config-env prod", "arm64"),
     ("sam build", "make build-lambda", "sam deploy --config-env prod", "arm64"),
     # The command lines of the releases.
     ("", PREPARE, "sam deploy -t template.yaml", "arm64"),
-    ("sam build", f"make build-lambda ARCH={OTHER}", "sam deploy", OTHER),
     (f"make build-lambda ARCH={OTHER} VERSIONS=on", "sam build", "sam deploy", OTHER),
     ("make build-lambda", "sam build -t dist/videos.yaml", f"sam deploy -t {BUILT}", OWN),
     ("make build-lambda", "sam build --config-file 83df2219.toml", "sam deploy --config-file 83df2219.toml", OWN),
@@ -131,8 +136,15 @@ class Sam(Checkout):
             self.assertEqual(Stack(self.folder / name).function()["Architectures"], [architecture])
 
     def test_a_build_and_a_deployment_ship_the_latest_edit(self):
+        self.check_cases(USUAL_CASES)
+
+    @slow
+    def test_rarer_commands_ship_the_latest_edit(self):
+        self.check_cases(RARE_CASES)
+
+    def check_cases(self, cases):
         resources = yaml_parse((ROOT / "template.yaml").read_text())["Resources"].keys()
-        for before, after, deployment, want in CASES:
+        for before, after, deployment, want in cases:
             with self.subTest(before=before, after=after, deployment=deployment):
                 self.sh("rm -rf dist .aws-sam")
                 if before:
@@ -154,11 +166,13 @@ class Sam(Checkout):
         self.sh("sam build")
         self.assertEqual(self.sh(".aws-sam/build/VideosFunction/bootstrap"), self.word)
 
+    @slow
     def test_make_leaves_no_outdated_template(self):
         self.sh("sam build && echo '  Added: {Value: a}' >>template.yaml && make build-lambda")
         template, _, _ = self.deploy("sam deploy --config-env prod")
         self.assertIn("Added", template["Outputs"])
 
+    @slow
     def test_the_function_finds_a_file_that_is_saved_after_make(self):
         program = 'package main\nimport "os"\nfunc main() { b, _ := os.ReadFile("ca.pem"); print(string(b)) }'
         (self.folder / "functions/main.go").write_text(program)
@@ -167,12 +181,14 @@ class Sam(Checkout):
         code.extractall(self.folder / "task")
         self.assertEqual(self.sh("chmod +x task/bootstrap* && task/bootstrap"), "new\n")
 
+    @slow
     def test_the_generated_template_keeps_a_build_that_cannot_be_repeated(self):
         for special in "make build-lambda VERSION=v1", "make build-lambda && rm -r scripts functions":
             self.sh(special)
             self.assertIn("as it is", self.sh("sam build -t dist/videos.yaml"))
             self.sh("cmp dist/videos/bootstrap .aws-sam/build/VideosFunction/bootstrap")
 
+    @slow
     def test_a_stack_of_another_architecture_is_refused_with_a_remedy(self):
         self.aws.deployed = {"Architecture": OTHER}
         template, _, architecture = self.deploy("sam build && sam deploy")
@@ -185,6 +201,7 @@ class Sam(Checkout):
         self.assertIn(architecture, template["Parameters"]["Architecture"]["AllowedValues"])
         self.check_code(code, OTHER)
 
+    @slow
     def test_ready_instances_and_a_canary_go_only_on_request(self):
         def stack(line):
             self.deploy(line)
@@ -228,6 +245,7 @@ class Serverless(Checkout):
                 self.check_code(code, architecture)
         self.assertEqual((self.folder / "dist/videos/bootstrap").read_bytes()[18], ELF_MACHINES[OWN])
 
+    @slow
     def test_a_job_that_exports_its_commit_packs_each_edit(self):
         for commit in "ab":
             self.edit()
@@ -235,6 +253,7 @@ class Serverless(Checkout):
         with zipfile.ZipFile(self.folder / "dist/videos.zip") as code:
             self.check_code(code, "arm64")
 
+    @slow
     def test_a_zip_that_a_build_would_not_repeat_is_kept_with_a_warning(self):
         for special in (
             "make build-lambda ARCH=arm64 VERSION=v1",

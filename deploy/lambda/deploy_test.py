@@ -21,6 +21,18 @@ BUCKET_STACK = {
     "Outputs": [{"OutputKey": "SourceBucket", "OutputValue": "bucket"}],
 }
 
+# The event with which the stack is complete.
+CREATED = {
+    "EventId": "1",
+    "StackId": "likes",
+    "StackName": "likes",
+    "LogicalResourceId": "likes",
+    "PhysicalResourceId": "likes",
+    "ResourceType": "AWS::CloudFormation::Stack",
+    "ResourceStatus": "CREATE_COMPLETE",
+    "Timestamp": "2026-01-01T00:00:00Z",
+}
+
 
 def xml(value):
     if isinstance(value, list):
@@ -58,6 +70,8 @@ class Aws(http.server.BaseHTTPRequestHandler):
         result = {}
         if action == "DescribeStacks" and form["StackName"] != "likes":
             result = {"Stacks": [BUCKET_STACK]}
+        elif action == "DescribeStacks" and self.server.created:
+            result = {"Stacks": [{"StackStatus": "CREATE_COMPLETE"}]}
         elif action == "DescribeStacks" and deployed:
             result = {"Stacks": [{"StackStatus": "UPDATE_COMPLETE"}]}
         elif action == "DescribeStacks":
@@ -66,6 +80,12 @@ class Aws(http.server.BaseHTTPRequestHandler):
             return
         elif action == "GetTemplateSummary":
             result = {"Parameters": [{"ParameterKey": name} for name in deployed]}
+        elif action == "CreateStack":  # only sam sync does without a change set
+            self.note_parameters(form)
+            self.server.template = self.server.uploads[form["TemplateURL"].rpartition("/")[2]].decode()
+            self.server.created = True
+        elif action == "DescribeStackEvents":
+            result = {"StackEvents": [CREATED]}
         elif action == "CreateChangeSet":
             self.note_parameters(form)
             self.server.template = self.server.uploads[form["TemplateURL"].rpartition("/")[2]].decode()
@@ -92,6 +112,7 @@ def mock_aws(test, deployed):
     """Serves Aws until the test ends. Returns the server, and an environment that leads sam there."""
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Aws)
     server.deployed = deployed
+    server.created = False
     server.sent = {}
     server.uploads = {}
     threading.Thread(target=server.serve_forever, args=[0.05]).start()

@@ -15,8 +15,11 @@ const { Pool, pools } = require('./pool');
 const settings = /^(COUNTER_|KAFKA_|VIDEO_|VIEWER_|LIKES_|MODE$|LOG_LEVEL$)/;
 
 module.exports = class Offline {
-  constructor(serverless, _options, { log }) {
-    const prepare = () => this.prepare(serverless, log);
+  constructor(serverless, options, { log }) {
+    const prepare = () => {
+      this.prepare(serverless, log);
+      this.warnOfReload(serverless, options, log);
+    };
     this.hooks = {
       'before:offline:start:init': prepare,
       'before:offline:start': prepare,
@@ -58,5 +61,16 @@ module.exports = class Offline {
     // and log two lines about that, before it gets SIGTERM.
     service.custom ??= {};
     service.custom['serverless-offline'] = { ...service.custom['serverless-offline'], useInProcess: true };
+  }
+
+  // warnOfReload warns if the option reloadHandler is set. The main thread keeps the modules that it has loaded, and
+  // the pools keep their bootstraps. Call prepare first, which gives each bootstrap the runtime of Node.js.
+  warnOfReload({ service }, options, log) {
+    if (!(options.reloadHandler ?? service.custom['serverless-offline'].reloadHandler)) return;
+    const kept = Object.entries(service.functions)
+      .filter(([, fn]) => !fn.image && (fn.runtime ?? service.provider.runtime ?? '').startsWith('nodejs'))
+      .map(([name]) => name);
+    if (kept.length === 0) return;
+    log.warning(`reloadHandler has no effect on ${kept.join(', ')}: after an edit, stop serverless offline and start it again`);
   }
 };

@@ -24,7 +24,10 @@ case $architecture in
 esac
 folder=${2:-dist/videos}
 sam_folder=.aws-sam/build
-[[ ${ARTIFACTS_DIR:-} != */VideosFunction ]] || sam_folder=${ARTIFACTS_DIR%/*} # follows sam build --build-dir
+case ${ARTIFACTS_DIR:-} in
+  */.aws-sam/auto-dependency-layer/VideosFunction) ;; # there, sam sync leaves functions without their dependencies
+  */VideosFunction) sam_folder=${ARTIFACTS_DIR%/*} ;; # follows sam build --build-dir
+esac
 
 case ${VERSIONS:-off} in
   on) versions=true ;;

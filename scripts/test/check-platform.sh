@@ -11,13 +11,17 @@
 #   types       decodes deploy/kubernetes strictly into the Go types of Kubernetes. It compiles these types once
 #   zones       checks that the programs embed the newest rules of time zones
 #   apiserver   applies deploy/kubernetes to a real Kubernetes API server on loopback. It runs only if it is named
+# If steps are named, sam leaves out the rarer ways to build and deploy, unless SLOW_TESTS=1 is set.
 # All steps run, even if one fails. The exit status shows whether any step failed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
 export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
 
-[ $# -gt 0 ] || set -- sam checkov serverless viewers compose kubernetes types zones
+if [ $# = 0 ]; then
+  set -- sam checkov serverless viewers compose kubernetes types zones
+  export SLOW_TESTS=1
+fi
 
 # The function risks runs checkov. The version is pinned, because the rules differ between versions.
 risks() {

@@ -85,7 +85,7 @@ func (b build) relocateResource(template *yaml.Node, name string, resource *yaml
 		target = b.fromCopy(filepath.Join(b.samFolder, name))
 		properties.Style = 0 // a comment needs the end of a line
 		target.LineComment = builtBySAM
-		note = name + " is taken from the last sam build: after you add or change it, run sam build"
+		note = name + " is taken from the last sam build: after you add or change it, run sam build, and name no function"
 	}
 	set(properties, key, target)
 	return note

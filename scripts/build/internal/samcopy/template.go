@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -49,7 +50,7 @@ func (b build) copyTemplate(source []byte) (text []byte, notes []string, err err
 		return nil, nil, err
 	}
 
-	notes = append(unlistedParameters(original), b.relocate(template)...)
+	notes = slices.Concat(unlistedParameters(original), ignoredRights(original), b.relocate(template))
 	b.pinArchitecture(get(template, "Parameters", "Architecture"))
 	declares := func(parameter string) bool { return !get(template, "Parameters", parameter).IsZero() }
 	if b.version != "" {
