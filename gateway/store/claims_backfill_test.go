@@ -218,3 +218,36 @@ func TestBackfillOfAnErasedVideo(t *testing.T) {
 		}
 	})
 }
+
+// A gateway without a folder reads the file at each start. Until then, only its totals are fresh.
+func TestSumsAreStaleUntilTheFileIsRead(t *testing.T) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0)
+		file := w.oldTable()
+		w.g.stop()
+		w.handOver(file)
+		// The gateway waits for the last of the longest windows, which is published a little after its end.
+		time.Sleep(time.Until(time.Now().Truncate(lengthOf(2)).Add(lengthOf(2))))
+		w.work()
+		w.g = startGateway(&w.fleet, w.dir, nil)
+		time.Sleep(time.Second)
+		totalsCameFirst := false
+		for range 200 {
+			w.work()
+			time.Sleep(100 * time.Millisecond)
+			sum, ranking := w.g.get(pastPath), w.g.get("/videos/trending?to=1999-12-01")
+			if !sum.Stale && sum.Likes != pastLikes || !ranking.Stale && added(ranking.Videos, owl) != pastLikes {
+				t.Fatalf("a fresh answer lacks likes: %+v, %+v", sum, ranking)
+			}
+			if !sum.Stale && !ranking.Stale {
+				if !totalsCameFirst {
+					t.Error("the totals have waited for the file")
+				}
+				return
+			}
+			totalsCameFirst = totalsCameFirst || !w.g.get(totalsPath).Stale
+		}
+		t.Error("the sums stay stale")
+	})
+}

@@ -67,6 +67,7 @@ type gateway struct {
 	stop      func()
 }
 
+// startGateway starts a gateway. Without a disk, it keeps all in memory, as in standalone.
 func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	listener := sockettest.Listen()
 	g := &gateway{T: f.T, http: listener.HTTP(), metrics: prometheus.NewRegistry()}
@@ -77,7 +78,9 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	cfg := server.Config{Listener: listener, Brokers: f.kafka.ListenAddrs(), Kafka: f.kafka.ClientOptions(), Pane: pane,
 		Group: testGroup, HistoryBytes: 64 << 20, Metrics: g.metrics, Log: log}
 	g.folder = folder.New(folder.Config{Dir: dir, Log: log, Capacity: kv.Capacity{KeepsDays: true}, Open: open})
-	cfg.Store = g.folder
+	if disk != nil {
+		cfg.Store = g.folder
+	}
 	cfg.BackfillDir = dir
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

@@ -69,6 +69,7 @@ type Monitor struct {
 	history  historyJudge
 	receipts receipts
 	failure  error // why Kafka did not answer
+	fileDue  bool  // the history lacks the likes in the file of a backfill
 }
 
 // New returns a Monitor that knows nothing yet.
@@ -86,6 +87,10 @@ func (m *Monitor) update(change func()) {
 	now := time.Now()
 	counts := m.counts.state(now)
 	history := m.history.state(counts)
+	if m.fileDue && !history.Stale {
+		history.Stale = true
+		history.Reason = status.GatewayBehind
+	}
 	if !history.AsOf.IsZero() {
 		history.AsOf = m.cfg.Settle(history.AsOf)
 	}
@@ -106,6 +111,11 @@ func (m *Monitor) Forget() {
 // ForgetHistory takes back what was said of the history. Progress must already describe the one that replaces it.
 func (m *Monitor) ForgetHistory() {
 	m.update(func() { m.history = historyJudge{pane: m.cfg.Pane} })
+}
+
+// SetFileDue notes whether the file of a backfill is still to be read. The history is stale meanwhile.
+func (m *Monitor) SetFileDue(due bool) {
+	m.update(func() { m.fileDue = due })
 }
 
 // Includes reports whether the counts are known to include a viewer's write.

@@ -48,6 +48,7 @@ type Config struct {
 	NoHistory bool
 	Status    *status.Publisher
 	Log       *slog.Logger
+	SetDue    func(bool) // is told whether there is a file that has been neither taken nor refused
 
 	// InTurn runs work in the goroutine that changes the history, once that has all old counts from Kafka and can be
 	// saved. Only such work may use Counts and Save.
@@ -67,15 +68,18 @@ func (c *Config) has(file fs.FileInfo) bool {
 // Watch takes each file that appears, until ctx is done.
 func Watch(ctx context.Context, cfg Config) {
 	var taken fs.FileInfo
-	for wait.Sleep(ctx, lookEvery) {
+	for ctx.Err() == nil { // the first look comes before any sum is called fresh
 		file, err := os.Stat(cfg.path())
+		due := err == nil && !cfg.has(taken)
+		cfg.SetDue(due)
 		if err != nil {
 			taken = nil
-		} else if !cfg.has(taken) && (cfg.Folder == nil || cfg.Folder.IsOpen()) {
+		} else if due && (cfg.Folder == nil || cfg.Folder.IsOpen()) {
 			j := &job{Config: cfg, file: file}
 			j.supervise(ctx)
 			taken = file
 		}
+		wait.Sleep(ctx, lookEvery)
 	}
 }
 
@@ -128,6 +132,7 @@ func (j *job) supervise(ctx context.Context) {
 	}
 	// A file that has changed since its refusal was still being copied, and is taken anew.
 	if r := j.report.Load(); r.Done && (r.Refusal == "" || j.has(j.file)) {
+		j.SetDue(false) // before the command reports its result
 		j.finish(r)
 	}
 }

@@ -15,7 +15,8 @@ const pastWithin = 100 * time.Millisecond
 // watchPast takes the files of "counter backfill", until ctx is done.
 func (t *Tail) watchPast(ctx context.Context) {
 	cfg := past.Config{Dir: t.cfg.BackfillDir, Pane: t.cfg.Pane, NoHistory: t.cfg.HistoryBytes == 0,
-		Status: t.cfg.Status, Log: t.cfg.Log, InTurn: t.inTurn, Counts: t.Counts(), Save: t.saveNow}
+		Status: t.cfg.Status, Log: t.cfg.Log, InTurn: t.inTurn, Counts: t.Counts(), Save: t.saveNow,
+		SetDue: t.monitor.SetFileDue}
 	if t.cfg.Disk != nil {
 		cfg.Folder, _ = t.cfg.Disk.Store.(past.Folder)
 	}
