@@ -13,6 +13,7 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
@@ -97,6 +98,34 @@ func TestFinalCountsGiveWay(t *testing.T) {
 		w.staysLive(f, time.Minute)
 		if got, s := siteLikes(f, start), f.HistoryState(); got != videos || s.Stale || !f.Status().HistoryRead.Equal(f.State().AsOf) {
 			t.Errorf("in the end: %d likes in the state %+v, want %d, and read up to %+v", got, s, videos, f.State())
+		}
+	})
+}
+
+// Erasures in the history take turns with running counts, and all of them end.
+func TestErasuresGiveWay(t *testing.T) {
+	inWorld(t, func(w *world) {
+		const videos = 100
+		disk := &slowDisk{Store: kvtest.New(), read: 20 * time.Millisecond}
+		w.history, w.store = 1<<30, disk
+		w.create()
+		start := w.closeWindow(videos)
+		f, stop := w.feed()
+		defer stop()
+		time.Sleep(10 * time.Second)
+		if got := siteLikes(f, start); got != videos {
+			t.Fatalf("%d likes before the erasures, want %d", got, videos)
+		}
+		var records []*kgo.Record
+		for i := range videos {
+			for _, topic := range append(w.topics.Aggregations[:], w.topics.Live) {
+				records = append(records, tombstone(topic, likes.VideoID(fmt.Sprint(i)), start.Add(pane)))
+			}
+		}
+		kafkatest.Produce(w.T, w.client, records...)
+		w.staysLive(f, 20*time.Second)
+		if got := siteLikes(f, start); got != 0 {
+			t.Errorf("%d likes are left", got)
 		}
 	})
 }

@@ -19,6 +19,8 @@ import (
 
 var likedVideos = flag.Int("liked", 100_000, "the videos that are liked in each minute of BenchmarkAgedHistory")
 
+var oldLikes = flag.Int("old-likes", 100_000, "the likes in the ten years of BenchmarkErasure")
+
 // cpuTime includes the store's flushes and compactions.
 func cpuTime(b *testing.B) time.Duration {
 	var used syscall.Rusage
@@ -70,27 +72,29 @@ func (y *year) publish(ids []likes.VideoID, minute int) (counts int) {
 	return counts
 }
 
+// defaultFolder opens a folder with the default settings.
+func defaultFolder(b *testing.B) *year {
+	dir := b.TempDir()
+	y := &year{t: b, cfg: folder.Config{
+		Dir: dir, Log: slog.New(slog.DiscardHandler), Capacity: kv.Capacity{KeepsDays: true, DiskBytes: 100 << 30},
+		Open: func() (folder.Store, error) { return store.Open(store.Config{Dir: dir, MemoryBytes: 43 << 20}) },
+	}}
+	y.start()
+	return y
+}
+
 // BenchmarkAgedHistory fills a period of 32 minutes in a folder with the default settings. A video's row grows with
 // each minute, so a final count is cheapest in the first.
 func BenchmarkAgedHistory(b *testing.B) {
 	const minutes = 32
 	ids := inOrderOfPublication(*likedVideos)
 	for b.Loop() {
-		dir := b.TempDir()
-		var opened *store.Store
-		y := &year{t: b, cfg: folder.Config{
-			Dir: dir, Log: slog.New(slog.DiscardHandler), Capacity: kv.Capacity{KeepsDays: true, DiskBytes: 100 << 30},
-			Open: func() (_ folder.Store, err error) {
-				opened, err = store.Open(store.Config{Dir: dir, MemoryBytes: 43 << 20})
-				return opened, err
-			},
-		}}
-		y.start()
+		y := defaultFolder(b)
 		began := cpuTime(b)
 		counts := 0
 		for minute := 1; minute <= minutes; minute++ {
 			counts += y.publish(ids, minute)
-			must(b, opened.Flush()) // as the store does once a minute
+			must(b, y.folder.Flush()) // as the store does once a minute
 			if minute == 1 {
 				b.ReportMetric(float64((cpuTime(b)-began).Microseconds())/float64(counts), "cpu-µs/first-count")
 			}
@@ -105,6 +109,73 @@ func BenchmarkAgedHistory(b *testing.B) {
 		}
 		y.checkSums(history.Site, time.Minute, slices.Repeat([]uint64{ofSite}, minutes))
 		y.checkSums(ids[0], time.Minute, slices.Repeat([]uint64{1}, minutes))
+		must(b, y.folder.Close())
+	}
+}
+
+// backfillTenYears spreads likes evenly over the ten years before firstDay. Each tenth is for the video "popular",
+// and the others are for videos with a hundred likes each.
+func (y *year) backfillTenYears(all int) {
+	const years = 10 * 365 * oneDay
+	at := func(n int) time.Time { return firstDay.Add(-years + years/time.Duration(all)*time.Duration(n)) }
+	footprint := make(history.Footprint)
+	for n := range all {
+		footprint.Add(at(n).UnixMilli(), time.Minute)
+	}
+	y.history.MakeRoom(footprint)
+	for n := range all {
+		start := at(n).Truncate(longestWindow).UnixMilli()
+		p := history.Past{Video: newcomer(1, n%(all/100)), Start: start, From: start, To: start + longestWindow.Milliseconds()}
+		if n%10 == 0 {
+			p.Video = "popular"
+		}
+		p.Panes[at(n).Minute()%likes.LongestWindow] = 1
+		_, err := y.history.AddPast(&p)
+		must(y.t, err)
+		if y.history.IsFull() {
+			y.save()
+		}
+	}
+}
+
+// BenchmarkErasure erases 200 videos with one recent like each from ten years of history, and then a video that was
+// liked throughout. Running counts wait for one tombstone at a time.
+func BenchmarkErasure(b *testing.B) {
+	const spam = 200
+	for b.Loop() {
+		y := defaultFolder(b)
+		y.history = history.New(64<<20, time.Minute, kv.DiskOf(y.folder), y.cfg.Log)
+		y.backfillTenYears(*oldLikes)
+		for n := range spam {
+			y.add(newcomer(0, n), 0, 1)
+		}
+		y.save()
+		must(b, y.folder.Flush())
+		y.history = y.history.Successor(kv.DiskOf(y.folder), &y.saved) // as after a restart
+
+		var longest time.Duration
+		erase := func(id likes.VideoID) {
+			for range likes.Windows { // each topic of final counts has a tombstone
+				began := cpuTime(b)
+				must(b, y.history.Erase(id, dayAt(1)))
+				longest = max(longest, cpuTime(b)-began)
+			}
+		}
+		began := cpuTime(b)
+		for n := range spam {
+			erase(newcomer(0, n))
+		}
+		b.ReportMetric((cpuTime(b)-began).Seconds()*1000/spam, "cpu-ms/video")
+		b.ReportMetric(longest.Seconds()*1000, "cpu-ms/longest-tombstone")
+		began = cpuTime(b)
+		erase("popular")
+		b.ReportMetric((cpuTime(b)-began).Seconds()*1000, "cpu-ms/popular-video")
+		b.ReportMetric(float64(len(y.saved.Periods)), "periods")
+
+		y.checkSums(history.Site, oneDay, []uint64{0})
+		if left, err := y.history.Sum("popular", time.Unix(0, 0), dayAt(1), dayAt(2)); left.Likes != 0 || err != nil {
+			b.Fatalf("an erased video has %+v, %v", left, err)
+		}
 		must(b, y.folder.Close())
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"time"
 
+	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
@@ -123,7 +124,7 @@ func (c *Counts) reset(s Summary) {
 // BeginFill prepares empty Counts for up to so many records, which then need fewer reads of the disk.
 func (c *Counts) BeginFill(records int64) {
 	if c.values.disk != nil {
-		c.values.written = newFilter(records)
+		c.values.written = bloom.New(records)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
@@ -35,7 +36,7 @@ type table struct {
 	// written is a Bloom filter of all videos that the store may have. It is set only while
 	// the feed fills an empty store from Kafka. Without the filter, the feed would spend most of
 	// its time looking up videos that the store does not have.
-	written *filter
+	written *bloom.Filter
 }
 
 type unsavedVideo struct {
@@ -132,7 +133,7 @@ func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
 	v, inMemory := s.videos[id]
 	switch {
 	case inMemory:
-	case t.written != nil && !t.written.has(hash):
+	case t.written != nil && !t.written.Has(hash):
 		v = new(values)
 	default:
 		if v, err = t.load(id); err != nil {
@@ -160,7 +161,7 @@ func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
 			s.copies--
 		}
 		if t.written != nil {
-			t.written.add(hash)
+			t.written.Add(hash)
 		}
 	}
 	return nil

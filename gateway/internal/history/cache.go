@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
@@ -32,6 +33,7 @@ type videoRows struct {
 	version  uint64 // that of the cache, at the last change of these rows
 	// lastID is an id after which no video has a row. It spares a backfill, whose ids ascend, most reads of the store.
 	lastID likes.VideoID
+	ids    *bloom.Filter // of the videos that have a row; nil until [cache.periodsWith] has made it
 }
 
 // replace replaces the row 'before' of a video.
@@ -46,6 +48,9 @@ func (c *cache) replace(p period, id likes.VideoID, before, after []byte) {
 	}
 	r.version = c.version.Add(1)
 	r.lastID = max(r.lastID, id)
+	if len(before) == 0 {
+		r.ids = nil
+	}
 	if _, is := r.inMemory[id]; !is {
 		c.unsaved++
 	}

@@ -21,10 +21,15 @@ type folder struct {
 	rows  map[string][]byte
 	room  kv.Capacity
 	state history.State
+	reads int // calls of Get and Scan
 }
 
-func (f *folder) Capacity() kv.Capacity          { return f.room }
-func (f *folder) Get(key []byte) ([]byte, error) { return f.rows[string(key)], nil }
+func (f *folder) Capacity() kv.Capacity { return f.room }
+
+func (f *folder) Get(key []byte) ([]byte, error) {
+	f.reads++
+	return f.rows[string(key)], nil
+}
 
 func (f *folder) Write(rows []kv.Row) error {
 	for _, r := range rows {
@@ -42,10 +47,16 @@ func (f *folder) Clear(begin, end []byte) error {
 }
 
 func (f *folder) Scan(begin, end []byte, use func(key, value []byte)) error {
-	for _, key := range slices.Sorted(maps.Keys(f.rows)) {
+	f.reads++
+	var keys []string
+	for key := range f.rows {
 		if key >= string(begin) && key < string(end) {
-			use([]byte(key), f.rows[key])
+			keys = append(keys, key)
 		}
+	}
+	slices.Sort(keys)
+	for _, key := range keys {
+		use([]byte(key), f.rows[key])
 	}
 	return nil
 }
@@ -208,5 +219,37 @@ func TestGapLeavesEarlierDays(t *testing.T) {
 	got, err := h.Sum("cat", firstDay.Add(time.Hour), firstDay.Add(day), now)
 	if err != nil || got.Likes != 1 || !got.CompleteSince.Equal(now) {
 		t.Errorf("got %+v, %v, want one like, complete since %v", got, err, now)
+	}
+}
+
+// An erasure reads about the rows that its video has. It also finds a minute whose longer windows have never come, in
+// a period that an earlier erasure has looked at.
+func TestErasureReadsFewRows(t *testing.T) {
+	const span = 200 // days, and over 700 periods
+	f := newFolder(kv.Capacity{KeepsDays: true})
+	h, end := f.open(1<<20), firstDay.Add(span*day)
+	for n := range span {
+		addToAll(h, tenMinutes("cat", firstDay.AddDate(0, 0, n), 1))
+	}
+	addToAll(h, tenMinutes("dog", firstDay, 5))
+	f.save(h)
+	h = f.open(1 << 20)
+	h.Erase("cow", end)
+	lone := firstDay.Add(50 * day)
+	add(h, 0, likes.Final{Video: "dog", Start: lone, End: lone.Add(pane), Count: 7})
+	f.save(h)
+
+	f.reads = 0
+	if err := h.Erase("dog", end); err != nil || f.reads > 50 {
+		t.Errorf("the erasure has read %d times: %v", f.reads, err)
+	}
+	f.save(h)
+	for key := range f.rows {
+		if strings.HasSuffix(key, "dog") {
+			t.Errorf("the row %q is left", key)
+		}
+	}
+	if got, err := h.Sum(history.Site, firstDay, end, end.Add(day)); err != nil || got.Likes != span {
+		t.Errorf("the site has %+v, %v, want %d likes", got, err, span)
 	}
 }

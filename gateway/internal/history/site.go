@@ -77,13 +77,16 @@ func (m *summer) addToSiteHour(hour int64, before, after closedCount) error {
 
 // eraseSiteHours prepares the erasure of a video up to an instant, where only the [Site] still has hours. A day whose
 // likes came in one hour is taken out of that hour. The hours of the video's other days no longer add up, which
-// [summer.hasSiteHours] notices.
-func (m *summer) eraseSiteHours(id likes.VideoID, until int64) error {
+// [summer.hasSiteHours] notices. The periods include all of the video's.
+func (m *summer) eraseSiteHours(id likes.VideoID, until int64, periods []period) error {
 	day, gone := m.length(days), m.rows.dropped[hours]
 	if !m.rows.keepsSiteHours || gone == 0 {
 		return nil
 	}
-	for _, p := range m.rows.periodsOf(days) {
+	for _, p := range periods {
+		if p.level != days {
+			continue
+		}
 		row, err := m.rows.row(p, id)
 		if err != nil {
 			return err
@@ -92,7 +95,7 @@ func (m *summer) eraseSiteHours(id likes.VideoID, until int64) error {
 			start := (p.number*perPeriod + int64(r.Rest[0])) * day
 			s := r.entry(days)
 			if start >= min(until, gone) {
-				return nil
+				break
 			}
 			m.siteHours = max(m.siteHours, min(start+day, gone))
 			hourOf := func(part int) int64 { return (start + int64(part)*m.length(source)) / m.length(hours) }

@@ -92,14 +92,18 @@ func (m *summer) addToSums(id likes.VideoID, n int64, c closedCount, old *closed
 
 // erase deletes the counts of a video in windows that have ended by the given instant, in ms.
 func (m *summer) erase(id likes.VideoID, until int64) error {
-	if err := m.eraseSiteHours(id, until); err != nil {
+	periods, err := m.rows.periodsWith(id)
+	if err != nil {
+		return err
+	}
+	if err := m.eraseSiteHours(id, until, periods); err != nil {
 		return err
 	}
 	longer := until // in the seam, a longer window that is still open may have erased panes, so it is summed anew
 	if start := until - until%m.length(source); start < until && m.inSeam(start) {
 		longer = start + m.length(source)
 	}
-	for p := range m.rows.periods {
+	for _, p := range periods {
 		end := longer
 		if p.level == 0 {
 			end = until

@@ -1,6 +1,8 @@
 package tail
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/offsets"
@@ -37,10 +39,13 @@ func (b *backlog) add(p kgo.FetchTopicPartition) {
 	}
 }
 
-// next removes and returns the next few records.
+// next removes and returns the next few records. They end with the first tombstone, which may cost a whole turn.
 func (b *backlog) next() batch {
 	first := b.batches[0]
 	n := min(len(first.records), turnStep)
+	if i := slices.IndexFunc(first.records[:n], func(r *kgo.Record) bool { return r.Value == nil }); i >= 0 {
+		n = i + 1
+	}
 	b.records -= n
 	b.batches[0].records = first.records[n:]
 	if n == len(first.records) {

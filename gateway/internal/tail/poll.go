@@ -138,6 +138,9 @@ func (t *Tail) take(b batch) error {
 	u := toCounts | toHistory
 	if t.cursor.phase == live {
 		u |= toAudience
+		if b.at.Topic == t.cfg.Topics.Live {
+			u |= sparesHistory // an erasure has tombstones among the final counts too, which wait for their turn
+		}
 	}
 	if b.at.Topic != t.cfg.Topics.Live {
 		if b.followsExpired(t.cursor.next[b.at]) {

@@ -1,0 +1,53 @@
+package history
+
+import (
+	"hash/maphash"
+
+	"distributed-counter/gateway/internal/bloom"
+	"distributed-counter/likes"
+)
+
+// Years of history have thousands of periods, and most videos have rows in few of them. So erasures give each period a
+// Bloom filter of its videos, in memory. These sizes are estimated bytes of rows.
+const (
+	indexedAtOnce = 4 << 20 // by one erasure, while running counts wait
+	// A larger period is not worth a scan. There are few such, since the retention bounds them: see mostPeriods.
+	largestIndexed = 1 << 20
+)
+
+var idSeed = maphash.MakeSeed()
+
+func hashOf(id likes.VideoID) uint64 { return maphash.String(idSeed, string(id)) }
+
+// periodsWith returns the periods in which a video has a row, and some others, in any order.
+func (c *cache) periodsWith(id likes.VideoID) (found []period, err error) {
+	hash := hashOf(id)
+	budget := indexedAtOnce
+	scansAreCheap := c.disk == nil || c.disk.IsSorted()
+	for p, r := range c.periods {
+		if r.ids == nil && scansAreCheap && r.size <= min(budget, largestIndexed) {
+			budget -= r.size
+			if r.ids, err = c.filterOf(p); err != nil {
+				return nil, err
+			}
+		}
+		if r.ids == nil || r.ids.Has(hash) {
+			found = append(found, p)
+		}
+	}
+	return found, nil
+}
+
+// filterOf returns a filter of the videos that have a row in a period.
+func (c *cache) filterOf(p period) (*bloom.Filter, error) {
+	var hashes []uint64
+	err := c.scan(p, c.unsavedRows(p), func(id likes.VideoID, _ []byte) { hashes = append(hashes, hashOf(id)) })
+	if err != nil {
+		return nil, err
+	}
+	ids := bloom.New(2 * int64(len(hashes))) // with twice the room, one in 200 is a false positive
+	for _, hash := range hashes {
+		ids.Add(hash)
+	}
+	return ids, nil
+}
