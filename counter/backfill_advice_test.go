@@ -61,7 +61,7 @@ func (b *backfillSite) has(video string, likes int) {
 
 func TestBackfillOfSnapshots(t *testing.T) {
 	inBackfillSite(t, func(b *backfillSite) {
-		b.feeds("import", "video,total|cat,101|dog,30|eel,3000", exitGood, "imported")
+		b.feeds("import", "video,total|cat,101|dog,30|eel,3000|fox,20", exitGood, "imported")
 		const two = "video,date,total|cat,1999-03-01,100|cat,1999-03-02,101"
 		const five = "video,date,total|eel,1999-03-01,2000|eel,1999-03-02,2010|eel,1999-03-03,2009|eel,1999-03-04,2020|eel,1999-03-05,2021"
 		b.feeds("backfill", two, exitUnknown, "nothing was added", "--cumulative")
@@ -73,6 +73,10 @@ func TestBackfillOfSnapshots(t *testing.T) {
 		b.has("eel", 2021)
 		b.feeds("backfill", "video,date,total|dog,1999-03-01,5|dog,1999-03-02,10|dog,1999-03-03,15", exitGood, "added 30 of 30")
 		b.has("dog", 30)
+		const halfTakenBack = "video,date,likes|fox,1999-03-01,10|fox,1999-03-02,25"
+		b.feeds("backfill", halfTakenBack, exitUnknown, "--cumulative=false")
+		b.feeds("backfill --cumulative=false", halfTakenBack, exitGood, "15 likes more than the totals")
+		b.has("fox", 35)
 	})
 }
 
@@ -108,6 +112,12 @@ func TestBackfillOfSeparateYears(t *testing.T) {
 		b.has("cat", 20)
 		b.feeds("backfill --time-zone -01:00 --ignore-totals", lastYear, exitGood, "now has 130")
 		b.has("cat", 40)
+
+		const anonymous = "video,time,likes|cat,1999-03-01 07:15,21|cat,1999-03-05 20:15,9"
+		b.feeds("backfill", anonymous, exitUnknown, "import them first")
+		b.feeds("import", "video,total|cat,60", exitGood, "imported")
+		b.feeds("backfill", anonymous, exitGood, "now has 160 likes of these videos, whose totals are 160")
+		b.has("cat", 70)
 	})
 }
 
