@@ -146,7 +146,8 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	c.done("backfill handed to the gateway", "file", path, "likes", file.Likes)
 	r, err := c.followBackfill(ctx, path, modified)
 	if errors.Is(err, errNoGateway) {
-		return c.printLine(backfilled{Outcome: planned, Result: "queued"}, "the likes wait in "+path+", because "+err.Error())
+		return c.printLine(backfilled{Outcome: planned, Result: "queued"},
+			"the likes wait in "+path+", because "+err.Error())
 	} else if err != nil {
 		return err
 	}

@@ -99,11 +99,12 @@ func (c *console) printBackfill(r backfill.Report, path string) error {
 	if b := r.Balance; b != nil && r.Added+r.Known > 0 {
 		history := b.Before + r.Added
 		result.History, result.Totals = &history, &b.Totals
-		line += "; it now has " + terminal.Count(history, "like[s]") + " of these videos, whose totals are " + thousands(b.Totals)
+		line += "; it now has " + terminal.Count(history, "like[s]") + " of these videos, " +
+			"whose totals are " + thousands(b.Totals)
 		if excess := history - b.Totals; 20*excess > r.Added+r.Known {
-			c.say("Warning: the history has " + terminal.Count(excess, "like[s]") + " more than the totals. That is right " +
-				"if the file includes likes that were taken back. Otherwise, undo the backfill, and check the file's " +
-				"columns and time zone.")
+			c.say("Warning: the history has " + terminal.Count(excess, "like[s]") + " more than the totals. " +
+				"That is right if the file includes likes that were taken back. " +
+				"Otherwise, undo the backfill, and check the file's columns and time zone.")
 		}
 	}
 	if r.Copy != "" {

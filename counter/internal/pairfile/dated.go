@@ -32,7 +32,8 @@ var (
 		{"count", "likes", "likecount", "likescount", "numlikes"}, {"n", "cnt", "sum", "total", "totallikes"},
 	}
 	writtenMidnight = regexp.MustCompile(`[T ]00:00(:00([.,]0+)?)? ?(Z|UTC|GMT|[-+]\d)`) // with its zone
-	compactDate     = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)                       // as analytics tools write a day
+	// compactDate is how analytics tools write a day.
+	compactDate = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)
 )
 
 func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
@@ -191,7 +192,8 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 	case n.Value < 0:
 		err = errors.New("is negative: a backfill takes only likes, so correct or delete the row")
 	case n.Doubt == 0:
-	case c.decimal == 0 && (n.Doubt != ',' || !c.in.Commas()): // where the comma is the decimal mark, files have semicolons
+	// Where the comma is the decimal mark, files have semicolons.
+	case c.decimal == 0 && (n.Doubt != ',' || !c.in.Commas()):
 		err = errors.New("may have a thousands separator or decimals: pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is")
 	case n.Doubt == c.decimal && n.Value%1000 != 0:
 		err = table.ErrFraction

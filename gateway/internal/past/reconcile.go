@@ -78,8 +78,8 @@ func (p *pass) undo() string {
 		return "restart standalone, which then has only this file's likes"
 	}
 	return "undo it, and run this one again. To undo the last backfill, copy " +
-		cmp.Or(p.Folder.LastCopy(), "the history from before it") + " into the gateway's folder as restore.history.gz, " +
-		`and restart the gateway; on one server, "sudo likes restore-history FILE" does that`
+		cmp.Or(p.Folder.LastCopy(), "the history from before it") + " into the gateway's folder " +
+		`as restore.history.gz, and restart the gateway; on one server, "sudo likes restore-history FILE" does that`
 }
 
 func (p *pass) survey(ctx context.Context) (l ledger, err error) {
@@ -125,7 +125,8 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 	// One scan, beside the goroutine that changes the history, costs much less than a lookup of each video's years.
 	sum := func(from, to time.Time) (count, unlikes int64, err error) {
 		restart := func() { count, unlikes = 0, 0 }
-		_, err = p.history.SumEach(ctx, history.Selection{From: from, To: to}, time.Now(), restart, func(f likes.Final) {
+		period := history.Selection{From: from, To: to}
+		_, err = p.history.SumEach(ctx, period, time.Now(), restart, func(f likes.Final) {
 			if videos[maphash.Comparable(seed, f.Video)] {
 				count += int64(f.Count)
 				unlikes += int64(f.Unlikes)

@@ -39,7 +39,8 @@ type Outcome struct {
 	FirstNoTotal  likes.VideoID `json:"first_no_total,omitempty"`
 	DroppedBefore time.Time     `json:"dropped_before,omitzero"` // set if the history has no room for the oldest likes
 	Copy          string        `json:"copy,omitempty"`          // the path of the history without the likes
-	Resumed       bool          `json:"resumed,omitempty"`       // after an interruption, so Known includes what was added before it
+	// Resumed says that the work was interrupted, so Known includes what was added before that.
+	Resumed bool `json:"resumed,omitempty"`
 }
 
 // ReadReport returns the report in a folder. It is empty unless it is about the file that was modified at an instant.
