@@ -85,16 +85,27 @@ test('equal counts share a place, and a section in any script filters only the r
   await shows(page, '15 10 1')
 })
 
-test('Back returns to the same place in a long ranking, and a wrong address says what is wrong', async ({ here }) => {
+test('a ranked video opens on the same period, Back returns to the same place, and a wrong address says what is wrong', async ({ here }) => {
   const page = await visit(here, '2019')
   const link = page.getByRole('link', { name: 'old/50' })
   await link.scrollIntoViewIfNeeded()
   const place = await link.boundingBox()
   await link.click()
   await page.getByRole('heading', { name: 'old/50' }).waitFor()
+  const ofVideo = (likes: string): Promise<void> => eventually(() => page.locator('.video-likes dd').innerText()).toBe(likes)
+  await ofVideo('1')
+  expect(page.url()).toBe(`${here.origin}/v/old%2F50?period=2019&tz=Europe/Berlin`)
+  await page.getByRole('button', { name: 'Later' }).press('Enter')
+  await ofVideo('0')
+  expect(await page.getByRole('main').getByRole('link', { name: 'Overview' }).count(), 'the way back stays').toBe(1)
+  await page.goBack()
+  await ofVideo('1')
+  expect(await page.locator(':focus').getAttribute('aria-label')).toBe('Later')
   await page.goBack()
   await eventually(() => link.boundingBox()).toEqual(place)
 
+  await page.goto(`${here.origin}/overview?from=2020-12-01&to=2021-01-01&tz=Europe/Berlin`)
+  await shows(page, '15 10 7 7 1')
   await page.goto(`${here.origin}/overview?period=2020-13&tz=Mars/Olympus`)
   await page.getByRole('button', { name: 'Use my time zone' }).click()
   await page.getByRole('alert').getByText('is not a period').waitFor()

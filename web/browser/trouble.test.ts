@@ -201,7 +201,7 @@ test('the page explains failures in plain words, instead of quoting a library or
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
   const why = () => page.locator('.trouble span').first().innerText()
   await eventually(why).toBe('No connection to the gateway: it is not running, or the network does not reach it.')
-  await eventually(() => page.locator('main').innerText()).toContain('Past counts are not available: the gateway does not answer.')
+  await eventually(() => page.locator('main').innerText()).toContain('These counts cannot be read: the gateway does not answer.')
   await page.context().setOffline(true)
   await eventually(why).toBe('No connection to the gateway: this device is offline.')
 })

@@ -1,10 +1,11 @@
-import { lazy, Suspense, useEffect, useRef } from 'react'
+import { Suspense, useEffect, useRef } from 'react'
 import { number } from './format'
 import { useGrowing, useStore, useTitle } from './hooks'
 import { useServices } from './services'
 import { Connections } from './ui/connections'
 import { KeyForm } from './ui/key-form'
 import { ListingControls } from './ui/listing-controls'
+import { Generator, Overview } from './ui/on-demand'
 import { Pager } from './ui/pager'
 import { GeneratorTitle, OverviewTitle, Title, Top } from './ui/shell'
 import { Shown } from './ui/shown'
@@ -93,24 +94,7 @@ function List() {
   )
 }
 
-// Without the catch, React would remove the whole page if the script failed to load.
-const Generator = lazy(() => import('./generator').catch(() => ({ default: () => <NoScript name="like generator" /> })))
-const Overview = lazy(() => import('./overview').catch(() => ({ default: () => <NoScript name="overview" /> })))
-
-/**
- * Stands in for a view whose script does not load. For example, the gateway may have been upgraded
- * since it sent this page, and may no longer have the old script.
- */
-function NoScript({ name }: { name: string }) {
-  const { route } = useServices()
-  return (
-    <p className="empty">
-      The {name} has not loaded. <a href={route.of(route.view.get())}>Load the page again</a>
-    </p>
-  )
-}
-
-/** The owner's view of the whole site. Its script is loaded only here. */
+/** The owner's view of the whole site. */
 function OverviewPage() {
   useTitle('Overview')
   return (

@@ -15,7 +15,10 @@ export class Route {
   }
 
   start(): void {
-    addEventListener('popstate', () => this.view.set(this.#named()))
+    addEventListener('popstate', () => {
+      const view = this.#named()
+      if (this.of(view) !== this.of(this.view.get())) this.view.set(view) // another period is no other view
+    })
   }
 
   /** Returns the address of a view. */
@@ -25,9 +28,9 @@ export class Route {
     return this.#root + (view === 'generator' ? 'generate' : `v/${encodeURIComponent(view.video)}`)
   }
 
-  /** Shows another view. The browser's back button then returns to the previous view. */
-  go(view: View): void {
-    if (view !== this.view.get()) history.pushState(this.view.get(), '', this.of(view))
+  /** Shows another view, perhaps with a query. The browser's back button then returns to the previous view. */
+  go(view: View, search = ''): void {
+    if (view !== this.view.get()) history.pushState(this.view.get(), '', this.of(view) + search)
     this.view.set(view)
     scrollTo(0, 0)
   }

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { csv } from '../src/csv'
 import type { Get } from '../src/overview/hooks'
-import { faultOf } from '../src/overview/period'
+import { parsePeriod, textOf } from '../src/overview/period'
 import { describe, loadRanking, placesOf } from '../src/overview/ranking'
 import { readable, suggestions } from '../src/overview/sections'
 import { keptPeriod, searchOf, selectionOf } from '../src/overview/selection'
@@ -19,8 +19,8 @@ test('ids stay text in a spreadsheet', () => {
 
 const moment = { now: Date.parse('2027-01-02T09:30Z'), tz: 'UTC', pane: 60_000 }
 const ids = ['recipes/pie', '/blog/2026/moss/', 'news:7', '/café/menu', 'News/8', '/%E6%96%99%E7%90%86/1', 'cre\u0300me/1', 'أخبار/١']
-const gateway = (async (_, query) => ({ ...query, videos: ids.filter((id) => id.startsWith(query['prefix'] ?? '')) })) as Get
-const rank = (period: string, section = '', get = gateway) => loadRanking(get, { period, section }, moment)
+const gateway = (async (_, query) => ({ ...query, start: '2027-01-02', videos: ids.filter((id) => id.startsWith(query['prefix'] ?? '')) })) as Get
+const rank = (period: string, section = '', get = gateway) => loadRanking(get, { period: parsePeriod(period)!, section }, moment)
 
 test.for([
   ['2026', '2026-01-01', '2027-01-01'],
@@ -30,14 +30,15 @@ test.for([
   ['2026-10-25', '2026-10-25', '2026-10-26'],
   ['2026-12-01..2026-12-24', '2026-12-01', '2026-12-25'],
 ] as const)('the period %s includes its last day', async ([period, from, to]) => {
-  expect(await rank(period)).toMatchObject({ from, to })
+  expect(await rank(period)).toMatchObject({ from: `${from}T00:00:00.000Z`, to: `${to}T00:00:00.000Z` })
+  expect(textOf(parsePeriod(period)!)).toBe(period)
 })
 
 test('a wrong period or an old gateway gives a reason, and no other ranking', async () => {
   for (const period of ['2026-13', '2026-02-30', '01/02/2026', 'last year', '2026-01-01..', '26', '9999', '5d']) {
-    expect(faultOf(period), period).toContain('is not a period')
+    expect(selectionOf(`?period=${period}`)?.fault, period).toContain('is not a period')
   }
-  expect(faultOf('2026-12-24..2026-12-01')).toContain('the first day is after')
+  expect(selectionOf('?period=2026-12-24..2026-12-01')?.fault).toContain('the first day is after')
   await expect(rank('2026', '', (async () => ({ videos: ids })) as Get)).rejects.toThrow('upgrade the gateway')
 })
 
@@ -56,7 +57,7 @@ test.for(Object.entries({
 })
 
 test('a ranking states the bounds that the gateway used', () => {
-  const ranking = { complete_since: '1970-01-01', videos: [], as_of: null, stale: false, period: '2026-02' }
+  const ranking = { complete_since: '1970-01-01', videos: [], as_of: null, stale: false, period: parsePeriod('2026-02')! }
   const text = (start: string, end: string) => describe({ ...ranking, start, end, moment: { ...moment, tz: 'Europe/Berlin' } })
   expect(text('2026-01-31T23:00Z', '2026-02-28T23:00Z')).toBe('February 2026')
   expect(text('2026-02-01T00:00Z', '2026-03-01T00:00Z')).toBe('February 2026, by the days of UTC')
@@ -81,11 +82,35 @@ test('the sections of the ids at hand are suggested', () => {
 
 test('an address has the whole selection', () => {
   for (const section of ['', 'recipes/', '料理/', 'a&b=#+ c|', '/caf%C3%A9/', 'a%2F/']) {
-    const selection = { period: '2026-12-01..2026-12-24', section, tz: '+05:30' }
+    const selection = { period: parsePeriod('2026-12-01..2026-12-24'), section, tz: '+05:30' }
     expect(selectionOf(searchOf(selection))).toEqual(selection)
   }
-  expect(selectionOf('?section=news&tz=Etc/GMT+5')).toEqual({ period: '7d', section: 'news', tz: 'Etc/GMT+5' })
+  expect(selectionOf('?section=news&tz=Etc/GMT+5')).toEqual({ section: 'news', tz: 'Etc/GMT+5' })
   expect(selectionOf('?utm_source=mail')).toBeUndefined()
+})
+
+test.for(Object.entries({
+  'from=2026-01-01&to=2027-01-01&tz=UTC': 'period=2026&tz=UTC',
+  'from=2026-12-01&to=2027-01-01': 'period=2026-12&tz=UTC',
+  'FROM=2026-12-24&To=2026-12-25&TZ=Europe/Berlin': 'period=2026-12-24&tz=Europe/Berlin',
+  'from=2026-12-20&to=&prefix=news/&window=1d': 'period=2026-12-20..2027-01-02&section=news/&tz=UTC',
+  'to=2020-01-01': 'period=1970-01-01..2019-12-31&tz=UTC',
+  'from=2026-11-30T23:00:00.000Z&to=2027-01-01 00:00+01:00&tz=Europe/Berlin': 'period=2026-12&tz=Europe/Berlin',
+  'window=30d&tz=UTC': 'period=30d&tz=UTC',
+}))('the gateway’s parameters %s mean %s', ([given, meant]) => {
+  const selection = selectionOf(`?${given}`, moment.now)!
+  expect([searchOf(selection), selection.ignored, selection.fault]).toEqual([`?${meant}`, undefined, undefined])
+})
+
+test.for(Object.entries({
+  'from=newsletter': 'newsletter',
+  'from=2026-01-01&to=2026-02-30': '2026-02-30',
+  'from=2026-01-01T10:00Z': '2026-01-01T10:00Z',
+  'from=2026-01-01T00:00': '2026-01-01T00:00',
+  'from=2026-01-01&to=2026-01-01': 'exclusive',
+  'from=2026-01-01&period=7d': 'also has a period',
+}))('%s is ignored, and the page says why', ([given, reason]) => {
+  expect(selectionOf(`?${given}`, moment.now)?.ignored).toContain(reason)
 })
 
 test.for<[Record<string, string>, string | undefined]>([
@@ -96,5 +121,5 @@ test.for<[Record<string, string>, string | undefined]>([
   [{ 'overview-chart': '2', 'overview-period': '"90d"' }, '90d'],
 ])('a browser that has kept %j opens on %s', ([kept, period]) => {
   vi.stubGlobal('localStorage', { getItem: (key: string) => kept[key] ?? null })
-  expect(keptPeriod()).toBe(period)
+  expect(keptPeriod()).toEqual(period && parsePeriod(period))
 })

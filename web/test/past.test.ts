@@ -1,80 +1,104 @@
-import { afterEach, expect, test, vi } from 'vitest'
-import type { History } from '../client/src/gateway'
-import { ceiling, edges, opening, periods, slots, spans, ticks, zoomed } from '../src/past'
+import { expect, test } from 'vitest'
+import { lastMinutes, parsePeriod, textOf, type Moment } from '../src/overview/period'
+import { limitsOf } from '../src/overview/series'
+import { loadVideo, openingOfVideo, videoBars } from '../src/overview/video'
+import { labeled, wordsOf } from '../src/overview/words'
+import { bars, ceiling, sum, withoutEmptyStart, type Slot } from '../src/past'
 import { nothingKnown, type Counts } from '../src/windows'
+import { gatewayWith, type Like } from './site-gateway'
+
+// These tests cover the chart of a video. The time is 10:04:30, and at(m) is m minutes after 10:00.
 
 const minute = 60_000
-const now = Date.UTC(2026, 11, 21, 10, 4, 30)
 const at = (m: number) => Date.UTC(2026, 11, 21, 10, m)
-const text = (m: number) => new Date(at(m)).toISOString()
-
-const history = (complete: number, ...counts: [minute: number, count: number, unlikes?: number][]): History => ({
-  id: 'cat', window: '1min', from: text(0), to: text(4), complete_since: text(complete), as_of: text(4), stale: false,
-  counts: counts.map(([m, count, unlikes = 0]) => ({ start: text(m), end: text(m + 1), count, unlikes, late: 0, total: 0 })),
-})
+const now = at(4) + 30_000
+const moment: Moment = { now, tz: 'UTC', pane: minute }
+const id = 'a/cat'
+const like = (m: number, count = 1, unlikes = 0): Like => ({ id, at: at(m), count, unlikes })
 
 const known: Counts = {
   ...nothingKnown,
   received: true,
-  running: [{ start: at(4), end: at(5), count: 7 }, undefined, undefined],
+  running: [{ start: at(4), end: at(5), count: 7 }, undefined, { start: at(0), end: at(10), count: 21 }],
   ended: [{ start: at(3), end: at(4), count: 5 }, undefined, undefined],
 }
 
-const likesOf = (h: History | undefined, counts = known) =>
-  slots(5, h, { counts, row: 0, now, ms: minute, connected: true }).map(({ likes, is }) => (is === 'final' ? likes : `${likes} ${is}`))
+type Options = { counts?: Counts; asOf?: number; since?: number; requestedAfter?: number; tz?: string }
 
-test('a chart takes past windows from the history, and the newest windows from the pushed counts', () => {
-  expect(likesOf(history(0, [0, 9], [2, 3, 1]))).toEqual([9, 0, 2, '5 closing', '7 running'])
-  expect(likesOf(history(0, [3, 6])), 'the history has the final count of the previous window').toEqual([0, 0, 0, 6, '7 running'])
-  expect(likesOf(history(1, [2, 3])), 'a window before complete_since is unknown, not 0').toEqual([undefined, 0, 3, '5 closing', '7 running'])
-  expect(likesOf(undefined)).toEqual([undefined, undefined, undefined, '5 closing', '7 running'])
+async function chart(period: string, likes: Like[], options: Options = {}) {
+  const { counts = known, asOf = at(3), since = 0, requestedAfter = 0, tz = 'UTC' } = options
+  const get = gatewayWith([...likes, { ...like(1), id: 'dog' }], asOf, new Date(since).toISOString())
+  const series = await loadVideo(get, { id, period: parsePeriod(period)! }, { ...moment, tz })
+  return { unit: series.unit, shown: videoBars(limitsOf(series), series, { counts, now, requestedAfter }) }
+}
+
+async function lastFive(likes: Like[], options?: Options) {
+  const { shown } = await chart('60min', likes, options)
+  return shown.slice(-5).map(({ likes, is }) => (is === 'final' ? likes : `${likes} ${is}`))
+}
+
+test('a chart takes past windows from the history, and the newest windows from the pushed counts', async () => {
+  expect(await lastFive([like(0, 9), like(2, 3, 1)])).toEqual([9, 0, 2, '5 closing', '7 running'])
+  expect(await lastFive([like(3, 6)]), 'the history has the final count of the previous window').toEqual([0, 0, 0, 6, '7 running'])
+  expect(await lastFive([like(2, 3)], { since: at(1) }), 'a window before complete_since is unknown').toEqual([undefined, 0, 3, '5 closing', '7 running'])
+  expect(await lastFive([like(2, 3)], { counts: nothingKnown })).toEqual([0, 0, 3, 'undefined closing', 'undefined running'])
 })
 
-test('a chart shows the losses of past and of open windows', () => {
-  const losing = { ...known, running: [{ start: at(4), end: at(5), count: 1, unlikes: 3 }] }
-  expect(likesOf(history(0, [2, 3, 7]), losing)).toEqual([0, 0, -4, '5 closing', '-2 running'])
-  const [hour] = periods([0, 60].map(at), history(0, [2, 3, 7]), { counts: losing, row: 0, now, ms: minute, connected: true })
-  expect(hour!.likes).toBe(-4 + 5 - 2)
+test('a chart shows the losses of past and of open windows', async () => {
+  const counts = { ...known, running: [{ start: at(4), end: at(5), count: 1, unlikes: 3 }] }
+  expect(await lastFive([like(2, 3, 7)], { counts })).toEqual([0, 0, -4, '5 closing', '-2 running'])
+  expect(sum((await chart('7d', [like(2, 3, 7)], { counts })).shown)).toBe(-4 + 5 - 2)
 })
 
-test('the top of a chart’s scale is a round number, and the labels of its time axis are round times', () => {
+test.for(['60min', '1d', '7d', '90d', '2026', 'all'])('%s: a minute counts once while its final count arrives', async (period) => {
+  const likesOf = async (likes: Like[], options: Options) => sum((await chart(period, likes, options)).shown)
+  const counts = { ...known, finals: [{ id, window: 0, start: at(3), end: at(4), count: 5, late: 0, total: 14 }] }
+  const [early, both] = [[like(0, 9)], [like(0, 9), like(3, 5)]]
+  expect(await likesOf(early, {}), 'not final yet').toBe(21)
+  expect(await likesOf(both, { asOf: at(4) }), 'read, but not pushed yet').toBe(21)
+  expect(await likesOf(early, { counts }), 'pushed, but not read yet').toBe(21)
+  expect(await likesOf(both, { counts, requestedAfter: at(4) }), 'read while as_of lags').toBe(21)
+})
+
+test('a past period has none of the pushed counts', async () => {
+  expect(sum((await chart('2019', [{ id, at: Date.UTC(2019, 5), count: 40 }])).shown)).toBe(40)
+})
+
+test.for([
+  ['60min', 'pane', 60, '09:10'], ['24h', 'tenPanes', 144, '12:00'], ['7d', 'hour', 168, 'Dec 15'], ['30d', 'day', 30, 'Nov 22'],
+  ['90d', 'day', 90, 'Sep 23'], ['2026', 'month', 12, 'Jan 2026'],
+] as const)('%s has a bar per %s, and round labels', async ([period, unit, n, firstLabel]) => {
+  const { shown, ...rest } = await chart(period, [])
+  expect([rest.unit, shown.length, sum(shown)]).toEqual([unit, n, unit === 'tenPanes' ? 21 : 12])
+  const labels = labeled(shown, unit, 'UTC').map(wordsOf(shown, unit, 'UTC').tick)
+  expect(labels[0]).toBe(firstLabel)
+  expect([5, 6, 7]).toContain(labels.length)
+})
+
+test('bars of ten minutes are the gateway’s windows, also where hours begin at a quarter', async () => {
+  const { shown } = await chart('24h', [], { tz: 'Asia/Kathmandu' })
+  expect(shown.filter(({ start, end }) => start % (10 * minute) !== 0 || end - start !== 10 * minute)).toEqual([])
+})
+
+test('the top of a chart’s scale is a round number', () => {
   expect([0, 3, 5, 12, 13, 1034, 98_765].map(ceiling)).toEqual([4, 4, 6, 12, 16, 1200, 100_000])
-  const day = Array.from({ length: 144 }, (_, i) => ({ start: now + i * 10 * minute, end: now + (i + 1) * 10 * minute }))
-  const hours = (from: number) => ticks(day.map(({ start, end }) => ({ start: start - now + from, end: end - now + from, likes: 0, is: 'final' }))).map((t) => new Date(t).getHours() % 4)
-  expect(hours(at(70))).toEqual([0, 0, 0, 0, 0, 0])
-  expect(hours(at(10)), 'also if the last round time is near the end').toEqual([0, 0, 0, 0, 0, 0])
 })
 
-afterEach(() => void vi.unstubAllEnvs())
-
-test('hours and days are those of the viewer', () => {
-  vi.stubEnv('TZ', 'Europe/Warsaw')
-  const days = edges(spans[4], now, minute)
-  expect(days.map((edge) => new Date(edge).getHours())).toEqual(Array(91).fill(0))
-  expect(days.at(-1)! - days[0]!, 'summer time ends in between').toBe((90 * 24 + 1) * 60 * minute)
-  vi.stubEnv('TZ', 'Asia/Kolkata')
-  expect(edges(spans[2], now, minute).slice(-2)).toEqual([at(-30), at(30)])
+test('a chart opens on the shortest period that has all recent likes', async () => {
+  const open = async (minutes: number[]) => textOf(await openingOfVideo(gatewayWith(minutes.map((m) => like(m)), now), { id }, moment))
+  const day = 1440
+  const cases = [[], [-5], [-61, -5], [-2 * day], [-20 * day, 0], [-60 * day], [-900 * day, -5], [-900 * day]]
+  expect(await Promise.all(cases.map(open))).toEqual(['60min', '60min', '24h', '7d', '30d', '90d', '60min', 'all'])
+  expect(await openingOfVideo(() => Promise.reject(new Error('no sums')), { id }, moment)).toEqual(lastMinutes)
 })
 
-test('an hour has its final counts, and the likes of the windows that are still open', () => {
-  const hours = (h: History | undefined) =>
-    periods([-180, -120, -60, 0, 60].map(at), h, { counts: known, row: 0, now, ms: minute, connected: true }).map(({ likes }) => likes)
-  expect(hours(history(-120, [-30, 9, 1], [1, 2]))).toEqual([undefined, 0, 8, 2 + 5 + 7])
-  expect(hours(undefined)).toEqual(Array(4).fill(undefined))
-})
-
-test('a chart opens on the shortest span that has all the likes', () => {
-  const open = (...liked: number[]) =>
-    opening([-60, -1440, -10_000].map((from) => ({ ...history(from, ...liked.filter((m) => m >= from).map((m): [number, number] => [m, 1])), from: text(from) })))
-  expect([open(), open(-5), open(-5, -61), open(-2000)]).toEqual([0, 0, 1, 2])
-})
-
-test('a chart of minutes begins at its first like, and has labels at every length', () => {
-  const chart = (past: History) => slots(60, past, { counts: known, row: 0, now, ms: minute, connected: true })
+test('a chart of minutes begins at its first like, and has labels at every length', async () => {
+  const drawn = async (likes: Like[], options?: Options): Promise<readonly Slot[]> => withoutEmptyStart((await chart('60min', likes, options)).shown)
   for (let age = 3; age <= 60; age++) {
-    const shown = zoomed(spans[0], chart(history(-99, [5 - age, 1])))
+    const shown = await drawn([like(5 - age)])
     expect(shown).toHaveLength(Math.max(8, age))
-    expect([3, 4, 5, 6]).toContain(ticks(shown).length)
+    expect([4, 5, 6, 7]).toContain(labeled(shown, 'pane', 'UTC').length)
   }
-  expect(zoomed(spans[0], chart(history(0))), 'unknown minutes may have had likes').toHaveLength(60)
+  expect(await drawn([], { since: at(0) }), 'unknown minutes may have had likes').toHaveLength(60)
+  expect(sum(bars([at(0), at(1)], undefined, now))).toBeUndefined()
 })

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
+import { caption, labelOf } from '../src/overview/captions'
 import { addDays } from '../src/overview/dates'
 import type { Get } from '../src/overview/hooks'
-import { axisOf, comparedRange, neighbor, periodOf, rangeOf, recentMonths, type Moment } from '../src/overview/period'
+import { axisOf, comparedRange, neighbor, parsePeriod, periodOf, rangeOf, recentMonths, textOf, type Moment } from '../src/overview/period'
+import { loadRanking } from '../src/overview/ranking'
 import { loadSite, openingPeriod, type Site } from '../src/overview/site'
 import { change, rangeName } from '../src/overview/words'
 import { isZone, midnight } from '../src/overview/zone'
@@ -15,7 +17,7 @@ const at = (now: string, tz = 'UTC'): Moment => ({ now: Date.parse(now), tz, pan
 const like = (time: string, count = 1, unlikes = 0): Like => ({ id: 'cat', at: Date.parse(time), count, unlikes })
 const january = at('2027-01-02T09:30Z')
 const load = (period: string, likes: Like[], moment = january, since?: string): Promise<Site> =>
-  loadSite(gatewayWith(likes, moment.now, since), { period }, moment)
+  loadSite(gatewayWith(likes, moment.now, since), { period: parsePeriod(period)! }, moment)
 
 test.for(zones)('%s: a day begins with its first instant, also if the clock skips or repeats midnight', (tz) => {
   for (let day = '2026-01-01'; day < '2027'; day = addDays(day, 1)) {
@@ -42,11 +44,12 @@ test.for([
   ['1970', undefined, '1971'],
   ['all', undefined, undefined],
 ] as const)('%s lies between %s and %s', ([period, earlier, later]) => {
-  expect([neighbor(period, -1, january), neighbor(period, 1, january)]).toEqual([earlier, later])
+  const next = ([-1, 1] as const).map((step) => neighbor(parsePeriod(period)!, step, january))
+  expect(next.map((each) => each && textOf(each))).toEqual([earlier, later])
 })
 
 test('in January, the December on offer is the one that has just ended', () => {
-  expect(recentMonths('2027-01-31').filter((month) => month.endsWith('-12'))).toEqual(['2026-12'])
+  expect(recentMonths('2027-01-31').map(textOf).filter((month) => month.endsWith('-12'))).toEqual(['2026-12'])
 })
 
 test.for([
@@ -60,7 +63,7 @@ test.for([
   ['2028', '2027-03-10T12:00+01:00', undefined],
 ] as const)('%s at %s is compared with %s', ([period, now, name]) => {
   const moment = at(now, 'Europe/Berlin')
-  const range = comparedRange(period, moment.now, moment)
+  const range = comparedRange(parsePeriod(period)!, moment.now, moment)
   expect(range && rangeName(range, moment.tz).replace(/\s/g, ' ')).toBe(name)
 })
 
@@ -68,7 +71,7 @@ test.for([
   ['60min', 'pane', 60], ['24h', 'hour', 24], ['2026-10-25', 'hour', 25], ['90d', 'day', 90], ['2028-02', 'day', 29],
   ['2026', 'month', 12], ['2011-06-01..2026-02-01', 'year', 16],
 ] as const)('%s has a bar per %s', ([period, unit, n]) => {
-  expect(axisOf(period, { ...january, tz: 'Europe/Berlin' })).toMatchObject({ unit, limits: { length: n + 1 } })
+  expect(axisOf(parsePeriod(period)!, { ...january, tz: 'Europe/Berlin' })).toMatchObject({ unit, limits: { length: n + 1 } })
 })
 
 test.for(zones)('%s: the number is that of a plain count, and each bar opens a period with its likes', async (tz) => {
@@ -85,8 +88,8 @@ test.for(zones)('%s: the number is that of a plain count, and each bar opens a p
     expect(rangeOf(neighbor(site.period, -1, moment)!, moment).to).toBe(site.shown[0]!.start)
     while (site.unit !== 'hour') {
       const bar = site.shown.find((each) => each.likes)!
-      site = await load(periodOf({ from: bar.start, to: bar.end }, tz)!, likes, moment)
-      expect(site.likes, site.period).toBe(bar.likes)
+      site = await load(textOf(periodOf({ from: bar.start, to: bar.end }, tz)!), likes, moment)
+      expect(site.likes, textOf(site.period)).toBe(bar.likes)
     }
   }
 })
@@ -100,6 +103,44 @@ test('a period that the site or its history has hardly seen is not compared', as
   expect(await load('2026-12', quiet, january, '2026-11-15')).toMatchObject({ likes: 700, whole: true, before: undefined })
   expect(await load('2026-12', quiet, january, '2026-12-05')).toMatchObject({ whole: false, before: undefined })
   expect([change(7, 4), change(1, 4), change(4, 4), change(4, 0)]).toEqual(['+75%', '−75%', '±0%', undefined])
+})
+
+test('where the history is not known to be complete, the page says why, and claims no loss', async () => {
+  const words = async (period: string, likes: Like[], since?: string): Promise<string> => {
+    const site = await load(period, likes, january, since)
+    return `${labelOf(site, site.shown)}: ${caption(site, site.shown, site.doubtUntil)}`
+  }
+  const backfilled = [like('2018-01-02'), like('2019-06-01'), like('2026-12-30')]
+  expect(await words('2019', backfilled)).toMatch(/^Likes: [^.]*\. [^.]*\.$/)
+  expect(await words('2019', backfilled, '2026-12-26')).toMatch(/^Likes on record: .*before Dec 26, 2026, 00:00 are from a backfill.*not compared/)
+  expect(await words('2026-12', backfilled, '2026-12-26')).toMatch(/^Likes on record: .*complete since Dec 26, 2026, 00:00.*not compared/)
+  expect(await words('2027', backfilled, '2026-12-26')).toMatch(/^Likes: .*complete since Dec 26, 2026, 00:00.*not compared/)
+  expect(await words('all', backfilled)).toMatch(/^Likes on record: .*only after a backfill\.$/)
+})
+
+// Phoenix keeps in winter the time that Los Angeles has in summer, so each stands for the other with outdated rules.
+test.for([
+  ['America/Phoenix', 'America/Los_Angeles'],
+  ['America/Los_Angeles', 'America/Phoenix'],
+] as const)('the days are those of %s, although the gateway has the rules of %s', async ([tz, other]) => {
+  const moment = { ...january, tz }
+  const days = ['2023-03-03', '2023-03-04', '2023-03-05', '2026-07-01', '2026-10-31', '2026-11-01', '2026-11-02', '2026-12-01', '2026-12-15', '2026-12-16', '2027-01-01', '2027-01-02']
+  const likes = days.flatMap((day) => ['06:30', '07:30', '08:30'].map((time) => like(`${day}T${time}Z`)))
+  const gateway = gatewayWith(likes, moment.now)
+  const get: Get = (path, query) => {
+    const today = query['window'] === '1d' && !query['from'] && { from: '2027-01-02', to: '2027-01-03' }
+    return gateway(path, { ...query, ...today, tz: other })
+  }
+  const counted = (from: number, to: number): number => likes.filter(({ at }) => at >= from && at < to).length
+  for (const text of ['1d', '2026-12-15', '2026-11', '2026-12', '2026', '2023-03-01..2027-01-02']) {
+    const period = parsePeriod(text)!
+    const { from, to } = rangeOf(period, moment)
+    const site = await loadSite(get, { period }, moment)
+    expect(site.shown.map((bar) => bar.likes ?? 0), text).toEqual(site.shown.map(({ start, end }) => counted(start, end)))
+    expect(site, text).toMatchObject({ likes: counted(from, to), followsUtc: false })
+    if (site.before) expect(site.before.likes, text).toBe(counted(comparedRange(period, moment.now, moment)!.from, site.before.to))
+    expect((await loadRanking(get, { period, section: '' }, moment)).videos, text).toMatchObject([{ count: site.likes }])
+  }
 })
 
 test('the bars, the sum and the table agree on quiet days, on a day with a loss, and before the history', async () => {
@@ -122,14 +163,14 @@ test.for([
   ['Asia/Kolkata', '2026-01-09T19:00Z', '2026-01-10T18:00Z', '2026-01-10T19:00Z', 'hour'],
 ] as const)('%s: a day keeps its likes when only the days or hours of UTC are left', async ([tz, from, start, end, unit]) => {
   const get = (async () => ({ from, complete_since: '1970-01-01', likes: 0, counts: [{ start, end, count: 7 }] })) as Get
-  expect(await loadSite(get, { period: '2026-01-10' }, { ...january, tz })).toMatchObject({ likes: 7, unit })
+  expect(await loadSite(get, { period: parsePeriod('2026-01-10')! }, { ...january, tz })).toMatchObject({ likes: 7, unit })
 })
 
 test('the overview opens on a period that the likes fill', async () => {
   const { now } = january
-  const open = (hoursAgo: number[]): Promise<string> => {
+  const open = async (hoursAgo: number[]): Promise<string> => {
     const likes = hoursAgo.map((ago) => ({ id: 'cat', at: now - ago * hour, count: 1 }))
-    return openingPeriod(gatewayWith(likes, now), {}, january)
+    return textOf(await openingPeriod(gatewayWith(likes, now), {}, january))
   }
   expect(await Promise.all([[], [0], [2, 0], [2], [12, 0], [48, 0], [400, 0]].map(open))).toEqual(
     ['60min', '60min', '60min', '24h', '24h', '7d', '30d'])

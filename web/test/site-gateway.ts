@@ -22,27 +22,38 @@ function instant(text: string, tz: string): number {
   return Math.max(0, at)
 }
 
+/** Extends a range to the days that overlap it. */
+function wholeDays({ from, to }: { from: number; to: number }, tz: string): { from: number; to: number } {
+  const next = iso(Date.parse(dateIn(tz, to - 1)) + 24 * hour).slice(0, 10)
+  return { from: instant(dateIn(tz, from), tz), to: instant(next, tz) }
+}
+
 const added = (likes: Like[]): { count: number; unlikes: number } => ({
   count: likes.reduce((all, { count }) => all + count, 0),
   unlikes: likes.reduce((all, { unlikes = 0 }) => all + unlikes, 0),
 })
 
-/** Stands in for a gateway that has these likes, oldest first. It serves the site's sums and history, and dated rankings. */
-export function gatewayWith(likes: Like[], now: number, complete_since = iso(0)): Get {
-  const respond = (path: string, query: Record<string, string>): object => {
+/**
+ * Stands in for a gateway that has these likes, oldest first. It serves the sums and histories of the site and of its
+ * videos, and dated rankings.
+ */
+export function gatewayWith(all: Like[], now: number, complete_since = iso(0)): Get {
+  const respond = (address: string, query: Record<string, string>): object => {
+    const [, video, path] = /^(?:videos\/([^/]+)\/)?(.*)/.exec(address)!
+    const likes = video ? all.filter(({ id }) => id === decodeURIComponent(video)) : all
     const { tz = 'UTC', window, prefix } = query
-    const from = instant(query['from']!, tz)
-    const to = instant(query['to']!, tz)
+    const asked = { from: instant(query['from']!, tz), to: instant(query['to']!, tz) }
+    if (asked.from >= asked.to) throw new Error('like counter: the period is empty')
+    const { from, to } = window === '1d' ? wholeDays(asked, tz) : asked
     const within = likes.filter(({ at }) => at >= from && at < to)
     const common = { from: iso(from), to: iso(to), complete_since, as_of: iso(now), stale: false }
-    if (from >= to) throw new Error('like counter: the period is empty')
     if (path === 'likes/sum') return { ...common, likes: added(within).count, unlikes: added(within).unlikes }
     if (path === 'videos/trending') {
       const ids = [...new Set(within.map(({ id }) => id))].filter((id) => id.startsWith(prefix ?? ''))
       const videos = ids.map((id) => ({ id, ...added(within.filter((like) => like.id === id)) }))
       return { ...common, start: common.from, end: common.to, prefix, videos: videos.sort((a, b) => b.count - a.count) }
     }
-    const length = { '1min': 60_000, '1h': hour, '1d': 24 * hour }[window!]!
+    const length = { '1min': 60_000, '10min': 600_000, '1h': hour, '1d': 24 * hour }[window!]!
     if (to - from > 1500 * length) throw new Error('like counter: more than 1500 windows')
     const startOf = (at: number): number => (window === '1d' ? instant(dateIn(tz, at), tz) : at - ((at - from) % length))
     const starts = within.map(({ at }) => startOf(at))

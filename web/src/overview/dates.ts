@@ -15,23 +15,30 @@ export const addDays = (day: string, n: number): string => utcDay(Date.parse(day
 
 export const daysBetween = (from: string, to: string): number => (Date.parse(to) - Date.parse(from)) / dayMs
 
-/** Returns the month, such as 2026-12, that is n months after that of a day. */
+export const yearOf = (day: string): number => new Date(day).getUTCFullYear()
+
+/** Returns the first day of the month that is n months after that of a day. */
 export function monthAfter(day: string, n: number): string {
   const date = new Date(day)
-  return utcDay(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + n)).slice(0, 7)
+  return utcDay(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + n))
 }
 
-// Some browsers read February 30 as a day in March.
-const exists = (day: string): boolean => day >= epoch && day < '2201' && Date.parse(day) >= 0 && utcDay(Date.parse(day)) === day
+/** Reports whether a text is a day that a gateway takes. Some browsers read February 30 as a day in March. */
+export const isDay = (day: string): boolean =>
+  day >= epoch && day < '2201' && Date.parse(day) >= 0 && utcDay(Date.parse(day)) === day
 
-/** Reads 2026, 2026-12, 2026-12-24 or 2026-12-01..2026-12-24. Returns undefined for anything else. */
-export function datesOf(period: string): Dates | undefined {
-  if (exists(`${period}-01-01`)) return { kind: 'year', first: `${period}-01-01`, last: `${period}-12-31` }
-  const endOfMonth = [31, 30, 29, 28].map((day) => `${period}-${day}`).find(exists)
-  if (endOfMonth) return { kind: 'month', first: `${period}-01`, last: endOfMonth }
-  const days = period.split('..')
-  return days.length <= 2 && days.every(exists) ? { kind: 'dates', first: days[0]!, last: days.at(-1)! } : undefined
+export const wholeYear = (year: number): Dates => ({ kind: 'year', first: `${year}-01-01`, last: `${year}-12-31` })
+
+/** Returns the month that is n months after that of a day. */
+export const wholeMonth = (day: string, n = 0): Dates =>
+  ({ kind: 'month', first: monthAfter(day, n), last: addDays(monthAfter(day, n + 1), -1) })
+
+/** Returns the days from one to another, in any order. */
+export const between = (one: string, other: string): Dates =>
+  ({ kind: 'dates', first: one < other ? one : other, last: one < other ? other : one })
+
+/** Like `between`, but returns a year or a month if the days are exactly that. */
+export function simplest(first: string, last: string): Dates {
+  const fits = (dates: Dates): boolean => dates.first === first && dates.last === last
+  return [wholeYear(yearOf(first)), wholeMonth(first)].find(fits) ?? between(first, last)
 }
-
-/** Writes two days, in any order, as `datesOf` reads them. */
-export const between = (one: string, other: string): string => (one === other ? one : [one, other].sort().join('..'))

@@ -1,4 +1,5 @@
-import { useEffect, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
+import { unexpired } from '../../client/src/page'
 import { reason } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
@@ -13,43 +14,50 @@ export type Get = <T>(path: string, query: Record<string, string>) => Promise<T>
 
 type Load<C, T> = (get: Get, choice: C, moment: Moment) => Promise<T>
 
-/** `of` is the choice, as JSON. */
-type Loaded<T> = { of?: string; answer?: T; trouble?: string }
+/** `of` is the choice, as JSON. `version` is the one that applied when the answer was requested. */
+type Loaded<T> = { of?: string; answer?: T; version?: number; trouble?: string }
 
 /** The last answer of each kind. With it, the page has its height at once after Back, and so its scroll position. */
 const lastLoaded = new WeakMap<object, Loaded<unknown>>()
 
 /**
- * Loads what belongs to a choice, and again whenever a window has closed. While `busy`, the answer is still that of
- * the choice before. After a failure, only an answer for the same choice stays.
+ * Loads what belongs to a choice, and again whenever a window has closed or `version` has changed. While `busy`, the
+ * answer is still that of the choice before. After a failure, only an answer for the same choice stays.
  */
-export function useListing<C extends { tz: string }, T>(choice: C, load: Load<C, T>): Loaded<T> & { busy: boolean } {
+export function useListing<C extends { tz: string }, T>(choice: C, load: Load<C, T>, version = 0): Loaded<T> & { busy: boolean } {
   const { address, clock, key } = useServices()
   const pane = useStore(address.config).windows[0]!.ms
   const secret = useStore(key.value)
   const of = JSON.stringify(choice)
   const [state, setState] = useState((lastLoaded.get(load) ?? {}) as Loaded<T>)
+  const newest = useRef(version) // no dependency of the effect below: a slow request would never get to finish
+  useEffect(() => void (newest.current = version), [version])
   useEffect(() => {
     const left = new AbortController() // quick steps must not use up the browser's six connections
     let due = 0
+    let loaded: number | undefined // the version of the last answer, unless a request is under way or has failed
     const get: Get = async (path, query) => {
       const url = address.of(`${path}?${new URLSearchParams(query)}`)
       const late = AbortSignal.timeout(timeout)
       const signal = AbortSignal.any?.([left.signal, late]) ?? late // Safari has it since 17.4
-      const answer = await fetch(url, { headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal })
+      const answer = await fetch(url, { ...unexpired(), headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal })
       if (answer.ok) return answer.json()
       if (answer.status === 401 && secret) void key.enter(secret) // a revoked key brings the form back
       throw new Error(`like counter: ${((await answer.json()) as { detail?: string }).detail ?? answer.status}`)
     }
     const refresh = async () => {
-      if (clock.now() < due || document.hidden) return
+      const version = newest.current
+      const outdated = loaded !== undefined && loaded !== version
+      if ((clock.now() < due && !outdated) || document.hidden) return
       due = Infinity
+      loaded = undefined
       try {
         const answer = await load(get, choice, { now: clock.now(), tz: choice.tz, pane })
         if (left.signal.aborted) return
         due = (Math.floor((clock.now() - closing) / pane) + 1) * pane + closing
-        lastLoaded.set(load, { of, answer })
-        setState({ of, answer })
+        loaded = version
+        lastLoaded.set(load, { of, answer, version })
+        setState({ of, answer, version })
       } catch (error) {
         if (left.signal.aborted) return
         due = clock.now() + retryAfter

@@ -1,62 +1,53 @@
 import { useEffect, type ReactNode } from 'react'
-import { quoted, zone } from '../format'
-import { useStore } from '../hooks'
-import { useServices } from '../services'
+import { zone } from '../format'
+import { recall, remember } from '../storage'
 import { useListing } from './hooks'
 import { MostLiked } from './most-liked'
-import { faultOf } from './period'
-import { PeriodBar } from './period-bar'
-import { useSelection, type Selection } from './selection'
+import { isPreset, lastDays } from './period'
+import { Opening, PeriodFrame } from './period-frame'
+import { keepPeriod, keptPeriod, searchOf, selectionOf, useSelection, type Select, type Selected, type Selection } from './selection'
 import { openingPeriod } from './site'
 import { SiteChart } from './site-chart'
-import { isZone } from './zone'
 import './overview.css'
 import './period-bar.css'
+import './video-chart.css'
+
+export { VideoChart } from './video-chart'
+
+/** Reads the address. A plain one continues with this tab's last selection, or else with the last preset. */
+function read(): Selection {
+  const stated = selectionOf(location.search) ?? recall('session', 'overview', (kept) => selectionOf(String(kept)))
+  if (!stated) return { period: keptPeriod(), section: '', tz: zone() }
+  return stated.period || stated.fault ? stated : { ...stated, period: lastDays(7) }
+}
 
 export default function Overview(): ReactNode {
-  const { selection, select, replace } = useSelection()
-  const { period, section, tz } = selection
-  const pane = useStore(useServices().address.config).windows[0]!.ms
-  if (!isZone(tz)) {
-    return (
-      <p className="empty" role="alert">
-        This browser does not know the time zone {quoted(tz)}.{' '}
-        <button type="button" className="link" onClick={() => select({ tz: zone() })}>
-          Use my time zone
-        </button>
-      </p>
-    )
+  const { selection, select: change, open } = useSelection(read)
+  const { section, tz } = selection
+  useEffect(() => {
+    if (!selection.period) return
+    // A warning about the address needs that address.
+    if (!selection.ignored) history.replaceState(history.state, '', searchOf(selection) + location.hash)
+    remember('session', 'overview', searchOf(selection))
+  }, [selection])
+  const select: Select = (next) => {
+    if (next.period && isPreset(next.period)) keepPeriod(next.period)
+    change(next)
   }
-  const fault = period && faultOf(period)
   return (
     <div className="overview">
-      <PeriodBar period={fault ? '' : period} tz={tz} pane={pane} select={select} />
-      {!period && <Opening selection={selection} replace={replace} />}
-      {fault && <Trouble>In this address, {fault}. Choose a period above.</Trouble>}
-      {period && !fault && (
-        <>
-          <SiteChart period={period} section={section} tz={tz} select={select} />
-          <MostLiked selection={selection} select={select} />
-        </>
-      )}
+      <PeriodFrame selection={selection} select={select} opening={<FirstVisit tz={tz} open={open} />}>
+        {(period) => (
+          <>
+            <SiteChart period={period} section={section} tz={tz} select={select} />
+            <MostLiked period={period} section={section} tz={tz} select={select} />
+          </>
+        )}
+      </PeriodFrame>
     </div>
   )
 }
 
-/** Finds the period of a first visit. */
-function Opening({ selection, replace }: { selection: Selection; replace: (next: Selection) => void }): ReactNode {
-  const { answer, trouble } = useListing(selection, openingPeriod)
-  useEffect(() => {
-    if (answer) replace({ ...selection, period: answer })
-  }, [answer, selection, replace])
-  if (trouble) return <Trouble>The counts cannot be read: {trouble}.</Trouble>
-  return <p className="quiet">Reading the counts…</p>
-}
-
-function Trouble({ children }: { children: ReactNode }): ReactNode {
-  return (
-    <p className="empty" role="alert">
-      {children}
-    </p>
-  )
+function FirstVisit({ tz, open }: { tz: string; open: Selected['open'] }): ReactNode {
+  return <Opening {...useListing({ tz }, openingPeriod)} open={open} />
 }

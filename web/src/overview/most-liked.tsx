@@ -6,17 +6,19 @@ import { net } from '../types'
 import { Note } from '../ui/note'
 import { VideoLink } from '../ui/view-link'
 import { useListing } from './hooks'
+import { textOf, type Period } from './period'
 import { describe, loadRanking, placesOf, whyEmpty } from './ranking'
 import { SectionFilter } from './section-filter'
 import { readable } from './sections'
-import type { Select, Selection } from './selection'
+import { searchOf, type Select } from './selection'
 import { asText } from './spreadsheet'
 
+type Props = { period: Period; section: string; tz: string; select: Select }
+
 /** The hundred most liked videos of a period, in the whole site or in a section. */
-export function MostLiked({ selection, select }: { selection: Selection; select: Select }): ReactNode {
+export function MostLiked({ period, section, tz, select }: Props): ReactNode {
   const services = useServices()
-  const { section } = selection
-  const { answer, trouble, busy } = useListing(selection, loadRanking)
+  const { answer, trouble, busy } = useListing({ period, section, tz }, loadRanking)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     // On a phone, the chart would hide the section that somebody has shared.
@@ -34,6 +36,7 @@ export function MostLiked({ selection, select }: { selection: Selection; select:
   )
 
   const videos = answer?.videos ?? []
+  const search = answer && searchOf({ period: answer.period, section: '', tz: answer.moment.tz })
   const places = placesOf(videos.map(net))
   useStore(services.catalog.videos)
   useEffect(() => answer && services.ranked.set(answer.videos.map(({ id }) => id)), [services, answer])
@@ -45,7 +48,7 @@ export function MostLiked({ selection, select }: { selection: Selection; select:
       <Note
         text={answer ? describe(answer) : 'Ranking the videos…'}
         trouble={trouble}
-        file={['most-liked', answer?.period, ...(readable(answer?.prefix ?? '').match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])].join('-')}
+        file={['most-liked', answer && textOf(answer.period), ...(readable(answer?.prefix ?? '').match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])].join('-')}
         rows={answer && [['id', 'likes'], ...videos.map((video) => [asText(video.id), net(video)])]}
       />
       <SectionFilter section={section} prefix={(!busy && answer?.prefix) || section} ids={ids} choose={(next) => select({ section: next })} />
@@ -54,7 +57,9 @@ export function MostLiked({ selection, select }: { selection: Selection; select:
         {videos.map((video, i) => (
           <li key={video.id} value={places[i]} style={{ '--part': net(video) / net(videos[0]!) } as CSSProperties}>
             <span className="trending-title" dir="auto" title={video.id}>
-              <VideoLink id={video.id}>{readable(services.titleOf(video.id))}</VideoLink>
+              <VideoLink id={video.id} search={search}>
+                {readable(services.titleOf(video.id))}
+              </VideoLink>
             </span>
             <b>{number(net(video))}</b>
           </li>

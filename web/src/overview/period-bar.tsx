@@ -2,21 +2,21 @@ import type { ReactNode } from 'react'
 import { zone } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
-import { daysOf, neighbor, presets } from './period'
+import { daysOf, neighbor, type Period } from './period'
 import { PeriodMenu } from './period-menu'
 import type { Select } from './selection'
 import { daysName, periodName } from './words'
 
-type Props = { period: string; tz: string; pane: number; select: Select }
+type Props = { period: Period | undefined; tz: string; pane: number; select: Select }
 
-/** Sets the period of all that is below it. `period` is empty if there is none. */
+/** Sets the period of all that is below it. */
 export function PeriodBar({ period, tz, pane, select }: Props): ReactNode {
   const { clock } = useServices()
   useStore(clock.roll) // a new day changes the dates
   const moment = { now: clock.now(), tz, pane }
-  const days = presets.includes(period) && daysOf(period, moment)
+  const days = period?.kind === 'days' && daysOf(period, moment)
   const arrow = (step: -1 | 1, name: string): ReactNode => {
-    const next = neighbor(period, step, moment)
+    const next = period && neighbor(period, step, moment)
     // With `disabled`, the button would lose the keyboard's focus at the last step.
     return (
       <button

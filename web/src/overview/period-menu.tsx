@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState, type FormEvent, type KeyboardEvent, type ReactNode } from 'react'
-import { between, epoch } from './dates'
-import { daysOf, presets, recentMonths, type Moment } from './period'
+import { between, epoch, wholeYear, yearOf, type Dates } from './dates'
+import { daysOf, presets, recentMonths, textOf, type Moment, type Period } from './period'
 import { periodName, shortMonth } from './words'
 import { dayAt } from './zone'
 
-type Props = { period: string; moment: Moment; choose: (period: string) => void }
+type Props = { period: Period | undefined; moment: Moment; choose: (period: Period) => void }
 
 const steps: Record<string, number> = { ArrowUp: -1, ArrowLeft: -1, ArrowDown: 1, ArrowRight: 1 }
 
@@ -17,6 +17,7 @@ export function PeriodMenu({ period, moment, choose }: Props): ReactNode {
     if (!open) return
     const first = menu.current!.querySelector<HTMLElement>('[aria-current=true]') ?? button.current!
     first.focus({ preventScroll: true })
+    menu.current!.querySelector('.period-panel')!.scrollIntoView({ block: 'nearest' })
     const closed = new AbortController()
     const leave = ({ target }: Event): void => {
       if (!(target instanceof Node && menu.current!.contains(target))) setOpen(false)
@@ -28,7 +29,7 @@ export function PeriodMenu({ period, moment, choose }: Props): ReactNode {
     setOpen(false)
     button.current!.focus()
   }
-  const pick = (next: string): void => {
+  const pick = (next: Period): void => {
     close()
     choose(next)
   }
@@ -54,13 +55,16 @@ export function PeriodMenu({ period, moment, choose }: Props): ReactNode {
 
 function Panel({ period, moment, choose }: Props): ReactNode {
   const today = dayAt(moment.now, moment.tz)
-  const years = [3, 2, 1, 0].map((ago) => String(parseInt(today) - ago))
-  const { first, last } = daysOf(period, moment) ?? { first: today, last: today }
-  const group = (legend: string, periods: string[], nameOf: (period: string) => string): ReactNode => (
+  const years = [3, 2, 1, 0].map((ago) => wholeYear(yearOf(today) - ago))
+  const { first, last } = (period && daysOf(period, moment)) ?? between(today, today)
+  const current = period && textOf(period)
+  const name = (each: Period): string => periodName(each, moment.pane)
+  const monthName = (month: Dates): string => shortMonth.format(Date.parse(month.first))
+  const group = <P extends Period>(legend: string, periods: P[], nameOf: (period: P) => string): ReactNode => (
     <fieldset>
       <legend>{legend}</legend>
       {periods.map((each) => (
-        <button type="button" key={each} aria-current={each === period} onClick={() => choose(each)}>
+        <button type="button" key={textOf(each)} aria-current={textOf(each) === current} onClick={() => choose(each)}>
           {nameOf(each)}
         </button>
       ))}
@@ -75,9 +79,9 @@ function Panel({ period, moment, choose }: Props): ReactNode {
   // With the tabIndex, a click between the buttons keeps the focus in the panel, so that Escape still closes it.
   return (
     <div className="period-panel" tabIndex={-1}>
-      {group('Until now', presets, (preset) => periodName(preset, moment.pane))}
-      {group('Month', recentMonths(today), (month) => shortMonth.format(Date.parse(month)))}
-      {group('Year', years, String)}
+      {group('Until now', presets, name)}
+      {group('Month', recentMonths(today), monthName)}
+      {group('Year', years, name)}
       <form onSubmit={submit}>
         <label>
           First day

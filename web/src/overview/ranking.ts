@@ -2,27 +2,36 @@ import type { Freshness, Ranking } from '../../client/src/gateway'
 import { rankingsOf } from '../../client/src/rankings'
 import { quoted } from '../format'
 import type { Get } from './hooks'
-import { daysOf, presets, queryOf, rangeOf, type Moment, type Range } from './period'
+import { daysOf, isPreset, queryOf, rangeOf, textOf, type Moment, type Period, type Range } from './period'
 import { prefixesOf, readable } from './sections'
 import { instantName, periodName, rangeName } from './words'
-import { wallTime } from './zone'
+import { beginsDay, wallTime } from './zone'
 
 /** The periods that are windows of the gateway. Their rankings never wait for those with dates. */
 const windows = ['1d', '7d', '30d', 'all']
 
-type Choice = { period: string; section: string }
+type Choice = { period: Period; section: string }
 type Response = Ranking & Freshness & { prefix?: string }
 
-export type Ranked = Response & { period: string; moment: Moment }
+export type Ranked = Response & { period: Period; moment: Moment }
 
 /** Requests the ranking of a period, with the first of its section's prefixes that has likes. */
 export async function loadRanking(get: Get, { period, section }: Choice, moment: Moment): Promise<Ranked> {
   const { tz } = moment
-  const time = windows.includes(period) ? { window: period, tz } : queryOf(rangeOf(period, moment), tz)
-  let first: Ranked | undefined
+  const window = textOf(period)
+  if (windows.includes(window)) {
+    const ranking = await rankSection(get, { window, tz }, section)
+    // A window has the gateway's days. With other rules for the zone, these are not the days that the page names.
+    if (period.kind === 'all' || beginsDay(Date.parse(ranking.start), tz)) return { ...ranking, period, moment }
+  }
+  return { ...(await rankSection(get, queryOf(rangeOf(period, moment), tz), section)), period, moment }
+}
+
+async function rankSection(get: Get, time: Record<string, string>, section: string): Promise<Response> {
+  let first: Response | undefined
   for (const prefix of prefixesOf(section)) {
     const query: Record<string, string> = { ...time, ...(prefix && { prefix }) }
-    const ranking = { ...(await get<Response>('videos/trending', { ...query, limit: '100' })), period, moment }
+    const ranking = await get<Response>('videos/trending', { ...query, limit: '100' })
     if (rankingsOf(query, ranking).now.videos.length > 0) return ranking
     first ??= ranking
   }
@@ -40,7 +49,7 @@ export function describe(ranking: Ranked): string {
 }
 
 /** Names a period, or the bounds that the gateway has used in its place. */
-function coverage(period: string, used: Range, moment: Moment): string {
+function coverage(period: Period, used: Range, moment: Moment): string {
   const { from, to } = rangeOf(period, moment)
   const name = periodName(period, moment.pane)
   if (used.from === Math.max(0, from) && (used.to === to || to > moment.now)) return `${name}.`
@@ -66,6 +75,6 @@ export function whyEmpty({ period, prefix }: Ranked): string {
     return 'No likes are known in this section and time. A section is the beginning of an id, up to a slash, ' +
       'colon, dot or bar: recipes/pie is in recipes/.'
   }
-  if (period === 'all') return 'No video has a like yet.'
-  return `No likes are known in this time.${presets.includes(period) ? ' A new like appears in about a minute.' : ''}`
+  if (period.kind === 'all') return 'No video has a like yet.'
+  return `No likes are known in this time.${isPreset(period) ? ' A new like appears in about a minute.' : ''}`
 }

@@ -1,67 +1,106 @@
+// The period, the section and the time zone, as an address states them.
+
 import { useEffect, useState } from 'react'
-import { zone } from '../format'
+import { quoted, zone } from '../format'
 import { recall, remember } from '../storage'
-import { presets } from './period'
+import { addDays, epoch, isDay, simplest } from './dates'
+import { parsePeriod, presetOf, textOf, type Period } from './period'
+import { dayAt, isZone, midnight } from './zone'
+
+export type Selection = {
+  /** If it is undefined without a fault, the page finds a period that suits the likes. */
+  period: Period | undefined
+  /** What the owner has typed. */
+  section: string
+  tz: string
+  /** Why the period of the address cannot be shown. */
+  fault?: string | undefined
+  /** Why `from` and `to` are ignored. That is no fault, since links carry labels such as from=newsletter. */
+  ignored?: string | undefined
+}
+
+const backward = 'the first day is after the last day'
 
 /**
- * What the overview shows, as its address states it. `section` is what the owner has typed. On a first visit, `period`
- * is empty until the page has found one that suits the site.
+ * Reads an address's query. Returns undefined if it selects nothing. It also takes the parameters of the gateway's
+ * rankings, with their meaning: `from`, `to`, `window` and `prefix`.
  */
-export type Selection = { period: string; section: string; tz: string }
+export function selectionOf(search: string, now = Date.now()): Selection | undefined {
+  const query = new URLSearchParams([...new URLSearchParams(search)].map(([name, value]) => [name.toLowerCase(), value]))
+  if (!['period', 'section', 'tz', 'from', 'to', 'window', 'prefix'].some((name) => query.has(name))) return undefined
+  const value = (name: string): string => query.get(name)?.trim() ?? ''
+  const section = value('section') || value('prefix')
+  const stated = query.get('tz')?.replace(/ (?=\d)/, '+').trim() // the + of an offset reads as a space
+  const [period, from, to] = [value('period'), value('from'), value('to')]
+  const named = { ...periodIn(period || value('window')), section, tz: stated || zone() }
+  if (!from && !to) return named
+  if (period) return { ...named, ignored: 'it also has a period' }
+  const tz = stated || 'UTC'
+  const dated = periodBetween(from, to, isZone(tz) ? tz : 'UTC', now)
+  return typeof dated === 'string' ? { ...named, ignored: dated } : { period: dated, section, tz }
+}
 
-/** Reads an address's query. Returns undefined if it selects nothing. */
-export function selectionOf(search: string): Selection | undefined {
-  const query = new URLSearchParams(search)
-  if (!['period', 'section', 'tz'].some((name) => query.has(name))) return undefined
-  return {
-    period: query.get('period')?.trim() || '7d',
-    section: query.get('section')?.trim() ?? '',
-    tz: query.get('tz')?.replace(/ (?=\d)/, '+').trim() || zone(), // the + of an offset reads as a space
-  }
+function periodIn(text: string): Pick<Selection, 'period' | 'fault'> {
+  const period = parsePeriod(text)
+  if (period || !text) return { period }
+  const reversed = parsePeriod(text.split('..').reverse().join('..'))
+  return { period, fault: reversed ? backward : `${quoted(text)} is not a period` }
+}
+
+/** Returns the period of `from` and of `to`, which is exclusive, or else why there is none. */
+function periodBetween(from: string, to: string, tz: string, now: number): Period | string {
+  const first = from ? dayBeginning(from, tz) : epoch
+  const next = to ? dayBeginning(to, tz) : addDays(dayAt(now, tz), 1)
+  if (!first || !next) return `${quoted(first ? to : from)} is not a date such as 2026-12-24, or its midnight`
+  return first < next ? simplest(first, addDays(next, -1)) : '“from” is not before “to”, which is exclusive'
+}
+
+/** Returns the day that begins at a date, or at an instant with its offset. */
+function dayBeginning(text: string, tz: string): string | undefined {
+  if (isDay(text)) return text
+  const match = /^(\d{4}-\d\d-\d\d)[t ]([\d:.]+)(z|[-+ ]\d\d:\d\d)$/i.exec(text)
+  const at = match && isDay(match[1]!) ? Date.parse(`${match[1]}T${match[2]}${match[3]!.replace(' ', '+').toUpperCase()}`) : NaN
+  if (Number.isNaN(at)) return undefined
+  const day = dayAt(at, tz)
+  return isDay(day) && midnight(day, tz) === at ? day : undefined
 }
 
 /** Writes an address's query. With the time zone, whoever opens it sees the same counts. */
 export const searchOf = ({ period, section, tz }: Selection): string =>
-  `?${new URLSearchParams({ period, ...(section && { section }), tz })}`.replaceAll('%2F', '/')
+  `?${new URLSearchParams({ ...(period && { period: textOf(period) }), ...(section && { section }), tz })}`.replaceAll('%2F', '/')
 
 /** Returns the preset that this browser chose last. Up to 0.10.0, the page keeps an index for each of its two parts. */
-export function keptPeriod(): string | undefined {
+export function keptPeriod(): Period | undefined {
   return (
-    recall('local', 'overview-period', (kept) => presets.find((preset) => preset === kept)) ??
-    recall('local', 'overview-chart', (i) => ['60min', '24h', '7d', '30d', '90d'][Number(i) + 1]) ??
-    recall('local', 'overview-ranking', (i) => ['1d', '7d', '30d', 'all'][Number(i)])
+    recall('local', 'overview-period', presetOf) ??
+    recall('local', 'overview-chart', (i) => presetOf(['60min', '24h', '7d', '30d', '90d'][Number(i) + 1])) ??
+    recall('local', 'overview-ranking', (i) => presetOf(['1d', '7d', '30d', 'all'][Number(i)]))
   )
 }
 
-/** Reads the address. A plain one continues with this tab's last selection, or else with the last preset. */
-function read(): Selection {
-  const stated = selectionOf(location.search) ?? recall('session', 'overview', (kept) => selectionOf(String(kept)))
-  return stated ?? { period: keptPeriod() ?? '', section: '', tz: zone() }
-}
+export const keepPeriod = (period: Period): void => remember('local', 'overview-period', textOf(period))
 
 export type Select = (change: Partial<Selection>) => void
 
-/** Keeps a selection in the page's address. `select` adds an entry to the browser's history, and `replace` does not. */
-export function useSelection(): { selection: Selection; select: Select; replace: (next: Selection) => void } {
-  const [selection, replace] = useState(read)
-  useEffect(() => {
-    if (!selection.period) return
-    history.replaceState(history.state, '', searchOf(selection) + location.hash)
-    remember('session', 'overview', searchOf(selection))
-  }, [selection])
+/** `select` is for the user's choices, and adds an entry to the browser's history. `open` leaves the address alone. */
+export type Selected = { selection: Selection; select: Select; open: (period: Period) => void }
+
+/** Keeps a selection in the page's address. The function `read` reads that address. */
+export function useSelection(read: () => Selection): Selected {
+  const [selection, setSelection] = useState(read)
   useEffect(() => {
     const { pathname } = location
     const returned = (): void => {
-      if (location.pathname === pathname) replace(read())
+      if (location.pathname === pathname) setSelection(read())
     }
     addEventListener('popstate', returned)
     return () => removeEventListener('popstate', returned)
-  }, [])
+  }, [read])
   const select: Select = (change) => {
-    const next = { ...selection, ...change }
-    if (change.period && presets.includes(change.period)) remember('local', 'overview-period', change.period)
-    if (selection.period && searchOf(next) !== searchOf(selection)) history.pushState(null, '', searchOf(next))
-    replace(next)
+    const next = { ...selection, ...change, fault: change.period ? undefined : selection.fault, ignored: undefined }
+    // The state says where the link back leads.
+    if (!next.fault && searchOf(next) !== location.search) history.pushState(history.state, '', searchOf(next))
+    setSelection(next)
   }
-  return { selection, select, replace }
+  return { selection, select, open: (period) => setSelection((last) => ({ ...last, period })) }
 }

@@ -1,11 +1,11 @@
-// How the overview writes periods and times. All are in the address's time zone.
+// How the charts and the ranking write periods and times. All are in the address's time zone.
 
 import { length, number } from '../format'
 import type { Slot } from '../past'
 import type { Words } from '../ui/plot'
-import { datesOf } from './dates'
-import { periodOf, type Moment, type Range, type Unit } from './period'
-import { wallTime } from './zone'
+import { dayMs, type Dates } from './dates'
+import { isShort, periodOf, type Period, type Range, type Unit } from './period'
+import { dayAt, wallTime } from './zone'
 
 const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat =>
   new Intl.DateTimeFormat('en-US', { ...options, timeZone: 'UTC' })
@@ -29,25 +29,31 @@ export const instantName = (at: number, tz: string): string => `${date.format(wa
 /** Writes Dec 1 – 24, 2026. */
 export const daysName = (first: string, last: string): string => date.formatRange(Date.parse(first), Date.parse(last))
 
-function datesName(period: string): string {
-  const { kind, first, last } = datesOf(period)!
-  if (kind === 'year') return period
+function datesName({ kind, first, last }: Dates): string {
+  if (kind === 'year') return first.slice(0, 4)
   if (kind === 'month') return longMonth.format(Date.parse(first))
   return first === last ? weekdayAndDate.format(Date.parse(first)) : daysName(first, last)
 }
 
-export function periodName(period: string, pane: number): string {
-  if (period === '60min') return `Last ${pane === 60_000 ? '60 minutes' : length(60 * pane)}`
-  if (period === '24h') return 'Last 24 hours'
-  if (period === '1d') return 'Today'
-  if (period === 'all') return 'All time'
-  return period.endsWith('d') ? `Last ${parseInt(period)} days` : datesName(period)
+export function periodName(period: Period, pane: number): string {
+  switch (period.kind) {
+    case 'minutes':
+      return `Last ${pane === 60_000 ? '60 minutes' : length(60 * pane)}`
+    case 'hours':
+      return 'Last 24 hours'
+    case 'days':
+      return period.n === 1 ? 'Today' : `Last ${period.n} days`
+    case 'all':
+      return 'All time'
+    default:
+      return datesName(period)
+  }
 }
 
 /** Writes whole days like a period, and any other range with its times. */
 export function rangeName({ from, to }: Range, tz: string): string {
   const period = periodOf({ from, to }, tz)
-  if (period && datesOf(period)) return datesName(period)
+  if (period) return datesName(period)
   const days = date.formatRange(wallTime(from, tz), wallTime(to, tz))
   if (clock(from, tz) === '00:00') return `${days}, until ${clock(to, tz)}`
   const oneDay = date.format(wallTime(from, tz)) === date.format(wallTime(to, tz))
@@ -55,15 +61,22 @@ export function rangeName({ from, to }: Range, tz: string): string {
 }
 
 export function unitName(unit: Unit, pane: number): string {
+  if (unit === 'tenPanes') return length(10 * pane)
   if (unit !== 'pane') return unit
   return pane === 60_000 ? 'minute' : length(pane)
 }
 
+/** Reports whether short bars cover several days, so that their labels are dates. */
+const spansDays = (shown: readonly Slot[]): boolean => shown.at(-1)!.end - shown[0]!.start > 1.5 * dayMs
+
 /** Returns how a chart writes the times of its bars. */
-export function wordsOf(unit: Unit, { tz }: Moment): Words {
+export function wordsOf(shown: readonly Slot[], unit: Unit, tz: string): Words {
   const day = (at: number): string => monthAndDay.format(wallTime(at, tz))
-  if (unit === 'pane' || unit === 'hour') {
-    return { when: ({ start, end }) => `on ${day(start)}, ${clock(start, tz)}–${clock(end, tz)}`, tick: (at) => clock(at, tz) }
+  if (isShort(unit)) {
+    return {
+      when: ({ start, end }) => `on ${day(start)}, ${clock(start, tz)}–${clock(end, tz)}`,
+      tick: spansDays(shown) ? day : (at) => clock(at, tz),
+    }
   }
   if (unit === 'day') return { when: ({ start }) => `on ${weekdayAndDay.format(wallTime(start, tz))}`, tick: day }
   const month = (at: number): string => shortMonth.format(wallTime(at, tz))
@@ -76,10 +89,11 @@ export function wordsOf(unit: Unit, { tz }: Moment): Words {
 
 /** Returns the starts of the up to seven bars that get a label. Minutes and hours get theirs at round times. */
 export function labeled(shown: readonly Slot[], unit: Unit, tz: string): number[] {
-  const steps = unit === 'day' ? [1, 2, 3, 7, 14, 21] : [1, 2, 3, 4, 6, 10, 20, 40]
+  if (unit === 'hour' && spansDays(shown)) return shown.map((bar) => bar.start).filter((at) => dayAt(at - 1, tz) !== dayAt(at, tz))
+  const steps = unit === 'day' ? [1, 2, 3, 7, 14, 21] : [1, 2, 3, 4, 6, 10, 24, 48]
   const step = steps.find((n) => 7 * n >= shown.length)!
   const { start, end } = shown[0]!
-  const first = unit === 'pane' || unit === 'hour' ? Math.floor(wallTime(start, tz) / (end - start)) : 0
+  const first = isShort(unit) ? Math.floor(wallTime(start, tz) / (end - start)) : 0
   return shown.filter((_, i) => (first + i) % step === 0).map((bar) => bar.start)
 }
 

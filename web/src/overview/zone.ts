@@ -1,7 +1,7 @@
 // The clock of the address's time zone, which need not be the browser's. A "wall time" is what that clock shows, as
 // the instant at which a clock in UTC shows the same.
 
-import { dayMs, utcDay } from './dates'
+import { dayMs, hourMs, utcDay } from './dates'
 
 const formats = new Map<string, Intl.DateTimeFormat>()
 
@@ -42,3 +42,9 @@ export function instantOf(wall: number, tz: string): number {
 }
 
 export const midnight = (day: string, tz: string): number => instantOf(Date.parse(day), tz)
+
+/**
+ * Reports whether a gateway with the browser's rules for a zone may begin a day at an instant. That is midnight or,
+ * once the details are gone, the next full hour or the midnight of UTC.
+ */
+export const beginsDay = (at: number, tz: string): boolean => at % dayMs === 0 || dayAt(at - hourMs, tz) !== dayAt(at, tz)

@@ -1,6 +1,6 @@
 import { useState, type CSSProperties, type MouseEvent } from 'react'
 import { likes, number } from '../format'
-import { ceiling, ticks, type History, type Slot } from '../past'
+import { ceiling, type History, type Slot } from '../past'
 
 /** How a chart writes the time of a bar, and a label on its time axis. */
 export type Words = { when: (bar: Slot) => string; tick: (start: number) => string | undefined }
@@ -11,7 +11,7 @@ type PlotProps = {
   history: History | undefined
   loading: boolean
   /** The starts of the bars that get a label. */
-  labeled?: readonly number[]
+  labeled: readonly number[]
   /** Is called for a click on a bar, and for Enter. */
   open?: ((bar: Slot) => void) | undefined
 }
@@ -20,7 +20,7 @@ type PlotProps = {
  * Draws the bars, and shows the count of the chosen bar. The user chooses a bar with a pointer or with the arrow keys.
  * By default, the longest bar is chosen. If a bar is a loss, zero lies in the middle of the scale.
  */
-export function Plot({ shown, words, history, loading, labeled = ticks(shown), open }: PlotProps) {
+export function Plot({ shown, words, history, loading, labeled, open }: PlotProps) {
   const [chosen, choose] = useState<number>()
   const most = shown.reduce((high, slot) => (size(slot) > size(high) ? slot : high))
   const slot = shown.find(({ start }) => start === chosen) ?? most

@@ -23,7 +23,7 @@ export function Share({ id }: { id: string }) {
     <section className="share" aria-labelledby="share-title">
       <h2 id="share-title">Share</h2>
       <Copyable name="Link" text={route.of({ video: id })}>
-        to this page
+        to this video
       </Copyable>
       {viewers && (
         <Copyable name="Button" text={snippet('like-button', 'min-width: 11em; min-height: 2.5em')}>

@@ -35,6 +35,7 @@ export function Trending() {
     // If the whole window loses the focus, the link stays the active element.
     if (!currentTarget.contains(relatedTarget ?? document.activeElement)) hold(undefined)
   }
+  const search = list && searchOf(list, now)
   const none = list && periodNames[list.window] === 'all' ? 'No video has a like yet.' : 'No likes in this time.'
   return (
     <aside className="trending" aria-labelledby="trending-title" data-whole={whole}>
@@ -61,7 +62,7 @@ export function Trending() {
           <ol onFocus={enter} onBlur={leave}>
             {ids.map((id, place) => (
               // The key is the rank, not the video's id, so the rows stay where they are when the order changes.
-              <Rank key={place} id={id} count={ranked.find((video) => video.id === id)?.count} most={most} title={services.titleOf(id)} />
+              <Rank key={place} id={id} count={ranked.find((video) => video.id === id)?.count} most={most} title={services.titleOf(id)} search={search} />
             ))}
           </ol>
         ) : (
@@ -94,14 +95,23 @@ function period(ranking: Ranking & { row: number }, now: number): string {
   return `earlier: ${dayAndClock(start)} to ${dayAndClock(end)}${since > start ? `; complete since ${dayAndClock(since)}` : ''}`
 }
 
-type RankProps = { id: string; count: number | undefined; most: number; title: string }
+/** Returns the query with which a video's page shows a ranking's period, if it offers that. */
+function searchOf({ window, end }: Ranking, now: number): string | undefined {
+  const name = periodNames[window]
+  const offered = name === 'all' || ((name === '1d' || name === '7d') && end > now)
+  return offered ? `?period=${name}` : undefined
+}
+
+type RankProps = { id: string; count: number | undefined; most: number; title: string; search: string | undefined }
 
 /** A place in the list. It has no count if the focus keeps a video that has left the ranking. */
-function Rank({ id, count, most, title }: RankProps) {
+function Rank({ id, count, most, title, search }: RankProps) {
   return (
     <li style={{ '--part': Math.min(1, (count ?? 0) / most) } as CSSProperties}>
       <span className="trending-title" dir="auto" title={title}>
-        <VideoLink id={id}>{title === id ? <LongId id={title} /> : title}</VideoLink>
+        <VideoLink id={id} search={search}>
+          {title === id ? <LongId id={title} /> : title}
+        </VideoLink>
       </span>
       <b>{number(count)}</b>
     </li>

@@ -1,4 +1,4 @@
-import { useEffect, useLayoutEffect, useRef, useState, type CSSProperties } from 'react'
+import { Suspense, useEffect, useLayoutEffect, useRef, useState, type CSSProperties } from 'react'
 import { useStore, useTitle } from '../hooks'
 import { useServices } from '../services'
 import type { Video } from '../types'
@@ -6,7 +6,7 @@ import { number } from '../format'
 import { CountsTrouble } from './connections'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
-import { PastChart } from './past-chart'
+import { VideoChart } from './on-demand'
 import { Share } from './share'
 import { Thumbnail, WatchLink } from './video-media'
 import { Back } from './view-link'
@@ -49,7 +49,12 @@ export function VideoPage({ id }: { id: string }) {
           <CountsTrouble />
         </div>
       </section>
-      <PastChart id={id} />
+      <section className="past video-past" aria-labelledby="past-title">
+        <h2 id="past-title">Likes over time</h2>
+        <Suspense>
+          <VideoChart id={id} />
+        </Suspense>
+      </section>
       <Share id={id} />
     </>
   )

@@ -1,0 +1,36 @@
+// What the figure and the bars of a chart mean.
+
+import { sum, type Slot } from '../past'
+import { isShort } from './period'
+import type { Series } from './series'
+import { instantName, unitName } from './words'
+
+/** Reports whether a click on a bar opens its period. */
+export const opens = ({ unit }: Series, shown: readonly Slot[]): boolean => !isShort(unit) && shown.length > 1
+
+/** Names the sum of the bars. It is "on record" wherever there may have been more likes than the history has. */
+export function labelOf({ period, whole }: Series, shown: readonly Slot[]): string {
+  return period.kind === 'all' || (!whole && sum(shown) !== undefined) ? 'Likes on record' : 'Likes'
+}
+
+/** Explains a chart. `doubtUntil` is set if the period is not compared because older likes may be missing. */
+export function caption(series: Series, shown: readonly Slot[], doubtUntil?: number): string {
+  const { period, unit, moment } = series
+  if (shown[0]!.start > moment.now) return 'This period has not begun.'
+  const sentences = [`One bar per ${unitName(unit, moment.pane)}.`]
+  if (opens(series, shown)) sentences.push(`Select a bar to open its ${unit}.`)
+  if (unit === 'day' && shown.length === 1) sentences.push('The hours of this day are no longer known.')
+  if (period.kind === 'all') sentences.push('Imported likes are on record only after a backfill.')
+  if (series.followsUtc) sentences.push('Older bars follow UTC.')
+  return [...sentences, ...completeness(series, doubtUntil)].join(' ')
+}
+
+function completeness({ history, moment, whole }: Series, doubtUntil: number | undefined): string[] {
+  if (whole && doubtUntil === undefined) return []
+  const since = doubtUntil ?? Date.parse(history.complete_since)
+  const time = instantName(since, moment.tz)
+  const uncompared = doubtUntil === undefined ? '' : ', so this period is not compared with the one before'
+  if (!history.counts.some(({ end }) => Date.parse(end) <= since)) return [`Counts are complete since ${time}${uncompared}.`]
+  // The gateway does not say which of the two it is.
+  return [`Counts before ${time} are from a backfill, or from before a gap in the history.`, `Nothing proves them complete${uncompared}.`]
+}
