@@ -40,21 +40,26 @@ func TestPageIsWhole(t *testing.T) {
 	}
 }
 
-// The scripts that a visitor loads take less than 123.5 kB when they are compressed for sending.
+// The scripts of a view are small when they are compressed for sending.
 func TestScriptIsSmall(t *testing.T) {
-	const most = 123_500
-	sent := 0
 	scripts, err := fs.Glob(web.Page(), "assets/*.js")
 	if err != nil || len(scripts) == 0 {
 		t.Fatalf("found the scripts %v (error %v), want at least one script", scripts, err)
 	}
+	always, charts := 0, 0
 	for _, name := range scripts {
-		if !strings.HasPrefix(name, "assets/generator-") && !strings.HasPrefix(name, "assets/overview-") { // on demand
-			sent += compressed(read(t, name))
+		switch {
+		case strings.HasPrefix(name, "assets/overview-"): // for the overview, and for the chart of a video
+			charts += compressed(read(t, name))
+		case !strings.HasPrefix(name, "assets/generator-"):
+			always += compressed(read(t, name))
 		}
 	}
-	if sent >= most {
-		t.Errorf("the scripts are %d bytes compressed, want less than %d", sent, most)
+	if most := 123_500; always >= most {
+		t.Errorf("the scripts of every view are %d bytes compressed, want less than %d", always, most)
+	}
+	if most := 14_000; charts >= most {
+		t.Errorf("the script of the charts is %d bytes compressed, want less than %d", charts, most)
 	}
 }
 
