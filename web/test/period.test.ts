@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { caption, labelOf } from '../src/overview/captions'
+import { caption, mayLack } from '../src/overview/captions'
 import { addDays } from '../src/overview/dates'
 import type { Get } from '../src/overview/hooks'
 import { axisOf, comparedRange, neighbor, parsePeriod, periodOf, rangeOf, recentMonths, textOf, type Moment } from '../src/overview/period'
@@ -108,7 +108,7 @@ test('a period that the site or its history has hardly seen is not compared', as
 test('where the history is not known to be complete, the page says why, and claims no loss', async () => {
   const words = async (period: string, likes: Like[], since?: string): Promise<string> => {
     const site = await load(period, likes, january, since)
-    return `${labelOf(site, site.shown)}: ${caption(site, site.shown, site.doubtUntil)}`
+    return `${mayLack(site, site.shown) ? 'Likes on record' : 'Likes'}: ${caption(site, site.shown, site.doubtUntil)}`
   }
   const backfilled = [like('2018-01-02'), like('2019-06-01'), like('2026-12-30')]
   expect(await words('2019', backfilled)).toMatch(/^Likes: [^.]*\. [^.]*\.$/)

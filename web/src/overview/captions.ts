@@ -8,10 +8,9 @@ import { instantName, unitName } from './words'
 /** Reports whether a click on a bar opens its period. */
 export const opens = ({ unit }: Series, shown: readonly Slot[]): boolean => !isShort(unit) && shown.length > 1
 
-/** Names the sum of the bars. It is "on record" wherever there may have been more likes than the history has. */
-export function labelOf({ period, whole }: Series, shown: readonly Slot[]): string {
-  return period.kind === 'all' || (!whole && sum(shown) !== undefined) ? 'Likes on record' : 'Likes'
-}
+/** Reports whether the bars have a sum, but there may have been more likes than the history has on record. */
+export const mayLack = ({ period, whole }: Series, shown: readonly Slot[]): boolean =>
+  period.kind === 'all' || (!whole && sum(shown) !== undefined)
 
 /** Explains a chart. `doubtUntil` is set if the period is not compared because older likes may be missing. */
 export function caption(series: Series, shown: readonly Slot[], doubtUntil?: number): string {
@@ -32,5 +31,8 @@ function completeness({ history, moment, whole }: Series, doubtUntil: number | u
   const uncompared = doubtUntil === undefined ? '' : ', so this period is not compared with the one before'
   if (!history.counts.some(({ end }) => Date.parse(end) <= since)) return [`Counts are complete since ${time}${uncompared}.`]
   // The gateway does not say which of the two it is.
-  return [`Counts before ${time} are from a backfill, or from before a gap in the history.`, `Nothing proves them complete${uncompared}.`]
+  return [
+    `Counts before ${time} are from a backfill, or from before a gap in the history.`,
+    `The gateway cannot tell whether any are missing${uncompared}.`,
+  ]
 }

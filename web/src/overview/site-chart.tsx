@@ -3,7 +3,7 @@ import type { Rows } from '../csv'
 import { number } from '../format'
 import { sum, table } from '../past'
 import { Note } from '../ui/note'
-import { caption, labelOf } from './captions'
+import { caption, mayLack } from './captions'
 import { Chart } from './chart'
 import { useListing } from './hooks'
 import type { Period } from './period'
@@ -22,7 +22,7 @@ export function SiteChart({ period, section, tz, select }: Props): ReactNode {
       <dl>
         <div>
           <dt>
-            {site ? labelOf(site, site.shown) : 'Likes'}
+            {site && mayLack(site, site.shown) ? 'Likes on record' : 'Likes'}
             {section && ' in all sections'}
           </dt>
           <dd>

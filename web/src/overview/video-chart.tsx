@@ -6,7 +6,7 @@ import { sum, table, type Slot } from '../past'
 import { useServices } from '../services'
 import { Note } from '../ui/note'
 import { useCountsTime } from '../ui/now'
-import { caption, labelOf } from './captions'
+import { caption, mayLack } from './captions'
 import { Chart } from './chart'
 import { useListing } from './hooks'
 import { isShort, type Period } from './period'
@@ -47,7 +47,7 @@ function Likes({ id, period, tz, select }: { id: string; period: Period; tz: str
   return (
     <div className="video-likes" aria-busy={busy}>
       <dl>
-        <dt>{shown ? labelOf(series, shown) : 'Likes'} in this period</dt>
+        <dt>{shown && mayLack(series, shown) ? 'Likes on record' : 'Likes in this period'}</dt>
         <dd>{number(shown && sum(shown))}</dd>
       </dl>
       {shown ? <Chart series={series} shown={shown} select={select} /> : <div className="no-plot" />}
