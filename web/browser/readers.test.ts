@@ -47,7 +47,8 @@ test('in a high-contrast theme, the time windows, the selected option and the st
   await page.getByRole('link', { name: 'Overview' }).click()
   await page.getByRole('button', { name: /^Period: Last/ }).click()
   expect(await ground('.period-panel [aria-current=true]')).not.toBe(await ground('.period-panel [aria-current=false]'))
-  await page.goto(`${here.origin}/generate`)
+  await page.evaluate(() => localStorage.setItem('view', '"table"')) // so short a list has radio buttons only as a table
+  await page.goto(here.origin)
   expect(await ground('.choice input:checked + span')).not.toBe(await ground('.choice input:not(:checked) + span'))
 })
 
