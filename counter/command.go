@@ -150,7 +150,8 @@ func newRoot(c *console) *cobra.Command {
 	root.AddCommand(statusCommand(c), auditCommand(c), inspectCommand(c), transactionsCommand(c), watchCommand(c),
 		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
 		tokenCommand(c), importCommand(c), exportCommand(c), repairCommand(c), backupCommand(c), restoreCommand(c),
-		mergeCommand(c), unlikeCommand(c), backfillCommand(c), idleCommand())
+		mergeCommand(c), unlikeCommand(c), backfillCommand(c), saveHistoryCommand(c), restoreHistoryCommand(c),
+		idleCommand())
 	plainSwitches(root)
 	return root
 }

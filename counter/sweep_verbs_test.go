@@ -32,6 +32,9 @@ var unswept = map[string]string{
 	"idle":     "needs no Kafka",
 	"server":   "asks the programs, not Kafka",
 	"watch":    "has no end, and meets the outages in a test of its own",
+
+	"save-history":    "asks a gateway, not Kafka",
+	"restore-history": "needs no Kafka",
 }
 
 var sweptCommands = []swept{

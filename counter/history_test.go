@@ -1,0 +1,138 @@
+//go:build unix
+
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// recordedHistories returns the copies that the gateways of earlier releases have served.
+func recordedHistories(t *testing.T) [][]byte {
+	t.Helper()
+	paths, _ := filepath.Glob("../gateway/internal/folder/testdata/*.history.gz")
+	if len(paths) == 0 {
+		t.Fatal("no copies are recorded")
+	}
+	var copies [][]byte
+	for _, path := range paths {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		copies = append(copies, data)
+	}
+	return copies
+}
+
+// adminPort serves /history, and returns the setting that a gateway on all interfaces would have.
+func adminPort(t *testing.T, serve http.HandlerFunc) []string {
+	t.Helper()
+	mux := http.NewServeMux()
+	mux.Handle("GET /history", serve)
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	return []string{"COUNTER_ADMIN_ADDR=" + server.URL[strings.LastIndex(server.URL, ":"):]}
+}
+
+// holdsOnly fails the test unless a folder has exactly one file, with this name and content.
+func holdsOnly(t *testing.T, path string, want []byte) {
+	t.Helper()
+	files, _ := os.ReadDir(filepath.Dir(path))
+	if got, err := os.ReadFile(path); !bytes.Equal(got, want) || len(files) != 1 {
+		t.Errorf("%s has %d bytes (%v) in the folder %v, want the copy of %d bytes alone", path, len(got), err, files, len(want))
+	}
+}
+
+func TestHistoryIsSavedAndPlacedUnchanged(t *testing.T) {
+	saved, folder := filepath.Join(t.TempDir(), "likes.history.gz"), t.TempDir()
+	placed := filepath.Join(folder, "restore.history.gz")
+	for _, data := range recordedHistories(t) {
+		environ := adminPort(t, func(w http.ResponseWriter, _ *http.Request) { w.Write(data) })
+		if status, out, errOut := execute(t, environ, "save-history", "-"); status != exitGood || out != string(data) {
+			t.Errorf("status %d and %d bytes, want %d bytes: %s", status, len(out), len(data), errOut)
+		}
+		execute(t, environ, "save-history", saved)
+		holdsOnly(t, saved, data)
+		execute(t, nil, "restore-history", saved, folder)
+		holdsOnly(t, placed, data)
+
+		os.Remove(placed)
+		var printed strings.Builder
+		c := &console{in: bytes.NewReader(data), out: &printed, err: &printed, environ: []string{"COUNTER_GATEWAY_DIR=" + folder}}
+		if status := run(t.Context(), []string{"restore-history", "-"}, c); status != exitGood {
+			t.Errorf("status %d: %s", status, &printed)
+		}
+		holdsOnly(t, placed, data)
+	}
+}
+
+func TestFailedSaveKeepsTheEarlierHistory(t *testing.T) {
+	data := recordedHistories(t)[0]
+	for cause, environ := range map[string][]string{
+		"COUNTER_ADMIN_ADDR": nil,
+		"not the admin port": adminPort(t, http.NotFound),
+		"not saved anything": adminPort(t, func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "the gateway has not saved anything yet", http.StatusServiceUnavailable)
+		}),
+		"cut off": adminPort(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Length", strconv.Itoa(len(data)))
+			w.Write(data[:len(data)-1])
+		}),
+	} {
+		saved := writeFile(t, "earlier")
+		if status, _, errOut := execute(t, environ, "save-history", saved); status != exitUnknown || !strings.Contains(errOut, cause) {
+			t.Errorf("status %d and %q, want a failure with %q", status, errOut, cause)
+		}
+		holdsOnly(t, saved, []byte("earlier"))
+	}
+}
+
+func TestBadHistoryIsNotPlaced(t *testing.T) {
+	data, folder := string(recordedHistories(t)[0]), t.TempDir()
+	execute(t, nil, "restore-history", writeFile(t, data), folder)
+	compressed := func(text string) string {
+		var out bytes.Buffer
+		w := gzip.NewWriter(&out)
+		w.Write([]byte(text))
+		w.Close()
+		return out.String()
+	}
+	for _, bad := range []struct{ content, cause string }{
+		{"", "empty"},
+		{data[:5], "cut off"},
+		{data[:len(data)/2], "cut off"},
+		{data[:len(data)-1], "cut off"},
+		{strings.ReplaceAll(data, "\n", "\r\n"), "damaged"},
+		{data + "Session ended.\r\n", "damaged"},
+		{"counter-history\t1\t0\n", "gzip"},
+		{compressed("counter-backup\t1\tas_of\n"), "not a copy"},
+		{compressed(""), "not a copy"},
+	} {
+		status, _, errOut := execute(t, nil, "restore-history", writeFile(t, bad.content), folder)
+		if status != exitUnknown || !strings.Contains(errOut, bad.cause) {
+			t.Errorf("%.20q: status %d and %q, want a failure with %q", bad.content, status, errOut, bad.cause)
+		}
+		holdsOnly(t, filepath.Join(folder, "restore.history.gz"), []byte(data))
+	}
+}
+
+func TestRestoreOfAHistoryWarnsOfAWaitingBackfill(t *testing.T) {
+	file, folder := writeFile(t, string(recordedHistories(t)[0])), t.TempDir()
+	for _, waits := range []bool{false, true} {
+		if waits {
+			os.WriteFile(filepath.Join(folder, "backfill.gz"), nil, 0o600)
+		}
+		status, _, errOut := execute(t, nil, "restore-history", file, folder)
+		if status != exitGood || strings.Contains(errOut, "backfill.gz") != waits {
+			t.Errorf("with a backfill %t: status %d and %q", waits, status, errOut)
+		}
+	}
+}
