@@ -19,7 +19,7 @@ import time
 import unittest
 
 import yaml
-from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, definitions, named
+from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, definitions, named, with_components
 
 STRIMZI = {"Kafka", "KafkaNodePool", "KafkaUser"}
 # Pod Security refuses only pods. For a Deployment it warns, so a warning has to count as an error.
@@ -151,6 +151,11 @@ class APIServer(unittest.TestCase):
                     self.kubectl(*APPLY, source)
                 finally:  # both overlays use the same namespace
                     self.kubectl("delete", "--ignore-not-found", "--wait=false", source)
+
+    def test_overlays_are_accepted_with_all_components(self):
+        for overlay in OVERLAYS:
+            with self.subTest(overlay):
+                self.dry_run(*with_components("backup", "access", "viewers", "history", overlay=overlay))
 
     def test_mistakes_are_refused(self):
         for reason, mistake in {

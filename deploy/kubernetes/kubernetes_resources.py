@@ -30,15 +30,24 @@ def built(overlay):
 
 
 @functools.cache
-def with_components(*names, settings=""):
-    """Returns the resources of the overlay production, with its lines for these components switched on, and more settings."""
+def with_components(*names, settings="", overlay="production"):
+    """Returns the resources of an overlay, with its lines for these components switched on, and more settings."""
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)  # the overlay also takes dashboards from there
-        file = pathlib.Path(folder, "kubernetes/production/kustomization.yaml")
+        file = pathlib.Path(folder, "kubernetes", overlay, "kustomization.yaml")
         file.write_text(re.sub(rf"# (- \.\./({'|'.join(names)}))", r"\1", file.read_text()))
         with open(file.with_name("settings.env"), "a") as more:
             more.write(settings)
         return built(file.parent)
+
+
+def own_overlay(base, *components):
+    """Returns the resources of a user's overlay, which adds components to one of our folders."""
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)
+        overlay = {"resources": [f"kubernetes/{base}"], "components": [f"kubernetes/{name}" for name in components]}
+        pathlib.Path(folder, "kustomization.yaml").write_text(json.dumps(overlay))
+        return built(folder)
 
 
 def definitions(kinds):

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds the images, and runs "make test-kubernetes" on a new cluster of kind, which it deletes afterwards.
+# Needs Linux.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -1,16 +1,21 @@
 #!/usr/bin/env bash
 # Runs deploy/kubernetes on a real cluster:  KUBECONFIG=FILE make test-kubernetes
-# Everything happens in a new namespace, which is deleted at the end. The cluster must provide seven volumes of 10 GiB
-# over time, one core, and 5 GiB of memory. Its nodes must have the programs' images, or be able to pull them.
+# Everything happens in a new namespace, which is deleted at the end, as is an admission policy for that namespace. The
+# cluster must provide ten volumes of 10 GiB over time, one core, and 6 GiB of memory. Its nodes must have the programs'
+# images, or be able to pull them.
 # kubernetes-kind.sh makes such a cluster, and runs this script there.
 #   IMAGES, TAG  the images are IMAGES/processor:TAG, and so on (distributed-counter, latest)
 #   ROWS         how many totals, and how many pairs, counter must handle (1000000)
+#   PARTS        which parts run, in this order (faults history data)
+# Needs Linux.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+. scripts/test/history.sh
+. scripts/test/kubernetes-history.sh
 
 [ -n "${KUBECONFIG:-}" ] || die "set KUBECONFIG to the cluster to test on, or run scripts/test/kubernetes-kind.sh, which makes one"
-for tool in kubectl curl; do command -v $tool >/dev/null || die "make test-kubernetes needs $tool, which is missing"; done
+for tool in kubectl curl script; do command -v $tool >/dev/null || die "make test-kubernetes needs $tool, which is missing"; done
 rows=${ROWS:-1000000} manual=$PWD/docs/reference/kubernetes.md proxy="" sender=""
 # The test has its own copy of the configuration, since somebody may switch contexts meanwhile.
 configuration=$(kubectl config view --minify --flatten)
@@ -39,6 +44,7 @@ cleanup() {
     k events --types Warning | tail -n 20
     k logs --selector app.kubernetes.io/name --prefix --tail 10
   fi
+  kubectl delete --ignore-not-found validatingadmissionpolicy,validatingadmissionpolicybinding "$namespace-history"
   kubectl delete namespace "$namespace" --timeout 5m
   rm -rf "$dir"
 }
@@ -66,8 +72,8 @@ http() {
     "http://localhost/api/v1/namespaces/$namespace/$1/proxy$2"
 }
 
-# apply COMPONENTS [SETTING] applies the base with these components.
-apply() {
+# write_overlay COMPONENTS [SETTING] makes the present folder an overlay of the base with these components.
+write_overlay() {
   local name
   {
     printf '%s\n' "namespace: $namespace" "resources: [deploy/kubernetes/base]" \
@@ -80,6 +86,10 @@ apply() {
     # A job that started on its schedule would disturb the test.
     say 'patches: [{target: {kind: CronJob}, patch: "- {op: add, path: /spec/suspend, value: true}"}]'
   } >kustomization.yaml
+}
+
+apply() {
+  write_overlay "$@"
   k apply --kustomize . >/dev/null
 }
 
@@ -154,7 +164,9 @@ mistype_the_brokers() {
 
 correct_the_brokers() {
   apply "$1"
-  k delete pod processor-1 --ignore-not-found
+  # If the StatefulSet replaces the pod at the same moment, kubectl would wait for the end of the new one.
+  k delete pod processor-1 --ignore-not-found --wait=false
+  await none_terminates
   rolled_out
 }
 
@@ -167,22 +179,88 @@ exported() {
   counter export --pairs --wait | cut -d , -f 1,2 | cmp - pairs.csv
 }
 
-# follow_the_manual runs the manual's scripts, in the test's namespace.
-follow_the_manual() (
-  # shellcheck disable=SC2317 # the scripts call it
-  kubectl() {
-    [ "$1 $2" = "--namespace likes" ] || die "the manual's command does not begin with its namespace: $*"
-    k "${@:3}"
-  }
+# redirect_kubectl writes the kubectl that the manual's commands get. It turns their namespace and their overlay into
+# those of the test. It is a program, and no function, so that the manual can kill it.
+redirect_kubectl() {
+  mkdir bin
+  sed -E "s/likes(-history|\})/$namespace\1/" deploy/kubernetes/history/guard.yaml >guard.yaml
+  cat >bin/kubectl <<EOF
+#!/usr/bin/env bash
+case \$* in
+  "--namespace likes "*) shift 2 ;;
+  "apply --kustomize deploy/kubernetes/production") set -- apply --kustomize . ;;
+  "apply --filename deploy/kubernetes/history/guard.yaml") set -- apply --filename guard.yaml ;;
+  *) echo "the manual's command does not begin with its namespace: \$*" >&2 && exit 1 ;;
+esac
+exec "$(command -v kubectl)" --namespace "$namespace" "\$@"
+EOF
+  chmod +x bin/kubectl
+}
+
+# follow HEADING [NUMBER] runs the manual's scripts under a heading, or one of them.
+follow() {
+  local PATH=$dir/bin:$PATH
+  run_scripts "$manual" "$@"
+}
+
+test_faults() {
+  step "lose a pod, and a volume"
+  with_likes lose_a_pod_and_a_volume
+
+  step "scale up and down"
+  with_likes scale 3
+  with_likes scale 2
+
+  step "roll out a wrong broker address"
+  with_likes mistype_the_brokers
+
+  step "correct it, but forget the component access"
+  with_likes correct_the_brokers "backup viewers"
+  prints 'error: 40[13]' http services/api:3000 /videos/cat/likes --request DELETE
+  job audit audit Complete
+}
+
+test_data() {
+  step "run counter on $rows totals and $rows pairs"
+  { say video,total && say typo,1 && table video-%030d,%d; } >totals.csv
+  { say viewer,video && table viewer-%029d,liked-%d; } >pairs.csv
+  counter_reads import --yes <totals.csv
+  counter_reads import --pairs --yes <pairs.csv
+  prints '"unchanged"' counter_reads import --set --yes --output json <totals.csv
+  counter audit --viewers
+  counter repair --yes
+  counter republish --yes
+  counter erase --yes typo
+  counter inspect cat
+  counter transactions
+  await counter status
+
+  step "back up, and then fail to back up while a like waits"
+  job backup good Complete
+  scale 0
+  http services/api:3000 /videos/dog/likes --request POST --retry 30 --retry-delay 2
+  job backup bad Failed
+  counter resize --partitions 4 --yes
+  counter resize --viewers 4 --yes
+
+  step "lose the fleet and Kafka, and restore the good backup"
+  k delete --kustomize . --cascade=foreground >/dev/null
+  k delete persistentvolumeclaims --selector app.kubernetes.io/name=processor
+  apply "$components"
+  rolled_out
   unset FILE
-  eval "$(sed -n '/^## Backups/,/^## /p' "$manual" | awk '/^```/ { inside = !inside; next } inside')"
-)
+  with_likes follow Backups
+  exported
+  [ -z "${copy:-}" ] || bring_back_the_history
+}
 
 step "start a fleet in namespace $namespace of $(kubectl config current-context)"
 mkdir "$dir/deploy"
 cp -R deploy/kubernetes "$dir/deploy"
 cd "$dir"
 touch acknowledged
+began=$(date -u +%FT%H:%M:00Z)
+redirect_kubectl
 kubectl proxy --unix-socket proxy.sock >proxy.log 2>&1 &
 proxy=$!
 random() { od -An -N32 -tx1 /dev/urandom | tr -d ' \n'; }
@@ -194,48 +272,5 @@ components="backup access viewers"
 apply "$components"
 rolled_out
 
-step "lose a pod, and a volume"
-with_likes lose_a_pod_and_a_volume
-
-step "scale up and down"
-with_likes scale 3
-with_likes scale 2
-
-step "roll out a wrong broker address"
-with_likes mistype_the_brokers
-
-step "correct it, but forget the component access"
-with_likes correct_the_brokers "backup viewers"
-prints 'error: 40[13]' http services/api:3000 /videos/cat/likes --request DELETE
-job audit audit Complete
-
-step "run counter on $rows totals and $rows pairs"
-{ say video,total && say typo,1 && table video-%030d,%d; } >totals.csv
-{ say viewer,video && table viewer-%029d,liked-%d; } >pairs.csv
-counter_reads import --yes <totals.csv
-counter_reads import --pairs --yes <pairs.csv
-prints '"unchanged"' counter_reads import --set --yes --output json <totals.csv
-counter audit --viewers
-counter repair --yes
-counter republish --yes
-counter erase --yes typo
-counter inspect cat
-counter transactions
-await counter status
-
-step "back up, and then fail to back up while a like waits"
-job backup good Complete
-scale 0
-http services/api:3000 /videos/dog/likes --request POST --retry 30 --retry-delay 2
-job backup bad Failed
-counter resize --partitions 4 --yes
-counter resize --viewers 4 --yes
-
-step "lose the fleet and Kafka, and restore the good backup"
-k delete --kustomize . --cascade=foreground >/dev/null
-k delete persistentvolumeclaims --selector app.kubernetes.io/name=processor
-apply "$components"
-rolled_out
-with_likes follow_the_manual
-exported
+for part in ${PARTS:-faults history data}; do "test_$part"; done
 step passed

@@ -101,7 +101,7 @@ test-platform: ## the manifests on a Kubernetes API server, check-platform, then
 	@scripts/test/test-platform.sh
 
 .PHONY: test-kubernetes
-test-kubernetes: ## the manifests on the cluster of KUBECONFIG: lost pods and volumes, scaling, a bad rollout, a backup and a restore
+test-kubernetes: ## the manifests on the cluster of KUBECONFIG: lost pods and volumes, scaling, a bad rollout, the history, a backup and a restore; needs Linux
 	@scripts/test/kubernetes.sh
 
 .PHONY: check

@@ -11,7 +11,7 @@ configMapGenerator:
   - {name: access-settings, envs: [settings.env]}
 patches:
   # The Secret is not optional, so a pod waits for it instead of refusing every key and token.
-  - target: {kind: Deployment, name: api|gateway|counter}
+  - target: {kind: Deployment|StatefulSet, name: api|gateway|counter}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/envFrom/0, value: {configMapRef: {name: access-settings}}}
       - {op: add, path: /spec/template/spec/containers/0/envFrom/-, value: {secretRef: {name: access}}}

@@ -33,7 +33,7 @@ spec:
           readinessProbe: {httpGet: {path: /readyz, port: admin}, timeoutSeconds: 5, periodSeconds: 5}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: data, emptyDir: {}}] # a new pod has only the history that Kafka still has
+      volumes: [{name: data, emptyDir: {}}] # a new pod has only the history that Kafka still has; ../history keeps it
 ---
 apiVersion: v1
 kind: Service

@@ -11,6 +11,7 @@ components:
   - ../keda # needs KEDA, and ../monitoring
   # - ../access # needs the Secret "access". Without this line, anybody may add or remove any number of likes
   # - ../viewers # one like per viewer. Needs ../access, and the Secret "viewers"
+  # - ../history # volumes for the gateways. Without this line, each restart loses the history that is older than a week
 configMapGenerator:
   - name: settings
     behavior: merge

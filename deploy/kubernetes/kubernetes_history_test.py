@@ -1,0 +1,74 @@
+"""Tests the component history without a cluster:  scripts/test/check-platform.sh kubernetes"""
+
+import copy
+import unittest
+
+from kubernetes_resources import (
+    OVERLAYS,
+    built,
+    container,
+    environment,
+    named,
+    of_kind,
+    own_overlay,
+    pods,
+    with_components,
+)
+
+OTHERS = ("backup", "access", "viewers")
+
+
+def unchanged(resources):
+    """Returns the resources that the component must leave alone."""
+    changed = of_kind(resources, "Deployment", "StatefulSet", "HorizontalPodAutoscaler")
+    return [each for each in resources if each not in changed or each["metadata"]["name"] != "gateway"]
+
+
+class History(unittest.TestCase):
+    def check(self, before, after):
+        """Checks that the gateways have volumes and a sidecar, and that all else is as it was."""
+        self.assertCountEqual(unchanged(after), unchanged(before))
+        (gateways,) = [each for each in after if each not in unchanged(after)]
+        self.assertEqual(gateways["kind"], "StatefulSet")
+        spec = gateways["spec"]
+        self.assertEqual(spec["replicas"], 2)
+        self.assertEqual(
+            spec["persistentVolumeClaimRetentionPolicy"], {"whenScaled": "Delete", "whenDeleted": "Retain"}
+        )
+        self.assertEqual(named(after, "Service", spec["serviceName"])["spec"]["clusterIP"], "None")
+
+        old, new = pods(before)["gateway"], copy.deepcopy(spec["template"])
+        sidecar = new["spec"]["containers"].pop()
+        self.assertEqual(container(new), container(old))
+        self.assertLessEqual(old["metadata"]["labels"].items(), new["metadata"]["labels"].items())
+        self.assertEqual(new["spec"]["securityContext"]["fsGroup"], old["spec"]["securityContext"]["runAsGroup"])
+        # Each mount has one volume, and "data" is no longer an emptyDir.
+        self.assertEqual([each["metadata"]["name"] for each in spec["volumeClaimTemplates"]], ["data"])
+        mounted = {mount["name"] for each in (container(new), sidecar) for mount in each["volumeMounts"]}
+        self.assertCountEqual([each["name"] for each in new["spec"]["volumes"]], mounted - {"data"})
+
+        variables = {each["name"]: each["value"] for each in sidecar["env"]}
+        self.assertEqual(variables["COUNTER_ADMIN_ADDR"], environment(after, new)["COUNTER_ADMIN_ADDR"])
+        for each in container(new), sidecar:
+            self.assertIn({"name": "data", "mountPath": variables["COUNTER_GATEWAY_DIR"]}, each["volumeMounts"])
+        self.assertEqual(sidecar["image"], container(pods(after)["counter"])["image"])
+        self.assertEqual(sidecar["securityContext"], container(new)["securityContext"])
+
+    def test_one_line_switches_it_on(self):
+        for overlay in OVERLAYS:
+            with self.subTest(overlay):
+                self.check(built(overlay), with_components("history", overlay=overlay))
+
+    def test_with_all_other_components(self):
+        self.check(with_components(*OTHERS), with_components(*OTHERS, "history"))
+
+    def test_in_an_overlay_that_is_based_on_production(self):
+        self.check(built("production"), own_overlay("production", "history"))
+
+    def test_the_order_does_not_matter(self):
+        others = ("backup", "kafka", "access", "viewers")
+        self.check(own_overlay("base", *others), own_overlay("base", "history", *others))
+
+
+if __name__ == "__main__":
+    unittest.main()
