@@ -165,7 +165,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 		c.timeless.See(line, nil)
 		return nil
 	}
-	c.watchOthers(at)
+	c.watchOthers(video, at)
 	if c.dated.cumulative && cells[c.count].Null() { // a missing snapshot is no total of 0
 		return nil
 	}

@@ -70,15 +70,17 @@ type otherColumn struct {
 	last, numbered int64 // the last number, and how many were one more than that before them
 	dates          int64 // without a time of day
 	otherDays      int64 // dates that do not include the row's time
+	perVideo       perVideo
 }
 
 // watchOthers notes the unread cells of a row that has a time.
-func (c *datedChecker) watchOthers(at int64) {
+func (c *datedChecker) watchOthers(video []byte, at int64) {
 	c.in.EachIgnored(func(i int, name string, cell table.Cell) {
 		if i == len(c.others) {
 			c.others = append(c.others, otherColumn{Head: table.Head{Name: name}})
 		}
 		o := &c.others[i]
+		o.perVideo.see(video, cell)
 		if o.cells == watchedCells || cell.Null() {
 			return
 		}
@@ -164,7 +166,9 @@ func (c *datedChecker) doubtCountColumn() error {
 		if namesLikes(o.Name) {
 			ofLikes = append(ofLikes, terminal.Argument(o.Name))
 		}
-		doubt = doubt || periodic && namesLikes(o.Name) || oncePerPeriod && !o.describes()
+		if !o.perVideo.constant() {
+			doubt = doubt || periodic && namesLikes(o.Name) || oncePerPeriod && !o.describes()
+		}
 	}
 	choice := "NAME"
 	if len(ofLikes) == 1 {

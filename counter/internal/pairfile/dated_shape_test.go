@@ -92,6 +92,8 @@ func TestPlausibleTablesNeedNoOption(t *testing.T) {
 		{",video,date|0,cat,D1|1,cat,D2", "03-01:1 03-02:1", "--count-column"},
 		{"video,date,seconds|cat,D1,40|cat,D1,7", "03-01:2", "--count-column"},
 		{"video,time,likes_total|cat,D1 09:15,2|cat,D2 10:30,2", "03-01:1 03-02:1", "--count-column likes_total"},
+		{"video,date,likes_total|cat,D1,2|dog,D1,1|cat,D2,2", "03-01:2 03-02:1", "--count-column likes_total"},
+		{"video,date,likes_total" + strings.Repeat("|cat,D1,500", 11), "03-01:11", "--count-column likes_total"},
 		{"user,video,date,likes|ann,cat,D1,2|bob,cat,D2,2", "03-01:1 03-02:1", ""},
 		{"user,video,date,likes|ann,cat,D1,2|ann,cat,D2,2|bob,cat,D2,2", "03-01:1 03-02:1", ""},
 		{"user,video,date,created_at|ann,cat,D1,D2 09:15", "03-02:1", ""},
@@ -131,6 +133,7 @@ func TestOptionsSettleDoubts(t *testing.T) {
 		want string
 	}{
 		{nightly, options{}, "pass --count-column"},
+		{"video,date,votes\ncat,2024-03-01,10\ncat,2024-03-02,10", options{}, "pass --count-column votes"},
 		{rising, options{}, "pass --cumulative."},
 		{rising, options{CountColumn: "likes"}, "pass --cumulative."},
 		{rising, snapshots, "03-01:4000 03-02:40 03-03:80"},
