@@ -13,11 +13,11 @@ import (
 	"io"
 	"strings"
 	"time"
-	_ "time/tzdata" // containers have no zones
 
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
+	"distributed-counter/internal/zones"
 	"distributed-counter/likes"
 )
 
@@ -74,7 +74,7 @@ func (o *Options) Clock() (table.Clock, error) {
 		}
 	}
 	var err error
-	if clock.Zone, err = time.LoadLocation(o.TimeZone); err != nil {
+	if clock.Zone, err = zones.Load(o.TimeZone); err != nil {
 		return clock, fmt.Errorf("--time-zone %q: use a name such as Europe/Berlin or UTC, or an offset such as +05:30", o.TimeZone)
 	}
 	return clock, nil
