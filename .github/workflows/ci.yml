@@ -51,7 +51,7 @@ jobs:
       - run: make help install build-lambda PREFIX="$RUNNER_TEMP/installed"
       - run: make start-processor start-api start-gateway like status logs RUNNER=host FOLLOW=0
       - run: make stop-gateway stop-api stop-processor stop-kafka clean-data
-      - run: CI=false make test # skips the tests whose tools are missing, as on a new Mac
+      - run: env -u CI make test # skips the tests whose tools are missing, as on a new Mac
 
   # Also runs at night, to find vulnerabilities that have become known since the last push.
   vulnerabilities:
