@@ -94,8 +94,8 @@ services:
         [ ! -e "$$meta" ] || CLUSTER_ID=$$(sed -n 's/^cluster.id=//p' "$$meta")
         # Log only to the console, which Docker bounds, and not also to files that nothing deletes.
         export KAFKA_GC_LOG_OPTS=$${KAFKA_GC_LOG_OPTS:--Xlog:gc=off}
-        case ${KAFKA_VERSION:-4.2.2} in
-          3.*) ;; # its logger cannot do without a file of settings
+        case ${KAFKA_VERSION:-4.2.2}/$$KAFKA_LOG4J_LOGGERS in
+          3.* | */?*) ;; # Kafka 3, and levels for single loggers, need the image's file of settings
           *) export KAFKA_LOG4J_OPTS=$${KAFKA_LOG4J_OPTS:--Dlog4j2.level=$${KAFKA_LOG4J_ROOT_LOGLEVEL:-INFO}} ;;
         esac
         exec /etc/kafka/docker/run
@@ -167,6 +167,7 @@ services:
     volumes: ["gateway-1:/data"]
 
   # This gateway runs the image that gateway-1 builds. Two builds of one tag at once can fail.
+  # To update only this gateway: docker compose build gateway-1 && docker compose up --detach gateway-2
   gateway-2:
     <<: *gateway
     pull_policy: never

@@ -98,6 +98,13 @@ class Compose(unittest.TestCase):
         got = subprocess.check_output([*shell, script], env={"PATH": os.environ["PATH"]}, text=True)
         self.assertEqual(got.split(), ["-Xlog:gc=off", "-Dlog4j2.level=INFO"])
 
+    @needs_compose
+    def test_kafka_keeps_its_file_of_settings_for_single_loggers(self):
+        *shell, script = self.files["docker-compose.yml"]["services"]["kafka"]["command"]
+        script = script.replace("$$", "$").replace("/etc/kafka/docker/run", "env")
+        env = {"PATH": os.environ["PATH"], "KAFKA_LOG4J_LOGGERS": "kafka.controller=DEBUG"}
+        self.assertNotIn("KAFKA_LOG4J_OPTS", subprocess.check_output([*shell, script], env=env, text=True))
+
     def test_three_brokers_have_the_timeouts_that_the_network_test_tries(self):
         timeouts = re.findall(r"^ +([a-z.]+\.timeout[a-z.]+)=(\d+)$", (ROOT / "deploy/kafka/nodes.sh").read_text(), re.M)
         strimzi = next(yaml.safe_load_all((ROOT / "deploy/kubernetes/kafka/kafka.yaml").read_text()))
