@@ -22,5 +22,5 @@ status=0
 # shellcheck disable=SC2086 # one word for each job
 wait_all $stops || status=1
 cd "$root"
-{ [ -z "${KAFKA_DATA:-}" ] && fleet_stop kafka; } || [ -n "$stops" ] || say "kafka is not running"
+{ [ -z "${KAFKA_DATA:-}" ] && fleet_stop kafka "$stops"; } || [ -n "$stops" ] || say "kafka is not running"
 exit $status

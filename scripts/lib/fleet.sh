@@ -35,12 +35,13 @@ fleet_project() {
 # fleet_file PROJECT prints the project's compose file.
 fleet_file() { if [ "$1" = "${fleets[1]}" ]; then echo deploy/docker/three.yml; else echo docker-compose.yml; fi; }
 
-# fleet_stop PREFIX stops and removes the containers of all services whose names begin with PREFIX, in every fleet.
-# If a fleet has no container left, the function also removes the fleet's network. Volumes stay. The function returns
-# 1 if no container matches PREFIX. It exits if it cannot find or stop them.
+# fleet_stop PREFIX PROCESSES stops and removes the containers of all services whose names begin with PREFIX, in every
+# fleet. If a fleet has no container left, the function also removes the fleet's network. Volumes stay. The function
+# returns 1 if no container matches PREFIX. It exits if it cannot find or stop them. PROCESSES is empty unless the
+# program was found on the host.
 fleet_stop() {
   local project listed ids=() left=""
-  has_docker || { note_silent_docker "$1"; return 1; }
+  has_docker || { note_silent_docker "$1" "$2"; return 1; }
   for project in "${fleets[@]}"; do
     listed=$(fleet_containers "$project" "$1" --all) || die "$1: docker ps failed, so its containers may still run"
     ids+=($listed)
@@ -61,13 +62,15 @@ fleet_stop() {
   say "$1: stopped ${#ids[@]} container(s)"
 }
 
-# note_silent_docker PREFIX exits if a stop cannot reach the containers that were started here. They may be running, or
-# come back with Docker. Without such containers it only warns, since many people have a Docker that is not started.
+# note_silent_docker PREFIX PROCESSES exits if a stop cannot reach the containers that were started here. They may be
+# running, or come back with Docker. Many people have a Docker that is not started, so without such containers it only
+# warns, and only if the program was not on the host either.
 note_silent_docker() {
   [ "${RUNNER:-}" != host ] || return 0
   [[ ! -e $containers_mark && ${RUNNER:-} != docker ]] ||
     die "$1: Docker does not answer, so its containers are not stopped: docker info says why. To stop only processes, add RUNNER=host"
-  ! command -v docker >/dev/null || say "warning: Docker does not answer, so any containers of $1 are not stopped" >&2
+  [ -z "$2" ] && command -v docker >/dev/null || return 0
+  say "warning: Docker does not answer, so any containers of $1 are not stopped" >&2
 }
 
 # fleet_forget_network PROJECT removes the project's network.

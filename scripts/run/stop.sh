@@ -21,5 +21,5 @@ done
 status=0
 # shellcheck disable=SC2086 # one word for each job
 wait_all $stops || status=1
-fleet_stop "$1" || [ -n "$stops" ] || say "no $1 runs"
+fleet_stop "$1" "$stops" || [ -n "$stops" ] || say "no $1 runs"
 exit $status

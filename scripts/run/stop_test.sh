@@ -20,6 +20,7 @@ like_a_mac() {
   cat >"$dir/bin/ps" <<END
 #!/usr/bin/env bash
 line=\$("$(command -v ps)" "\$@") || exit
+[[ \$* == *stat=* ]] || { printf '%-28s\n' "\$line"; exit; }
 read -r state born <<<"\$line"
 printf '%-4s %-28s\n' "\$state" "\$born"
 END
@@ -40,6 +41,14 @@ test_a_process_is_found_without_proc() {
   want "its group, which Ctrl-C must not reach" "$(($(ps -o pgid= -p "$pid")))" "$pid"
   want "clean-data" "$(script scripts/run/clean-data.sh)" "processor-1 is running*status 1 "
   want "a stop in another time zone" "$(script TZ=JST-9 scripts/run/stop.sh processor)" "processor-1 stopped status 0 "
+  want "the process" "$(state)" ended
+}
+
+test_a_pid_file_of_an_earlier_release_is_understood() {
+  like_a_mac earlier
+  start_sleeper data/run api
+  say "$pid   $(LC_ALL=C TZ=EST5 ps -o lstart= -p "$pid")    " >"$dir/data/run/api.pid"
+  want "a stop" "$(script TZ=EST5 scripts/run/stop.sh api)" "api stopped status 0 "
   want "the process" "$(state)" ended
 }
 
@@ -92,6 +101,16 @@ test_containers_are_stopped_and_their_volumes_stay() {
   want "Kafka" "$(script deploy/kafka/stop.sh)" "kafka: stopped 1 container(s) status 0 "
   want "what was changed" "$(grep -E '^(stop|rm|[a-z]+ rm) ' "$dir/calls" | xargs)" "stop b c rm -v b c stop a rm -v a network rm net"
   want "Docker has been closed since" "$(script FAILING='*' scripts/run/stop.sh processor)" "warning: *status 0 "
+}
+
+test_processes_stop_quietly_beside_a_docker_that_is_not_started() {
+  like_a_mac unstarted
+  printf '#!/bin/sh\nexit 1\n' >"$dir/bin/docker"
+  chmod +x "$dir/bin/docker"
+  start_sleeper data/run api
+  want "the API" "$(script scripts/run/stop.sh api)" "api stopped status 0 "
+  start_sleeper data/kafka kafka
+  want "Kafka" "$(script deploy/kafka/stop.sh)" "kafka stopped status 0 "
 }
 
 test_a_stop_fails_if_docker_does() {
