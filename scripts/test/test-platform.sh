@@ -5,7 +5,7 @@
 # record on, recounts the likes, and compares its counts with the likes that were acknowledged. The script also checks
 # the totals that the two gateways show.
 # platform/ has the other checks: the images of both architectures, recorded events, an outage, Prometheus,
-# other Kafkas, counter-sql, and the first like in a fresh clone.
+# other Kafkas, counter-sql, the chores of the history, and the first like in a fresh clone.
 # The script first applies the manifests to a Kubernetes API server, which needs no Docker. It then runs
 # make check-platform, and the Go tests of features that the containers do not exercise. At the end, it lists the checks
 # that this machine could not run.
@@ -246,6 +246,7 @@ left=$(docker ps --all --quiet --filter "label=com.docker.compose.project=$FLEET
 say "docker compose down left no container, network or volume behind"
 scripts/test/platform/kafka.sh
 scripts/test/platform/sql.sh
+scripts/test/platform/history.sh
 scripts/test/platform/first-like.sh docker
 printf 'not tried: %s\n' "${untried[@]}"
 say "make test-platform: passed in $SECONDS s"
