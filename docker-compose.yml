@@ -1,6 +1,7 @@
 # This file runs everything in containers: Kafka, the API, the processors and the gateways.
 #
-#   docker compose up --build --detach                       start it; it also starts again after a reboot
+#   docker compose build processor api gateway-1             build each image once; both gateways run the same one
+#   docker compose up --detach                               start it; it also starts again after a reboot
 #   docker compose up --detach --scale processor=5           run five processors instead of two
 #   docker compose run --rm counter status                   show problems and remedies; --help lists all commands
 #   docker compose --profile monitoring up --detach          add Prometheus and Grafana; "down" needs this --profile too
@@ -59,6 +60,7 @@ x-build: &build
 x-gateway: &gateway
   <<: *program
   image: distributed-counter/gateway
+  build: {<<: *build, target: gateway}
   mem_limit: 1g # a gateway, like the API, collects garbage more often when it comes near its memory limit
   environment:
     <<: *environment
@@ -162,15 +164,11 @@ services:
 
   gateway-1:
     <<: *gateway
-    build: {<<: *build, target: gateway}
     ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_1_PORT:-8000}:8000"]
     volumes: ["gateway-1:/data"]
 
-  # This gateway runs the image that gateway-1 builds. Two builds of one tag at once can fail.
-  # To update only this gateway: docker compose build gateway-1 && docker compose up --detach gateway-2
   gateway-2:
     <<: *gateway
-    pull_policy: never
     ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
 

@@ -142,13 +142,13 @@ class Compose(unittest.TestCase):
                         self.assertRegex(got["KAFKA_BROKER_URL"], "^kafka.broker.1.local:9092", name)
                         self.assertEqual(got["COUNTER_LOCALHOST_BROKERS"], got["KAFKA_BROKER_URL"], name)
 
-    def test_each_image_is_built_once(self):
+    def test_the_manual_builds_each_image_once(self):
+        named = re.search(r"^    docker compose build ([^#\n]+)", (ROOT / "docs/running.md").read_text(), re.M)[1].split()
         for file, config in self.files.items():
-            ours = [each for each in config["services"].values() if each["image"].startswith("distributed-counter/")]
-            built = [each["image"] for each in ours if "build" in each]
-            self.assertCountEqual(built, {each["image"] for each in ours}, file)
-            for service in ours:
-                self.assertTrue("build" in service or service["pull_policy"] == "never", service["image"])
+            services = config["services"]
+            needed = {each["image"] for each in services.values() if "build" in each and not each.get("profiles")}
+            self.assertCountEqual([services[name]["image"] for name in named], needed, file)
+            self.assertIn("build", services["gateway-2"], "it can be updated alone")
 
     def test_counter_sorts_on_a_disk(self):
         for file, config in self.files.items():

@@ -1,7 +1,8 @@
 # The fleet of docker-compose.yml, but with three brokers. It survives the loss of one broker: there are three copies of
 # each record, and a write needs two.
 #
-#   docker compose -f deploy/docker/three.yml up --build --detach      make start-kafka RUNNER=docker BROKERS=3
+#   docker compose -f deploy/docker/three.yml build processor api gateway-1
+#   docker compose -f deploy/docker/three.yml up --detach              make start-kafka RUNNER=docker BROKERS=3
 #   docker compose -f deploy/docker/three.yml down --remove-orphans
 #
 # Scaling, logs and limits are as in docker-compose.yml, with three processors unless --scale asks for more.
