@@ -24,13 +24,14 @@ const (
 var (
 	likesName   = regexp.MustCompile(`(?i)likes|votes|hearts|reactions|favou?rites|thumbs|(like|vote).?(count|total|sum)|^(count|sum)\W`)
 	unlikesName = regexp.MustCompile(`(?i)(dis|un)like|down|removed|lost`)
+	idName      = regexp.MustCompile(`(?i:[\W_]id)$|[a-z]I[dD]$`) // as in likes.video_id
 	ratingName  = regexp.MustCompile(`(?i)rating|^(stars?|score|weight)$`)
 	// otherDateName matches a date that is not that of the likes.
-	otherDateName = regexp.MustCompile(`(?i)publi|upload|releas|updat|modif|export`)
+	otherDateName = regexp.MustCompile(`(?i)publi|posted|upload|releas|updat|modif|export`)
 )
 
 func namesLikes(name string) bool {
-	return likesName.MatchString(name) && !unlikesName.MatchString(name)
+	return likesName.MatchString(name) && !unlikesName.MatchString(name) && !idName.MatchString(name)
 }
 
 // shape counts the steps from each row to the next one of the same video, and of the same viewer if there is one.
