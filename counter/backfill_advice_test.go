@@ -84,6 +84,7 @@ func TestBackfillThatWouldDouble(t *testing.T) {
 	const timed = "video,time|cat,1999-03-01 09:15|cat,1999-03-01 14:15|cat,1999-03-02 09:15"
 	for name, first := range map[string]string{
 		"another zone": timed, "daily counts": "video,date,likes|cat,1999-03-01,2|cat,1999-03-02,1",
+		"another column": "video,time,likes|cat,1999-06-01 12:00,3",
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBackfillSite(t, func(b *backfillSite) {
@@ -118,6 +119,19 @@ func TestBackfillOfSeparateYears(t *testing.T) {
 		b.feeds("import", "video,total|cat,60", exitGood, "imported")
 		b.feeds("backfill", anonymous, exitGood, "now has 160 likes of these videos, whose totals are 160")
 		b.has("cat", 70)
+	})
+}
+
+// The history keeps counted likes that were taken off the total, but they are not the file's.
+func TestBackfillAfterALoweredTotal(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		b.like(10)
+		time.Sleep(30 * time.Second)
+		b.feeds("import --set", "video,total|cat,9", exitGood, "")
+		b.feeds("backfill", "video,date,likes|cat,1999-03-01,6|cat,1999-03-02,3", exitGood, "added 9 of 9", "10 likes more")
+		b.restartGateway()
+		time.Sleep(30 * time.Second)
+		b.has("cat", 9)
 	})
 }
 

@@ -31,11 +31,11 @@ func (f *Folder) CopyOnce(at time.Time, bytes int64) (path string, fresh bool, e
 }
 
 // LastCopy implements [past.Folder].
-func (f *Folder) LastCopy() (path string) {
-	dir := filepath.Join(f.cfg.Dir, filepath.Dir(kv.SetAside(time.Time{})))
+func (f *Folder) LastCopy(except time.Time) (path string) {
+	dir, excepted := filepath.Split(filepath.Join(f.cfg.Dir, kv.SetAside(except)+copySuffix))
 	files, _ := os.ReadDir(dir) // in the order of their times; without the folder, there is no copy
 	for _, file := range files {
-		if strings.HasSuffix(file.Name(), copySuffix) {
+		if strings.HasSuffix(file.Name(), copySuffix) && file.Name() != excepted {
 			path = filepath.Join(dir, file.Name())
 		}
 	}

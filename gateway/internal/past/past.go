@@ -34,8 +34,8 @@ type Folder interface {
 	// CopyOnce copies the saved history, unless it has done so for this instant. It fails unless so many further bytes
 	// fit on the disk.
 	CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error)
-	// LastCopy returns the path of the newest such copy, or "".
-	LastCopy() string
+	// LastCopy returns the path of the newest such copy that is not for this instant, or "".
+	LastCopy(except time.Time) string
 	// Flush makes all that was saved outlast a crash.
 	Flush() error
 }
@@ -68,6 +68,7 @@ func (c *Config) has(file fs.FileInfo) bool {
 // Watch takes each file that appears, until ctx is done.
 func Watch(ctx context.Context, cfg Config) {
 	var taken fs.FileInfo
+	added := false
 	for ctx.Err() == nil { // the first look comes before any sum is called fresh
 		file, err := os.Stat(cfg.path())
 		due := err == nil && !cfg.has(taken)
@@ -75,9 +76,10 @@ func Watch(ctx context.Context, cfg Config) {
 		if err != nil {
 			taken = nil
 		} else if due && (cfg.Folder == nil || cfg.Folder.IsOpen()) {
-			j := &job{Config: cfg, file: file}
+			j := &job{Config: cfg, file: file, addedBefore: added}
 			j.supervise(ctx)
 			taken = file
+			added = added || j.outcome.Added > 0
 		}
 		wait.Sleep(ctx, lookEvery)
 	}
@@ -86,8 +88,9 @@ func Watch(ctx context.Context, cfg Config) {
 // job is the work on one file.
 type job struct {
 	Config
-	file   fs.FileInfo
-	report atomic.Pointer[backfill.Report] // from run to supervise
+	file        fs.FileInfo
+	addedBefore bool                            // another file has added likes since the gateway's start
+	report      atomic.Pointer[backfill.Report] // from run to supervise
 
 	header    backfill.Header
 	footprint history.Footprint

@@ -39,11 +39,13 @@ func (l *ledger) isCumulative() bool {
 
 // doubles reports whether the history seems to have the file's likes already, at other times. Adding a part of the
 // file leaves the answer as it is, so an interrupted backfill can go on.
-func (l *ledger) doubles() bool {
+func (l *ledger) doubles(afterBackfill bool) bool {
 	given := l.totals + l.unlikes
 	other := l.history - l.known
 	excess := other + l.file - given
-	overall := 4*excess >= 3*given && 4*other >= given && 2*l.file >= other
+	// Only a backfill can have put the file's likes outside their period. The fleet's counts there are other likes,
+	// such as spam that an operator has taken off the totals.
+	overall := afterBackfill && 4*excess >= 3*given && 4*other >= given && 2*l.file >= other
 	// A file of one year in ten hardly changes the overall sum.
 	inPeriod := 2*excess >= l.file && 2*(l.inPeriod-l.known) >= l.file
 	return l.file > l.known && (overall || inPeriod)
@@ -61,15 +63,25 @@ func (p *pass) reconcile(ctx context.Context) error {
 		return refusal{fmt.Errorf("its counts add up to %s, but the totals of its videos are %s, so nothing was added. "+
 			"If each count is the total so far, pass --cumulative. If each has only new likes, pass --cumulative=false",
 			terminal.Count(l.snapshots.sum, "like[s]"), terminal.Count(l.snapshots.totals, "like[s]"))}
-	case !p.header.IgnoreTotals && l.doubles():
+	case !p.header.IgnoreTotals && l.doubles(p.addedBefore || p.lastCopy() != ""):
 		return refusal{fmt.Errorf("it would add %s to the %s that the history has of its videos, whose totals are only "+
 			"%s, so nothing was added. If an earlier backfill has brought the same likes with other times, %s. "+
-			"If the totals lack these likes, import them first, or add --ignore-totals",
+			"If these likes were never imported, import them first. "+
+			"If the history should have more likes than the totals, add --ignore-totals",
 			terminal.Count(l.file-l.known, "like[s]"),
 			terminal.Count(l.history-l.unlikes, "like[s]"), terminal.Count(l.totals, "like[s]"), p.undo())}
 	}
 	p.balance = &backfill.Balance{Before: l.history - l.unlikes, Totals: l.totals}
 	return nil
+}
+
+// lastCopy returns the path of the copy from before the last backfill, or "". This one's own copy does not count, or
+// it would judge the file anew after an interruption.
+func (p *pass) lastCopy() string {
+	if p.Folder == nil {
+		return ""
+	}
+	return p.Folder.LastCopy(p.file.ModTime())
 }
 
 // undo says how to replace an earlier backfill with this one.
@@ -78,7 +90,7 @@ func (p *pass) undo() string {
 		return "restart standalone, which then has only this file's likes"
 	}
 	return "undo it, and run this one again. To undo the last backfill, copy " +
-		cmp.Or(p.Folder.LastCopy(), "the history from before it") + " into the gateway's folder " +
+		cmp.Or(p.lastCopy(), "the history from before it") + " into the gateway's folder " +
 		`as restore.history.gz, and restart the gateway; on one server, "sudo likes restore-history FILE" does that`
 }
 
