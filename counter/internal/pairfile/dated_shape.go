@@ -71,6 +71,8 @@ type otherColumn struct {
 	last, numbered int64 // the last number, and how many were one more than that before them
 	dates          int64 // without a time of day
 	otherDays      int64 // dates that do not include the row's time
+	hours          int64 // times without minutes
+	otherHours     int64 // hours that do not include the row's time
 	perVideo       perVideo
 }
 
@@ -92,6 +94,12 @@ func (c *datedChecker) watchOthers(video []byte, at int64) {
 			}
 			if at < ms || at >= time.UnixMilli(ms).In(c.clock.Zone).AddDate(0, 0, 1).UnixMilli() {
 				o.otherDays++
+			}
+			if _, minute, second := time.UnixMilli(ms).In(c.clock.Zone).Clock(); minute == 0 && second == 0 {
+				o.hours++
+			}
+			if at < ms || at >= ms+time.Hour.Milliseconds() {
+				o.otherHours++
 			}
 		} else if n, err := cell.Number(); cell.Numeric() && !errors.Is(err, table.ErrFraction) {
 			o.numbers++
@@ -186,19 +194,21 @@ func (c *datedChecker) doubtCountColumn() error {
 	return nil
 }
 
-// doubtTimeColumn looks for an unread column that may have the day of each count.
+// doubtTimeColumn looks for an unread column that may have the day or the hour of each count.
 func (c *datedChecker) doubtTimeColumn() error {
 	found := table.Head{Name: c.in.Name(1)}
 	if found.Is("date", "day", "hour", "likedat") {
 		return nil
 	}
 	for _, o := range c.others {
-		if o.dates < o.cells || o.otherDays == 0 || otherDateName.MatchString(o.Name) {
+		daily := o.dates == o.cells
+		differs := daily && o.otherDays > 0 || !daily && o.hours == o.cells && o.otherHours > 0
+		if !differs || otherDateName.MatchString(o.Name) {
 			continue
 		}
-		question := fmt.Sprintf("the column %q has other days than %q: choose the one that says when the likes were given, "+
+		question := fmt.Sprintf("the column %q has other times than %q: choose the one that says when the likes were given, "+
 			"as in --time-column %s", o.Name, found.Name, terminal.Argument(o.Name))
-		if found.Is(createdNames...) || o.Is("date", "day") {
+		if daily && found.Is(createdNames...) || o.Is("date", "day", "hour") {
 			return errors.New(question)
 		}
 		c.file.notef("Warning: %s.", question)

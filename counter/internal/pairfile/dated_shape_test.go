@@ -61,6 +61,7 @@ func TestTablesOfCountsAskUntilTheyAreRight(t *testing.T) {
 		{"", `{"video":"cat","date":"DAY","views":900,"upvotes":#}`, ""},
 		{"video_id,date,likes,created_at", "cat,DAY,#,NEXT 00:05:12", ""},
 		{"video_id,stat_date,votes,created_at,updated_at", "cat,DAY,#,NEXT 00:05:12,NEXT 00:05:12", ""},
+		{"video,hour,likes,created_at", "cat,DAY 23:00,#,NEXT 00:05:12", ""},
 		{"video_id,day,likes,timestamp", "cat,DAY,#,2024-06-01 13:05:12", ""},
 		{"video_id,day,likes,created_at", "cat,DAY,#,2020-06-01", ""},
 	} {
