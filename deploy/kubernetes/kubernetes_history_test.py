@@ -3,7 +3,9 @@
 import copy
 import unittest
 
+import yaml
 from kubernetes_resources import (
+    FOLDER,
     OVERLAYS,
     built,
     container,
@@ -58,6 +60,13 @@ class History(unittest.TestCase):
         for overlay in OVERLAYS:
             with self.subTest(overlay):
                 self.check(built(overlay), with_components("history", overlay=overlay))
+
+    def test_overlays_have_no_empty_key(self):
+        # Kustomize takes the last of two equal keys, so an empty "components" would drop those that a user has added.
+        for overlay in OVERLAYS:
+            with self.subTest(overlay):
+                keys = yaml.safe_load((FOLDER / overlay / "kustomization.yaml").read_text())
+                self.assertEqual([key for key, value in keys.items() if not value], [])
 
     def test_with_all_other_components(self):
         self.check(with_components(*OTHERS), with_components(*OTHERS, "history"))

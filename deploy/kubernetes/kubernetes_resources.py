@@ -35,7 +35,7 @@ def with_components(*names, settings="", overlay="production"):
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)  # the overlay also takes dashboards from there
         file = pathlib.Path(folder, "kubernetes", overlay, "kustomization.yaml")
-        file.write_text(re.sub(rf"# (- \.\./({'|'.join(names)}))", r"\1", file.read_text()))
+        file.write_text(re.sub(rf"# ((- |components: \[)\.\./({'|'.join(names)}))", r"\1", file.read_text()))
         with open(file.with_name("settings.env"), "a") as more:
             more.write(settings)
         return built(file.parent)

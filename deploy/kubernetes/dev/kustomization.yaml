@@ -5,5 +5,5 @@ kind: Kustomization
 namespace: likes
 resources: [../base, kafka.yaml]
 replicas: [{name: processor, count: 2}]
-components:
-  # - ../history # volumes for the gateways. Without this line, each restart loses the history that is older than a week
+# Volumes for the gateways. Without them, each restart loses the history that is older than a week.
+# components: [../history] # first apply ../history/guard.yaml, or scaling to zero deletes the volumes

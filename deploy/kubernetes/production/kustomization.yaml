@@ -11,7 +11,8 @@ components:
   - ../keda # needs KEDA, and ../monitoring
   # - ../access # needs the Secret "access". Without this line, anybody may add or remove any number of likes
   # - ../viewers # one like per viewer. Needs ../access, and the Secret "viewers"
-  # - ../history # volumes for the gateways. Without this line, each restart loses the history that is older than a week
+  # Volumes for the gateways. Without them, each restart loses the history that is older than a week.
+  # - ../history # first apply ../history/guard.yaml, or scaling to zero deletes the volumes
 configMapGenerator:
   - name: settings
     behavior: merge
