@@ -28,7 +28,6 @@ move_to_the_volumes() {
   write_overlay "$components"
   follow "Move a running site to the volumes" 2
   await prints '^0$' sum_of gateway-0 /likes/sum # so only the copy can bring the likes back
-  follow "Keep the history"
   with_likes follow "Restore a copy of the history"
   follow "Move a running site to the volumes" 3
 }
@@ -100,7 +99,7 @@ test_history() {
   prints 'likes-test-.*-history' k scale statefulset/gateway --replicas 0
   prints 'likes-test-.*-history' k patch statefulset/gateway --patch '{"spec": {"replicas": 0}}'
   k delete statefulset/gateway --cascade=foreground
-  apply "$components" LOG_LEVEL=info
+  follow "Keep the history"
   all_agree 2
 
   step "restore a history that was set aside, and delete its file"
