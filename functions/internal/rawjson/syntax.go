@@ -44,13 +44,16 @@ func SyntaxError(text []byte, firstLine int) error {
 }
 
 // firstInvalid returns the index of the first byte with which no valid JSON goes on, or the length of the text.
-// The offsets and texts of encoding/json's errors differ between versions of Go. So this function passes the text
-// to a decoder byte by byte, and sees where it stops.
+// The offsets of encoding/json's errors differ by a few bytes between versions of Go. So from such an offset on, this
+// function passes the text to a decoder byte by byte, and sees where it stops.
 func firstInvalid(text []byte) int {
 	if rest := bytes.TrimLeft(text, Space); len(rest) > 0 && (rest[0] == ',' || rest[0] == ':') {
 		return len(text) - len(rest) // a decoder may read past a separator before it refuses it
 	}
 	source := &trickle{text: text}
+	if syntax, is := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); is {
+		source.from = int(syntax.Offset) - 1
+	}
 	decoder := json.NewDecoder(source)
 	err := decoder.Decode(new(json.RawMessage))
 	switch {
@@ -62,17 +65,17 @@ func firstInvalid(text []byte) int {
 	return source.given - 1
 }
 
-// trickle is a reader that gives one byte at a time.
+// trickle is a reader that gives one byte at a time, once it has reached the index from.
 type trickle struct {
-	text  []byte
-	given int
+	text        []byte
+	from, given int
 }
 
 func (t *trickle) Read(p []byte) (int, error) {
 	if t.given == len(t.text) {
 		return 0, io.EOF
 	}
-	n := copy(p, t.text[t.given:t.given+1])
+	n := copy(p, t.text[t.given:max(t.from, t.given+1)])
 	t.given += n
 	return n, nil
 }
