@@ -52,7 +52,7 @@ func firstInvalid(text []byte) int {
 	}
 	source := &trickle{text: text}
 	if syntax, is := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); is {
-		source.from = int(syntax.Offset) - 1
+		source.from = int(syntax.Offset) - 16 // it may be the end of a character or of two escapes
 	}
 	decoder := json.NewDecoder(source)
 	err := decoder.Decode(new(json.RawMessage))
