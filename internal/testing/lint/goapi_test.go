@@ -228,6 +228,8 @@ func (n typeNames) of(t types.Type) string {
 func (n typeNames) named(t *types.Named) string {
 	name, pkg := n[t.Obj()], t.Obj().Pkg()
 	switch {
+	case t.String() == "encoding/json/jsontext.Value": // in Go 1.27, RawMessage is an alias of this type
+		name = "encoding/json.RawMessage"
 	case pkg != nil && !strings.HasPrefix(pkg.Path(), module+"/"):
 		name = pkg.Path() + "." + t.Obj().Name()
 	case name == "": // predeclared, or without a name that users could write
