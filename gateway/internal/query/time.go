@@ -170,7 +170,7 @@ var (
 
 	errZone = errors.New("expected a time zone such as Europe/Berlin, UTC, or an offset in quarter hours such as +05:30")
 
-	// keptZones holds each zone that was asked for under its name in lower case, so that equal zones are equal pointers.
+	// keptZones holds each requested zone under its name in lower case, so that equal zones are equal pointers.
 	keptZones sync.Map
 )
 
