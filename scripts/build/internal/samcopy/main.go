@@ -2,7 +2,16 @@
 //
 //	samcopy -architecture arm64 [-versions] [-built .aws-sam/build] FOLDER
 //
-// It runs in the repository's root, and prints what the user must know about their own resources.
+// A plain "sam local" or "sam deploy" reads the copy dist/videos.yaml, as samconfig.toml says. An executable runs on
+// only one architecture, which template.yaml leaves open. So each build writes a template that fits its executable. The
+// copy differs from template.yaml in these ways:
+//
+//   - It allows only the build's architecture, and publishes versions only with -versions (template.go).
+//   - Its local paths are rewritten, because it lies in another folder. Those of the user's own functions and layers
+//     lead to what "sam build" has made of them (paths.go).
+//
+// Samcopy runs in the repository's root. It prints notes on the user's own resources, such as those that the copy
+// cannot deploy, and properties that SAM would ignore (roles.go).
 package main
 
 import (
@@ -43,7 +52,7 @@ func run(b build) error {
 	if err != nil {
 		return err
 	}
-	b.root, err = filepath.EvalSymlinks(root) // as sam does
+	b.root, err = filepath.EvalSymlinks(root) // sam resolves links too, and relative paths must agree with its own
 	if err != nil {
 		return err
 	}
@@ -52,7 +61,8 @@ func run(b build) error {
 		return err
 	}
 	for _, note := range notes {
-		fmt.Println(note) // sam build hides the standard error of a build that succeeds
+		// Use standard output, because sam build hides the standard error of a build that succeeds.
+		fmt.Println(note)
 	}
 	return os.WriteFile(b.folder+".yaml", text, 0o644)
 }

@@ -8,6 +8,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// This file has helpers for YAML nodes. The template is edited as nodes, because decoding it into Go values would lose
+// CloudFormation's tags, such as !Ref.
+
 // members yields the keys and values of a mapping, and nothing for any other node.
 func members(n *yaml.Node) iter.Seq2[string, *yaml.Node] {
 	return func(yield func(string, *yaml.Node) bool) {
@@ -22,7 +25,8 @@ func members(n *yaml.Node) iter.Seq2[string, *yaml.Node] {
 	}
 }
 
-// get returns the node at a path of keys, or a zero node.
+// get returns the node at a path of keys. If there is none, it returns a zero node and not nil, so that callers can
+// read its fields without a check.
 func get(n *yaml.Node, path ...string) *yaml.Node {
 	if len(path) == 0 {
 		return n
@@ -55,17 +59,20 @@ func scalar(text string) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}
 }
 
-// expand returns a copy without aliases, so that a change of one resource changes no other.
+// expand returns a deep copy in which YAML's aliases and merge keys (<<) are written out. Resources can share a node
+// through them, and a change of one resource would then change the others too. The copy has no comments.
 func expand(n *yaml.Node) *yaml.Node {
 	if n.Alias != nil {
 		return expand(n.Alias)
 	}
 	c := &yaml.Node{Kind: n.Kind, Style: n.Style, Tag: n.Tag, Value: n.Value}
-	c.Style &^= yaml.FoldedStyle // the encoder would add line breaks to indented lines
+	// In folded text (>), the encoder would add line breaks around indented lines, and so change the value.
+	c.Style &^= yaml.FoldedStyle
 	for _, child := range n.Content {
 		c.Content = append(c.Content, expand(child))
 	}
 
+	// A mapping's own keys win over merged ones, and an earlier source wins over a later one.
 	merged := get(c, "<<")
 	remove(c, "<<")
 	sources := []*yaml.Node{merged}
@@ -82,7 +89,7 @@ func expand(n *yaml.Node) *yaml.Node {
 	return c
 }
 
-// refers reports whether a part of a template has a Ref to the parameter, or substitutes it in a text.
+// refers reports whether a part of a template uses a parameter, through Ref or as ${Name} in a text.
 func refers(n *yaml.Node, parameter string) bool {
 	return n.Tag == "!Ref" && n.Value == parameter ||
 		get(n, "Ref").Value == parameter ||

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// roleProperties are the properties of a function that only shape the role which SAM makes for it. Each has its place
-// in a role of one's own.
+// roleProperties are the properties of a function that SAM uses only for the IAM role that it generates. For each,
+// place is the property that does the same in a role that the user defines.
 var roleProperties = []struct{ name, place string }{
 	{"Policies", "Policies or ManagedPolicyArns"},
 	{"PermissionsBoundary", "PermissionsBoundary"},
@@ -17,17 +17,20 @@ var roleProperties = []struct{ name, place string }{
 	{"AssumeRolePolicyDocument", "AssumeRolePolicyDocument"},
 }
 
-// ignoredRights warns of the properties that SAM drops without a word because their function names a role.
+// ignoredRights warns of each of the roleProperties on a function that names its own Role. SAM then generates no role,
+// and silently ignores them, so the function would not get the rights that the user meant to give it.
 func ignoredRights(template *yaml.Node) (notes []string) {
 	for name, resource := range members(get(template, "Resources")) {
 		role := get(resource, "Properties", "Role")
-		conditional := role.Tag == "!If" || !get(role, "Fn::If").IsZero() // SAM may then make a role after all
+		// A condition may leave the Role out, and SAM then generates one after all.
+		conditional := role.Tag == "!If" || !get(role, "Fn::If").IsZero()
 		if get(resource, "Type").Value != "AWS::Serverless::Function" || role.IsZero() || conditional {
 			continue
 		}
 		owner, ownerName := roleResource(template, role)
 		for _, p := range roleProperties {
-			// The section Globals also serves other functions, so a value may have to stand in both places.
+			// A value in the section Globals may be meant for other functions. If the role has that property too, the
+			// user has done all that is needed, and gets no warning.
 			inherited := get(resource, "Properties", p.name).IsZero()
 			alsoInRole := !get(owner, "Properties", p.place).IsZero()
 			if property(template, resource, p.name).IsZero() || inherited && alsoInRole {
@@ -40,8 +43,8 @@ func ignoredRights(template *yaml.Node) (notes []string) {
 	return notes
 }
 
-// roleResource returns the resource whose attribute a function's Role is, and a phrase that names it. For a role from
-// outside the template, it returns zero values.
+// roleResource returns the resource that a function's Role refers to, as in "!GetAtt MyRole.Arn", and a phrase that
+// names it in a warning. For a role from outside the template, it returns zero values.
 func roleResource(template, role *yaml.Node) (resource *yaml.Node, phrase string) {
 	attribute := get(role, "Fn::GetAtt")
 	if role.Tag == "!GetAtt" {

@@ -16,11 +16,13 @@ type build struct {
 	folder       string // has the function's executable; the copy lies beside it
 	samFolder    string // where sam build puts the user's functions and layers
 	architecture string
-	version      string // tells this build from the last one; empty if the copy publishes no versions
+	version      string // differs for each build, so that SAM publishes a version; empty for a copy without versions
 }
 
-// needsVersions refuses to take ready instances or a canary from a stack. It sees them because sam deploy sends the
-// deployed value of each parameter that the template declares.
+// needsVersions is a CloudFormation rule for a copy without versions. Provisioned concurrency and gradual deployments
+// both need versions, so deploying such a copy would silently remove them from a stack that has them. The rule makes
+// that deployment fail. It also works if the user passes neither parameter, because sam deploy keeps the deployed value
+// of each parameter that the template declares.
 const needsVersions = `
 Assertions:
   - Assert: !And [!Equals [!Ref ProvisionedConcurrency, "0"], !Equals [!Ref GradualDeployment, "false"]]
@@ -31,6 +33,7 @@ Assertions:
       To give them up, add "ProvisionedConcurrency=0 GradualDeployment=false" to --parameter-overrides.
 `
 
+// otherArchitecture completes CloudFormation's error for a value of Architecture that the copy does not allow.
 const otherArchitecture = `must be that of the build. ` +
 	`To move the stack to it, add "Architecture=%s" to --parameter-overrides. ` +
 	`To deploy the other one, first run "make build-lambda ARCH=%s"`
@@ -41,6 +44,8 @@ func (b build) copyTemplate(source []byte) (text []byte, notes []string, err err
 	if err != nil {
 		return nil, nil, err
 	}
+	// The parts marked "parameters" make template.yaml publish a version whenever a parameter changes. The copy does
+	// not need them, because it publishes at most one version for each build.
 	source = cut(source, "parameters")
 	if b.version == "" {
 		source = cut(source, "versions")
@@ -83,7 +88,8 @@ func parse(text []byte) (*yaml.Node, error) {
 	return expand(document.Content[0]), nil
 }
 
-// cut removes the lines from each comment "[marker" to the next comment "marker]".
+// cut removes each part of the template that lies between the comments "# [marker" and "# marker]", with those two
+// lines. It works on the text, because [parse] drops comments.
 func cut(text []byte, marker string) []byte {
 	return regexp.MustCompile(`(?ms)^ *# \[`+marker+`.*?# `+marker+`\][^\n]*\n`).ReplaceAll(text, nil)
 }
@@ -92,7 +98,9 @@ func ourFunction(template *yaml.Node) *yaml.Node {
 	return get(template, "Resources", "VideosFunction", "Properties")
 }
 
-// stampVersion makes our function publish a version, also where the user has renamed or copied it.
+// stampVersion makes SAM publish a version of the like API, which it does when AutoPublishCodeSha256 changes. A
+// function that the user has renamed or copied is recognized by its reference to NoCodeSha256. That parameter is cut
+// from the copy, so the reference must go in any case.
 func (b build) stampVersion(template *yaml.Node) {
 	for name, resource := range members(get(template, "Resources")) {
 		properties := get(resource, "Properties")
@@ -102,6 +110,8 @@ func (b build) stampVersion(template *yaml.Node) {
 	}
 }
 
+// pinArchitecture lets the parameter Architecture take only the build's value. A stack keeps its earlier value, and
+// could otherwise get an executable that its CPU cannot run.
 func (b build) pinArchitecture(parameter *yaml.Node) {
 	other := "arm64"
 	if b.architecture == other {
@@ -112,7 +122,9 @@ func (b build) pinArchitecture(parameter *yaml.Node) {
 	set(parameter, "ConstraintDescription", scalar(fmt.Sprintf(otherArchitecture, b.architecture, other)))
 }
 
-// unlistedParameters warns of each parameter whose change would not reach the alias that template.yaml deploys.
+// unlistedParameters warns of each parameter that the function uses, but that its Description does not list. With
+// template.yaml, requests go to the last published version, and SAM notices a changed parameter only through that list.
+// A change of an unlisted parameter alone would be deployed, but never go live.
 func unlistedParameters(template *yaml.Node) (notes []string) {
 	function := ourFunction(template)
 	for name := range members(get(template, "Parameters")) {
