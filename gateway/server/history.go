@@ -110,7 +110,8 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	switch window.Unit {
 	case 0:
 		h, err = g.feed.History(window.Index, id, from, to)
-		if !state.AsOf.IsZero() { // the answer lacks the window that is still open
+		// The answer lacks the window that is still open, so it is current only up to that window's start.
+		if !state.AsOf.IsZero() {
 			pane := likes.PaneOf(state.AsOf.UnixMilli(), g.cfg.Pane)
 			state.AsOf = likes.Windows[window.Index].First(pane).Start(g.cfg.Pane)
 		}
@@ -127,7 +128,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	content.Vary(w.Header(), "Accept")
 	if asCSV {
 		w.Header().Set("Content-Disposition", attachment(id, window.Name))
-		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set it
+		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set its own value
 		content.New("text/csv; charset=utf-8", cache, csv(id, h.Counts)).ServeHTTP(w, r)
 		return nil
 	}

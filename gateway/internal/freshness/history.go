@@ -15,30 +15,33 @@ const (
 
 // historyJudge decides from a series of samples up to which pane the history is complete. It reads no clock.
 //
-// A pane without likes has no final counts, and a large one takes long, so neither the records nor the time prove that
-// a pane is published. COUNT says so in the notes of its offsets. Only where those are missing does the time decide.
+// The records do not prove that a pane is published, because a pane without likes has no final counts. Nor does the
+// time, because a large pane takes long. So COUNT notes how far it has published in the metadata of its group's
+// offsets. Only if these notes are missing does the time decide.
 type historyJudge struct {
 	pane  time.Duration
-	read  tracker // by the instants of the samples
-	panes tracker // by what COUNT had published before each sample
+	read  tracker // finds the last sample whose final counts the history has all taken
+	panes tracker // finds the last note of COUNT whose final counts the history has all taken
 
-	published time.Time // as in the last sample
+	published time.Time // COUNT's note in the last sample
 	moved     time.Time // when that last changed
 	overdue   bool      // COUNT has stopped publishing
 	readUpTo  time.Time // as Status.HistoryRead
 	closed    time.Time // the history has all panes before this instant
 }
 
-// add evaluates a sample, which the judge of the counts has seen.
+// add evaluates a sample. The judge of the running counts must have seen it first.
 func (h *historyJudge) add(s sample, counts *judge) {
 	h.read.add(s.at, s.finals, s.kept)
-	// The requests of a sample run at the same time, so only the ends of the next one are sure to cover its note.
+	// A sample asks for COUNT's note and for the end offsets at the same time, so its offsets may be older than its
+	// note. Pair them with the note of the sample before, which they are sure to cover.
 	h.panes.add(h.published, s.finals, s.kept)
 	if !s.published.Equal(h.published) {
 		h.published, h.moved = s.published, s.at
 	}
 	noted := !s.published.IsZero()
-	// Either condition alone may only mean that clocks differ.
+	// COUNT is overdue if its note has stood still for long, and is also behind the time. Either sign alone may only
+	// mean that clocks differ.
 	h.overdue = noted && s.at.Sub(h.moved) > h.pane+historyLag && s.published.Before(s.due(s.at, h.pane))
 
 	read := earlier(h.read.reached, counts.confirmed)

@@ -13,7 +13,7 @@ import (
 )
 
 // cache holds the rows of a history, and knows their sizes. With a disk, only those that have changed since the last
-// save are in memory. It has no lock, and does not know what a row means for another.
+// save are in memory. It has no lock, and treats each row alone: keeping sums in step is the job of the [summer].
 type cache struct {
 	scale
 	usage
@@ -31,7 +31,8 @@ type videoRows struct {
 	size     int // estimated bytes of these rows, including those in the store
 	inMemory map[likes.VideoID][]byte
 	version  uint64 // that of the cache, at the last change of these rows
-	// lastID is an id after which no video has a row. It spares a backfill, whose ids ascend, most reads of the store.
+	// lastID is an upper bound of the ids that have a row, so a greater id needs no lookup in the store. A backfill
+	// adds videos in ascending order, which spares it most reads.
 	lastID likes.VideoID
 	ids    *bloom.Filter // of the videos that have a row; nil until [cache.periodsWith] has made it
 }
@@ -49,6 +50,7 @@ func (c *cache) replace(p period, id likes.VideoID, before, after []byte) {
 	r.version = c.version.Add(1)
 	r.lastID = max(r.lastID, id)
 	if len(before) == 0 {
+		// The video is new in this period, so the Bloom filter lacks it. The next erasure makes a new one.
 		r.ids = nil
 	}
 	if _, is := r.inMemory[id]; !is {
@@ -92,18 +94,21 @@ func (c *cache) markSaved() {
 	c.unsaved = 0
 }
 
-// isDropped reports whether a period that the history still knows has lost a video's row.
+// isDropped reports whether a video's row in a period was dropped. The period itself may still be listed, because its
+// row of the [Site] outlasts the others.
 func (c *cache) isDropped(p period, id likes.VideoID) bool {
 	return c.end(p) <= c.dropped[p.level] && !c.outlasts(p, id)
 }
 
-// outlasts reports whether a row stays when its period is dropped, and so takes no space. Where days are kept, the
-// hours of the [Site] are too: they are tiny, and give its days in other time zones.
+// outlasts reports whether a row stays when its period is dropped. Such a row does not count toward the size. This
+// holds for the hours of the [Site] in a history that keeps all days. They are tiny, and the site's days in zones other
+// than UTC are summed from them.
 func (c *cache) outlasts(p period, id likes.VideoID) bool {
 	return id == Site && p.level == hours && c.keepsSiteHours
 }
 
-// unsavedRows returns the rows of a period that are in memory, or nil if there is no such period.
+// unsavedRows returns a copy of the map of a period's rows in memory, or nil if there is no such period. With the copy,
+// a caller can scan the period after it has released the lock.
 func (c *cache) unsavedRows(p period) map[likes.VideoID][]byte { return c.unsavedWithPrefix(p, "") }
 
 // unsavedWithPrefix is like [cache.unsavedRows], for the ids with a prefix.
@@ -152,7 +157,8 @@ func (c *cache) scanSaved(p period, prefix string, use func(likes.VideoID, []byt
 }
 
 // scanInOrder is like [cache.scan], for the ids with a prefix, in their order. It may also pass empty rows, and it
-// changes 'unsaved'.
+// changes 'unsaved'. If the store is sorted, it merges the store's rows with the unsaved ones as they come. Otherwise
+// it has to load them all, and sort them.
 func (c *cache) scanInOrder(
 	p period, prefix string, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte),
 ) error {
@@ -191,9 +197,11 @@ func (c *cache) scanInOrder(
 
 // resize sets the size of a period's rows.
 func (c *cache) resize(p period, r *videoRows, size int) {
-	size = max(size, 0) // releases differ in whether they count the row of the Site
+	// A size that another release has saved may not include the row of the Site, so subtracting that row can give less
+	// than zero.
+	size = max(size, 0)
 	c.sizes[p.level] += size - r.size
-	c.counts[p.level] += min(size, 1) - min(r.size, 1)
+	c.counts[p.level] += min(size, 1) - min(r.size, 1) // changes only if the period becomes empty, or stops being so
 	r.size = size
 }
 
@@ -220,7 +228,7 @@ func (c *cache) drop(p period, r *videoRows) {
 	}
 }
 
-// halve drops the older half of the windows that a period has, and at least one.
+// halve drops the older half of the windows that a period has, and at least one. It has to rewrite each row.
 func (c *cache) halve(p period) error {
 	rows := make(map[likes.VideoID][]byte)
 	first, last := byte(perPeriod-1), byte(0)
@@ -249,8 +257,9 @@ func (c *cache) halve(p period) error {
 	return nil
 }
 
-// dropOldest drops the oldest period of a level, which is cheap. If that would leave the level with little or
-// nothing, it drops only half of that period, unless the period has more than mostHalved bytes.
+// dropOldest drops the oldest period of a level, which is cheap, because no row is read. If the level has only one or
+// two periods, that would leave little or nothing, so it drops only half of the period. Halving loads all the period's
+// rows, so one of more than mostHalved bytes is dropped whole in any case.
 func (c *cache) dropOldest(level, mostHalved int) error {
 	all := c.periodsOf(level)
 	oldest := all[0]

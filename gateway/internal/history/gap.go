@@ -10,11 +10,13 @@ import (
 	"distributed-counter/likes"
 )
 
-// These methods show both sides of a gap. Only the goroutine that changes the history may call them.
+// A history has a gap if Kafka has deleted records before the gateway read them, as after a long absence. Erasures may
+// have been among them. The gateway finds such videos by comparing their totals before and after the gap, which the
+// methods in this file provide. Only the goroutine that changes the history may call them.
 
-// EachVideo calls the function 'use', once or several times, for each video with windows that began before an instant.
-// It passes the last total that a level knows from before that instant, which is the End. The function may change the
-// history.
+// EachVideo calls the function 'use' for each video with windows that began before an instant. Each level is searched
+// separately, so a video may come several times. The count's Total is the last one that the level knows from before the
+// instant, and its End is that instant. The function may change the history.
 func (h *History) EachVideo(before time.Time, use func(likes.Final) error) error {
 	for level := range levels {
 		until, length := before.UnixMilli(), h.length(level)
@@ -22,7 +24,8 @@ func (h *History) EachVideo(before time.Time, use func(likes.Final) error) error
 		if err := h.eachVideoIn(calendar.Piece{Level: level, To: ended}, until, use); err != nil {
 			return err
 		}
-		// The hour or the day of the instant may also have counts from after the gap, and then has their total.
+		// The hour or the day that contains the instant may also have counts from after the gap, and then has the total
+		// from after the gap too. So work back to the total with which it began.
 		around := calendar.Piece{Level: level, From: ended, To: until + length - 1}
 		err := h.eachVideoIn(around, until, func(f likes.Final) error {
 			f.Total += int64(f.Unlikes) - int64(f.Count)
@@ -46,8 +49,8 @@ func (h *History) eachVideoIn(piece calendar.Piece, end int64, use func(likes.Fi
 	return cmp.Or(err, failed)
 }
 
-// FirstTotal returns the total that a video had when its first window after an instant began. It looks only at the
-// last two periods of each level, whose days reach back a month.
+// FirstTotal returns the total that a video had when its first window after an instant began. To stay cheap, it looks
+// only at the last two periods of each level. Those of the days reach back at least a month.
 func (h *History) FirstTotal(id likes.VideoID, after time.Time) (total int64, known bool, err error) {
 	first := int64(math.MaxInt64)
 	for level := range levels {

@@ -1,7 +1,17 @@
-// Package history keeps the final counts of past windows, and their sums by hour and day, within the space that it
-// has. It hides how they are encoded, and which are dropped. Its caller reads Kafka, and writes the disk.
+// Package history keeps the final counts of past windows, and their sums by hour and day, within the space that it has.
+// It hides how they are encoded, and which are dropped. Its caller reads Kafka, and writes the disk.
 //
-// A [History] is a lock around three parts: a cache of rows, a summer that keeps the sums in step, and a retention.
+// The package uses these words:
+//
+//   - A level is a length of window. With the default pane, the levels are 1, 5 and 10 minutes, which the fleet
+//     publishes, and UTC hours and days, which are summed here from the 10-minute counts.
+//   - A period is a run of 32 windows of one level. Old counts are dropped by period, which on disk is one range of
+//     keys.
+//   - A row has the counts of one video in one period. It is the unit that is read and written.
+//   - The [Site] is a made-up video whose rows have the sums of all others.
+//
+// A [History] is a lock around three parts: a cache of rows, a summer that keeps the sums in step with the counts, and
+// a retention that decides what to drop. Instants of type int64 are Unix milliseconds.
 package history
 
 import (
@@ -14,23 +24,22 @@ import (
 	"distributed-counter/likes"
 )
 
-// History keeps the final counts of closed windows. A row has the counts of one video in one period, which is a series
-// of 32 windows of one length. One goroutine changes and saves it, and any may read it.
+// History keeps the final counts of closed windows. One goroutine changes and saves it, and any may read it.
 type History struct {
 	scale
 	bound     int // bytes; 0: nothing is kept
 	retention retention
 	log       *slog.Logger
-	version   *atomic.Uint64                // shared with its successors
+	version   *atomic.Uint64                // shared with successors, so that it never falls
 	closed    atomic.Int64                  // as last given to Settle, in ms; 0 before that
-	extent    atomic.Pointer[[levels]int64] // since when each level has all counts of the videos; set under mu
+	extent    atomic.Pointer[[levels]int64] // since when each level is complete; lets Settle work without mu
 
 	mu     sync.Mutex // guards the rest
 	rows   *cache
 	sums   summer
 	filled [len(likes.Windows)]int64 // each topic's windows since this instant have been read; in ms
 	done   bool                      // no older counts will be read
-	warned bool                      // about days that nearly fill the bound
+	warned bool                      // the log has said that the days nearly fill the bound
 	began  int64                     // as in State
 }
 
@@ -41,13 +50,14 @@ func New(bound int, pane time.Duration, disk *kv.Disk, log *slog.Logger) *Histor
 	return first.Successor(disk, new(State))
 }
 
-// Touch raises the version, as when the history takes the place of another.
+// Touch raises the version without a change of counts, so that cached results are computed again. That is needed when
+// this history takes the place of another.
 func (h *History) Touch() { h.version.Add(1) }
 
 // Version returns a number that grows with each change.
 func (h *History) Version() uint64 { return h.version.Load() }
 
-// change calls a function that changes the history.
+// change calls a function that changes the history, with mu held, and then updates the extent.
 func (h *History) change(by func() error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -55,7 +65,8 @@ func (h *History) change(by func() error) error {
 	return by()
 }
 
-// publish renews the extent. The caller holds mu.
+// publish updates the extent, and raises the version if it has moved, since answers say from when on they are complete.
+// The caller holds mu.
 func (h *History) publish() {
 	var since [levels]int64
 	for level := range since {
@@ -86,10 +97,10 @@ func (h *History) Erase(id likes.VideoID, until time.Time) error {
 	return h.change(func() error { return h.sums.erase(id, until.UnixMilli()) })
 }
 
-// warnAt is the [History.DaysRatio] at which the operator is told.
+// warnAt is the [History.DaysRatio] at which the log warns, early enough to raise the bound before days are dropped.
 const warnAt = 0.8
 
-// evict drops the counts that the retention gives up. The caller holds mu.
+// evict drops the oldest counts of the levels that the retention names, until the history fits. The caller holds mu.
 func (h *History) evict() error {
 	if !h.warned && h.retention.daysRatio(&h.rows.usage) >= warnAt {
 		h.warned = true
@@ -112,9 +123,9 @@ func (h *History) evict() error {
 	}
 }
 
-// MostCounts returns how many final counts of one window length fit into the
-// history. Shorter windows are more numerous, so they get a proportionally larger
-// share of the space. The counts that days are summed from are needed for as many days as fit.
+// MostCounts estimates how many final counts of one window length are worth reading from Kafka into a new history.
+// Shorter windows are more numerous, so they get a proportionally larger share of the space. The longest windows are an
+// exception: days are summed from them, so they are needed for as many days as fit.
 func (h *History) MostCounts(window int) int64 {
 	if window == source && HasSums(h.pane) {
 		return h.retention.sourceCounts(h.length(days) / h.length(source))

@@ -7,11 +7,14 @@ import (
 	"distributed-counter/likes"
 )
 
-// Years of history have thousands of periods, and most videos have rows in few of them. So erasures give each period a
-// Bloom filter of its videos, in memory. These sizes are estimated bytes of rows.
+// An erasure must find all rows of a video. Years of history have thousands of periods, and most videos have rows in
+// few of them. So erasures give each period a Bloom filter of its videos, in memory, and skip the periods that lack the
+// video. Making a filter takes a scan of the period, which these limits bound, in estimated bytes of rows.
 const (
-	indexedAtOnce = 4 << 20 // by one erasure, while running counts wait
-	// A larger period is not worth a scan. There are few such, since the retention bounds them: see mostPeriods.
+	// indexedAtOnce is how much one erasure may scan, since running counts wait meanwhile. Later erasures go on.
+	indexedAtOnce = 4 << 20
+	// largestIndexed is the size of the largest period that gets a filter. In a larger one, looking the video up is
+	// cheaper than a scan, and the retention allows only few such periods: see mostPeriods.
 	largestIndexed = 1 << 20
 )
 
@@ -19,7 +22,8 @@ var idSeed = maphash.MakeSeed()
 
 func hashOf(id likes.VideoID) uint64 { return maphash.String(idSeed, string(id)) }
 
-// periodsWith returns the periods in which a video has a row, and some others, in any order.
+// periodsWith returns all periods in which a video has a row, in any order. It also returns those that have no filter
+// yet, and the filters' false positives.
 func (c *cache) periodsWith(id likes.VideoID) (found []period, err error) {
 	hash := hashOf(id)
 	budget := indexedAtOnce

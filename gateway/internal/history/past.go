@@ -11,13 +11,14 @@ import (
 type Past struct {
 	Video likes.VideoID
 	Start int64
-	Panes [likes.LongestWindow]uint64
-	Total int64 // before these likes
-	// From and To delimit when the likes were given. That is the window, or more if only their day or hour is known.
+	Panes [likes.LongestWindow]uint64 // the likes in each pane of the window
+	Total int64                       // the video's total before these likes
+	// From and To delimit when the likes may have been given: the window itself, or the whole day or hour if the file
+	// says no more. A count of the video anywhere in that range may be of the same likes.
 	From, To int64
 }
 
-// count returns the count of the i-th window of a level.
+// count returns the count of the i-th window of a level within p, such as its second five minutes.
 func (p *Past) count(level, i int) closedCount {
 	panes := likes.Windows[level].Panes
 	c := closedCount{total: p.Total}
@@ -33,13 +34,14 @@ func (p *Past) count(level, i int) closedCount {
 // Likes returns the sum of the panes.
 func (p *Past) Likes() int64 { return int64(p.count(source, 0).count) }
 
-// AddPast adds likes to all levels, unless the history has a count of the video at their time. It needs [HasSums].
-// After an error, it may be called again.
+// AddPast adds likes to all levels. If the history has a count of the video at their time, it adds nothing, because
+// those may be the same likes. It needs [HasSums]. After an error, it may be called again.
 func (h *History) AddPast(p *Past) (added bool, err error) {
 	err = h.change(func() error {
 		if known, err := h.sums.knows(p); known || err != nil {
 			return err
 		}
+		// The longest window comes last, because it marks the likes as known: see [summer.knows].
 		for level := range likes.Windows {
 			for i := range int(h.length(source) / h.length(level)) {
 				c := p.count(level, i)
@@ -64,8 +66,8 @@ func (h *History) Knows(p *Past) (bool, error) {
 	return h.sums.knows(p)
 }
 
-// knows reports whether the history has a count of the video at the time of p. A day tells which windows it includes,
-// even if all other levels are dropped.
+// knows reports whether the history has a count of the video at the time of p. It asks the days, because each day
+// records which of the longest windows it includes, and still does when those windows are dropped.
 func (m *summer) knows(p *Past) (known bool, err error) {
 	parts := m.length(days) / m.length(source)
 	var day sum
@@ -79,7 +81,9 @@ func (m *summer) knows(p *Past) (known bool, err error) {
 			return true, nil
 		}
 	}
-	// Next to a gap, shorter windows may lack their longest one. Those that equal p's are left from a failed attempt.
+	// Next to a gap, the history may have short windows whose longest window never arrived, so that the day does not
+	// show them. A short window that equals p's own does not count: a failed call of AddPast has left it, and this call
+	// must finish that work.
 	for level := 0; level < source && err == nil; level++ {
 		begin, end := p.Start/m.length(level), (p.Start+m.length(source))/m.length(level)
 		err = eachWindow(m.rows.row, level, p.Video, begin, end, func(n int64, c closedCount) {
@@ -99,11 +103,12 @@ func (m *summer) day(id likes.VideoID, n int64) (sum, error) {
 	return r.entry(days), nil
 }
 
-// mostPastPeriods bounds the periods that a backfill adds to the levels below hours, since each save lists them all.
-// That is at least eleven days of minutes, and over a year of the ten minutes that zones such as India's need.
+// mostPastPeriods bounds the periods that a backfill adds to each level below hours. Every save writes the list of all
+// periods, so years of minutes would make every save slow. The bounds keep at least eleven days of minutes, and over a
+// year of ten-minute windows, which are needed for zones whose days begin within a UTC hour, such as India's.
 var mostPastPeriods = [hours]int{512, 512, 2048}
 
-// Footprint is the set of the periods of panes in which a backfill has likes.
+// Footprint is the set of the periods of the shortest level in which a backfill has likes, by their numbers.
 type Footprint map[int64]struct{}
 
 // Add notes a like, at a time in Unix milliseconds.
@@ -111,8 +116,12 @@ func (f Footprint) Add(at int64, pane time.Duration) {
 	f[at/pane.Milliseconds()/perPeriod] = struct{}{}
 }
 
-// MakeRoom drops the oldest short windows, if a backfill would add too many. Only leaving its own out would not do,
-// since a level must have all counts after the instant up to which it is dropped.
+// MakeRoom prepares for a backfill that would add more periods than mostPastPeriods allows. In each such level, it
+// drops all windows before the newest periods that fit, from the start of a UTC day. The backfill's older likes then go
+// only into the longer levels.
+//
+// This drops the fleet's own old windows too. Skipping just those of the backfill would give wrong sums: a read takes a
+// level to be complete after the instant up to which it is dropped, and would miss the skipped likes.
 func (h *History) MakeRoom(f Footprint) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -17,25 +17,29 @@ import (
 type Selection struct {
 	From, To time.Time
 	Prefix   string
-	Widen    bool // the bounds move as in [History.Sum], and not as in [History.Sums]
+	Widen    bool // a bound within a stored window moves outward; otherwise it moves to that window's end
 
-	// These stand for the zone, so that zones with the same days give equal selections. See [calendar.DateAt].
+	// If a bound is a midnight in the reader's zone, its date is here: see [calendar.DateAt]. The zone itself is not
+	// kept, so that zones with the same days give equal selections, which can share a cached ranking.
 	fromDate, toDate time.Time
 }
 
-// In returns the selection for the days of a zone: a bound at midnight first moves as in [calendar.Stock.Bound].
+// In returns the selection for the days of a zone. Where the history has only UTC days left, a local midnight then
+// stands for the UTC midnight of the same date: see [calendar.Stock.Bound].
 func (s Selection) In(zone *time.Location) Selection {
 	s.fromDate = calendar.DateAt(s.From, zone)
 	s.toDate = calendar.DateAt(s.To, zone)
 	return s
 }
 
+// cover returns the stored windows whose counts add up to the selection.
 func (s Selection) cover(stock *calendar.Stock) calendar.Cover {
 	from, to := s.From.UnixMilli(), s.To.UnixMilli()
 	if s.Widen {
 		to = s.To.Add(time.Millisecond - 1).UnixMilli()
 	}
-	if s.To.Sub(s.From) >= calendar.ShortestDay { // a part of a day could shrink to nothing
+	// Move midnights only in a range of a day or more. In a shorter one, a bound could move past the other.
+	if s.To.Sub(s.From) >= calendar.ShortestDay {
 		from = stock.Bound(from, s.fromDate)
 		to = stock.Bound(to, s.toDate)
 	}
@@ -65,7 +69,9 @@ func (h *History) SumEach(
 		if err := h.sumAll(ctx, cover, s.Prefix, use); err != nil {
 			return Sum{}, err
 		}
-		// A busy history drops minutes all the time. That must not keep a long scan of days from ending.
+		// The scan ran without the lock, so windows may have been dropped meanwhile. Begin again only if that affects
+		// the windows that were summed. A busy history drops minutes all the time, and a long scan of days would
+		// otherwise never end.
 		stock.Levels = h.stock(anyVideo, now).Levels
 		if after := s.cover(&stock); after.Since == cover.Since && slices.Equal(after.Pieces, cover.Pieces) {
 			return Sum{From: at(cover.From), To: at(cover.To), CompleteSince: at(cover.Since)}, nil
@@ -73,16 +79,18 @@ func (h *History) SumEach(
 	}
 }
 
-// Fingerprint identifies the result of [History.SumEach]. New counts leave that of an earlier month alone.
+// Fingerprint identifies the result of [History.SumEach]: while it stays the same, a cached result is still right.
+// Unlike [History.Version], it covers only the selected periods, so today's counts do not outdate a ranking of last
+// year.
 type Fingerprint struct {
-	history weak.Pointer[History]
+	history weak.Pointer[History] // weak, so that a cached result does not keep a replaced history in memory
 	prefix  string
 	cover   string
 	periods int
 	version uint64 // the newest among the periods
 }
 
-// Fingerprint returns that of a selection, without reading a row.
+// Fingerprint returns the fingerprint of a selection. It reads no row, so it is cheap.
 func (h *History) Fingerprint(s Selection, now time.Time) Fingerprint {
 	stock := h.stock(anyVideo, now)
 	cover := s.cover(&stock)
@@ -98,10 +106,11 @@ func (h *History) Fingerprint(s Selection, now time.Time) Fingerprint {
 	return f
 }
 
-// anyVideo stands for a video that is not the [Site].
+// anyVideo is passed where an answer is the same for all videos, and differs only for the [Site].
 const anyVideo likes.VideoID = "any"
 
-// column goes through the sums of all videos in a part of one period, in the order of their ids.
+// column is a cursor over the sums of all videos in a part of one period, in the order of their ids. [History.sumAll]
+// merges the columns of all periods, as a merge sort does.
 type column struct {
 	next func() (likes.VideoID, closedCount, bool)
 	id   likes.VideoID // the current video; "" at the end

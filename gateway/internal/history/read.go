@@ -35,7 +35,8 @@ func (h *History) Windows(window int, id likes.VideoID, from, to time.Time) (Ser
 	s := Series{From: at(begin * length), To: at(end * length), CompleteSince: at(complete * length)}
 	err := eachWindow(h.lookUp, window, id, begin, end, func(n int64, c closedCount) {
 		if window > 0 && seam > 0 && n*length < seam+h.length(source) && (n+1)*length > closed {
-			return // it may only be summed from its first panes
+			// Near a seam, a longer window gets a count from its panes while it is still open. That count is not final.
+			return
 		}
 		final := c.final(id, n*length, (n+1)*length)
 		final.Type = w.Name
@@ -106,7 +107,8 @@ func (h *History) SumsIn(zone *time.Location, id likes.VideoID, bounds []time.Ti
 	return s, err
 }
 
-// remembering returns a function that looks up each row of one video only once.
+// remembering returns a function that looks up each row of one video only once. Neighboring sums mostly need the same
+// row.
 func remembering(lookUp rowSource) rowSource {
 	rows := make(map[period][]byte)
 	return func(p period, id likes.VideoID) (row []byte, err error) {
@@ -119,13 +121,14 @@ func remembering(lookUp rowSource) rowSource {
 	}
 }
 
-// withStock calls read with a description of a video's history. It calls it again if counts were dropped
-// meanwhile.
+// withStock calls read with a description of which windows the history has for a video. Reads do not hold the lock
+// throughout, so if windows were dropped meanwhile, the result may lack counts, and it calls read again.
 func (h *History) withStock(id likes.VideoID, now time.Time, read func(*calendar.Stock) error) error {
 	for {
 		stock := h.stock(id, now)
 		var failed error
 		if id == Site && h.rows.keepsSiteHours {
+			// An erasure can leave the Site's old hours wrong. Such a day must be read as a whole.
 			stock.Lacks = func(level int, start int64) bool {
 				if level != hours || failed != nil {
 					return false
@@ -143,10 +146,13 @@ func (h *History) withStock(id likes.VideoID, now time.Time, read func(*calendar
 	}
 }
 
+// stock describes which windows of each level the history has for a video, so that package calendar can choose those
+// that add up to a range.
 func (h *History) stock(id likes.VideoID, now time.Time) calendar.Stock {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	// A final count is published a little after its window's end. The horizon allows for clocks that differ.
+	// A final count is published a little after its window's end, so the last ten minutes are not settled. The horizon
+	// lies as far ahead, in case the fleet's clock is ahead of ours.
 	s := calendar.Stock{Settled: now.UnixMilli() - h.length(source), Horizon: now.UnixMilli() + h.length(source)}
 	s.Open = max(s.Settled, cmp.Or(h.closed.Load(), now.UnixMilli()))
 	s.Published = len(likes.Windows)
@@ -158,9 +164,11 @@ func (h *History) stock(id likes.VideoID, now time.Time) calendar.Stock {
 	return s
 }
 
-// Settle notes that the history has all panes before an instant, and returns up to when its sums include them all.
-// That is earlier if it lacks some panes of a longer window that is still open. Any goroutine may call it, and it
-// never waits.
+// Settle notes that the history has all panes before an instant, and returns up to when its sums are complete. Usually
+// that is the same instant. But if recent panes were dropped or lost, sums must use a longer window, which has no count
+// until it closes. The result is then the start of that window.
+//
+// Any goroutine may call Settle, and it never waits for the lock.
 func (h *History) Settle(closed time.Time) time.Time {
 	ms := closed.UnixMilli()
 	h.closed.Store(ms)
@@ -218,7 +226,8 @@ func (h *History) since(level int, id likes.VideoID) int64 {
 // dropped returns the instant before which a video's windows of a level are gone, in ms. The caller holds mu.
 func (h *History) dropped(level int, id likes.VideoID) int64 {
 	if h.rows.outlasts(period{level: level}, id) {
-		level = days // but see [summer.hasSiteHours]
+		// The Site's hours are kept as long as the days, although some may be wrong: see [summer.hasSiteHours].
+		level = days
 	}
 	return h.rows.dropped[level]
 }

@@ -17,6 +17,7 @@ type retention interface {
 	sourceCounts(perDay int64) int64
 	// mostHalved returns the size of the largest period that may be halved, which loads all its rows.
 	mostHalved() int
+	// keepsSiteHours reports whether the hours of the [Site] stay when those of the videos are dropped.
 	keepsSiteHours() bool
 	// remedy says how to get more space.
 	remedy() string
@@ -30,10 +31,11 @@ func retentionOf(bound int, c kv.Capacity) retention {
 }
 
 const (
-	leastShare = 20
-	diskShare  = 16
-	// mostPeriods bounds the periods of a level in the space that the disk adds to the bound, since each save lists
-	// them all. That is five days of minutes, and eleven months of hours.
+	leastShare = 20 // in [bounded], the levels below days may always keep 1/20 of the bound
+	diskShare  = 16 // in [allDays], they may take 1/16 of the disk
+	// mostPeriods bounds the periods of each level once a history with [allDays] has outgrown its bound. Every save
+	// writes the list of all periods, so a large disk must not let that list grow without end. The number allows five
+	// days of minutes, and eleven months of hours.
 	mostPeriods = 256
 )
 
@@ -66,11 +68,14 @@ func (bounded) mostHalved() int                   { return math.MaxInt }
 func (bounded) keepsSiteHours() bool              { return false }
 func (bounded) remedy() string                    { return "raise COUNTER_GATEWAY_HISTORY_MIB" }
 
-// allDays is a retention that never drops a day. The shorter windows share a sixteenth of the disk, or the bound if
-// that is more. Hours go last of them, since time zones need them.
+// allDays is a retention that never drops a day, because the folder has their only copy. The other levels share the
+// space 'shorter', which is a sixteenth of the disk, or the bound if that is more. Among them, hours are dropped last,
+// since days in zones other than UTC are summed from hours.
 type allDays struct{ bound, shorter int }
 
 func (a allDays) levelToDrop(u *usage) (level int, over bool) {
+	// The levels below hours keep this much space, so that the present is still recorded in detail. Once they are down
+	// to it, the hours give way.
 	keptFromHours := max(a.bound/100*(100-shares[hours]-shares[days]), a.shorter/10)
 	switch size := u.sizeBelow(days); {
 	case size > a.shorter && u.sizeBelow(hours) <= keptFromHours:

@@ -98,7 +98,8 @@ func entrySize(row []byte, level int) int {
 	return size + int(min(parts, uint64(len(row)-size)))
 }
 
-// fromDifference returns two rows without the entries that both begin with, and the first window that is left.
+// fromDifference compares two versions of a row. It returns both without the leading entries that are equal, and the
+// index of the first window that differs, or perPeriod if none does.
 func fromDifference(level int, a, b []byte) (restOfA, restOfB []byte, first byte) {
 	same := 0
 	if bytes.HasPrefix(b, a) {
@@ -137,7 +138,8 @@ func (p period) each(row []byte, begin, end int64, use func(n int64, c closedCou
 	})
 }
 
-// sum adds up what [period.each] would list. It does without a rowReader, which would take most of a ranking's time.
+// sum adds up what [period.each] would list. It decodes the row itself, because going through a rowReader would take
+// most of a ranking's time.
 func (p period) sum(row []byte, begin, end int64) (all closedCount) {
 	for i := 0; i < len(row); {
 		n := p.number*perPeriod + int64(row[i])
@@ -147,7 +149,7 @@ func (p period) sum(row []byte, begin, end int64) (all closedCount) {
 		c.late, i = uvarintAt(row, i)
 		c.unlikes, i = uvarintAt(row, i)
 		total, i = uvarintAt(row, i)
-		if p.level > source { // see [rowReader.entry]
+		if p.level > source { // skip the bitmap of an hour or a day; see [rowReader.entry]
 			_, i = uvarintAt(row, i)
 			parts, i = uvarintAt(row, i)
 			i += int(min(parts, uint64(len(row))))

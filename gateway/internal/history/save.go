@@ -17,12 +17,14 @@ type State struct {
 	Dropped       [levels]int64             `json:"dropped"`
 	Lost          [levels]int64             `json:"lost"`
 	Periods       []savedPeriod             `json:"periods"`
-	// Site says that the rows of the [Site] are current. A release that does not keep them drops it when it saves.
+	// Site says that the rows of the [Site] are current. A release that does not update those rows does not know this
+	// field either, and leaves it out when it saves. So after a downgrade and an upgrade, the rows are summed again.
 	Site bool `json:"site,omitempty"`
-	// SiteHours is the instant since which all hours of the [Site] are kept, in Unix milliseconds. Without it, they are
-	// dropped with those of the videos. A release that does not keep them drops it when it saves.
+	// SiteHours is the instant since which all hours of the [Site] are kept and right, in Unix milliseconds. A release
+	// that drops them with the hours of the videos leaves this field out. They are then trusted only as far back as
+	// those.
 	SiteHours *int64 `json:"site_hours,omitempty"`
-	// Seam is where the history has changed from one fleet's topics to another's. Earlier releases drop it.
+	// Seam is where the history has changed from one fleet's topics to another's. Earlier releases leave it out.
 	Seam Seam `json:"seam,omitzero"`
 	// Began is when this history was begun, in Unix milliseconds. It tells copies of different histories apart.
 	Began int64 `json:"began,omitempty"`
@@ -93,6 +95,7 @@ func (h *History) Successor(disk *kv.Disk, s *State) *History {
 		periods: make(map[period]*videoRows), dropped: s.Dropped}
 	for _, saved := range s.Periods {
 		p, r := period{saved.Level, saved.Number}, &videoRows{inMemory: make(map[likes.VideoID][]byte)}
+		// The saved state does not say which ids have rows, so any id must be looked up.
 		r.lastID = likes.VideoID([]byte{kv.EndOfKeys})
 		n.rows.periods[p] = r
 		n.rows.resize(p, r, saved.Size)
@@ -103,7 +106,8 @@ func (h *History) Successor(disk *kv.Disk, s *State) *History {
 	return n
 }
 
-// MoveTo returns a History on an empty disk, with the rows of h, which has no disk, as its unsaved ones.
+// MoveTo gives a disk to a history that has been only in memory. It returns a History on that disk, which must be
+// empty. All rows of h count as unsaved there, so the next save writes them.
 func (h *History) MoveTo(disk *kv.Disk) *History {
 	_, state := h.Changed()
 	n := h.Successor(disk, &state)

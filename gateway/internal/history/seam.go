@@ -8,14 +8,17 @@ import (
 	"distributed-counter/likes"
 )
 
-// Seam is the time in which a history has changed to other topics, as when a copy is restored on a new cluster. Nobody
-// will publish the longer windows that were open on the old one, or only with the new cluster's likes. The same holds
-// where counts have expired unread. So within the seam, a longer window counts at least as much as its panes.
+// Seam is the time around a break in the history's input: a copy was restored on a new cluster, or counts have expired
+// unread. The longer windows that were open at the break never arrive, or have only the likes from after it. For
+// example, a copy from 12:07 has the minutes since 12:00, but no count for 12:00 to 12:10. Hours and days are summed
+// from the longest windows, and would lack those seven minutes. So within the seam, a longer window is raised to the
+// sum of its panes.
+//
 // Times are Unix milliseconds.
 type Seam struct {
 	From int64 `json:"from"`
 	To   int64 `json:"to"`
-	Open bool  `json:"open,omitempty"` // the old topics' panes are not summed yet, and From is not known
+	Open bool  `json:"open,omitempty"` // the panes before the break are not summed yet, and From is not known
 }
 
 // inSeam reports whether the longest window that begins at an instant is in the seam, and still has its panes.
@@ -47,7 +50,7 @@ func (m *summer) sumPanes(id likes.VideoID, around int64) error {
 	return nil
 }
 
-// OpenSeam notes that final counts are lost after the instant that [History.Settle] was last given.
+// OpenSeam notes a break: final counts are lost after the instant that [History.Settle] was last given.
 func (h *History) OpenSeam() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -56,8 +59,8 @@ func (h *History) OpenSeam() {
 	}
 }
 
-// CloseSeam sums the last panes before the seam's end, if that is still to do. It calls save whenever the history
-// is full.
+// CloseSeam sums the last panes before the break into their longer windows, if the seam is open. That can change a row
+// of every video, so it calls save whenever too many rows are unsaved.
 func (h *History) CloseSeam(save func()) error {
 	seam := &h.sums.seam
 	if !seam.Open {
@@ -70,7 +73,9 @@ func (h *History) CloseSeam(save func()) error {
 		seam.Open = false
 		return nil
 	}
-	periods = periods[max(len(periods)-2, 0):] // the topics are read side by side, so earlier windows have come
+	// The last two periods are enough. The gateway reads the topics of all window lengths side by side, so the longer
+	// windows of earlier panes have arrived.
+	periods = periods[max(len(periods)-2, 0):]
 	seam.From = periods[0].number*perPeriod*h.length(0) - h.length(source)
 	for _, p := range periods {
 		var failed error

@@ -7,8 +7,9 @@ import (
 )
 
 // Site stands for all videos together. No video has this id. In each period, its row is the sum of all other rows,
-// without totals. It changes by what they change, so it follows repeated records, erasures and dropped windows.
-// Adding the rows up on request would read every video.
+// without totals. The row is kept up to date, because adding the others up on request would read every video. It
+// changes by the difference between a video's old and new row, so it stays right through repeated records, erasures and
+// dropped windows.
 const Site likes.VideoID = ""
 
 // tally is a decoded row of the [Site].
@@ -36,7 +37,7 @@ func (t *tally) after(earlier []byte, level int) []byte {
 		}
 		row = c.append(row, byte(i))
 		if level > source {
-			row = append(row, 0, 0) // a sum that names no parts
+			row = append(row, 0, 0) // an empty bitmap: the Site's sums do not record which windows they include
 		}
 	}
 	return slices.Concat(earlier, row)
@@ -51,7 +52,8 @@ func (m *summer) changeSite(p period, before, after []byte) error {
 	if err != nil {
 		return err
 	}
-	// Nearly always, only the newest window changes. Decoding the others would add an eighth to a count's time.
+	// Nearly always, only the newest window changes, so skip the entries before the first difference. Decoding them too
+	// would make adding a count slower by an eighth.
 	before, after, first := fromDifference(p.level, before, after)
 	changing := keepFrom(site, p.level, first)
 	var t tally
@@ -62,22 +64,28 @@ func (m *summer) changeSite(p period, before, after []byte) error {
 	return nil
 }
 
-// addToSiteHour follows a change of a video's day in an hour that only the [Site] still has.
+// addToSiteHour updates an hour of the [Site] after the videos' own hours were dropped, as when a backfill adds old
+// likes. No video's hour shows the difference then, so 'before' and 'after' are the sums of the video's day.
 func (m *summer) addToSiteHour(hour int64, before, after closedCount) error {
 	if before == after {
 		return nil
 	}
 	asRow := func(c closedCount) []byte { return append(c.append(nil, byte(hour%perPeriod)), 0, 0) }
 	err := m.changeSite(period{hours, hour / perPeriod}, asRow(before), asRow(after))
-	if err != nil { // the day has changed, so another attempt would find nothing to add
+	if err != nil {
+		// A retry cannot repair the hour: the video's day has changed already, and would show no difference. So stop
+		// trusting the hours up to this one.
 		m.siteHours = max(m.siteHours, (hour+1)*m.length(hours))
 	}
 	return err
 }
 
-// eraseSiteHours prepares the erasure of a video up to an instant, where only the [Site] still has hours. A day whose
-// likes came in one hour is taken out of that hour. The hours of the video's other days no longer add up, which
-// [summer.hasSiteHours] notices. The periods include all of the video's.
+// eraseSiteHours takes a video's likes up to an instant out of those hours of the [Site] for which the video's own
+// hours were dropped. It must run before the video's days are erased, since only they still tell when the likes came.
+//
+// If all likes of a day came in one hour, they are subtracted from that hour. Otherwise nobody knows how to divide
+// them, and the hours stay too high. [summer.hasSiteHours] notices that, and reads then use the whole day. The given
+// periods must include all in which the video has a row.
 func (m *summer) eraseSiteHours(id likes.VideoID, until int64, periods []period) error {
 	day, gone := m.length(days), m.rows.dropped[hours]
 	if !m.rows.keepsSiteHours || gone == 0 {
@@ -111,8 +119,9 @@ func (m *summer) eraseSiteHours(id likes.VideoID, until int64, periods []period)
 	return nil
 }
 
-// hasSiteHours reports whether the hours of the [Site] are right on the day that begins at an instant. Before
-// siteHours, they are if they add up to the day.
+// hasSiteHours reports whether the hours of the [Site] are right on the day that begins at an instant. From m.siteHours
+// on, they always are. Earlier hours may be missing, or include an erased video, so they are trusted only if they add
+// up to their day.
 func (m *summer) hasSiteHours(start int64) (bool, error) {
 	if start >= m.siteHours {
 		return true, nil

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// sum is the count of an hour or a day. It knows which windows it includes, so it can take them in any order and
-// any number of times, and does not depend on how long the history keeps them.
+// sum is the count of an hour or a day. A bitmap records which windows it includes. So it can take them in any order
+// and any number of times, and does not depend on how long the history keeps them.
 //
 // Recomputing an hour from its windows would be simpler. But a flood of videos can evict the short windows, and would
 // then damage the days too.
@@ -52,7 +52,7 @@ func (s *sum) include(part int, c closedCount, old *closedCount) {
 		s.count, s.late, s.unlikes = s.count-old.count, s.late-old.late, s.unlikes-old.unlikes
 	}
 	if part < s.last() {
-		c.total = s.total
+		c.total = s.total // a sum has the total of its newest window
 	}
 	s.add(c)
 	first, end := part/8, part/8+1
@@ -101,8 +101,8 @@ func changeSum(row []byte, index byte, by func(*sum)) []byte {
 	return slices.Concat(before, entry, rest)
 }
 
-// keepFrom removes the windows before 'first', given the counts of later ones. It reports whether it had all that
-// it needed.
+// keepFrom removes the windows before 'first' from the sum, by adding it up again from the counts of the later ones. It
+// reports false if 'later' lacks a window that it needed, so that the sum is now too low.
 func (s *sum) keepFrom(first int, later map[int]closedCount) bool {
 	kept, erased, whole := sum{}, false, true
 	for part, last := 8*s.skipped, s.last(); part <= last; part++ {

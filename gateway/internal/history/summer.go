@@ -26,7 +26,8 @@ func (m *summer) add(level int, id likes.VideoID, n int64, c closedCount) error 
 	return m.sumPanes(id, n*m.length(level))
 }
 
-// set is like add, without regard to the seam.
+// set is like add, but leaves the longer windows in a seam alone. A count of the level 'source' goes into its hour and
+// its day even if that level is dropped at its time.
 func (m *summer) set(level int, id likes.VideoID, n int64, c closedCount) error {
 	var old *closedCount
 	if n*m.length(level) >= m.rows.dropped[level] {
@@ -66,7 +67,7 @@ func (m *summer) addToSums(id likes.VideoID, n int64, c closedCount, old *closed
 	if !HasSums(m.pane) {
 		return nil
 	}
-	var before, after closedCount // of the day
+	var before, after closedCount // after the loop, those of the day, which is the last level
 	for level := hours; level < levels; level++ {
 		parts := m.length(level) / m.length(source)
 		if n/parts*m.length(level) < m.rows.dropped[level] {
@@ -99,7 +100,9 @@ func (m *summer) erase(id likes.VideoID, until int64) error {
 	if err := m.eraseSiteHours(id, until, periods); err != nil {
 		return err
 	}
-	longer := until // in the seam, a longer window that is still open may have erased panes, so it is summed anew
+	// Usually a longer window has no count until it closes. In the seam it has one from its panes, which may include
+	// erased ones. So erase the open longer windows too, and sum them again from the remaining panes at the end.
+	longer := until
 	if start := until - until%m.length(source); start < until && m.inSeam(start) {
 		longer = start + m.length(source)
 	}

@@ -20,8 +20,11 @@ const (
 	backfillAgain = 5 * time.Second       // the wait after an error
 )
 
-// backfill reads the final counts that only the history lacks: first those that it has missed, and then the older ones.
-// It has a client of its own, since one client cannot read a partition at two offsets.
+// backfill reads from Kafka the final counts that the history lacks, but that the feed has already passed or skipped.
+// It first reads those that the history has missed, and then those from before its beginning. It has a client of its
+// own, since one client cannot read a partition at two offsets.
+//
+// It has nothing to do with "counter backfill", whose files are handled in past.go.
 type backfill struct {
 	cfg    *Config
 	cursor *cursor
@@ -31,13 +34,14 @@ type backfill struct {
 	since [len(likes.Windows)]int64
 
 	client  *kgo.Client // nil while nothing is read
-	reading spans       // one of the cursor's
+	reading spans       // the cursor's field missed or older, whichever the client is reading
 	fetched backlog
 	failed  time.Time
 	closing sync.WaitGroup
 }
 
-// plan returns the older records for a history that gets those from the given offsets on: about as many as fit into it.
+// plan returns the older records to read for a history that gets all records from the given offsets on. It goes back
+// only about as far as the history has room, since anything older would be dropped at once.
 func (b *backfill) plan(o *opening, from offsets.Set) spans {
 	b.stop()
 	b.since = [len(likes.Windows)]int64{}
@@ -109,7 +113,8 @@ func (b *backfill) collect(ctx context.Context) error {
 		if isLoss(e.Err) {
 			continue
 		}
-		for b.fetched.records > 0 { // the error refers to the offset after them
+		// The error is about the offset after the fetched records. Take those first, so that the span begins there.
+		for b.fetched.records > 0 {
 			if err := b.takeNext(); err != nil {
 				return err
 			}
@@ -132,6 +137,7 @@ func (b *backfill) takeNext() error {
 	if !is {
 		return nil
 	}
+	// If records before this one were skipped or have expired, its timestamp says since when the history is complete.
 	if first := next.records[0].Timestamp; s.cut {
 		b.lacksBefore(next.at, first)
 		b.cursor.date(b.reading, next.at)
@@ -170,7 +176,7 @@ func (b *backfill) lacksBefore(at offsets.Partition, before time.Time) {
 	b.intake.history.Load().LacksBefore(window, before)
 }
 
-// finishOlder moves the beginning of the history back, if it has just got the last of the older counts.
+// finishOlder tells the history that it is complete from an earlier instant on, once the last older count is read.
 func (b *backfill) finishOlder() {
 	if b.cursor.finishOlder() {
 		b.intake.history.Load().SetFilled(b.since)
@@ -179,7 +185,7 @@ func (b *backfill) finishOlder() {
 	}
 }
 
-// stop gives the client up. It does not wait, since the client may wait for a broker.
+// stop closes the client in the background, because closing may wait for a broker, and the feed must go on.
 func (b *backfill) stop() {
 	if b.client != nil {
 		b.closing.Go(b.client.Close)
