@@ -18,6 +18,10 @@ import (
 	"distributed-counter/internal/terminal"
 )
 
+// This file is the verb backfill. The history belongs to a gateway and not to Kafka, so the command cannot change it.
+// It checks the user's table (package pairfile), writes the likes as one file into the gateway's folder, and follows
+// the gateway's reports (backfill_report.go). The gateway's side is gateway/internal/past.
+
 type backfillFlags struct {
 	pairfile.DatedOptions
 	backfill.Header
@@ -46,6 +50,7 @@ It exits with 1 if no video has a total. docs/reference/backfill.md has the rule
 		Example: "  counter backfill --dry-run likes.csv\n  counter backfill likes.csv",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			// Leaving the flag out differs from --cumulative=false: only then may the command ask what the counts mean.
 			if cmd.Flags().Changed("cumulative") {
 				flags.Cumulative = &cumulative
 			}
@@ -73,7 +78,7 @@ It exits with 1 if no video has a total. docs/reference/backfill.md has the rule
 	return cmd
 }
 
-// backfilled is the result of "counter backfill".
+// backfilled is the result of "counter backfill". History and Totals are nil unless the gateway has compared the two.
 type backfilled struct {
 	backfill.Outcome
 	Result  string `json:"result"`
@@ -88,7 +93,7 @@ func (c *console) backfillTarget(args []string) (path string, inFolder bool, err
 		path = args[1]
 	}
 	target, err := os.Stat(path)
-	source, _ := os.Stat(args[0]) // reading it reports the error
+	source, _ := os.Stat(args[0]) // a missing file is reported when it is read
 	switch {
 	case path == "":
 		return "", false, errors.New("a gateway needs a folder to keep old likes: give it a COUNTER_GATEWAY_DIR, and " +
@@ -108,6 +113,7 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	if err := flags.checkInput(args[0]); err != nil {
 		return err
 	}
+	// A dry run writes nothing, so it checks the file even if there is no place to write to.
 	path, inFolder, err := c.backfillTarget(args)
 	if err != nil && !flags.dryRun {
 		return err
@@ -145,6 +151,7 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	}
 	c.done("backfill handed to the gateway", "file", path, "likes", file.Likes)
 	r, err := c.followBackfill(ctx, path, modified)
+	// This is no failure: the file stays in the folder, and a gateway takes it when it starts.
 	if errors.Is(err, errNoGateway) {
 		return c.printLine(backfilled{Outcome: planned, Result: "queued"},
 			"the likes wait in "+path+", because "+err.Error())
@@ -161,7 +168,8 @@ func describeBackfill(f *pairfile.Dated) string {
 		terminal.Count(f.Videos, "video[s]"), day(f.Oldest), day(f.Newest), cmp.Or(f.Grain(), "ten minutes"))
 }
 
-// writeBackfill returns the time of modification, by which a report names the file.
+// writeBackfill writes the likes to path, where they appear only as a whole file. It returns the file's modification
+// time, which the gateway repeats in its reports to say which file they are about.
 func (c *console) writeBackfill(
 	ctx context.Context, path string, file *pairfile.Dated, h backfill.Header,
 ) (modified time.Time, err error) {
@@ -170,11 +178,14 @@ func (c *console) writeBackfill(
 		return modified, err
 	}
 	defer out.Discard()
-	// The folder is the gateway's, and this may be root.
+	// The command may run as root, while the gateway's user can write to this folder. Refuse a symbolic link, through
+	// which that user could make root overwrite any other file.
 	if old, err := os.Lstat(path); err == nil && !old.Mode().IsRegular() {
 		return modified, fmt.Errorf("%s is no plain file: delete it", path)
 	}
-	_ = out.Chmod(0o644) // for the gateway's user, whatever the umask; some file systems have no modes
+	// The gateway may run as another user, and must be able to read the file whatever the umask is. The error is
+	// ignored because some file systems have no modes.
+	_ = out.Chmod(0o644)
 	w := backfill.NewWriter(out, h)
 	report := c.everyFewSeconds()
 	var rows int64

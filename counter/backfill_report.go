@@ -13,13 +13,15 @@ import (
 	"distributed-counter/internal/wait"
 )
 
-// gatewayPatience is how long a gateway may be silent, as when it restarts.
+// gatewayPatience is how long the command waits for a new report. A working gateway writes one every second, so this
+// leaves time for a restart.
 const gatewayPatience = 20 * time.Second
 
 var errNoGateway = errors.New("no gateway is working on that file: start one with this folder, " +
 	"upgrade it if it is 0.10.0 or older, or see its log")
 
-// followBackfill shows the gateway's reports on a file, and returns the last one.
+// followBackfill shows the gateway's progress with the file that has this modification time, and returns the final
+// report. It returns errNoGateway if the file is still there, but no new report comes.
 func (c *console) followBackfill(ctx context.Context, path string, modified time.Time) (backfill.Report, error) {
 	show := c.everyFewSeconds()
 	var last backfill.Report
@@ -28,7 +30,7 @@ func (c *console) followBackfill(ctx context.Context, path string, modified time
 		switch {
 		case r.Done:
 			return r, nil
-		case r.At.Equal(last.At):
+		case r.At.Equal(last.At): // there is no new report
 			if time.Since(heard) > 3*time.Second {
 				show("waiting for the gateway")
 			}
@@ -52,7 +54,8 @@ func (c *console) followBackfill(ctx context.Context, path string, modified time
 	return last, errNoGateway
 }
 
-// awaitEarlierBackfill returns when the file in a folder, if there is one, may be replaced.
+// awaitEarlierBackfill waits until the gateway has finished the file that is already at path, if there is one. A folder
+// has room for one such file, and replacing it would stop the earlier backfill halfway.
 func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
 	earlier, err := os.Stat(path)
 	if err != nil {
@@ -70,6 +73,8 @@ func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
 	return nil
 }
 
+// printBackfill explains the gateway's final report. It returns errFinding if no video has a total, which usually means
+// that the import was forgotten, or that the ids differ.
 func (c *console) printBackfill(r backfill.Report, path string) error {
 	if r.Refusal != "" {
 		return fmt.Errorf("the gateway has refused %s: %s", path, r.Refusal)
@@ -79,6 +84,8 @@ func (c *console) printBackfill(r backfill.Report, path string) error {
 			c.say("Left out: " + terminal.Count(n, "like[s]") + " " + why)
 		}
 	}
+	// After an interruption, the gateway begins again, and counts the likes that it had added as known. Calling those
+	// "left out" would be wrong.
 	if r.Resumed {
 		c.say("The gateway was interrupted, and has resumed this backfill. It had added " + thousands(r.Known) +
 			" of the likes before that, or had a count of their video and time already.")
@@ -101,6 +108,8 @@ func (c *console) printBackfill(r backfill.Report, path string) error {
 		result.History, result.Totals = &history, &b.Totals
 		line += "; it now has " + terminal.Count(history, "like[s]") + " of these videos, " +
 			"whose totals are " + thousands(b.Totals)
+		// Warn only if the excess is more than 5% of the file's likes. A site's counts often include a few likes that
+		// were taken back.
 		if excess := history - b.Totals; 20*excess > r.Added+r.Known {
 			c.say("Warning: the history has " + terminal.Count(excess, "like[s]") + " more than the totals. " +
 				"That is right if the file includes likes that were taken back. " +

@@ -1,5 +1,5 @@
 // Package historycopy fetches a copy of a gateway's history, and puts one into a gateway's folder. It does the work of
-// curl and cp, which the images lack. The format belongs to gateway/internal/folder.
+// curl and cp, which the container images lack. The format of a copy belongs to gateway/internal/folder.
 package historycopy
 
 import (
@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	magic       = "counter-history\t"
-	restoreName = "restore.history.gz"
+	magic       = "counter-history\t"  // the beginning of a copy, once it is decompressed
+	restoreName = "restore.history.gz" // a gateway restores this file at its start
 )
 
 // directClient ignores HTTP_PROXY, because a gateway serves its copy only on loopback.
@@ -64,12 +64,15 @@ func Save(ctx context.Context, adminAddr, path string) error {
 // is not whole changes nothing.
 func Place(ctx context.Context, r io.Reader, folder string) (path string, err error) {
 	path = filepath.Join(folder, restoreName)
-	// The folder is the gateway's, and this may be root.
+	// The command may run as root, while the gateway's user can write to this folder. Refuse a symbolic link, through
+	// which that user could make root overwrite any other file.
 	if old, err := os.Lstat(path); err == nil && !old.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is no plain file: delete it", path)
 	}
 	return path, write(path, 0o644, func(file *atomicfile.File) error {
-		_ = file.Chmod(0o644) // for the gateway's user, whatever the umask; some file systems have no modes
+		// The gateway may run as another user, and must be able to read the file whatever the umask is. The error is
+		// ignored because some file systems have no modes.
+		_ = file.Chmod(0o644)
 		return check(ctx, io.TeeReader(r, file))
 	})
 }
@@ -91,7 +94,8 @@ func write(path string, mode os.FileMode, fill func(*atomicfile.File) error) err
 	return file.Rename()
 }
 
-// check reads a copy to its end, where gzip has its checksum.
+// check returns an error unless r has a whole copy of a history. It reads all of r, because gzip's checksum is at the
+// end. Callers store the bytes meanwhile, through an io.TeeReader.
 func check(ctx context.Context, r io.Reader) error {
 	text, err := gzip.NewReader(r)
 	if errors.Is(err, io.EOF) {

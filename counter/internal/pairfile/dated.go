@@ -22,24 +22,28 @@ type DatedOptions struct {
 	Options
 	CountColumn string
 	DecimalMark string // point or comma
-	Before      string // a time from which on rows are left out
-	Cumulative  *bool  // whether each count is the video's total so far; nil leaves that open
+	Before      string // rows at this time or later are left out
+	Cumulative  *bool  // whether each count is the video's total so far; nil if the user has not said
 }
 
 var (
 	decimalMarks = map[string]byte{"": 0, "point": '.', "comma": ','}
-	countNames   = [][]string{
+	// countNames are the names of a column of counts. Those in the first list take precedence.
+	countNames = [][]string{
 		{"count", "likes", "likecount", "likescount", "numlikes"}, {"n", "cnt", "sum", "total", "totallikes"},
 	}
-	writtenMidnight = regexp.MustCompile(`[T ]00:00(:00([.,]0+)?)? ?(Z|UTC|GMT|[-+]\d)`) // with its zone
-	// compactDate is how analytics tools write a day.
+	// writtenMidnight matches a time that is written as 00:00 with a zone or an offset, whichever that is.
+	writtenMidnight = regexp.MustCompile(`[T ]00:00(:00([.,]0+)?)? ?(Z|UTC|GMT|[-+]\d)`)
+	// compactDate matches a date such as 20240331, which is how analytics tools write a day.
 	compactDate = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)
 )
 
+// datedColumns adapts the columns of a file of pairs to a backfill, which needs a time but no viewer.
 func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	columns := o.columns()
 	viewer, video, at = columns[0], columns[1], columns[2]
 	others := slices.Concat(slices.Concat(viewer.Names, countNames)...)
+	// A table of only dates and counts has no videos. Without this check, its counts could be taken for ids.
 	video.Doubt = func(found table.Head, _ []table.Head) string {
 		if found.Is(others...) || namesLikes(found.Name) {
 			return fmt.Sprintf("the column %q does not seem to hold videos", found.Name)
@@ -56,20 +60,21 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	return viewer, video, at
 }
 
-// datedChecker adds rows to a Dated.
+// datedChecker checks the rows of a table, and adds them to a Dated.
 type datedChecker struct {
 	checker
 	dated         *Dated
 	in            *table.Reader
-	viewer, count int // indexes of cells, or -1
-	decimal       byte
-	sum           int64
-	nulls         table.Sighting // counts
-	timesOfDay    bool           // some time is no writtenMidnight
+	viewer, count int            // the indexes of these cells in a row, or -1 if the column is not read
+	decimal       byte           // the mark that --decimal-mark names, or 0
+	sum           int64          // of all counts
+	nulls         table.Sighting // the rows whose count is empty or NULL
+	timesOfDay    bool           // at least one time does not match writtenMidnight
 	others        []otherColumn
 }
 
-// ReadDated is like [Read], for pairs with times, or rows of a video, a time and perhaps a count.
+// ReadDated is like [Read], for the file of a backfill. Each row has a video and a time, and may have a viewer or a
+// count.
 func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions) (*Dated, error) {
 	c, err := newDatedChecker(o)
 	if err != nil {
@@ -82,7 +87,8 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 	}
 	defer in.Close()
 	c.in = in
-	// A pair is one like. A number beside it is rather the video's total.
+	// In a table with viewers, each row is one like, and a number beside it is most likely the video's total. So counts
+	// are read only if there is no column of viewers, or if an option asks for them.
 	counted := o.CountColumn != "" && o.CountColumn != "none" || c.dated.cumulative
 	if o.ViewerColumn != "none" && !counted {
 		c.viewer, err = in.Extra(viewer)
@@ -166,7 +172,8 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 		return nil
 	}
 	c.watchOthers(video, at)
-	if c.dated.cumulative && cells[c.count].Null() { // a missing snapshot is no total of 0
+	// An empty cell is a missing snapshot. Read as 0, it would look like a total that has fallen.
+	if c.dated.cumulative && cells[c.count].Null() {
 		return nil
 	}
 	when := time.UnixMilli(at)
@@ -192,7 +199,8 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 	case n.Value < 0:
 		err = errors.New("is negative: a backfill takes only likes, so correct or delete the row")
 	case n.Doubt == 0:
-	// Where the comma is the decimal mark, files have semicolons.
+	// The cell is ambiguous, as 1.000 and 1,000 are. Only "1,000" in a file that separates its cells with commas needs
+	// no option: where the comma is the decimal mark, spreadsheets separate cells with semicolons.
 	case c.decimal == 0 && (n.Doubt != ',' || !c.in.Commas()):
 		err = errors.New("may have a thousands separator or decimals: pass --decimal-mark point if 1,000 is a thousand, or --decimal-mark comma if 1.000 is")
 	case n.Doubt == c.decimal && n.Value%1000 != 0:
@@ -210,12 +218,15 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 	return n.Value, nil
 }
 
+// finish makes the checks that need all rows, sorts the rows, and notes for the user how they were read.
 func (c *datedChecker) finish(ctx context.Context) error {
 	if err := c.finishColumns(); err != nil {
 		return err
 	}
 	f, d := c.file, c.dated
-	// If a day passed for its first hour, the likes that the fleet has counted later on that day would count twice.
+	// Times such as 2024-03-31T00:00+02:00 stand for whole days, but are recognized as days only if they are midnights
+	// in UTC or in --time-zone. Otherwise the gateway would look for the fleet's own counts in just the first hour of
+	// each day. Likes that the fleet has counted later that day are in the row too, and would count twice.
 	if !c.timesOfDay && len(d.midnights) == 0 {
 		return fmt.Errorf("all times are midnights, but not in %v: name the zone of these days, "+
 			"as in --time-zone Europe/Berlin, or write only the dates", c.clock.Zone)

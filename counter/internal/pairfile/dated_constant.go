@@ -3,18 +3,20 @@ package pairfile
 import "distributed-counter/counter/internal/table"
 
 const (
-	watchedVideos = 1000
-	// convincingRepeats is how often videos must repeat their numbers until that is no chance.
+	watchedVideos = 1000 // bounds the memory for each column
+	// convincingRepeats is how many rows must repeat their video's number before chance is ruled out.
 	convincingRepeats = 10
 )
 
 // perVideo notices a column that describes the video and not the row. A file of single likes that was joined with the
-// table of videos has such columns: every like of a video carries the same total, or the same duration.
+// table of videos has such columns: every like of a video carries the same total, or the same duration. Such a column
+// must not be suspected of holding daily counts.
 type perVideo struct {
 	videos map[string]*repeatedNumber
-	varies bool
+	varies bool // some video has two different numbers, or a cell is not a number
 }
 
+// repeatedNumber is the number in a video's first row, and how many of the video's rows have it.
 type repeatedNumber struct{ value, rows int64 }
 
 func (p *perVideo) see(video []byte, cell table.Cell) {
@@ -35,7 +37,8 @@ func (p *perVideo) see(video []byte, cell table.Cell) {
 	}
 }
 
-// constant reports whether each video keeps its number. A few rows prove that only if the number counts them.
+// constant reports whether each video has the same number in all its rows, and not by chance. That takes many repeats,
+// unless each number equals the number of its video's rows, as a total does: three rows of cat that all say 3.
 func (p *perVideo) constant() bool {
 	var repeats int64
 	countsRows := true

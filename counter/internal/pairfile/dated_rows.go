@@ -17,23 +17,27 @@ type Dated struct {
 	Likes, Videos  int64
 	Oldest, Newest int64    // in Unix milliseconds
 	Notes          []string // as in File
-	// MayBeCumulative says that the counts look like snapshots of totals, and that no option settles it.
+	// MayBeCumulative says that the counts look like snapshots of totals, but the user has not said what they are.
 	MayBeCumulative bool
 
 	cumulative      bool
 	shape           shape
-	before          int64 // later rows are left out, unless it is 0
-	repeated, later int64
-	midnights       []*time.Location // the zones in which all times are midnight
+	before          int64            // rows at this time or later are left out; 0 means no limit
+	repeated, later int64            // the rows that repeat a pair, and the likes that --before leaves out
+	midnights       []*time.Location // those of --time-zone and UTC in which all times are midnight
 	hourly          bool             // all rows are counts at whole hours
 
-	// Keys are a video, a tab, perhaps a viewer and a tab, and a time. Values are counts. In byTime, the time 0 has
-	// all likes of the video.
+	// The rows may not fit into memory, so they are sorted on disk, twice. byViewer orders them by video, viewer and
+	// time, which brings the repeats of a pair together. byTime orders the remaining rows by video and time, as the
+	// gateway needs them. There, an extra entry with the time 0 has the sum of a video's likes. It sorts first, so that
+	// [Dated.Each] can put the sum into every row.
 	byViewer, byTime spool.Sorter
 }
 
 const timeBytes = 8
 
+// put adds a count to a sorter. The key is each id followed by a tab, and then the time, in big-endian order so that it
+// sorts as a number.
 func put(s *spool.Sorter, at, count int64, ids ...[]byte) error {
 	key := make([]byte, 0, 512)
 	for _, id := range ids {
@@ -43,6 +47,7 @@ func put(s *spool.Sorter, at, count int64, ids ...[]byte) error {
 	return s.Add(binary.BigEndian.AppendUint64(key, uint64(at)), binary.AppendVarint(value[:0], count))
 }
 
+// eachPut decodes what [put] has added, in the order of the keys.
 func eachPut(s *spool.Sorter, see func(video, viewer []byte, at, count int64) error) error {
 	return s.Each(func(key, value []byte) error {
 		end := len(key) - timeBytes
@@ -57,11 +62,14 @@ func (d *Dated) add(video, viewer []byte, at, count int64) error {
 	return put(&d.byViewer, at, count, video, viewer)
 }
 
+// isMidnight reports whether a day begins at an instant. It compares dates, because some zones skip 00:00 when summer
+// time begins.
 func isMidnight(ms int64, zone *time.Location) bool {
 	return time.UnixMilli(ms-1).In(zone).Day() != time.UnixMilli(ms).In(zone).Day()
 }
 
-// sort fills byTime, with each pair once. It tells tick how many rows it has seen.
+// sort fills byTime from byViewer, and sets the figures of d. It keeps only the earliest row of each pair, and turns
+// snapshots into new likes. It calls tick with the number of rows so far, and stops if that fails.
 func (d *Dated) sort(tick func(rows int64) error) error {
 	var lastVideo, lastViewer []byte
 	var last timedCount
@@ -122,7 +130,8 @@ func (d *Dated) sort(tick func(rows int64) error) error {
 type timedCount struct{ at, count int64 }
 
 // differences turns the snapshots of a total into new likes, which add up to the last snapshot. A backfill has no
-// unlikes, so a total that has fallen adds nothing until it passes its earlier peak.
+// unlikes, so a total that has fallen adds nothing until it passes its earlier peak, and no snapshot counts as higher
+// than the last. For example, 100, 104, 103, 110, 109 give the likes 100, 4 and 5.
 func differences(snapshots []timedCount) []timedCount {
 	var rises []timedCount
 	var reached int64
@@ -160,7 +169,9 @@ func (d *Dated) Each(see func(backfill.Row) error) error {
 			midnight := time.UnixMilli(at).In(d.midnights[0])
 			end := midnight.AddDate(0, 0, 1).UnixMilli()
 			year, month, day := midnight.Date()
-			// At 10:00 UTC, the clocks from Hawaii to New Zealand show the same date.
+			// The row stands for a whole day. Put its likes at 10:00 UTC, when the clocks from Hawaii to New Zealand
+			// show the same date, so that readers in all these zones see them on that date. In a zone beyond that
+			// range, 10:00 UTC is outside the day, so take the day's first or last hour.
 			row.At = time.Date(year, month, day, 10, 0, 0, 0, time.UTC).UnixMilli()
 			row.At = max(at, min(row.At, end-time.Hour.Milliseconds()))
 			row.Before = row.At - at

@@ -12,12 +12,14 @@ import (
 	"distributed-counter/internal/terminal"
 )
 
-// This file notices when a table may mean something else than the names of its columns say. A doubt never changes how
-// the table is read: it stops the command or, if the reading is still plausible, becomes a warning.
+// This file checks whether the rows of a table fit the way in which it was read. Names of columns can mislead: daily
+// counts in a column "votes" would be read as one like a day, and snapshots of a total would be added up. A doubt never
+// changes how the table is read, since a wrong guess would go unnoticed. It stops the command and names the option that
+// settles it or, if the reading is still plausible, becomes a warning.
 
 const (
-	watchedCells = 1000 // of each column that is not read
-	// convincingRises is how often counts must rise, and hardly fall, until they cannot be each day's new likes.
+	watchedCells = 1000 // how many cells of each unread column are sampled
+	// convincingRises is how often counts must rise, while they hardly fall, to be too steady for each day's new likes.
 	convincingRises = 50
 )
 
@@ -26,21 +28,24 @@ var (
 	unlikesName = regexp.MustCompile(`(?i)(dis|un)like|down|removed|lost`)
 	idName      = regexp.MustCompile(`(?i:[\W_]id)$|[a-z]I[dD]$`) // as in likes.video_id
 	ratingName  = regexp.MustCompile(`(?i)rating|^(stars?|score|weight)$`)
-	// otherDateName matches a date that is not that of the likes.
+	// otherDateName matches the name of a date that says nothing about the likes, such as published_at.
 	otherDateName = regexp.MustCompile(`(?i)publi|posted|upload|releas|updat|modif|export`)
 )
 
+// namesLikes reports whether a column's name suggests a number of likes.
 func namesLikes(name string) bool {
 	return likesName.MatchString(name) && !unlikesName.MatchString(name) && !idName.MatchString(name)
 }
 
-// shape counts the steps from each row to the next one of the same video, and of the same viewer if there is one.
+// shape describes how the rows of a video follow each other in time. A step leads from one row to the next of the same
+// video, and of the same viewer if the table has viewers. Each field counts the steps of one kind. Regular steps
+// suggest daily or hourly counts, and counts that only rise suggest snapshots.
 type shape struct {
 	steps        int64
 	sameTime     int64
-	wholeHours   int64 // the rows are so far apart, give or take the minutes by which a scheduled job varies
-	nextDay      int64 // in UTC
-	rises, falls int64
+	wholeHours   int64 // whole hours apart, give or take the minutes by which a scheduled job varies
+	nextDay      int64 // to the next day in UTC
+	rises, falls int64 // to a higher count, and to a lower one
 }
 
 func (s *shape) step(from, to timedCount) {
@@ -62,17 +67,18 @@ func (s *shape) step(from, to timedCount) {
 	}
 }
 
-// otherColumn counts the kinds of cells in a column that is not read.
+// otherColumn describes a column that is not read, by counting the kinds of its first cells. That shows whether it may
+// be the real column of counts or of times.
 type otherColumn struct {
 	table.Head
-	cells          int64 // that are not null
-	numbers, ones  int64
+	cells          int64 // the sampled cells, none of which is null
+	numbers, ones  int64 // whole numbers, and how many of them are 1
 	highest        int64
-	last, numbered int64 // the last number, and how many were one more than that before them
+	last, numbered int64 // the last number, and how many numbers were their predecessor plus one
 	dates          int64 // without a time of day
-	otherDays      int64 // dates that do not include the row's time
-	hours          int64 // times without minutes
-	otherHours     int64 // hours that do not include the row's time
+	otherDays      int64 // cells for which the row's time is not in the day that they begin
+	hours          int64 // times at a whole hour
+	otherHours     int64 // cells for which the row's time is not in the hour that they begin
 	perVideo       perVideo
 }
 
@@ -115,19 +121,21 @@ func (c *datedChecker) watchOthers(video []byte, at int64) {
 	})
 }
 
-// mayCount reports whether the column has numbers that are no ids, and that would change the result.
+// mayCount reports whether the column could hold counts: most cells are numbers, and it is not a key. A column of only
+// ones does not matter, because reading it would give the same result.
 func (o *otherColumn) mayCount() bool {
 	return 2*o.numbers > o.cells && o.ones < o.numbers && !o.IsKey()
 }
 
-// describes reports whether the column rather describes or numbers single likes.
+// describes reports whether the column's numbers seem to be an attribute of a single like, and not a count: a rating, a
+// row number, or a user's id.
 func (o *otherColumn) describes() bool {
 	rating := ratingName.MatchString(o.Name) && o.highest <= 10
 	rowNumber := o.numbers > 1 && o.numbered == o.numbers-1
 	return rating || rowNumber || o.Is("user", "viewer", "voter", "liker")
 }
 
-// checkShape judges what no option has settled, after the rows are sorted.
+// checkShape raises the doubts that no option has settled. It needs the shape, which [Dated.sort] has gathered.
 func (c *datedChecker) checkShape(o DatedOptions) error {
 	if o.CountColumn == "" && (c.viewer < 0 || o.ViewerColumn == "") {
 		if err := c.doubtCountColumn(); err != nil {
@@ -159,10 +167,14 @@ func (c *datedChecker) checkShape(o DatedOptions) error {
 // doubtCountColumn looks for an unread column that may have the likes of each row.
 func (c *datedChecker) doubtCountColumn() error {
 	d, s := c.dated, c.dated.shape
-	if c.viewer >= 0 && d.repeated < d.Likes { // otherwise, the "viewer" may be the video's owner
+	// A table of pairs has no counts. But if half of the rows or more repeat a pair, the column that was taken for the
+	// viewer may be the video's owner, in a table of daily counts.
+	if c.viewer >= 0 && d.repeated < d.Likes {
 		return nil
 	}
 	daily := d.Grain() == "day"
+	// Single likes come at any time. Counts come in a rhythm: all are dates, or nine steps in ten are whole hours long
+	// or lead to the next day.
 	periodic := daily || s.steps > 1 && 10*s.wholeHours >= 9*s.steps || s.steps >= 10 && 10*s.nextDay >= 9*s.steps
 	oncePerPeriod := periodic && s.sameTime == 0 && (daily || s.steps >= 10)
 	var names, ofLikes []string
@@ -186,6 +198,7 @@ func (c *datedChecker) doubtCountColumn() error {
 	question := fmt.Sprintf("the numbers in %s are not read. If a column has each row's likes, pass --count-column %s",
 		strings.Join(names, ", "), choice)
 	switch {
+	// Stop only if each row is read as one like, and that is probably wrong. Lesser doubts get a warning.
 	case c.count < 0 && doubt:
 		return fmt.Errorf("the rows look like counts of days or hours, but %s. If each row is one like, pass --count-column none", question)
 	case c.count < 0 && periodic && names != nil, ofLikes != nil && (c.count < 0 || !namesLikes(c.in.Name(c.count))):
@@ -194,7 +207,9 @@ func (c *datedChecker) doubtCountColumn() error {
 	return nil
 }
 
-// doubtTimeColumn looks for an unread column that may have the day or the hour of each count.
+// doubtTimeColumn looks for an unread column that may have the day or the hour of each count. A table of daily counts
+// often has both date and created_at. The latter is read by default, but there it only says when the row was written,
+// which may be on the next day.
 func (c *datedChecker) doubtTimeColumn() error {
 	found := table.Head{Name: c.in.Name(1)}
 	if found.Is("date", "day", "hour", "likedat") {
@@ -216,7 +231,8 @@ func (c *datedChecker) doubtTimeColumn() error {
 	return nil
 }
 
-// doubtCounts notices snapshots of totals. A few rising counts may be chance, so the gateway then asks the totals.
+// doubtCounts notices counts that may be snapshots of a total, which would be far too many likes if they were added up.
+// Many rises stop the command. A few may be chance, so it then only warns, and lets the gateway decide by the totals.
 func (c *datedChecker) doubtCounts() error {
 	const question = "the counts of a video hardly ever fall, like snapshots of its total. If each is the total so far, " +
 		"pass --cumulative. If each has only new likes, pass --cumulative=false"

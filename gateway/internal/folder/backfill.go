@@ -17,7 +17,8 @@ const copySuffix = ".before-backfill.history.gz"
 // IsOpen implements [past.Folder].
 func (f *Folder) IsOpen() bool { return f.open.Load() != nil }
 
-// CopyOnce implements [past.Folder]. A second copy, after a crash, would have a part of the backfill.
+// CopyOnce implements [past.Folder]. It keeps an existing copy, because one that is made after a crash would already
+// have a part of the backfill, and could not undo it.
 func (f *Folder) CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error) {
 	path = filepath.Join(f.cfg.Dir, kv.SetAside(at)+copySuffix)
 	if _, err := os.Stat(path); err == nil {
@@ -33,7 +34,7 @@ func (f *Folder) CopyOnce(at time.Time, bytes int64) (path string, fresh bool, e
 // LastCopy implements [past.Folder].
 func (f *Folder) LastCopy(except time.Time) (path string) {
 	dir, excepted := filepath.Split(filepath.Join(f.cfg.Dir, kv.SetAside(except)+copySuffix))
-	files, _ := os.ReadDir(dir) // in the order of their times; without the folder, there is no copy
+	files, _ := os.ReadDir(dir) // sorted by name, and so by time; if the folder is missing, there is no copy
 	for _, file := range files {
 		if strings.HasSuffix(file.Name(), copySuffix) && file.Name() != excepted {
 			path = filepath.Join(dir, file.Name())
@@ -42,7 +43,7 @@ func (f *Folder) LastCopy(except time.Time) (path string) {
 	return path
 }
 
-// Flush implements [past.Folder]. A store without such a method writes through.
+// Flush implements [past.Folder]. A store without a method Flush has no buffer, so there is nothing to do.
 func (f *Folder) Flush() error {
 	return f.with(func(s Store) error {
 		if buffered, is := s.(interface{ Flush() error }); is {

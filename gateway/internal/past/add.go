@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	perTurn     = 500 // windows; running counts wait meanwhile
-	bytesPerRow = 32  // about what a row of the file takes on the disk
+	perTurn     = 500 // windows in one turn; few, because running counts wait during a turn
+	bytesPerRow = 32  // about how much a row of the file adds to the history on disk
 )
 
 // read passes the rows of the file to see.
@@ -33,7 +33,8 @@ func (j *job) read(see func(backfill.Row) error) (backfill.Header, error) {
 	return backfill.Read(file, see)
 }
 
-// check reads the whole file, and changes nothing.
+// check reads the whole file, so that damage is found before anything is added. It also gathers the figures that
+// [job.attempt] needs in advance.
 func (j *job) check(ctx context.Context) (err error) {
 	switch {
 	case j.NoHistory:
@@ -56,11 +57,13 @@ func (j *job) check(ctx context.Context) (err error) {
 	return err
 }
 
-// attempt adds the likes in the windows that had ended when the file was found.
+// attempt compares the file with the totals, copies the history, and adds the likes. It leaves out the windows that
+// were still open when the file was found, because the fleet may yet publish counts for them.
 func (j *job) attempt(ctx context.Context, found time.Time) error {
 	p := &pass{job: j, closed: found.Truncate(likes.LongestWindow * j.Pane)}
 	j.publish(backfill.Report{Step: "waiting until it has the fleet's own counts, for which processors must run"})
-	// This includes the totals of an import that has just ended.
+	// Wait until the gateway has read all that happened before the file was found. The file must yield to the fleet's
+	// own counts, and is compared with the totals, which may come from an import that has only just ended.
 	for s := j.Status.Get(); s.HistoryRead.Before(found) || s.History.AsOf.Before(p.closed); s = j.Status.Get() {
 		if !wait.Sleep(ctx, lookEvery/10) {
 			return ctx.Err()
@@ -76,13 +79,14 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 	if err := p.inTurn(ctx, j.Save); err != nil {
 		return err
 	}
+	// The copy is made from the disk, which is why the history was saved first.
 	j.publish(backfill.Report{Step: "copying its history"})
 	path, fresh, err := j.Folder.CopyOnce(j.file.ModTime(), j.rows*bytesPerRow)
 	if err != nil {
 		return err
 	}
 	j.outcome.Copy = path
-	j.outcome.Resumed = !fresh
+	j.outcome.Resumed = !fresh // an earlier attempt at this file has made the copy
 	if err := p.eachWindow(ctx, p.add); err != nil {
 		return err
 	}
@@ -96,28 +100,30 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 	return j.Folder.Flush()
 }
 
-// pass goes once through the file, for one history.
+// pass is the state of one attempt, which goes through the file in the order of videos and times.
 type pass struct {
 	*job
-	closed   time.Time
-	erasures uint64 // those before the pass; see [counts.Counts.Erasures]
-	history  *history.History
-	step     string // as in backfill.Report
+	closed   time.Time        // windows that end after this instant are left out
+	erasures uint64           // [counts.Counts.Erasures] at the start, to notice erasures during the pass
+	history  *history.History // the one that the first turn got
+	step     string           // as in backfill.Report
 
-	video    likes.VideoID // that of the last window
-	total    int64         // its likes so far
-	hasTotal bool
-	erased   bool // during the pass, or as in [pass.isStillErased]
-	hasRoom  bool
+	video    likes.VideoID // the current video
+	total    int64         // the sum of its likes in the file so far
+	hasTotal bool          // the result of [pass.totalIncludes] for it
+	erased   bool          // it was erased during the pass, or [pass.isStillErased] says so
+	hasRoom  bool          // MakeRoom was called
 }
 
-// window has the rows of a video in one of the longest windows.
+// window has the rows of a video in one of the longest windows, which last ten minutes by default.
 type window struct {
 	history.Past
 	all     int64 // as in backfill.Row
 	highest int64 // the count of its greatest row
 }
 
+// inTurn runs work as [Config.InTurn] does. It fails if the gateway has replaced its history since the first turn,
+// because the new one may lack what the pass has added. The next attempt then begins again.
 func (p *pass) inTurn(ctx context.Context, work func() error) error {
 	return p.InTurn(ctx, func(h *history.History) error {
 		p.history = cmp.Or(p.history, h)
@@ -128,7 +134,8 @@ func (p *pass) inTurn(ctx context.Context, work func() error) error {
 	})
 }
 
-// eachWindow passes the file's windows to see, in the goroutine that changes the history.
+// eachWindow groups the file's rows into windows, and passes them to see, in the goroutine that changes the history. It
+// reads the file outside that goroutine, and hands over perTurn windows at a time.
 func (p *pass) eachWindow(ctx context.Context, see func(*window) error) error {
 	var batch []window
 	seeBatch := func() error {
@@ -170,11 +177,12 @@ func (p *pass) eachWindow(ctx context.Context, see func(*window) error) error {
 	return p.inTurn(ctx, seeBatch)
 }
 
-// add adds a window to the history, or notes why not.
+// add adds a window to the history, and counts its likes in the outcome as added or left out.
 func (p *pass) add(w *window) error {
 	if admitted, err := p.admits(w); !admitted || err != nil {
 		return err
 	}
+	// Making room may drop short windows, so it waits until a window is admitted.
 	if !p.hasRoom {
 		p.history.MakeRoom(p.footprint)
 		p.hasRoom = true
@@ -188,7 +196,8 @@ func (p *pass) add(w *window) error {
 	return err
 }
 
-// admits reports whether a window may be added, or notes why not. It must see all windows, in order.
+// admits reports whether a window may be added. If not, it counts the likes in the outcome as left out. It also sets
+// the window's Total, which is a running sum, so it must see all windows, in order.
 func (p *pass) admits(w *window) (admitted bool, err error) {
 	if w.Video != p.video {
 		p.video = w.Video
@@ -204,6 +213,7 @@ func (p *pass) admits(w *window) (admitted bool, err error) {
 	n := w.Likes()
 	w.Total = p.total
 	p.total += n
+	// An erasure covers only the likes up to its own time, so ask whether this window begins before that.
 	firstPane := likes.Final{Video: w.Video, End: time.UnixMilli(w.From).Add(p.Pane)}
 	switch {
 	case !p.hasTotal || p.erased && p.Counts.Erased(&firstPane):
@@ -217,8 +227,9 @@ func (p *pass) admits(w *window) (admitted bool, err error) {
 	return true, nil
 }
 
-// isStillErased reports whether a video is known to be erased, and its total has only the likes that were counted
-// since. Any more have come from an import, which brings the video's past back.
+// isStillErased reports whether the gateway remembers an erasure of a video, and no import has followed it. A site may
+// well erase a trial like, import the video's real total, and then backfill it. Such an import shows as a total that is
+// higher than the likes that were counted since the erasure.
 func (p *pass) isStillErased(id likes.VideoID) (bool, error) {
 	until := p.Counts.ErasedUntil(id)
 	if until.IsZero() {
@@ -244,8 +255,12 @@ func (p *pass) isStillErased(id likes.VideoID) (bool, error) {
 	return now.Total <= counted, nil
 }
 
-// totalIncludes reports whether a video's total and its unlikes account for at least half of so many likes. Nobody
-// keeps a list of erasures, so only that tells an erased video, which may have been liked again, from the others.
+// totalIncludes reports whether a video's total seems to include its likes in the file, whose number is 'all'. That is
+// so if the total plus the video's unlikes is at least half of them.
+//
+// This keeps a backfill from bringing back the past of an erased video. There is no lasting list of erasures, and an
+// erased video may have been liked again, so a total that is far too low is the only sign. Half is enough, because a
+// site's counts may include likes that were taken back before the import.
 func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if p.header.IgnoreTotals {
 		return true, nil

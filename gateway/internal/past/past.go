@@ -1,8 +1,17 @@
 // Package past adds the dated likes of "counter backfill" to the history of a running gateway.
 //
-// It checks the whole file, compares it with the totals, copies the history, adds the likes, and deletes the file once
-// they are on the disk. A window that the history has stays as it is. So after a crash or an error, it simply begins
-// again.
+// [Watch] looks for the command's file in a folder. For each file, it takes these steps:
+//
+//   - It reads the whole file, so that a damaged one adds nothing.
+//   - It compares the file with the totals, and refuses it if it contradicts them (reconcile.go).
+//   - It copies the history, so that the operator can undo the backfill.
+//   - It adds the likes (add.go), and deletes the file once they are on the disk.
+//
+// A window in which the history already has a count of the video stays as it is. So adding a file twice does no harm,
+// and after a crash or an error the work simply begins again, with no record of its progress.
+//
+// Only the goroutine that reads Kafka may change the history. This package hands it the work in short turns, so that
+// running counts keep flowing.
 package past
 
 import (
@@ -31,27 +40,27 @@ const (
 // Folder is where the history is saved.
 type Folder interface {
 	IsOpen() bool
-	// CopyOnce copies the saved history, unless it has done so for this instant. It fails unless so many further bytes
-	// fit on the disk.
+	// CopyOnce copies the saved history, and names the copy after an instant. If that copy exists already, it is kept,
+	// and fresh is false. Before a new copy, it checks that the disk has room for the given number of bytes.
 	CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error)
-	// LastCopy returns the path of the newest such copy that is not for this instant, or "".
+	// LastCopy returns the path of the newest copy that CopyOnce has made for any other instant, or "".
 	LastCopy(except time.Time) string
-	// Flush makes all that was saved outlast a crash.
+	// Flush makes all that was saved durable.
 	Flush() error
 }
 
 // Config configures [Watch].
 type Config struct {
 	Dir       string
-	Folder    Folder // without one, the file stays, and is taken at each start
+	Folder    Folder // nil if the history is only in memory; the file then stays, and is added at each start
 	Pane      time.Duration
 	NoHistory bool
 	Status    *status.Publisher
 	Log       *slog.Logger
-	SetDue    func(bool) // is told whether there is a file that has been neither taken nor refused
+	SetDue    func(bool) // is told whether a file waits to be added or refused; sums are stale meanwhile
 
-	// InTurn runs work in the goroutine that changes the history, once that has all old counts from Kafka and can be
-	// saved. Only such work may use Counts and Save.
+	// InTurn runs work in the goroutine that changes the history, and waits for it. The turn comes only when the
+	// history has all old counts from Kafka, and can be saved. Counts and Save may be used only within such work.
 	InTurn func(ctx context.Context, work func(*history.History) error) error
 	Counts *counts.Counts
 	Save   func() error
@@ -65,11 +74,12 @@ func (c *Config) has(file fs.FileInfo) bool {
 	return err == nil && os.SameFile(file, now) && now.ModTime().Equal(file.ModTime()) && now.Size() == file.Size()
 }
 
-// Watch takes each file that appears, until ctx is done.
+// Watch handles each file that appears in cfg.Dir, one at a time, until ctx is done.
 func Watch(ctx context.Context, cfg Config) {
 	var taken fs.FileInfo
 	added := false
-	for ctx.Err() == nil { // the first look comes before any sum is called fresh
+	// Look first and sleep afterwards, so that no sum is called fresh while a file is waiting at the start.
+	for ctx.Err() == nil {
 		file, err := os.Stat(cfg.path())
 		due := err == nil && !cfg.has(taken)
 		cfg.SetDue(due)
@@ -90,15 +100,15 @@ type job struct {
 	Config
 	file        fs.FileInfo
 	addedBefore bool                            // another file has added likes since the gateway's start
-	report      atomic.Pointer[backfill.Report] // from run to supervise
+	report      atomic.Pointer[backfill.Report] // the newest; run stores it, and supervise writes it to the folder
 
 	header    backfill.Header
 	footprint history.Footprint
 	rows      int64
-	oldest    int64 // in Unix milliseconds
+	oldest    int64 // the time of the oldest row, in Unix milliseconds
 	outcome   backfill.Outcome
 	balance   *backfill.Balance
-	refused   bool // because of the totals
+	refused   bool // the file contradicts the totals
 }
 
 func (j *job) publish(r backfill.Report) {
@@ -108,7 +118,8 @@ func (j *job) publish(r backfill.Report) {
 	j.report.Store(&r)
 }
 
-// supervise runs the job and reports on it. It stops the job if the file is deleted or replaced.
+// supervise runs the job in another goroutine, and writes its report every second, so that the command sees a sign of
+// life during long steps too. It stops the job if the file is deleted or replaced.
 func (j *job) supervise(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -123,23 +134,25 @@ func (j *job) supervise(ctx context.Context) {
 			cancel()
 		}
 		r := *j.report.Load()
-		r.Done = false // until the file is deleted
+		r.Done = false // only finish may say so, after it has deleted the file
 		if j.Status.Get().FolderFailing {
 			r.Step = "waiting until it can write to its folder: its log says why it cannot"
 		}
-		_ = r.Write(j.Dir) // the log has the same
+		_ = r.Write(j.Dir) // if this fails, the log still shows the progress
 		if time.Since(logged) >= logEvery {
 			logged = time.Now()
 			j.Log.Info("backfilling the history", "step", r.Step, "likes", r.Likes, "added", r.Added)
 		}
 	}
-	// A file that has changed since its refusal was still being copied, and is taken anew.
+	// A file that is still being copied into the folder looks cut off, and is refused. So if the file has changed
+	// since, report no refusal: Watch takes it again.
 	if r := j.report.Load(); r.Done && (r.Refusal == "" || j.has(j.file)) {
-		j.SetDue(false) // before the command reports its result
+		j.SetDue(false) // first, so that sums are fresh by the time that the command prints its result
 		j.finish(r)
 	}
 }
 
+// finish logs the result, deletes the file if it is no longer needed, and writes the final report.
 func (j *job) finish(r *backfill.Report) {
 	var err error
 	if r.Refusal != "" {
@@ -148,7 +161,8 @@ func (j *job) finish(r *backfill.Report) {
 		j.Log.Info("backfilled the history", "likes", r.Likes, "added", r.Added, "known", r.Known, "open", r.Open,
 			"no_total", r.NoTotal, "copy", r.Copy)
 	}
-	// A file that contradicts the totals goes too, or a later start could take it unasked.
+	// A file that contradicts the totals is deleted too. Otherwise a later start, with other totals, could add it when
+	// nobody expects that. Without a Folder, the file must stay, because the history is rebuilt at each start.
 	if (r.Refusal == "" || j.refused) && j.Folder != nil && j.has(j.file) {
 		err = os.Remove(j.path())
 	}
@@ -157,7 +171,7 @@ func (j *job) finish(r *backfill.Report) {
 	}
 }
 
-// run tries until the file is taken or refused, or ctx is done.
+// run tries until the file is added or refused, or ctx is done.
 func (j *job) run(ctx context.Context) {
 	found := time.Now()
 	for ctx.Err() == nil {
@@ -165,7 +179,9 @@ func (j *job) run(ctx context.Context) {
 		err := j.check(ctx)
 		if err == nil {
 			err = j.attempt(ctx, found)
-		} else if !errors.As(err, new(*fs.PathError)) { // a missing permission may yet be granted
+		} else if !errors.As(err, new(*fs.PathError)) {
+			// Another attempt cannot cure this error. One of the file system, such as a missing permission, may go
+			// away, and is retried below.
 			j.publish(backfill.Report{Done: ctx.Err() == nil, Refusal: err.Error()})
 			return
 		}
@@ -179,6 +195,8 @@ func (j *job) run(ctx context.Context) {
 			return
 		}
 		j.publish(backfill.Report{Step: "waiting to try again, after this error: " + err.Error()})
+		// Rest at least as long as the attempt took, so that a large file that keeps failing does not occupy the
+		// gateway.
 		wait.Sleep(ctx, max(tryAgain, time.Since(began)))
 	}
 }

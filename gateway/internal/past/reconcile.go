@@ -22,40 +22,52 @@ type refusal struct{ error }
 
 // ledger has the sums by which a whole file is compared with the totals, before any of it is added.
 type ledger struct {
-	// These are of the videos that the file may add to.
-	totals, unlikes   int64
+	// These cover the videos that the file may add to.
+	totals, unlikes   int64 // their totals, and the unlikes that the history has of them
 	history, inPeriod int64 // the history's likes: all, and those between the file's first and last time
-	file, known       int64 // the file's likes in closed windows: all, and those that yield to the history's
+	file, known       int64 // the file's likes in closed windows: all, and those where the history has a count
 
-	// These are of all the file's videos that have a total, also if that seems to lack their likes.
+	// These cover all videos of the file that have a total, even one that seems too low, since snapshots that are added
+	// up make every total seem too low. They are the sums of the videos' totals, of all their counts, and of each
+	// video's highest count.
 	snapshots struct{ totals, sum, highest int64 }
 }
 
-// isCumulative reports whether the totals fit each video's highest count, and not the sum of its counts.
+// isCumulative reports whether the counts seem to be snapshots of the totals. A total is then close to its video's
+// highest count, and well below the sum of its counts. For example, the counts 100 and 101 are snapshots if the total
+// is 101, and new likes if it is 201.
 func (l *ledger) isCumulative() bool {
 	s := l.snapshots
 	return s.sum > s.highest && 2*s.totals >= s.highest && (2*s.sum >= 3*s.totals || s.totals == s.highest)
 }
 
-// doubles reports whether the history seems to have the file's likes already, at other times. Adding a part of the
-// file leaves the answer as it is, so an interrupted backfill can go on.
+// doubles reports whether the history seems to have the file's likes already, but at other times, as after a backfill
+// with the wrong time zone. Such likes are not recognized window by window, and would count twice.
+//
+// Adding a part of the file raises l.history and l.known alike. So the answer stays the same, and an interrupted
+// backfill can go on.
 func (l *ledger) doubles(afterBackfill bool) bool {
-	given := l.totals + l.unlikes
-	other := l.history - l.known
-	excess := other + l.file - given
-	// Only a backfill can have put the file's likes outside their period. The fleet's counts there are other likes,
-	// such as spam that an operator has taken off the totals.
+	given := l.totals + l.unlikes    // all likes that the videos ever got
+	other := l.history - l.known     // the history's likes, without those that the file repeats
+	excess := other + l.file - given // by how much the history would exceed the given likes
+	// The first sign is that the whole history would have nearly twice the given likes, or more, and that both the
+	// history and the file have a good share in that. It holds only after an earlier backfill. Without one, the
+	// history's likes are the fleet's own counts, and an excess has other causes, such as spam that an operator has
+	// taken off the totals.
 	overall := afterBackfill && 4*excess >= 3*given && 4*other >= given && 2*l.file >= other
-	// A file of one year in ten hardly changes the overall sum.
+	// The second sign is that the excess, and the other likes within the file's period, each amount to half of the file
+	// or more. This finds a repeated file of one year in ten, which hardly changes the whole sum.
 	inPeriod := 2*excess >= l.file && 2*(l.inPeriod-l.known) >= l.file
 	return l.file > l.known && (overall || inPeriod)
 }
 
-// reconcile goes through the file without adding anything. It returns a [refusal], or notes the balance.
+// reconcile compares the file with the totals, and adds nothing. It returns a [refusal] if the two contradict each
+// other. Otherwise it notes the balance for the report.
 func (p *pass) reconcile(ctx context.Context) error {
 	l, err := p.survey(ctx)
 	switch {
-	case errors.Is(err, kv.ErrNoScan): // such a store has no rankings either
+	// A store that cannot list its rows cannot sum the history, so the file is added without a comparison.
+	case errors.Is(err, kv.ErrNoScan):
 		return nil
 	case err != nil:
 		return err
@@ -75,8 +87,8 @@ func (p *pass) reconcile(ctx context.Context) error {
 	return nil
 }
 
-// lastCopy returns the path of the copy from before the last backfill, or "". This one's own copy does not count, or
-// it would judge the file anew after an interruption.
+// lastCopy returns the path of the copy that an earlier backfill has made, or "". It ignores the copy for the present
+// file. Otherwise a backfill that resumes would take itself for an earlier one, and could be refused halfway.
 func (p *pass) lastCopy() string {
 	if p.Folder == nil {
 		return ""
@@ -94,6 +106,8 @@ func (p *pass) undo() string {
 		`as restore.history.gz, and restart the gateway; on one server, "sudo likes restore-history FILE" does that`
 }
 
+// survey fills a ledger. It goes through the file as if to add it, but with a copy of the pass, and it puts the outcome
+// back afterwards, so that the real run starts from zero.
 func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 	dry := *p
 	dry.step = "comparing the file with the totals"
@@ -134,7 +148,8 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 	if err != nil || l.file == 0 {
 		return l, err
 	}
-	// One scan, beside the goroutine that changes the history, costs much less than a lookup of each video's years.
+	// Sum the history of the file's videos in one scan of all videos. That costs much less than looking up the years of
+	// each video, and needs no turn, since it only reads.
 	sum := func(from, to time.Time) (count, unlikes int64, err error) {
 		restart := func() { count, unlikes = 0, 0 }
 		period := history.Selection{From: from, To: to}

@@ -9,7 +9,8 @@ import (
 	"distributed-counter/gateway/internal/past"
 )
 
-// pastWithin is how soon after one turn package past is expected to want the next.
+// pastWithin is how long after a turn of package past the session polls Kafka with hardly any wait. The next turn is
+// likely to be ready by then, and a long poll between any two turns would slow a backfill down.
 const pastWithin = 100 * time.Millisecond
 
 // watchPast takes the files of "counter backfill", until ctx is done.
@@ -23,7 +24,7 @@ func (t *Tail) watchPast(ctx context.Context) {
 	past.Watch(ctx, cfg)
 }
 
-// inTurn is as in [past.Config].
+// inTurn implements the field InTurn of [past.Config]. It hands the work to [session.givePastATurn], and waits for it.
 func (t *Tail) inTurn(ctx context.Context, work func(*history.History) error) error {
 	done := make(chan error, 1)
 	select {
@@ -42,7 +43,9 @@ func (t *Tail) saveNow() error {
 	return nil
 }
 
-// givePastATurn does the work that waits in [Tail.inTurn], if the history is fit for it.
+// givePastATurn does the work that waits in [Tail.inTurn], if there is any. The work must wait while the history still
+// lacks counts from Kafka, because a backfill has to know all of the fleet's counts to avoid doubling them. It also
+// waits while the history cannot be saved.
 func (s *session) givePastATurn() {
 	c := &s.cursor
 	lacksCounts := c.phase != live || len(c.missed) > 0 || c.older != nil || c.beforeGap != nil

@@ -1,7 +1,8 @@
-// Package backfill defines the two files by which "counter backfill" and a gateway talk: the dated likes, and the
-// gateway's report on them.
+// Package backfill defines the two files through which "counter backfill" and a gateway communicate. The command writes
+// the dated likes into the gateway's folder, and the gateway writes its report beside them.
 //
-// The likes are text with tabs, compressed with gzip, whose checksum guards it. Rows are sorted by video and time.
+// The file of likes is tab-separated text, compressed with gzip, whose checksum reveals damage. The first line has the
+// format's name, its version and a [Header]. Each further line is a [Row], sorted by video and time:
 //
 //	counter-backfill  1  a Header, as JSON
 //	Video  At  Count  All  Before  After
@@ -28,7 +29,7 @@ const magic = "counter-backfill\t1\t"
 
 // Header says how a gateway treats all rows.
 type Header struct {
-	IgnoreTotals bool `json:"ignore_totals,omitempty"` // also take the videos whose totals lack the likes
+	IgnoreTotals bool `json:"ignore_totals,omitempty"` // add the likes even if the totals lack them
 	// MayBeCumulative asks the gateway to refuse the file if the totals show that its counts are snapshots of them.
 	MayBeCumulative bool `json:"may_be_cumulative,omitempty"`
 }
@@ -38,8 +39,8 @@ type Row struct {
 	Video likes.VideoID
 	At    int64 // in Unix milliseconds
 	Count int64
-	All   int64 // the video's likes in all its rows
-	// Before and After say how many milliseconds around At the row stands for, if it has only a day or an hour.
+	All   int64 // the sum of Count in all rows of the video, so that its first row can be checked against its total
+	// If the row stands for a whole day or hour, that reaches from At-Before to At+After. Otherwise both are 0.
 	Before, After int64
 }
 
@@ -55,7 +56,7 @@ type Writer struct {
 func NewWriter(to io.Writer, h Header) *Writer {
 	packed, _ := gzip.NewWriterLevel(to, gzip.BestSpeed) // the level is valid
 	w := &Writer{text: bufio.NewWriter(packed), packed: packed}
-	header, _ := json.Marshal(h) // it has only flags
+	header, _ := json.Marshal(h) // a struct of booleans always encodes
 	fmt.Fprintf(w.text, "%s%s\n", magic, header)
 	return w
 }
@@ -75,7 +76,8 @@ func (w *Writer) Close() error { return cmp.Or(w.text.Flush(), w.packed.Close())
 
 var errForeign = errors.New(`"counter backfill" has not written the file, or a newer version has`)
 
-// Read passes the rows of a file to see. Some damage shows only after the last row.
+// Read passes the rows of a file to see. The checksum comes after the last row, so a caller that must not act on a
+// damaged file has to read it twice.
 func Read(from io.Reader, see func(Row) error) (h Header, err error) {
 	text, err := gzip.NewReader(from)
 	if err != nil {

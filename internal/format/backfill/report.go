@@ -11,20 +11,21 @@ import (
 
 const reportName = "backfill.json"
 
-// Report says what a gateway has made of a file. While it works, it renews the report every second.
+// Report is a gateway's progress with a file, or its result. While the gateway works, it rewrites the report every
+// second, which tells the command that it is alive.
 type Report struct {
-	File    time.Time `json:"file"` // when the file was last modified, which tells it from others
-	At      time.Time `json:"at"`
+	File    time.Time `json:"file"`           // the modification time of the file, which identifies it
+	At      time.Time `json:"at"`             // when the report was written
 	Step    string    `json:"step,omitempty"` // what the gateway does or waits for, unless it is adding likes
 	Done    bool      `json:"done"`
-	Refusal string    `json:"refusal,omitempty"` // why it has taken nothing
+	Refusal string    `json:"refusal,omitempty"` // why the gateway has refused the file
 	Outcome
-	Balance *Balance `json:"balance,omitempty"` // nil until the gateway has it; 0.11.0 has none
+	Balance *Balance `json:"balance,omitempty"` // nil before the comparison, and from a gateway of 0.11.0
 }
 
 // Balance compares the history with the totals, for the videos that the file may add to.
 type Balance struct {
-	Before int64 `json:"before"` // the likes less the unlikes in the history, without those that are Added
+	Before int64 `json:"before"` // the history's likes minus its unlikes, before the file's were added
 	Totals int64 `json:"totals"`
 }
 
@@ -32,18 +33,19 @@ type Balance struct {
 type Outcome struct {
 	Likes   int64 `json:"likes"` // in the file; in the end, the sum of the next four
 	Added   int64 `json:"added"`
-	Known   int64 `json:"known"`    // the history has a count of that video and time
-	Open    int64 `json:"open"`     // their window had not ended
-	NoTotal int64 `json:"no_total"` // the video was erased, or its total lacks them
+	Known   int64 `json:"known"`    // left out: the history has a count of that video and time
+	Open    int64 `json:"open"`     // left out: their window had not ended
+	NoTotal int64 `json:"no_total"` // left out: the video was erased, or its total lacks them
 
 	FirstNoTotal  likes.VideoID `json:"first_no_total,omitempty"`
 	DroppedBefore time.Time     `json:"dropped_before,omitzero"` // set if the history has no room for the oldest likes
-	Copy          string        `json:"copy,omitempty"`          // the path of the history without the likes
+	Copy          string        `json:"copy,omitempty"`          // the path of the copy that undoes the backfill
 	// Resumed says that the work was interrupted, so Known includes what was added before that.
 	Resumed bool `json:"resumed,omitempty"`
 }
 
-// ReadReport returns the report in a folder. It is empty unless it is about the file that was modified at an instant.
+// ReadReport returns the report in a folder, if it is about the file with this modification time. Otherwise it returns
+// an empty one, so that the report on an earlier file is not mistaken for this file's.
 func ReadReport(dir string, file time.Time) (r Report) {
 	text, err := os.ReadFile(filepath.Join(dir, reportName))
 	if err != nil || json.Unmarshal(text, &r) != nil || !r.File.Equal(file) {
@@ -52,7 +54,7 @@ func ReadReport(dir string, file time.Time) (r Report) {
 	return r
 }
 
-// Write replaces the report in a folder.
+// Write replaces the report in a folder. It renames a temporary file, so that the command never reads half a report.
 func (r Report) Write(dir string) error {
 	r.At = time.Now()
 	text, err := json.Marshal(r)
