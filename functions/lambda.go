@@ -1,3 +1,7 @@
+// This file connects AWS Lambda to the API. Lambda delivers each HTTP request as a JSON event, in one of three formats.
+// The code here turns the event into an http.Request, and the response back into JSON, so that the Lambda and the plain
+// server share one handler. That handler stores the like: see api/like.go.
+
 package main
 
 import (

@@ -1,3 +1,7 @@
+// This file stores a like. It checks the request, produces one record to Kafka, and answers 200 only when Kafka has
+// confirmed that record. The API keeps no counts, so any instance can take any like, and a crash loses none that got a
+// 200.
+
 package api
 
 import (

@@ -1,5 +1,9 @@
 //go:build cgo
 
+// This file implements Store on RocksDB, with one database for each COUNT task. A store on disk lets the counts outgrow
+// memory, and spares a restart from reading the whole changelog. doc.go describes the keys and values, and what
+// survives a crash.
+
 package state
 
 import (

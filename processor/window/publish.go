@@ -1,3 +1,7 @@
+// This file closes windows. Once a pane is due, Counter.Plan lists the final counts of the windows that end with it,
+// and the videos' new state, in chunks that each fit into one transaction. The counter changes only when Apply reports
+// a chunk as committed, so it is never ahead of Kafka. doc.go shows the loop that calls both.
+
 package window
 
 import (

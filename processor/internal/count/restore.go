@@ -1,3 +1,10 @@
+// This file restores a COUNT task's store from the changelog, so that a task can go on after a crash or a lost disk.
+// countTask.follow applies the changelog from where the store left off, which for an empty store is the beginning.
+// Before the task becomes active, it fences the earlier owner, and reads up to a barrier record that it has written
+// itself. Only then is it sure to have every commit of that owner.
+//
+// recover.go runs these steps, and handles a store that is damaged or does not fit the changelog.
+
 package count
 
 import (

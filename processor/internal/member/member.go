@@ -1,3 +1,7 @@
+// This file joins the consumer group of a stage with franz-go (see Groups.join), and starts and stops a task for each
+// partition that the group assigns or revokes. The group only divides the work, and its client fetches nothing. A task
+// resumes from the position that it has committed together with its output, and not from the group's offsets.
+
 package member
 
 import (
