@@ -125,3 +125,14 @@ func TestHeadStartMustEqualAReplay(t *testing.T) {
 		s.Want("the position has gone back", taken(*f.headStart, 3), false)
 	})
 }
+
+// A task keeps its restored state while it leads, so a counter that stayed there would never be freed.
+func TestTakeoverReleasesTheHeadStart(t *testing.T) {
+	withFolder(t, func(s *site, f *standbyFolder, head state.Head) {
+		for name, stable := range map[string]int64{"taken": 3, "discarded": 2} {
+			r := &restored{position: head.Position, headStart: *f.headStart}
+			s.task.takeCounter(s.Context(), r, stable)
+			s.Want("the restored state keeps a counter that was "+name, r.headStart.counter != nil, false)
+		}
+	})
+}

@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/internal/fetch"
@@ -269,6 +271,26 @@ func TestReplayEndsAtTheTasksOwnLastMark(t *testing.T) {
 		s.Want("shares, after sums without a kind", s.committed().Shares, "")
 		s.handled(intent("ann", "+eel"))
 		s.Want("replays", s.Logged("applied again"), 1)
+	})
+}
+
+// A task that went on without the result of its search could count likes twice.
+func TestFailedSearchForAReplayEndsTheAttempt(t *testing.T) {
+	withTask(t, 1, func(s *site) {
+		s.send(intent("ann", "+cat"))
+		s.Refuse(kmsg.ListOffsets, s.Topics.Ingestion, kerr.TopicAuthorizationFailed)
+		s.WantError("the attempt", s.lead()(), kerr.TopicAuthorizationFailed.Message)
+		s.Want("end of the sums", s.End(s.Topics.Ingestion), 0)
+	})
+}
+
+// The group's offsets matter only if the position is missing, or lies before the first intent.
+func TestUsualStartNeedsNoOffsetsOfTheGroup(t *testing.T) {
+	withTask(t, 1, func(s *site) {
+		s.handled(intent("ann", "+cat"))
+		s.Refuse(kmsg.OffsetFetch, "", kerr.GroupAuthorizationFailed)
+		s.handled(intent("ann", "+dog"))
+		s.wantLiked("ann", "cat", "dog")
 	})
 }
 

@@ -458,6 +458,48 @@ func TestReplayLeavesOutLaterIntents(t *testing.T) {
 	}
 }
 
+// An erasure that a resize has delayed spares only later likes. Without those, no row may keep the viewer's id.
+func TestForwardedErasureSparesOnlyLaterLikes(t *testing.T) {
+	for later, want := range map[pairs.Op][]string{pairs.Like: {"", "dog"}, pairs.Unlike: nil} {
+		k := &kafka{rows: rows{}, sums: map[ledger.Sum]int64{}}
+		l := newLedger(k.rows)
+		click := pairs.Intent{Op: later, Viewer: "ann", Video: "dog", Sent: 2}
+		erasure := ledger.Entry{Intent: pairs.Intent{Op: pairs.Erase, Viewer: "ann", Sent: 1}}
+		erasure.YieldTo(click)
+		for _, e := range []ledger.Entry{like("ann", "cat"), {Intent: click}, erasure} {
+			_, err := l.Apply([]ledger.Entry{e}, 100)
+			must(t, err)
+			k.commit(l)
+		}
+		var got []string // a tally has no video
+		for _, r := range k.rows.sorted() {
+			got = append(got, r.Video)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("after a later %q, rows remain for the videos %q, want %q", later, got, want)
+		}
+	}
+}
+
+// A full list of imports forgets its oldest finished import, or the oldest of all if none has finished.
+func TestListOfImportsIsBounded(t *testing.T) {
+	for finished, forgotten := range map[int]int{7: 7, -1: 0} {
+		l := newLedger(rows{})
+		var want []pairs.Imported
+		for i := range pairs.MaxImports + 1 {
+			p := &pairs.Parcel{ID: [16]byte{byte(i)}, Last: i == finished}
+			_, err := l.Apply([]ledger.Entry{{Intent: pairs.Intent{Op: pairs.Import, Parcel: p}}}, 100)
+			must(t, err)
+			if i != forgotten {
+				want = append(want, pairs.Imported{ID: fmt.Sprintf("%x", p.ID), Parcels: 1})
+			}
+		}
+		if got := l.Changes().Position.Imports; !slices.Equal(got, want) {
+			t.Errorf("the position has %d imports, want %d, without import %d: %v", len(got), len(want), forgotten, got)
+		}
+	}
+}
+
 // Clicks on one pair need no more rows, but their sum must stay within what a record can count.
 func TestSumsFitIntoRecords(t *testing.T) {
 	l, entries := newLedger(rows{}), slices.Repeat([]ledger.Entry{like("a", "cat")}, ledger.MaxEntries)
