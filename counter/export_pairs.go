@@ -41,6 +41,11 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 	if err := writePairs(ctx, w, all, c.everyFewSeconds()); err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
+	// The position's number may be what is wrong, and even an incomplete file is worth having after damage.
+	for _, err := range all.Contradictions() {
+		c.say(fmt.Sprintf(
+			`Warning: %v, so this export may be incomplete or wrong: "counter audit --viewers" shows what to do.`, err))
+	}
 	manifest, err := w.Finish(all.AsOf.Truncate(time.Second))
 	if err != nil {
 		return fmt.Errorf("export: %w", err)

@@ -166,3 +166,52 @@ func TestExportPassesOverEarlierPositions(t *testing.T) {
 		})
 	}
 }
+
+func TestExportComparesPairsWithPositions(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.likedBy("cat", 6)
+		s.likedBy("dog", 2)
+		s.click(pairs.Unlike, "cat", "u5")
+		s.awaitPairs(7)
+		s.stop()
+		exports := func(rows int, warnings ...string) {
+			s.Helper()
+			printed := s.works("export --pairs")
+			ok := strings.Count(printed, "Warning") == len(warnings)
+			for _, text := range append(warnings, fmt.Sprintf("exported %d pairs", rows)) {
+				ok = ok && strings.Contains(printed, text)
+			}
+			if !ok {
+				s.Errorf("want %d pairs and the warnings %q: %s", rows, warnings, printed)
+			}
+		}
+		write := func(partition int32, key string, value []byte) {
+			s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: partition, Key: []byte(key), Value: value})
+		}
+		exports(7)
+
+		// The pairs of a video that is being erased are left out, but they are not missing.
+		own := pairs.Owner("u0", pairOwners)
+		other := (own + 1) % pairOwners
+		positions := s.positions()
+		positions[own].Closed = []pairs.Closed{{Video: "dog"}}
+		write(own, pairs.PositionKey, positions[own].Encode())
+		exports(5)
+
+		// One partition lacks a pair, and another has one too many, so the sum is right.
+		write(own, "u0\tcat", nil)
+		stranger := "w"
+		for pairs.Owner(stranger, pairOwners) != other {
+			stranger += "w"
+		}
+		write(other, stranger+"\tcat", []byte("1000"))
+		warning := func(p int32) string {
+			return fmt.Sprintf("in %s/%d, but its position says %d,", pairs.DefaultLikes, p, positions[p].Pairs)
+		}
+		exports(5, warning(own), warning(other))
+
+		// A position without the number does not stop an export either.
+		write(other, pairs.PositionKey, fmt.Appendf(nil, `{"version":1,"owners":%d}`, pairOwners))
+		exports(5, warning(own), "its position says 0,")
+	})
+}

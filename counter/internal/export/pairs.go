@@ -13,24 +13,41 @@ import (
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/terminal"
 )
 
 // Pairs holds all pairs, each partition's at one of its positions. It must be closed.
 type Pairs struct {
 	AsOf  time.Time // every pair that was committed before then is included
 	State viewers.State
+	topic string
 	rows  viewers.Rows
+	found []int64 // how many pairs the last call of Each has found in each partition
 }
 
 // Each calls see for every pair, in the order of viewers and videos. Videos that are being erased are left out.
 func (s *Pairs) Each(see func(pairs.Row) error) error {
 	closed := s.State.Closed()
+	s.found = make([]int64, len(s.State))
 	return s.rows.Live(func(row pairs.Row) error {
+		s.found[pairs.Owner(row.Viewer, len(s.State))]++ // a position also counts pairs that wait for their erasure
 		if _, erased := slices.BinarySearch(closed, row.Video); erased {
 			return nil
 		}
 		return see(row)
 	})
+}
+
+// Contradictions returns an error for each partition in which [Pairs.Each] has found another number of pairs than
+// the position says. Each must have finished.
+func (s *Pairs) Contradictions() (all []error) {
+	for p, found := range s.found {
+		if said := s.State[p].Pairs; found != said {
+			all = append(all, fmt.Errorf("found %s in %s/%d, but its position says %d",
+				terminal.Count(found, "pair[s]"), s.topic, p, said))
+		}
+	}
+	return all
 }
 
 // Close releases the temporary file.
@@ -42,7 +59,7 @@ func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all i
 	if len(t.Likes.Partitions) == 0 {
 		return nil, t.BothExist()
 	}
-	s := &Pairs{AsOf: time.Now(), State: make(viewers.State, len(t.Likes.Partitions))}
+	s := &Pairs{AsOf: time.Now(), State: make(viewers.State, len(t.Likes.Partitions)), topic: t.Pairs.Likes}
 	defer func() {
 		if err != nil {
 			s.Close()
