@@ -13,7 +13,8 @@ func TestClientsFitIntoTheOpenFiles(t *testing.T) {
 		clients int
 		level   string // of the line in the log; "": there is none
 	}{
-		{0, 20_000, ""}, {1 << 63, 20_000, ""}, {65_536, 20_000, ""}, {20_000, 18_464, "INFO"}, {1024, 384, "WARN"},
+		{0, 20_000, ""}, {1 << 63, 20_000, ""}, {65_536, 20_000, ""}, {20_000, 18_464, "INFO"},
+		{3072, 1536, "WARN"}, {2560, 1152, "WARN"}, {2048, 768, "WARN"}, {1024, 384, "WARN"},
 	} {
 		var log bytes.Buffer
 		c := Config{MaxClients: 20_000, Log: slog.New(slog.NewTextHandler(&log, nil))}
