@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	testprogram "distributed-counter/internal/testing/program"
 )
 
 const (
@@ -67,6 +69,7 @@ const ruleNoRocksDB = "With `CGO_ENABLED=0`, `processor` and `standalone` are li
 // TestNoRocksDB checks that the programs that keep state do not link RocksDB
 // when they are built with CGO_ENABLED=0.
 func TestNoRocksDB(t *testing.T) {
+	testprogram.DependOnSources(t)
 	for program, uses := range map[string]string{"processor": "processor/state", "standalone": "processor/state", "gateway": "gateway/store"} {
 		cmd := exec.Command("go", "list", "-deps", "./"+program)
 		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
@@ -137,6 +140,7 @@ func packages(t *testing.T) []pkg {
 
 func goCommand(t *testing.T, args ...string) []byte {
 	t.Helper()
+	testprogram.DependOnSources(t)
 	cmd := exec.Command("go", args...)
 	cmd.Dir = root
 	out, err := cmd.Output()

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"distributed-counter/internal/testing/program"
 )
 
 // grep returns the different matches of a pattern in the files that git's pathspecs select.
@@ -14,6 +16,7 @@ func grep(t *testing.T, pattern string, paths ...string) []string {
 	if _, err := os.Stat(root + "/.git"); err != nil {
 		t.Skipf("this test needs a git checkout: %v", err)
 	}
+	program.DependOnSources(t)
 	args := append([]string{"-C", root, "grep", "--untracked", "-ohwE", pattern, "--"}, paths...)
 	out, err := exec.CommandContext(t.Context(), "git", args...).Output()
 	if err != nil {
