@@ -26,8 +26,10 @@ override STORE := $(strip $(STORE))
 export STORE
 GO          := scripts/build/go.sh go
 TAGS        :=
-VERSION    := $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
-COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
+# With "=", git runs only for the targets that use these. "git describe --dirty" touches .git, and Go would then repeat
+# the tests that list the repository's root.
+VERSION     = $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
+COMMIT      = $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X distributed-counter/process.commit=$(COMMIT) $(1)"
 BUILD       = scripts/build/progress.sh "building the processor" $(GO) build -v -buildvcs=false $(TAGS) $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
 BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(TAGS) $(LDFLAGS) -o dist/

@@ -13,11 +13,12 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/gotool.sh
 
 export RAPID_SEED=${RAPID_SEED:-1} # the same cases in every run; 0 draws new ones
-# Go's cache of test results notices neither that variable, nor a change of a program that a test builds.
-if [ "$RAPID_SEED" != 1 ] || [ -n "${CI:-}" ]; then
-  GOFLAGS="$(go env GOFLAGS) -count=1"
-  export GOFLAGS
-fi
+# Without -buildvcs=false, go runs "git status", which touches .git. Go's cache of test results takes that for a change,
+# and runs the tests again that list the repository's root.
+GOFLAGS="$(go env GOFLAGS) -buildvcs=false"
+# That cache notices neither RAPID_SEED, nor a change of a program that a test builds.
+if [ "$RAPID_SEED" != 1 ] || [ -n "${CI:-}" ]; then GOFLAGS+=" -count=1"; fi
+export GOFLAGS
 export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
 export GORACE=${GORACE:-atexit_sleep_ms=0}
 tier=all
@@ -35,11 +36,14 @@ pass() {
     -tags synctests,pebblegozstd -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
 }
 
-# compile FLAG… shows the progress of compiling what the tests import.
+# compile FLAG… shows the progress of compiling what the tests import. It leaves out programs, because go build would
+# link them anew in every run. Errors in test files (-e) are left to go test, which still runs the other packages.
 compile() {
-  # shellcheck disable=SC2046 # one word for each package; go build refuses those that have only tests
-  scripts/build/progress.sh "compiling, before the first test can run" \
-    go build -v -tags synctests,pebblegozstd "$@" ./internal/testing/race $(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
+  local flags=(-tags "synctests,pebblegozstd" "$@") imported
+  imported=$(go list "${flags[@]}" -e -deps -test \
+    -f '{{if and .GoFiles (ne .Name "main") (not .ForTest)}}{{.ImportPath}}{{end}}' "${packages[@]}")
+  # shellcheck disable=SC2086 # one word for each package
+  scripts/build/progress.sh "compiling, before the first test can run" go build -v "${flags[@]}" $imported
 }
 
 # explain_skips says why the quick pass has skipped tests. Package internal/testing/race writes the first reason.
