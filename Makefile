@@ -31,7 +31,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: two minutes, after a longer first run
+test: deps ## the quick tests, end to end on the embedded broker included: eight to nine minutes at first, and seconds if nothing has changed
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install
