@@ -83,6 +83,7 @@ func (o *careless) otherCluster() *world {
 	if err != nil {
 		panic(err)
 	}
+	w.keepMembersAlive()
 	w.populate()
 	w.hosts[0].name = "staging"
 	return w

@@ -16,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/kafka/keepalive"
 )
 
 // startCluster starts the brokers. In a world in which partitions lose their newest records, the
@@ -40,12 +42,33 @@ func (w *world) startCluster() {
 		panic(err)
 	}
 	w.cluster = cluster
+	w.keepMembersAlive()
 	if w.plan.skew != 0 || w.plan.hostSkew != 0 || w.plan.likers > 0 {
 		w.stampRecords()
 	}
 	if w.plan.losesEnds() || w.plan.moveEvery > 0 {
 		w.answerEpochs()
 	}
+}
+
+// keepMembersAlive makes the brokers time the sessions of group members as Kafka does.
+func (w *world) keepMembersAlive() {
+	keeper, err := keepalive.New(w.cluster, w.net.DialContext)
+	if err != nil {
+		panic(err)
+	}
+	w.keeper = keeper
+	for _, key := range []kmsg.Key{kmsg.JoinGroup, kmsg.SyncGroup} {
+		w.cluster.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			keeper.Observe(req)
+			return nil, nil, false
+		})
+	}
+}
+
+func (w *world) stopCluster() {
+	w.keeper.Close()
+	w.cluster.Close()
 }
 
 // losesEnds reports whether the plan makes partitions lose their ends, that is, their newest records.
@@ -105,7 +128,7 @@ func (w *world) loseEndsOf(topics []string, rng random) {
 		}
 	}
 	before := w.partitionLeaders()
-	w.cluster.Close()
+	w.stopCluster()
 	for at, end := range ends {
 		w.truncate(at, end)
 	}

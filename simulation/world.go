@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/keepalive"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/window"
@@ -29,6 +30,7 @@ type world struct {
 	strikes    int // the number of strikes so far
 	net        kfake.VirtualNetwork
 	cluster    *kfake.Cluster
+	keeper     *keepalive.Keeper
 	epochs     epochs
 	disk       string          // the broker's data folder, or "" if it has none
 	cfg        pipeline.Config // the configuration that all processors share; each adds its own fields
@@ -138,7 +140,7 @@ func (w *world) close() {
 	for _, wire := range wires {
 		wire.pumping.Wait()
 	}
-	w.cluster.Close()
+	w.stopCluster()
 	if err := os.RemoveAll(w.disk); err != nil {
 		panic(err)
 	}

@@ -16,6 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/kafka/keepalive"
 )
 
 // Config configures a [Broker]. Dir, Space and Log must be set.
@@ -188,6 +190,7 @@ func (b *Broker) restart(ready []*replacement) error {
 // instance is one run of kfake, from its start to its stop.
 type instance struct {
 	cluster  *kfake.Cluster
+	members  *keepalive.Keeper
 	log      *brokerLog
 	listener *instanceListener
 	stopping atomic.Bool
@@ -264,6 +267,10 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 	if err != nil {
 		return err
 	}
+	if in.members, err = keepalive.New(in.cluster, b.listener.dial); err != nil {
+		in.cluster.Close()
+		return err
+	}
 	in.cluster.Control(func(req kmsg.Request) (kmsg.Response, error, bool) {
 		in.cluster.KeepControl()
 		resp, err := b.inspect(in, req)
@@ -290,6 +297,7 @@ func (b *Broker) stop() (saved bool) {
 		_, _ = io.Copy(io.Discard, in.listener.own) // until kfake closes the connection
 	}
 	in.listener.own.Close()
+	in.members.Close()
 	before := in.log.errors.Load()
 	in.cluster.Close()
 	if b.disk != nil {

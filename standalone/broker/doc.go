@@ -27,6 +27,8 @@
 //
 // Kafka's own commands work on this broker, because it corrects the answers on which they would fail (lists.go).
 //
+// A consumer group recovers if a member dies while it joins, because package keepalive corrects kfake's sessions.
+//
 // Each data folder has a cluster id of its own, by which processors tell folders apart.
 //
 // kfake renames files while it has them open, and Windows does not allow that. On Windows, the

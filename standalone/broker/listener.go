@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"context"
 	"errors"
 	"net"
 	"sync"
@@ -49,6 +50,17 @@ func (l *listener) accept() {
 			conn.Close()
 			return
 		}
+	}
+}
+
+// dial connects a client inside the broker, without the network. It ignores the address.
+func (l *listener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	client, server := net.Pipe()
+	select {
+	case l.conns <- server:
+		return client, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
 }
 

@@ -20,6 +20,7 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	if in.stopping.Load() {
 		return nil, errStopping
 	}
+	in.members.Observe(req)
 	switch req := req.(type) {
 	case *kmsg.FetchRequest:
 		limitByPartition(req)

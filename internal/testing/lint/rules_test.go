@@ -95,8 +95,8 @@ var rules = []rule{
 	},
 	{
 		text:    "The embedded broker, kfake, is linked into `standalone` and `simulation` only; tests start it with `internal/testing/kafkatest`.",
-		but:     []string{"standalone", "simulation", "internal/testing/kafkatest", fleettest, harness},
-		never:   []string{"github.com/twmb/franz-go/pkg/kfake", ours + "/internal/testing/kafkatest"},
+		but:     []string{"standalone", "simulation", "internal/kafka/keepalive", "internal/testing/kafkatest", fleettest, harness},
+		never:   []string{"github.com/twmb/franz-go/pkg/kfake", ours + "/internal/kafka/keepalive", ours + "/internal/testing/kafkatest"},
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
