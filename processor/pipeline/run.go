@@ -186,7 +186,7 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	e := &task.Env{
 		Topics: p.Topics, Group: p.Group, Brokers: p.Brokers, RepartitionPartitions: p.RepartitionPartitions,
 		Pane: p.Pane, Grace: p.Grace, IdleAfter: p.IdleAfter, MaxTransaction: p.Memory.Transaction, Hold: p.Hold,
-		Clock: p.clock, Tempo: p.tempo(), Throttle: quota,
+		Clock: p.clock, Pacer: p.pacer(), Throttle: quota,
 		Log: p.Log, Metrics: p.metrics, Tracer: p.Tracer,
 	}
 	if disk, ok := p.Stores.(interface{ Space() error }); ok { // the stores of all stages are on this disk
@@ -207,7 +207,7 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 			Client: cl, Options: options("guard"), Topics: markers.Witnesses(p.Topics, p.Viewers), Log: p.Log,
 		},
 	}
-	if e.Tempo.Wide > 0 {
+	if e.Pacer.Wide {
 		e.Producers.Leaders = new(transaction.Leaders)
 	}
 	e.TopicSet = &topics.Set{
@@ -222,7 +222,8 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	e.Kafka, err = fetch.NewCluster(cl, fetch.Config{
 		Ingestion: t.Ingestion, Internal: internal, IDs: ids, ClientOptions: options, OnUnreadable: e.PassCommitted,
 		Sizes: fetch.Sizes{Fetches: p.Memory.Fetches, Fetch: p.Memory.Fetch}, Wait: 2 * p.leisure(),
-		Beat: func() time.Duration { return e.Tempo.Interval(p.CommitInterval) }, Wide: e.Tempo.Wide > 0, Log: p.Log,
+		Beat: func() time.Duration { return e.Pacer.Choose(time.Now(), p.CommitInterval, false).Interval },
+		Wide: e.Pacer.Wide, Log: p.Log,
 	})
 	return e, err
 }

@@ -18,9 +18,9 @@ type Size struct {
 	Most   int // upper bound of the limit; 0 means MostTransaction
 	Bytes  int // the limit, in bytes; 0 until the first use
 	Record int // average size of a record, in bytes
-	// Tempo may be nil. While it is stretched, transactions are slow because of their number, so only a failure
-	// makes them smaller.
-	Tempo *Tempo
+	// TooMany reports whether transactions are slow because of their number. Only a failure then makes them smaller.
+	// It may be nil.
+	TooMany func() bool
 
 	overhead time.Duration // what the last of the smallest transactions took, unless a later one was quicker
 }
@@ -73,7 +73,7 @@ func (s *Size) committed(bytes int, took time.Duration) {
 	slow := min(max(slowTransaction, s.overhead*3/2), 2*slowTransaction)
 	switch {
 	case took >= slow:
-		if !smallest && (s.Tempo == nil || !s.Tempo.Stretched()) {
+		if !smallest && (s.TooMany == nil || !s.TooMany()) {
 			s.Bytes = int(int64(min(s.Bytes, bytes)) * int64(slow/2) / int64(took))
 		}
 	case bytes < s.Bytes/2: // the limit was not in the way

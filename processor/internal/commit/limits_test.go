@@ -112,3 +112,16 @@ func TestTransactionSizeDoesNotGrowIntoTimeouts(t *testing.T) {
 		}
 	}
 }
+
+func TestACrowdDoesNotShrinkTransactions(t *testing.T) {
+	size := Size{TooMany: func() bool { return true }}
+	before := size.Records()
+	size.Done(before, size.Bytes, 4*time.Second, false)
+	if size.Records() != before {
+		t.Errorf("a slow transaction has changed the limit from %d to %d records", before, size.Records())
+	}
+	size.Done(before, size.Bytes, 10*time.Second, true)
+	if size.Records() >= before {
+		t.Error("a failed transaction has not lowered the limit")
+	}
+}

@@ -1,5 +1,5 @@
-// Package commit opens the transactional producers of tasks, and decides when a transaction begins,
-// how large it may be, and which timestamp its records get.
+// Package commit opens the transactional producers of tasks, and decides at which instants transactions
+// begin, how large one may be, and which timestamp its records get.
 package commit
 
 import (

@@ -10,6 +10,7 @@ import (
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/schedule"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
@@ -28,7 +29,6 @@ type countRun struct {
 
 	counter  *window.Counter
 	schedule schedule.Schedule
-	load     commit.Load
 
 	in     input
 	txn    underWay
@@ -134,9 +134,14 @@ func (c *countRun) facts() schedule.Facts {
 	most := c.task.Size.Records()
 	return schedule.Facts{
 		State: c.state(), Running: c.counter.HasRunning(), Resend: c.resending(), Pane: c.counter.Due(),
-		Behind: c.inBacklog(), Crowded: c.crowded(), Interval: c.env.Tempo.Interval(c.stage.LiveInterval),
+		Behind: c.inBacklog(), Crowded: c.crowded(), Interval: c.pace().Interval,
 		Most: most, Record: c.task.Size.Record,
 	}
+}
+
+// pace returns the pace of running counts. A backlog lowers their budget instead of lengthening their interval.
+func (c *countRun) pace() pace.Pace {
+	return c.env.Pacer.Choose(time.Now(), c.stage.LiveInterval, false)
 }
 
 func (c *countRun) state() schedule.State {
@@ -163,7 +168,7 @@ func (c *countRun) paused() bool { return c.full() || c.counter.Full() || c.in.p
 // crowded reports whether transactions wait for each other, and those of COUNT are many enough to add to that.
 func (c *countRun) crowded() bool {
 	const few = 12
-	return c.env.RepartitionPartitions > few && c.env.Tempo.Stretched()
+	return c.env.RepartitionPartitions > few && c.env.TooManyTransactions()
 }
 
 func (c *countRun) inBacklog() bool {
@@ -201,13 +206,11 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	if err != nil {
 		return err
 	}
-	c.env.Metrics.Committed(c.stage.Name, took)
-	weight := c.load.Weigh(c.env.Tempo, time.Now(), txn.liked, took)
+	c.task.Committed(pace.Transaction{
+		Took: took, Large: !txn.small, Counts: true, Partition: c.task.Partition, Running: txn.liked,
+	})
 	if txn.small {
-		c.env.Tempo.Committed(weight)
-		result.Rest = c.env.Tempo.Rest(took)
-	} else {
-		c.env.Tempo.CommittedFull(weight)
+		result.Rest = c.env.Pacer.Rest(took)
 	}
 	c.traced.Committed()
 	c.task.Progress.NoteSent(c.fresh.taken)

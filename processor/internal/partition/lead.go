@@ -15,6 +15,7 @@ import (
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/transaction"
@@ -123,21 +124,14 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	}
 }
 
-// backlogInterval is the commit interval in a backlog. Nobody waits for a single like there, and longer commits have
-// fewer sums.
-const backlogInterval = time.Second
-
-// interval returns the present commit interval.
-func (r *partitionRun) interval() time.Duration {
-	if pos := r.combiner.Position(); pos.Known && r.InBacklog(time.UnixMilli(pos.Watermark)) {
-		return max(backlogInterval, r.stage.CommitInterval)
-	}
-	return r.Tempo.Interval(r.stage.CommitInterval)
+func (r *partitionRun) pace() pace.Pace {
+	pos := r.combiner.Position()
+	return r.Pacer.Choose(time.Now(), r.stage.CommitInterval, pos.Known && r.InBacklog(time.UnixMilli(pos.Watermark)))
 }
 
 // untilCommit returns how long a commit that is due has to wait.
 func (r *partitionRun) untilCommit() time.Duration {
-	return max(time.Until(commit.NextBeat(r.readAt, r.interval())), time.Until(r.restEnds))
+	return max(time.Until(commit.NextBeat(r.readAt, r.pace().Interval)), time.Until(r.restEnds))
 }
 
 // due reports whether the task has to commit. Without likes, that is once a pane.
@@ -274,7 +268,7 @@ func (r *partitionRun) commit(ctx context.Context) {
 	go func() {
 		err := r.producer.End(ctx)
 		if err == nil {
-			r.Committed(time.Since(r.txnBegan))
+			r.Committed(pace.Transaction{Took: time.Since(r.txnBegan)})
 		}
 		txnDone <- err
 	}()
@@ -290,7 +284,7 @@ func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
 		return err
 	}
 	r.locate()
-	r.restEnds = r.txnEnded.Add(r.Tempo.Rest(r.txnEnded.Sub(r.txnBegan)))
+	r.restEnds = r.txnEnded.Add(r.Pacer.Rest(r.txnEnded.Sub(r.txnBegan)))
 	r.traced.Committed()
 	r.Progress.Advance(r.next)
 	r.Progress.NoteResult()

@@ -68,7 +68,7 @@ type Result struct {
 	Records int
 	Bytes   int
 	Took    time.Duration // from the first request to the commit
-	Rest    time.Duration // see [commit.Tempo.Rest]
+	Rest    time.Duration // see pace.Pacer.Rest
 }
 
 // Schedule is the schedule of one task. Set Budget before the first use.

@@ -19,6 +19,7 @@ import (
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/topics"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/transaction"
@@ -109,7 +110,7 @@ type Env struct {
 	Producers  *commit.Producers
 	TopicSet   *topics.Set
 	Clock      *commit.Clock
-	Tempo      *commit.Tempo
+	Pacer      *pace.Pacer
 	Compressor kgo.Compressor // for the internal topics; nil if they are not compressed
 	Throttle   *health.Throttle
 	Log        *slog.Logger
@@ -157,6 +158,9 @@ const behindAfter = time.Minute
 func (e *Env) InBacklog(reached time.Time) bool {
 	return time.Since(e.Clock.ToOurs(reached)) > e.Grace+e.IdleAfter+behindAfter
 }
+
+// TooManyTransactions reports whether transactions are slow because of their number.
+func (e *Env) TooManyTransactions() bool { return e.Pacer.TooMany(time.Now()) }
 
 // Compress compresses what a task writes to a partition of an internal topic, unless the task is
 // behind. The caller passes the event time that the task has reached.

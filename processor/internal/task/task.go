@@ -14,6 +14,7 @@ import (
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -66,7 +67,7 @@ func (e *Env) NewTask(s Stage, partition int32, report func()) *Task {
 	name := s.Describe().Name
 	t := &Task{
 		Env: e, stage: name, Partition: partition, Log: e.Log.With("stage", name, "partition", partition),
-		Size:       commit.Size{Most: e.MaxTransaction, Tempo: e.Tempo},
+		Size:       commit.Size{Most: e.MaxTransaction, TooMany: e.TooManyTransactions},
 		EndOffsets: make(chan health.EndOffset, 1), report: report, info: s.Describe(),
 		Lead: make(chan struct{}), Standby: Standby{EndOffsets: make(chan health.EndOffset, 1)},
 	}
@@ -227,10 +228,10 @@ func (t *Task) CheckHold() error {
 	return t.Hold()
 }
 
-// Committed notes that a task's transaction has committed, and how long it took.
-func (t *Task) Committed(took time.Duration) {
-	t.Tempo.Committed(took)
-	t.Metrics.Committed(t.stage, took)
+// Committed reports a committed transaction to the pacer and the metrics.
+func (t *Task) Committed(txn pace.Transaction) {
+	t.Pacer.Observe(time.Now(), txn)
+	t.Metrics.Committed(t.stage, txn.Took)
 }
 
 // Offset returns an offset of the task's partition of a topic.

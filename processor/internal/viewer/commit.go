@@ -10,6 +10,7 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/viewer/ledger"
 	"distributed-counter/processor/transaction"
 )
@@ -23,13 +24,15 @@ const (
 
 func (r *leader) limit() int { return min(r.Size.Records(), mostRecords) }
 
+func (r *leader) pace() pace.Pace { return r.Pacer.Choose(time.Now(), r.stage.CommitInterval, false) }
+
 // untilCommit returns how long the changes should wait. VIEWER commits between two beats of PARTITION, so that its
 // sums are in time for the next one.
 func (r *leader) untilCommit(more bool) time.Duration {
 	if r.ledger.Full(r.limit()) {
 		return 0
 	}
-	interval := r.Tempo.Interval(r.stage.CommitInterval)
+	interval := r.pace().Interval
 	due := commit.NextBeat(r.began.Add(interval/2), interval).Add(-interval / 2)
 	if more {
 		return max(time.Until(due), backlogDelay-time.Since(r.storedAt))
@@ -106,7 +109,7 @@ func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, erro
 	if r.Size.Done(records, size, took, err != nil); err != nil {
 		return nil, err
 	}
-	r.Metrics.Committed(r.stage.Name, took) // not for the tempo: a backlog of intents must not slow other likes down
+	r.Metrics.Committed(r.stage.Name, took) // not for the pacer: a backlog of intents must not slow other likes down
 	r.producer.Locate(position)
 	r.written, r.writtenAt = position.Offset, time.Now()
 	return position, nil

@@ -25,6 +25,7 @@ import (
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/internal/topics"
 	"distributed-counter/processor/schema"
@@ -72,7 +73,7 @@ func (s *Site) wire(partitions int) {
 	e := &task.Env{
 		Topics: s.Topics, Group: "g", Brokers: s.Kafka.ListenAddrs(), RepartitionPartitions: partitions,
 		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-		Clock: new(commit.Clock), Tempo: new(commit.Tempo), Metrics: metrics,
+		Clock: new(commit.Clock), Pacer: new(pace.Pacer), Metrics: metrics,
 		Log: slog.New(slog.NewTextHandler(&s.reports, nil)),
 	}
 	viewers := pairs.Config{

@@ -1,4 +1,4 @@
-package commit
+package pace
 
 import (
 	"math/rand/v2"
@@ -9,33 +9,32 @@ import (
 
 // loaded is a process with three tasks of each stage.
 type loaded struct {
-	tempo Tempo
-	loads [3]Load
-	now   time.Time
+	Pacer
+	now time.Time
 }
 
 // beats returns the intervals of 200 beats. The rate is that of one task's running counts, which come in batches.
 func (p *loaded) beats(rate, batch int, took func() time.Duration) (intervals []time.Duration) {
 	waiting := 0
 	for range 200 {
-		interval := p.tempo.Interval(100 * time.Millisecond)
+		interval := p.intervalAt(p.now)
 		intervals = append(intervals, interval)
 		p.now = p.now.Add(interval)
 		waiting += int(float64(rate) * interval.Seconds())
 		for range 3 {
-			p.tempo.Committed(took())
+			p.Observe(p.now, Transaction{Took: took()})
 		}
-		for i := range p.loads {
-			p.tempo.Committed(p.loads[i].Weigh(&p.tempo, p.now, waiting-waiting%batch, took()))
+		for i := range int32(3) {
+			p.Observe(p.now, Transaction{Took: took(), Counts: true, Partition: i, Running: waiting - waiting%batch})
 		}
 		waiting %= batch
 	}
 	return intervals
 }
 
-// The oracle is a tempo that knows no heavy load. Brokers are near or distant, have a quick or a slow disk, and pause.
+// The oracle is a pacer that knows no heavy load. Brokers are near or distant, have a quick or a slow disk, and pause.
 func TestOnlyAHeavyLoadChangesThePace(t *testing.T) {
-	const ms, heavy, mostBatch, settled = time.Millisecond, 15_000, 4000, 80
+	const heavy, mostBatch, settled = 15_000, 4000, 80
 	for seed := range uint64(500) {
 		pace := func(p *loaded, rate int) []time.Duration {
 			r := rand.New(rand.NewPCG(seed, 0))
@@ -49,8 +48,8 @@ func TestOnlyAHeavyLoadChangesThePace(t *testing.T) {
 			})
 		}
 		ordinary := rand.New(rand.NewPCG(seed, 1)).IntN(heavy - mostBatch)
-		want := pace(&loaded{tempo: Tempo{Short: 50 * ms}}, ordinary)
-		p := &loaded{tempo: Tempo{Short: 50 * ms, Heavy: heavy}}
+		want := pace(&loaded{Pacer: Pacer{Config: Config{Commit: configured, Short: 50 * ms}}}, ordinary)
+		p := &loaded{Pacer: Pacer{Config: narrow}}
 		if got := pace(p, ordinary); !slices.Equal(got, want) {
 			t.Fatalf("seed %d: at %d counts a second, the intervals are %v, want %v", seed, ordinary, got, want)
 		}

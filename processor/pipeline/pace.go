@@ -3,7 +3,7 @@ package pipeline
 import (
 	"time"
 
-	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/pace"
 )
 
 const (
@@ -13,14 +13,14 @@ const (
 	heavyLoad = 45_000
 )
 
-func (c *Config) tempo() *commit.Tempo {
-	t := &commit.Tempo{Short: c.ShortInterval}
+func (c *Config) pacer() *pace.Pacer {
+	config := pace.Config{Commit: c.CommitInterval, Short: c.ShortInterval}
 	if c.IngestionPartitions+c.RepartitionPartitions > mostNarrow {
-		t.Wide = c.CommitInterval
+		config.Wide = true
 	} else if c.hasDefaultIntervals() { // those that an operator has chosen apply under any load
-		t.Heavy = heavyLoad / c.RepartitionPartitions
+		config.Heavy = heavyLoad / c.RepartitionPartitions
 	}
-	return t
+	return &pace.Pacer{Config: config}
 }
 
 func (c *Config) hasDefaultIntervals() bool {

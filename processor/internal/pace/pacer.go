@@ -1,0 +1,267 @@
+// Package pace chooses how often the tasks of a processor commit, and names the reason. It has no clock and no I/O:
+// tasks report their transactions, and pass the time in. Only speed depends on the choice, and no count does.
+//
+// A short interval shows likes sooner. A long one costs less: the brokers get fewer transactions, and each sum and
+// running count merges more likes. So a [Pacer] keeps the interval short while there is room, and lengthens it when
+// there is none. [Pacer.Choose] has the rules.
+package pace
+
+import (
+	"cmp"
+	"sync"
+	"time"
+)
+
+// Reason says why an interval applies. The values are labels of a metric.
+type Reason string
+
+const (
+	// Short means that transactions are quick, so the short interval replaces the configured one.
+	Short Reason = "short"
+	// Configured means that the configured interval applies: the short one is off, or transactions are too slow for it.
+	Configured Reason = "configured"
+	// Heavy means that there are so many running counts that the short interval would cost too much.
+	Heavy Reason = "heavy"
+	// Crowded means that transactions wait for each other, so the interval is longer than configured.
+	Crowded Reason = "crowded"
+	// Backlog means that the task is far behind. Nobody waits for a single like there.
+	Backlog Reason = "backlog"
+)
+
+// Pace is an interval between two commits of a task, with its reason.
+type Pace struct {
+	Interval time.Duration
+	Reason   Reason
+}
+
+// Config describes the fleet. With the zero Config, tasks keep their configured intervals, except in a backlog.
+type Config struct {
+	Commit time.Duration // the configured interval of PARTITION, of which a crowded interval is a multiple
+	Short  time.Duration // 0 means that the short interval is off
+	// Wide is set if the fleet has so many partitions that commits can be slow for their number alone.
+	Wide bool
+	// Heavy is the number of running counts a second from which one task is under a heavy load. If it is 0, none is.
+	Heavy int
+}
+
+// Transaction describes a transaction that PARTITION or COUNT has committed.
+type Transaction struct {
+	Took time.Duration
+	// Large is set if the transaction may be slow for its size, as a chunk of final counts is. Its duration then does
+	// not show whether transactions wait for each other.
+	Large bool
+	// Counts is set for a transaction of COUNT. Only that has the next two fields.
+	Counts    bool
+	Partition int32
+	Running   int // the running counts that it has sent for new likes
+}
+
+// Pacer chooses the pace of all tasks of a process. Set Config before the first use. It is safe for concurrent use.
+type Pacer struct {
+	Config
+
+	mu sync.Mutex // guards the rest
+	// usual is the moving average of the transactions' durations. It decides about the short interval.
+	usual time.Duration
+	loads map[int32]load // by repartition partition
+	crowd crowd
+}
+
+const (
+	// backlogInterval is the least interval in a backlog.
+	backlogInterval = time.Second
+	// longestCrowded bounds a crowded interval. Gateways would take a longer one for a standstill.
+	longestCrowded = time.Second
+	// longestRest bounds the result of [Pacer.Rest].
+	longestRest = 2 * time.Second
+	// judgeEvery is the least time over which loads and waits are averaged. A shorter one would mistake a batch for load.
+	judgeEvery = time.Second
+	// forgetAfter is how long a judgment holds without a further transaction.
+	forgetAfter = 5 * time.Second
+)
+
+// Choose returns the pace of a task that has the given configured interval. The first rule that fits applies.
+func (p *Pacer) Choose(now time.Time, configured time.Duration, inBacklog bool) Pace {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	crowded := p.Commit << p.crowd.doublingsAt(now)
+	switch {
+	case inBacklog:
+		return Pace{max(backlogInterval, configured), Backlog}
+	case 2*p.usual < p.Short && p.Short < configured: // it has room for a transaction of PARTITION, then one of COUNT
+		return Pace{p.Short, Short}
+	case 2*p.usual < p.Short:
+		return Pace{configured, Configured}
+	case crowded > max(p.Commit, configured):
+		return Pace{crowded, Crowded}
+	case p.heavy(now):
+		return Pace{configured, Heavy}
+	}
+	return Pace{configured, Configured}
+}
+
+// Observe notes a committed transaction.
+func (p *Pacer) Observe(now time.Time, t Transaction) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	slow := 2 * p.Short
+	weight := min(t.Took, slow) // capped, so that a single pause of a broker does not end the short interval
+	if t.Counts {
+		if p.loads == nil {
+			p.loads = make(map[int32]load)
+		}
+		l := p.loads[t.Partition]
+		l.observe(now, t.Running)
+		p.loads[t.Partition] = l
+		if p.Heavy > 0 && l.rate >= float64(p.Heavy) {
+			weight = slow
+		}
+	}
+	p.usual += (weight - p.usual) / 16
+	if p.Wide && !t.Large {
+		p.crowd.observe(now, t.Took, p.Commit)
+	}
+}
+
+// Rest returns how long a task should begin no transaction after one that took the given time. Kafka writes a
+// transaction's markers after it has confirmed the commit, and refuses the next transaction until then. Many tasks that
+// keep trying leave busy brokers no time for those markers. So in a wide fleet, a task rests for twice as long as its
+// transaction has waited for others.
+func (p *Pacer) Rest(took time.Duration) time.Duration {
+	if !p.Wide {
+		return 0
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return min(2*(took-p.crowd.quickest), longestRest)
+}
+
+// TooMany reports whether transactions are slow because of their number. Smaller ones would then make matters worse.
+func (p *Pacer) TooMany(now time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.Wide && p.crowd.doublingsAt(now) > 0
+}
+
+// heavy reports whether a task is under a heavy load. The caller holds mu.
+func (p *Pacer) heavy(now time.Time) bool {
+	for _, l := range p.loads {
+		if p.Heavy > 0 && l.rate >= float64(p.Heavy) && now.Sub(l.since) <= forgetAfter {
+			return true
+		}
+	}
+	return false
+}
+
+// load measures how many running counts a task sends. Durations cannot show that: transactions may be quick under a
+// heavy load, and slow for a distant broker without one.
+type load struct {
+	since time.Time
+	sent  int     // since then
+	rate  float64 // running counts a second, in the period before that
+}
+
+func (l *load) observe(now time.Time, running int) {
+	l.sent += running
+	if span := now.Sub(l.since); span >= judgeEvery {
+		*l = load{since: now, rate: float64(l.sent) / span.Seconds()}
+	}
+}
+
+// crowd measures how long transactions wait for each other, and doubles the interval until they hardly do. A
+// transaction has waited for as long as it took beyond the quickest one. A distant broker slows that one down too, and
+// so does not look busy.
+//
+// The interval only doubles or halves, so that processors which judge differently still share every other beat.
+type crowd struct {
+	doublings int       // of the configured interval
+	last      time.Time // when the last transaction ended
+
+	halvedAt time.Time
+	least    int // the doublings that a failed halving has shown to be needed
+	leastAt  time.Time
+
+	quickest time.Duration
+	recent   sample // the transactions that are not judged yet
+	period   sample // those that may replace quickest
+}
+
+const (
+	// A halving has failed if it is undone within failsWithin. It is tried again after retryAfter.
+	failsWithin = 4 * time.Second
+	retryAfter  = time.Minute
+	// renewEvery is how often the quickest transaction may be replaced by a slower one, since the brokers may move.
+	renewEvery = 10 * time.Minute
+	// leastSample is the number of transactions that it takes to show that.
+	leastSample = 100
+)
+
+func (c *crowd) doublingsAt(now time.Time) int {
+	if now.Sub(c.last) > forgetAfter {
+		return 0
+	}
+	return c.doublings
+}
+
+func (c *crowd) observe(now time.Time, took, configured time.Duration) {
+	if now.Sub(c.last) > forgetAfter {
+		c.doublings = 0
+		c.recent = sample{since: now}
+	}
+	c.last = now
+	c.learnQuickest(now, took, configured)
+	c.recent.add(took)
+	if now.Sub(c.recent.since) >= judgeEvery {
+		c.adjust(now, configured<<c.doublings)
+		c.recent = sample{since: now}
+	}
+}
+
+// adjust doubles the interval if the average wait exceeds a third of it, which leaves no room for a transaction of
+// PARTITION, one of COUNT, and their markers. It halves the interval below an eighth, or below a sixteenth if a
+// halving has failed lately.
+func (c *crowd) adjust(now time.Time, interval time.Duration) {
+	waited := c.recent.average() - c.quickest
+	if now.Sub(c.leastAt) > retryAfter {
+		c.least = 0
+	}
+	switch {
+	case waited > interval/3 && 2*interval <= longestCrowded:
+		c.doublings++
+		if now.Sub(c.halvedAt) < failsWithin {
+			c.least, c.leastAt = c.doublings, now
+		}
+		c.halvedAt = time.Time{}
+	case waited < interval/8 && c.doublings > c.least, waited < interval/16 && c.doublings > 0:
+		c.doublings--
+		c.halvedAt = now
+	}
+}
+
+// learnQuickest takes a slower transaction for the quickest only after a whole period in which transactions hardly
+// waited for each other. Distant brokers delay all of them alike, and an overload does not.
+func (c *crowd) learnQuickest(now time.Time, took, configured time.Duration) {
+	if now.Sub(c.period.since) > renewEvery {
+		if c.period.count >= leastSample && c.period.average()-c.period.quickest <= configured/3 {
+			c.quickest = c.period.quickest
+		}
+		c.period = sample{since: now}
+	}
+	c.period.add(took)
+	c.quickest = min(cmp.Or(c.quickest, took), took)
+}
+
+// sample sums up the transactions since some time.
+type sample struct {
+	since         time.Time
+	count         int
+	sum, quickest time.Duration
+}
+
+func (s *sample) add(took time.Duration) {
+	s.count++
+	s.sum += took
+	s.quickest = min(cmp.Or(s.quickest, took), took)
+}
+
+func (s *sample) average() time.Duration { return s.sum / time.Duration(s.count) }
