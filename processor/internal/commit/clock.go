@@ -99,9 +99,9 @@ func (c *Clock) ToOurs(t time.Time) time.Time {
 	return c.ours.Add(t.Sub(c.theirs) - c.Wrong)
 }
 
-// WantsComparison reports whether a task should compare the clocks now. A few comparisons in a [ClockInterval] serve
-// all tasks of a process, and each interrupts the fetches of the others.
-func (c *Clock) WantsComparison(now time.Time) bool {
+// ClaimComparison lets a task compare the clocks now, or returns false if others have done so lately. A few
+// comparisons in a [ClockInterval] serve all tasks of a process, and each interrupts the fetches of the others.
+func (c *Clock) ClaimComparison(now time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if now.Sub(c.compared[0]) < ClockInterval {

@@ -1,88 +1,12 @@
 package commit
 
 import (
-	"cmp"
 	"strconv"
 	"sync"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
-
-// Size limits how much a task writes in one transaction. It adapts the limit to the
-// speed of the network and to the brokers' quotas, so that transactions commit in good time. A
-// transaction that takes too long fails, and would fail forever if it were tried
-// again unchanged. With a fixed limit, TestChangelogRewrittenOverASlowLink restores none of its 2,000 videos.
-type Size struct {
-	Most   int // upper bound of the limit; 0 means MostTransaction
-	Bytes  int // the limit, in bytes; 0 until the first use
-	Record int // average size of a record, in bytes
-	// TooMany reports whether transactions are slow because of their number. Only a failure then makes them smaller.
-	// It may be nil.
-	TooMany func() bool
-
-	overhead time.Duration // what the last of the smallest transactions took, unless a later one was quicker
-}
-
-// The first three constants are the initial, lowest and highest limit on the total size of a transaction's keys and
-// values, in bytes. If a transaction takes longer than slowTransaction, the limit is lowered. If a transaction reaches
-// at least half of the limit and takes less than quickTransaction, the limit doubles.
-// [Size.committed] has the exceptions for busy brokers.
-const (
-	firstTransaction = 1 << 20
-	LeastTransaction = 16 << 10
-	MostTransaction  = 32 << 20
-
-	quickTransaction = 500 * time.Millisecond
-	slowTransaction  = 2 * time.Second
-)
-
-// typicalRecord is the approximate size of one record in a publication, in bytes.
-const typicalRecord = 200
-
-// Records returns how many records the next transaction may have, assuming
-// that they are as large as recent records were on average.
-func (s *Size) Records() int {
-	if s.Bytes == 0 {
-		s.Bytes, s.Record = min(firstTransaction, cmp.Or(s.Most, MostTransaction)), typicalRecord
-	}
-	return max(s.Bytes/s.Record, 1)
-}
-
-// Done notes how long a transaction took, or that it failed. If a transaction that is larger than LeastTransaction
-// fails for any reason, the limit for the next transaction is lowered.
-func (s *Size) Done(records, bytes int, took time.Duration, failed bool) {
-	if records >= min(100, s.Records()) { // average over at least 100 records, or over a full transaction
-		s.Record = max(bytes/records, 1)
-	}
-	if !failed {
-		s.committed(bytes, took)
-	} else if bytes > LeastTransaction {
-		s.Bytes = min(s.Bytes, bytes) / 4
-	}
-	s.Bytes = min(max(s.Bytes, LeastTransaction), cmp.Or(s.Most, MostTransaction))
-}
-
-func (s *Size) committed(bytes int, took time.Duration) {
-	smallest := bytes <= LeastTransaction*9/8 // a transaction may exceed its limit a little
-	if smallest || took < s.overhead {
-		s.overhead = took
-	}
-	// If even the smallest transactions are slow, the brokers are busy, and more of them would make that worse.
-	slow := min(max(slowTransaction, s.overhead*3/2), 2*slowTransaction)
-	switch {
-	case took >= slow:
-		if !smallest && (s.TooMany == nil || !s.TooMany()) {
-			s.Bytes = int(int64(min(s.Bytes, bytes)) * int64(slow/2) / int64(took))
-		}
-	case bytes < s.Bytes/2: // the limit was not in the way
-	case took < quickTransaction:
-		s.Bytes *= 2
-	case s.Bytes < firstTransaction: // one pause must not keep the limit low for as long as the brokers are busy
-		s.Bytes = int(float64(s.Bytes) * min(1.25, float64(slow)/float64(took)))
-	}
-}
 
 // RecordBytes returns the size of the keys and values of records.
 func RecordBytes(records []*kgo.Record) int {

@@ -135,7 +135,7 @@ func (c *countRun) facts() schedule.Facts {
 	return schedule.Facts{
 		State: c.state(), Running: c.counter.HasRunning(), Resend: c.resending(), Pane: c.counter.Due(),
 		Behind: c.inBacklog(), Crowded: c.crowded(), Interval: c.pace().Interval,
-		Most: most, Record: c.task.Size.Record,
+		Most: most, Record: c.task.Size.Record(),
 	}
 }
 
@@ -202,8 +202,9 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	result := schedule.Result{
 		Running: txn.running, Records: c.producer.Records.Len(), Bytes: c.producer.Records.Size(), Took: took,
 	}
-	c.task.Size.Done(result.Records, result.Bytes, took, err != nil)
+	ended := commit.Ended{Records: result.Records, Bytes: result.Bytes, Took: took, Failed: err != nil}
 	if err != nil {
+		c.task.Size.Adapt(ended, c.schedule.Overhead())
 		return err
 	}
 	c.task.Committed(pace.Transaction{
@@ -216,6 +217,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.task.Progress.NoteSent(c.fresh.taken)
 	err = txn.apply(ctx)
 	c.schedule.Done(time.Now(), result)
+	c.task.Size.Adapt(ended, c.schedule.Overhead())
 	return err
 }
 

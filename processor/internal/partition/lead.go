@@ -144,7 +144,7 @@ func (r *partitionRun) due() bool {
 
 // full reports whether the task must commit before it adds more records.
 func (r *partitionRun) full() bool {
-	return r.combiner.Full() || r.deadBytes >= min(maxDeadBytes, r.Size.Bytes)
+	return r.combiner.Full() || r.deadBytes >= min(maxDeadBytes, r.Size.Bytes())
 }
 
 // fetch adds the remaining records of the last fetch. If none remain, it adds the records of the next fetch.
@@ -292,7 +292,7 @@ func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
 	if time.Since(r.clockAt) >= commit.ClockInterval {
 		r.clockAt = time.Now()
 		position, before, after := r.position, r.txnBegan, r.clockAt
-		if r.Clock.WantsComparison(after) {
+		if r.Clock.ClaimComparison(after) {
 			r.looking.Go(func() { r.lookAtClock(ctx, position, before, after) })
 		}
 	}

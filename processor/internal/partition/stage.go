@@ -57,12 +57,18 @@ func New(e *task.Env, o Options) task.Stage {
 }
 
 // DiskFull reports whether keys wait for space. A full disk is no obstacle while all keys fit into memory.
-func (s *stage) DiskFull() bool {
-	disk, ok := s.Keys.Disk.(interface{ Space() error })
-	if s.noSpace.Load() && (!ok || disk.Space() == nil) {
+func (s *stage) DiskFull() bool { return s.noSpace.Load() && !s.hasSpace() }
+
+// Tick forgets a full disk once it has space again.
+func (s *stage) Tick(context.Context, bool) {
+	if s.noSpace.Load() && s.hasSpace() {
 		s.noSpace.Store(false)
 	}
-	return s.noSpace.Load()
+}
+
+func (s *stage) hasSpace() bool {
+	disk, ok := s.Keys.Disk.(interface{ Space() error })
+	return !ok || disk.Space() == nil
 }
 
 func (s *stage) NewWork(t *task.Task) task.Work {

@@ -37,7 +37,6 @@ func TestFetchTakesMemoryUntilItsLastRecordIsAdded(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		s.send(like("cat"), like("dog"))
 		r := s.runAt(s.positionAt(0))
-		r.Size.Records()
 		r.combiner.Limit(1)
 		r.sub = s.Env.Kafka.LikesReader.Subscribe(s.Topics.Ingestion, 0, kgo.NewOffset().At(0))
 		defer r.sub.Close()
@@ -212,9 +211,9 @@ func TestDeadLettersAreBounded(t *testing.T) {
 			r.addDeadLetter(rec, errors.New("too long"))
 			s.Want("bytes of the value", len(r.dead[0].Value), kept)
 			s.Want("due", r.due(), true)
-			r.Size.Bytes = letterBytes(r.dead[0])
+			r.Size.Most = letterBytes(r.dead[0])
 			s.Want("full at the transaction's size", r.full(), true)
-			r.Size.Bytes++
+			r.Size.Most++
 			s.Want("full below it", r.full(), false)
 		}
 	})
@@ -307,7 +306,7 @@ func TestClocksAreComparedOnceAnInterval(t *testing.T) {
 		s.send(like("cat"))
 		s.send(like("cat"))
 		left := 0
-		for s.Env.Clock.WantsComparison(time.Now()) {
+		for s.Env.Clock.ClaimComparison(time.Now()) {
 			left++
 		}
 		s.Want("comparisons left", left, 2)

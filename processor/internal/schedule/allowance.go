@@ -12,10 +12,14 @@ type allowance struct {
 	at   time.Time // when left was computed
 }
 
-// refill returns how many running counts may be sent now or, if fewer than least, how long it takes until so many may.
-func (a *allowance) refill(now time.Time, budget, least int) (allowed int, wait time.Duration) {
+// refill adds the budget of the time that has passed.
+func (a *allowance) refill(now time.Time, budget int) {
 	a.left = min(a.left+now.Sub(a.at).Seconds()*float64(budget), float64(budget))
 	a.at = now
+}
+
+// atLeast returns how many running counts may be sent or, if fewer than least, how long it takes until so many may.
+func (a *allowance) atLeast(least, budget int) (allowed int, wait time.Duration) {
 	if a.left >= float64(least) {
 		return int(a.left), 0
 	}

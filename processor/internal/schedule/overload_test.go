@@ -68,10 +68,10 @@ func (s *sender) commit(b broker, kind Kind, records int) (committed bool) {
 	r.Took = min(r.Took, health.CommitTimeout)
 	s.now = s.now.Add(r.Took)
 	s.longest = max(s.longest, r.Took)
-	s.size.Done(records, r.Bytes, r.Took, failed)
 	if !failed {
 		s.schedule.Done(s.now, r)
 	}
+	s.size.Adapt(commit.Ended{Records: records, Bytes: r.Bytes, Took: r.Took, Failed: failed}, s.schedule.Overhead())
 	return !failed
 }
 
@@ -88,7 +88,7 @@ func (s *sender) send(b broker, w work) time.Duration {
 	for w.Running > 0 || w.Finals > 0 {
 		most := s.size.Records()
 		turn := s.schedule.Next(s.now, Facts{Running: w.Running > 0 || w.Trickle, Pane: w.Finals > 0, Behind: w.Behind,
-			Interval: 100 * ms, Most: most, Record: s.size.Record})
+			Interval: 100 * ms, Most: most, Record: s.size.Record()})
 		left := &w.Running
 		if turn.Kind == Chunk {
 			left = &w.Finals

@@ -80,6 +80,7 @@ type Schedule struct {
 	lastAt    time.Time // when it began
 	allowed   int       // how many records it may have
 	probing   bool      // whether it is a probe
+	unprobed  bool      // whether only [Facts.Most] limits it, so that no probes come
 	runningAt time.Time // when the last turn of running counts began
 	restEnds  time.Time
 	senders   senders
@@ -96,15 +97,20 @@ func (s *Schedule) Folded(now time.Time, from int, hadLikes bool) {
 
 // Next returns the next turn, and takes it as begun. The task may find that it has nothing to send, and ask again.
 func (s *Schedule) Next(now time.Time, f Facts) Turn {
+	if f.State == Counting && (f.Running || f.Resend) {
+		s.allowance.refill(now, s.budget(f))
+	}
 	t := s.choose(now, f)
 	if t.Kind == Nothing {
 		return t
 	}
 	s.last, s.lastAt = t.Kind, now
 	s.allowed = t.Records
+	s.unprobed = f.Behind || f.Crowded || t.Kind == Repair
 	size := s.sizeOf(t.Kind)
+	*size = s.startingSize(t.Kind)
 	size.most = f.Most * f.Record
-	s.probing = t.Records == 1 && size.overhead.probeDue
+	s.probing = t.Records == 1 && size.probes.due
 	if t.Kind == Running && !s.probing { // a probe does not use up the interval
 		s.runningAt = now
 	}
@@ -115,14 +121,16 @@ func (s *Schedule) Next(now time.Time, f Facts) Turn {
 func (s *Schedule) Done(now time.Time, r Result) {
 	s.allowance.spend(r.Running)
 	if size := s.sizeOf(s.last); s.probing || r.Bytes <= tinyTurn {
-		size.overhead.tinyTurn(r.Took)
+		size.probes.tinyTurn(r.Took)
 	} else {
+		// Without probes, the overhead shows only once the transactions have shrunk as far as they can.
+		size.probes.overhead.Observe(r.Took, s.unprobed && commit.Smallest(size.most))
 		full := size.done(r.Bytes, r.Took, now.Sub(s.lastAt)-r.Took)
 		// If all that waited fits the lowest limit, probes can change nothing, and would only delay the next turn.
 		// An import without running counts has only half of the allowed records, however many wait.
 		fitsAnyLimit := s.last != Import && r.Records < s.allowed && r.Bytes <= commit.LeastTransaction
 		if full && !fitsAnyLimit {
-			size.overhead.fullTurn(s.lastAt, now)
+			size.probes.fullTurn(s.lastAt, now)
 		}
 	}
 	s.restEnds = time.Time{}
@@ -130,6 +138,9 @@ func (s *Schedule) Done(now time.Time, r Result) {
 		s.restEnds = now.Add(r.Rest)
 	}
 }
+
+// Overhead returns the estimate of a transaction's fixed cost, for the kind of the last turn.
+func (s *Schedule) Overhead() time.Duration { return s.sizeOf(s.last).probes.overhead.Estimate() }
 
 // Capped reports whether a backlog lowers the budget. Running counts are old there, and delay its end.
 func (s *Schedule) Capped(behind bool) bool {
@@ -169,7 +180,7 @@ func (s *Schedule) resend(now time.Time, f Facts) Turn {
 	if f.Running {
 		reserve = max(reserve, 1) // even if that is the whole budget
 	}
-	allowed, untilAllowed := s.allowance.refill(now, budget, reserve+max(budget/4, 1))
+	allowed, untilAllowed := s.allowance.atLeast(reserve+max(budget/4, 1), budget)
 	if wait := max(s.restEnds.Sub(now), untilAllowed); wait > 0 {
 		return Turn{Wait: wait}
 	}
@@ -188,7 +199,7 @@ func (s *Schedule) running(now time.Time, f Facts) Turn {
 	if !f.Running {
 		return Turn{}
 	}
-	allowed, untilAllowed := s.allowance.refill(now, s.budget(f), 1)
+	allowed, untilAllowed := s.allowance.atLeast(1, s.budget(f))
 	wait := max(commit.NextBeat(s.runningAt, f.Interval).Sub(now), s.restEnds.Sub(now), untilAllowed)
 	if wait <= 0 && s.last != Chunk && s.last != Resend { // turns that fill this wait could end in each next one
 		wait = s.senders.wait(now, f.Interval)
@@ -203,26 +214,33 @@ func (s *Schedule) running(now time.Time, f Facts) Turn {
 // anyway, and large transactions catch up sooner. And if the number of transactions slows the brokers down, short
 // turns would raise that number.
 func (s *Schedule) room(kind Kind, f Facts) int {
-	size := s.sizeOf(kind)
+	size := s.startingSize(kind)
 	switch {
 	case f.Behind || f.Crowded:
 		return f.Most
-	case size.overhead.probeDue:
+	case size.probes.due:
 		return 1
 	}
 	return min(f.Most, max(size.limit()/f.Record, 1))
 }
 
-// sizeOf returns the limit for a kind of turn. Chunks begin with what running counts have found out by then,
-// so it must not be asked about a chunk that is not sent.
+// sizeOf returns the limit for a kind of turn.
 func (s *Schedule) sizeOf(kind Kind) *turnSize {
-	if kind == Running || kind == Resend {
+	if isRunning(kind) {
 		return &s.runningSize
 	}
-	if s.chunkSize.bytes == 0 && s.chunkSize.first == 0 && s.runningSize.bytes > 0 {
-		// The bound keeps the first chunk short if its partitions have a slower leader.
-		first := min(s.runningSize.limit(), smallTurn)
-		s.chunkSize = turnSize{overhead: s.runningSize.overhead, first: first, most: s.chunkSize.most}
-	}
 	return &s.chunkSize
+}
+
+func isRunning(kind Kind) bool { return kind == Running || kind == Resend }
+
+// startingSize returns the limit with which a turn begins. Until chunks have a limit of their own, they begin with what
+// running counts have found out.
+func (s *Schedule) startingSize(kind Kind) turnSize {
+	size := *s.sizeOf(kind)
+	if isRunning(kind) || size.bytes > 0 || size.first > 0 || s.runningSize.bytes == 0 {
+		return size
+	}
+	// The bound keeps the first chunk short if its partitions have a slower leader.
+	return turnSize{probes: s.runningSize.probes, first: min(s.runningSize.limit(), smallTurn)}
 }

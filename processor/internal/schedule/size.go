@@ -8,16 +8,16 @@ import (
 )
 
 // turnSize bounds the bytes of a turn. Running counts wait for the transaction under way, so that transaction must be
-// short even on a narrow link. A smaller one has the same [overhead], so that does not count.
+// short even on a narrow link. A smaller one has the same [commit.Overhead], so that does not count.
 //
 // On a link of 1 MB a second, a running count waits at most 0.2 s, and 2.2 s without turnSize. The last final count
 // comes 0.1 s later for it (TestBothKindsOfCountsComeInTime, under fake time).
 //
 // A small fixed size would starve the final counts if the broker is far away.
 type turnSize struct {
-	overhead overhead
-	first    int // replaces firstTurn, unless it is 0
-	most     int // what [Facts.Most] allowed the turn under way, in bytes
+	probes prober
+	first  int // replaces firstTurn, unless it is 0
+	most   int // what [Facts.Most] allowed the turn under way, in bytes
 
 	// The last full turn.
 	bytes     int
@@ -42,7 +42,7 @@ func (s *turnSize) limit() int {
 	}
 	// If the overhead is large, small transactions would hardly shorten the wait of running counts, and would slow the
 	// publication down. So the goal for a transaction's duration grows with it.
-	fixed := s.overhead.estimate
+	fixed := s.probes.overhead.Estimate()
 	goal := turnTime + fixed
 	// Running counts also wait for the task's own work. But that work may not shrink with the transaction, for example
 	// on a slow disk. So it counts for no more than the sending, and not at all if the transaction is small already.

@@ -36,7 +36,7 @@ type Task struct {
 	Progress   health.Progress
 	EndOffsets chan health.EndOffset // gets end offsets from the member, which drops them if the channel is full
 	report     func()                // updates the health of the stage
-	Size       commit.Size
+	Size       commit.Sizer
 	Lead       chan struct{} // closed when the task has to lead; until then, the task is a standby
 	Standby    Standby
 	Losses     Losses
@@ -67,7 +67,7 @@ func (e *Env) NewTask(s Stage, partition int32, report func()) *Task {
 	name := s.Describe().Name
 	t := &Task{
 		Env: e, stage: name, Partition: partition, Log: e.Log.With("stage", name, "partition", partition),
-		Size:       commit.Size{Most: e.MaxTransaction, TooMany: e.TooManyTransactions},
+		Size:       commit.Sizer{Size: commit.Size{Most: e.MaxTransaction, TooMany: e.TooManyTransactions}},
 		EndOffsets: make(chan health.EndOffset, 1), report: report, info: s.Describe(),
 		Lead: make(chan struct{}), Standby: Standby{EndOffsets: make(chan health.EndOffset, 1)},
 	}

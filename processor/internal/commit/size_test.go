@@ -12,7 +12,7 @@ import (
 // may fail, but each failure happens at a smaller size than the previous failure.
 func TestTransactionSizeFitsTheLink(t *testing.T) {
 	for _, rate := range []int{20 << 10, 100 << 10, 1 << 20, 10 << 20, 1 << 30} { // bytes a second
-		var s Size
+		var s Sizer
 		failedAt := 0
 		var took time.Duration
 		written := 0
@@ -34,8 +34,8 @@ func TestTransactionSizeFitsTheLink(t *testing.T) {
 		if took > slowTransaction {
 			t.Errorf("%d bytes/s: a transaction takes %v in the end", rate, took)
 		}
-		if s.Bytes < min(rate/8, MostTransaction) {
-			t.Errorf("%d bytes/s: the limit has settled at only %d bytes", rate, s.Bytes)
+		if s.Bytes() < min(rate/8, MostTransaction) {
+			t.Errorf("%d bytes/s: the limit has settled at only %d bytes", rate, s.Bytes())
 		}
 	}
 }
@@ -43,30 +43,30 @@ func TestTransactionSizeFitsTheLink(t *testing.T) {
 // After a link was slow for a while, the limit grows back. Small
 // transactions do not make the limit grow.
 func TestTransactionSizeGrowsBackWithNeed(t *testing.T) {
-	var s Size
+	var s Sizer
 	for range 20 {
 		n := s.Records()
 		s.Done(n, n*typicalRecord, health.CommitTimeout, true)
 	}
-	if s.Bytes != LeastTransaction {
-		t.Errorf("the limit is %d bytes after many failures, want %d", s.Bytes, LeastTransaction)
+	if s.Bytes() != LeastTransaction {
+		t.Errorf("the limit is %d bytes after many failures, want %d", s.Bytes(), LeastTransaction)
 	}
 	s.Done(10, 10*typicalRecord, time.Millisecond, false)
-	if s.Bytes != LeastTransaction {
-		t.Errorf("a small transaction raised the limit to %d bytes", s.Bytes)
+	if s.Bytes() != LeastTransaction {
+		t.Errorf("a small transaction raised the limit to %d bytes", s.Bytes())
 	}
 	for range 20 {
 		n := s.Records()
 		s.Done(n, n*typicalRecord, time.Millisecond, false)
 	}
-	if s.Bytes != MostTransaction {
-		t.Errorf("%d bytes after quick transactions, want %d", s.Bytes, MostTransaction)
+	if s.Bytes() != MostTransaction {
+		t.Errorf("%d bytes after quick transactions, want %d", s.Bytes(), MostTransaction)
 	}
 }
 
 // Even if the limit allows only a few records, a full transaction updates the average size of a record.
 func TestTransactionSizeLearnsFromFewRecords(t *testing.T) {
-	var s Size
+	var s Sizer
 	s.Done(99, 99*typicalRecord, health.CommitTimeout, false) // slow, as during the election of a partition's leader
 	if n := s.Records(); n >= 100 {
 		t.Fatalf("%d records are allowed, want fewer than 100 for this test", n)
@@ -75,8 +75,8 @@ func TestTransactionSizeLearnsFromFewRecords(t *testing.T) {
 		n := s.Records()
 		s.Done(n, n*typicalRecord/4, time.Millisecond, false)
 	}
-	if s.Bytes != MostTransaction {
-		t.Errorf("%d bytes after quick transactions, want %d", s.Bytes, MostTransaction)
+	if s.Bytes() != MostTransaction {
+		t.Errorf("%d bytes after quick transactions, want %d", s.Bytes(), MostTransaction)
 	}
 }
 
@@ -84,14 +84,14 @@ func TestTransactionSizeLearnsFromFewRecords(t *testing.T) {
 func TestTransactionSizeGrowsBackUnderLoad(t *testing.T) {
 	for overhead := 100 * time.Millisecond; overhead < 3500*time.Millisecond; overhead += 100 * time.Millisecond {
 		for paused := 10; paused <= 5000; paused *= 2 {
-			var s Size
+			var s Sizer
 			s.Done(paused, paused*typicalRecord, 9*time.Second, false)
 			for range 60 {
 				n := s.Records()
 				s.Done(n, n*typicalRecord, overhead, false)
 			}
-			if s.Bytes < firstTransaction/2 {
-				t.Fatalf("every transaction takes %v, whatever its size, but the limit is %d bytes", overhead, s.Bytes)
+			if s.Bytes() < firstTransaction/2 {
+				t.Fatalf("every transaction takes %v, whatever its size, but the limit is %d bytes", overhead, s.Bytes())
 			}
 		}
 	}
@@ -101,12 +101,12 @@ func TestTransactionSizeGrowsBackUnderLoad(t *testing.T) {
 func TestTransactionSizeDoesNotGrowIntoTimeouts(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for _, rate := range []float64{4e3, 20e3, 100e3, 1e6} {
-		s := Size{Bytes: LeastTransaction, Record: typicalRecord}
+		s := Sizer{Size: Size{bytes: LeastTransaction}}
 		for range 1000 {
 			n := s.Records()
 			took := time.Duration(float64(n*typicalRecord) / rate * (0.7 + 0.6*r.Float64()) * float64(time.Second))
 			if took > health.CommitTimeout*3/4 {
-				t.Fatalf("%v bytes/s: a transaction of %d bytes takes %v", rate, s.Bytes, took)
+				t.Fatalf("%v bytes/s: a transaction of %d bytes takes %v", rate, s.Bytes(), took)
 			}
 			s.Done(n, n*typicalRecord, took, false)
 		}
@@ -114,13 +114,13 @@ func TestTransactionSizeDoesNotGrowIntoTimeouts(t *testing.T) {
 }
 
 func TestACrowdDoesNotShrinkTransactions(t *testing.T) {
-	size := Size{TooMany: func() bool { return true }}
+	size := Sizer{Size: Size{TooMany: func() bool { return true }}}
 	before := size.Records()
-	size.Done(before, size.Bytes, 4*time.Second, false)
+	size.Done(before, size.Bytes(), 4*time.Second, false)
 	if size.Records() != before {
 		t.Errorf("a slow transaction has changed the limit from %d to %d records", before, size.Records())
 	}
-	size.Done(before, size.Bytes, 10*time.Second, true)
+	size.Done(before, size.Bytes(), 10*time.Second, true)
 	if size.Records() >= before {
 		t.Error("a failed transaction has not lowered the limit")
 	}
