@@ -18,6 +18,12 @@ const (
 	reasonBytes = 16 << 10
 )
 
+// deadLetters holds the letters that wait for the next transaction.
+type deadLetters struct {
+	letters []*kgo.Record
+	bytes   int
+}
+
 // addDeadLetter turns a record that is not a like into a dead letter. The letter contains the record's bytes unchanged,
 // and has headers for the reason and the origin. The timestamp of the record is kept in a header only: a broker may
 // refuse a letter whose own timestamp is too old or too new. A record that was compressed can be too large for any
@@ -63,8 +69,8 @@ func (r *partitionRun) addLetter(rec *kgo.Record, reason error, more []kgo.Recor
 		kgo.RecordHeader{Key: "dead.offset", Value: strconv.AppendInt(nil, rec.Offset, 10)},
 		kgo.RecordHeader{Key: "dead.timestamp", Value: strconv.AppendInt(nil, rec.Timestamp.UnixMilli(), 10)},
 	)
-	r.dead = append(r.dead, letter)
-	r.deadBytes += letterBytes(letter)
+	r.dead.letters = append(r.dead.letters, letter)
+	r.dead.bytes += letterBytes(letter)
 }
 
 // letterBytes estimates how much memory a record takes. The estimate exceeds the record's size in a batch, because

@@ -108,13 +108,13 @@ func keyAndCount(rec *kgo.Record) (h likes.Headers, err error) {
 // most window.MaxExpected records, and returns the offset after the last record that it has handled.
 func (r *partitionRun) expectKeys(records []*kgo.Record) int64 {
 	records = records[:min(len(records), window.MaxExpected)]
-	r.keys = r.keys[:0]
+	r.in.keys = r.in.keys[:0]
 	for _, rec := range records {
 		if h, err := keyAndCount(rec); err == nil && h.Key != nil {
-			r.keys = append(r.keys, window.RecordKey{Video: rec.Value, Key: h.Key})
+			r.in.keys = append(r.in.keys, window.RecordKey{Video: rec.Value, Key: h.Key})
 		}
 	}
-	r.combiner.ExpectKeys(r.keys)
+	r.combiner.ExpectKeys(r.in.keys)
 	return records[len(records)-1].Offset + 1
 }
 
@@ -124,8 +124,8 @@ func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 	if len(rec.Headers) == 0 {
 		return r.combiner.Add(rec.Offset, at, rec.Value)
 	}
-	if rec.Offset >= r.expected {
-		r.expected = r.expectKeys(r.remaining)
+	if rec.Offset >= r.in.expected {
+		r.in.expected = r.expectKeys(r.in.remaining)
 	}
 	h, err := keyAndCount(rec)
 	if err != nil {

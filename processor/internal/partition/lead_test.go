@@ -34,9 +34,9 @@ func TestOneLookAtTheClockAtATime(t *testing.T) {
 		reading.Go(func() { kafka.Run(ctx) })
 		r := &partitionRun{partitionTask: &partitionTask{Task: &task.Task{Env: &task.Env{Kafka: kafka}}}}
 		for range 2 {
-			r.looking.Go(func() { r.lookAtClock(ctx, &kgo.Record{Topic: "positions"}, time.Now(), time.Now()) })
+			r.chores.looking.Go(func() { r.lookAtClock(ctx, &kgo.Record{Topic: "positions"}, time.Now(), time.Now()) })
 		}
-		r.looking.Wait()
+		r.chores.looking.Wait()
 		stop()
 		reading.Wait()
 	})

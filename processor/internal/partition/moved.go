@@ -79,7 +79,7 @@ func (r *partitionRun) move(ctx context.Context, from, to int64, epoch int32) {
 	r.Metrics.Truncated.Add(float64(from - to))
 	r.lose(ctx, offsetmeta.Truncated, to, from)
 	r.combiner.Move(r.TopicID(topic), to, epoch)
-	r.caughtUpAt = health.EndOffset{} // the field held the partition's end offset from before the loss
+	r.in.caughtUpAt = health.EndOffset{} // the field held the partition's end offset from before the loss
 }
 
 // continueInNewTopic moves a position to an ingestion topic that was created after the position

@@ -28,7 +28,7 @@ func (r *partitionRun) mustLevel() bool {
 		return true
 	case r.Yields.Load(): // a successor of an earlier release would have to search for the ends of the chains
 		return true
-	case len(r.dead) > 0: // a rebuild begins at the earliest end, and would write these letters again
+	case len(r.dead.letters) > 0: // a rebuild begins at the earliest end, and would write these letters again
 		return true
 	}
 	return r.batchLost()
@@ -36,7 +36,7 @@ func (r *partitionRun) mustLevel() bool {
 
 // endsSinceCommit returns the newest end offsets, or nil unless they were listed after the last transaction.
 func (r *partitionRun) endsSinceCommit() kadm.ListedOffsets {
-	if l := r.Kafka.LastSnapshot.Load(); l != nil && l.Time.After(r.txnEnded) {
+	if l := r.Kafka.LastSnapshot.Load(); l != nil && l.Time.After(r.written.at) {
 		return l.Ends
 	}
 	return nil
@@ -48,7 +48,7 @@ func (r *partitionRun) batchLost() bool {
 	if ends == nil {
 		return false
 	}
-	for p, last := range r.lastBatch {
+	for p, last := range r.written.lastBatch {
 		if end, ok := health.OffsetOf(ends, r.Topics.Repartition, p); ok && end <= last {
 			return true
 		}
@@ -60,22 +60,22 @@ func (r *partitionRun) batchLost() bool {
 // since, or that Kafka has lost its batches. Only another commit would bring either to light. A marker that is still on
 // its way looks like such a sign, so this must not decide about leveling: busy brokers would get ever more to do.
 func (r *partitionRun) lastCommitStands() bool {
-	if r.position == nil || r.batchLost() {
+	if r.written.position == nil || r.batchLost() {
 		return false
 	}
 	end, ok := health.OffsetOf(r.endsSinceCommit(), r.Topics.Positions, r.Partition)
-	return !ok || end == r.positionsEnd
+	return !ok || end == r.written.positionsEnd
 }
 
 // locate notes where the records of a committed transaction lie.
 func (r *partitionRun) locate() {
-	for p, written := range r.batches {
-		r.lastBatch[p], _ = written.Last()
+	for p, written := range r.written.batches {
+		r.written.lastBatch[p], _ = written.Last()
 	}
-	r.producer.Locate(r.position)
-	r.positionsEnd = r.position.Offset + 2 // the last record, and its transaction's marker
+	r.producer.Locate(r.written.position)
+	r.written.positionsEnd = r.written.position.Offset + 2 // the last record, and its transaction's marker
 	if r.combiner.Lags() != nil {
-		r.position.Offset-- // the lags follow it
+		r.written.position.Offset-- // the lags follow it
 	}
 }
 
@@ -97,7 +97,7 @@ func (r *partitionRun) holdsUpSuccessor() bool { return r.Yields.Load() && r.com
 // reportLeveled lets the successor come once the task yields and has committed level chains. They stay level, because
 // a task that yields writes to all partitions.
 func (r *partitionRun) reportLeveled() {
-	if !r.Yields.Load() || r.txnDone != nil || r.combiner.Lags() != nil {
+	if !r.Yields.Load() || r.txn.done != nil || r.combiner.Lags() != nil {
 		return
 	}
 	select {

@@ -19,7 +19,6 @@ import (
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 
@@ -120,10 +119,9 @@ func (t *partitionTask) attempt(ctx context.Context) error {
 	r := &partitionRun{
 		partitionTask: t,
 		producer:      producer,
-		clockAt:       time.Now(), // findPosition has compared the clocks
+		chores:        chores{clockAt: time.Now()}, // findPosition has compared the clocks
 		traced:        task.TracedLikes{Tracer: t.Tracer},
-		batches:       make(map[int32]*transaction.Partition),
-		lastBatch:     make(map[int32]int64),
+		written:       newWritten(),
 		combiner: window.NewCombiner(window.CombinerConfig{
 			IngestionPartition: int(t.Partition), RepartitionPartitions: t.RepartitionPartitions,
 			Grace: t.Grace,
@@ -133,7 +131,7 @@ func (t *partitionTask) attempt(ctx context.Context) error {
 		}, begin.pos),
 	}
 	ctx, stop := context.WithCancel(ctx)
-	defer r.looking.Wait()
+	defer r.chores.looking.Wait()
 	defer stop()
 	r.combiner.Limit(t.Size.Records())
 	if err := r.findKeys(ctx); err != nil {

@@ -38,16 +38,16 @@ func TestFetchTakesMemoryUntilItsLastRecordIsAdded(t *testing.T) {
 		s.send(like("cat"), like("dog"))
 		r := s.runAt(s.positionAt(0))
 		r.combiner.Limit(1)
-		r.sub = s.Env.Kafka.LikesReader.Subscribe(s.Topics.Ingestion, 0, kgo.NewOffset().At(0))
-		defer r.sub.Close()
-		<-r.sub.Ready
+		r.in.sub = s.Env.Kafka.LikesReader.Subscribe(s.Topics.Ingestion, 0, kgo.NewOffset().At(0))
+		defer r.in.sub.Close()
+		<-r.in.sub.Ready
 		s.Must(r.fetch())
 		s.Want("records added", r.combiner.Next(), 1)
 		s.Want("the other record takes memory", s.Env.Kafka.Held() > 0, true)
 		r.combiner.Flush(1)
 		s.Must(r.fetch())
 		s.Want("records added", r.combiner.Next(), 2)
-		s.Want("signals to take the next fetch", len(r.sub.Ready), 1)
+		s.Want("signals to take the next fetch", len(r.in.sub.Ready), 1)
 		s.WantReleased()
 	})
 }
@@ -72,11 +72,11 @@ func TestCommitsFollowTheBeat(t *testing.T) {
 func TestBacklogHasLongerIntervals(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		r := s.runAt(s.positionAt(0))
-		s.Want("without a watermark", r.interval(), s.task.stage.CommitInterval)
+		s.Want("without a watermark", r.pace().Interval, s.task.stage.CommitInterval)
 		r.combiner.AdvanceWatermark(time.Now().Add(-time.Hour).UnixMilli())
-		s.Want("an hour behind", r.interval(), backlogInterval)
+		s.Want("an hour behind", r.pace().Interval, time.Second)
 		r.combiner.AdvanceWatermark(time.Now().UnixMilli())
-		s.Want("up to date", r.interval(), s.task.stage.CommitInterval)
+		s.Want("up to date", r.pace().Interval, s.task.stage.CommitInterval)
 	})
 }
 
@@ -209,9 +209,9 @@ func TestDeadLettersAreBounded(t *testing.T) {
 			r := s.runAt(s.positionAt(0))
 			r.producer = &commit.Producer{MaxBatch: func(string) int32 { return limit }}
 			r.addDeadLetter(rec, errors.New("too long"))
-			s.Want("bytes of the value", len(r.dead[0].Value), kept)
+			s.Want("bytes of the value", len(r.dead.letters[0].Value), kept)
 			s.Want("due", r.due(), true)
-			r.Size.Most = letterBytes(r.dead[0])
+			r.Size.Most = letterBytes(r.dead.letters[0])
 			s.Want("full at the transaction's size", r.full(), true)
 			r.Size.Most++
 			s.Want("full below it", r.full(), false)

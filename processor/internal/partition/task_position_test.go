@@ -52,13 +52,13 @@ func TestPositionOutOfRange(t *testing.T) {
 func TestOnlyALossBeforeThePositionMovesIt(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		r := s.runAt(s.positionAt(5))
-		r.caughtUpAt = health.EndOffset{Time: time.Now(), Offset: 9}
+		r.in.caughtUpAt = health.EndOffset{Time: time.Now(), Offset: 9}
 		r.truncated(s.Context(), &kgo.ErrDataLoss{ConsumedTo: 7, ResetTo: 3})
 		r.truncated(s.Context(), &kgo.ErrDataLoss{ConsumedTo: 5, ResetTo: 5})
 		s.Want("losses", len(r.Losses.All()), 0)
 		r.truncated(s.Context(), &kgo.ErrDataLoss{ConsumedTo: 5, ResetTo: 3})
 		s.Want("offset", r.combiner.Next(), 3)
-		s.Want("the end offset that the watermark waits for", r.caughtUpAt, health.EndOffset{})
+		s.Want("the end offset that the watermark waits for", r.in.caughtUpAt, health.EndOffset{})
 	})
 }
 
