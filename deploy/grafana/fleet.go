@@ -65,22 +65,27 @@ var fleet = dashboard{
 				lines: []line{{name: "{{topic}}", query: `min by (topic) (likes_gateway_expiry_timestamp_seconds) - time()`}}},
 		}},
 		{heading: "Likes", height: 7, panels: []panel{
-			{title: "Likes per second", width: 6, unit: "short",
+			{title: "Likes per second", width: 5, unit: "short",
 				text: "Likes that the API sent to Kafka, and likes that processors summed. The two lines should coincide. Likes that other programs write into the topic appear only in the line 'summed'. A record with a `count` header counts as one like here.",
 				lines: []line{
 					{name: "accepted", color: "blue",
 						query: `sum(rate(likes_kafka_produce_records_total{topic=~".*video_clicks_ingestion"}[$__rate_interval]))`},
 					{name: "summed", color: "orange", query: `sum(rate(likes_read_total[$__rate_interval]))`}}},
-			{title: "Backlog", width: 6, unit: "short",
+			{title: "Backlog", width: 5, unit: "short",
 				text: "Records that each stage still has to read. The orange line shows the records that are hidden by an open transaction. If a transaction stays open for minutes, `counter transactions` shows its producer, and `--abort` ends it.",
 				lines: []line{
 					{name: "likes to sum", color: "blue", query: `sum(likes_lag_records{stage="partition"})`},
 					{name: "sums to count", color: "purple", query: `sum(likes_lag_records{stage="count"})`},
 					{name: "behind a transaction", color: "orange", query: `sum(likes_unstable_records)`}}},
-			{title: "Wait of running counts", width: 6, unit: "s", alarm: 5,
+			{title: "Commit interval", width: 5, unit: "s",
+				text: "The longest interval at which tasks commit, by its reason. 'short' and 'configured' are normal. " +
+					"'heavy' means many running counts, 'crowded' that transactions wait for each other, " +
+					"and 'backlog' that a task is over a minute behind. If 'crowded' lasts, give the brokers more CPU.",
+				lines: []line{{name: "{{reason}}", query: `max by (reason) (likes_commit_interval_seconds)`}}},
+			{title: "Wait of running counts", width: 4, unit: "s", alarm: 5,
 				text:  "How long the oldest running counts of each processor have waited for their turn. Less than a second is normal. If it grows, pages show old totals: raise `COUNTER_LIVE_BUDGET`.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_running_wait_seconds)`}}},
-			{title: "Delay of final counts", width: 6, unit: "s", alarm: 60,
+			{title: "Delay of final counts", width: 5, unit: "s", alarm: 60,
 				text: "The time from the end of a window until its counts are final. Ten seconds or less are normal. `counter status --watch` shows whether a backlog is being counted. If there is no backlog, Kafka is slow or is throttling the processors.",
 				lines: []line{
 					{name: "mean", color: "blue", query: `sum(rate(likes_final_count_delay_seconds_sum[5m])) / sum(rate(likes_final_count_delay_seconds_count[5m]))`},

@@ -2,16 +2,19 @@ package commit_test
 
 import (
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/internal/pipelinetest"
+	"distributed-counter/processor/pipeline"
 )
 
 // stream sends a like to each of three partitions in turn, one every millisecond, for the given time.
@@ -22,16 +25,39 @@ func stream(t *testing.T, cl *kgo.Client, topic string, d time.Duration) {
 	}
 }
 
+// wantPace checks that the metric shows one interval, in seconds, and one reason for each of the six tasks.
+func wantPace(t *testing.T, cfg pipeline.Config, reason string, interval float64) {
+	t.Helper()
+	families, err := cfg.Metrics.(prometheus.Gatherer).Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, family := range families {
+		for _, m := range family.Metric {
+			for _, label := range m.Label {
+				if family.GetName() == "likes_commit_interval_seconds" && label.GetName() == "reason" {
+					got = append(got, fmt.Sprint(label.GetValue(), " ", m.GetGauge().GetValue()))
+				}
+			}
+		}
+	}
+	if want := slices.Repeat([]string{fmt.Sprint(reason, " ", interval)}, 6); !slices.Equal(got, want) {
+		t.Errorf("the metric shows %q, want %q", got, want)
+	}
+}
+
 // Tasks commit at the short interval only while their transactions are quick.
 func TestIntervalFollowsTheLoad(t *testing.T) {
 	race.SkipShort(t)
 	for name, tt := range map[string]struct {
 		short, transaction time.Duration
 		want               float64 // transactions per second, in each of the six tasks
+		reason             string
 	}{
-		"transactions are quick":    {50 * time.Millisecond, 10 * time.Millisecond, 20},
-		"transactions are slow":     {50 * time.Millisecond, 30 * time.Millisecond, 10},
-		"the short interval is off": {0, 10 * time.Millisecond, 10},
+		"transactions are quick":    {50 * time.Millisecond, 10 * time.Millisecond, 20, "short"},
+		"transactions are slow":     {50 * time.Millisecond, 30 * time.Millisecond, 10, "configured"},
+		"the short interval is off": {0, 10 * time.Millisecond, 10, "configured"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -48,6 +74,7 @@ func TestIntervalFollowsTheLoad(t *testing.T) {
 				if got < tt.want-1 || got > tt.want+1 {
 					t.Errorf("each task committed %.1f times a second, want %v", got, tt.want)
 				}
+				wantPace(t, cfg, tt.reason, 1/tt.want)
 			})
 		})
 	}
@@ -57,13 +84,14 @@ func TestIntervalFollowsTheLoad(t *testing.T) {
 func TestAHeavyLoadEndsTheDefaultShortInterval(t *testing.T) {
 	race.SkipSlow(t)
 	for name, tt := range map[string]struct {
-		short time.Duration
-		rate  int
-		want  float64 // transactions per second, in each of the six tasks
+		short  time.Duration
+		rate   int
+		want   float64 // transactions per second, in each of the six tasks
+		reason string
 	}{
-		"an ordinary load":  {50 * time.Millisecond, 20_000, 20},
-		"a heavy load":      {50 * time.Millisecond, 54_000, 10},
-		"a chosen interval": {40 * time.Millisecond, 54_000, 25},
+		"an ordinary load":  {50 * time.Millisecond, 20_000, 20, "short"},
+		"a heavy load":      {50 * time.Millisecond, 54_000, 10, "heavy"},
+		"a chosen interval": {40 * time.Millisecond, 54_000, 25, "short"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -90,6 +118,7 @@ func TestAHeavyLoadEndsTheDefaultShortInterval(t *testing.T) {
 				if got := (second() - before) / 6; got < tt.want-1 || got > tt.want+3 {
 					t.Errorf("each task committed %.1f times a second, want %v", got, tt.want)
 				}
+				wantPace(t, cfg, tt.reason, 1/tt.want)
 			})
 		})
 	}

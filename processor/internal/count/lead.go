@@ -99,6 +99,7 @@ func (c *countRun) lead(ctx context.Context) error {
 				c.in.batches.Expect(time.Time{})
 			}
 			c.reportProgress(end)
+			c.task.Progress.NotePace(c.pace())
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"distributed-counter/internal/suspect"
 	"distributed-counter/processor/group"
+	"distributed-counter/processor/internal/pace"
 )
 
 // Metrics counts what a processor does. No label contains a video id.
@@ -111,7 +112,9 @@ func (m *Metrics) SetHeldUp(stage string, held map[string]int) {
 
 // TaskMetrics are gauges with a value for each task. The values are set once a second, so that they keep rising while a
 // task stands still. A task's values are deleted when its partition is assigned to another processor.
-type TaskMetrics struct{ lag, unstable, restoring, estimate, age, standby, keys, waited *prometheus.GaugeVec }
+type TaskMetrics struct {
+	lag, unstable, restoring, estimate, age, standby, keys, waited, interval *prometheus.GaugeVec
+}
 
 func newTaskMetrics() TaskMetrics {
 	gauge := func(name, help string) *prometheus.GaugeVec {
@@ -131,6 +134,10 @@ func newTaskMetrics() TaskMetrics {
 				"Only partitions that forget them early, for lack of memory, have a value."),
 		waited: gauge("running_wait_seconds",
 			"How long the oldest running counts of a task have waited for their turn. It is 0 except for stage=count."),
+		interval: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "commit_interval_seconds",
+			Help: "The interval at which a task commits while likes come. " +
+				"The reason is short, configured, heavy, crowded or backlog; only the present one has a value."},
+			[]string{"stage", "partition", "reason"}),
 		standby: gauge("standby_lag_records",
 			"Records that a standby task still has to read from the changelog (stage=count) "+
 				"or from the topic of positions (stage=partition). "+
@@ -139,13 +146,13 @@ func newTaskMetrics() TaskMetrics {
 }
 
 func (m *TaskMetrics) all() []*prometheus.GaugeVec {
-	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys, m.waited}
+	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys, m.waited, m.interval}
 }
 
 // Forget deletes the gauges of a task.
 func (m *TaskMetrics) Forget(stage string, partition int32) {
 	for _, g := range m.all() {
-		g.DeleteLabelValues(stage, fmt.Sprint(partition))
+		g.DeletePartialMatch(prometheus.Labels{"stage": stage, "partition": fmt.Sprint(partition)})
 	}
 }
 
@@ -175,10 +182,21 @@ func (m *TaskMetrics) Observe(stage, topic string, partition int32, progress *Pr
 		m.keys.DeleteLabelValues(stage, p)
 	}
 	m.waited.WithLabelValues(stage, p).Set(progress.Waited().Seconds())
+	m.setPace(stage, p, progress.Pace())
 	records, rest := progress.remaining()
 	m.restoring.WithLabelValues(stage, p).Set(float64(records))
 	m.estimate.WithLabelValues(stage, p).Set(rest.Seconds())
 	if age, ok := progress.watermarkAge(); ok {
 		m.age.WithLabelValues(stage, p).Set(age.Seconds())
+	}
+}
+
+func (m *TaskMetrics) setPace(stage, partition string, present pace.Pace) {
+	for _, reason := range pace.Reasons {
+		if reason == present.Reason {
+			m.interval.WithLabelValues(stage, partition, string(reason)).Set(present.Interval.Seconds())
+		} else {
+			m.interval.DeleteLabelValues(stage, partition, string(reason))
+		}
 	}
 }

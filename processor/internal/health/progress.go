@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/state"
 )
 
@@ -56,6 +57,8 @@ type Progress struct {
 	restoredAt time.Time // when this attempt finished restoring; zero until it has finished
 	worked     bool      // whether any attempt has finished restoring
 	restoring  restoring
+
+	pace pace.Pace // zero until the task has reported one
 
 	keyWindow time.Duration // for how long PARTITION remembers idempotency keys
 	keysShort bool          // whether that is less than configured
@@ -143,6 +146,20 @@ func (d *Progress) NoteWaiting(since time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.waiting = since
+}
+
+// NotePace notes the commit interval that the task uses.
+func (d *Progress) NotePace(p pace.Pace) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.pace = p
+}
+
+// Pace returns what [Progress.NotePace] has noted last.
+func (d *Progress) Pace() pace.Pace {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.pace
 }
 
 // Waited returns how long the oldest running counts have waited for their turn.

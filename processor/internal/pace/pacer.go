@@ -28,6 +28,9 @@ const (
 	Backlog Reason = "backlog"
 )
 
+// Reasons lists all reasons.
+var Reasons = []Reason{Short, Configured, Heavy, Crowded, Backlog}
+
 // Pace is an interval between two commits of a task, with its reason.
 type Pace struct {
 	Interval time.Duration

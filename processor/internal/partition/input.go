@@ -126,6 +126,7 @@ func (r *partitionRun) learnEnd(end health.EndOffset) {
 		r.Progress.DoneUpTo(r.in.caughtUpTo, nil)
 		r.Progress.Reached(r.Clock.ToOurs(time.UnixMilli(r.combiner.Position().Watermark)))
 	}
+	r.Progress.NotePace(r.pace())
 	if at := r.in.caughtUpAt.Time; !at.IsZero() && len(r.in.remaining) == 0 {
 		r.in.sub.Expect(at)
 	}
