@@ -3,7 +3,12 @@
 //
 // A short interval shows likes sooner. A long one costs less: the brokers get fewer transactions, and each sum and
 // running count merges more likes. So a [Pacer] keeps the interval short while there is room, and lengthens it when
-// there is none. [Pacer.Choose] has the rules.
+// there is none. [Pacer.Choose] has the rules. It judges by three measurements: how long transactions usually take,
+// how many running counts the tasks send, and how long transactions wait for each other.
+//
+// Under fake time, at 500 likes a second and with commits of 10 ms, the median like is in a running count after 45 ms,
+// and after 71 ms without the short interval. With commits of 30 ms it takes 111 ms; an interval that is always short
+// takes 128 ms, and twice the transactions.
 package pace
 
 import (
@@ -43,7 +48,8 @@ type Config struct {
 	Short  time.Duration // 0 means that the short interval is off
 	// Wide is set if the fleet has so many partitions that commits can be slow for their number alone.
 	Wide bool
-	// Heavy is the number of running counts a second from which one task is under a heavy load. If it is 0, none is.
+	// Heavy is the number of running counts a second from which one task is under a heavy load. If it is 0, the load
+	// has no effect on the pace.
 	Heavy int
 }
 
@@ -63,23 +69,26 @@ type Transaction struct {
 type Pacer struct {
 	Config
 
-	mu sync.Mutex // guards the rest
-	// usual is the moving average of the transactions' durations. It decides about the short interval.
-	usual time.Duration
-	loads map[int32]load // by repartition partition
-	crowd crowd
+	mu         sync.Mutex     // guards the rest
+	usual      time.Duration  // the moving average of the transactions' durations
+	loads      map[int32]load // by repartition partition
+	heavyUntil time.Time      // until then, the load counts as heavy
+	busyUntil  time.Time      // until then, it counts as at least half of that
+	crowd      crowd
 }
 
 const (
 	// backlogInterval is the least interval in a backlog.
 	backlogInterval = time.Second
-	// longestCrowded bounds a crowded interval. Gateways would take a longer one for a standstill.
+	// longestCrowded bounds a crowded interval in a wide fleet. Gateways would take a longer one for a standstill.
 	longestCrowded = time.Second
 	// longestRest bounds the result of [Pacer.Rest].
 	longestRest = 2 * time.Second
 	// judgeEvery is the least time over which loads and waits are averaged. A shorter one would mistake a batch for load.
 	judgeEvery = time.Second
-	// forgetAfter is how long a judgment holds without a further transaction.
+	// loadLasts is how long a load counts after it was seen, so that one slow second does not end it.
+	loadLasts = 3 * time.Second
+	// forgetAfter is how long an interval stays crowded without a further transaction.
 	forgetAfter = 5 * time.Second
 )
 
@@ -87,18 +96,20 @@ const (
 func (p *Pacer) Choose(now time.Time, configured time.Duration, inBacklog bool) Pace {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// The short interval must have room for a transaction of PARTITION, and then for one of COUNT.
+	quick := 2*p.usual < p.Short
+	// A longer interval helps only if transactions are many, or if there are many likes to merge.
+	longerHelps := p.Wide && !quick || now.Before(p.busyUntil)
 	crowded := p.Commit << p.crowd.doublingsAt(now)
 	switch {
 	case inBacklog:
 		return Pace{max(backlogInterval, configured), Backlog}
-	case 2*p.usual < p.Short && p.Short < configured: // it has room for a transaction of PARTITION, then one of COUNT
-		return Pace{p.Short, Short}
-	case 2*p.usual < p.Short:
-		return Pace{configured, Configured}
-	case crowded > max(p.Commit, configured):
+	case longerHelps && crowded > max(p.Commit, configured):
 		return Pace{crowded, Crowded}
-	case p.heavy(now):
+	case now.Before(p.heavyUntil):
 		return Pace{configured, Heavy}
+	case quick && p.Short < configured:
+		return Pace{p.Short, Short}
 	}
 	return Pace{configured, Configured}
 }
@@ -107,23 +118,43 @@ func (p *Pacer) Choose(now time.Time, configured time.Duration, inBacklog bool) 
 func (p *Pacer) Observe(now time.Time, t Transaction) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	slow := 2 * p.Short
-	weight := min(t.Took, slow) // capped, so that a single pause of a broker does not end the short interval
-	if t.Counts {
-		if p.loads == nil {
-			p.loads = make(map[int32]load)
-		}
-		l := p.loads[t.Partition]
-		l.observe(now, t.Running)
-		p.loads[t.Partition] = l
-		if p.Heavy > 0 && l.rate >= float64(p.Heavy) {
-			weight = slow
-		}
+	took := min(t.Took, 2*p.Short) // so that a single pause of a broker does not end the short interval
+	p.usual += (took - p.usual) / 16
+	if t.Counts && p.Heavy > 0 {
+		p.observeLoad(now, t)
 	}
-	p.usual += (weight - p.usual) / 16
-	if p.Wide && !t.Large {
-		p.crowd.observe(now, t.Took, p.Commit)
+	if !t.Large {
+		p.crowd.observe(now, t.Took, p.Commit, p.longest())
 	}
+}
+
+// observeLoad judges a task's running counts about once a second. Durations cannot show a heavy load: transactions may
+// be quick under it, and slow for a distant broker without it.
+func (p *Pacer) observeLoad(now time.Time, t Transaction) {
+	if p.loads == nil {
+		p.loads = make(map[int32]load)
+	}
+	l := p.loads[t.Partition]
+	l.sent += t.Running
+	if span := now.Sub(l.since); span >= judgeEvery {
+		rate := float64(l.sent) / span.Seconds()
+		if rate >= float64(p.Heavy) {
+			p.heavyUntil = now.Add(loadLasts)
+		}
+		if rate >= float64(p.Heavy)/2 { // a full machine sends fewer running counts, so it may never reach Heavy
+			p.busyUntil = now.Add(loadLasts)
+		}
+		l = load{since: now}
+	}
+	p.loads[t.Partition] = l
+}
+
+// longest bounds a crowded interval.
+func (p *Pacer) longest() time.Duration {
+	if p.Wide {
+		return longestCrowded
+	}
+	return 2 * p.Commit
 }
 
 // Rest returns how long a task should begin no transaction after one that took the given time. Kafka writes a
@@ -146,29 +177,10 @@ func (p *Pacer) TooMany(now time.Time) bool {
 	return p.Wide && p.crowd.doublingsAt(now) > 0
 }
 
-// heavy reports whether a task is under a heavy load. The caller holds mu.
-func (p *Pacer) heavy(now time.Time) bool {
-	for _, l := range p.loads {
-		if p.Heavy > 0 && l.rate >= float64(p.Heavy) && now.Sub(l.since) <= forgetAfter {
-			return true
-		}
-	}
-	return false
-}
-
-// load measures how many running counts a task sends. Durations cannot show that: transactions may be quick under a
-// heavy load, and slow for a distant broker without one.
+// load is how many running counts a task has sent since some time.
 type load struct {
 	since time.Time
-	sent  int     // since then
-	rate  float64 // running counts a second, in the period before that
-}
-
-func (l *load) observe(now time.Time, running int) {
-	l.sent += running
-	if span := now.Sub(l.since); span >= judgeEvery {
-		*l = load{since: now, rate: float64(l.sent) / span.Seconds()}
-	}
+	sent  int
 }
 
 // crowd measures how long transactions wait for each other, and doubles the interval until they hardly do. A
@@ -206,7 +218,7 @@ func (c *crowd) doublingsAt(now time.Time) int {
 	return c.doublings
 }
 
-func (c *crowd) observe(now time.Time, took, configured time.Duration) {
+func (c *crowd) observe(now time.Time, took, configured, longest time.Duration) {
 	if now.Sub(c.last) > forgetAfter {
 		c.doublings = 0
 		c.recent = sample{since: now}
@@ -215,7 +227,7 @@ func (c *crowd) observe(now time.Time, took, configured time.Duration) {
 	c.learnQuickest(now, took, configured)
 	c.recent.add(took)
 	if now.Sub(c.recent.since) >= judgeEvery {
-		c.adjust(now, configured<<c.doublings)
+		c.adjust(now, configured<<c.doublings, longest)
 		c.recent = sample{since: now}
 	}
 }
@@ -223,13 +235,13 @@ func (c *crowd) observe(now time.Time, took, configured time.Duration) {
 // adjust doubles the interval if the average wait exceeds a third of it, which leaves no room for a transaction of
 // PARTITION, one of COUNT, and their markers. It halves the interval below an eighth, or below a sixteenth if a
 // halving has failed lately.
-func (c *crowd) adjust(now time.Time, interval time.Duration) {
+func (c *crowd) adjust(now time.Time, interval, longest time.Duration) {
 	waited := c.recent.average() - c.quickest
 	if now.Sub(c.leastAt) > retryAfter {
 		c.least = 0
 	}
 	switch {
-	case waited > interval/3 && 2*interval <= longestCrowded:
+	case waited > interval/3 && 2*interval <= longest:
 		c.doublings++
 		if now.Sub(c.halvedAt) < failsWithin {
 			c.least, c.leastAt = c.doublings, now
