@@ -163,6 +163,18 @@ test_an_old_patch_release_of_go_is_replaced() {
   want "a newer Go" "$(go_for_make)" "go1.26.99 "
 }
 
+test_a_go_that_is_too_new_is_replaced() {
+  local patched too_new
+  patched=go$(sed -n 's/^go_patched=\([^ ]*\).*/\1/p' scripts/build/deps.sh)
+  too_new=$(sed -n 's/^go_too_new=\([^ ]*\).*/\1/p' scripts/build/deps.sh)
+  want "the first Go that the library refuses" \
+    "$(grep -h '^//go:build' "$(go list -f '{{.Dir}}' github.com/cockroachdb/swiss)"/runtime_*.go)" "*!go$too_new)*"
+  machine too-new
+  fake_go "${too_new}rc1"
+  want "a chosen Go" "$(go_for_make GOTOOLCHAIN=local)" "warning: *GOTOOLCHAIN=$patched go${too_new}rc1 "
+  want "an installed Go" "$(go_for_make)" "fetching $patched "
+}
+
 test_an_outdated_patch_release_fails_the_night() {
   machine outdated
   rm -f "$dir/bin/go"

@@ -25,20 +25,25 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
 go_patched=1.26.12 # the newest patch release of that version
+go_too_new=1.28    # github.com/cockroachdb/swiss, which Pebble needs, refuses to compile with this Go and later ones
 packages="g++ librocksdb-dev"
 stamp=dist/.store
 other_version_remedy="install one of those, and name its folders in CGO_CFLAGS and CGO_LDFLAGS"
 # shellcheck disable=SC2016 # the user's shell runs brew
 homebrew_remedy='brew install rocksdb && export STORE=rocksdb CGO_CFLAGS="-O2 -I$(brew --prefix)/include" CGO_LDFLAGS="-L$(brew --prefix)/lib"'
 
-# patch_go fetches Go $go_patched if the installed one is older, because the programs contain its standard library. It
-# links to it as dist/.go, which make puts first in PATH. A toolchain line in go.mod would stop every offline build.
+# go_fits VERSION reports whether that Go is recent enough, and can compile all programs.
+go_fits() { at_least "$1" $go_patched && ! at_least "$1" $go_too_new; }
+
+# patch_go fetches Go $go_patched if the installed one is older, because the programs contain its standard library, or
+# if the installed one is too new. It links to it as dist/.go, which make puts first in PATH. A toolchain line in go.mod
+# would stop every offline build.
 patch_go() {
   local link=$PWD/dist/.go failed=dist/.go-unfetched installed root others
   others=$(tr : '\n' <<<"$PATH" | grep -v '/dist/[.]go$' | tr '\n' :)
   installed=$(cd / && PATH=${others%:} go env GOVERSION GOTOOLCHAIN 2>/dev/null | tr '\n' ' ') || return 0
   # Whoever sets GOTOOLCHAIN or GOROOT has chosen a Go.
-  if [[ ! $installed =~ ^go([0-9.]+).*\ (local\+)?auto\ $ || -n ${GOROOT:-} ]] || at_least "${BASH_REMATCH[1]}" $go_patched; then
+  if [[ ! $installed =~ ^go([0-9.]+).*\ (local\+)?auto\ $ || -n ${GOROOT:-} ]] || go_fits "${BASH_REMATCH[1]}"; then
     [ ! -L "$link" ] || rm "$link"
     return 0
   fi
@@ -61,6 +66,8 @@ need_go() {
   command -v go >/dev/null || die "Go is missing: install Go $go_needed or newer, $where"
   patch_go
   found=$(cd / && go version | sed -n 's/^go version go\([0-9]*\.[0-9]*\).*/\1/p')
+  ! at_least "${found:-0.0}" $go_too_new ||
+    say "warning: Go $found is too new for a library of the gateway and standalone; if the build fails, set GOTOOLCHAIN=go$go_patched" >&2
   at_least "${found:-0.0}" "$go_needed" && return
   case $(cd / && go env GOTOOLCHAIN) in
     auto | *+auto) go version >/dev/null && return ;;
