@@ -54,11 +54,22 @@ func write(w writer, s kv.Scanner) (rows int, err error) {
 	return rows, cmp.Or(text.Close(), buffered.Flush())
 }
 
+// setAside saves a history that the gateway gives up unasked, and tells the operator how to bring it back.
 func (f *Folder) setAside(s Store) error {
 	path, err := f.saveCopy(s)
 	if path != "" {
 		f.cfg.Log.Warn("the history was set aside: if it belongs to this fleet, move the file to COUNTER_GATEWAY_DIR/"+
 			restoreName+", and restart the gateway; otherwise you may delete it", "file", path)
+	}
+	return err
+}
+
+// saveReplaced saves the history that a restore replaces. The operator has asked for that, so it is no warning.
+func (f *Folder) saveReplaced(s Store) error {
+	path, err := f.saveCopy(s)
+	if path != "" {
+		f.cfg.Log.Info("saved the history that the restore replaces: you need the file only to undo the restore",
+			"file", path)
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -136,6 +137,23 @@ func TestCopyIsRestored(t *testing.T) {
 	if aside, _ := filepath.Glob(dir + "/set-aside/*"); len(aside) != 1 {
 		t.Errorf("set aside: %v, want the history that was replaced", aside)
 	}
+}
+
+// A restore is deliberate, so its log neither warns nor advises to go back. The file that it names can undo it.
+func TestRestoreNamesTheReplacedHistoryWithoutAWarning(t *testing.T) {
+	copied, _ := run(t, t.TempDir(), newFleet(t, 0, 5), 5)
+	dir, kafka := t.TempDir(), newFleet(t, 1, 2)
+	run(t, dir, kafka, 2)
+	_, log := run(t, put(t, dir, copied), kafka, 7)
+	if strings.Contains(log, "level=WARN") || strings.Contains(log, "was set aside") {
+		t.Errorf("the restore logs %s", log)
+	}
+	named := regexp.MustCompile(`undo the restore" file=(.+)`).FindStringSubmatch(log)
+	if named == nil {
+		t.Fatalf("the replaced history is not named in %s", log)
+	}
+	must(t, os.Rename(named[1], filepath.Join(dir, restoreName)))
+	run(t, dir, kafka, 2)
 }
 
 // The remedy in the log brings the history back, as after a failover.

@@ -86,7 +86,7 @@ func (f *Folder) replace(s Store, c checked) error {
 	if err := f.fits(c.bytes + margin); err != nil { // the rows take about as much as the file
 		return err
 	}
-	if err := f.setAside(s); err != nil {
+	if err := f.saveReplaced(s); err != nil {
 		return err
 	}
 	if err := s.Clear(nil, []byte{kv.EndOfKeys}); err != nil {
