@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -82,6 +83,33 @@ func TestBackfillAfterACutOver(t *testing.T) {
 	}
 	site.totalsAre(totals)
 	site.must(exitGood, "EXACT", "audit", "--viewers")
+}
+
+// The manual's two commands for daily counts give each video the sum of its days, in its total and in its history.
+func TestBackfillOfDailyCounts(t *testing.T) {
+	race.SkipSlow(t)
+	t.Parallel()
+	page, err := os.ReadFile("../docs/reference/backfill.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "# Daily counts\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	commands := regexp.MustCompile(`(?m)^    counter (.*)`).FindAllStringSubmatch(section, -1)
+	if len(commands) != 2 {
+		t.Fatalf("the section has the commands %q, want an import and a backfill", commands)
+	}
+
+	dir := t.TempDir()
+	site := startStackWith(t, stacktest.InMemory(), nil, "COUNTER_DATA_DIR="+dir)
+	file := writeFile(t, "video,date,count\ncat,2024-03-30,20\ndog,2024-03-30,3\ncat,2024-03-31,12\n")
+	paths := strings.NewReplacer("daily.csv", file, "/srv/likes/gateway", dir)
+	args := func(command []string) []string { return strings.Fields(paths.Replace(command[1]) + " --yes") }
+	totals := map[string]int64{"cat": 32, "dog": 3}
+	site.must(exitGood, "imported", args(commands[0])...)
+	site.totalsAre(totals)
+	site.must(exitGood, "added 35 of 35", args(commands[1])...)
+	site.totalsAre(totals)
 }
 
 func TestBackfillWithoutAGateway(t *testing.T) {
