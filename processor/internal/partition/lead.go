@@ -108,7 +108,7 @@ func (r *partitionRun) due() bool {
 	return r.combiner.Due() || len(r.dead.letters) > 0 || r.combiner.Dirty() && !r.lastCommitStands()
 }
 
-// full reports whether the task must commit before it adds more records.
+// full reports whether the task must commit before it adds more records. It is called for each record.
 func (r *partitionRun) full() bool {
-	return r.combiner.Full() || r.dead.bytes >= min(maxDeadBytes, r.Size.Bytes())
+	return r.combiner.Full() || r.dead.bytes > 0 && r.dead.bytes >= min(maxDeadBytes, r.Size.Bytes())
 }
