@@ -18,6 +18,9 @@ type Overhead struct {
 // Estimate returns the overhead. It is 0 before the first measurement.
 func (o *Overhead) Estimate() time.Duration { return o.estimate }
 
+// Most returns the overhead as if a rise that is in doubt were confirmed.
+func (o *Overhead) Most() time.Duration { return max(o.estimate, o.doubted) }
+
 // InDoubt reports whether a rise waits for its second measurement.
 func (o *Overhead) InDoubt() bool { return o.doubted > 0 }
 
@@ -49,5 +52,5 @@ func (s *Sizer) Done(records, bytes int, took time.Duration, failed bool) {
 	if !failed {
 		s.overhead.Observe(took, Smallest(bytes))
 	}
-	s.Adapt(Ended{Records: records, Bytes: bytes, Took: took, Failed: failed}, s.overhead.Estimate())
+	s.Adapt(Ended{Records: records, Bytes: bytes, Took: took, Failed: failed}, s.overhead.Most())
 }

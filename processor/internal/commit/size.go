@@ -56,8 +56,8 @@ func (s *Size) Records() int { return max(s.Bytes()/s.Record(), 1) }
 
 func (s *Size) most() int { return cmp.Or(s.Most, MostTransaction) }
 
-// Adapt changes the limit after a transaction. The overhead is the estimate of an [Overhead] that has seen the
-// transaction. If a transaction that is larger than LeastTransaction fails for any reason, the limit is lowered.
+// Adapt changes the limit after a transaction. The overhead is [Overhead.Most], after it has seen the transaction.
+// If a transaction that is larger than LeastTransaction fails for any reason, the limit is lowered.
 func (s *Size) Adapt(t Ended, overhead time.Duration) {
 	if t.Records >= min(100, s.Records()) { // average over at least 100 records, or over a full transaction
 		s.record = max(t.Bytes/t.Records, 1)

@@ -136,6 +136,18 @@ func TestSlowWritesCostTimeInProportion(t *testing.T) {
 	}
 }
 
+// Smaller chunks would not make such commits quicker, so the chunks must keep their size.
+func TestBusyBrokersDoNotShrinkTheChunksOfABacklog(t *testing.T) {
+	w := work{Finals: 200_000, Behind: true, Trickle: true}
+	for _, commits := range []time.Duration{2200 * ms, 2600 * ms, 3000 * ms} {
+		s := newSender(0)
+		s.send(broker{Produce: ms, EndTxn: ms}, w)
+		if took := s.send(broker{EndTxn: commits}, w); took > 25*commits {
+			t.Errorf("with commits of %v, the backlog takes %v", commits, took)
+		}
+	}
+}
+
 // Running counts wait for the chunk under way.
 func TestTurnsStayShortOnANarrowLink(t *testing.T) {
 	for _, perByte := range []time.Duration{100, 1000, 10_000} {

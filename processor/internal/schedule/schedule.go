@@ -139,8 +139,11 @@ func (s *Schedule) Done(now time.Time, r Result) {
 	}
 }
 
-// Overhead returns the estimate of a transaction's fixed cost, for the kind of the last turn.
-func (s *Schedule) Overhead() time.Duration { return s.sizeOf(s.last).probes.overhead.Estimate() }
+// Overhead returns a transaction's fixed cost, for [commit.Size.Adapt]. It takes the higher estimate of the two kinds
+// of turn: a backlog has no probes, so only the small turns of running counts may show that the brokers are busy.
+func (s *Schedule) Overhead() time.Duration {
+	return max(s.runningSize.probes.overhead.Most(), s.chunkSize.probes.overhead.Most())
+}
 
 // Capped reports whether a backlog lowers the budget. Running counts are old there, and delay its end.
 func (s *Schedule) Capped(behind bool) bool {
