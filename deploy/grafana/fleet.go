@@ -80,7 +80,7 @@ var fleet = dashboard{
 			{title: "Commit interval", width: 5, unit: "s",
 				text: "The longest interval at which tasks commit, by its reason. 'short' and 'configured' are normal. " +
 					"'heavy' means many running counts, 'crowded' that transactions wait for each other, " +
-					"and 'backlog' that a task is over a minute behind. If 'crowded' lasts, give the brokers more CPU.",
+					"and 'backlog' that PARTITION is over a minute behind. If 'crowded' lasts, give the brokers more CPU.",
 				lines: []line{{name: "{{reason}}", query: `max by (reason) (likes_commit_interval_seconds)`}}},
 			{title: "Wait of running counts", width: 4, unit: "s", alarm: 5,
 				text:  "How long the oldest running counts of each processor have waited for their turn. Less than a second is normal. If it grows, pages show old totals: raise `COUNTER_LIVE_BUDGET`.",

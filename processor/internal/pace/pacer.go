@@ -44,7 +44,9 @@ type Pace struct {
 
 // Config describes the fleet. With the zero Config, tasks keep their configured intervals, except in a backlog.
 type Config struct {
-	Commit time.Duration // the configured interval of PARTITION, of which a crowded interval is a multiple
+	// Commit is the configured interval of PARTITION. A crowded interval is a multiple of it in all stages, although
+	// COUNT has a configured interval of its own.
+	Commit time.Duration
 	Short  time.Duration // 0 means that the short interval is off
 	// Wide is set if the fleet has so many partitions that commits can be slow for their number alone.
 	Wide bool
@@ -69,12 +71,12 @@ type Transaction struct {
 type Pacer struct {
 	Config
 
-	mu         sync.Mutex     // guards the rest
-	usual      time.Duration  // the moving average of the transactions' durations
-	loads      map[int32]load // by repartition partition
-	heavyUntil time.Time      // until then, the load counts as heavy
-	busyUntil  time.Time      // until then, it counts as at least half of that
-	crowd      crowd
+	mu             sync.Mutex     // guards the rest
+	usual          time.Duration  // the moving average of the transactions' durations
+	loads          map[int32]load // by repartition partition
+	heavyUntil     time.Time      // until then, the load counts as heavy
+	halfHeavyUntil time.Time      // until then, it counts as at least half of that
+	crowd          crowd
 }
 
 const (
@@ -99,7 +101,7 @@ func (p *Pacer) Choose(now time.Time, configured time.Duration, inBacklog bool) 
 	// The short interval must have room for a transaction of PARTITION, and then for one of COUNT.
 	quick := 2*p.usual < p.Short
 	// A longer interval helps only if transactions are many, or if there are many likes to merge.
-	longerHelps := p.Wide && !quick || now.Before(p.busyUntil)
+	longerHelps := p.Wide && !quick || now.Before(p.halfHeavyUntil)
 	crowded := p.Commit << p.crowd.doublingsAt(now)
 	switch {
 	case inBacklog:
@@ -142,7 +144,7 @@ func (p *Pacer) observeLoad(now time.Time, t Transaction) {
 			p.heavyUntil = now.Add(loadLasts)
 		}
 		if rate >= float64(p.Heavy)/2 { // a full machine sends fewer running counts, so it may never reach Heavy
-			p.busyUntil = now.Add(loadLasts)
+			p.halfHeavyUntil = now.Add(loadLasts)
 		}
 		l = load{since: now}
 	}
@@ -171,6 +173,7 @@ func (p *Pacer) Rest(took time.Duration) time.Duration {
 }
 
 // TooMany reports whether transactions are slow because of their number. Smaller ones would then make matters worse.
+// That happens only in a wide fleet: a narrow one can be crowded too, but by its likes.
 func (p *Pacer) TooMany(now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -187,7 +190,9 @@ type load struct {
 // transaction has waited for as long as it took beyond the quickest one. A distant broker slows that one down too, and
 // so does not look busy.
 //
-// The interval only doubles or halves, so that processors which judge differently still share every other beat.
+// The result is a proposal, which [Pacer.Choose] takes only where a longer interval helps. All tasks commit at the
+// multiples of their interval. So it only doubles or halves, and processors that judge differently still commit
+// together every other time.
 type crowd struct {
 	doublings int       // of the configured interval
 	last      time.Time // when the last transaction ended
@@ -218,16 +223,16 @@ func (c *crowd) doublingsAt(now time.Time) int {
 	return c.doublings
 }
 
-func (c *crowd) observe(now time.Time, took, configured, longest time.Duration) {
+func (c *crowd) observe(now time.Time, took, commit, longest time.Duration) {
 	if now.Sub(c.last) > forgetAfter {
 		c.doublings = 0
 		c.recent = sample{since: now}
 	}
 	c.last = now
-	c.learnQuickest(now, took, configured)
+	c.learnQuickest(now, took, commit)
 	c.recent.add(took)
 	if now.Sub(c.recent.since) >= judgeEvery {
-		c.adjust(now, configured<<c.doublings, longest)
+		c.adjust(now, commit<<c.doublings, longest)
 		c.recent = sample{since: now}
 	}
 }
@@ -255,9 +260,9 @@ func (c *crowd) adjust(now time.Time, interval, longest time.Duration) {
 
 // learnQuickest takes a slower transaction for the quickest only after a whole period in which transactions hardly
 // waited for each other. Distant brokers delay all of them alike, and an overload does not.
-func (c *crowd) learnQuickest(now time.Time, took, configured time.Duration) {
+func (c *crowd) learnQuickest(now time.Time, took, commit time.Duration) {
 	if now.Sub(c.period.since) > renewEvery {
-		if c.period.count >= leastSample && c.period.average()-c.period.quickest <= configured/3 {
+		if c.period.count >= leastSample && c.period.average()-c.period.quickest <= commit/3 {
 			c.quickest = c.period.quickest
 		}
 		c.period = sample{since: now}
