@@ -23,6 +23,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/kafka/base"
 )
 
 // interval is the time between two heartbeats for a member. A session may last that much longer than in Kafka.
@@ -33,8 +35,8 @@ type Keeper struct {
 	cluster *kfake.Cluster
 	client  *kgo.Client
 
-	mu      sync.Mutex // keeps a goroutine from starting after Close
-	ctx     context.Context
+	mu      sync.Mutex      // keeps a goroutine from starting after Close
+	ctx     context.Context //nolint:containedctx // canceled by Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
@@ -43,7 +45,8 @@ type Keeper struct {
 func New(cluster *kfake.Cluster, dial func(ctx context.Context, network, address string) (net.Conn, error)) (
 	*Keeper, error,
 ) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(dial), kgo.ClientID("keepalive"))
+	client, err := base.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(dial),
+		kgo.ClientID("keepalive"))
 	if err != nil {
 		return nil, fmt.Errorf("create a client for heartbeats: %w", err)
 	}

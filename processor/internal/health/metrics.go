@@ -146,7 +146,9 @@ func newTaskMetrics() TaskMetrics {
 }
 
 func (m *TaskMetrics) all() []*prometheus.GaugeVec {
-	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys, m.waited, m.interval}
+	return []*prometheus.GaugeVec{
+		m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys, m.waited, m.interval,
+	}
 }
 
 // Forget deletes the gauges of a task.

@@ -86,7 +86,8 @@ const (
 	longestCrowded = time.Second
 	// longestRest bounds the result of [Pacer.Rest].
 	longestRest = 2 * time.Second
-	// judgeEvery is the least time over which loads and waits are averaged. A shorter one would mistake a batch for load.
+	// judgeEvery is the least time over which loads and waits are averaged. A shorter one would mistake a batch
+	// for load.
 	judgeEvery = time.Second
 	// loadLasts is how long a load counts after it was seen, so that one slow second does not end it.
 	loadLasts = 3 * time.Second
