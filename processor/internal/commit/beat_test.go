@@ -118,6 +118,7 @@ func TestAHeavyLoadEndsTheDefaultShortInterval(t *testing.T) {
 				if got := (second() - before) / 6; got < tt.want-1 || got > tt.want+3 {
 					t.Errorf("each task committed %.1f times a second, want %v", got, tt.want)
 				}
+				second() // a task notes its pace once a second, and the metric takes it over in the next
 				wantPace(t, cfg, tt.reason, 1/tt.want)
 			})
 		})
