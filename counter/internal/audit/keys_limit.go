@@ -85,8 +85,10 @@ func (a *auditor) keyLimits(ctx context.Context) (limits map[int]int, err error)
 	if a.cfg.Topics.Positions == "" {
 		return nil, nil
 	}
-	for range cutAttempts { // processors delete old positions
-		if limits, err = a.readKeyLimits(ctx); !errors.Is(err, kerr.OffsetOutOfRange) {
+	limits = make(map[int]int)
+	read := make(map[int]bool)
+	for range cutAttempts {
+		if err = a.readKeyLimits(ctx, limits, read); !errors.Is(err, kerr.OffsetOutOfRange) {
 			break
 		}
 	}
@@ -96,18 +98,29 @@ func (a *auditor) keyLimits(ctx context.Context) (limits map[int]int, err error)
 	return limits, err
 }
 
-func (a *auditor) readKeyLimits(ctx context.Context) (map[int]int, error) {
+// readKeyLimits adds the limits of the partitions that are not read yet. Each partition deletes its old positions once
+// a minute, which can outdate the listed offsets. That fails only this partition, because a wide fleet may never have
+// a whole pass without a deletion.
+func (a *auditor) readKeyLimits(ctx context.Context, limits map[int]int, read map[int]bool) error {
 	ranges, err := a.offsets(ctx, a.cfg.Topics.Positions)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	limits := make(map[int]int)
+	var outdated error
 	for p, r := range ranges {
+		if read[p] {
+			continue
+		}
 		last, err := reader.Last(ctx, a.cfg.Kafka, a.cfg.Brokers, r,
 			func(rec *kgo.Record) bool { return record.IsPosition(rec.Key) })
 		if bad := (*reader.UnreadableError)(nil); err != nil && !errors.As(err, &bad) {
-			return nil, err
+			if !errors.Is(err, kerr.OffsetOutOfRange) {
+				return err
+			}
+			outdated = err
+			continue
 		}
+		read[p] = true
 		if last == nil {
 			continue
 		}
@@ -117,5 +130,5 @@ func (a *auditor) readKeyLimits(ctx context.Context) (map[int]int, error) {
 			}
 		}
 	}
-	return limits, nil
+	return outdated
 }

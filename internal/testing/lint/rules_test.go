@@ -134,6 +134,7 @@ var rules = []rule{
 		may: []string{
 			ours + "/internal/format/record", ours + "/internal/spool", ours + "/internal/terminal", ours + "/internal/wait",
 			ours + "/internal/procedure", ours + "/internal/kafka/base", ours + "/internal/kafka/lookup", ours + "/counter/reader",
+			ours + "/internal/testing/kafkatest", // a broker for tests, which knows none of our formats
 		},
 		tests:   true,
 		example: example{"counter/internal/audit", ours + "/processor/window"},
