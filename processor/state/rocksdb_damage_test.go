@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -232,6 +233,33 @@ func TestDamagedTail(t *testing.T) {
 			t.Errorf("cut to %d bytes: got error %v, want ErrTable", at, err)
 		}
 	}
+}
+
+// A damaged footer may name any length, and checkTable must not make room for it.
+func TestLongMetaindexIsNotRead(t *testing.T) {
+	tables, _ := filepath.Glob(filepath.Join(written(t), "*.sst"))
+	intact := readFile(t, tables[0])
+	const footerLength, length = 53, 8 << 20
+	footer := bytes.Clone(intact[len(intact)-footerLength:])
+	clear(footer[1:41])
+	binary.PutUvarint(footer[2:], length) // of the metaindex, at offset 0
+	file := &countingReader{ReaderAt: bytes.NewReader(append(make([]byte, 2*length), footer...))}
+	if err := state.CheckTable(file, 2*length+footerLength); !errors.Is(err, state.ErrTable) {
+		t.Errorf("got error %v, want ErrTable", err)
+	}
+	if file.read != footerLength {
+		t.Errorf("%d bytes were read, want only the footer", file.read)
+	}
+}
+
+type countingReader struct {
+	io.ReaderAt
+	read int
+}
+
+func (r *countingReader) ReadAt(b []byte, offset int64) (int, error) {
+	r.read += len(b)
+	return r.ReaderAt.ReadAt(b, offset)
 }
 
 // Invariant: CheckTable does not panic on any input, and every error that it returns wraps ErrTable.

@@ -2,6 +2,8 @@
 
 package state
 
+import "github.com/linxGnu/grocksdb"
+
 // Shared and the variables below give the tests in package state_test
 // access to RocksDB's stores and tables.
 type Shared = rocksShared
@@ -32,3 +34,16 @@ func (r *rocksStore) Property(name string) string { return r.db.GetProperty(name
 func (r *rocksStore) StopCompactions() error {
 	return r.db.SetOptions([]string{"disable_auto_compactions"}, []string{"true"})
 }
+
+// WriteWholeFilters makes new tables like those of releases up to 0.12.0, with one index and one filter each.
+func (s *rocksShared) WriteWholeFilters() {
+	s.table.SetIndexType(grocksdb.KBinarySearchIndexType)
+	s.table.SetPartitionFilters(false)
+	s.options.SetBlockBasedTableFactory(s.table)
+}
+
+// CacheUsage returns the bytes that the cache holds.
+func (s *rocksShared) CacheUsage() int { return int(s.cache.GetUsage()) }
+
+// Compact moves all tables out of level 0, whose filters never leave the cache.
+func (r *rocksStore) Compact() { r.db.CompactRange(grocksdb.Range{}) }

@@ -3,6 +3,7 @@
 package state
 
 import (
+	"math/bits"
 	"sync"
 	"sync/atomic"
 
@@ -30,6 +31,9 @@ const (
 	bloomBits          = 10
 	memtableFilter     = 0.02 // share of a write buffer: about 16 bits per video
 	scanReadahead      = 256 << 10
+	// leastShard is the smallest size of a shard of the cache. A shard at once drops a block that does not fit into
+	// it, and the tables of releases up to 0.12.0 each have one filter of a megabyte or more.
+	leastShard = 32 << 20
 )
 
 // rocksShared is what all RocksDB stores of a process share: the cache and the
@@ -63,7 +67,7 @@ func newRocksShared(c Config) *rocksShared {
 		c.WriteBufferBytes = defaultWriteBuffer
 	}
 	s := &rocksShared{
-		cache:  grocksdb.NewLRUCache(uint64(c.CacheBytes)),
+		cache:  newCache(c.CacheBytes),
 		read:   grocksdb.NewDefaultReadOptions(),
 		write:  grocksdb.NewDefaultWriteOptions(),
 		flush:  grocksdb.NewDefaultFlushOptions(),
@@ -97,6 +101,15 @@ func (s *rocksShared) Close() {
 	s.cache.Destroy()
 }
 
+// newCache returns a cache with as many shards as have [leastShard] bytes each. Each shard has a lock of its own.
+func newCache(size int) *grocksdb.Cache {
+	o := grocksdb.NewLRUCacheOptions()
+	defer o.Destroy()
+	o.SetCapacity(uint(size))
+	o.SetNumShardBits(bits.Len(uint(size / leastShard / 2)))
+	return grocksdb.NewLRUCacheWithOptions(o)
+}
+
 func tableOptions(cache *grocksdb.Cache) *grocksdb.BlockBasedTableOptions {
 	t := grocksdb.NewDefaultBlockBasedTableOptions()
 	t.SetBlockCache(cache)
@@ -105,8 +118,11 @@ func tableOptions(cache *grocksdb.Cache) *grocksdb.BlockBasedTableOptions {
 	t.SetCacheIndexAndFilterBlocksWithHighPriority(true)
 	t.SetPinL0FilterAndIndexBlocksInCache(true)
 	t.SetFilterPolicy(grocksdb.NewBloomFilterFull(bloomBits))
-	// checkTable depends on these two settings, and on two of RocksDB's defaults:
-	// a table's index holds the keys of its blocks, and data blocks have no hash index.
+	// They are read in parts of a few kilobytes, so a look-up stays cheap even if they do not fit into the cache.
+	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)
+	t.SetPartitionFilters(true)
+	t.SetPinTopLevelIndexAndFilter(true)
+	// checkTable depends on these two settings.
 	t.SetFormatVersion(tableVersion)
 	t.SetChecksum(checksumCRC)
 	return t
@@ -127,6 +143,7 @@ func options(writeBuffer int) *grocksdb.Options {
 	o.SetTargetFileSizeBase(fileBytes)
 	o.SetMaxBytesForLevelBase(levelBytes)
 	o.SetMaxOpenFiles(maxOpenFiles)
+	o.SetTableCacheNumshardbits(0) // or each of 64 shards would keep only one or two files open
 	o.SetMaxFileOpeningThreads(1)
 	o.SetMaxBackgroundJobs(backgroundJobs)
 	o.SetCompression(grocksdb.LZ4Compression)

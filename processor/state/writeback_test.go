@@ -210,3 +210,21 @@ func TestDiscardLeavesTheDiskAsItIs(t *testing.T) {
 		}
 	}
 }
+
+// A publication that is applied again, as after a commit whose outcome was unknown, replaces its rows.
+func TestWriteBackReplacesARepeatedBlock(t *testing.T) {
+	plain := openDisk(t)
+	buffered, err := state.NewWriteBack(openDisk(t), 64<<20, new(sync.Mutex))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range []state.Store{plain, buffered, buffered} {
+		if err := s.Apply(newPublisher().next()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p := newPublisher()
+	if got, want := p.content(t, buffered), p.content(t, plain); !slices.Equal(got, want) {
+		t.Errorf("got %d videos and rows, want %d", len(got), len(want))
+	}
+}

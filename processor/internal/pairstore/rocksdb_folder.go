@@ -136,11 +136,6 @@ func withoutManifestGrowth(o *grocksdb.Options) *grocksdb.Options {
 // tune adapts the options to pairs. Every level keeps its Bloom filters, because a new like looks for two rows that
 // usually do not exist, the pair and the tally.
 func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
-	// Indexes and filters are read in small parts, so that they need not fit into the cache. Whole ones save a tenth
-	// while they fit, but more than double the cost of a single like once they do not (BenchmarkLike with -batch 1).
-	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)
-	t.SetPartitionFilters(true)
-	t.SetPinTopLevelIndexAndFilter(true)
 	o.SetCompression(grocksdb.NoCompression) // packed ids hardly compress
 	o.SetBlockBasedTableFactory(t)
 
@@ -151,7 +146,6 @@ func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	o.SetMemTablePrefixBloomSizeRatio(bufferFilter)
 	o.SetArenaBlockSize(bufferBlock)
 	o.SetMaxOpenFiles(openFiles(openfiles.Limit()))
-	o.SetTableCacheNumshardbits(0) // or each of 64 shards would keep just one file open
 	// The manifest names the first and last key of each table. Written anew at each change, it forgets erased viewers.
 	o.SetMaxManifestFileSize(1)
 }

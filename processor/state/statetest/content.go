@@ -325,4 +325,6 @@ func wantMany(t *testing.T, s window.Table, ids []string, videos []*window.Video
 		runs, want = append(runs, ids[i]), append(want, videos[i])
 	}
 	wantVideos(t, s, runs, want)
+	// Ids that are out of order, or repeated, are found too.
+	wantVideos(t, s, slices.Concat(ids[500:600], ids[599:], ids), slices.Concat(videos[500:600], videos[599:], videos))
 }
