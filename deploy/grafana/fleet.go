@@ -123,6 +123,19 @@ var fleet = dashboard{
 					{name: "sums", color: "blue", query: quantile(0.99, `likes_transaction_duration_seconds`, `$__rate_interval`, `stage="partition"`)},
 					{name: "counts", color: "purple", query: quantile(0.99, `likes_transaction_duration_seconds`, `$__rate_interval`, `stage="count"`)}}},
 		}},
+		{heading: "Stores", height: 7, panels: []panel{
+			{title: "Time in the store", width: 8, unit: "percentunit",
+				text: "The share of time that a processor's tasks spend on look-ups, added up over a stage's tasks. " +
+					"Near 100 % for each task, the store limits how fast likes are counted.",
+				lines: []line{{name: "{{instance}} {{stage}}", query: lookUpSeconds}}},
+			{title: "Time per look-up", width: 8, unit: "s", alarm: 0.001, empty: "No look-ups",
+				text: "Up to 100 µs are normal. Much more means that look-ups wait for the disk or for a core: " +
+					"leave the machine more free memory, or use a faster disk.",
+				lines: []line{{name: "{{instance}} {{stage}}", query: lookUpSeconds + ` / (` + lookUps + ` > 0)`}}},
+			{title: "Look-ups per second", width: 8, unit: "short",
+				text:  "COUNT looks up videos for their running and final counts, and VIEWER the pairs of viewers.",
+				lines: []line{{name: "{{instance}} {{stage}}", query: lookUps}}},
+		}},
 		{heading: "Gateways", height: 7, panels: []panel{
 			{title: "Age of counts", width: 8, unit: "s", alarm: 5,
 				text:  "Two or three seconds are normal, and up to four with a commit interval of a second. If the age rises at all gateways, processors or brokers are down, or a backlog is being counted. If it rises at only one gateway, that gateway cannot reach Kafka.",
@@ -189,6 +202,12 @@ var fleet = dashboard{
 		}},
 	},
 }
+
+// These are the look-ups that each stage of a processor makes in a second, and the time that they take.
+const (
+	lookUps       = `sum by (instance, stage) (rate(likes_store_lookups_total[$__rate_interval]))`
+	lookUpSeconds = `sum by (instance, stage) (rate(likes_store_lookup_seconds_total[$__rate_interval]))`
+)
 
 // ours is a suffix for queries of metrics that every Go program exports. It selects only this project's programs.
 const ours = ` and on (instance, job) likes_build_info`

@@ -40,7 +40,7 @@ func (s *restorer) use(store state.Store, err error) error {
 		return errors.Join(fmt.Errorf("record the origin of the stores: %w", err), store.Close())
 	}
 	s.stage.markPartitions()
-	s.r.store = store
+	s.r.store = timedStore{store, s.Metrics.LookUps(s.stage.Name)}
 	s.phase = recovery.Opened
 	if s.head.Changelog > 0 && !s.head.HasPosition && !s.restoring {
 		s.phase = recovery.HalfRestored

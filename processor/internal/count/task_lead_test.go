@@ -56,6 +56,7 @@ func TestSumsBecomeCounts(t *testing.T) {
 		}
 		s.WantMetric("likes_final_counts_total", 5)
 		s.WantMetric("likes_transactions_total", before+1)
+		s.Want("look-ups are counted", s.Metric("likes_store_lookups_total") > 0, true)
 		s.Want("delay", math.Round(s.Metric("likes_final_count_delay_seconds")), 7)
 		s.Want("total in the changelog", s.logged("cat"), 2)
 		s.Want("published", s.task.Progress.Final(), s.at(1))

@@ -22,6 +22,7 @@ type Metrics struct {
 	PassedOver, Suspect       *prometheus.CounterVec
 	Skew                      prometheus.Gauge
 	commitSeconds             *prometheus.HistogramVec
+	lookUps, lookUpSeconds    *prometheus.CounterVec
 	FinalDelay                prometheus.Histogram
 	Parts                     prometheus.Counter
 	Scrubs                    prometheus.Counter
@@ -63,6 +64,13 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 		commitSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: "likes", Name: "transaction_duration_seconds",
 			Help: "Time from the first record of a transaction to its end.", Buckets: prometheus.ExponentialBuckets(0.002, 2, 13)}, []string{"stage"}),
+		lookUps: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "store_lookups_total",
+			Help: "Videos (stage=count) and rows of viewers (stage=viewer) that were looked up in a store."},
+			[]string{"stage"}),
+		lookUpSeconds: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Namespace: "likes", Name: "store_lookup_seconds_total",
+			Help: "Time that the look-ups in the stores have taken, including the wait for the disk."},
+			[]string{"stage"}),
 		FinalDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "likes", Name: "final_count_delay_seconds",
 			Help:    "Time from the end of a window to the commit of its final counts. Up to ten seconds are normal.",
@@ -90,7 +98,7 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 	for _, c := range append(m.Peers.All(), m.Read, m.Dead, m.Lost, m.Truncated, m.Ahead, m.Repeated, m.Suspect,
 		m.Counted, m.Late, m.Unlikes, m.Published,
 		m.Running, m.PassedOver, m.Skew, m.Interrupted, m.transactions, m.commitSeconds, m.FinalDelay,
-		m.Throttled, m.heldUp, m.Memory, m.Parts, m.Scrubs, m.DamagedChangelogs) {
+		m.Throttled, m.heldUp, m.Memory, m.Parts, m.Scrubs, m.DamagedChangelogs, m.lookUps, m.lookUpSeconds) {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics: %w", err)
 		}
@@ -101,6 +109,20 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 func (m *Metrics) Committed(stage string, took time.Duration) {
 	m.transactions.WithLabelValues(stage).Inc()
 	m.commitSeconds.WithLabelValues(stage).Observe(took.Seconds())
+}
+
+// LookUps counts and times the look-ups in the stores of one stage.
+type LookUps struct{ number, seconds prometheus.Counter }
+
+// LookUps returns the metrics of a stage's look-ups, which begin at 0.
+func (m *Metrics) LookUps(stage string) LookUps {
+	return LookUps{m.lookUps.WithLabelValues(stage), m.lookUpSeconds.WithLabelValues(stage)}
+}
+
+// Note notes a batch of n look-ups that has just ended. Timing each of them would make a like dearer.
+func (l LookUps) Note(n int, began time.Time) {
+	l.number.Add(float64(n))
+	l.seconds.Add(time.Since(began).Seconds())
 }
 
 // SetHeldUp sets the number of a stage's held-up tasks for each cause.

@@ -174,7 +174,7 @@ func (t *viewerTask) openStore() error {
 	}
 	store, err := t.stage.Stores.Open(t.Partition)
 	if err == nil {
-		t.store = store
+		t.store = timedStore{store, t.Metrics.LookUps(t.stage.Name)}
 	}
 	return err
 }

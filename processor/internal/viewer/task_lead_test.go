@@ -41,6 +41,7 @@ func TestIntentsBecomeSums(t *testing.T) {
 		s.Want("marks", marks, []string{"", s.committed().Mark.String()})
 		s.WantError("after a commit", s.task.Progress.Failure(), "")
 		s.WantMetric("likes_viewer_pairs", 3)
+		s.Want("look-ups are counted", s.Metric("likes_store_lookups_total") >= 3, true)
 		s.WantMetric("likes_transactions_total", 2) // with the first position
 		// A fetch that the restore no longer needed counts until its reader polls again.
 		s.stage.Readers.Reader.Subscribe(likesTopic, 0, kgo.NewOffset().AtEnd()).Close()
