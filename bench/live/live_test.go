@@ -68,7 +68,7 @@ func TestShortRowsAvoidPanes(t *testing.T) {
 }
 
 func TestWideRowsMeetTheEndOfAMinuteAlone(t *testing.T) {
-	for now, want := range map[int64]int64{0: 60, 49: 60, 51: 120, 240: 360} {
+	for now, want := range map[int64]int64{0: 60, 19: 60, 21: 120, 240: 360} {
 		if got := nextPaneEnd(time.Unix(now, 0)).Unix(); got != want {
 			t.Errorf("at %d: got %d, want %d", now, got, want)
 		}

@@ -57,9 +57,13 @@ func betweenPanes(now time.Time, span time.Duration) time.Time {
 // crowd the brokers, so a row without them would flatter it.
 const mostNarrow = 12
 
-// nextPaneEnd returns the first end of a minute that leaves time for some load, and with which no longer window ends.
+// wideLead is for how long a wide fleet's pane gets likes. It is fixed, so that all rows publish panes of equal size,
+// and short enough for a row to begin in the minute in which the one before it has ended.
+const wideLead = 40 * time.Second
+
+// nextPaneEnd returns the first end of a minute that leaves time for the load, and with which no longer window ends.
 func nextPaneEnd(now time.Time) time.Time {
-	end := now.Add(paneLead).Truncate(time.Minute).Add(time.Minute)
+	end := now.Add(wideLead).Truncate(time.Minute).Add(time.Minute)
 	if end.Truncate(5 * time.Minute).Equal(end) {
 		return end.Add(time.Minute)
 	}
@@ -92,7 +96,9 @@ func (t *trial) measure(ctx context.Context, rate int, awaitPane bool) (row, err
 		return t.measureThrottled(ctx, rate)
 	case awaitPane:
 	case t.series.partitions > mostNarrow:
-		t.sender.send(ctx, rate, nextPaneEnd(time.Now()).Add(-t.o.settle))
+		end := nextPaneEnd(time.Now())
+		wait.Sleep(ctx, time.Until(end.Add(-wideLead)))
+		t.sender.send(ctx, rate, end.Add(-t.o.settle))
 	default: // Kafka Streams publishes only while likes arrive
 		t.sender.send(ctx, min(rate, baseRate), betweenPanes(time.Now(), t.o.settle+t.o.span))
 	}
