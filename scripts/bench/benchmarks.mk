@@ -28,6 +28,11 @@ bench-restore: build ## 1,000,000 videos: how long a processor takes to restart,
 	@$(GO) build -o dist/bench-restore ./bench/restore
 	@scripts/bench/bench.sh bench-restore $(BENCH)
 
+.PHONY: bench-catalog
+bench-catalog: build ## 1,000,000 and 10,000,000 cold videos: the CPU time and the bytes read for a like; BENCH=-streams compares with Kafka Streams
+	@$(GO) build -o dist/bench-catalog ./bench/catalog
+	@scripts/bench/bench.sh bench-catalog $(BENCH)
+
 .PHONY: bench-videos
 bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 	@$(GO) build -o dist/bench-videos ./bench/videos

@@ -49,6 +49,7 @@ public final class Streams {
         System.exit(1);
       }
     });
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(Duration.ofMinutes(1))));
     streams.start();
   }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a contestant for bench/throughput or bench/live, which set the variables that Run.java reads:
-#   bench/peers/windows/run.sh streams|streams-live|jet|jet-live [build]
+# Runs a contestant for bench/throughput, bench/live or bench/catalog, which set the variables that Run.java reads:
+#   bench/peers/windows/run.sh streams|streams-live|streams-totals|jet|jet-live [build]
 # With "build", it fetches the jars and compiles the contestant instead.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -11,6 +11,7 @@ flags=(-Xmx3g -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
 case $name in
   streams) class=Streams ;;
   streams-live) name=streams class=Live ;;
+  streams-totals) name=streams class=Totals ;;
   jet | jet-live)
     class=Jet
     [ "$name" = jet ] || name=jet class=JetLive
@@ -20,7 +21,7 @@ case $name in
       flags+=(--add-opens "$package=ALL-UNNAMED")
     done
     ;;
-  *) die "contestant \"$name\": expected streams, streams-live, jet or jet-live" ;;
+  *) die "contestant \"$name\": expected streams, streams-live, streams-totals, jet or jet-live" ;;
 esac
 built=$here/../../../dist/peers/$name
 [ "${2:-}" = build ] || exec java "${flags[@]}" -cp "$built:$built/*" "$class"
