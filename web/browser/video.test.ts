@@ -50,6 +50,14 @@ test('every id has a page at /v/{id}, even if the id is not in the list of video
   await ready(page)
 })
 
+test('labels in a link give no alert, but a mistyped date does', async ({ here }) => {
+  for (const [query, alerts] of [['from=newsletter&window=popup&tz=-120', 0], ['from=2026-02-30', 1]] as const) {
+    const page = await here.visit({}, `v/${here.ids[0]!}?${query}`)
+    await page.locator('.plot').waitFor()
+    expect(await page.locator('.past').getByRole('alert').count(), query).toBe(alerts)
+  }
+})
+
 test('the chart shows the likes of past windows, and works with the keyboard', async ({ here }) => {
   const id = here.ids[0]!
   const page = await here.open({ timezoneId: 'Asia/Kolkata' })

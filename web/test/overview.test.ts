@@ -4,7 +4,7 @@ import type { Get } from '../src/overview/hooks'
 import { parsePeriod, textOf } from '../src/overview/period'
 import { describe, loadRanking, placesOf } from '../src/overview/ranking'
 import { readable, suggestions } from '../src/overview/sections'
-import { keptPeriod, searchOf, selectionOf } from '../src/overview/selection'
+import { keptPeriod, searchOf, selectionOf, selectionOfVideo } from '../src/overview/selection'
 import { asText } from '../src/overview/spreadsheet'
 
 afterEach(() => void vi.unstubAllGlobals())
@@ -103,7 +103,7 @@ test.for(Object.entries({
 })
 
 test.for(Object.entries({
-  'from=newsletter': 'newsletter',
+  'from=newsletter&to=2027-01-01': 'newsletter',
   'from=2026-01-01&to=2026-02-30': '2026-02-30',
   'from=2026-01-01T10:00Z': '2026-01-01T10:00Z',
   'from=2026-01-01T00:00': '2026-01-01T00:00',
@@ -111,6 +111,26 @@ test.for(Object.entries({
   'from=2026-01-01&period=7d': 'also has a period',
 }))('%s is ignored, and the page says why', ([given, reason]) => {
   expect(selectionOf(`?${given}`, moment.now)?.ignored).toContain(reason)
+})
+
+test('labels in a link change nothing', () => {
+  const labels = ['newsletter', 'mail-2026-12', '2026-12-newsletter', '2026_promo', 'marketing', 'may-sale', '1', '/', 'https://example.com/1', '首页', '']
+  for (const label of [...labels.map((text) => `from=${text}`), 'From=app&to=sidebar', 'to=undefined', 'window=popup', 'window=_blank']) {
+    expect(selectionOf(`?${label}`), label).toBeUndefined()
+    expect(selectionOf(`?period=2026&${label}`), label).toEqual(selectionOf('?period=2026'))
+    expect(selectionOfVideo(`?${label}`), label).toEqual(selectionOfVideo(''))
+  }
+  for (const label of ['period=spring', 'section=hero', 'prefix=a', 'tz=-120', 'tz=PST']) {
+    expect(selectionOfVideo(`?${label}`), label).toEqual(selectionOfVideo(''))
+  }
+})
+
+test('what is meant as a time is no label', () => {
+  const mistyped = ['2026-13-01', '2026-01-0l', '1.6.2026', '2026', '2026-dec', '1798761600', '-7d', 'now-7d', 'yesterday', 'last week', 'June', 'Invalid Date']
+  for (const date of mistyped) expect(selectionOfVideo(`?from=${date}`).ignored, date).toContain(date)
+  for (const period of ['period=2026-13', 'period=last year', 'window=5min']) expect(selectionOfVideo(`?${period}`).fault, period).toBeDefined()
+  expect(selectionOfVideo('?period=all&tz=Mars/Olympus')).toMatchObject({ period: { kind: 'all' }, tz: 'Mars/Olympus' })
+  for (const tz of ['Asia/Tokyo', '+05:30']) expect(selectionOfVideo(`?tz=${tz}`).tz).toBe(tz)
 })
 
 test.for<[Record<string, string>, string | undefined]>([

@@ -4,6 +4,7 @@ import { useEffect, useState } from 'react'
 import { quoted, zone } from '../format'
 import { recall, remember } from '../storage'
 import { addDays, epoch, isDay, simplest } from './dates'
+import { withoutLabels } from './labels'
 import { parsePeriod, presetOf, textOf, type Period } from './period'
 import { dayAt, isZone, midnight } from './zone'
 
@@ -15,7 +16,7 @@ export type Selection = {
   tz: string
   /** Why the period of the address cannot be shown. */
   fault?: string | undefined
-  /** Why `from` and `to` are ignored. That is no fault, since links carry labels such as from=newsletter. */
+  /** Why `from` and `to` are ignored, although they are meant as times. */
   ignored?: string | undefined
 }
 
@@ -25,8 +26,8 @@ const backward = 'the first day is after the last day'
  * Reads an address's query. Returns undefined if it selects nothing. It also takes the parameters of the gateway's
  * rankings, with their meaning: `from`, `to`, `window` and `prefix`.
  */
-export function selectionOf(search: string, now = Date.now()): Selection | undefined {
-  const query = new URLSearchParams([...new URLSearchParams(search)].map(([name, value]) => [name.toLowerCase(), value]))
+export function selectionOf(search: string | URLSearchParams, now = Date.now()): Selection | undefined {
+  const query = withoutLabels(search, ['from', 'to'], ['window'])
   if (!['period', 'section', 'tz', 'from', 'to', 'window', 'prefix'].some((name) => query.has(name))) return undefined
   const value = (name: string): string => query.get(name)?.trim() ?? ''
   const section = value('section') || value('prefix')
@@ -38,6 +39,16 @@ export function selectionOf(search: string, now = Date.now()): Selection | undef
   const tz = stated || 'UTC'
   const dated = periodBetween(from, to, isZone(tz) ? tz : 'UTC', now)
   return typeof dated === 'string' ? { ...named, ignored: dated } : { period: dated, section, tz }
+}
+
+/**
+ * Reads the address of a video's page. Visitors reach it by anybody's links, so `period` may be a label too, and so
+ * may a `tz` without a period, such as tz=-120 or tz=PST.
+ */
+export function selectionOfVideo(search: string): Selection {
+  const stated = { period: undefined, tz: zone(), ...selectionOf(withoutLabels(search, ['period'])), section: '' }
+  const gatewayTakesZone = isZone(stated.tz) && /[/\d]|^(utc|gmt|z)$/i.test(stated.tz)
+  return stated.period || gatewayTakesZone ? stated : { ...stated, tz: zone() }
 }
 
 function periodIn(text: string): Pick<Selection, 'period' | 'fault'> {

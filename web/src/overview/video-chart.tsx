@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from 'react'
 import type { Rows } from '../csv'
-import { number, zone } from '../format'
+import { number } from '../format'
 import { useStore } from '../hooks'
 import { sum, table, type Slot } from '../past'
 import { useServices } from '../services'
@@ -11,11 +11,11 @@ import { Chart } from './chart'
 import { useListing } from './hooks'
 import { isShort, type Period } from './period'
 import { Opening, PeriodFrame } from './period-frame'
-import { selectionOf, useSelection, type Select, type Selected, type Selection } from './selection'
+import { selectionOfVideo, useSelection, type Select, type Selected, type Selection } from './selection'
 import { limitsOf, windowOf, type Series } from './series'
 import { finalUntil, loadVideo, openingOfVideo, videoBars } from './video'
 
-const read = (): Selection => ({ period: undefined, tz: zone(), ...selectionOf(location.search), section: '' })
+const read = (): Selection => selectionOfVideo(location.search)
 
 /** The likes of a video in the period of the address. A plain address stays plain until the visitor chooses one. */
 export function VideoChart({ id }: { id: string }): ReactNode {
