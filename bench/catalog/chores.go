@@ -49,5 +49,8 @@ func (f *fleet) measureChores(ctx context.Context, path string) error {
 	if err := f.command(ctx, backup, "restore", "--yes"); err != nil {
 		return err
 	}
+	if err := f.awaitPublished(ctx); err != nil {
+		return err
+	}
 	return f.recount(ctx)
 }

@@ -14,6 +14,7 @@ import (
 
 	"distributed-counter/bench/internal/rig"
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/wait"
 )
 
 // fleet is one processor at a time, with the topics and the stores of one catalog.
@@ -82,7 +83,6 @@ func (o *options) measureOurs(ctx context.Context, size int) (err error) {
 
 // fill imports the catalog, and waits until it is published.
 func (f *fleet) fill(ctx context.Context) error {
-	const published = 10 // seconds: a pane, its grace, and some more
 	file := f.Path("catalog.csv")
 	write, args := f.catalog.writeTotals, []string{"import", "--yes"}
 	if f.pairs {
@@ -97,7 +97,26 @@ func (f *fleet) fill(ctx context.Context) error {
 	if err := f.command(ctx, file, args...); err != nil {
 		return err
 	}
-	return settle(ctx, f.processor.PID(), published)
+	return f.awaitPublished(ctx)
+}
+
+// awaitPublished waits until the processor has published all panes up to now, and has come to rest.
+func (f *fleet) awaitPublished(ctx context.Context) error {
+	const oldestOpenPane = `likes_watermark_age_seconds{partition="%d",stage="count"}`
+	began := time.Now()
+	for p := 0; p < f.partitions(); {
+		if !wait.Sleep(ctx, time.Second) {
+			return context.Cause(ctx)
+		}
+		metrics, err := f.processor.Metrics(ctx)
+		if err != nil {
+			return err
+		}
+		if age, ok := metrics[fmt.Sprintf(oldestOpenPane, p)]; ok && age < time.Since(began).Seconds()-1 {
+			p++
+		}
+	}
+	return settle(ctx, f.processor.PID(), 2)
 }
 
 // restart replaces the processor, so that its caches are empty.
