@@ -4,23 +4,35 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"distributed-counter/gateway/internal/kv"
 )
+
+// format is Pebble's format on the disk. Pebble raises that of a database to it for good, and a release whose Pebble
+// does not know the format sets the database aside. So it must not follow the newest format of a later Pebble.
+const format = pebble.FormatValueSeparation
 
 // open opens the database, and only for reading if the disk takes no files. A damaged one is replaced.
 func (s *Store) open() error {
 	unwritable := s.space()
 	if _, err := s.cfg.fs.Stat(s.damaged()); err == nil {
-		if unwritable != nil {
-			return unwritable
+		err := s.checkMarked()
+		switch {
+		case err == nil:
+		case isSystemError(err):
+			return err
+		case unwritable != nil:
+			return errors.Join(unwritable, err)
+		default:
+			return s.replace(err)
 		}
-		return s.replace(errors.New("the database is damaged"))
 	}
 	if unwritable == nil {
 		unwritable = s.openPebble(false)
@@ -46,19 +58,37 @@ func isSystemError(err error) bool {
 // replace moves the database to the folder set-aside, since it may have the only copy of the history, and creates an
 // empty one.
 func (s *Store) replace(why error) error {
-	aside := filepath.Join(s.cfg.Dir, kv.SetAside(time.Now())+".counts")
-	s.cfg.Log.Warn("cannot use the counts and the history on disk: setting them aside, and reading all counts from "+
-		"Kafka again", "dir", s.database(), "aside", aside, "err", why)
-	if err := s.cfg.fs.MkdirAll(filepath.Dir(aside), 0o755); err != nil {
+	aside := kv.SetAside(time.Now()) + ".counts"
+	path := filepath.Join(s.cfg.Dir, aside)
+	if err := s.touch(filepath.Join(s.cfg.Dir, kv.Reminder(aside))); err != nil {
 		return err
 	}
-	if err := s.cfg.fs.Rename(s.database(), aside); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := s.cfg.fs.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	err := s.cfg.fs.Rename(s.database(), path)
+	if err == nil {
+		s.cfg.Log.Warn("cannot use the counts and the history on disk: setting them aside, and reading all counts from "+
+			"Kafka again; "+kv.WayBack, "dir", s.database(), "aside", path, "err", why)
+	} else if !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	if err := s.cfg.fs.RemoveAll(s.damaged()); err != nil {
 		return err
 	}
 	return s.openPebble(false)
+}
+
+// touch creates an empty file, and its folder.
+func (s *Store) touch(path string) error {
+	if err := s.cfg.fs.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	f, err := s.cfg.fs.Create(path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
 }
 
 // errScanning delays the first write to a database that was opened only for reading.
@@ -90,26 +120,33 @@ func (s *Store) reopen() error {
 }
 
 // openPebble opens or creates the database. After an error, there is none.
-func (s *Store) openPebble(readOnly bool) (err error) {
+func (s *Store) openPebble(readOnly bool) error {
+	s.db = nil
+	names, err := s.cfg.fs.List(s.database())
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
 	s.compactions = newScheduler(&reserveFS{FS: s.cfg.fs, dir: s.cfg.Dir, reserve: s.cfg.ReserveBytes})
 	o := s.options()
 	o.ReadOnly = readOnly
+	// If Pebble finds no manifest, it begins a new database, and deletes the tables.
+	o.ErrorIfNotExists = slices.ContainsFunc(names, func(name string) bool { return filepath.Ext(name) == tableSuffix })
 	(*s.tune)(o)
 	s.readOnly.Store(readOnly)
 	s.db, err = pebble.Open(s.database(), o)
+	if err != nil {
+		close(s.compactions.stop) // Pebble may have started the scheduler, and does not stop it
+	}
 	return err
 }
 
 // database returns the folder of the database.
 func (s *Store) database() string { return filepath.Join(s.cfg.Dir, "counts") }
 
-// damaged returns the path of the file that marks a damaged database.
-func (s *Store) damaged() string { return filepath.Join(s.cfg.Dir, "damaged") }
-
 func (s *Store) options() *pebble.Options {
 	o := &pebble.Options{
 		FS: s.compactions.fs, Logger: logger{s}, DisableWAL: true,
-		EventListener: &pebble.EventListener{BackgroundError: s.backgroundError},
+		EventListener: &pebble.EventListener{BackgroundError: s.backgroundError, DataCorruption: s.foundDamage},
 		CacheSize:     s.cfg.MemoryBytes, // Pebble takes the memory of its memtables from the cache
 		MemTableSize:  uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
 		// Compact rarely: while a new store is being filled, a compaction takes CPU time away from reading Kafka.
@@ -119,7 +156,7 @@ func (s *Store) options() *pebble.Options {
 		// The changed videos are spread over all keys, so each compaction of flushed files rewrites the whole level
 		// below them, however few videos have changed. That level must be small.
 		LBaseMaxBytes:      8 << 20,
-		FormatMajorVersion: pebble.FormatNewest,
+		FormatMajorVersion: format,
 	}
 	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit this policy
 	o.TargetFileSizes[0] = 16 << 20

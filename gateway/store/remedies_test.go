@@ -49,7 +49,11 @@ func TestRemedies(t *testing.T) {
 		follow func(*Config)
 	}{
 		{"free up space", fill, func(cfg *Config) { cfg.fs = vfs.Default }},
-		{"set COUNTER_GATEWAY_DIR to a folder on another disk", fill, func(cfg *Config) { cfg.Dir = t.TempDir() }},
+		{"move COUNTER_GATEWAY_DIR with its files to another disk", fill, func(cfg *Config) {
+			moved := filepath.Join(t.TempDir(), "moved")
+			must(t, os.Rename(cfg.Dir, moved))
+			cfg.Dir = moved
+		}},
 		{"stop the gateway, and rename COUNTER_GATEWAY_DIR/counts", func(cfg *Config) error {
 			s, err := Open(*cfg)
 			must(t, err)
@@ -141,6 +145,9 @@ func readDamaged(t *testing.T, dir string) error {
 const readerDir = "STORE_TEST_READER_DIR"
 
 func TestMain(m *testing.M) {
+	if plan := os.Getenv(faultPlan); plan != "" {
+		workWithFault(plan)
+	}
 	dir := os.Getenv(readerDir)
 	if dir == "" {
 		faketime.Main(m)

@@ -3,6 +3,7 @@
 // The store is built on the database Pebble, which it hides from callers. It needs no write-ahead log, because
 // its newest changes can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
 // them again. The database is set aside if it is damaged, or if another version wrote it in an unreadable format.
+// A failed operation of the disk is no damage.
 //
 // This package is public only for compatibility, and is not meant for other modules.
 package store
@@ -28,7 +29,8 @@ import (
 const flushEvery = time.Minute
 
 // errFull says that there is too little space on the disk.
-var errFull = errors.New("the disk is full: free up space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
+var errFull = errors.New("the disk is full: free up space, or stop the gateway and move COUNTER_GATEWAY_DIR " +
+	"with its files to another disk")
 
 // closeTimeout is how long Close tries to write the changes that are only in memory.
 const closeTimeout = 10 * time.Second
@@ -344,16 +346,6 @@ func flush(db *pebble.DB) error {
 	}
 }
 
-// end marks the database as damaged and ends the process, because a gateway that kept running would show wrong
-// counts. At the next start, the gateway finds the mark, sets the database aside and reads all counts from Kafka.
-func (s *Store) end(why string) {
-	if f, err := s.cfg.fs.Create(s.damaged(), vfs.WriteCategoryUnspecified); err == nil {
-		_ = errors.Join(f.Sync(), f.Close())
-	}
-	s.cfg.Log.Error("the counts on disk are damaged: start the gateway again, and it will read all counts from Kafka", "dir", s.cfg.Dir, "err", why)
-	os.Exit(1)
-}
-
 // warn logs a problem that may recur. It logs at most once a minute.
 func (s *Store) warn(err error) {
 	now := time.Now().UnixNano()
@@ -373,5 +365,10 @@ func (l logger) Errorf(format string, args ...any) {
 	l.s.warn(fmt.Errorf("write: "+format, args...))
 }
 
-// Fatalf ends the process: Pebble has found damage, or cannot go on.
-func (l logger) Fatalf(format string, args ...any) { l.s.end(fmt.Sprintf(format, args...)) }
+// Fatalf ends the process, because Pebble cannot go on, as after a failed write to its manifest. That is no damage:
+// the files are as after a crash.
+func (l logger) Fatalf(format string, args ...any) {
+	l.s.cfg.Log.Error("the database cannot go on: check the disk, and start the gateway again, which keeps the history",
+		"dir", l.s.cfg.Dir, "err", fmt.Sprintf(format, args...))
+	os.Exit(1)
+}

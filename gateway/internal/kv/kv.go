@@ -4,6 +4,7 @@ package kv
 import (
 	"encoding/binary"
 	"errors"
+	"path/filepath"
 	"slices"
 	"time"
 )
@@ -47,6 +48,12 @@ type Keeper interface {
 	SetAside() error
 }
 
+// Rememberer is a Store that knows which of its histories are missed.
+type Rememberer interface {
+	// Unrestored returns the paths of the histories that were set aside unasked, and are neither restored nor deleted.
+	Unrestored() []string
+}
+
 // Copier is a Store that can keep a copy of a history that goes on.
 type Copier interface {
 	// SaveCopy returns where the copy is, or "" if the history is empty.
@@ -62,8 +69,24 @@ type Opener interface {
 // ErrInUse says that a store cannot be opened, because it is open elsewhere.
 var ErrInUse = errors.New("another process is using it")
 
+// AsideFolder is the folder, within a gateway's, for what is set aside.
+const AsideFolder = "set-aside"
+
 // SetAside returns the path, within a gateway's folder and without an ending, for what is set aside at an instant.
-func SetAside(at time.Time) string { return "set-aside/" + at.UTC().Format("20060102T150405.000Z") }
+func SetAside(at time.Time) string {
+	return AsideFolder + "/" + at.UTC().Format("20060102T150405.000Z")
+}
+
+// Reminders is the folder, within a gateway's, with an empty file for each history that the gateway has set aside
+// unasked. The files in set-aside do not show that: restores and backfills put theirs there too.
+const Reminders = "unrestored"
+
+// Reminder returns the path of the reminder of a file in set-aside. Write the reminder first: without its file, it
+// means nothing.
+func Reminder(aside string) string { return filepath.Join(Reminders, filepath.Base(aside)) }
+
+// WayBack ends the messages about a history that was set aside.
+const WayBack = `follow "Bring back a history that was set aside" in docs/reference/http.md`
 
 // ErrNoScan is the error of [Disk.Scan] for a Store that is no Scanner.
 var ErrNoScan = errors.New("the store cannot list its rows")
