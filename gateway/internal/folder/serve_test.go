@@ -2,6 +2,7 @@ package folder
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -16,6 +17,28 @@ import (
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 )
+
+// Each range is sent in several reads, of which only the first skips bytes.
+func TestRangesAddUpToTheCopy(t *testing.T) {
+	f := open(t, t.TempDir(), io.Discard)
+	defer f.Close()
+	fill(t, f, 5000)
+	whole := ask(f, "127.0.0.1:1").Body.Bytes()
+	var joined []byte
+	for _, wanted := range []string{"bytes=0-69999", fmt.Sprintf("bytes=70000-%d", len(whole)-1)} {
+		r, w := httptest.NewRequest(http.MethodGet, "/history", nil), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:1"
+		r.Header.Set("Range", wanted)
+		f.ServeHTTP(w, r)
+		if w.Code != http.StatusPartialContent {
+			t.Errorf("%s: status %d, want 206", wanted, w.Code)
+		}
+		joined = append(joined, w.Body.Bytes()...)
+	}
+	if !bytes.Equal(joined, whole) {
+		t.Errorf("the ranges have %d bytes, which differ from the %d of the copy", len(joined), len(whole))
+	}
+}
 
 // cutOff drops the connection after the first part of the body.
 type cutOff struct{ http.ResponseWriter }
