@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/tail"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -47,6 +48,14 @@ func oneIf(is bool) float64 {
 	return 0
 }
 
+// unrestored counts the histories that a store has set aside, and still misses. The store may be nil.
+func unrestored(s Store) int {
+	if r, is := s.(kv.Rememberer); is {
+		return len(r.Unrestored())
+	}
+	return 0
+}
+
 // register registers the metrics, and gauges that show the state of a feed. The registerer may be nil.
 func (m *metrics) register(r prometheus.Registerer, f *Feed) error {
 	if r == nil {
@@ -84,8 +93,13 @@ func (m *metrics) register(r prometheus.Registerer, f *Feed) error {
 		Help: "1 while COUNTER_GATEWAY_DIR cannot be opened or written, as when its disk is down to the reserve. " +
 			"Clients still get all counts. The history catches up afterwards from Kafka, which keeps final counts for a week.",
 	}, func() float64 { return oneIf(f.Status().FolderFailing) })
+	aside := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "likes_gateway_history_set_aside",
+		Help: "Histories that the gateway has set aside by itself, and that are neither restored nor deleted. " +
+			"The charts lack their days. The copies that restores and backfills make do not count.",
+	}, func() float64 { return float64(unrestored(f.cfg.Store)) })
 	for _, c := range []prometheus.Collector{
-		m.Records, m.Foreign, m.Age, m.expiry, up, staleness, videos, size, historyStaleness, days, failing,
+		m.Records, m.Foreign, m.Age, m.expiry, up, staleness, videos, size, historyStaleness, days, failing, aside,
 	} {
 		if err := r.Register(c); err != nil {
 			return fmt.Errorf("register metrics of the feed: %w", err)

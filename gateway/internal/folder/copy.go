@@ -35,11 +35,7 @@ func write(w writer, s kv.Scanner) (rows int, err error) {
 	failed := errEmpty
 	err = s.Scan([]byte{kv.StateKey}, []byte{kv.HistoryKey + 1}, func(key, value []byte) {
 		if key[0] == kv.StateKey {
-			var state struct {
-				History history.State `json:"history"`
-			}
-			_ = json.Unmarshal(value, &state) // a state that this version cannot read is copied all the same
-			_, failed = fmt.Fprintf(text, "%s%d\n", header, state.History.Began)
+			_, failed = fmt.Fprintf(text, "%s%d\n", header, began(value))
 		}
 		if failed == nil {
 			rows++
@@ -54,14 +50,13 @@ func write(w writer, s kv.Scanner) (rows int, err error) {
 	return rows, cmp.Or(text.Close(), buffered.Flush())
 }
 
-// setAside saves a history that the gateway gives up unasked, and tells the operator how to bring it back.
-func (f *Folder) setAside(s Store) error {
-	path, err := f.saveCopy(s)
-	if path != "" {
-		f.cfg.Log.Warn("the history was set aside: if it belongs to this fleet, move the file to COUNTER_GATEWAY_DIR/"+
-			restoreName+", and restart the gateway; otherwise you may delete it", "file", path)
+// began returns when the history of a state was begun, in Unix milliseconds, or 0 if that is not known.
+func began(state []byte) int64 {
+	var saved struct {
+		History history.State `json:"history"`
 	}
-	return err
+	_ = json.Unmarshal(state, &saved) // a state that this version cannot read is copied all the same
+	return saved.History.Began
 }
 
 // saveReplaced saves the history that a restore replaces. The operator has asked for that, so it is no warning.
@@ -79,7 +74,12 @@ func (f *Folder) SaveCopy() (path string, err error) { return f.saveCopy(f) }
 
 // saveCopy writes a copy to the folder set-aside, unless the history is empty.
 func (f *Folder) saveCopy(s Store) (string, error) {
-	return f.saveCopyAs(s, filepath.Join(f.cfg.Dir, kv.SetAside(time.Now())+".history.gz"), 1)
+	return f.saveCopyAs(s, f.nextCopy(), 1)
+}
+
+// nextCopy returns the path for a copy that is made now.
+func (f *Folder) nextCopy() string {
+	return filepath.Join(f.cfg.Dir, kv.SetAside(time.Now())+".history.gz")
 }
 
 // saveCopyAs writes a copy and returns its path, unless the history has fewer rows than leastRows.

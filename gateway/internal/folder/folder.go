@@ -53,8 +53,8 @@ type Config struct {
 	free func(dir string) uint64 // nil: that of the real disk
 }
 
-// Folder is a COUNTER_GATEWAY_DIR. It implements [kv.Store], [kv.Folder], [kv.Keeper], [kv.Copier] and
-// [kv.Opener].
+// Folder is a COUNTER_GATEWAY_DIR. It implements [kv.Store], [kv.Folder], [kv.Keeper], [kv.Rememberer],
+// [kv.Copier] and [kv.Opener].
 type Folder struct {
 	cfg       Config
 	started   time.Time
@@ -128,6 +128,9 @@ func (f *Folder) openStore() error {
 	parts, _ := fs.Glob(os.DirFS(f.cfg.Dir), "history-*.part") // left by a crash; the pattern is valid
 	for _, name := range parts {
 		_ = os.Remove(filepath.Join(f.cfg.Dir, name))
+	}
+	for _, path := range f.Unrestored() {
+		f.remind(path)
 	}
 	f.open.Store(&s)
 	return nil

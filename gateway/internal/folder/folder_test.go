@@ -162,7 +162,7 @@ func TestOtherTopicsSetTheHistoryAside(t *testing.T) {
 	run(t, dir, newFleet(t, 0, 5), 5)
 	_, log := run(t, dir, other, 2)
 	_, file, _ := strings.Cut(strings.TrimSpace(log), "file=")
-	if !strings.Contains(log, "move the file to COUNTER_GATEWAY_DIR/"+restoreName) {
+	if !strings.Contains(log, "Bring back a history that was set aside") {
 		t.Fatalf("no remedy in %s", log)
 	}
 	must(t, os.Rename(file, filepath.Join(dir, restoreName)))

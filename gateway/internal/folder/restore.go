@@ -49,6 +49,7 @@ func (f *Folder) restore() error {
 		return fmt.Errorf("cannot restore the history in %s: %w", path, err)
 	}
 	f.cfg.Log.Info("restored the history", "file", path)
+	f.forgetSince(time.UnixMilli(began(c.state)))
 	if err := os.Remove(path); err != nil {
 		f.cfg.Log.Error("delete the restored copy, or the next start restores it again", "err", err)
 	}
