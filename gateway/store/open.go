@@ -68,8 +68,9 @@ func (s *Store) replace(why error) error {
 	}
 	err := s.cfg.fs.Rename(s.database(), path)
 	if err == nil {
-		s.cfg.Log.Warn("cannot use the counts and the history on disk: setting them aside, and reading all counts from "+
-			"Kafka again; "+kv.WayBack, "dir", s.database(), "aside", path, "err", why)
+		const message = "cannot use the counts and the history on disk: setting them aside, and reading all counts " +
+			"from Kafka again; " + kv.WayBack
+		s.cfg.Log.Warn(message, "dir", s.database(), "aside", path, "err", why)
 	} else if !errors.Is(err, os.ErrNotExist) {
 		return err
 	}

@@ -32,8 +32,9 @@ func (f *Folder) setAside(s Store) error {
 }
 
 func (f *Folder) remind(path string) {
-	f.cfg.Log.Warn("the history was set aside, so the charts lack its days: to get them back, or to end this warning, "+
-		kv.WayBack, "file", path)
+	const message = "the history was set aside, so the charts lack its days: to get them back, or to end this " +
+		"warning, " + kv.WayBack
+	f.cfg.Log.Warn(message, "file", path)
 }
 
 // Unrestored implements [kv.Rememberer]. It looks at the disk each time, so deleting a history needs no restart. The
