@@ -57,6 +57,7 @@ func (s pairSite) follow(steps []string) {
 		},
 		`kcat -C -e -b \S+ -t (\S+) >totals.jsonl`: s.saveTotals,
 		`\[Load the saved totals\]()`:              func(string) { s.loadTotals() },
+		`[Bb]ring back the history()`:              func(string) {}, // TestProceduresKeepTheCharts takes this step
 		"`counter backup (.+?)`":                   func(file string) { s.works("backup " + folder + "/" + file) },
 		"`counter (resize .+?)`":                   s.resize,
 		"`counter (repair --force)`":               func(command string) { s.works(command) },

@@ -41,7 +41,7 @@ func TestRemediesLoadTheSavedTotals(t *testing.T) {
 
 				steps := s.stepsOf(s.refuses(text))
 				if text == "did not finish rewriting" { // no store is left, so the next start has to advise more
-					s.follow(steps[:len(steps)-2])
+					s.follow(steps[:3])
 					steps = s.stepsOf(s.refuses("has lost its position"))
 				}
 				s.follow(steps)

@@ -31,6 +31,7 @@ tests:
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.79x80'}
+      - {series: 'likes_gateway_history_set_aside{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '86400x80'}
     promql_expr_test:
@@ -70,6 +71,7 @@ tests:
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '20+15x80'}
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.8x80'}
+      - {series: 'likes_gateway_history_set_aside{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="h"}', values: '1x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '3600x80'}
@@ -90,6 +92,7 @@ tests:
           - {labels: '{alertname="GatewayWithoutKafka"}', value: 1}
           - {labels: '{alertname="HistoryBehind"}', value: 1}
           - {labels: '{alertname="HistoryFillsUp"}', value: 1}
+          - {labels: '{alertname="HistorySetAside"}', value: 1}
           - {labels: '{alertname="KeysForgotten"}', value: 1}
           - {labels: '{alertname="LikesDeletedUnread"}', value: 1}
           - {labels: '{alertname="LikesExpireSoon"}', value: 1}
