@@ -64,8 +64,9 @@ func (r row) print() {
 
 // measure hands a backlog to a contestant, and waits until all its counts are right.
 func (o *options) measure(ctx context.Context, who contestant, b backlog) (row, error) {
-	ctx, cancel := context.WithTimeout(ctx, rowWithin)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() { cancel(watch(ctx, who)) }()
 	r := row{who: who.name, kind: b.kind, likes: len(b.videos)}
 	missing := awaited{totals: maps.Clone(b.totals)}
 	topics := []string{who.live}
@@ -89,16 +90,31 @@ func (o *options) measure(ctx context.Context, who contestant, b backlog) (row, 
 		}
 		if missing.none() && r.ended.at.IsZero() {
 			r.ended = readingOf(who.pid)
-			cancel()
+			cancel(nil)
 		}
 		return nil
 	}, from(ends))
 	if err == nil && !missing.none() {
 		err = fmt.Errorf("%d running and %d final counts are missing: %w",
-			len(missing.totals), len(missing.likes), ctx.Err())
+			len(missing.totals), len(missing.likes), context.Cause(ctx))
 	}
 	r.peak = program.Peak(who.pid)
 	return r, err
+}
+
+// watch returns nil when ctx ends, and an error if the contestant ends or takes too long before that.
+func watch(ctx context.Context, who contestant) error {
+	for seconds := 1; wait.Sleep(ctx, time.Second); seconds++ {
+		switch {
+		case program.Resident(who.pid) == 0:
+			return errors.New("the program has ended")
+		case time.Duration(seconds)*time.Second > rowWithin:
+			return fmt.Errorf("%v have passed", rowWithin)
+		case seconds%60 == 0:
+			fmt.Printf("  waiting for the counts of %s\n", who.name)
+		}
+	}
+	return nil
 }
 
 // from returns the option that reads partitions from the listed offsets on.
