@@ -150,19 +150,22 @@ var fleet = dashboard{
 					{name: "99 of 100 are faster than", color: "purple", query: quantile(0.99, `likes_gateway_record_age_seconds`, `$__rate_interval`)}}},
 		}},
 		{heading: "History", height: 7, panels: []panel{
-			{title: "Age of the history", width: 8, unit: "s",
+			{title: "Age of the history", width: 6, unit: "s",
 				text: "After a window with many videos, the history may lag by a minute. If it has not caught up " +
 					"when the next ten-minute window ends, the gateway needs more CPU or a faster disk.",
 				lines: []line{{name: "{{instance}}",
 					query: `max by (instance) (likes_gateway_history_staleness_seconds)`}}},
-			{title: "Room that days take", width: 8, unit: "percentunit", alarm: 0.8,
+			{title: "Room that days take", width: 6, unit: "percentunit", alarm: 0.8,
 				text: "At 100 %, the oldest days are dropped, so raise `COUNTER_GATEWAY_HISTORY_MIB` before. " +
 					"A gateway with a folder and without that setting keeps all days, and shows 0.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_history_fill_ratio)`}}},
-			{title: "Folders that refuse writes", width: 8, unit: "short", empty: "No folder refuses writes",
+			{title: "Folders that refuse writes", width: 6, unit: "short", empty: "No folder refuses writes",
 				text: "The gateway's log gives the cause, which is usually a full disk. Totals go on. " +
 					"Make room within a week, while Kafka has the final counts.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_folder_failing) > 0`}}},
+			{title: "Histories set aside", width: 6, unit: "short", empty: "No history is missing",
+				text:  "The charts of these gateways lack their older days. The gateway's log names the way back.",
+				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_history_set_aside) > 0`}}},
 		}},
 		{heading: "API", height: 7, panels: []panel{
 			{title: "Requests per second", width: 8, kind: areaChart, unit: "short",

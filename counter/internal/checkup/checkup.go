@@ -87,6 +87,10 @@ func historyProblems(ctx context.Context, p Program) []Problem {
 			"its log gives the cause. Usually, the disk of COUNTER_GATEWAY_DIR is down to COUNTER_DISK_RESERVE_MIB. " +
 				"Make room within a week, or the history will have a gap"})
 	}
+	if valueOf(metrics, "likes_gateway_history_set_aside") > 0 {
+		all = append(all, Problem{"the history was set aside",
+			`the charts lack its days. Follow "Bring back a history that was set aside" in docs/reference/http.md`})
+	}
 	if ratio := valueOf(metrics, "likes_gateway_history_fill_ratio"); ratio >= daysNearlyFull {
 		all = append(all, Problem{"the history is nearly full",
 			fmt.Sprintf("its days take %.0f %% of their room, and at 100 %% the oldest are dropped. "+

@@ -54,18 +54,21 @@ func TestOnlyTheOwnerSeesPaths(t *testing.T) {
 
 func TestAThreatenedHistoryIsAProblem(t *testing.T) {
 	for _, c := range []struct {
-		days, failing float64
-		status        int
-		word, remedy  string
+		days, failing, aside float64
+		status               int
+		word, remedy         string
 	}{
-		{0.79, 0, 200, "ok", ""},
-		{0.8, 0, 503, "history", "COUNTER_GATEWAY_HISTORY_MIB"},
-		{0, 1, 503, "folder", "COUNTER_DISK_RESERVE_MIB"},
+		{0.79, 0, 0, 200, "ok", ""},
+		{0.8, 0, 0, 503, "history", "COUNTER_GATEWAY_HISTORY_MIB"},
+		{0, 1, 0, 503, "folder", "COUNTER_DISK_RESERVE_MIB"},
+		{0, 0, 1, 503, "set aside", "Bring back"},
 	} {
 		metrics := fmt.Sprintf(`# TYPE likes_gateway_folder_failing gauge
 likes_gateway_folder_failing %v
 # TYPE likes_gateway_history_fill_ratio gauge
-likes_gateway_history_fill_ratio %v`, c.failing, c.days)
+likes_gateway_history_fill_ratio %v
+# TYPE likes_gateway_history_set_aside gauge
+likes_gateway_history_set_aside %v`, c.failing, c.days, c.aside)
 		s := checkup.Server{Programs: program(t, 200, metrics)}
 		s.Programs[0].Name = "gateway"
 		w := httptest.NewRecorder()

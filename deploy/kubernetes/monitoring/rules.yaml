@@ -189,6 +189,13 @@ spec:
           annotations:
             summary: '{{ $labels.instance }} cannot write to its folder: totals go on, but the history is not saved'
             remedy: 'Its log gives the cause. Usually, the disk of COUNTER_GATEWAY_DIR is down to COUNTER_DISK_RESERVE_MIB. Make room within a week, while Kafka has the final counts.'
+        - alert: HistorySetAside
+          expr: likes_gateway_history_set_aside > 0
+          for: 5m
+          labels: {severity: ticket}
+          annotations:
+            summary: '{{ $labels.instance }} has set its history aside, so its charts lack the older days'
+            remedy: 'Its log names the file. Follow "Bring back a history that was set aside" in docs/reference/http.md within a week, or delete the file if you do not want that history.'
         - alert: HistoryBehind
           # Only the lag behind the totals counts, since GatewayStale reports the rest. A large window may cause such a
           # lag, but it must be gone when the next ten-minute window ends.

@@ -16,7 +16,7 @@ const (
 )
 
 var errRow = errors.New("the row of a video is damaged: stop the gateway, and rename COUNTER_GATEWAY_DIR/counts, " +
-	"which also has the history")
+	"which also has the history; then restore a copy of the history, such as one from another gateway")
 
 // append appends the row of a video, or nothing if there are no counts. A typical row has 40 bytes, or 80 if there are
 // final counts of all windows.
