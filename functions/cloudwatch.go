@@ -47,6 +47,13 @@ func newCloudWatch(out io.Writer) *cloudWatch {
 	return c
 }
 
+// noClientWaited leaves the start of this instance out of the cold starts.
+func (c *cloudWatch) noClientWaited() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.cold = 0
+}
+
 // add counts the likes of a request.
 func (c *cloudWatch) add(o api.Outcome) {
 	c.mu.Lock()

@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/aws/aws-lambda-go/events"
 	"github.com/awslabs/aws-lambda-go-api-proxy/httpadapter"
@@ -24,7 +26,15 @@ type gatewayEvents struct {
 	v1       *httpadapter.HandlerAdapter
 	v2       *httpadapter.HandlerAdapterV2
 	emulated bool // whether the command "sam local" runs the function
+
+	// startedByPing is called if the instance's first event is a ping, so that no client has waited for its start.
+	startedByPing func()
+	invoked       atomic.Bool
 }
+
+// pingSources lists the sources of events that only keep an instance warm: a scheduled rule of EventBridge, its
+// Scheduler, and a plugin of the Serverless Framework.
+var pingSources = []string{"aws.events", "aws.scheduler", "serverless-plugin-warmup"}
 
 func newGatewayEvents(h http.Handler) *gatewayEvents {
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -36,13 +46,15 @@ func newGatewayEvents(h http.Handler) *gatewayEvents {
 		h.ServeHTTP(w, r)
 	})
 	return &gatewayEvents{v1: httpadapter.New(plain), v2: httpadapter.NewV2(plain),
-		emulated: os.Getenv("AWS_SAM_LOCAL") == "true"}
+		emulated: os.Getenv("AWS_SAM_LOCAL") == "true", startedByPing: func() {}}
 }
 
-// Invoke answers one event. Every HTTP request gets an answer. Invoke returns an error only if the event is not
-// an HTTP request.
+// Invoke answers one event. Every HTTP request gets an answer. Invoke returns an error only if the event is
+// neither an HTTP request nor a ping.
 func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, error) {
+	first := !g.invoked.Swap(true)
 	var kind struct {
+		Source         string `json:"source"`
 		Version        string `json:"version"`
 		HTTPMethod     string `json:"httpMethod"`
 		RequestContext struct {
@@ -88,9 +100,15 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 			}.sent()
 			return g.v1.ProxyWithContext(ctx, e)
 		})
+	case slices.Contains(pingSources, kind.Source):
+		if first {
+			g.startedByPing()
+		}
+		return []byte("{}"), nil
 	}
 	return nil, fmt.Errorf("the Lambda event (version %q) has no HTTP method: "+
-		"expected an event from API Gateway, a function URL or an Application Load Balancer", kind.Version)
+		"expected an event from API Gateway, a function URL or an Application Load Balancer, "+
+		`or the ping {"source":"aws.events"}`, kind.Version)
 }
 
 // answerBalancer answers a request that came through an Application Load Balancer. Its event

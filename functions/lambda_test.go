@@ -199,7 +199,8 @@ func TestLambda(t *testing.T) {
 func TestLambdaOtherEvents(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
 	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
-	for _, text := range []string{`{"source":"aws.events"}`, `{}`, `[]`, `null`, `"x"`, `{"version":"2.0"}`, `{"version":"2.0","headers":[]}`,
+	for _, text := range []string{`{}`, `[]`, `null`, `"x"`, `{"version":"2.0"}`, `{"version":"2.0","headers":[]}`,
+		`{"source":"aws.s3","detail-type":"Object Created"}`, `{"source":7}`, `{"Records":[{"eventSource":"aws:sqs"}]}`,
 		`{"httpMethod":"POST","isBase64Encoded":true,"body":"!"}`, `{"httpMethod":"PO ST"}`} {
 		if a := lambda.invoke("other", []byte(text), time.Minute); a.failed == "" && a.StatusCode != 404 {
 			t.Errorf("%s is answered %d %s, want an error or 404", text, a.StatusCode, a.Body)

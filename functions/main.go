@@ -65,7 +65,11 @@ func runLambda() error {
 	}
 	setup.WarnIfOpen(s, log)
 	go warm(context.Background(), a, cfg.Log) // runs beside the first request; ends when the API is closed
-	lambda.StartWithOptions(newGatewayEvents(sendTraces(a, cfg.Tracer)), lambda.WithEnableSIGTERM(func() {
+	handler := newGatewayEvents(sendTraces(a, cfg.Tracer))
+	if metrics != nil {
+		handler.startedByPing = metrics.noClientWaited
+	}
+	lambda.StartWithOptions(handler, lambda.WithEnableSIGTERM(func() {
 		if metrics != nil {
 			metrics.flush()
 		}

@@ -57,7 +57,8 @@ func withLists(change func(map[string]any)) func(map[string]any) {
 
 // The function stores exactly the id that the client sent, through every kind of
 // gateway. That is true even if the path begins with the base path of a custom
-// domain, although the function does not know that base path.
+// domain, although the function does not know that base path. The events of HTTP APIs are decoded
+// once here; a real one may change ids with "?" or "%" before the function sees them.
 func TestLambdaCountsTheIDThatWasSent(t *testing.T) {
 	const route = "/videos/{video_id}/likes"
 	kafka := broker(t)
