@@ -1,5 +1,10 @@
 package clients
 
+import (
+	"math"
+	"slices"
+)
+
 // scanLimit is the length up to which a queue is searched linearly. A longer queue has an
 // index. The queue of a client that keeps reading stays below this length.
 const scanLimit = 32
@@ -9,7 +14,7 @@ const scanLimit = 32
 type Outbox[M any] struct {
 	items []item[M]
 	size  int            // bytes in items
-	taken int            // number of items taken since index was made
+	taken int            // number of items taken since index was made, less those put first
 	index map[string]int // for each key, its position in items plus o.taken; nil until items outgrows scanLimit
 }
 
@@ -38,6 +43,14 @@ func (o *Outbox[M]) Put(r *Roster, m M, key string, size int) bool {
 	o.items = append(o.items, item[M]{m, key, size})
 	o.note(key)
 	return true
+}
+
+// PutFirst queues a small message without a key before all others, whatever the limits of the roster.
+func (o *Outbox[M]) PutFirst(r *Roster, m M, size int) {
+	o.items = slices.Insert(o.items, 0, item[M]{m, "", size})
+	o.size += size
+	o.taken-- // every other item has moved back by one
+	r.Queued.Add(int64(size))
 }
 
 // find returns the index of the message with this key, or -1.
@@ -81,10 +94,17 @@ func (o *Outbox[M]) note(key string) {
 // Take removes the first message, and further ones as long as their bytes together stay within the limit. The bytes
 // count as queued until the caller subtracts them from Roster.Queued.
 func (o *Outbox[M]) Take(limit int) []M {
+	return o.TakePackets(limit, math.MaxInt, func(M) int { return 1 })
+}
+
+// TakePackets is like Take, and also keeps the packets of the messages within maxPackets. The function packetsOf
+// returns the number of a message's packets.
+func (o *Outbox[M]) TakePackets(limit, maxPackets int, packetsOf func(M) int) []M {
 	var batch []M
-	size := 0
+	size, packets := 0, 0
 	for _, it := range o.items {
-		if len(batch) > 0 && size+it.size > limit {
+		packets += packetsOf(it.message)
+		if len(batch) > 0 && (size+it.size > limit || packets > maxPackets) {
 			break
 		}
 		batch = append(batch, it.message)

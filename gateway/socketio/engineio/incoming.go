@@ -34,7 +34,22 @@ func (s *Session) heartbeat() {
 		s.Close(PingTimeout)
 		return
 	}
-	s.Send(ping)
+	if !s.pingFirst(ping) {
+		s.Send(ping)
+	}
+}
+
+// pingFirst puts the ping of a polling session at the head of its queue, and reports whether it did. A long queue
+// takes many GETs, so a ping at its end could arrive too late for the pong.
+func (s *Session) pingFirst(ping *Message) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed || s.stream || s.link != nil {
+		return false
+	}
+	s.out.PutFirst(s.server.roster, ping, ping.size)
+	s.wake()
+	return true
 }
 
 // overdue reports whether the pong is late, even if the timer has not fired yet. The caller

@@ -89,6 +89,8 @@ func Prepare(key string, parts ...Part) *Message {
 	return m
 }
 
+func (m *Message) packets() int { return len(m.parts) }
+
 func (m *Message) share() {
 	for i := range m.parts {
 		m.parts[i].compressed = new(compressed)

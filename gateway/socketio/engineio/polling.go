@@ -27,7 +27,7 @@ func (s *Session) servePoll(w http.ResponseWriter, r *http.Request) {
 		last := s.last
 		s.last = "" // only one GET receives the last packet
 		s.mu.Unlock()
-		s.answerLast(w, last)
+		s.answerLast(w, r, last)
 		return
 	case s.link != nil:
 		s.mu.Unlock()
@@ -80,11 +80,11 @@ type polled struct {
 // comes during an upgrade gets its noop only after noopDelay, which gives the upgrade time to complete.
 func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 	var noop <-chan time.Time
-	due := early
+	due, maxPackets := early, packetsPerPoll(r)
 	for {
-		found := s.pollOnce(due)
+		found := s.pollOnce(due, maxPackets)
 		if found.outcome != pollWaits {
-			s.answerPoll(w, found, early)
+			s.answerPoll(w, r, found, early)
 			return
 		}
 		if found.probed && noop == nil {
@@ -104,7 +104,7 @@ func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 // pollOnce returns the outcome of the pending GET. After any outcome other than pollWaits, the GET is no longer
 // pending, and the caller must answer it. An upgrade can end the GET, with the outcome pollNoop, only if the
 // argument due is true.
-func (s *Session) pollOnce(due bool) polled {
+func (s *Session) pollOnce(due bool, maxPackets int) polled {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	found := polled{probed: s.probed, wake: s.poll}
@@ -115,7 +115,7 @@ func (s *Session) pollOnce(due bool) polled {
 	case s.link != nil:
 		found.outcome = pollMoved
 	case !s.out.Empty():
-		found.outcome, found.batch = pollBatch, s.out.Take(batchBytes)
+		found.outcome, found.batch = pollBatch, s.out.TakePackets(batchBytes, maxPackets, (*Message).packets)
 	case s.probed && due:
 		found.outcome = pollNoop
 	default:
@@ -126,13 +126,13 @@ func (s *Session) pollOnce(due bool) polled {
 }
 
 // answerPoll answers a GET according to its outcome.
-func (s *Session) answerPoll(w http.ResponseWriter, found polled, early bool) {
+func (s *Session) answerPoll(w http.ResponseWriter, r *http.Request, found polled, early bool) {
 	switch {
 	case found.outcome == pollBatch:
 		s.answer(w, found.batch)
 		s.server.sent(found.batch)
 	case found.outcome == pollLast:
-		s.answerLast(w, found.last)
+		s.answerLast(w, r, found.last)
 	case found.outcome == pollNoop, early: // by the protocol, a noop answers a GET that came before the upgrade
 		s.answer(w, []*Message{control(typeNoop, "")})
 	default:
@@ -145,7 +145,7 @@ func (s *Session) answer(w http.ResponseWriter, batch []*Message) {
 	var payload []byte
 	for _, m := range batch {
 		payload = m.appendTo(payload)
-		s.server.roster.PacketsOut.Add(uint64(len(m.parts)))
+		s.server.roster.PacketsOut.Add(uint64(m.packets()))
 	}
 	if err := s.respond(w, payload); err != nil {
 		s.Close(TransportError) // the messages are lost
@@ -154,8 +154,8 @@ func (s *Session) answer(w http.ResponseWriter, batch []*Message) {
 
 // answerLast answers a GET after the session has ended. The answer is the session's last packet. If there
 // is no such packet, or it has been sent already, answerLast refuses the GET.
-func (s *Session) answerLast(w http.ResponseWriter, last string) {
-	if last == "" {
+func (s *Session) answerLast(w http.ResponseWriter, r *http.Request, last string) {
+	if last == "" || preventsReconnect(r, last) {
 		s.server.refuse(w, errSession)
 		return
 	}
