@@ -59,7 +59,7 @@ func run(ctx context.Context, p *process.Process) error {
 		cfg.MemoryBytes = windowsMemoryBytes
 		return stack.Run(ctx, cfg)
 	}
-	err := stack.Run(ctx, cfg)
+	err := runWatched(ctx, cfg)
 	if err == nil {
 		p.Log.Info("stopped; all counts are kept", "data", s.DataDir)
 	}

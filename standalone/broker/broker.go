@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/keepalive"
+	"distributed-counter/standalone/internal/brokerdir"
 )
 
 // Config configures a [Broker]. Dir, Space and Log must be set.
@@ -46,6 +47,7 @@ type Broker struct {
 	id       string // the cluster id
 	listener *listener
 	decision *decision
+	watch    *brokerdir.Watch // nil if the data is in memory
 	cleaner  *cleaner
 	disk     *syncer
 	term     term
@@ -98,6 +100,9 @@ func (b *Broker) open() (err error) {
 	if b.decision, err = openDecision(filepath.Join(b.cfg.Dir, decisionFile), b.disk); err != nil {
 		return err
 	}
+	if b.watch, err = brokerdir.NewWatch(b.cfg.Dir); err != nil {
+		return err
+	}
 	histories, err := recoverData(b.cfg.Dir, b.decision)
 	if err != nil {
 		return err
@@ -110,7 +115,7 @@ func (b *Broker) open() (err error) {
 func (b *Broker) Addr() string { return b.listener.addr.String() }
 
 // Close stops the broker and writes all data to disk. Transactions that are still open
-// are aborted at the next start.
+// are aborted at the next start. If the folder is gone, Close writes nothing, and the process should end soon.
 func (b *Broker) Close() {
 	b.listener.close()
 	if b.running != nil {
@@ -119,11 +124,22 @@ func (b *Broker) Close() {
 	if b.decision != nil {
 		b.decision.file.Close()
 	}
+	b.watch.Close()
+}
+
+// checkFolder returns an error if the folder has been removed, moved or replaced. The broker must then write
+// nothing: kfake would create the folder again with a part of its state, which looks like a loss of records.
+func (b *Broker) checkFolder() error {
+	if !b.watch.Gone() {
+		return nil
+	}
+	return fmt.Errorf("the embedded broker's folder %s is gone, because it was removed, moved or replaced: "+
+		"start the program again", b.cfg.Dir)
 }
 
 // Run keeps the size of the data bounded until ctx ends. Once per interval, it cleans
 // the data if a cleaning is due. It returns an error only if the broker has stopped
-// serving, if its disk has failed, or if the broker has reached the limit [Config.MemoryBytes].
+// serving, if its disk has failed or its folder is gone, or if the broker has reached the limit [Config.MemoryBytes].
 func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 	if b.memory != nil {
 		return b.memory.wait(ctx)
@@ -133,8 +149,11 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
+			return b.checkFolder()
 		case <-tick.C:
+		}
+		if err := b.checkFolder(); err != nil {
+			return err
 		}
 		if err := b.disk.failure(); err != nil {
 			return fmt.Errorf("sync the embedded broker's data in %s: %w: check the disk, and start the program again",
@@ -175,8 +194,12 @@ func (b *Broker) clean(ctx context.Context, now time.Time) error {
 // groups and open transactions survive the restart. If a step fails, the data is
 // recovered as after a crash.
 func (b *Broker) restart(ready []*replacement) error {
+	saved := b.stop()
+	if err := b.checkFolder(); err != nil {
+		return err
+	}
 	err := errors.New("kfake could not save its state")
-	if b.stop() {
+	if saved {
 		err = b.cleaner.replace(ready)
 	}
 	if err != nil {
@@ -298,6 +321,9 @@ func (b *Broker) stop() (saved bool) {
 	}
 	in.listener.own.Close()
 	in.members.Close()
+	if b.watch.Gone() {
+		return false // kfake cannot be closed without saving, so it is left behind, refusing all requests
+	}
 	before := in.log.errors.Load()
 	in.cluster.Close()
 	if b.disk != nil {

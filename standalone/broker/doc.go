@@ -29,6 +29,8 @@
 //
 // A consumer group recovers if a member dies while it joins, because package keepalive corrects kfake's sessions.
 //
+// If its folder is removed, moved or replaced, the broker answers no further request, and writes nothing back.
+//
 // Each data folder has a cluster id of its own, by which processors tell folders apart.
 //
 // kfake renames files while it has them open, and Windows does not allow that. On Windows, the

@@ -7,10 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"distributed-counter/standalone/internal/brokerdir"
 )
 
-// decisionFile is the file that holds the id and epoch of the producer whose transaction is being committed.
-const decisionFile = "committing"
+const decisionFile = brokerdir.DecisionFile
 
 // A decision identifies the transaction that is being committed. The transaction counts as
 // committed once the decision is on the disk, as with PREPARE_COMMIT in Kafka. kfake

@@ -20,6 +20,9 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	if in.stopping.Load() {
 		return nil, errStopping
 	}
+	if err := b.checkFolder(); err != nil {
+		return nil, err
+	}
 	in.members.Observe(req)
 	switch req := req.(type) {
 	case *kmsg.FetchRequest:

@@ -27,6 +27,7 @@ import (
 	"distributed-counter/processor/state"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/broker"
+	"distributed-counter/standalone/internal/brokerdir"
 	"distributed-counter/web"
 )
 
@@ -91,7 +92,7 @@ func Run(ctx context.Context, cfg Config) (err error) {
 		return err
 	}
 	defer on.close()
-	topics := filepath.Join(s.DataDir, "kafka")
+	topics := filepath.Join(s.DataDir, brokerdir.Name)
 	if files, _ := os.ReadDir(topics); len(files) == 0 && cfg.MemoryBytes == 0 {
 		p.Log.Info("the data folder is new or empty, so all counts start from zero: "+
 			"to continue with earlier counts, set COUNTER_DATA_DIR to their folder", "data", s.DataDir)

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"distributed-counter/standalone/internal/brokerdir"
+	"distributed-counter/standalone/stack"
+)
+
+// watchEvery is how often the program looks whether its data folder is still there.
+const watchEvery = 100 * time.Millisecond
+
+// runWatched is like [stack.Run], but fails as soon as the data folder is removed, moved or replaced. It then leaves
+// the stack running, and the program must exit. An orderly stop would write and delete files by their paths, in what
+// may by now be a restored backup. A folder that was moved is left as after kill -9, and so keeps every like.
+func runWatched(ctx context.Context, cfg stack.Config) error {
+	opened := make(chan *display, 1)
+	show := cfg.Show
+	cfg.Show = func(ctx context.Context, at stack.Place) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		d := &display{cancel, make(chan struct{})}
+		defer close(d.ended)
+		opened <- d
+		return show(ctx, at)
+	}
+	// The stack learns of a signal only after a look at the folder.
+	running, stop := context.WithCancel(context.WithoutCancel(ctx)) //nolint:govet // not stopped if the folder is gone
+	ended := make(chan error, 1)
+	go func() { ended <- stack.Run(running, cfg) }()
+
+	var d *display
+	select {
+	case d = <-opened:
+	case err := <-ended:
+		return err //nolint:govet // the stack has stopped by itself
+	case <-ctx.Done():
+		stop()
+		return <-ended
+	}
+	err := watchFolder(ctx, cfg.Process.Settings.DataDir, stop, ended)
+	d.cancel()
+	<-d.ended
+	return err
+}
+
+// display is a running call of Show. It must end before the program does, so that it leaves the terminal in order.
+type display struct {
+	cancel context.CancelFunc
+	ended  chan struct{}
+}
+
+// watchFolder returns the stack's result, or an error as soon as the folder is gone. It stops the stack when ctx ends.
+func watchFolder(ctx context.Context, dir string, stop func(), ended <-chan error) error {
+	watch, err := brokerdir.NewWatch(filepath.Join(dir, brokerdir.Name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return folderGone(dir)
+	} else if err != nil {
+		stop()
+		return errors.Join(fmt.Errorf("watch the data folder: %w", err), <-ended)
+	}
+	defer watch.Close()
+	tick := time.NewTicker(watchEvery)
+	defer tick.Stop()
+	signal := ctx.Done()
+	for !watch.Gone() {
+		if signal == nil {
+			stop()
+		}
+		select {
+		case <-tick.C:
+		case <-signal:
+			signal = nil
+		case err := <-ended:
+			if watch.Gone() {
+				return folderGone(dir)
+			}
+			return err
+		}
+	}
+	return folderGone(dir)
+}
+
+func folderGone(dir string) error {
+	return fmt.Errorf("the data folder %s is gone: it, or its part %s, was removed, moved or replaced, so this program has "+
+		"stopped and written nothing back. Start it again: without a folder, it counts from zero. "+
+		"If you moved the folder, set COUNTER_DATA_DIR to its new place to keep the counts", dir, brokerdir.Name)
+}
