@@ -30,7 +30,7 @@ func runWatched(ctx context.Context, cfg stack.Config) error {
 		return show(ctx, at)
 	}
 	// The stack learns of a signal only after a look at the folder.
-	running, stop := context.WithCancel(context.WithoutCancel(ctx)) //nolint:govet // not stopped if the folder is gone
+	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	go func() { ended <- stack.Run(running, cfg) }()
 
@@ -38,7 +38,8 @@ func runWatched(ctx context.Context, cfg stack.Config) error {
 	select {
 	case d = <-opened:
 	case err := <-ended:
-		return err //nolint:govet // the stack has stopped by itself
+		stop()
+		return err
 	case <-ctx.Done():
 		stop()
 		return <-ended
@@ -67,7 +68,7 @@ func watchFolder(ctx context.Context, dir string, stop func(), ended <-chan erro
 	defer watch.Close()
 	tick := time.NewTicker(watchEvery)
 	defer tick.Stop()
-	signal := ctx.Done()
+	signal := ctx.Done() // nil once it has come
 	for !watch.Gone() {
 		if signal == nil {
 			stop()
@@ -87,7 +88,7 @@ func watchFolder(ctx context.Context, dir string, stop func(), ended <-chan erro
 }
 
 func folderGone(dir string) error {
-	return fmt.Errorf("the data folder %s is gone: it, or its part %s, was removed, moved or replaced, so this program has "+
-		"stopped and written nothing back. Start it again: without a folder, it counts from zero. "+
-		"If you moved the folder, set COUNTER_DATA_DIR to its new place to keep the counts", dir, brokerdir.Name)
+	return fmt.Errorf("the data folder %s is gone: it, or its part %s, was removed, moved or replaced, "+
+		"so this program has stopped and written nothing back; without a folder, the next start counts from zero; "+
+		"if you moved it, set COUNTER_DATA_DIR to its new place", dir, brokerdir.Name)
 }
