@@ -89,6 +89,7 @@ func Prepare(key string, parts ...Part) *Message {
 	return m
 }
 
+// packets returns how many packets the message takes in the response to a GET.
 func (m *Message) packets() int { return len(m.parts) }
 
 func (m *Message) share() {
