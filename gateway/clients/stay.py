@@ -6,6 +6,7 @@ It prints "connected", "disconnected REASON", and "EVENT ID TOTAL" for each coun
 It runs until its standard input ends.
 """
 
+import logging
 import sys
 import threading
 from typing import Any
@@ -16,7 +17,9 @@ NAMES = ["live_counts", "live_aggregations_1", "live_aggregations_5", "live_aggr
 
 transport, url, *ids = sys.argv[1:]
 printing = threading.Lock()
-client = socketio.Client()
+logging.basicConfig(level=logging.WARNING)  # the library then says why it has lost a session
+# On a busy machine, a POST may take longer than the default of five seconds.
+client = socketio.Client(request_timeout=60, engineio_logger=logging.getLogger("engineio"))
 
 
 def say(*words: object) -> None:

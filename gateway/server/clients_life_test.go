@@ -128,7 +128,7 @@ func (l life) reach(t *testing.T, clients map[string]*program.Process, when stri
 				got[line]++
 			}
 			if got["connected"] > sessions {
-				t.Fatalf("%s: %s has connected %d times, want %d", when, name, got["connected"], sessions)
+				t.Fatalf("%s: %s has connected %d times, want %d:\n%s", when, name, got["connected"], sessions, withoutCounts(p))
 			}
 			for line, times := range want {
 				if got[line] < times {
@@ -142,6 +142,12 @@ func (l life) reach(t *testing.T, clients map[string]*program.Process, when stri
 		}
 	}
 	t.Fatalf("%s:\n%s", when, strings.Join(lacking, "\n"))
+}
+
+// withoutCounts returns what else a client has printed.
+func withoutCounts(p *program.Process) string {
+	isCount := func(line string) bool { return strings.HasPrefix(line, "live_") }
+	return strings.Join(slices.DeleteFunc(strings.Split(p.Output(), "\n"), isCount), "\n")
 }
 
 // startInstalled starts a command in the folder of the installed clients, and returns its standard input.
