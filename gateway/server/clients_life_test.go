@@ -64,6 +64,7 @@ func TestClientsOfTheOriginalStay(t *testing.T) {
 		awaitListener(t, addr)
 		life{
 			addr: addr, ids: videoIDs(2), // it puts any number of packets into a poll, so Python can take few videos
+			forgets: true,
 			publish: func(id string, total uint64) { fmt.Fprintf(counts, `{"video_uid":%q,"total":%d}`+"\n", id, total) },
 			restart: func() {
 				reference.Kill(t)
@@ -78,6 +79,7 @@ type life struct {
 	addr     string
 	ids      []string
 	greeting []string // the lines that a client prints once for each session
+	forgets  bool     // a client that registers gets no earlier counts, so they must be repeated
 	publish  func(id string, total uint64)
 	restart  func()
 }
@@ -104,8 +106,7 @@ func (l life) run(t *testing.T) {
 	}
 }
 
-// reach publishes a total of each video until all clients have it, and checks how many sessions they have needed. It
-// repeats the totals, because the reference server keeps none for a client that comes late.
+// reach publishes a total of each video, waits until all clients have it, and checks how many sessions they have needed.
 func (l life) reach(t *testing.T, clients map[string]*program.Process, when string, total uint64, sessions int) {
 	t.Helper()
 	want := map[string]int{"connected": sessions}
@@ -116,9 +117,12 @@ func (l life) reach(t *testing.T, clients map[string]*program.Process, when stri
 		want[fmt.Sprint("live_counts ", id, " ", total)] = 1
 	}
 	var lacking []string
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); {
-		for _, id := range l.ids {
-			l.publish(id, total)
+	end := time.Now().Add(4 * time.Minute) // Python starts threads for each event, which is slow on a busy machine
+	for first := true; time.Now().Before(end); first = false {
+		if first || l.forgets {
+			for _, id := range l.ids {
+				l.publish(id, total)
+			}
 		}
 		time.Sleep(2 * time.Second)
 		lacking = nil
