@@ -37,7 +37,8 @@ func backfillCommand(c *console) *cobra.Command {
 		Long: `Adds old likes to the sums, charts and rankings of a running gateway. Import their
 totals first. The file is that of "counter import --pairs", or has the columns video,
 time and perhaps count; "-" is standard input. It is checked before anything is written.
-If its columns could mean two things, the command stops, and names the option.
+If its columns could mean two things, the command warns or stops, and names the option.
+Counts are added up; pass --cumulative if each is the video's total so far.
 
 The command writes backfill.gz into the gateway's FOLDER, by default COUNTER_GATEWAY_DIR,
 and waits for the result. With OUT.gz, it only writes that file. A repetition adds nothing.
@@ -158,7 +159,7 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	} else if err != nil {
 		return err
 	}
-	return c.printBackfill(r, path)
+	return c.printBackfill(r, path, file.AddsCounts)
 }
 
 func describeBackfill(f *pairfile.Dated) string {
@@ -173,19 +174,11 @@ func describeBackfill(f *pairfile.Dated) string {
 func (c *console) writeBackfill(
 	ctx context.Context, path string, file *pairfile.Dated, h backfill.Header,
 ) (modified time.Time, err error) {
-	out, err := atomicfile.Create(path, 0o644)
+	out, err := atomicfile.CreateForService(path)
 	if err != nil {
 		return modified, err
 	}
 	defer out.Discard()
-	// The command may run as root, while the gateway's user can write to this folder. Refuse a symbolic link, through
-	// which that user could make root overwrite any other file.
-	if old, err := os.Lstat(path); err == nil && !old.Mode().IsRegular() {
-		return modified, fmt.Errorf("%s is no plain file: delete it", path)
-	}
-	// The gateway may run as another user, and must be able to read the file whatever the umask is. The error is
-	// ignored because some file systems have no modes.
-	_ = out.Chmod(0o644)
 	w := backfill.NewWriter(out, h)
 	report := c.everyFewSeconds()
 	var rows int64

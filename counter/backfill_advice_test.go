@@ -59,27 +59,6 @@ func (b *backfillSite) has(video string, likes int) {
 	b.gateway.gets("/videos/"+video+"/likes/sum?from=1999-01-01&to=2000-01-01", 200, fmt.Sprintf(`"likes":%d,`, likes))
 }
 
-func TestBackfillOfSnapshots(t *testing.T) {
-	inBackfillSite(t, func(b *backfillSite) {
-		b.feeds("import", "video,total|cat,101|dog,30|eel,3000|fox,20", exitGood, "imported")
-		const two = "video,date,total|cat,1999-03-01,100|cat,1999-03-02,101"
-		const five = "video,date,total|eel,1999-03-01,2000|eel,1999-03-02,2010|eel,1999-03-03,2009|eel,1999-03-04,2020|eel,1999-03-05,2021"
-		b.feeds("backfill", two, exitUnknown, "nothing was added", "--cumulative")
-		b.feeds("backfill --ignore-totals", five, exitUnknown, "nothing was added", "--cumulative")
-		b.has("cat", 0)
-		b.feeds("backfill --cumulative", two, exitGood, "now has 101 likes of these videos, whose totals are 101")
-		b.has("cat", 101)
-		b.feeds("backfill --cumulative -o json", five, exitGood, `"history":2021`, `"totals":3000`)
-		b.has("eel", 2021)
-		b.feeds("backfill", "video,date,total|dog,1999-03-01,5|dog,1999-03-02,10|dog,1999-03-03,15", exitGood, "added 30 of 30")
-		b.has("dog", 30)
-		const halfTakenBack = "video,date,likes|fox,1999-03-01,10|fox,1999-03-02,25"
-		b.feeds("backfill", halfTakenBack, exitUnknown, "--cumulative=false")
-		b.feeds("backfill --cumulative=false", halfTakenBack, exitGood, "15 likes more than the totals")
-		b.has("fox", 35)
-	})
-}
-
 func TestBackfillThatWouldDouble(t *testing.T) {
 	const timed = "video,time|cat,1999-03-01 09:15|cat,1999-03-01 14:15|cat,1999-03-02 09:15"
 	for name, first := range map[string]string{
@@ -101,27 +80,6 @@ func TestBackfillThatWouldDouble(t *testing.T) {
 	}
 }
 
-func TestBackfillOfSeparateYears(t *testing.T) {
-	inBackfillSite(t, func(b *backfillSite) {
-		b.feeds("import", "video,total|cat,100", exitGood, "imported")
-		if printed := b.feeds("backfill", "video,date,likes|cat,1998-03-01,90", exitGood, "now has 90"); strings.Contains(printed, "more than") {
-			t.Errorf("a part of the likes gets a warning: %s", printed)
-		}
-		const lastYear = "video,time,likes|cat,1999-03-01 09:15,12|cat,1999-03-05 09:15,8"
-		b.feeds("backfill", lastYear, exitGood, "now has 110", "10 likes more than the totals")
-		b.feeds("backfill --time-zone -01:00", lastYear+"|cat,1999-03-01 07:15,1", exitUnknown, "nothing was added", "--ignore-totals")
-		b.has("cat", 20)
-		b.feeds("backfill --time-zone -01:00 --ignore-totals", lastYear, exitGood, "now has 130")
-		b.has("cat", 40)
-
-		const anonymous = "video,time,likes|cat,1999-03-01 07:15,21|cat,1999-03-05 20:15,9"
-		b.feeds("backfill", anonymous, exitUnknown, "import them first")
-		b.feeds("import", "video,total|cat,60", exitGood, "imported")
-		b.feeds("backfill", anonymous, exitGood, "now has 160 likes of these videos, whose totals are 160")
-		b.has("cat", 70)
-	})
-}
-
 // The history keeps counted likes that were taken off the total, but they are not the file's.
 func TestBackfillAfterALoweredTotal(t *testing.T) {
 	inBackfillSite(t, func(b *backfillSite) {
@@ -132,6 +90,64 @@ func TestBackfillAfterALoweredTotal(t *testing.T) {
 		b.restartGateway()
 		time.Sleep(30 * time.Second)
 		b.has("cat", 9)
+	})
+}
+
+// The totals of this file are lowered after its backfill, until a new file with these counts is refused as snapshots.
+func TestBackfillStaysAccepted(t *testing.T) {
+	const table = "video,date,count|cat,1999-03-01,100|cat,1999-03-02,101|dog,1999-03-01,7"
+	// earlierRelease writes the report as 0.11.0 did, which has neither a balance nor the member accepted.
+	earlierRelease := func(b *backfillSite) {
+		file, err := os.Stat(filepath.Join(b.dir, backfill.FileName))
+		b.Must(err)
+		report := fmt.Sprintf(`{"file":%q,"at":"2000-01-01T00:00:20Z","done":true,"likes":208,"added":208,"known":0,"open":0,"no_total":0}`,
+			file.ModTime().Format(time.RFC3339Nano))
+		b.Must(os.WriteFile(filepath.Join(b.dir, "backfill.json"), []byte(report), 0o600))
+	}
+	// killed leaves a report of a start that never comes to the comparison, because no processor runs.
+	killed := func(b *backfillSite) {
+		b.stop()
+		b.startGateway()
+		path := filepath.Join(b.dir, "backfill.json")
+		report, err := os.ReadFile(path)
+		if err != nil || !strings.Contains(string(report), `"done":false`) {
+			b.Fatalf("the start has written %s, %v", report, err)
+		}
+		b.gateway.end()
+		b.Must(os.WriteFile(path, report, 0o600))
+		pairSite{b.site}.launchWithViewers(time.Second)
+	}
+	for name, whileDown := range map[string][]func(*backfillSite){
+		"restart": nil, "upgrade": {earlierRelease}, "upgrade and kill": {earlierRelease, killed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBackfillSite(t, func(b *backfillSite) {
+				b.feeds("import", "video,total|cat,201|dog,7", exitGood, "imported")
+				b.feeds("backfill", table, exitGood, "added 208 of 208")
+				b.feeds("import --set", "video,total|cat,101", exitGood, "")
+				b.works("erase --yes dog")
+				b.gateway.end()
+				for _, step := range whileDown {
+					step(b)
+				}
+				b.startGateway()
+				time.Sleep(time.Minute)
+				b.has("cat", 201)
+				b.has("dog", 0)
+				b.feeds("backfill", table, exitUnknown, "nothing was added")
+			})
+		})
+	}
+}
+
+// A file of which nothing was taken has not passed the comparison.
+func TestBackfillBeforeItsImportIsComparedAgain(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		b.feeds("backfill", "video,date,total|cat,1999-03-01,100|cat,1999-03-02,101", exitFinding, "added 0 of 201")
+		b.feeds("import", "video,total|cat,101", exitGood, "imported")
+		b.restartGateway()
+		time.Sleep(30 * time.Second)
+		b.has("cat", 0)
 	})
 }
 

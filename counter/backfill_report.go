@@ -74,10 +74,15 @@ func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
 }
 
 // printBackfill explains the gateway's final report. It returns errFinding if no video has a total, which usually means
-// that the import was forgotten, or that the ids differ.
-func (c *console) printBackfill(r backfill.Report, path string) error {
+// that the import was forgotten, or that the ids differ. addsCounts is as in [pairfile.Dated].
+func (c *console) printBackfill(r backfill.Report, path string, addsCounts bool) error {
 	if r.Refusal != "" {
 		return fmt.Errorf("the gateway has refused %s: %s", path, r.Refusal)
+	}
+	snapshotAdvice := ""
+	if addsCounts {
+		// The undo comes first, because a second run leaves the windows of the first as they are.
+		snapshotAdvice = "If each count is the total so far, undo this backfill, and run it again with --cumulative. "
 	}
 	leftOut := func(n int64, why string) {
 		if n > 0 {
@@ -94,7 +99,8 @@ func (c *console) printBackfill(r backfill.Report, path string) error {
 	}
 	leftOut(r.Open, "whose ten minutes, hour or day had not ended. Run the command again after that.")
 	leftOut(r.NoTotal, "of videos that were erased, or whose totals lack these likes, such as "+
-		terminal.Quote(string(r.FirstNoTotal))+". If they were merged into other videos, undo this backfill, and run it "+
+		terminal.Quote(string(r.FirstNoTotal))+". "+snapshotAdvice+
+		"If the videos were merged into others, undo this backfill, and run it "+
 		"again with the new ids in the file. If they were never imported, import them, and run it again. "+
 		"If the history should have more likes than the totals, add --ignore-totals.")
 	if !r.DroppedBefore.IsZero() {
@@ -108,16 +114,25 @@ func (c *console) printBackfill(r backfill.Report, path string) error {
 		result.History, result.Totals = &history, &b.Totals
 		line += "; it now has " + terminal.Count(history, "like[s]") + " of these videos, " +
 			"whose totals are " + thousands(b.Totals)
-		// Warn only if the excess is more than 5% of the file's likes. A site's counts often include a few likes that
-		// were taken back.
-		if excess := history - b.Totals; 20*excess > r.Added+r.Known {
-			c.say("Warning: the history has " + terminal.Count(excess, "like[s]") + " more than the totals. " +
-				"That is right if the file includes likes that were taken back. " +
-				"Otherwise, undo the backfill, and check the file's columns and time zone.")
+		if b.Overlap > 0 {
+			c.say("Warning: the history already had " + terminal.Count(b.Overlap, "like[s]") +
+				" of these videos in the file's period, at other times. That is right if they are other likes. " +
+				"If an earlier backfill has brought the same likes, as with another --time-zone, " +
+				"undo both backfills, and run only the right one again.")
 		}
 	}
-	if r.Copy != "" {
+	if n := r.Excess(); n > 0 {
+		c.say("Warning: the history has " + terminal.Count(n, "like[s]") + " more than the totals. " +
+			"That is right if this file or an earlier one includes likes that were taken back. " + snapshotAdvice +
+			"Otherwise, undo the backfill, and check the file's columns and time zone.")
+	}
+	switch {
+	case r.Copy != "":
 		c.say("To undo the backfill, restore this copy of the history: " + r.Copy)
+	case r.Added > 0:
+		c.say("To undo the backfill, delete " + path + ", and restart standalone.")
+	default:
+		c.say("The history is unchanged, so there is nothing to undo.")
 	}
 	err := c.printLine(result, line)
 	if err == nil && r.NoTotal == r.Likes {

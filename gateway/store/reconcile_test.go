@@ -68,3 +68,23 @@ func TestCorrectedBackfillNeedsTheUndo(t *testing.T) {
 		}
 	})
 }
+
+// Two files meet within a day. If the history has that day only as a whole, its likes must not pass for a repetition.
+func TestBackfillsThatMeetWithinADay(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0)
+		w.oldTable() // gives the owl its total
+		day := w.began.AddDate(-3, 0, 0).Truncate(24 * time.Hour)
+		for _, hour := range []time.Duration{12, 0} {
+			var rows []backfill.Row
+			for i := range time.Duration(12) {
+				rows = append(rows, backfill.Row{Video: owl, At: day.Add((hour + i) * time.Hour).UnixMilli(), Count: 1, All: 12})
+			}
+			w.handOver(fileOf(t, backfill.Header{}, rows...))
+			if r := w.lastReport(); r.Added != 12 || r.Balance.Overlap != 0 {
+				t.Errorf("the file from %d:00 gives %+v, %+v", int(hour), r, r.Balance)
+			}
+		}
+	})
+}

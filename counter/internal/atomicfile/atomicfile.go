@@ -31,14 +31,42 @@ func Create(path string, mode fs.FileMode) (*File, error) {
 		}
 		mode = 0o600 // until it has its group
 	}
-	d.File, err = os.OpenFile(d.Target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
-	if err != nil {
-		return nil, fmt.Errorf("create %s: %w", path, errors.Unwrap(err))
+	if err := d.openDraft(mode); err != nil {
+		return nil, err
 	}
 	if old != nil {
 		d.inherit(old)
 	}
 	return d, nil
+}
+
+// CreateForService begins a file in a folder of a service, which may run as another user, and must be able to read it.
+//
+// The caller may be root, while the service's user can write to the folder. So it refuses to replace anything but a
+// plain file, and never opens or follows what is at path: a link could lead to any file, or to a pipe that blocks.
+func CreateForService(path string) (*File, error) {
+	old, err := os.Lstat(path)
+	if err == nil && !old.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is no plain file: delete it", path)
+	}
+	d := &File{Path: path, Target: path}
+	if err := d.openDraft(0o644); err != nil {
+		return nil, err
+	}
+	if old != nil {
+		d.inherit(old)
+	}
+	_ = d.Chmod(0o644) // whatever the umask is; some file systems have no modes
+	return d, nil
+}
+
+// openDraft creates the file under its temporary name.
+func (d *File) openDraft(mode fs.FileMode) (err error) {
+	d.File, err = os.OpenFile(d.Target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	if err != nil {
+		return fmt.Errorf("create %s: %w", d.Path, errors.Unwrap(err))
+	}
+	return nil
 }
 
 // inherit lets those use the file who could use the old one, and nobody else.

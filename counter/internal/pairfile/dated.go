@@ -38,6 +38,15 @@ var (
 	compactDate = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)
 )
 
+// withDashes rewrites a date such as 20240331 for [table.Cell.Time]. All times of a backfill pass through it. The
+// search for the column of times does not, because there such a number may as well be a video's id.
+func withDashes(cell table.Cell) table.Cell {
+	if text := cell.ID().Text; len(text) == len("20240331") && compactDate.Match(text) {
+		cell.Text = compactDate.ReplaceAll(text, []byte("$1-$2-$3"))
+	}
+	return cell
+}
+
 // datedColumns adapts the columns of a file of pairs to a backfill, which needs a time but no viewer.
 func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	columns := o.columns()
@@ -45,7 +54,7 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	others := slices.Concat(slices.Concat(viewer.Names, countNames)...)
 	// A table of only dates and counts has no videos. Without this check, its counts could be taken for ids.
 	video.Doubt = func(found table.Head, _ []table.Head) string {
-		if found.Is(others...) || namesLikes(found.Name) {
+		if found.Is(others...) || namesLikes(found.Name) && found.First.Numeric() {
 			return fmt.Sprintf("the column %q does not seem to hold videos", found.Name)
 		}
 		return ""
@@ -67,7 +76,7 @@ type datedChecker struct {
 	in            *table.Reader
 	viewer, count int            // the indexes of these cells in a row, or -1 if the column is not read
 	decimal       byte           // the mark that --decimal-mark names, or 0
-	sum           int64          // of all counts
+	sum, highest  int64          // of all counts
 	nulls         table.Sighting // the rows whose count is empty or NULL
 	timesOfDay    bool           // at least one time does not match writtenMidnight
 	others        []otherColumn
@@ -130,12 +139,12 @@ func newDatedChecker(o DatedOptions) (*datedChecker, error) {
 	case cmp.Or(o.ViewerColumn, "none") != "none" && cmp.Or(o.CountColumn, "none") != "none":
 		return nil, errors.New("a viewer likes a video once: leave out --viewer-column or --count-column")
 	}
-	before, _, err := table.Cell{Text: []byte(o.Before)}.Time(clock)
+	before, _, err := withDashes(table.Cell{Text: []byte(o.Before)}).Time(clock)
 	if err != nil {
 		return nil, fmt.Errorf("--before %q %w", o.Before, err)
 	}
 	c := &datedChecker{checker: *newChecker(new(File), clock, o.Options), viewer: -1, count: -1, decimal: decimal,
-		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, hourly: true}}
+		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, wholeHours: true}}
 	c.dated.cumulative = o.Cumulative != nil && *o.Cumulative
 	c.withoutTime = "delete the row"
 	return c, nil
@@ -146,10 +155,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	if err != nil {
 		return err
 	}
-	if text := bytes.TrimSpace(cells[1].Text); len(text) == len("20240131") {
-		cells[1].Text = compactDate.ReplaceAll(text, []byte("$1-$2-$3"))
-	}
-	at, err := c.time(line, cells[1])
+	at, err := c.time(line, withDashes(cells[1]))
 	if err != nil {
 		return err
 	}
@@ -171,9 +177,9 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 		c.timeless.See(line, nil)
 		return nil
 	}
-	c.watchOthers(video, at)
-	// An empty cell is a missing snapshot. Read as 0, it would look like a total that has fallen.
-	if c.dated.cumulative && cells[c.count].Null() {
+	c.watchOthers(video, at, cells[1])
+	// An empty cell may be a missing snapshot. Read as 0, it would look like a total that has fallen.
+	if c.count >= 0 && cells[c.count].Null() {
 		return nil
 	}
 	when := time.UnixMilli(at)
@@ -181,7 +187,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 		c.first = append(c.first, fmt.Sprintf("%q %d at %s", video, count, when.UTC().Format(time.RFC3339)))
 	}
 	c.timesOfDay = c.timesOfDay || !writtenMidnight.Match(cells[1].Text)
-	c.dated.hourly = c.dated.hourly && c.count >= 0 && at%60_000 == 0 && when.In(c.clock.Zone).Minute() == 0
+	c.dated.wholeHours = c.dated.wholeHours && at%60_000 == 0 && when.In(c.clock.Zone).Minute() == 0
 	return c.dated.add(video, viewer, at, count)
 }
 
@@ -209,6 +215,7 @@ func (c *datedChecker) number(line int64, cell table.Cell) (int64, error) {
 		n.Value /= 1000
 	}
 	c.sum += n.Value
+	c.highest = max(c.highest, n.Value)
 	if err == nil && c.sum > table.MaxNumber {
 		err = errors.New("takes the sum of all counts beyond the limit of 2^53")
 	}
@@ -224,6 +231,7 @@ func (c *datedChecker) finish(ctx context.Context) error {
 		return err
 	}
 	f, d := c.file, c.dated
+	d.hourly = d.wholeHours && c.count >= 0
 	// Times such as 2024-03-31T00:00+02:00 stand for whole days, but are recognized as days only if they are midnights
 	// in UTC or in --time-zone. Otherwise the gateway would look for the fleet's own counts in just the first hour of
 	// each day. Likes that the fleet has counted later that day are in the row too, and would count twice.

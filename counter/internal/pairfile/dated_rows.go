@@ -17,7 +17,9 @@ type Dated struct {
 	Likes, Videos  int64
 	Oldest, Newest int64    // in Unix milliseconds
 	Notes          []string // as in File
-	// MayBeCumulative says that the counts look like snapshots of totals, but the user has not said what they are.
+	// AddsCounts says that the counts are added up, although the user has not said that they are new likes.
+	AddsCounts bool
+	// MayBeCumulative says that these counts could also be snapshots of totals.
 	MayBeCumulative bool
 
 	cumulative      bool
@@ -25,7 +27,8 @@ type Dated struct {
 	before          int64            // rows at this time or later are left out; 0 means no limit
 	repeated, later int64            // the rows that repeat a pair, and the likes that --before leaves out
 	midnights       []*time.Location // those of --time-zone and UTC in which all times are midnight
-	hourly          bool             // all rows are counts at whole hours
+	wholeHours      bool             // all rows are at whole hours
+	hourly          bool             // and they have counts
 
 	// The rows may not fit into memory, so they are sorted on disk, twice. byViewer orders them by video, viewer and
 	// time, which brings the repeats of a pair together. byTime orders the remaining rows by video and time, as the

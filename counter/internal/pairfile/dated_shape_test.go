@@ -46,35 +46,43 @@ func follow(message, likes string, o *pairfile.DatedOptions) bool {
 }
 
 func TestTablesOfCountsAskUntilTheyAreRight(t *testing.T) {
-	for _, tc := range []struct{ header, row, likes string }{
-		{"date,video,votes", "DAY,cat,#", ""},
-		{"date,video,likes_total", "DAY,cat,#", ""},
-		{"id,day,video_id,views,new_likes,dislikes,comments", "7,DAY,cat,900,#,2,4", ""},
-		{"Date,Video,Video title,Video publish time,Duration,Views,Likes added,Likes removed", `DAY,cat,A cat,"Jan 5, 2020",61,900,#,3`, ""},
-		{"video_id,day,count(id)", "cat,DAY 00:00:00+00,#", ""},
-		{"post_id,date,score", "cat,DAY,#", "score"},
-		{"video_id,day,f0_", "cat,DAY,#", "f0_"},
-		{"video;date;Aufrufe;Gefällt mir", "cat;DAY;1.900;#", "Gefällt mir"},
-		{"video,time,daily_likes", "cat,DAY 23:59:59,#", ""},
-		{"date,video,country,hearts", "DAY,cat,de,#\nDAY,cat,fr,0", ""},
-		{"user_id,video_id,date,likes", "owner,cat,DAY,#", ""},
-		{"", `{"video":"cat","date":"DAY","views":900,"upvotes":#}`, ""},
-		{"video_id,date,likes,created_at", "cat,DAY,#,NEXT 00:05:12", ""},
-		{"video_id,stat_date,votes,created_at,updated_at", "cat,DAY,#,NEXT 00:05:12,NEXT 00:05:12", ""},
-		{"video,hour,likes,created_at", "cat,DAY 23:00,#,NEXT 00:05:12", ""},
-		{"video_id,day,likes,timestamp", "cat,DAY,#,2024-06-01 13:05:12", ""},
-		{"video_id,day,likes,created_at", "cat,DAY,#,2020-06-01", ""},
+	for _, tc := range []struct {
+		header, row, likes string
+		stops              bool
+	}{
+		{"date,video,votes", "DAY,cat,#", "", true},
+		{"date,video,likes_total", "DAY,cat,#", "", true},
+		{"id,day,video_id,views,new_likes,dislikes,comments", "7,DAY,cat,900,#,2,4", "", true},
+		{"Date,Video,Video title,Video publish time,Duration,Views,Likes added,Likes removed", `DAY,cat,A cat,"Jan 5, 2020",61,900,#,3`, "", true},
+		{"video_id,day,count(id)", "cat,DAY 00:00:00+00,#", "", true},
+		{"post_id,date,score", "cat,DAY,#", "score", false},
+		{"video_id,day,f0_", "cat,DAY,#", "f0_", false},
+		{"video;date;Aufrufe;Gefällt mir", "cat;DAY;1.900;#", "Gefällt mir", false},
+		{"video,time,daily_likes", "cat,DAY 23:59:59,#", "", false},
+		{"date,video,country,hearts", "DAY,cat,de,#\nDAY,cat,fr,0", "", false},
+		{"user_id,video_id,date,likes", "owner,cat,DAY,#", "", true},
+		{"", `{"video":"cat","date":"DAY","views":900,"upvotes":#}`, "", true},
+		{"video_id,date,likes,created_at", "cat,DAY,#,NEXT 00:05:12", "", true},
+		{"video_id,stat_date,votes,created_at,updated_at", "cat,DAY,#,NEXT 00:05:12,NEXT 00:05:12", "", false},
+		{"video,hour,likes,created_at", "cat,DAY 23:00,#,NEXT 00:05:12", "", true},
+		{"video_id,day,likes,timestamp", "cat,DAY,#,2024-06-01 13:05:12", "", true},
+		{"video_id,day,likes,created_at", "cat,DAY,#,2020-06-01", "", true},
+		{"video,date,created_at,count", "cat,COMPACT,NEXTT02:13:07Z,#", "", true},
+		{"video,date_id,created_at,count", "cat,COMPACT,NEXT 02:00:00,#", "", true},
 	} {
 		text := tc.header
 		for i, count := range []string{"20", "0", "35"} {
 			day := time.Date(2024, 3, 29+i, 0, 0, 0, 0, time.UTC)
-			text += "\n" + strings.NewReplacer("DAY", day.Format(time.DateOnly), "#", count,
+			text += "\n" + strings.NewReplacer("DAY", day.Format(time.DateOnly), "#", count, "COMPACT", day.Format("20060102"),
 				"NEXT", day.AddDate(0, 0, 1).Format(time.DateOnly)).Replace(tc.row)
 		}
 		var o pairfile.DatedOptions
-		got, _, err := perDate(t, text, o, time.UTC)
-		for asked := 0; asked < 2 && err != nil && follow(err.Error(), tc.likes, &o); asked++ {
-			got, _, err = perDate(t, text, o, time.UTC)
+		got, warnings, err := perDate(t, text, o, time.UTC)
+		if (err != nil) != tc.stops {
+			t.Errorf("%s\ngives %v, with the warnings %q", text, err, warnings)
+		}
+		for asked := 0; asked < 2 && follow(fmt.Sprint(err, warnings), tc.likes, &o); asked++ {
+			got, warnings, err = perDate(t, text, o, time.UTC)
 		}
 		if got != "03-29:20 03-31:35" {
 			t.Errorf("%s\nwith %+v gives %s, %v", text, o, got, err)
@@ -88,7 +96,7 @@ func TestPlausibleTablesNeedNoOption(t *testing.T) {
 		{"id,video,time|7,cat,D1 09:15|9,cat,D2 10:30", "03-01:1 03-02:1", ""},
 		{"id,video,date|7,cat,D1|9,cat,D2", "03-01:1 03-02:1", ""},
 		{"video,date,vote|cat,D1,1|cat,D2,1", "03-01:1 03-02:1", ""},
-		{"video,time,seconds|cat,D1 09:15,40|cat,D2 10:30,7", "03-01:1 03-02:1", ""},
+		{"video,time,seconds|cat,D1 09:15,40|cat,D2 10:30,7", "03-01:1 03-02:1", "--count-column"},
 		{"video,date,rating|cat,D1,5|cat,D2,3", "03-01:1 03-02:1", "--count-column"},
 		{",video,date|0,cat,D1|1,cat,D2", "03-01:1 03-02:1", "--count-column"},
 		{"video,date,seconds|cat,D1,40|cat,D1,7", "03-01:2", "--count-column"},
@@ -104,12 +112,25 @@ func TestPlausibleTablesNeedNoOption(t *testing.T) {
 		{"video,created_at,likes,posted_on|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", ""},
 		{"favorites_post_id,created_at|cat,D1 09:15|cat,D2 10:30", "03-01:1 03-02:1", ""},
 		{"votes.video_id,time|7,D1 09:15|7,D2 10:30", "03-01:1 03-02:1", ""},
-		{"video,time,likes,week|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", "--time-column week"},
+		{"video,time,likes,week|cat,D2,9,D1|cat,D3,4,D2", "03-02:9 03-03:4", "--time-column week"},
 		{"video,date,total,new_likes|cat,D1,9,2|cat,D2,4,3", "03-01:9 03-02:4", "--count-column new_likes"},
 		{"video,date,total|cat,D1,9|cat,D2,4|cat,D3,7", "03-01:9 03-02:4 03-03:7", ""},
 		{"video,date,total|cat,D1,4|cat,D2,7|cat,D3,9", "03-01:4 03-02:7 03-03:9", "--cumulative"},
 		{"video,date,metric,count|cat,D1,likes,9|cat,D1,views,40", "03-01:49", "added up"},
 		{"date,video_id,views,likes|20240301,cat,70,9|20240302,cat,50,4", "03-01:9 03-02:4", ""},
+		{"video,created_at,count,video_created|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", ""},
+		{"video,created_at,count,date|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", ""},
+		{"video,time,count,date|cat,D2T00:00+01:00,9,D2|cat,D2T01:00+01:00,4,D2|cat,D3T05:00+01:00,2,D3", "03-01:9 03-02:4 03-03:2", ""},
+		{"video,time,count,date|cat,D2T02:00Z,9,D1|cat,D2T03:00Z,4,D1|cat,D2T20:00Z,2,D2", "03-02:15", "--time-column date"},
+		{"id,video,created_at,count|20240227,cat,D1 09:15,9|20240228,cat,D2 09:15,4", "03-01:9 03-02:4", ""},
+		{"likes.video,likes.time|cat,D1 09:15|cat,D2 10:30", "03-01:1 03-02:1", ""},
+		{"likes.video,likes.time|7,D1 09:15|7,D2 10:30", "03-01:1 03-02:1", ""},
+		{"votes_post,time|7,D1 09:15|7,D2 10:30", "03-01:1 03-02:1", ""},
+		{"likes.seconds,video,date|71,cat,D1|34,cat,D2", "03-01:1 03-02:1", "--count-column"},
+		{"uid,post_id,date|71,cat,D1|34,cat,D3", "03-01:1 03-03:1", "--count-column"},
+		{"video,date,votes|cat,D1,10|cat,D2,10", "03-01:1 03-02:1", "--count-column votes"},
+		{"user,video,date,likes|owner,cat,D1,20|owner,dog,D2,7", "03-01:1 03-02:1", "--count-column likes"},
+		{"video,date,total|cat,D1,140|cat,D2,|cat,D3,139", "03-01:140 03-03:139", "--cumulative"},
 		{"video,date,count|cat,D1,1|cat,D2,1", "03-01:1 03-02:1", ""},
 		{"video,created_at,likes|cat,D1,9|dog,D2,4|eel,D3,7", "03-01:9 03-02:4 03-03:7", "only one row"},
 	} {
@@ -137,9 +158,9 @@ func TestOptionsSettleDoubts(t *testing.T) {
 		want string
 	}{
 		{nightly, options{}, "pass --count-column"},
-		{"video,date,votes\ncat,2024-03-01,10\ncat,2024-03-02,10", options{}, "pass --count-column votes"},
-		{rising, options{}, "pass --cumulative."},
-		{rising, options{CountColumn: "likes"}, "pass --cumulative."},
+		{"video,date,votes\ncat,2024-03-01,10\ndog,2024-03-01,7", options{}, "pass --count-column votes"},
+		{rising, options{}, "03-01:4000 03-02:4040 03-03:4120"},
+		{rising, options{Before: "20240303"}, "03-01:4000 03-02:4040"},
 		{rising, snapshots, "03-01:4000 03-02:40 03-03:80"},
 		{rising, options{Cumulative: new(true), Before: "2024-03-03"}, "03-01:4000 03-02:40"},
 		{rising, options{Cumulative: new(false)}, "03-01:4000 03-02:4040 03-03:4120"},

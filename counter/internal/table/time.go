@@ -65,6 +65,18 @@ func (c Cell) Time(clock Clock) (ms int64, local bool, err error) {
 	return ms, false, err
 }
 
+// Zone returns the zone that the time in the cell names, or the given one if it names none.
+func (c Cell) Zone(otherwise *time.Location) *time.Location {
+	m := timeOfDay.FindStringSubmatch(string(c.Text))
+	if m == nil || m[6] == "" && m[7] == "" {
+		return otherwise
+	}
+	return time.FixedZone("", namedOffset(m))
+}
+
+// namedOffset returns the offset in a match of timeOfDay, in seconds east of UTC.
+func namedOffset(m []string) int { return atoi(m[7]+m[8])*3600 + atoi(m[7]+m[9])*60 }
+
 // unix tells seconds, milliseconds, microseconds and nanoseconds apart. The bounds keep 20240131 and 20240131235900
 // from passing for any of them.
 func unix(n int64) (int64, error) {
@@ -104,7 +116,7 @@ func (c Clock) read(text string) (ms int64, local bool, err error) {
 	if y != year || mo != month || d != day || minute > 59 || second > 60 || atoi(m[8]) > 14 || atoi(m[9]) > 59 {
 		return 0, false, errNoDate
 	}
-	offset := atoi(m[7]+m[8])*3600 + atoi(m[7]+m[9])*60
+	offset := namedOffset(m)
 	if local = m[6] == "" && m[7] == ""; local {
 		offset = offsetAt(at, c.Zone)
 	}

@@ -259,8 +259,7 @@ func (p *pass) isStillErased(id likes.VideoID) (bool, error) {
 // so if the total plus the video's unlikes is at least half of them.
 //
 // This keeps a backfill from bringing back the past of an erased video. There is no lasting list of erasures, and an
-// erased video may have been liked again, so a total that is far too low is the only sign. Half is enough, because a
-// site's counts may include likes that were taken back before the import.
+// erased video may have been liked again, so a total that is far too low is the only sign.
 func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if p.header.IgnoreTotals {
 		return true, nil
@@ -269,13 +268,12 @@ func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if err := p.Counts.View(id, func(v counts.Video) { now = v.Live }); err != nil || now.Video == "" {
 		return false, err
 	}
-	half := (all + 1) / 2
-	if now.Total >= half {
+	if mayInclude(now.Total, all) {
 		return true, nil
 	}
 	sum, err := p.history.Sum(id, time.UnixMilli(0), p.closed, p.closed)
 	if open := now.Windows[len(now.Windows)-1]; open.End.After(sum.To) {
 		sum.Unlikes += open.Unlikes
 	}
-	return now.Total+int64(sum.Unlikes) >= half, err
+	return mayInclude(now.Total+int64(sum.Unlikes), all), err
 }

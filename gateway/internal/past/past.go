@@ -3,7 +3,7 @@
 // [Watch] looks for the command's file in a folder. For each file, it takes these steps:
 //
 //   - It reads the whole file, so that a damaged one adds nothing.
-//   - It compares the file with the totals, and refuses it if it contradicts them (reconcile.go).
+//   - It compares the file with the totals, and refuses it if it contradicts them (reconcile.go, ledger.go).
 //   - It copies the history, so that the operator can undo the backfill.
 //   - It adds the likes (add.go), and deletes the file once they are on the disk.
 //
@@ -86,7 +86,8 @@ func Watch(ctx context.Context, cfg Config) {
 		if err != nil {
 			taken = nil
 		} else if due && (cfg.Folder == nil || cfg.Folder.IsOpen()) {
-			j := &job{Config: cfg, file: file, addedBefore: added}
+			accepted := backfill.ReadReport(cfg.Dir, file.ModTime()).WasAccepted()
+			j := &job{Config: cfg, file: file, addedBefore: added, accepted: accepted}
 			j.supervise(ctx)
 			taken = file
 			added = added || j.outcome.Added > 0
@@ -109,12 +110,14 @@ type job struct {
 	outcome   backfill.Outcome
 	balance   *backfill.Balance
 	refused   bool // the file contradicts the totals
+	accepted  bool // as in backfill.Report
 }
 
 func (j *job) publish(r backfill.Report) {
 	r.File = j.file.ModTime()
 	r.Outcome = j.outcome
 	r.Balance = j.balance
+	r.Accepted = j.accepted
 	j.report.Store(&r)
 }
 
@@ -160,6 +163,7 @@ func (j *job) finish(r *backfill.Report) {
 	} else {
 		j.Log.Info("backfilled the history", "likes", r.Likes, "added", r.Added, "known", r.Known, "open", r.Open,
 			"no_total", r.NoTotal, "copy", r.Copy)
+		j.warn(r)
 	}
 	// A file that contradicts the totals is deleted too. Otherwise a later start, with other totals, could add it when
 	// nobody expects that. Without a Folder, the file must stay, because the history is rebuilt at each start.
@@ -168,6 +172,18 @@ func (j *job) finish(r *backfill.Report) {
 	}
 	if err := errors.Join(err, r.Write(j.Dir)); err != nil {
 		j.Log.Warn("cannot delete the file of a backfill, or report on it", "err", err)
+	}
+}
+
+// warn logs the doubts that the command prints, for an operator who has copied the file into the folder by hand.
+func (j *job) warn(r *backfill.Report) {
+	if n := r.Excess(); n > 0 {
+		j.Log.Warn("after the backfill, the history has more likes than the totals: unless they were taken back, undo it, "+
+			"and check the file's columns, its time zone, and whether it needs --cumulative", "excess", n)
+	}
+	if b := r.Balance; b != nil && b.Overlap > 0 {
+		j.Log.Warn("the history already had other likes in the period of the backfill: if an earlier backfill has "+
+			"brought the same likes with other times, undo both, and run only the right one again", "likes", b.Overlap)
 	}
 }
 

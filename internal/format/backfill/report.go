@@ -21,12 +21,39 @@ type Report struct {
 	Refusal string    `json:"refusal,omitempty"` // why the gateway has refused the file
 	Outcome
 	Balance *Balance `json:"balance,omitempty"` // nil before the comparison, and from a gateway of 0.11.0
+	// Accepted says that the file has passed the comparison with the totals, now or at an earlier start of the gateway.
+	// Every later report repeats it, so that it outlasts a gateway that is killed while it adds the file again.
+	Accepted bool `json:"accepted,omitempty"`
 }
+
+// WasAccepted reports whether a gateway has accepted the file. Releases up to 0.12.0 do not write Accepted, but their
+// report shows that they have taken likes from the file.
+func (r Report) WasAccepted() bool { return r.Accepted || r.Added+r.Known > 0 }
+
+// Excess returns by how many likes the history exceeds the totals after the backfill, or 0 if that is slight.
+func (r Report) Excess() int64 {
+	taken := r.Added + r.Known
+	if r.Balance == nil || taken == 0 {
+		return 0
+	}
+	excess := r.Balance.Before + r.Added - r.Balance.Totals
+	if IsSlight(excess, taken) {
+		return 0
+	}
+	return excess
+}
+
+// IsSlight reports whether some likes are at most 5% of others. Sites see about that many taken back, so such a
+// difference says nothing about a file.
+func IsSlight(some, of int64) bool { return some <= of/20 }
 
 // Balance compares the history with the totals, for the videos that the file may add to.
 type Balance struct {
 	Before int64 `json:"before"` // the history's likes minus its unlikes, before the file's were added
 	Totals int64 `json:"totals"`
+	// Overlap has the likes that the history had in the file's period, at other times than the file's, unless they are
+	// slight.
+	Overlap int64 `json:"overlap,omitempty"`
 }
 
 // Outcome says what has become of the likes so far.
