@@ -24,7 +24,7 @@ func saveHistoryCommand(c *console) *cobra.Command {
 		Use:   "save-history FILE",
 		Short: "Write a copy of a gateway's history to a file",
 		Long: `Fetches a copy of the history from a running gateway that has a folder. A gateway serves
-it only on loopback, so run the command on its machine or in its pod, with its
+it only to its own machine, so run the command there or in its pod, with its
 COUNTER_ADMIN_ADDR. The copy is compressed with gzip, and "-" is standard output.
 
 With --output json, it prints the "file".`,
@@ -101,6 +101,10 @@ func (c *console) restoreHistory(ctx context.Context, source, folder string) err
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	c.done("copy of a history handed to the gateway", "file", path)
+	if doubt := historycopy.Doubt(folder); doubt != "" {
+		c.say("Warning: " + doubt + ". A gateway restores only a copy in its own COUNTER_GATEWAY_DIR. " +
+			"If that is another folder, delete " + path + ", and run the command again with that folder.")
+	}
 	waiting := filepath.Join(folder, backfill.FileName)
 	if _, err := os.Stat(waiting); err == nil {
 		c.say("Warning: the gateway will also add the likes in " + waiting + " to the restored history. " +

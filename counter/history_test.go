@@ -8,9 +8,11 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -135,4 +137,58 @@ func TestRestoreOfAHistoryWarnsOfAWaitingBackfill(t *testing.T) {
 			t.Errorf("with a backfill %t: status %d and %q", waits, status, errOut)
 		}
 	}
+}
+
+func TestRestoreOfAHistoryWarnsOfAnotherFolder(t *testing.T) {
+	file, top := writeFile(t, string(recordedHistories(t)[0])), t.TempDir()
+	for _, dir := range []string{"likes/gateway/counts", "likes/gateway/logs", "volume/lost+found", "empty"} {
+		if err := os.MkdirAll(filepath.Join(top, dir), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for folder, warning := range map[string]string{
+		"likes": filepath.Join(top, "likes/gateway"), ".": "COUNTER_GATEWAY_DIR", "likes/gateway": "", "volume": "", "empty": "",
+	} {
+		status, _, errOut := execute(t, nil, "restore-history", file, filepath.Join(top, folder))
+		if status != exitGood || strings.Contains(errOut, "Warning") != (warning != "") || !strings.Contains(errOut, warning) {
+			t.Errorf("%s: status %d and %q", folder, status, errOut)
+		}
+	}
+}
+
+// A gateway on a private address refuses the first request, which comes from that address too.
+func TestSaveOfAHistoryAsksAgainFromLoopback(t *testing.T) {
+	data := recordedHistories(t)[0]
+	var asked atomic.Bool
+	environ := adminPort(t, func(w http.ResponseWriter, _ *http.Request) {
+		if asked.Swap(true) {
+			w.Write(data)
+		} else {
+			w.WriteHeader(http.StatusForbidden)
+		}
+	})
+	if status, out, errOut := execute(t, environ, "save-history", "-"); status != exitGood || out != string(data) {
+		t.Errorf("status %d and %d bytes, want %d bytes: %s", status, len(out), len(data), errOut)
+	}
+}
+
+func TestNothingIsHandedToAGatewayThroughALink(t *testing.T) {
+	history, table := writeFile(t, string(recordedHistories(t)[0])), writeFile(t, "video,time\ncat,1999-01-01 10:05\n")
+	pipe, other := filepath.Join(t.TempDir(), "pipe"), writeFile(t, "other")
+	if out, err := exec.Command("mkfifo", pipe).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for _, target := range []string{pipe, other} {
+		folder := t.TempDir()
+		link := filepath.Join(folder, "restore.history.gz")
+		if err := os.Symlink(target, link); err != nil {
+			t.Fatal(err)
+		}
+		for _, args := range [][]string{{"backfill", "--yes", table, link}, {"restore-history", history, folder}} {
+			if status, _, errOut := execute(t, nil, args...); status != exitUnknown || !strings.Contains(errOut, "no plain file") {
+				t.Errorf("%v: status %d and %q", args, status, errOut)
+			}
+		}
+	}
+	holdsOnly(t, other, []byte("other"))
 }

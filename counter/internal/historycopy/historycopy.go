@@ -13,18 +13,22 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"distributed-counter/counter/internal/atomicfile"
+	"distributed-counter/internal/format/backfill"
 )
 
 const (
-	magic       = "counter-history\t"  // the beginning of a copy, once it is decompressed
-	restoreName = "restore.history.gz" // a gateway restores this file at its start
+	magic        = "counter-history\t"  // the beginning of a copy, once it is decompressed
+	restoreName  = "restore.history.gz" // a gateway restores this file at its start
+	databaseName = "counts"             // the folder in which a gateway keeps its history
 )
 
-// directClient ignores HTTP_PROXY, because a gateway serves its copy only on loopback.
-var directClient = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+// besideDatabase is what a gateway's folder may hold before the gateway has created its database.
+var besideDatabase = []string{restoreName, backfill.FileName, "LOCK", "set-aside", "lost+found"}
 
 // Fetch writes a copy of the history to w. It asks the gateway on this machine that has this admin address.
 func Fetch(ctx context.Context, adminAddr string, w io.Writer) error {
@@ -36,11 +40,16 @@ func Fetch(ctx context.Context, adminAddr string, w io.Writer) error {
 		host = "127.0.0.1"
 	}
 	url := "http://" + net.JoinHostPort(host, port) + "/history"
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
+	response, err := get(ctx, url, nil)
+	// A gateway serves only clients on loopback. If it listens on a private address of this machine, the system takes
+	// that address for the client too, unless the client asks for another.
+	if err == nil && response.StatusCode == http.StatusForbidden {
+		_ = response.Body.Close()
+		response, err = get(ctx, url, loopbackFor(host))
+		if err != nil {
+			return fmt.Errorf("the gateway serves its history only to its own machine: run the command there, or in its pod: %w", err)
+		}
 	}
-	response, err := directClient.Do(request)
 	if err != nil {
 		return fmt.Errorf("%w: run the command beside a running gateway, with its COUNTER_ADMIN_ADDR", err)
 	}
@@ -55,35 +64,74 @@ func Fetch(ctx context.Context, adminAddr string, w io.Writer) error {
 	return fmt.Errorf("%s answers %s: %s", url, response.Status, strings.TrimSpace(string(reason)))
 }
 
+// get sends a request from a local address, or from any if that is nil. It ignores HTTP_PROXY, because a gateway serves
+// its copy only to its own machine.
+func get(ctx context.Context, url string, from net.Addr) (*http.Response, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	dialer := net.Dialer{LocalAddr: from, Timeout: 10 * time.Second}
+	client := http.Client{Transport: &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true}}
+	return client.Do(request)
+}
+
+// loopbackFor returns the loopback address from which a host on this machine can be reached.
+func loopbackFor(host string) net.Addr {
+	if strings.Contains(host, ":") {
+		return &net.TCPAddr{IP: net.IPv6loopback}
+	}
+	return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
+}
+
 // Save is like [Fetch], but writes a file, which is replaced only by a whole copy.
 func Save(ctx context.Context, adminAddr, path string) error {
-	return write(path, 0o600, func(file *atomicfile.File) error { return Fetch(ctx, adminAddr, file) })
+	file, err := atomicfile.Create(path, 0o600)
+	if err != nil {
+		return err
+	}
+	return write(file, func() error { return Fetch(ctx, adminAddr, file) })
 }
 
 // Place puts a copy where the gateway with this folder looks for one at its start, and returns that path. A copy that
 // is not whole changes nothing.
 func Place(ctx context.Context, r io.Reader, folder string) (path string, err error) {
-	path = filepath.Join(folder, restoreName)
-	// The command may run as root, while the gateway's user can write to this folder. Refuse a symbolic link, through
-	// which that user could make root overwrite any other file.
-	if old, err := os.Lstat(path); err == nil && !old.Mode().IsRegular() {
-		return "", fmt.Errorf("%s is no plain file: delete it", path)
+	file, err := atomicfile.CreateForService(filepath.Join(folder, restoreName))
+	if err != nil {
+		return "", err
 	}
-	return path, write(path, 0o644, func(file *atomicfile.File) error {
-		// The gateway may run as another user, and must be able to read the file whatever the umask is. The error is
-		// ignored because some file systems have no modes.
-		_ = file.Chmod(0o644)
-		return check(ctx, io.TeeReader(r, file))
-	})
+	return file.Path, write(file, func() error { return check(ctx, io.TeeReader(r, file)) })
 }
 
-func write(path string, mode os.FileMode, fill func(*atomicfile.File) error) error {
-	file, err := atomicfile.Create(path, mode)
-	if err != nil {
-		return err
+// Doubt returns why no gateway may ever look for a copy in a folder, or "". A gateway's folder has a database, or is
+// still empty, as a new volume is.
+func Doubt(folder string) string {
+	if hasDatabase(folder) {
+		return ""
 	}
+	entries, _ := os.ReadDir(folder) // Place reports a folder that cannot be used
+	doubt := ""
+	for _, entry := range entries {
+		inner := filepath.Join(folder, entry.Name())
+		if hasDatabase(inner) {
+			return folder + " is not a gateway's folder, but " + inner + " is"
+		}
+		if !slices.Contains(besideDatabase, entry.Name()) {
+			doubt = folder + " has other files, and no gateway has used it"
+		}
+	}
+	return doubt
+}
+
+func hasDatabase(folder string) bool {
+	info, err := os.Stat(filepath.Join(folder, databaseName))
+	return err == nil && info.IsDir()
+}
+
+// write gives a file its name, if fill succeeds.
+func write(file *atomicfile.File, fill func() error) error {
 	defer file.Discard()
-	if err := fill(file); err != nil {
+	if err := fill(); err != nil {
 		return err
 	}
 	if file.Target != "" { // a pipe cannot be synced
