@@ -48,9 +48,9 @@ func oneIf(is bool) float64 {
 	return 0
 }
 
-// unrestored counts the histories that a store has set aside, and still misses. The store may be nil.
-func unrestored(s Store) int {
-	if r, is := s.(kv.Rememberer); is {
+// unrestored counts the histories that the store has set aside, and still misses. A feed without a history misses none.
+func (f *Feed) unrestored() int {
+	if r, is := f.cfg.Store.(kv.Rememberer); is && f.cfg.HistoryBytes > 0 {
 		return len(r.Unrestored())
 	}
 	return 0
@@ -97,7 +97,7 @@ func (m *metrics) register(r prometheus.Registerer, f *Feed) error {
 		Name: "likes_gateway_history_set_aside",
 		Help: "Histories that the gateway has set aside by itself, and that are neither restored nor deleted. " +
 			"The charts lack their days. The copies that restores and backfills make do not count.",
-	}, func() float64 { return float64(unrestored(f.cfg.Store)) })
+	}, func() float64 { return float64(f.unrestored()) })
 	for _, c := range []prometheus.Collector{
 		m.Records, m.Foreign, m.Age, m.expiry, up, staleness, videos, size, historyStaleness, days, failing, aside,
 	} {
