@@ -333,7 +333,7 @@ func (r restoring) rest() time.Duration {
 func (d *Progress) NoteRestore(topic string, from, next, end int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.restoring.topic != topic || d.restoring.end != end {
+	if d.restoring.topic != topic || d.restoring.end != end || next < d.restoring.first { // a part reads again
 		d.restoring = restoring{topic: topic, began: time.Now(), first: from, end: end}
 	}
 	d.restoring.next, d.stuck = next, 0

@@ -98,6 +98,10 @@ func TestRestoreShowsItsProgress(t *testing.T) {
 		if records, rest := d.remaining(); records != 750 || rest != 30*time.Second {
 			t.Errorf("%d records and %v to go, want 750 and 30s", records, rest)
 		}
+		d.NoteRestore("changelog", 0, 500, 2000) // as for the next part of the videos
+		if got := fmt.Sprint(d.Problem()); !strings.Contains(got, ": 25 % of changelog") {
+			t.Errorf("after a new beginning: %q, want 25 %%", got)
+		}
 	})
 }
 
