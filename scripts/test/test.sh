@@ -10,7 +10,6 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
-. scripts/lib/gotool.sh
 
 export RAPID_SEED=${RAPID_SEED:-1} # the same cases in every run; 0 draws new ones
 # Without -buildvcs=false, go runs "git status", which touches .git. Go's cache of test results takes that for a change,
@@ -23,7 +22,8 @@ export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
 export GORACE=${GORACE:-atexit_sleep_ms=0}
 tier=all
 case ${1:-} in quick | plain | race | all) tier=$1 && shift ;; esac
-go_tool gotest.tools/gotestsum v1.13.0 "ten seconds"
+# gotestsum is a tool in go.mod, so that "go mod download" fetches all that the tests need.
+scripts/build/progress.sh "building gotestsum: ten seconds the first time" go build -v -o dist/tools/ tool
 events=${TEST_EVENTS:-dist/tests}
 mkdir -p "$events"
 cores=$(getconf _NPROCESSORS_ONLN)
@@ -32,7 +32,7 @@ status=0
 # pass NAME ARGUMENT… runs go test. Many tests wait for real time to pass, so more of them run at once than there are
 # cores. make check vets the packages.
 pass() {
-  "$tool" --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "$events/$1.json" -- \
+  dist/tools/gotestsum --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "$events/$1.json" -- \
     -tags synctests,pebblegozstd -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
 }
 

@@ -56,24 +56,29 @@ test_a_change_affects_its_package_and_those_that_import_it() {
   want "without importers" "$(affected edited)" "./low ./middle"
 }
 
-test_a_second_run_repeats_only_what_has_changed() {
+test_make_test_needs_no_network_and_repeats_only_what_has_changed() {
   machine cached
   mkdir -p "$dir/p" "$dir/pages/deep"
   cp -r Makefile internal/testing/program "$dir"
   cd "$dir"
-  rm -r go.sum deploy
-  printf 'module example\n\ngo 1.26\n' >go.mod
+  rm -r deploy
+  go mod download
   : >dist/.store
-  say 'go_tool() { tool=go_test; }; go_test() { while [ "$1" != -- ]; do shift; done; go test "${@:2}"; }' >scripts/lib/gotool.sh
   say 'package main; func main() {}' >p/main.go
-  say 'package main; import ("testing"; "example/program"); func TestAny(t *testing.T) { program.DependOnSources(t) }' >p/main_test.go
+  say 'package main; import ("testing"; "distributed-counter/program"); func TestAny(t *testing.T) { program.DependOnSources(t) }' >p/main_test.go
   say old >pages/deep/page.md
   git init -q . && git add p && git -c user.name=test -c user.email=test@example.com commit -qm first
-  quick() { CI='' RAPID_SEED=1 GOFLAGS=-x PKG=./p make --old-file deps test 2>&1 | grep -E '^ok|^FAIL|/link ' || true; }
-  want "the first run" "$(quick)" '*/link *ok*example/p*[0-9]s'
-  want "an unchanged run links nothing" "$(quick | tr -s ' \t' ' ')" 'ok example/p (cached)'
+  quick() {
+    { CI='' RAPID_SEED=1 GOPROXY=off GOFLAGS=-x TEST_EVENTS='' PKG=./p make --old-file deps test 2>&1 || say refused; } |
+      grep -E '^ *(PASS|FAIL) |/link |^refused' | tr -s ' ' || true
+  }
+  want "the first run" "$(quick)" '*/link *PASS p (*s)'
+  want "its events" "$(<dist/tests/quick.json)" '*"Action":"pass"*"Test":"TestAny"*'
+  want "an unchanged run links nothing" "$(quick)" 'PASS p (cached)'
   say changed >pages/deep/page.md
-  want "a changed file" "$(quick)" '*ok*example/p*[0-9]s'
+  want "a changed file" "$(quick)" '*PASS p (*s)'
+  say 'package main; import "testing"; func TestBad(t *testing.T) { t.Fail() }' >p/bad_test.go
+  want "a failed test" "$(quick)" '*FAIL p *refused'
 }
 
 test_a_failed_step_fails_the_night_but_does_not_end_it() {
