@@ -57,9 +57,11 @@ case ${STORE:-memory} in
     need_compiler
     gcc=$("$machine-gcc" -dumpversion)
     need_libraries
-    export CGO_ENABLED=1 CC=$machine-gcc CXX=$machine-g++ CGO_CFLAGS="-O2 -I$static/include"
-    export CGO_LDFLAGS="-L$static/usr/lib/$machine -L$static/usr/lib/gcc/$machine/$gcc"
-    found=$(rocksdb_found)
+    export CGO_ENABLED=1 CC=$machine-gcc CXX=$machine-g++
+    # The path may have spaces. The go command reads quotes in these flags, but rocksdb_found does not.
+    export CGO_CFLAGS="-O2 \"-I$static/include\""
+    export CGO_LDFLAGS="\"-L$static/usr/lib/$machine\" \"-L$static/usr/lib/gcc/$machine/$gcc\""
+    found=$(CGO_CFLAGS=-I${static#"$PWD/"}/include rocksdb_found)
     if ! row=$(rocksdb_row "$found") || [ "$(cut -d ' ' -f 2 <<<"$row")" != "$(rocksdb_in_go_mod)" ]; then
       rm -r "$static" # otherwise a later build in a Debian 12 container would reuse these unsuitable libraries
       die "RocksDB $found does not suit the binding in go.mod: compile on Debian 12, or with STORE=memory"

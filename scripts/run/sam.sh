@@ -25,7 +25,11 @@ release=1.170.0 # the version of sam to fetch; it is pinned because the rules fo
 # need_sam sets $sam to the installed sam if that sam has the version $release, and otherwise to a copy in dist/sam.
 need_sam() {
   sam=sam
-  [ "$(sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0
+  [ "$(sam --version 2>/dev/null)" = "SAM CLI, version $release" ] || need_own_sam
+}
+
+# need_own_sam sets $sam to the copy in dist/sam.
+need_own_sam() {
   sam=dist/sam/bin/sam
   [ "$($sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0
   scripts/build/deps.sh clients # Python with venv
@@ -38,7 +42,13 @@ need_sam() {
 # need_python sets $python to the Python of sam's own environment.
 need_python() {
   need_sam >&2
-  python=$(sed -n '1s/^#!//p' "$(command -v "$sam")")
+  if [ "$sam" = sam ]; then
+    # The first line names no Python if sam is a binary, or if the path is long or has a space.
+    python=$(LC_ALL=C sed -n '1s/^#!//p' "$(command -v sam)")
+    [[ ${python##*/} != python* || ! -x $python ]] || return 0
+    need_own_sam >&2
+  fi
+  python=$PWD/dist/sam/bin/python
 }
 
 # build_additions TEMPLATE builds the user's functions and layers, if a generated template has any. That also builds

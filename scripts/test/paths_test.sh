@@ -22,4 +22,17 @@ test_paths_of_released_manuals_work() {
   want deploy/try-fresh.sh "$("$dir/deploy/try-fresh.sh" "a b" 2>&1 || say refused)" "a b: expected bookworm, *refused"
 }
 
+# In a path with a space, pip begins its programs with a line for the shell, and not with their Python.
+test_sam_finds_its_python_in_a_path_with_a_space() {
+  local release
+  release=$(sed -n 's/^release=\([^ ]*\).*/\1/p' scripts/run/sam.sh)
+  machine sam
+  mkdir -p "$dir/dist/sam/bin"
+  printf '#!/bin/sh\necho "SAM CLI, version %s"\n' "$release" >"$dir/dist/sam/bin/sam"
+  printf '#!/bin/sh\necho "python $1"\n' >"$dir/dist/sam/bin/python"
+  chmod +x "$dir"/dist/sam/bin/*
+  want "a fetched sam" "$(PATH=$dir/bin "$dir/scripts/run/sam.sh" python -V 2>&1)" "python -V"
+  want "an installed sam" "$(PATH=$dir/dist/sam/bin:$dir/bin "$dir/scripts/run/sam.sh" python -V 2>&1)" "python -V"
+}
+
 run_tests
