@@ -233,6 +233,35 @@ test_go_runs_as_decided() {
   want "no cgo for memory" "$("$dir/scripts/build/go.sh" go env CGO_ENABLED)" 0
 }
 
+# advised ROCKSDB follows what "make deps" advises on a machine with that RocksDB, and prints the advice.
+advised() {
+  local line
+  compilers "$1"
+  line=$(cd "$dir" && env -u GOWORK -u GOFLAGS -u CGO_ENABLED -u STORE PATH="$dir/bin" \
+    scripts/build/deps.sh anew | sed -n 's/^for plain go .*, run: //p')
+  (cd "$dir" && GOWORK='' GOFLAGS='' bash -c "$line")
+  say "$line"
+}
+
+test_plain_go_gets_the_binding_that_make_uses() {
+  local query=(go list -m -f '{{or .Replace .}}' github.com/linxGnu/grocksdb)
+  machine plain
+  say 'rocksdb_fits() { :; }' >>"$dir/scripts/lib/rocksdb.sh"
+  mkdir "$dir/sub"
+  plain() { (cd "$dir/sub" && GOWORK='' GOFLAGS='' "$@" "${query[@]}" 2>&1 | tail -n 1); }
+  want "Debian 12" "$(advised 7.8.3) $(plain)" " * v1.7.15"
+  want "Debian 13" "$(advised 9.10.0) $(plain)" "ln * v1.9.8"
+  want "make beside it" "$(plain ../scripts/build/go.sh)" "* v1.9.8"
+  want "a newer RocksDB" "$(advised 11.8.1) $(plain)" " * v1.11.1"
+  want "another module under make" "$(GOWORK='' GOFLAGS='' make -s -C "$dir" -f "$PWD/Makefile" \
+    --eval 'it: ; cd scripts/release/image && go list -m' it 2>&1)" "*/image"
+  want "back on Debian 12's" "$(advised 7.8.3) $(plain)" " * v1.7.15"
+  (cd "$dir" && rm go.work go.work.sum && GOWORK='' GOFLAGS='' go work init .)
+  want "a workspace of the user's" "$(advised 9.10.0) $(plain)" "go work edit * v1.9.8"
+  want "once more" "$(advised 9.10.0)" ""
+  want "a RocksDB without a binding" "$(advised 6.11.4)" "export CGO_ENABLED=0"
+}
+
 # Only the C library resolves some names of brokers, such as those of mDNS.
 test_the_processor_may_use_the_resolver_of_the_c_library() {
   want "builds with netgo" "$(make -n build | grep -c netgo)" 0

@@ -34,5 +34,11 @@ LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X dis
 BUILD       = scripts/build/progress.sh "building the processor" $(GO) build -v -buildvcs=false $(TAGS) $(call LDFLAGS,$$(scripts/build/static-rocksdb.sh)) -o dist/
 BUILD_PLAIN = scripts/build/deps.sh plain && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(TAGS) $(LDFLAGS) -o dist/
 
+# The workspace that deps.sh offers is for plain go commands. It lacks our other modules, and a release needs the binding
+# of go.mod.
+ifneq ($(shell grep -s '^// make deps' go.work),)
+export GOWORK := off
+endif
+
 # If the installed Go is an old patch release, deps.sh fetches a newer one, and links to it here.
 export PATH := $(CURDIR)/dist/.go:$(PATH)

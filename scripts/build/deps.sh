@@ -6,7 +6,8 @@
 #   scripts/build/deps.sh go       only Go
 #   scripts/build/deps.sh plain    Go and the memory to compile, which is enough for the API and the gateway
 #   scripts/build/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for go.sh
-#   scripts/build/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
+#   scripts/build/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date,
+#                                  and prints what plain go commands need
 #   scripts/build/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
 #   scripts/build/deps.sh python   Python with venv and pip
 #   scripts/build/deps.sh shellcheck
@@ -28,6 +29,7 @@ go_patched=1.26.12 # the newest patch release of that version
 go_too_new=1.28    # github.com/cockroachdb/swiss, which Pebble needs, refuses to compile with this Go and later ones
 packages="g++ librocksdb-dev"
 stamp=dist/.store
+workspace=dist/.work
 other_version_remedy="install one of those, and name its folders in CGO_CFLAGS and CGO_LDFLAGS"
 # shellcheck disable=SC2016 # the user's shell runs brew
 homebrew_remedy='brew install rocksdb && export STORE=rocksdb CGO_CFLAGS="-O2 -I$(brew --prefix)/include" CGO_LDFLAGS="-L$(brew --prefix)/lib"'
@@ -168,6 +170,9 @@ use_rocksdb() {
   if [ "$tag" != "$(rocksdb_in_go_mod)" ]; then
     modfile=dist/go.mod
     rocksdb_modfile "$row" dist
+    rocksdb_workspace "$row" $workspace
+  else
+    rm -rf $workspace # go ignores a link to a go.work that is gone
   fi
   write_stamp store=rocksdb "rocksdb=$found" "grocksdb=$tag" "modfile=$modfile"
   if rocksdb_fits; then
@@ -222,6 +227,22 @@ need_store() {
   write_stamp store=memory "rocksdb=$(rocksdb_found || true)"
 }
 
+# note_plain_go prints the line after which go commands and editors build what make builds, if they need one.
+note_plain_go() {
+  local line="" tag
+  if grep -qx store=memory $stamp; then
+    [ "$(go env CGO_ENABLED)" != 1 ] || line="export CGO_ENABLED=0"
+  elif grep -qx 'modfile=..*' $stamp && [ ! go.work -ef $workspace/go.work ]; then
+    tag=$(sed -n 's/^grocksdb=//p' $stamp)
+    if [ ! -e go.work ]; then
+      line="ln -sf $workspace/go.work $workspace/go.work.sum ."
+    elif ! grep -q "grocksdb $tag" go.work; then
+      line="go work edit -replace github.com/linxGnu/grocksdb=github.com/linxGnu/grocksdb@$tag"
+    fi
+  fi
+  [ -z "$line" ] || say "for plain go commands and your editor, run: $line"
+}
+
 need_clients() {
   { command -v node && command -v npm && python3 -c 'import ensurepip, venv'; } >/dev/null 2>&1 && return
   is_debian || die "Node.js 18 or newer with npm, or Python 3 with venv and pip, is missing"
@@ -253,3 +274,4 @@ esac
 store=${STORE:-auto} no_cgo=""
 [ "${CGO_ENABLED:-}" != 0 ] || no_cgo=1
 up_to_date || need_store
+[ "${1:-}" != anew ] || note_plain_go

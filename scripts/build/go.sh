@@ -17,7 +17,7 @@ while IFS='=' read -r name value; do
     # go test runs in each package's folder, so the path is absolute. It is quoted because it may have spaces.
     modfile=?*)
       GOFLAGS="$(go env GOFLAGS) '-modfile=$root/$value'"
-      export GOFLAGS
+      export GOFLAGS GOWORK=off # go refuses -modfile in a workspace
       ;;
   esac
 done <"$root/dist/.store"

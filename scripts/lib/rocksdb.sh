@@ -54,6 +54,17 @@ rocksdb_modfile() {
   mv "$2/go.mod.new" "$2/go.mod"
 }
 
+# rocksdb_workspace ROW FOLDER writes a go.work and its go.work.sum to FOLDER. Linked into the repository's root, they
+# give plain go commands and editors the grocksdb of ROW.
+rocksdb_workspace() {
+  local version tag sum modsum module=github.com/linxGnu/grocksdb
+  read -r version tag sum modsum <<<"$1"
+  mkdir -p "$2"
+  printf '%s\n\n' "// make deps writes this file, for RocksDB $version." "$(grep '^go ' go.mod)" "use ." >"$2/go.work"
+  say "replace $module => $module $tag" >>"$2/go.work"
+  printf '%s\n' "$module $tag $sum" "$module $tag/go.mod $modsum" >"$2/go.work.sum"
+}
+
 # rocksdb_in_go_mod prints the tag of grocksdb in go.mod.
 rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p' go.mod; }
 
