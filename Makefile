@@ -31,7 +31,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: eight to nine minutes at first, and seconds if nothing has changed
+test: deps ## the quick tests, end to end on the embedded broker included; CONTRIBUTING.md says how long they take
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install
@@ -48,6 +48,8 @@ PUBLISH_ON ?= ## the address at which the containers of the API and the gateway 
 
 START   = RUNNER=$(call arg,RUNNER) BROKERS=$(call arg,BROKERS) $(ENV)
 ON_HOST = runner=$$($(START) scripts/run/start.sh runner $(@:start-%=%)) || exit; [ "$$runner" = docker ] ||
+# Make expands a whole recipe before it runs the first line, so an edit during the build counts as a later one.
+CODE    = CODE_CKSUM=$(shell scripts/run/sources.sh $(@:start-%=%) cksum)
 
 .PHONY: start-kafka
 start-kafka: ## Apache Kafka at localhost:9094; with BROKERS=3 also :9095 and :9096
@@ -58,9 +60,9 @@ stop-kafka: ## stop Kafka; its data stays
 	@$(ENV) deploy/kafka/stop.sh
 
 .PHONY: start-processor
-start-processor: ## processors 1 to N, and the bundled Kafka if they need it; they create the topics, so start them first; a processor that is already running is left alone
+start-processor: ## processors 1 to N, and the bundled Kafka if they need it; they create the topics, so start them first; one that is already running stays, with a warning if it has other code or settings
 	@$(ON_HOST) $(MAKE) --no-print-directory build
-	@WAITED=1 $(START) scripts/run/start.sh processor $(call arg,N)
+	@WAITED=1 $(CODE) $(START) scripts/run/start.sh processor $(call arg,N)
 	@scripts/run/sam.sh prepare || echo "warning: the processors are running, but the Lambda is not built: see above" >&2
 
 .PHONY: stop-processor
@@ -70,7 +72,7 @@ stop-processor: ## stop all processors
 .PHONY: start-api start-producer
 start-api: ## the API on :3000, which writes likes to Kafka (the old name, start-producer, works too)
 	@$(ON_HOST) { $(BUILD_PLAIN) ./functions; }
-	@$(START) scripts/run/start.sh api
+	@$(CODE) $(START) scripts/run/start.sh api
 start-producer: start-api
 
 .PHONY: stop-api stop-producer
@@ -81,7 +83,7 @@ stop-producer: stop-api
 .PHONY: start-gateway
 start-gateway: ## the gateway and the page on :8000; ready once it has read all counts
 	@$(ON_HOST) { $(BUILD_PLAIN) ./gateway; }
-	@$(START) scripts/run/start.sh gateway
+	@$(CODE) $(START) scripts/run/start.sh gateway
 
 .PHONY: stop-gateway
 stop-gateway: ## stop the gateway
@@ -127,7 +129,7 @@ start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docke
 ARCH ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of this machine:  make build-lambda ARCH=arm64
 
 .PHONY: deps
-deps: ## find or install RocksDB's library, or report why it is unavailable
+deps: ## find or install RocksDB's library, or report why it is unavailable; says what plain go commands and editors need
 	@scripts/build/deps.sh $(if $(filter deps,$(MAKECMDGOALS)),anew)
 
 .PHONY: build

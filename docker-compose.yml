@@ -56,6 +56,7 @@ x-build: &build
   context: .
   dockerfile: deploy/docker/Dockerfile
   args: {VERSION: "${VERSION:-development}", COMMIT: "${COMMIT:-unknown}"}
+  labels: {distributed-counter.code: "${CODE_CKSUM:-}"} # by this, make notices a container with other code
 
 x-gateway: &gateway
   <<: *program

@@ -7,6 +7,7 @@
 //
 // The plugin affects only `serverless offline`. Nothing that is packaged or deployed changes.
 
+const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { Pool, pools } = require('./pool');
@@ -39,19 +40,18 @@ module.exports = class Offline {
       if (!fs.existsSync(path.resolve(serviceDir, bootstrap))) {
         log.warning(`function ${name} has no executable. Give it another runtime, or run: go build -o ${bootstrap} ./FOLDER`);
       }
-      pools.set(
-        fn.name,
-        new Pool(path.resolve(serviceDir, bootstrap), {
-          AWS_REGION: service.provider.region,
-          AWS_LAMBDA_FUNCTION_NAME: fn.name,
-          AWS_LAMBDA_FUNCTION_VERSION: '$LATEST',
-          AWS_LAMBDA_FUNCTION_MEMORY_SIZE: String(fn.memorySize ?? service.provider.memorySize ?? 1024),
-          IS_OFFLINE: 'true',
-          ...service.provider.environment,
-          ...fn.environment,
-          ...Object.fromEntries(own),
-        }),
-      );
+      const environment = {
+        AWS_REGION: service.provider.region,
+        AWS_LAMBDA_FUNCTION_NAME: fn.name,
+        AWS_LAMBDA_FUNCTION_VERSION: '$LATEST',
+        AWS_LAMBDA_FUNCTION_MEMORY_SIZE: String(fn.memorySize ?? service.provider.memorySize ?? 1024),
+        IS_OFFLINE: 'true',
+        ...service.provider.environment,
+        ...fn.environment,
+        ...Object.fromEntries(own),
+      };
+      pools.set(fn.name, new Pool(path.resolve(serviceDir, bootstrap), environment));
+      if (name === 'videos') this.warnOfUnapplied(serviceDir, environment, log);
       fn.runtime = 'nodejs20.x';
       fn.handler = `${path.relative(serviceDir, path.join(__dirname, 'handler'))}.handle`;
       delete fn.package;
@@ -61,6 +61,27 @@ module.exports = class Offline {
     // and log two lines about that, before it gets SIGTERM.
     service.custom ??= {};
     service.custom['serverless-offline'] = { ...service.custom['serverless-offline'], useInProcess: true };
+  }
+
+  /**
+   * warnOfUnapplied names the settings of config/.env that the API lacks. Only make reads that file, so that it never
+   * reaches a deployment.
+   * @param {string} serviceDir
+   * @param {Record<string, unknown>} environment what the API gets
+   * @param {{warning(text: string): void}} log
+   */
+  warnOfUnapplied(serviceDir, environment, log) {
+    if (!fs.existsSync(path.join(serviceDir, 'config/.env'))) return;
+    const input = Object.entries(environment)
+      .map(([name, value]) => `${name}=${value}\0`)
+      .join('');
+    const command = ['scripts/run/env.sh', 'scripts/run/unapplied.sh', 'serverless'];
+    const { status, stdout } = spawnSync('bash', command, { cwd: serviceDir, input, encoding: 'utf8' });
+    if (status !== 0) {
+      log.warning('without make, serverless offline does not read config/.env; to apply it, run: make start-serverless');
+    } else if (stdout !== '') {
+      log.warning(stdout.trim());
+    }
   }
 
   // warnOfReload warns if the option reloadHandler is set. The main thread keeps the modules that it has loaded, and

@@ -115,9 +115,9 @@ fleet_settings() {
   [ -z "$HOST_VIDEOS" ] || say '    volumes: [{type: bind, source: "$HOST_VIDEOS", target: "$COUNTER_VIDEOS_FILE", read_only: true}]'
 }
 
-# changed_settings PROGRAM reads the environment of a running program, with a zero byte after each variable. It prints
-# each setting that the program has with another value than the given one, or that only its own start was given.
-changed_settings() {
+# differing_settings PROGRAM reads the environment of a program, with a zero byte after each variable. It prints each
+# setting that the program has with another value than the given one, or that only its own start was given.
+differing_settings() {
   local each name environment=() had="" has
   while IFS= read -r -d '' each; do
     environment+=("$each")
@@ -131,5 +131,8 @@ changed_settings() {
     done
     [ "$name" != COUNTER_DATA_DIR ] || has=${has%/processor-*} # each processor has a folder below the given one
     if [ "$has" != "${!name:-}" ] && reads "$1" "$name"; then printf ' %s' "$name"; fi
-  done < <(grep -v ^KAFKA_BROKER $settings_list) # start.sh compares the clusters
+  done <$settings_list
 }
+
+# changed_settings PROGRAM is differing_settings without the brokers, since start.sh compares the clusters.
+changed_settings() { differing_settings "$1" | sed -E 's/ KAFKA_BROKER(S|_URL)//g'; }

@@ -3,7 +3,8 @@
 #   scripts/run/sam.sh [FLAG…]    passes the flags to sam local start-api
 #   scripts/run/sam.sh check      checks the prerequisites
 #   scripts/run/sam.sh copy       copies dist/videos.yaml to the name under which a bare "sam local" looks for it
-#   scripts/run/sam.sh prepare    builds the Lambda for a bare "sam local", if sam is installed
+#   scripts/run/sam.sh prepare    builds the Lambda for a bare "sam local", if sam is installed, and names the settings
+#                                 that such a sam does not get
 #   scripts/run/sam.sh validate   checks template.yaml; needs no Docker
 #   scripts/run/sam.sh python …   runs sam's own Python, which has sam's template translator
 #   scripts/run/sam.sh emulator   prints the path of sam's Lambda emulator for this machine
@@ -51,6 +52,30 @@ need_python() {
   python=$PWD/dist/sam/bin/python
 }
 
+# bare_environment prints the variables that a bare "sam local" gives the Lambda, with a zero byte after each. They are
+# those of template.yaml, with the shell's value, or else the default.
+bare_environment() {
+  local name value
+  awk '
+    function scalar(text) { sub(/^[^:]*: */, "", text); sub(/ +#.*/, "", text); gsub(/^"|"$/, "", text); return text }
+    /^  [A-Za-z]/ { item = $1; sub(/:$/, "", item) }
+    /^    Default:/ { defaults[item] = scalar($0) }
+    item == "VideosFunction" && /^          [A-Z][A-Z0-9_]*:/ {
+      print substr($1, 1, length($1) - 1), ($2 == "!Ref" ? defaults[$3] : scalar($0))
+    }' template.yaml |
+    while read -r name value; do
+      [[ -z ${!name+set} || " ${TYPED:-} " == *" $name "* ]] || value=${!name}
+      printf '%s=%s\0' "$name" "$value"
+    done
+}
+
+# note_unapplied warns of the settings that a bare "sam local" lacks. The start has shown the faults of config/.env.
+note_unapplied() {
+  local note
+  note=$(bare_environment | scripts/run/env.sh scripts/run/unapplied.sh sam 2>/dev/null) || true
+  [ -z "$note" ] || say "warning: $note" >&2
+}
+
 # build_additions TEMPLATE builds the user's functions and layers, if a generated template has any. That also builds
 # dist/videos again.
 build_additions() {
@@ -67,6 +92,7 @@ case ${1:-} in
   prepare)
     [ ! -e dist/videos.yaml ] || scripts/run/sam.sh copy
     command -v sam >/dev/null && has_network || exit 0
+    trap note_unapplied EXIT # last, and also if the build fails
     if scripts/build/may-rebuild.sh; then
       make -s -C scripts/build/sam rebuild
       build_additions dist/videos.yaml

@@ -12,6 +12,9 @@
 #               processors are running; for processors that need the bundled Kafka, where that starts; otherwise host
 #   START_WAIT  seconds to wait for each program (60; for containers 600)
 #   FOREGROUND  1: start only the first program that is not running yet; it logs to this terminal, and ends on Ctrl-C
+#   CODE_CKSUM  what scripts/run/sources.sh printed before the program was built; by default what it prints now
+#
+# A program that is running stays. If it has other code or settings, the script says so, and how to restart it.
 #
 # Settings come from the environment (make runs this under scripts/run/env.sh). If make start-kafka has started three
 # brokers, or BROKERS is 3, programs use all three and create topics with three copies. If KAFKA_BROKERS is set, the
@@ -24,6 +27,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/settings.sh
 root=$PWD
 . deploy/kafka/nodes.sh
+. scripts/run/changes.sh
 
 RUN=data/run
 wait=${START_WAIT:-60}
@@ -104,14 +108,6 @@ note_no_processor() {
   say "no processor runs here; if the topics are missing, $asked waits for one: run make start-processor" >&2
 }
 
-# note_changed NAME reads the environment of a running program, and names the settings that it has not taken.
-note_changed() {
-  local names
-  names=$(changed_settings "$asked")
-  [ -z "$names" ] ||
-    say "warning: not applied, because $1 keeps the settings of its start:$names; run make stop-$asked, and then this command again" >&2
-}
-
 # brokers_of_three sets KAFKA_BROKERS, and the defaults of deploy/docker/three.yml, if Kafka has three brokers.
 brokers_of_three() {
   [ -z "${KAFKA_BROKERS:-}" ] || return 0
@@ -168,10 +164,9 @@ check_refusal() {
   refuse_move "To stay, run make stop-processor, and set KAFKA_BROKERS and the topics back."
 }
 
-# start_again PROGRAM… prints the arguments for make that start the programs on $kafka. They repeat the settings that
-# may have been arguments themselves.
-start_again() {
-  local page
+# start_arguments PROGRAM… prints the arguments for make that start the programs on $kafka. They repeat the settings
+# that may have been arguments themselves.
+start_arguments() {
   printf 'start-%s ' "$@"
   printf RUNNER=%s "$runner"
   ((count == 1)) || printf ' N=%d' "$count"
@@ -179,7 +174,14 @@ start_again() {
   [ "$runner" = docker ] || return 0
   [ -z "${PUBLISH_ON:-}" ] || printf ' PUBLISH_ON=%s' "$PUBLISH_ON"
   [[ -n $outside || $project = "${fleets[0]}" ]] || printf ' BROKERS=3'
-  if [[ $* == *gateway* ]] && page=$(setting_of gateway COUNTER_PAGE_API); then printf " COUNTER_PAGE_API='%s'" "$page"; fi
+}
+
+# start_again PROGRAM… is start_arguments, and keeps the address to which a gateway's container sends likes.
+start_again() {
+  local page
+  start_arguments "$@"
+  [[ $runner == docker && $* == *gateway* ]] && page=$(setting_of gateway COUNTER_PAGE_API) || return 0
+  printf " COUNTER_PAGE_API='%s'" "$page"
 }
 
 # note_typed names the settings of make's command line that the printed commands lack, since they may be secrets.
@@ -272,9 +274,6 @@ in_fleet() {
   is_ready() { docker exec "$id" "${program/api/functions}" healthcheck; }
   is_running() { [ "$(docker inspect --format '{{.State.Status}} {{.RestartCount}}' "$id")" = "running $restarts" ]; }
   last_lines() { docker logs --tail 10 "$id" 2>&1; }
-  for id in $(fleet_containers "$project" "$asked"); do
-    docker inspect --format '{{range .Config.Env}}{{printf "%s\x00" .}}{{end}}' "$id" | note_changed "$asked in container $id"
-  done
   running=$(fleet_containers "$project" "$1") || die "Docker does not answer anymore"
   for id in $running; do
     restarts=$(docker inspect --format '{{.RestartCount}}' "$id")
@@ -309,11 +308,8 @@ start() {
   last_lines() { tail -10 "$RUN/$name.log"; }
   if pid=$(process_pid "$name"); then
     say "$name is already running (pid $pid), log: $RUN/$name.log"
-    if [ -r "/proc/$pid/environ" ]; then
-      note_changed "$name" <"/proc/$pid/environ"
-    else
+    [ -r "/proc/$pid/environ" ] ||
       say "it keeps the settings of its start; to apply others, run make stop-$asked first${GIVEN_SETTINGS:+: $GIVEN_SETTINGS}"
-    fi
     [ "$asked" = processor ] || return 0
     admin=$({ cat "$RUN/$name.admin" || tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^COUNTER_ADMIN_ADDR=//p'; } 2>/dev/null) || true
     [ -z "$admin" ] || await "$name"
@@ -332,6 +328,7 @@ start() {
   process_start "$name" "${program[@]}"
   say "$kafka" >"$RUN/$name.kafka"
   say "$admin" >"$RUN/$name.admin"
+  record_build "$name"
   await "$name"
   say "$name is $goal; log: $RUN/$name.log; metrics: http://${host:-localhost}:${admin##*:}/metrics"
 }
@@ -398,9 +395,13 @@ case ${1:-} in
   *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
 esac
 need_process_table
-trap '[ $? = 0 ] || note_left_running; note_typed' EXIT
+changes="" # printed last, where the user looks
+trap '[ $? = 0 ] || note_left_running; note_typed; [ -z "$changes" ] || say "$changes" >&2' EXIT
 choose_runner "$1"
 asked=$1 count=${2:-1} given_brokers=${KAFKA_BROKERS:-}
+passing=$(passing_settings "$1")
+CODE_CKSUM=${CODE_CKSUM:-$(scripts/run/sources.sh "$1" cksum)}
+export CODE_CKSUM
 if [ "$runner" = docker ]; then
   outside=$(brokers_for_containers)
   kafka=${outside:-the bundled Kafka}
@@ -430,6 +431,7 @@ else
 fi
 GIVEN_SETTINGS=$(given_settings) # a later start compares them with its own
 export GIVEN_SETTINGS
+changes=$(describe_changes)
 case $1-$runner in
   api-host)
     kafka_answers || goal=live # the API may start before Kafka, but is not ready without it

@@ -95,22 +95,26 @@ refusal='any words [code=foreign_stores]'
 
 # fake_docker NAME makes a machine whose docker knows the containers in $dir/containers, as lines of PROJECT SERVICE
 # BROKERS, and the volumes in $dir/volumes. No container starts unless $dir/ports has its ports. Each has logged $dir/log,
-# and has the state in $dir/state. Its healthcheck runs $dir/healthcheck.
+# and has the state in $dir/state. Its healthcheck runs $dir/healthcheck. Its image has the code's checksum in
+# $dir/label, and its time in $dir/created.
 fake_docker() {
   machine "$1"
-  touch "$dir"/{containers,volumes,images,log,environment,healthcheck}
+  touch "$dir"/{containers,volumes,images,log,environment,healthcheck,label}
+  say 2100-01-01T00:00:00.123456789Z >"$dir/created"
   say running 0 >"$dir/state"
   cat >"$dir/bin/docker" <<'END'
 #!/usr/bin/env bash
 case $* in
   ps*) awk -v all="$*" 'index(all, "project=" $1 " ") { print NR, $2 }' containers ;;
   inspect*x00*) cat environment ;;
+  inspect*Labels*) cat label ;;
+  *inspect*Created*) cat created ;;
   inspect*Status*) cat state ;;
   inspect*RestartCount*) echo 0 ;;
   inspect*) awk -v id="${*: -1}" 'NR == id { print "KAFKA_BROKERS=" $3 "\nCOUNTER_PAGE_API=:3001" }' containers ;;
   "volume inspect"*) grep -qx "$3" volumes ;;
   logs*) cat log ;;
-  compose*" build "*) echo step; [ ! -e slow ] || . ./slow; [ ! -e broken ] ;;
+  compose*" build "*) echo step; [ ! -e slow ] || . ./slow; [ ! -e broken ] && echo "$CODE_CKSUM" >label ;;
   compose*" up "*) echo "$*" >up; [[ $* == *--no-deps* ]] || : >kafka-up; cat >settings.yml; env >settings.env; [ -e ports ] ;;
   "image inspect distributed-counter/"*) grep -qx "${3#*/}" images ;;
   "exec "*" healthcheck") . ./healthcheck ;;
@@ -381,7 +385,6 @@ test_each_setting_reaches_a_container_or_is_named() {
 test_files_and_addresses_of_the_host_break_no_container() {
   local start=(RUNNER=docker scripts/run/env.sh scripts/run/start.sh api)
   fake_docker files
-  ln -s "$(command -v find)" "$dir/bin"
   mkdir "$dir/config"
   say '{}' >"$dir/private.json"
   chmod 600 "$dir/private.json"
@@ -420,8 +423,9 @@ test_a_running_program_has_its_other_settings_named() {
   for runner in docker host; do
     [[ $runner == docker || -e /proc/self ]] || continue
     want "the same" "$(bundled RUNNER=$runner COUNTER_PAGE_API=:3001 COUNTER_GRACE=9s "${start[@]}" | grep -c 'not applied')" 0
-    want "one less" "$(bundled RUNNER=$runner "${start[@]}")" "*not applied*: COUNTER_PAGE_API; run make stop-gateway*"
-    want "one more" "$(bundled RUNNER=$runner COUNTER_PAGE_API=:3001 COUNTER_LISTINGS=private "${start[@]}")" "*: COUNTER_LISTINGS; *"
+    want "one less" "$(bundled RUNNER=$runner "${start[@]}")" "*not applied*: COUNTER_PAGE_API to restart, run: make stop-gateway start-gateway *"
+    want "one more" "$(bundled RUNNER=$runner COUNTER_PAGE_API=:3001 COUNTER_LISTINGS=private "${start[@]}")" \
+      "*: COUNTER_LISTINGS to restart, add your COUNTER_LISTINGS to this command: make stop-gateway *"
   done
   ended gateway
 }

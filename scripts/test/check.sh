@@ -65,6 +65,7 @@ step paths "$scripts" scripts/test/paths_test.sh
 step tiers "$scripts" scripts/test/tiers_test.sh
 step building "$scripts" scripts/build/build_test.sh
 step starting "$scripts" scripts/run/start_test.sh
+step "old code and settings" "$go|$scripts|^template[.]yaml$" scripts/run/changes_test.sh
 step stopping "$scripts" scripts/run/stop_test.sh
 step settings "$scripts" scripts/run/env_test.sh
 step installing "$scripts" scripts/build/install_test.sh

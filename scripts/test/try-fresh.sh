@@ -164,7 +164,7 @@ fresh_debian() {
 fresh_pure() {
   local dir=$tmp/pure tool as=()
   mkdir -p "$dir/bin" "$dir/home"
-  for tool in bash sh env git make go awk sed grep cat cut head tail tr sort uniq wc cmp diff find xargs ls cp mv rm mkdir \
+  for tool in bash sh env git make go awk sed grep cat cut head tail tr sort uniq wc cksum cmp diff find xargs ls cp mv rm mkdir \
     rmdir ln chmod touch mktemp dirname basename uname id date sleep tee seq comm setsid nohup ps kill readlink stat getconf expr test true false; do
     ! command -v "$tool" >/dev/null || ln -s "$(type -P "$tool" || command -v "$tool")" "$dir/bin/$tool"
   done

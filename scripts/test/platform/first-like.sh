@@ -97,6 +97,10 @@ on_host() {
   edit
   lambda "${offline[@]}"
   is_edited
+  say COUNTER_ANONYMOUS=off >config/.env
+  lambda "${offline[@]}"
+  prints "these settings: COUNTER_ANONYMOUS" cat "$RUN/lambda.log"
+  rm config/.env
   lambda make start-serverless "${listed[@]}"
   only_dog_is_listed
 }
@@ -116,13 +120,16 @@ in_docker() {
   make start-processor
   lambda "${sam[@]}"
   is_edited
+  prints "these settings: COUNTER_ANONYMOUS" make start-processor COUNTER_ANONYMOUS=off
+  say "// an edit" >>processor/main.go
+  prints "runs other code" make start-processor
   lambda make start-sam "${listed[@]}"
   only_dog_is_listed
 
   url=http://127.0.0.1:$API_PORT
   make start-api "${listed[@]}" COUNTER_API_ADDR=127.0.0.1:1
   only_dog_is_listed
-  prints "start: COUNTER_ANONYMOUS; run make stop-api" make start-api "${listed[@]}" COUNTER_ANONYMOUS=off
+  prints "start: COUNTER_ANONYMOUS" make start-api "${listed[@]}" COUNTER_ANONYMOUS=off
   scripts/run/compose.sh stop api # unlike make stop-api, this keeps the container
   make start-api COUNTER_ANONYMOUS=off
   prints "status 401" like dog
