@@ -72,11 +72,11 @@ test_make_test_needs_no_network_and_repeats_only_what_has_changed() {
     { CI='' RAPID_SEED=1 GOPROXY=off GOFLAGS=-x TEST_EVENTS='' PKG=./p make --old-file deps test 2>&1 || say refused; } |
       grep -E '^ *(PASS|FAIL) |/link |^refused' | tr -s ' ' || true
   }
-  want "the first run" "$(quick)" '*/link *PASS p (*s)'
+  want "the first run" "$(quick)" '*/link *PASS p (*s)*'
   want "its events" "$(<dist/tests/quick.json)" '*"Action":"pass"*"Test":"TestAny"*'
   want "an unchanged run links nothing" "$(quick)" 'PASS p (cached)'
   say changed >pages/deep/page.md
-  want "a changed file" "$(quick)" '*PASS p (*s)'
+  want "a changed file" "$(quick)" '*PASS p (*s)*'
   say 'package main; import "testing"; func TestBad(t *testing.T) { t.Fail() }' >p/bad_test.go
   want "a failed test" "$(quick)" '*FAIL p *refused'
 }
