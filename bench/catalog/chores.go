@@ -43,7 +43,7 @@ func (f *fleet) measureChores(ctx context.Context, path string) error {
 	if err := errors.Join(program.DeleteTopics(ctx, f.Admin), os.RemoveAll(f.Data())); err != nil {
 		return err
 	}
-	if err := f.restart(ctx, path); err != nil {
+	if err := f.restart(ctx, path, f.importSettings()...); err != nil {
 		return err
 	}
 	if err := f.command(ctx, backup, "restore", "--yes"); err != nil {

@@ -81,6 +81,15 @@ func (o *options) measureOurs(ctx context.Context, size int) (err error) {
 	return nil
 }
 
+// importSettings lets a processor count an import of pairs in one pass. Counting in parts reads all open panes again for
+// each pane, which the benchmark's short panes would make many times as dear as it is for users.
+func (f *fleet) importSettings() []string {
+	if !f.pairs {
+		return nil
+	}
+	return []string{"COUNTER_MEMORY_MIB=4096"}
+}
+
 // fill imports the catalog, and waits until it is published.
 func (f *fleet) fill(ctx context.Context) error {
 	file := f.Path("catalog.csv")
@@ -91,7 +100,7 @@ func (f *fleet) fill(ctx context.Context) error {
 	if err := writeFile(file, write); err != nil {
 		return fmt.Errorf("write the catalog: %w", err)
 	}
-	if err := f.restart(ctx, f.filler); err != nil {
+	if err := f.restart(ctx, f.filler, f.importSettings()...); err != nil {
 		return err
 	}
 	if err := f.command(ctx, file, args...); err != nil {
@@ -120,11 +129,11 @@ func (f *fleet) awaitPublished(ctx context.Context) error {
 }
 
 // restart replaces the processor, so that its caches are empty.
-func (f *fleet) restart(ctx context.Context, path string) (err error) {
+func (f *fleet) restart(ctx context.Context, path string, env ...string) (err error) {
 	if err := f.StopAll(); err != nil {
 		return err
 	}
-	f.processor, err = f.Ready(ctx, path)
+	f.processor, err = f.Ready(ctx, path, env...)
 	return err
 }
 
