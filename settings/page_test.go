@@ -49,7 +49,7 @@ A quoted value may span lines. ´make´ expands and executes nothing. Compose ex
 
 ## With make
 
-´make´ passes on the settings of its command line, of the shell and of ´config/.env´, to processes, containers and Lambdas alike. The command line wins over the shell, and the shell over the file. ´make´ warns of each setting that it cannot apply. A program that is already running keeps its settings, and ´make´ names those that differ. To apply them, stop the program first:
+´make´ passes on the settings of its command line, of the shell and of ´config/.env´, to the processes, containers and Lambdas that it starts. The command line wins over the shell, and the shell over the file. ´make´ warns of each setting that it cannot apply. A program that is already running keeps its settings, and ´make´ names those that differ. To apply them, stop the program first:
 
     make stop-api start-api COUNTER_ANONYMOUS=off
 
