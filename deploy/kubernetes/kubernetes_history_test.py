@@ -35,7 +35,7 @@ class History(unittest.TestCase):
         spec = gateways["spec"]
         self.assertEqual(spec["replicas"], 2)
         self.assertEqual(
-            spec["persistentVolumeClaimRetentionPolicy"], {"whenScaled": "Delete", "whenDeleted": "Retain"}
+            spec["persistentVolumeClaimRetentionPolicy"], {"whenScaled": "Retain", "whenDeleted": "Retain"}
         )
         self.assertEqual(named(after, "Service", spec["serviceName"])["spec"]["clusterIP"], "None")
 

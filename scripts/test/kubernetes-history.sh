@@ -43,6 +43,23 @@ set_gateways() {
   mv changed deploy/kubernetes/history/kustomization.yaml
 }
 
+scale_gateways() {
+  k scale statefulset/gateway --replicas "$1"
+  rolled_out
+}
+
+remove_the_component() {
+  write_overlay "${components% history}"
+  follow "Remove the component" 1
+  await prints '^No resources' k get pods --selector app.kubernetes.io/component=history
+}
+
+put_the_component_back() {
+  write_overlay "$components"
+  follow "Move a running site to the volumes" 2
+  follow "Move a running site to the volumes" 3
+}
+
 restart_in_every_way() {
   k delete pod gateway-0 --now
   rolled_out
@@ -58,7 +75,7 @@ type_in_the_shell() {
 }
 
 test_history() {
-  local aside
+  local aside added
   : >backfilled
 
   step "move a site whose likes Kafka no longer has to the volumes"
@@ -76,9 +93,13 @@ test_history() {
   : >backfilled
   all_agree 2
 
-  step "backfill the right file, twice"
+  step "backfill the right file while a gateway is away, and again after its return"
+  scale_gateways 1
   backfill 2022
   aside=$(grep -o -m 1 '/data/set-aside/[^ ]*\.gz' backfill.log)
+  added=gateway-1
+  with_likes follow "Add a gateway"
+  all_agree 2
   backfill 2022
   all_agree 2
 
@@ -87,19 +108,38 @@ test_history() {
   with_likes restart_in_every_way
   all_agree 2
 
+  step "scale from two gateways to one, and back"
+  with_likes scale_gateways 1
+  all_agree 1
+  with_likes scale_gateways 2
+  all_agree 2 # only its volume can have given gateway-1 the past
+
   step "add a gateway, and remove it"
   set_gateways 3
+  added=gateway-2
   with_likes follow "Add a gateway"
   all_agree 3
   set_gateways 2
   apply "$components" LOG_LEVEL=info
-  await prints NotFound k get persistentvolumeclaim data-gateway-2
+  all_agree 2
+  prints '^Bound$' k get persistentvolumeclaim data-gateway-2 --output 'jsonpath={.status.phase}{.metadata.deletionTimestamp}'
 
-  step "stop all gateways"
-  prints 'likes-test-.*-history' k scale statefulset/gateway --replicas 0
+  step "stop all gateways, with the guard and without it"
+  k apply --filename guard.yaml
+  await prints 'likes-test-.*-history' k scale statefulset/gateway --replicas 0 --dry-run=server
   prints 'likes-test-.*-history' k patch statefulset/gateway --patch '{"spec": {"replicas": 0}}'
   k delete statefulset/gateway --cascade=foreground
   follow "Keep the history"
+  all_agree 2
+  follow "The guard against scaling to zero"
+  await k scale statefulset/gateway --replicas 0
+  await prints '^$' gateways
+  scale_gateways 2
+  all_agree 2
+
+  step "remove the component, and put it back"
+  with_likes remove_the_component
+  with_likes put_the_component_back
   all_agree 2
 
   step "restore a history that was set aside, and delete its file"

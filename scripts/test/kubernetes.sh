@@ -6,7 +6,7 @@
 # kubernetes-kind.sh makes such a cluster, and runs this script there.
 #   IMAGES, TAG  the images are IMAGES/processor:TAG, and so on (distributed-counter, latest)
 #   ROWS         how many totals, and how many pairs, counter must handle (1000000)
-#   PARTS        which parts run, in this order (faults history data)
+#   PARTS        which parts run, in this order (faults history volumes data)
 # Needs Linux.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -189,7 +189,7 @@ redirect_kubectl() {
 case \$* in
   "--namespace likes "*) shift 2 ;;
   "apply --kustomize deploy/kubernetes/production") set -- apply --kustomize . ;;
-  "apply --filename deploy/kubernetes/history/guard.yaml") set -- apply --filename guard.yaml ;;
+  "delete --ignore-not-found --filename deploy/kubernetes/history/guard.yaml") set -- "\${@:1:3}" guard.yaml ;;
   *) echo "the manual's command does not begin with its namespace: \$*" >&2 && exit 1 ;;
 esac
 exec "$(command -v kubectl)" --namespace "$namespace" "\$@"
@@ -218,6 +218,42 @@ test_faults() {
   with_likes correct_the_brokers "backup viewers"
   prints 'error: 40[13]' http services/api:3000 /videos/cat/likes --request DELETE
   job audit audit Complete
+}
+
+# set_size FILE SIZE changes the size of a StatefulSet's volumes in the test's copy of the manifests.
+set_size() { sed -i -E "s/storage: [0-9]+Gi/storage: $2/" "deploy/kubernetes/$1"; }
+
+# identities PROGRAM prints a text that changes if one of the program's pods or claims is replaced.
+identities() { k get pods,persistentvolumeclaims --selector "app.kubernetes.io/name=$1" --output 'jsonpath={.items[*].metadata.uid}'; }
+
+can_expand() {
+  local class
+  class=$(k get persistentvolumeclaim/data-processor-0 --output 'jsonpath={.spec.storageClassName}')
+  [ -n "$class" ] && [ "$(k get "storageclass/$class" --output 'jsonpath={.allowVolumeExpansion}')" = true ]
+}
+
+# enlarge PROGRAM FILE
+enlarge() {
+  local program=$1 size=10Gi before
+  before=$(identities "$program")
+  if can_expand; then
+    follow "Enlarge volumes" 1
+    prints "^($size ?)+\$" k get persistentvolumeclaims --selector "app.kubernetes.io/name=$program" \
+      --output 'jsonpath={.items[*].spec.resources.requests.storage}'
+  else
+    say "not tried: enlarging the claims, because their StorageClass does not allow it"
+  fi
+  set_size "$2" $size
+  follow "Enlarge volumes" 2
+  rolled_out
+  prints "^$size\$" k get "statefulset/$program" --output 'jsonpath={.spec.volumeClaimTemplates[0].spec.resources.requests.storage}'
+  prints "^$before\$" identities "$program"
+}
+
+test_volumes() {
+  step "enlarge the volumes"
+  with_likes enlarge processor base/processor.yaml
+  if [[ $components == *history* ]]; then with_likes enlarge gateway history/gateway.yaml; fi
 }
 
 test_data() {
@@ -258,6 +294,8 @@ step "start a fleet in namespace $namespace of $(kubectl config current-context)
 mkdir "$dir/deploy"
 cp -R deploy/kubernetes "$dir/deploy"
 cd "$dir"
+set_size base/processor.yaml 5Gi # leaves room for the part "volumes"
+set_size history/gateway.yaml 5Gi
 touch acknowledged
 began=$(date -u +%FT%H:%M:00Z)
 redirect_kubectl
@@ -272,5 +310,5 @@ components="backup access viewers"
 apply "$components"
 rolled_out
 
-for part in ${PARTS:-faults history data}; do "test_$part"; done
+for part in ${PARTS:-faults history volumes data}; do "test_$part"; done
 step passed

@@ -6,4 +6,4 @@ namespace: likes
 resources: [../base, kafka.yaml]
 replicas: [{name: processor, count: 2}]
 # Volumes for the gateways. Without them, each restart loses the history that is older than a week.
-# components: [../history] # first apply ../history/guard.yaml, or scaling to zero deletes the volumes
+# components: [../history] # to take it out again, follow "Remove the component" in docs/reference/kubernetes.md

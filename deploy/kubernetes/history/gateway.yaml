@@ -4,9 +4,8 @@ metadata: {name: gateway}
 spec:
   serviceName: gateways
   podManagementPolicy: Parallel # no gateway waits for another one
-  persistentVolumeClaimRetentionPolicy:
-    whenScaled: Delete # or a removed gateway would return with an outdated history; guard.yaml protects the last one
-    whenDeleted: Retain # the volumes have the only copy of the history that Kafka no longer has
+  # The volumes have the only copy of the history that Kafka no longer has.
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Retain, whenDeleted: Retain}
   template:
     metadata:
       labels: {app.kubernetes.io/component: history} # during a move, this tells these pods from the Deployment's
@@ -31,6 +30,6 @@ spec:
       volumes:
         - {name: data, $patch: delete}
         - {name: tmp, emptyDir: {}} # a backfill sorts its file there
-  volumeClaimTemplates:
+  volumeClaimTemplates: # to change the size later, see "Enlarge volumes" in docs/reference/kubernetes.md
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}

@@ -1,4 +1,4 @@
-# Scaling down deletes a gateway's volume, so scaling to zero would delete the whole history. This policy refuses that.
+# This optional policy refuses to scale the gateways to zero. The history does not need it: scaling deletes no volume.
 # It is no part of an overlay, because only the cluster's administrator may create it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -10,7 +10,7 @@ spec:
       - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [statefulsets, statefulsets/scale], resourceNames: [gateway]}
   validations:
     - expression: has(object.spec.replicas) && object.spec.replicas > 0
-      message: scaling the gateways to zero would delete their history; to stop them, delete the StatefulSet, which keeps their volumes
+      message: scaling the gateways to zero would leave none to serve the counts; to stop them all, delete the StatefulSet, which keeps their volumes
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

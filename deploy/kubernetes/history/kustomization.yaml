@@ -1,9 +1,8 @@
 # This component gives each gateway a volume, so that the history outlasts its pod: see "Keep the history" in
 # docs/reference/kubernetes.md. It turns the Deployment "gateway" into a StatefulSet.
-# First apply guard.yaml with "kubectl apply --filename", or scaling the gateways to zero deletes the whole history.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
-replicas: [{name: gateway, count: 2}] # a gateway that you add needs a copy of the others' history
+replicas: [{name: gateway, count: 2}] # a gateway that is added, or returns, needs a copy of the others' history
 patches:
   - {path: gateway.yaml, target: {kind: Deployment, name: gateway}, options: {allowKindChange: true}}
   # A gateway that an autoscaler adds would have no past.
