@@ -48,7 +48,16 @@ async function chromium(keepsPages = false): Promise<Tab> {
 
 async function firefox(extraPrefsFirefox = {}): Promise<Tab> {
   const executablePath = process.env['FIREFOX'] ?? '/usr/bin/firefox-esr'
-  const browser = await puppeteer.launch({ browser: 'firefox', executablePath, extraPrefsFirefox, networkEnabled: false, timeout: patience })
+  // Firefox refuses to run as root if HOME belongs to another user, as it does in GitHub's containers.
+  const home = mkdtempSync(join(tmpdir(), 'like-counter-'))
+  const removeHome = () => rmSync(home, { recursive: true, force: true, maxRetries: 5 })
+  const env = { ...process.env, HOME: home }
+  const browser = await puppeteer
+    .launch({ browser: 'firefox', executablePath, env, extraPrefsFirefox, networkEnabled: false, timeout: patience })
+    .catch((error: unknown) => {
+      removeHome()
+      throw error
+    })
   const page = await browser.newPage()
   return {
     goto: (url) => page.goto(url, { timeout: patience }),
@@ -58,7 +67,7 @@ async function firefox(extraPrefsFirefox = {}): Promise<Tab> {
     type: (text) => typeOn(page.keyboard, text),
     resize: (width, height) => page.setViewport({ width, height }),
     shoot: (path) => page.screenshot({ path: `${path}.png` }),
-    close: () => browser.close(),
+    close: () => browser.close().finally(removeHome),
   }
 }
 
