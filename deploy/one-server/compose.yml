@@ -39,6 +39,7 @@ services:
       KAFKA_JVM_PERFORMANCE_OPTS: >-
         -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData
       KAFKA_LOG4J_OPTS: -Dlog4j2.level=WARN # to the console only, instead of files that nothing deletes
+      KAFKA_GC_LOG_OPTS: -Dgclog=off # any value replaces the default, which keeps up to a gigabyte of files
       KAFKA_JMX_OPTS: -Djmx=off # any value replaces the default, which opens a port
     volumes:
       - /opt/likes/kafka.properties:/mnt/shared/config/server.properties:ro
