@@ -223,8 +223,8 @@ test_faults() {
 # set_size FILE SIZE changes the size of a StatefulSet's volumes in the test's copy of the manifests.
 set_size() { sed -i -E "s/storage: [0-9]+Gi/storage: $2/" "deploy/kubernetes/$1"; }
 
-# identities PROGRAM prints a text that changes if one of the program's pods or claims is replaced.
-identities() { k get pods,persistentvolumeclaims --selector "app.kubernetes.io/name=$1" --output 'jsonpath={.items[*].metadata.uid}'; }
+# claims PROGRAM FIELD prints a field of each of the program's claims.
+claims() { k get persistentvolumeclaims --selector "app.kubernetes.io/name=$1" --output "jsonpath={.items[*].$2}"; }
 
 can_expand() {
   local class
@@ -235,11 +235,10 @@ can_expand() {
 # enlarge PROGRAM FILE
 enlarge() {
   local program=$1 size=10Gi before
-  before=$(identities "$program")
+  before=$(claims "$program" metadata.uid)
   if can_expand; then
     follow "Enlarge volumes" 1
-    prints "^($size ?)+\$" k get persistentvolumeclaims --selector "app.kubernetes.io/name=$program" \
-      --output 'jsonpath={.items[*].spec.resources.requests.storage}'
+    prints "^($size ?)+\$" claims "$program" spec.resources.requests.storage
   else
     say "not tried: enlarging the claims, because their StorageClass does not allow it"
   fi
@@ -247,7 +246,7 @@ enlarge() {
   follow "Enlarge volumes" 2
   rolled_out
   prints "^$size\$" k get "statefulset/$program" --output 'jsonpath={.spec.volumeClaimTemplates[0].spec.resources.requests.storage}'
-  prints "^$before\$" identities "$program"
+  prints "^$before\$" claims "$program" metadata.uid
 }
 
 test_volumes() {
