@@ -56,13 +56,17 @@ docker:
     matrix: [{STEP: [containers, kubernetes]}]
   script: [scripts/test/nightly.sh "$STEP"]
 
-# These steps search for rare faults for a long time, so a release does not wait for them.
+# These steps search for rare faults for a long time, so a release does not wait for them. GitLab.com ends a job after
+# three hours, so the simulation has fewer seeds than usual, and each version of Kafka has a job of its own.
 search:
   extends: nightly
-  timeout: 6h
+  timeout: 3h
+  variables: {SEEDS: 400}
   rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}]
   parallel:
-    matrix: [{STEP: [newest-go, simulate, outages, claims, fuzz, kafka-long, soak]}]
+    matrix:
+      - {STEP: [newest-go, simulate, outages, claims, fuzz, soak]}
+      - {STEP: [kafka-long], KAFKAS: [3.9.2, 4.1.1, default, 4.4.0]}
 
 build:
   stage: build

@@ -47,6 +47,8 @@ jobs:
         with: {persist-credentials: false, fetch-depth: 0}
       - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
         with: {go-version: stable}
+      # setup-go forbids other toolchains. Go's own default lets make fetch an older Go if the stable one is too new.
+      - run: echo GOTOOLCHAIN=auto >>"$GITHUB_ENV"
       - run: printf '%s\n' /usr/bin /bin >>"$GITHUB_PATH" # ahead of Homebrew's programs
       - run: make help install build-lambda PREFIX="$RUNNER_TEMP/installed"
       - run: make start-processor start-api start-gateway like status logs RUNNER=host FOLLOW=0
@@ -112,11 +114,26 @@ jobs:
     timeout-minutes: 360
     strategy:
       fail-fast: false
-      matrix: {STEP: [newest-go, simulate, outages, claims, fuzz, kafka-long, soak]}
+      matrix: {STEP: [newest-go, simulate, outages, claims, fuzz, soak]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # the step kafka-long needs the history
+        with: {persist-credentials: false, fetch-depth: 0}
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
+
+  # Like search, with a job for each version of Kafka, because GitHub ends a job after six hours.
+  search-on-kafka:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    container: golang:1.26-bookworm
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix: {STEP: [kafka-long], KAFKAS: [3.9.2, 4.1.1, default, 4.4.0]}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false, fetch-depth: 0} # the tests of upgrades need the history
+      - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
+        env: {KAFKAS: "${{ matrix.KAFKAS }}"}
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')

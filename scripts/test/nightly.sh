@@ -5,8 +5,12 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
+. scripts/lib/node.sh
 
 steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes newest-go simulate outages claims fuzz kafka-long soak)
+
+# with_node COMMAND… runs a command that calls node or npm itself, and so needs a new enough Node.js in PATH.
+with_node() { (need_node && "$@"); }
 
 # run STEP
 run() {
@@ -19,9 +23,9 @@ run() {
         scripts/build/go.sh go test ./processor/state -run '^TestDamageIsDetected$' -args -damageseed "$first"
       ;;
     nocgo) scripts/test/check-nocgo.sh ;;
-    clients) make test-clients ;;
+    clients) with_node make test-clients ;;
     browsers) make build && scripts/build/web.sh browsers ;;
-    platform) make check-platform && scripts/test/platform/first-like.sh host ;;
+    platform) make check-platform && with_node scripts/test/platform/first-like.sh host ;;
     fresh) # All of these packages except ./likes use other code if cgo is off.
       STORE=auto PKG="./likes ./processor/state ./standalone/stack" scripts/test/try-fresh.sh pure ;;
     kafka) make test-kafka ;;
@@ -31,7 +35,9 @@ run() {
     one-server) make test-one-server ;;
     containers) make test-platform ;;
     kubernetes) scripts/test/kubernetes-kind.sh ;;
-    newest-go) go=$(scripts/test/go-release.sh newest) && GOTOOLCHAIN=$go make test-all ;;
+    newest-go) # Without this tag, github.com/cockroachdb/swiss refuses a Go that its authors have not tried.
+      go=$(scripts/test/go-release.sh newest) && GOTOOLCHAIN=$go TEST_TAGS=untested_go_version make test-all
+      ;;
     simulate) # After nine simulated days, the embedded broker's data must have stopped growing.
       scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
         scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
