@@ -141,7 +141,8 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	} else if err != nil {
 		return err
 	}
-	flags.MayBeCumulative = file.MayBeCumulative
+	// A gateway of 0.12.0 would refuse such a file even if it is told to ignore the totals.
+	flags.MayBeCumulative = file.MayBeCumulative && !flags.IgnoreTotals
 	modified, err := c.writeBackfill(ctx, path, file, flags.Header)
 	if err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)

@@ -80,7 +80,10 @@ func (c *console) printBackfill(r backfill.Report, path string, addsCounts bool)
 		return fmt.Errorf("the gateway has refused %s: %s", path, r.Refusal)
 	}
 	snapshotAdvice := ""
-	if addsCounts {
+	switch {
+	case addsCounts && r.Added+r.Known == 0:
+		snapshotAdvice = "If each count is the total so far, run it again with --cumulative. "
+	case addsCounts:
 		// The undo comes first, because a second run leaves the windows of the first as they are.
 		snapshotAdvice = "If each count is the total so far, undo this backfill, and run it again with --cumulative. "
 	}

@@ -54,7 +54,9 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	others := slices.Concat(slices.Concat(viewer.Names, countNames)...)
 	// A table of only dates and counts has no videos. Without this check, its counts could be taken for ids.
 	video.Doubt = func(found table.Head, _ []table.Head) string {
-		if found.Is(others...) || namesLikes(found.Name) && found.First.Numeric() {
+		bare := table.Head{Name: tableName.ReplaceAllString(found.Name, "")}
+		counts := namesLikes(found.Name) || bare.Is(slices.Concat(countNames...)...)
+		if found.Is(others...) || counts && found.First.Numeric() {
 			return fmt.Sprintf("the column %q does not seem to hold videos", found.Name)
 		}
 		return ""

@@ -19,19 +19,21 @@ var (
 	likesName   = regexp.MustCompile(`(?i)likes|votes|hearts|reactions|favou?rites|thumbs|(like|vote).?(count|total|sum)|^(count|sum)\b`)
 	unlikesName = regexp.MustCompile(`(?i)(dis|un)like|down|removed|lost`)
 	// idName matches the name of a column that says which video or viewer is meant, as votes_post and likes_user_id do.
-	idName = regexp.MustCompile(`(?i:(^|[\W_])(u?u?id|video|post|item|page|slug|user|viewer|voter|liker))$|[a-z]I[dD]$`)
+	idName  = regexp.MustCompile(`(?i:(^|[\W_])(u?u?id|video|post|item|page|slug|user|viewer|voter|liker))$|[a-z]I[dD]$`)
+	perName = regexp.MustCompile(`(?i)[\W_]per[\W_]`) // likes_per_post is no id
 	// tableName matches what a database writes before the name of a column, as in likes.video.
 	tableName  = regexp.MustCompile(`^(\w+\.)+\b`)
 	ratingName = regexp.MustCompile(`(?i)rating|^stars?$`)
 	dayName    = regexp.MustCompile(`(?i)date|day`)
 	// otherDateName matches the name of a date that says nothing about the likes, such as published_at.
-	otherDateName = regexp.MustCompile(`(?i)publi|post|video|upload|releas|updat|modif|export`)
+	otherDateName = regexp.MustCompile(`(?i)publi|posted|(post|video).?(date|time|creat)|upload|releas|updat|modif|export`)
 )
 
 // namesLikes reports whether a column's name suggests a number of likes.
 func namesLikes(name string) bool {
 	name = tableName.ReplaceAllString(name, "")
-	return likesName.MatchString(name) && !unlikesName.MatchString(name) && !idName.MatchString(name)
+	isID := idName.MatchString(name) && !perName.MatchString(name)
+	return likesName.MatchString(name) && !unlikesName.MatchString(name) && !isID
 }
 
 // otherColumn describes a column that is not read, by counting the kinds of its first cells.

@@ -48,9 +48,12 @@ func (s *shape) step(from, to timedCount) {
 	}
 }
 
+// manySteps is the number of steps from which a pattern in them is no chance.
+const manySteps = 10
+
 // isRegular reports whether the videos have a row for nearly every day or hour, and for too long to be chance.
 func (s *shape) isRegular() bool {
-	return s.steps >= 10 && 10*max(s.nextDay, s.nextHour) >= 9*s.steps
+	return s.steps >= manySteps && 10*max(s.nextDay, s.nextHour) >= 9*s.steps
 }
 
 // checkShape raises the doubts that no option has settled. It needs the shape, which [Dated.sort] has gathered.
@@ -85,9 +88,9 @@ func (c *datedChecker) checkShape(o DatedOptions) error {
 // doubtCountColumn looks for an unread column that may have the likes of each row.
 func (c *datedChecker) doubtCountColumn() error {
 	d := c.dated
-	// A table of pairs has no counts. But if no video has two viewers, the column that was taken for the viewer may be
-	// the video's owner.
-	if c.viewer >= 0 && d.Likes > d.Videos {
+	// A table of pairs has no counts. But if no video has two viewers, or most rows repeat a pair, the column that was
+	// taken for the viewer may be the video's owner.
+	if c.viewer >= 0 && d.Likes > d.Videos && d.repeated < d.Likes {
 		return nil
 	}
 	var names, ofLikes []string
@@ -132,7 +135,7 @@ func (c *datedChecker) surelyCounts(o *otherColumn) bool {
 	case s.steps == 0: // a single day's file has no two rows of a video that could differ
 		return daily && d.Oldest == d.Newest && c.viewer < 0 && namesLikes(o.Name)
 	case namesLikes(o.Name):
-		return o.varies && (daily || d.wholeHours || s.isRegular())
+		return o.varies && (daily || d.wholeHours && s.steps >= manySteps || s.isRegular())
 	}
 	return o.varies && s.isRegular() && !o.describes()
 }
@@ -145,20 +148,22 @@ func (c *datedChecker) doubtTimeColumn() error {
 	if found.Is("date", "day", "hour", "likedat") {
 		return nil
 	}
-	s := c.dated.shape
+	d, s := c.dated, c.dated.shape
+	written := found.Is(createdNames...) && d.Grain() != "day" // a plain date is no instant at which a row was written
+	severalDays := d.Newest-d.Oldest >= 24*time.Hour.Milliseconds()
 	for i := range c.others {
 		o := &c.others[i]
 		p, named := o.periods(), o.Is("date", "day", "hour")
-		// If a video's rows have several times, but this column has only one, choosing it would put all likes there.
-		describesVideo := !o.varies && s.steps > s.sameTime
+		// If a video's rows span several days, but this column has only one, choosing it would put all likes there.
+		describesVideo := !o.varies && s.steps > s.sameTime && severalDays
 		if p.others == 0 || otherDateName.MatchString(o.Name) || describesVideo {
 			continue
 		}
 		question := fmt.Sprintf("the column %q has other times than %q: choose the one that says when the likes were given, "+
 			"as in --time-column %s", o.Name, found.Name, terminal.Argument(o.Name))
 		// Counts of hours may well stand beside the date of another zone, or beside the first day of their week.
-		finer := c.dated.Grain() == "hour" && o.days.cells == o.cells && s.steps > 0 && !most(s.nextDay, s.steps)
-		ofEachRow := named || p.others == p.cells && dayName.MatchString(o.Name) && found.Is(createdNames...)
+		finer := d.Grain() == "hour" && o.days.cells == o.cells && s.steps > 0 && !most(s.nextDay, s.steps)
+		ofEachRow := named || p.others == p.cells && dayName.MatchString(o.Name) && written
 		if ofEachRow && !finer && most(p.others, p.cells) {
 			return errors.New(question)
 		}
@@ -172,8 +177,9 @@ func (c *datedChecker) doubtTimeColumn() error {
 func (c *datedChecker) doubtCounts() {
 	d, s := c.dated, c.dated.shape
 	d.AddsCounts = true
-	// A total loses only a few likes from one snapshot to the next, even if it falls more often than it rises.
-	d.MayBeCumulative = c.highest > 1 && s.steps > s.sameTime && backfill.IsSlight(s.fallen, c.sum)
+	// A total seldom falls, and then loses only a few likes. The new likes of a steady site fall every other day.
+	hardlyFall := 3*s.falls <= s.steps && backfill.IsSlight(s.fallen, c.sum)
+	d.MayBeCumulative = c.highest > 1 && s.steps > s.sameTime && hardlyFall
 	if d.MayBeCumulative {
 		c.file.notef("Warning: the counts of a video are added up, but they hardly fall, like snapshots of its total. " +
 			"If each is the total so far, pass --cumulative.")
