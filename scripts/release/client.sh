@@ -8,7 +8,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 [ $# = 2 ] || die "usage: scripts/release/client.sh VERSION FOLDER"
 need_node
-[ "$node" = node ] || PATH=${node%/*}:$PATH # npm runs the compiler with the first Node.js in the path
 cd web
 need_packages "the packages that compile the client"
 cd client

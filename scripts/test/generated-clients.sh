@@ -8,7 +8,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 type -P javac mvn >/dev/null || die "generated clients need a JDK and Maven: apt-get install default-jdk-headless maven"
 need_node
-[ "$node" = node ] || PATH=${node%/*}:$PATH
 folder=$PWD/dist/clients/generators
 
 # fetch_generator VERSION NAME

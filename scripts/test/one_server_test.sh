@@ -52,6 +52,7 @@ test_both_runners_have_the_same_kafka() {
   want pom.xml "$(grep -A 1 kafka_2 $files/pom.xml)" "*>$version<*"
   want kafka.sha256 "$(found 'kafka_2.*' $files/kafka.sha256)" "kafka_2.13-$version.jar"
   want "Java's flags" "$(found -e '-X[^ )]+' $files/compose.yml)" "$(found -e '-X[^ )]+' $files/kafka.sh)"
+  want "no files of the garbage collector" "$(found 'KAFKA_GC_LOG_OPTS: [^ ]+' $files/compose.yml)" '?*'
 }
 
 # with_maven COMMAND… runs a command with a Maven that fetches one empty file, new.jar.

@@ -6,7 +6,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/node.sh
 
 need_node
-[ "$node" = node ] || PATH=${node%/*}:$PATH
 folder=$PWD/dist/clients/provider
 mkdir -p "$folder"
 cp internal/http/auth/testdata/provider/* "$folder"

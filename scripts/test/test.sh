@@ -6,7 +6,7 @@
 #   all    the tier "race", and then the tests that it has left out
 # The events of each pass, with the time of each test, go to dist/tests/, or to the folder TEST_EVENTS.
 # Package internal/testing/faketime explains the tag synctests. With pebblegozstd, Pebble uses the zstd that the gateway
-# ships with, although tests have cgo.
+# ships with, although tests have cgo. TEST_TAGS adds build tags, also for the programs that tests build.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -20,6 +20,7 @@ if [ "$RAPID_SEED" != 1 ] || [ -n "${CI:-}" ]; then GOFLAGS+=" -count=1"; fi
 export GOFLAGS
 export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
 export GORACE=${GORACE:-atexit_sleep_ms=0}
+tags=synctests,pebblegozstd${TEST_TAGS:+,$TEST_TAGS}
 tier=all
 case ${1:-} in quick | plain | race | all) tier=$1 && shift ;; esac
 # gotestsum is a tool in go.mod, so that "go mod download" fetches all that the tests need.
@@ -33,13 +34,13 @@ status=0
 # cores. make check vets the packages.
 pass() {
   dist/tools/gotestsum --format-hide-empty-pkg --format-icons text --hide-summary skipped --jsonfile "$events/$1.json" -- \
-    -tags synctests,pebblegozstd -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
+    -tags "$tags" -vet=off -timeout 40m -p $((2 * cores)) "${@:2}" || status=1
 }
 
 # compile FLAG… shows the progress of compiling what the tests import. It leaves out programs, because go build would
 # link them anew in every run. Errors in test files (-e) are left to go test, which still runs the other packages.
 compile() {
-  local flags=(-tags "synctests,pebblegozstd" "$@") imported
+  local flags=(-tags "$tags" "$@") imported
   imported=$(go list "${flags[@]}" -e -deps -test \
     -f '{{if and .GoFiles (ne .Name "main") (not .ForTest)}}{{.ImportPath}}{{end}}' "${packages[@]}")
   # shellcheck disable=SC2086 # one word for each package

@@ -3,6 +3,7 @@
 ##@ Is it right?
 
 KILLS ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
+KAFKAS ?= 3.9.2 4.1.1 default 4.4.0 ## the versions of Kafka for the long tests:  make test-kafka-long KAFKAS=4.4.0
 SEED ?= 0 ## the seed of the faults on Kafka; 0 takes a new one:  make test-kafka SEED=7
 CUTS ?= . ## a pattern for the faults of the network, by default all:  make test-network CUTS=loss
 SEEDS ?= 1000 ## the number of random runs:  make simulate SEEDS=20
@@ -47,12 +48,11 @@ test-kafka-kills: deps ## kill a random processor or its machine KILLS times, an
 	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
-test-kafka-long: deps ## test-kafka in full, on Kafka 3.9, on 4.1, on the default and on the newest; run it overnight
+test-kafka-long: deps ## test-kafka in full, on each version of Kafka in KAFKAS; run it overnight
 	$(GO) test ./processor -count 1 -v -args -long
-	KAFKA_VERSION=3.9.2 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
-	KAFKA_VERSION=4.1.1 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
-	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
-	KAFKA_VERSION=4.4.0 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
+	for kafka in $(KAFKAS); do \
+		KAFKA_VERSION=$${kafka#default} $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long || exit; \
+	done
 
 .PHONY: test-upgrade
 test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to KAFKA_VERSION

@@ -13,7 +13,30 @@ test_both_forges_run_every_target_and_step() {
   for forge in .github/workflows/ci.yml .gitlab-ci.yml; do
     want "the targets of $forge" "$(words '.*TARGET: \[([^]]*).*' $forge)" "$(words '^targets=\((.*)\)' .ci/run)"
     want "the steps of $forge" "$(words '.*STEP: \[([^]]*).*' $forge)" "$(words '^steps=\((.*)\)' scripts/test/nightly.sh)"
+    want "the Kafkas of $forge" "$(words '.*KAFKAS: \[([^]]*).*' $forge)" "$(words '^KAFKAS [?]= ([^#]*).*' scripts/test/tests.mk)"
   done
+}
+
+test_npm_runs_with_the_fetched_node() {
+  local package
+  [ "$(uname -s)" = Linux ] || return 0
+  machine node
+  printf '#!/bin/sh\n' >"$dir/scripts/build/deps.sh"
+  printf '#!/bin/sh\necho old; exit 1\n' >"$dir/bin/node"
+  printf '#!/bin/sh\necho "installed with $(node)"\n' >"$dir/bin/npm"
+  printf '#!/bin/sh\necho "made $1 with $(node)"\n' >"$dir/bin/make"
+  for package in "$dir"/dist/node/node_modules/node-linux-{x64,arm64}/bin; do
+    mkdir -p "$package"
+    printf '#!/bin/sh\necho new\n' >"$package/node"
+    chmod +x "$package/node"
+  done
+  chmod +x "$dir"/bin/{node,npm,make}
+  mkdir -p "$dir/web/node_modules"
+  touch "$dir"/web/{package-lock.json,node_modules/.from} # as the old Node.js has left it
+  web() { PATH=$dir/bin:$PATH "$dir/scripts/build/web.sh" unit 2>&1; }
+  want "the first run" "$(web)" '*installed with new*'
+  want "the second run" "$(web | grep -c installed)" 0
+  want "a nightly step" "$(PATH=$dir/bin:$PATH "$dir/scripts/test/nightly.sh" clients 2>&1)" '*made test-clients with new*'
 }
 
 test_ci_runs_each_target_and_fails_with_any() {
@@ -95,10 +118,10 @@ test_a_nightly_step_uses_the_newest_go() {
   machine newest
   rm -f "$dir/bin/go"
   printf '#!/bin/sh\nfor v in $RELEASES; do printf " v0.0.1-go$v.linux-amd64"; done\n' >"$dir/bin/go"
-  printf '#!/bin/sh\necho "made $1 with $GOTOOLCHAIN,"\n' >"$dir/bin/make"
+  printf '#!/bin/sh\necho "made $1 with $GOTOOLCHAIN, $TEST_TAGS"\n' >"$dir/bin/make"
   chmod +x "$dir"/bin/{go,make}
   night() { RELEASES=$1 PATH=$dir/bin:$PATH "$dir/scripts/test/nightly.sh" newest-go 2>&1 || say refused; }
-  want "a candidate" "$(night '1.27.9 1.27.10 1.27rc1 1.28rc1')" '*made test-all with go1.28rc1,*'
+  want "a candidate" "$(night '1.27.9 1.27.10 1.27rc1 1.28rc1')" '*made test-all with go1.28rc1, untested_go_version*'
   want "its release" "$(night '1.27.10 1.28.0 1.28rc2')" '*made test-all with go1.28.0,*'
   want "no list" "$(night '')" '*FAILED*refused'
 }

@@ -33,7 +33,8 @@ func load(t *testing.T, dir string) program {
 		DepOnly           bool
 	}
 	var own []listed
-	const tags = "-tags=pebblegozstd" // as in all tests, or Pebble would be compiled again, with a zstd in C
+	// As in all tests, or Pebble would be compiled again, with a zstd in C.
+	tags := "-tags=pebblegozstd," + os.Getenv("TEST_TAGS")
 	args := []string{"-C", dir, "list", tags, "-export", "-f", "{{.ImportPath}}={{.Export}}"}
 	all := goCommand(t, "-C", dir, "list", tags, "-deps", "-json=ImportPath,Dir,GoFiles,CgoFiles,DepOnly", "./...")
 	for out := json.NewDecoder(bytes.NewReader(all)); out.More(); {

@@ -14,8 +14,11 @@ import (
 	"testing"
 )
 
-// shippedZstd is the build tag with which Pebble uses the zstd of a gateway that is built without cgo, as it ships.
-const shippedZstd = "pebblegozstd"
+// tags returns the flag with the build tags of all programs in tests, those in the variable TEST_TAGS, and more.
+// With pebblegozstd, Pebble uses the zstd of a gateway that is built without cgo, as it ships.
+func tags(more ...string) string {
+	return "-tags=" + strings.Join(append([]string{"pebblegozstd", os.Getenv("TEST_TAGS")}, more...), ",")
+}
 
 // noDebugInfo leaves out what only a debugger reads. Writing it takes two fifths of the linker's time.
 const noDebugInfo = "-ldflags=-w"
@@ -58,7 +61,7 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 	dir = filepath.Join(shared.dir, "with-"+tag)
 	for _, pkg := range packages {
 		if key := [2]string{tag, pkg}; !shared.built[key] {
-			Go(t, "build", "-buildvcs=false", noDebugInfo, "-tags="+shippedZstd+","+tag, "-o", dir+"/", pkg)
+			Go(t, "build", "-buildvcs=false", noDebugInfo, tags(tag), "-o", dir+"/", pkg)
 			shared.built[key] = true
 		}
 	}
@@ -70,7 +73,7 @@ func SharedWith(t testing.TB, tag string, packages ...string) (dir string) {
 func Build(t testing.TB, args ...string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	build := []string{"build", "-buildvcs=false", noDebugInfo, "-tags=" + shippedZstd, "-o", dir + "/"}
+	build := []string{"build", "-buildvcs=false", noDebugInfo, tags(), "-o", dir + "/"}
 	Go(t, slices.Concat(build, args)...)
 	return dir
 }
