@@ -81,8 +81,8 @@ func (o *options) measureOurs(ctx context.Context, size int) (err error) {
 	return nil
 }
 
-// importSettings lets a processor count an import of pairs in one pass. Counting in parts reads all open panes again for
-// each pane, which the benchmark's short panes would make many times as dear as it is for users.
+// importSettings lets a processor count an import of pairs in one pass. Counting in parts reads all open panes again
+// for each pane, and the benchmark's short panes leave many of them open.
 func (f *fleet) importSettings() []string {
 	if !f.pairs {
 		return nil

@@ -76,10 +76,11 @@ func TestBackfillsThatMeetWithinADay(t *testing.T) {
 		w := newWorld(t, 0)
 		w.oldTable() // gives the owl its total
 		day := w.began.AddDate(-3, 0, 0).Truncate(24 * time.Hour)
-		for _, hour := range []time.Duration{12, 0} {
+		for _, hour := range []int{12, 0} {
 			var rows []backfill.Row
-			for i := range time.Duration(12) {
-				rows = append(rows, backfill.Row{Video: owl, At: day.Add((hour + i) * time.Hour).UnixMilli(), Count: 1, All: 12})
+			for i := range 12 {
+				at := day.Add(time.Duration(hour+i) * time.Hour)
+				rows = append(rows, backfill.Row{Video: owl, At: at.UnixMilli(), Count: 1, All: 12})
 			}
 			w.handOver(fileOf(t, backfill.Header{}, rows...))
 			if r := w.lastReport(); r.Added != 12 || r.Balance.Overlap != 0 {
