@@ -178,7 +178,7 @@ func (c *datedChecker) doubtCounts() {
 	d, s := c.dated, c.dated.shape
 	d.AddsCounts = true
 	// A total seldom falls, and then loses only a few likes. The new likes of a steady site fall every other day.
-	hardlyFall := 3*s.falls <= s.steps && backfill.IsSlight(s.fallen, c.sum)
+	hardlyFall := s.falls <= max(1, s.steps/3) && backfill.IsSlight(s.fallen, c.sum)
 	d.MayBeCumulative = c.highest > 1 && s.steps > s.sameTime && hardlyFall
 	if d.MayBeCumulative {
 		c.file.notef("Warning: the counts of a video are added up, but they hardly fall, like snapshots of its total. " +
