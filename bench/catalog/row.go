@@ -37,7 +37,18 @@ type reading struct {
 	read int64 // bytes
 }
 
-func readingOf(pid int) reading { return reading{time.Now(), program.CPU(pid), program.BytesRead(pid)} }
+func readingOf(pid int) reading { return reading{time.Now(), program.CPU(pid), bytesRead(pid)} }
+
+// bytesRead returns the bytes that a process has read so far, or 0 if it has ended. They include what came from the
+// page cache and from sockets.
+func bytesRead(pid int) (n int64) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
+	if err != nil {
+		return 0
+	}
+	_, _ = fmt.Sscanf(string(text), "rchar: %d", &n) // cannot fail: the kernel writes this line first
+	return n
+}
 
 // row is the result of one backlog.
 type row struct {

@@ -28,17 +28,6 @@ func CPU(pid int) time.Duration {
 	return time.Duration(user+system) * clockTick
 }
 
-// BytesRead returns the bytes that a process has read so far, or 0 if that number cannot be read. They include what
-// came from the page cache and from sockets.
-func BytesRead(pid int) (n int64) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
-	if err != nil {
-		return 0
-	}
-	_, _ = fmt.Sscanf(string(text), "rchar: %d", &n) // cannot fail: the kernel writes this line first
-	return n
-}
-
 // Resident returns a process's resident memory in bytes, or 0 if it cannot be
 // read.
 func Resident(pid int) int64 { return status(pid, "VmRSS") }
