@@ -73,6 +73,6 @@ esac
 mkdir -p "$folder"
 # The build tags make Go use its own code to look up hosts and users. The C library's code for these lookups
 # would load shared libraries at run time.
-GOOS=$system GOARCH=$architecture GOFLAGS='' \
+GOOS=$system GOARCH=$architecture GOFLAGS='' GOWORK=off \
   scripts/build/progress.sh "building ${*##*/} for $target: a few minutes the first time" \
   go build -v -buildvcs=false -trimpath -tags netgo,osusergo -ldflags "$link" -o "$folder/" "$@"

@@ -46,7 +46,8 @@ compare_container() {
   # Docker may drop an image when a newer one takes its name.
   built=$(docker image inspect --format '{{.Created}}' "$image" 2>/dev/null || docker inspect --format '{{.Created}}' "$1")
   mkdir -p "$RUN"
-  touch -d "${built##*$'\n'}" "$RUN/$asked.image"
+  # A Mac's touch takes no offset from UTC. The checksum still shows other code then, but no file is named.
+  touch -d "${built##*$'\n'}" "$RUN/$asked.image" 2>/dev/null || touch "$RUN/$asked.image"
   compare_code "$name" "$(docker inspect --format "{{index .Config.Labels \"$code_label\"}}" "$1")" "$RUN/$asked.image"
   names=$(docker inspect --format '{{range .Config.Env}}{{printf "%s\x00" .}}{{end}}' "$1" | changed_settings "$asked")
   name_settings "$name" "$names$(changed_port "$1")"

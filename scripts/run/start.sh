@@ -324,7 +324,10 @@ start() {
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
-  [ "${FOREGROUND:-}" != 1 ] || exec "${program[@]}"
+  if [ "${FOREGROUND:-}" = 1 ]; then
+    [ -z "$changes" ] || say "$changes" >&2 # exec skips the trap that prints them
+    exec "${program[@]}"
+  fi
   process_start "$name" "${program[@]}"
   say "$kafka" >"$RUN/$name.kafka"
   say "$admin" >"$RUN/$name.admin"
