@@ -84,7 +84,7 @@ func TestBackfillsThatMeetWithinADay(t *testing.T) {
 			}
 			w.handOver(fileOf(t, backfill.Header{}, rows...))
 			if r := w.lastReport(); r.Added != 12 || r.Balance.Overlap != 0 {
-				t.Errorf("the file from %d:00 gives %+v, %+v", int(hour), r, r.Balance)
+				t.Errorf("the file from %d:00 gives %+v, %+v", hour, r, r.Balance)
 			}
 		}
 	})
