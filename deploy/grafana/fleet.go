@@ -128,7 +128,7 @@ var fleet = dashboard{
 				text: "The share of time that a processor's tasks spend on look-ups, added up over a stage's tasks. " +
 					"Near 100 % for each task, the store limits how fast likes are counted.",
 				lines: []line{{name: "{{instance}} {{stage}}", query: lookUpSeconds}}},
-			{title: "Time per look-up", width: 8, unit: "s", alarm: 0.001, empty: "No look-ups",
+			{title: "Time per look-up", width: 8, unit: "s", alarm: 0.001,
 				text: "Up to 100 µs are normal. Much more means that look-ups wait for the disk or for a core: " +
 					"leave the machine more free memory, or use a faster disk.",
 				lines: []line{{name: "{{instance}} {{stage}}", query: lookUpSeconds + ` / (` + lookUps + ` > 0)`}}},
