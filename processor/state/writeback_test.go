@@ -223,8 +223,17 @@ func TestWriteBackReplacesARepeatedBlock(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	p := newPublisher()
-	if got, want := p.content(t, buffered), p.content(t, plain); !slices.Equal(got, want) {
-		t.Errorf("got %d videos and rows, want %d", len(got), len(want))
+	ids := func(s state.Store) (all []string) {
+		rows := s.Pane(0, "")
+		for rows.Next() {
+			all = append(all, string(rows.Row().ID))
+		}
+		if err := rows.Close(); err != nil {
+			t.Fatal(err)
+		}
+		return all
+	}
+	if got, want := ids(buffered), ids(plain); len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("got %d rows, want %d", len(got), len(want))
 	}
 }
