@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -19,6 +21,21 @@ const (
 	tableSuffix = ".sst"
 	reportEvery = 10 * time.Second // the progress of a check
 )
+
+// untypedDamage are parts of the errors for a table of the wrong size, and for a format that this Pebble cannot read.
+var untypedDamage = []string{"object size mismatch", "format major version"}
+
+// isDamage reports whether an error is known to mean that the database's files are unusable. Any other error must leave
+// them in place, since they may have the only copy of the history.
+func isDamage(err error) bool {
+	if errno, is := errors.AsType[syscall.Errno](err); is {
+		return errors.Is(errno, os.ErrNotExist) || errno == syscall.ENOTDIR || errno == syscall.EISDIR
+	}
+	lacksFiles := errors.Is(err, os.ErrNotExist) || errors.Is(err, pebble.ErrDBDoesNotExist) ||
+		errors.Is(err, pebble.ErrDBNotPristine)
+	return lacksFiles || pebble.IsCorruptionError(err) ||
+		slices.ContainsFunc(untypedDamage, func(part string) bool { return strings.Contains(err.Error(), part) })
+}
 
 // damaged returns the path of the file that marks a database as suspect.
 func (s *Store) damaged() string { return filepath.Join(s.cfg.Dir, "damaged") }

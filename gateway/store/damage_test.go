@@ -6,9 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
@@ -67,7 +70,7 @@ func TestCheckFindsDamageInEveryPartOfATable(t *testing.T) {
 		for i := 0; i < len(table); i += 5 { // no block is shorter
 			table[i] ^= 1
 			must(t, os.WriteFile(path, table, 0o600))
-			if err := s.checkTable(path, o.MakeReaderOptions()); err == nil || isSystemError(err) {
+			if err := s.checkTable(path, o.MakeReaderOptions()); err == nil || !isDamage(err) {
 				t.Errorf("%s, byte %d of %d: got %v, want damage", path, i, len(table), err)
 			}
 			table[i] ^= 1
@@ -88,6 +91,11 @@ func TestDamageIsSetAsideOnce(t *testing.T) {
 		"a missing table":       func(t *testing.T, dir string) { must(t, os.Remove(first(t, dir, "*.sst"))) },
 		"a missing manifest":    func(t *testing.T, dir string) { must(t, os.Remove(first(t, dir, "MANIFEST-*"))) },
 		"no marker of manifest": func(t *testing.T, dir string) { must(t, os.Remove(first(t, dir, "marker.manifest.*"))) },
+		"no marker of format":   func(t *testing.T, dir string) { must(t, os.Remove(first(t, dir, "marker.format-*"))) },
+		"an empty manifest":     func(t *testing.T, dir string) { must(t, os.Truncate(first(t, dir, "MANIFEST-*"), 0)) },
+		"garbled options": func(t *testing.T, dir string) {
+			must(t, os.WriteFile(first(t, dir, "OPTIONS-*"), []byte("garbled\n"), 0o600))
+		},
 		"a later format": func(t *testing.T, dir string) {
 			must(t, os.WriteFile(dir+"/counts/marker.format-version.000999.999", nil, 0o600))
 		},
@@ -103,6 +111,50 @@ func TestDamageIsSetAsideOnce(t *testing.T) {
 				t.Errorf("set aside: %v, want %v", kept, tables)
 			}
 		})
+	}
+}
+
+// An error that is not known to mean damage leaves the history where it is, whichever file it concerns.
+func TestUnknownErrorIsNoDamage(t *testing.T) {
+	for _, name := range []string{"MANIFEST", "OPTIONS", "counts", tableSuffix} {
+		dir := savedFolder(t, savedSteps)
+		mark(t, dir)
+		disk := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if strings.Contains(filepath.Base(op.Path), name) {
+				return errors.New("a new kind of error")
+			}
+			return nil
+		}))
+		if s, err := Open(Config{Dir: dir, MemoryBytes: 1 << 20, fs: disk}); err == nil {
+			t.Errorf("%s: the store has opened", name)
+			must(t, s.Close())
+		}
+		restart(t, Config{Dir: dir}, modelAfter(savedSteps), 0)
+	}
+}
+
+// A used-up quota does not show in the free space. The store is read, and takes writes once the quota is raised.
+func TestStartWithoutQuota(t *testing.T) {
+	for _, refused := range []errorfs.OpKind{errorfs.OpCreate, errorfs.OpFileWrite, errorfs.OpFileSync} {
+		dir := savedFolder(t, savedSteps)
+		var raised atomic.Bool
+		disk := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Kind == refused && !raised.Load() {
+				return &os.PathError{Op: "write", Path: op.Path, Err: syscall.EDQUOT}
+			}
+			return nil
+		}))
+		s, err := Open(Config{Dir: dir, MemoryBytes: 1 << 20, fs: disk})
+		must(t, err)
+		if err := takeStep(s, savedSteps); !errors.Is(err, syscall.EDQUOT) {
+			t.Errorf("a write: got %v, want the disk's error", err)
+		}
+		if got, err := allRows(s); err != nil || !maps.Equal(got, modelAfter(savedSteps)) {
+			t.Errorf("got %q, %v, want the saved rows", got, err)
+		}
+		raised.Store(true)
+		must(t, errors.Join(takeStep(s, savedSteps), s.Close()))
+		restart(t, Config{Dir: dir}, modelAfter(savedSteps+1), 0)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -21,12 +20,12 @@ const format = pebble.FormatValueSeparation
 
 // open opens the database, and only for reading if the disk takes no files. A damaged one is replaced.
 func (s *Store) open() error {
-	unwritable := s.space()
+	unwritable := s.takesFiles()
 	if _, err := s.cfg.fs.Stat(s.damaged()); err == nil {
 		err := s.checkMarked()
 		switch {
 		case err == nil:
-		case isSystemError(err):
+		case !isDamage(err):
 			return err
 		case unwritable != nil:
 			return errors.Join(unwritable, err)
@@ -39,7 +38,7 @@ func (s *Store) open() error {
 		if unwritable == nil {
 			return nil
 		}
-		if !isSystemError(unwritable) {
+		if isDamage(unwritable) {
 			return s.replace(unwritable)
 		}
 	}
@@ -49,10 +48,22 @@ func (s *Store) open() error {
 	return nil
 }
 
-// isSystemError reports whether an error says nothing about the database's files, as a missing permission does.
-func isSystemError(err error) bool {
-	errno, is := errors.AsType[syscall.Errno](err)
-	return is && !errors.Is(errno, os.ErrNotExist) && errno != syscall.ENOTDIR && errno != syscall.EISDIR
+// probeBytes is more than Pebble writes while it opens a database.
+const probeBytes = 1 << 20
+
+// takesFiles returns why the disk would refuse the files of an opening database. It has to try: a used-up quota does
+// not show in the free space, and Pebble ends the process if it cannot write its manifest.
+func (s *Store) takesFiles() error {
+	if err := s.space(); err != nil {
+		return err
+	}
+	path := filepath.Join(s.cfg.Dir, "probe")
+	f, err := s.cfg.fs.Create(path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(make([]byte, probeBytes))
+	return errors.Join(err, f.Sync(), f.Close(), s.cfg.fs.Remove(path))
 }
 
 // replace moves the database to the folder set-aside, since it may have the only copy of the history, and creates an
@@ -100,7 +111,7 @@ func (s *Store) reopen() error {
 	if !s.readOnly.Load() {
 		return nil
 	}
-	if err := s.space(); err != nil {
+	if err := s.takesFiles(); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -158,6 +169,8 @@ func (s *Store) options() *pebble.Options {
 		// below them, however few videos have changed. That level must be small.
 		LBaseMaxBytes:      8 << 20,
 		FormatMajorVersion: format,
+		// A start holds every table that the manifest has ever named in memory, and each flush names one.
+		MaxManifestFileSize: 256 << 10,
 	}
 	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit this policy
 	o.TargetFileSizes[0] = 16 << 20
