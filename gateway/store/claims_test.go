@@ -60,10 +60,16 @@ func TestClaims(t *testing.T) {
 		"likes overlap likes erase overlap crash",
 		"full likes overlap likes mend overlap",
 		"likes merge likes absence restore",
+		"age likes crash likes erase crash likes restore",
+		"age likes full likes erase mend likes overlap crash",
+		"age likes absence-erase likes backfill likes crash",
 	}
 	names := slices.Sorted(maps.Keys(steps))
 	for seed := range *claimSeeds {
 		rng, story := rand.New(rand.NewPCG(seed, 0)), ""
+		if seed%2 == 1 {
+			story = "age "
+		}
 		for range 8 {
 			story += names[rng.IntN(len(names))] + " likes "
 		}
@@ -80,6 +86,10 @@ func TestClaimsBriefly(t *testing.T) { tell(t, 0, "lock likes mend full restart 
 func tell(t *testing.T, seed uint64, story string) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, seed)
+		story, isOld := strings.CutPrefix(story, "age ") // no random step, since it needs a working disk
+		if isOld {
+			w.age()
+		}
 		for step := range strings.FieldsSeq(story) {
 			t.Log(time.Now().Format(time.TimeOnly), step)
 			clear(w.breached)

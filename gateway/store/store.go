@@ -24,8 +24,8 @@ import (
 	"distributed-counter/gateway/internal/kv"
 )
 
-// flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
-// saves the changes that so far exist only in memory, so that they need not be read from Kafka again after a crash.
+// flushEvery is the time between two flushes. Once this time has passed, the next Write starts a flush, even if it has
+// no rows. A flush saves the changes that so far exist only in memory, so that they outlast a crash.
 const flushEvery = time.Minute
 
 // errFull says that there is too little space on the disk.
@@ -81,7 +81,8 @@ type Store struct {
 	db      *pebble.DB     // nil once closed
 	scans   sync.WaitGroup // they hold no lock, so that their callers may use the store
 	flushed time.Time      // used only by Write and Clear, which are called one at a time
-	cleared bool           // a Clear has not been flushed; used like the field 'flushed'
+	changed bool           // a change has not been flushed; used like the field 'flushed'
+	cleared bool           // likewise, for a Clear
 	refused atomic.Int64   // when the disk last refused a file, in nanoseconds since the epoch
 	warned  atomic.Int64   // when Store.warn last logged, in nanoseconds since the epoch
 }
@@ -196,7 +197,8 @@ func (s *Store) Write(rows []feed.Row) error {
 		s.flushed = time.Time{} // Kafka may no longer have what piles up meanwhile, so flush that at once
 		return err
 	}
-	if len(rows) == 0 {
+	// After a refusal, the flush is left to the Write that brings what has piled up.
+	if len(rows) == 0 && (!s.changed || s.flushed.IsZero()) {
 		return nil
 	}
 	return s.apply(func(b *pebble.Batch) error {
@@ -265,6 +267,7 @@ func (s *Store) apply(fill func(*pebble.Batch) error) error {
 		err = s.iterators.commit(b)
 	}
 	err = errors.Join(err, b.Close())
+	s.changed = true
 	if err == nil && time.Since(s.flushed) >= flushEvery {
 		err = s.startFlush()
 	}
@@ -273,7 +276,8 @@ func (s *Store) apply(fill func(*pebble.Batch) error) error {
 
 // startFlush starts a flush, and does not wait for it. The caller holds mu.
 func (s *Store) startFlush() error {
-	s.flushed, s.cleared = time.Now(), false
+	s.flushed = time.Now()
+	s.changed, s.cleared = false, false
 	_, err := s.db.AsyncFlush()
 	return err
 }

@@ -32,6 +32,9 @@ const (
 	// abandonedAfter is how long the store must be unchanged before any other gateway takes it over. Until then, its
 	// owner may only be restarting.
 	abandonedAfter = 10 * time.Minute
+	// touchEvery is the time between two signs of the owner's life. A quiet gateway flushes too seldom for that.
+	touchEvery = time.Minute
+	lockName   = "LOCK"
 )
 
 // Store is the database in a folder. Its Scan must list the rows of one moment, in the order of their keys, and its
@@ -54,13 +57,15 @@ type Config struct {
 }
 
 // Folder is a COUNTER_GATEWAY_DIR. It implements [kv.Store], [kv.Folder], [kv.Keeper], [kv.Rememberer],
-// [kv.Copier] and [kv.Opener].
+// [kv.Copier], [kv.Server] and [kv.Opener].
 type Folder struct {
 	cfg       Config
 	started   time.Time
 	open      atomic.Pointer[Store]
+	save      atomic.Pointer[func()] // see BeforeCopy
 	closing   chan struct{}
 	writing   sync.Mutex // held while rows change, so that two scans can begin at the same moment
+	touched   time.Time  // guarded by writing
 	contended bool       // another process has had the store open
 	yielded   bool       // and the store is left to that one
 }
@@ -108,10 +113,10 @@ func (f *Folder) Open() error {
 	return err
 }
 
-// changedSince reports whether the store has been locked or flushed after an instant. Other files, such as a log, say
-// nothing about its owner.
+// changedSince reports whether the store has been locked, touched or flushed after an instant. Other files, such as a
+// log, say nothing about its owner.
 func (f *Folder) changedSince(t time.Time) bool {
-	return slices.ContainsFunc([]string{"LOCK", "counts"}, func(name string) bool {
+	return slices.ContainsFunc([]string{lockName, "counts"}, func(name string) bool {
 		info, err := os.Stat(filepath.Join(f.cfg.Dir, name)) // opening the store reports the error
 		return err == nil && info.ModTime().After(t)
 	})
@@ -168,7 +173,18 @@ func (f *Folder) Get(key []byte) (value []byte, err error) {
 func (f *Folder) Write(rows []kv.Row) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	return f.with(func(s Store) error { return s.Write(rows) })
+	return f.with(func(s Store) error {
+		f.touch()
+		return s.Write(rows)
+	})
+}
+
+// touch shows other gateways that the folder is in use. The caller holds the lock 'writing'.
+func (f *Folder) touch() {
+	if time.Since(f.touched) >= touchEvery {
+		f.touched = time.Now()
+		_ = os.Chtimes(filepath.Join(f.cfg.Dir, lockName), time.Time{}, f.touched) // a write reports a failing disk
+	}
 }
 
 // Clear implements [kv.Store].

@@ -287,6 +287,24 @@ func TestSuccessorTakesTheFolderAtOnce(t *testing.T) {
 	must(t, successor.Close())
 }
 
+// A quiet owner flushes seldom. Its probes of the disk must show that the folder is not abandoned.
+func TestQuietOwnerKeepsItsFolder(t *testing.T) {
+	dir := t.TempDir()
+	owner := open(t, dir, io.Discard)
+	other := New(owner.cfg)
+	other.started = other.started.Add(-longestOverlap)
+	if err := other.Open(); !errors.Is(err, kv.ErrInUse) {
+		t.Fatalf("got %v, want %v", err, kv.ErrInUse)
+	}
+	must(t, os.Chtimes(dir+"/LOCK", time.Time{}, time.Now().Add(-abandonedAfter)))
+	must(t, kv.DiskOf(owner).Probe())
+	must(t, owner.Close())
+	must(t, os.Chtimes(dir+"/counts", time.Time{}, time.Now().Add(-abandonedAfter)))
+	if err := other.Open(); !errors.Is(err, kv.ErrInUse) {
+		t.Fatalf("while the owner restarts: got %v, want %v", err, kv.ErrInUse)
+	}
+}
+
 // A second gateway names the same folder by mistake. It gets the lock only once the owner has been away for long, and
 // even then leaves another fleet's history alone.
 func TestAnotherGatewaysHistoryIsLeftAlone(t *testing.T) {

@@ -15,6 +15,9 @@ import (
 // writeTimeout is how long a client may take for one buffer. Meanwhile, the store keeps the files of that moment.
 const writeTimeout = 2 * time.Minute
 
+// BeforeCopy implements [kv.Server].
+func (f *Folder) BeforeCopy(save func()) { f.save.Store(&save) }
+
 // ServeHTTP responds with a copy. Only its length tells a client of HTTP/1.0, such as nginx, that it was cut off. So
 // the copy is made twice, to measure it and to send it, which needs no space on the disk.
 // Only this machine may ask, because a copy lists all videos, and the admin port has no keys.
@@ -29,6 +32,9 @@ func (f *Folder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "a copy of the history cannot be resumed: delete the part, and download it again",
 			http.StatusPreconditionRequired)
 		return
+	}
+	if save := f.save.Load(); save != nil {
+		(*save)()
 	}
 	f.writing.Lock()
 	measured := f.beginCopy()
@@ -59,7 +65,7 @@ func (f *Folder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // isBlindResume reports whether a request asks for the rest of a copy without naming it, as "curl -C -" does. The saved
-// state changes every second, so the client would join parts of two copies.
+// state changes with each copy, so the client would join parts of two copies.
 func isBlindResume(r *http.Request) bool {
 	wanted := r.Header.Get("Range")
 	return strings.HasSuffix(wanted, "-") && wanted != "bytes=0-" && r.Header.Get("If-Range") == ""

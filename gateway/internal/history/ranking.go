@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"time"
 	"weak"
@@ -160,7 +161,7 @@ func (h *History) sumAll(ctx context.Context, cover calendar.Cover, prefix strin
 // periodsIn returns the periods that have rows for a piece, oldest first. The caller holds mu.
 func (h *History) periodsIn(piece calendar.Piece) (found []period) {
 	length := perPeriod * h.length(piece.Level)
-	for p := range h.rows.periods {
+	for p := range h.rows.periodsNear(piece.Level, piece.From/length-1, piece.To/length) {
 		overlaps := p.level == piece.Level && h.end(p) > piece.From && p.number*length < piece.To
 		if overlaps && !h.rows.isDropped(p, anyVideo) {
 			found = append(found, p)
@@ -168,6 +169,21 @@ func (h *History) periodsIn(piece calendar.Piece) (found []period) {
 	}
 	slices.SortFunc(found, func(a, b period) int { return cmp.Compare(a.number, b.number) })
 	return found
+}
+
+// periodsNear lists at least the periods of a level with the numbers first to last. A quiet site keeps years of
+// periods, so it lists all of them only if that is quicker than to look these up.
+func (c *cache) periodsNear(level int, first, last int64) iter.Seq[period] {
+	if last-first >= int64(len(c.periods)) {
+		return maps.Keys(c.periods)
+	}
+	return func(yield func(period) bool) {
+		for p := (period{level, first}); p.number <= last; p.number++ {
+			if c.periods[p] != nil && !yield(p) {
+				return
+			}
+		}
+	}
 }
 
 // firstID returns the lowest id at which a column stands, or "" if all have ended.

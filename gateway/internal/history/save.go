@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 
 	"distributed-counter/gateway/internal/kv"
@@ -51,6 +52,9 @@ func (h *History) Changed() ([]kv.Row, State) {
 			all = append(all, kv.Row{Key: p.key(id), Value: row})
 		}
 	}
+	slices.SortFunc(s.Periods, func(a, b savedPeriod) int { // so that the list compresses well
+		return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(a.Number, b.Number))
+	})
 	return all, s
 }
 
@@ -123,3 +127,6 @@ func (h *History) MoveTo(disk *kv.Disk) *History {
 func (h *History) IsFull() bool {
 	return h.rows.disk != nil && h.rows.unsaved >= kv.MaxUnsaved
 }
+
+// Unsaved returns the number of rows that are only in memory. Like [History.Changed], it needs no lock.
+func (h *History) Unsaved() int { return h.rows.unsaved }

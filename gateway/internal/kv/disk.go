@@ -80,7 +80,17 @@ func (d *Disk) Open() error {
 	return d.opener.Open()
 }
 
-// Probe returns why a [Folder] would refuse a write now. It changes no row.
+// BeforeCopy is as in [Server]. It does nothing if the store is none.
+func (d *Disk) BeforeCopy(save func()) {
+	if s, is := d.Store.(Server); is {
+		s.BeforeCopy(save)
+	}
+}
+
+// CanProbe reports whether Probe has an effect.
+func (d *Disk) CanProbe() bool { return d.folder != nil }
+
+// Probe returns why a [Folder] would refuse a write now. It changes no row, but starts a flush if one is due.
 func (d *Disk) Probe() error {
 	if d.folder == nil {
 		return nil

@@ -60,6 +60,12 @@ type Copier interface {
 	SaveCopy() (path string, err error)
 }
 
+// Server is a Store that serves copies of its rows.
+type Server interface {
+	// BeforeCopy sets a function that is called before each copy, and returns once the newest rows are written.
+	BeforeCopy(save func())
+}
+
 // Opener is a Store whose other methods fail until Open has succeeded.
 type Opener interface {
 	// Open does nothing if the store is open.

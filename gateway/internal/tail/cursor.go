@@ -65,6 +65,11 @@ func (c *cursor) isReading(now resume.Layout, names []string) bool {
 	return c.phase != waiting && !slices.ContainsFunc(names, func(n string) bool { return c.layout[n].ID != now[n].ID })
 }
 
+// hasAll reports whether the counts and the history have caught up, and lack no old record.
+func (c *cursor) hasAll() bool {
+	return c.phase == live && len(c.missed) == 0 && c.older == nil && c.beforeGap == nil
+}
+
 func (c *cursor) becomeWaiting() { c.phase = waiting }
 
 func (c *cursor) becomeFilling(from offsets.Set, since time.Time) {

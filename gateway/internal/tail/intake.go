@@ -24,6 +24,7 @@ type intake struct {
 	counts   *counts.Counts
 	history  atomic.Pointer[history.History] // others read it
 	erasures resume.Erasures                 // nil without a disk
+	erased   bool                            // a tombstone has come since the last save
 	changes  changes
 	decoder  likes.Decoder
 	warned   sync.Once // about a foreign record
@@ -142,6 +143,7 @@ func erasedUntil(r *kgo.Record) (until time.Time, is bool) {
 func (in *intake) takeErasure(r *kgo.Record, until time.Time, u uses) error {
 	id, running := likes.VideoID(r.Key), r.Topic == in.cfg.Topics.Live
 	in.counts.NoteErasure(id, until)
+	in.erased = true
 	if u&sparesHistory == 0 {
 		if err := in.history.Load().Erase(id, until); err != nil {
 			return err

@@ -47,14 +47,12 @@ func (t *Tail) saveNow() error {
 // lacks counts from Kafka, because a backfill has to know all of the fleet's counts to avoid doubling them. It also
 // waits while the history cannot be saved.
 func (s *session) givePastATurn() {
-	c := &s.cursor
-	lacksCounts := c.phase != live || len(c.missed) > 0 || c.older != nil || c.beforeGap != nil
-	if lacksCounts || s.saver.failing() || s.cfg.Disk != nil && s.saver.holds == nothing {
+	if !s.cursor.hasAll() || s.saver.failing() || s.cfg.Disk != nil && s.saver.holds == nothing {
 		return
 	}
 	select {
 	case work := <-s.pastWork:
-		c.markBackfill()
+		s.cursor.markBackfill()
 		work()
 		s.pastTurn = time.Now()
 	default:

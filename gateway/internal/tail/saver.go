@@ -1,6 +1,7 @@
 package tail
 
 import (
+	"context"
 	"sync"
 	"time"
 
@@ -20,6 +21,15 @@ const (
 	manyUnsaved   = 5000
 	mostUnsaved   = 4 * kv.MaxUnsaved // at most 40 MiB
 	saveManyEvery = 5 * time.Second
+)
+
+// Each save writes the whole state, which lists all periods of the history, and so grows for years on a quiet site. So
+// a calm gateway rests between saves, for a time that is proportional to the size of the state.
+const (
+	stateBytesPerSecond = 1 << 10
+	longestRest         = 15 * time.Minute
+	probeEvery          = 10 * time.Second // during a rest
+	saveWithin          = 15 * time.Second // how long a copy of the history waits for a save
 )
 
 // keepErasures is how long a feed that has caught up remembers an erasure. It must
@@ -54,6 +64,10 @@ type saver struct {
 	copy  copyState
 	saved resume.State // what the disk has
 	at    time.Time    // of the last attempt
+
+	rest   time.Duration // the pause after the last save, as long as the gateway stays calm
+	probed time.Time
+	wanted chan chan struct{} // asks for a save, and is closed after it
 
 	mu     sync.Mutex // guards warned
 	warned time.Time  // when the present failure was last logged
@@ -100,7 +114,7 @@ func (s *saver) report(err error) {
 	}
 }
 
-// probe finds out how the disk is, while there is nothing to save.
+// probe finds out how the disk is, while nothing is saved.
 func (s *saver) probe() {
 	if s.cfg.Disk == nil {
 		return
@@ -109,30 +123,65 @@ func (s *saver) probe() {
 	if err == nil {
 		err = s.cfg.Disk.Probe()
 	}
-	s.at = time.Now()
+	s.probed = time.Now()
 	s.report(err)
 }
 
 // blocksHistory reports whether the history has as many unsaved rows as it may, and the disk refuses them.
 func (s *saver) blocksHistory() bool { return s.failing() && s.intake.history.Load().IsFull() }
 
-func (s *saver) saveIfDue() {
+// isCalm reports whether all unsaved changes are few, new counts, which Kafka will have for days. An erasure must
+// reach the disk soon, and so must old counts that are about to expire. Only a folder can be watched without saving.
+func (s *saver) isCalm() bool {
+	few := s.intake.counts.Unsaved()+s.intake.history.Load().Unsaved() < manyUnsaved
+	return few && s.holds == everything && s.cfg.Disk.CanProbe() && s.cursor.hasAll() && !s.intake.erased
+}
+
+// pause returns the time between two saves.
+func (s *saver) pause() time.Duration {
 	pause, most, unsaved := saveEvery, kv.MaxUnsaved, s.intake.counts.Unsaved()
 	if s.cursor.phase == live && unsaved >= manyUnsaved {
 		pause, most = saveManyEvery, mostUnsaved
 	}
 	switch {
 	case s.failing():
-		pause = saveAgain
+		return saveAgain
 	case unsaved >= most || s.intake.history.Load().IsFull():
-		pause = 0
+		return 0
+	case s.isCalm():
+		return max(pause, s.rest)
+	}
+	return pause
+}
+
+func (s *saver) saveIfDue() {
+	select {
+	case done := <-s.wanted:
+		s.save()
+		close(done)
+	default:
 	}
 	switch {
-	case time.Since(s.at) < pause:
 	case s.cursor.phase == waiting:
-		s.probe()
-	default:
+		if time.Since(s.probed) >= s.pause() {
+			s.probe()
+		}
+	case time.Since(s.at) >= s.pause():
 		s.save()
+	case min(time.Since(s.at), time.Since(s.probed)) >= probeEvery:
+		s.probe()
+	}
+}
+
+// awaitSave asks for a save, and waits for it, or until ctx is done. Any goroutine may call it.
+func (s *saver) awaitSave(ctx context.Context) {
+	done := make(chan struct{})
+	select {
+	case s.wanted <- done:
+		<-done
+	case <-ctx.Done():
+	case <-time.After(saveWithin):
+		s.cfg.Log.Warn("a copy of the history may lack the newest counts, because the gateway is too busy to save them")
 	}
 }
 
@@ -207,9 +256,15 @@ func (s *saver) write() error {
 	var counts, closed []kv.Row
 	counts, state.Summary = s.intake.counts.Changed()
 	closed, state.History = h.Changed()
-	if err := s.cfg.Disk.Write(append(append(counts, closed...), state.Row())); err != nil {
+	row := state.Row()
+	if err := s.cfg.Disk.Write(append(append(counts, closed...), row)); err != nil {
 		return err
 	}
+	s.rest = 0 // what completes the history must be saved too
+	if s.cursor.hasAll() {
+		s.rest = min(time.Duration(len(row.Value)/stateBytesPerSecond)*time.Second, longestRest)
+	}
+	s.intake.erased = false
 	s.intake.counts.Saved()
 	h.Saved()
 	if err := h.ClearDropped(&s.saved.History, &state.History); err != nil {

@@ -120,8 +120,11 @@ func marks(listed kadm.ListedOffsets) map[offsets.Partition]resume.Mark {
 func (s survey) emptied(ctx context.Context) offsets.Set {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	starts, _ := offsets.List(ctx, s.kafka.ListStartOffsets, s.cfg.Topics.Aggregations[:]...)
-	ends, _ := offsets.List(ctx, s.kafka.ListEndOffsets, s.cfg.Topics.Aggregations[:]...)
+	starts, errStarts := offsets.List(ctx, s.kafka.ListStartOffsets, s.cfg.Topics.Aggregations[:]...)
+	ends, errEnds := offsets.List(ctx, s.kafka.ListEndOffsets, s.cfg.Topics.Aggregations[:]...)
+	if errStarts != nil || errEnds != nil {
+		return nil // the caller asks again in a few seconds, and the monitor reports what is wrong with Kafka
+	}
 	maps.DeleteFunc(ends, func(at offsets.Partition, end int64) bool { return starts[at] != end })
 	return ends
 }

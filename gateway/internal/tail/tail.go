@@ -92,7 +92,7 @@ func New(cfg Config) *Tail {
 	t.intake.running = cfg.Metrics.Records.WithLabelValues("running")
 	t.intake.finals = cfg.Metrics.Records.WithLabelValues("final")
 	t.intake.history.Store(history.New(cfg.HistoryBytes, cfg.Pane, nil, cfg.Log))
-	t.saver = saver{cfg: &t.cfg, cursor: &t.cursor, intake: &t.intake}
+	t.saver = saver{cfg: &t.cfg, cursor: &t.cursor, intake: &t.intake, wanted: make(chan chan struct{})}
 	t.backfill = backfill{cfg: &t.cfg, cursor: &t.cursor, intake: &t.intake}
 	cfg.Progress = t.cursor.progress
 	cfg.Settle = func(closed time.Time) time.Time { return t.History().Settle(closed) }
@@ -134,6 +134,9 @@ func (t *Tail) Run(ctx context.Context) {
 	watching.Go(func() { t.monitor.Run(ctx) })
 	if t.cfg.BackfillDir != "" {
 		watching.Go(func() { t.watchPast(ctx) })
+	}
+	if t.cfg.Disk != nil {
+		t.cfg.Disk.BeforeCopy(func() { t.saver.awaitSave(ctx) })
 	}
 	defer t.saver.save()
 	t.saver.probe()
