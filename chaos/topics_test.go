@@ -37,7 +37,7 @@ func (w *world) checkTopics() {
 		{names.Positions, 3, with(with(internal, "segment.bytes", mib(1)), "message.timestamp.type", "LogAppendTime")},
 		{names.Changelog, 3, map[string]string{"cleanup.policy": "compact", "segment.bytes": mib(64), "min.cleanable.dirty.ratio": "0.3",
 			"min.compaction.lag.ms": ms(30 * time.Second), "delete.retention.ms": ms(24 * time.Hour)}},
-		{names.Live, 3, map[string]string{"cleanup.policy": "compact", "segment.bytes": mib(16), "segment.ms": ms(time.Minute), "min.cleanable.dirty.ratio": "0.1",
+		{names.Live, 3, map[string]string{"cleanup.policy": "compact", "segment.bytes": mib(16), "segment.ms": ms(24 * time.Hour), "min.cleanable.dirty.ratio": "0.1",
 			"min.compaction.lag.ms": ms(30 * time.Second), "delete.retention.ms": ms(24 * time.Hour)}},
 		{names.Dead, 1, map[string]string{"cleanup.policy": "delete", "retention.ms": ms(14 * 24 * time.Hour), "max.message.bytes": mib(2)}},
 		{names.Finals[0], 1, final},

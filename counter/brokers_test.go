@@ -52,6 +52,39 @@ func TestWeakerBrokers(t *testing.T) {
 	}
 }
 
+// A fleet of 0.13.0 is told how to bound its segments, and no check fails meanwhile.
+func TestSegmentsThatPileUp(t *testing.T) {
+	inSite(t, func(plain *site) {
+		s := pairSite{plain}
+		alter := func(settings string) {
+			var changes []kadm.AlterConfig
+			for setting := range strings.SplitSeq(settings, ",") {
+				key, value, _ := strings.Cut(setting, "=")
+				changes = append(changes, kadm.AlterConfig{Name: key, Value: &value})
+			}
+			_, err := kadm.NewClient(s.Client).AlterTopicConfigs(s.Context(), changes, "video_likes_live")
+			s.Must(err)
+		}
+		const command = "--entity-name video_likes_live --add-config "
+		alter("segment.ms=60000")
+		s.set("VIEWER_INTENTS_TOPIC_PARTITIONS=2")
+		s.restartWithViewers(time.Second)
+		s.recount()
+		if n := s.log.With(command); n != 1 {
+			s.Errorf("the processor has logged the command %d times, want once", n)
+		}
+		s.says(exitGood, "settings --check", command)
+		_, advice, found := strings.Cut(s.ends(exitGood, "status"), command)
+		if !found {
+			s.Fatal("the status lacks the command")
+		}
+		alter(strings.Fields(advice)[0])
+		if printed := s.ends(exitGood, "status"); strings.Contains(printed, command) {
+			s.Errorf("after the command: %s", printed)
+		}
+	})
+}
+
 // Counts stay exact and reach a gateway, also after a restart and under new leaders.
 func TestRefusedRequests(t *testing.T) {
 	guard := []kmsg.Key{kmsg.DescribeProducers, kmsg.DescribeTransactions}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/segments"
 	"distributed-counter/likes"
 )
 
@@ -51,10 +52,10 @@ const (
 	delete_ = "delete"
 	compact = "compact"
 
-	// keepMarks is the delete.retention.ms of the compacted topics: how long compaction keeps tombstones and the
-	// markers that end transactions. A replica that is away for longer misses them. Once it leads, erased videos are
-	// back, and a transaction may stay open forever. So this is Kafka's default, although a day's markers take 70 to
-	// 140 MB in each partition of the running counts.
+	// keepMarks is the delete.retention.ms of the compacted topics: how long compaction keeps tombstones, and the
+	// markers of transactions that have no record left. A replica that is away for longer misses them. Once it leads,
+	// erased videos are back, and a transaction may stay open forever. So this is Kafka's default, although a day's
+	// markers take 70 to 140 MB in each partition of the running counts.
 	keepMarks = 24 * time.Hour
 
 	// compactAfter is the min.compaction.lag.ms of the compacted topics. Most of their records are written in a burst,
@@ -100,7 +101,7 @@ func (c *Config) All() []Topic {
 		{Name: t.Live, Setting: "VIDEO_LIKES_LIVE_TOPIC", Partitions: c.RepartitionPartitions, MayGrow: true,
 			Settings: map[string]string{
 				"cleanup.policy": compact, "min.cleanable.dirty.ratio": "0.1",
-				"segment.bytes": size(16 << 20), "segment.ms": ms(time.Minute),
+				"segment.bytes": size(16 << 20), "segment.ms": ms(segments.RollAfter),
 				"min.compaction.lag.ms": ms(compactAfter), "delete.retention.ms": ms(keepMarks)}},
 		{Name: t.Dead, Setting: "VIDEO_CLICKS_DEAD_TOPIC", Partitions: 1, MayGrow: true,
 			Settings: map[string]string{

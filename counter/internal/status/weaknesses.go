@@ -9,9 +9,11 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/segments"
 )
 
-// Weaknesses returns a warning for each thing that the brokers lack, or one that says that this is not known.
+// Weaknesses returns a warning for each thing that the brokers lack, or one that says that this is not known. It also
+// warns if they may run out of files.
 func Weaknesses(ctx context.Context, c *cluster.Cluster) []Problem {
 	return warningsOf(ctx, c, func(o features.Offer) []features.Weakness { return o.Weaknesses(c.Brokers[0]) })
 }
@@ -36,6 +38,9 @@ func warningsOf(
 	}
 	for _, w := range find(offered) {
 		warnings = append(warnings, Problem(w))
+	}
+	if w := segments.Check(ctx, c.Admin, c.Topics.Live, c.Brokers[0]); w != nil {
+		warnings = append(warnings, Problem(*w))
 	}
 	return warnings
 }

@@ -185,7 +185,7 @@ func TestTopicsKeepTheSettingsThatAreAllowed(t *testing.T) {
 					t.Fatalf("describe the topics: %+v, %v: %s", configs, err, log.All())
 				}
 				live, _ := configs.On(cfg.Topics.Live, nil)
-				for key, value := range map[string]string{"cleanup.policy": "compact", "segment.ms": "60000",
+				for key, value := range map[string]string{"cleanup.policy": "compact", "segment.ms": "86400000",
 					"unclean.leader.election.enable": "false", "min.insync.replicas": "2"} {
 					has := slices.ContainsFunc(live.Configs, func(c kadm.Config) bool { return c.Key == key && c.MaybeValue() == value })
 					if has != tt.allowed(key) {

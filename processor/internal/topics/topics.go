@@ -18,6 +18,7 @@ import (
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/kafka/segments"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/schema"
@@ -161,6 +162,9 @@ func (t *Set) tryTopics(ctx context.Context) error {
 		t.IDs[s.Name] = listed[s.Name].ID
 	}
 	t.logIgnored(listed, configs)
+	if w := segments.Check(ctx, t.Admin, t.Topics.Live, t.Brokers[0]); w != nil {
+		t.Log.Warn("Kafka may pile up segments of the running counts", "what", w.What, "remedy", w.Remedy)
+	}
 	t.OnConfigs(configs)
 	have, want := len(listed[t.Topics.Positions].Partitions), len(listed[t.Topics.Ingestion].Partitions)
 	if t.growPositions(ctx, have, want) == nil {
