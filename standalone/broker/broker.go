@@ -31,7 +31,7 @@ type Config struct {
 	Log   *slog.Logger
 	// SegmentBytes is the size at which a partition begins a new segment file; 0 means 8
 	// MiB. A topic can override this size. The broker cleans its data only after the data has
-	// grown by at least eight times SegmentBytes.
+	// grown by at least eight times SegmentBytes, or once a day by a quarter of it.
 	SegmentBytes int64
 	// MemoryBytes, if not 0, makes the broker keep all data in memory instead of in Dir. Such a
 	// broker never cleans its data. [Broker.Run] fails when the broker has accepted MemoryBytes
@@ -172,8 +172,13 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 // clean does one cleaning, if one is due.
 func (b *Broker) clean(ctx context.Context, now time.Time) error {
 	parts, err := readPartitions(b.cfg.Dir)
-	if err != nil || !b.cleaner.due(parts) {
+	if err != nil || !b.cleaner.due(parts, now) {
 		return err
+	}
+	for _, p := range parts {
+		if info := b.running.cluster.PartitionInfo(p.topic.Name, p.number); info != nil {
+			p.start = info.LogStartOffset
+		}
 	}
 	defer b.cleaner.discard()
 	ready, err := b.cleaner.prepare(ctx, parts, now, b.running.cluster.DeleteRecords)
@@ -187,7 +192,7 @@ func (b *Broker) clean(ctx context.Context, now time.Time) error {
 		}
 		b.cfg.Log.Debug("cleaned the embedded broker's data", "files", len(ready), "pause", time.Since(began))
 	}
-	return b.cleaner.done()
+	return b.cleaner.done(now)
 }
 
 // restart stops kfake, puts the new files in place, and starts kfake again. Consumer

@@ -17,26 +17,34 @@ const (
 	// dueSegments is the number of segments by which the data must grow before a cleaning is
 	// due. Each cleaning restarts kfake, so cleanings should be rare.
 	dueSegments = 8
+	// On a quiet site, that growth takes weeks, and consists of tiny batches, each of which makes a start dearer. So
+	// once a day, a cleaning needs only this share of the growth.
+	dailyShare = 32
+	day        = 24 * time.Hour
+	// firstDaily is the time from a start to its first daily cleaning, so that a broker which never runs for a whole
+	// day has one too.
+	firstDaily = time.Hour
 )
 
 // cleaner keeps the size of the data in a folder bounded.
 type cleaner struct {
 	dir          string
 	segmentBytes int64
+	daily        time.Time        // when a small growth is enough
 	sizes        map[string]int64 // each partition's size after the last cleaning, by folder
 	sealed       map[string]bool  // segments that were complete at the last cleaning, and need no more compression
 	seen         []*partition     // the partitions as they were when the current cleaning began
 }
 
 func newCleaner(dir string, segmentBytes int64) *cleaner {
-	return &cleaner{dir: dir, segmentBytes: segmentBytes}
+	return &cleaner{dir: dir, segmentBytes: segmentBytes, daily: time.Now().Add(firstDaily)}
 }
 
 // due reports whether the data has grown enough since the last cleaning to justify another one.
 // The growth must be at least dueSegments segments. It must also be at least the size that the
 // compacted topics had after the last cleaning. Compaction rewrites everything that it keeps, so
 // without the second rule a small growth could cause a large rewrite.
-func (c *cleaner) due(parts []*partition) bool {
+func (c *cleaner) due(parts []*partition, now time.Time) bool {
 	var grown, kept int64
 	for _, p := range parts {
 		grown += max(0, p.size()-c.sizes[p.dir])
@@ -44,7 +52,11 @@ func (c *cleaner) due(parts []*partition) bool {
 			kept += c.sizes[p.dir]
 		}
 	}
-	return grown >= max(dueSegments*c.segmentBytes, kept)
+	needed := max(dueSegments*c.segmentBytes, kept)
+	if !now.Before(c.daily) {
+		needed /= dailyShare
+	}
+	return grown >= needed
 }
 
 // replacement is a new segment that can take the place of old ones.
@@ -89,6 +101,8 @@ func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time
 			r, rewrite := &replacement{partition: p, path: path, old: old, rest: -1}, pack
 			if p.topic.compacted() {
 				rewrite = func(r *replacement) (bool, error) { return compact(r, now) }
+			} else if _, bounded := p.topic.retention(); !bounded {
+				rewrite = trim
 			}
 			if worth, err := rewrite(r); unlessMissing(err) != nil {
 				return nil, err
@@ -116,6 +130,8 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 				all = append(all, []segment{s})
 			}
 		}
+	} else if !p.topic.compacted() && p.start > p.segments[0].base {
+		all = append(all, p.segments[:1])
 	}
 	return all
 }
@@ -214,7 +230,8 @@ func (s segment) damaged(at int64) error {
 }
 
 // done must be called after each cleaning. It saves the size of each partition, and notes which segments are complete.
-func (c *cleaner) done() error {
+func (c *cleaner) done(now time.Time) error {
+	c.daily = now.Add(day)
 	parts, err := readPartitions(c.dir)
 	if err != nil {
 		return err

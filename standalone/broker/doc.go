@@ -9,8 +9,8 @@
 //
 // Second, the size of the data is bounded. kfake's own cleaner can lose committed records, so
 // it is turned off. Instead, this package deletes expired segments, compacts the topics
-// that are configured for compaction, and compresses other topics (clean.go). One round of this work is a
-// cleaning. A cleaning prepares new files while kfake runs, and then restarts kfake with these
+// that are configured for compaction, cuts deleted records off, and compresses other topics (clean.go). One round of
+// this work is a cleaning. A cleaning prepares new files while kfake runs, and then restarts kfake with these
 // files. Clients see their connections close, and repeat their requests. Cleaning only at the start would let a
 // long run fill the disk. Compacting through the Kafka protocol would change the records' offsets, and processors
 // would take the copies for another program's records.
@@ -22,8 +22,9 @@
 // Fourth, readers notice if the folder has lost its end, as when it is put back from a copy. Each
 // opening of the folder has a new leader epoch (epoch.go).
 //
-// A cleaning waits until the data has grown by at least 64 MiB. Likes wait during its restart, and with gigabytes of
-// data they may get a 503. Offsets that another program commits in a transaction are not protected against a kill.
+// A cleaning waits until the data has grown by at least 64 MiB, or once a day by 2 MiB. Likes wait during its restart,
+// and with gigabytes of data they may get a 503. Offsets that another program commits in a transaction are not
+// protected against a kill.
 //
 // Kafka's own commands work on this broker, because it corrects the answers on which they would fail (lists.go).
 //

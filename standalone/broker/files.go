@@ -26,6 +26,7 @@ type partition struct {
 	number   int32
 	dir      string
 	segments []segment // sorted by offset
+	start    int64     // the records below this offset are deleted; only kfake knows it, so it is 0 after a listing
 }
 
 // segment is a file of batches. Each segment has an index file in the same folder, with one entry per batch.

@@ -208,16 +208,7 @@ func (f *forward) clean() (size int64) {
 	parts, err := readPartitions(f.dir)
 	must(f.t, err)
 	for _, p := range parts {
-		l := f.logs[p.dir]
-		path := filepath.Join(p.dir, fmt.Sprint(l.from, segmentSuffix))
-		if n := len(p.segments); n > 0 && p.segments[n-1].size < defaultSegmentBytes {
-			path = p.segments[n-1].path
-		}
-		if len(l.raw) > 0 {
-			must(f.t, appendFile(path, l.raw))
-			must(f.t, appendFile(indexOf(path), l.index))
-			l.raw, l.index, l.from = l.raw[:0], l.index[:0], l.end
-		}
+		f.appendTo(p, defaultSegmentBytes)
 		files, err := os.ReadDir(p.dir)
 		must(f.t, err)
 		for _, file := range files {
@@ -226,11 +217,11 @@ func (f *forward) clean() (size int64) {
 	}
 	parts, err = readPartitions(f.dir)
 	must(f.t, err)
-	if f.cleaner.due(parts) {
+	if f.cleaner.due(parts, f.now) {
 		ready, err := f.cleaner.prepare(f.t.Context(), parts, f.now, f.delete)
 		must(f.t, err)
 		must(f.t, f.cleaner.replace(ready))
-		must(f.t, f.cleaner.done())
+		must(f.t, f.cleaner.done(f.now))
 	}
 	return size
 }
