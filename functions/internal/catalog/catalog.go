@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/url"
 	"slices"
 	"strings"
@@ -69,6 +70,20 @@ func New(videos []Video) (*Catalog, error) {
 
 // Len returns the number of videos.
 func (c *Catalog) Len() int { return len(c.entries) }
+
+// warnOfMemory warns if the list leaves so little of Go's memory limit that garbage is collected almost all the time.
+func (c *Catalog) warnOfMemory(log *slog.Logger, limit int64) {
+	const bytesPerVideo, spareMiB = 30, 64
+	var size int64
+	for _, e := range c.entries {
+		size += int64(len(e)) + bytesPerVideo
+	}
+	if size > limit/4*3 {
+		log.Warn("the list of videos fills the memory limit, which makes every like slow",
+			"list_mib", size>>20, "limit_mib", limit>>20, "remedy", fmt.Sprintf("shorten the list, or restart the API "+
+				"with GOMEMLIMIT=%dMiB and enough memory: see docs/reference/page.md#a-long-list", 2*size>>20+spareMiB))
+	}
+}
 
 // First returns the first n videos, or all if there are fewer.
 func (c *Catalog) First(n int) []Video {

@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"runtime/debug"
 	"strings"
 
 	"distributed-counter/functions/internal/rawjson"
@@ -24,7 +25,7 @@ const listForm = `expected [{"unique_identifier":"…","title":"…"}]`
 
 // Read reads a list of videos from a JSON file, one entry at a time. An error names its line. Thumbnails and links
 // that are not allowed are left out, broken characters become U+FFFD, and the last value of a repeated member counts.
-// These cause a warning in log, which may be nil.
+// These cause a warning in log, which may be nil, and so does a list that is too long for the memory limit.
 func Read(path string, log *slog.Logger) (*Catalog, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -44,6 +45,9 @@ func Read(path string, log *slog.Logger) (*Catalog, error) {
 	if r.flaws.count > 0 && log != nil {
 		log.Warn("ids or titles in the list of videos may not be read as they were meant",
 			"file", path, "count", r.flaws.count, "err", r.flaws.first)
+	}
+	if log != nil {
+		c.warnOfMemory(log, debug.SetMemoryLimit(-1))
 	}
 	return c, nil
 }
