@@ -201,6 +201,14 @@ groups:
         annotations:
           summary: '{{ $value | humanize1024 }}B are free on the disk of {{ $labels.instance }}'
           remedy: 'Delete files that are not needed. Counting pauses while less than COUNTER_DISK_RESERVE_MIB is free.'
+      # This needs the metrics of Kubernetes' kubelets. The claims are those of the Strimzi cluster "likes".
+      - alert: BrokerDiskFillsUp
+        expr: kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-([0-9]+-)?likes-.+"} / kubelet_volume_stats_capacity_bytes * 100 < 25
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: '{{ $value | humanize }} % are free on the Kafka volume {{ $labels.persistentvolumeclaim }}'
+          remedy: 'Raise the size of the volumes in the KafkaNodePool. A broker ends when its disk is full, and all brokers fill at the same rate.'
       - alert: GatewayWithoutKafka
         expr: likes_gateway_kafka_up == 0
         for: 1m

@@ -25,6 +25,10 @@ tests:
       - {series: 'likes_damaged_changelogs{instance="p"}', values: '0x80'}
       - {series: 'likes_clock_skew_seconds{instance="p"}', values: '0.2x80'}
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '20000000000x80'}
+      - {series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '26x80'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '100x80'}
+      - {series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-0-other-broker-0"}', values: '1x80'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-0-other-broker-0"}', values: '100x80'}
       - {series: 'likes_api_kafka_up{instance="a"}', values: '1x76 0x3'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0x75 90 0x4'}
@@ -74,6 +78,8 @@ tests:
       - {series: 'likes_gateway_history_set_aside{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="h"}', values: '1x80'}
+      - {series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '24x80'}
+      - {series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '100x80'}
       - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '3600x80'}
       - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="503"}', values: '0+1x80'}
     promql_expr_test:
@@ -81,6 +87,7 @@ tests:
         eval_time: 20m
         exp_samples: &all
           - {labels: '{alertname="APIWithoutKafka"}', value: 1}
+          - {labels: '{alertname="BrokerDiskFillsUp"}', value: 1}
           - {labels: '{alertname="ChangelogDamaged"}', value: 1}
           - {labels: '{alertname="ClockWrong"}', value: 1}
           - {labels: '{alertname="DataPassedOver"}', value: 1}

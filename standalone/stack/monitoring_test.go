@@ -48,8 +48,11 @@ func TestMonitoring(t *testing.T) {
 
 	queries := panels(t)
 	m := gather(t, p.Registry, queries)
-	m.labels["likes_sql_lag_seconds"] = nil // counter-sql is no part of a stack, and its own tests read this metric
-	m.labels["likes_api_kafka_up"] = nil    // likewise for an API that is a program of its own
+	m.labels["likes_sql_lag_seconds"] = nil                  // counter-sql is no part of a stack, and its own tests read this metric
+	m.labels["likes_api_kafka_up"] = nil                     // likewise for an API that is a program of its own
+	for _, name := range []string{"available", "capacity"} { // Kubernetes has these
+		m.labels["kubelet_volume_stats_"+name+"_bytes"] = []string{"persistentvolumeclaim"}
+	}
 	rules, err := os.ReadFile(filepath.Join(deploy, "prometheus", "rules.yml"))
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +114,7 @@ type metrics struct {
 }
 
 // selector matches a metric in a query, with its conditions.
-var selector = regexp.MustCompile(`\b((?:likes|kafka|process|go)_\w+)(?:\{([^}]*)\})?`)
+var selector = regexp.MustCompile(`\b((?:likes|kafka|kubelet|process|go)_\w+)(?:\{([^}]*)\})?`)
 
 // gather waits until each histogram that the queries use has a value, and then returns the metrics.
 func gather(t *testing.T, r *prometheus.Registry, queries []query) metrics {

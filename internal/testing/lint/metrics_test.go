@@ -271,10 +271,10 @@ func alertsTable(t *testing.T, tables string) string {
 		}
 		name := field(`^(\w+)`)
 		expression := strings.ReplaceAll(field(`expr: (.*)`), "_bucket", "")
-		used := regexp.MustCompile(`likes_\w+`).FindAllString(expression, -1)
+		used := regexp.MustCompile(`(likes|kubelet)_\w+`).FindAllString(expression, -1)
 		slices.Sort(used)
 		for _, m := range used {
-			if !strings.Contains(tables, "\n| `"+m+"`") {
+			if strings.HasPrefix(m, "likes_") && !strings.Contains(tables, "\n| `"+m+"`") {
 				t.Errorf("the alert %s uses %s, which no program has", name, m)
 			}
 		}
