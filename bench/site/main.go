@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,16 +19,18 @@ import (
 )
 
 func main() {
-	b := bench{Rig: new(rig.Rig)}
+	b := bench{Rig: new(rig.Rig), ages: []int{unaged}}
 	flag.StringVar(&b.programs, "programs", "dist", "the folder with processor, functions, gateway and standalone")
 	flag.StringVar(&b.peer, "peer", "dist/bench-site-peer", "the program of bench/peers/handler")
 	flag.StringVar(&b.settings, "settings", "deploy/one-server/settings.env", "the settings of the programs")
 	flag.StringVar(&b.who, "who", "parts,redis,postgres",
 		"the installations: parts, standalone, redis, postgres; postgres:4 has a pool of 4 connections")
 	flag.StringVar(&b.work, "work", "idle,trickle,busy,views,totals,counts,liked,stream,shown,full,viral,regulars",
-		"the scenarios; each like of full and viral has a new token, and each of regulars a known one")
+		"the scenarios; each like of full and viral has a new token, and each of regulars a known one; "+
+			"two more are rare, with 100 likes a day, and restart")
+	flag.Func("days", "ages, such as 0,730: measure parts at each in turn, as a quiet site with 100,000 videos", b.setAges)
 	flag.DurationVar(&b.settle, "settle", 30*time.Second, "the wait before the first scenario")
-	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle, trickle and busy last; whole minutes are fair")
+	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle, rare, trickle and busy last; whole minutes are fair")
 	flag.DurationVar(&b.span, "for", 5*time.Second, "how long a round of the other scenarios lasts")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often the installations take turns; the median round is shown")
 	flag.IntVar(&b.rate, "rate", 500, "page views per second")
@@ -43,12 +46,25 @@ type bench struct {
 	settings, profile, picture string
 	settle, quiet, span        time.Duration
 	rounds, rate               int
+	ages                       []int // in days
 
 	sites []*site
 	chart chart.Chart
 }
 
-func (b *bench) run(ctx context.Context) (err error) {
+func (b *bench) setAges(list string) error {
+	b.ages = nil
+	for text := range strings.SplitSeq(list, ",") {
+		days, err := strconv.ParseUint(text, 10, 16)
+		if err != nil {
+			return err
+		}
+		b.ages = append(b.ages, int(days))
+	}
+	return nil
+}
+
+func (b *bench) run(ctx context.Context) error {
 	scenarios, work := b.scenarios(), strings.Split(b.work, ",")
 	if slices.ContainsFunc(work, func(name string) bool { return scenarios[name] == nil }) ||
 		min(b.rounds, b.rate) < 1 || min(b.quiet, b.span) < time.Second || flag.NArg() > 0 {
@@ -63,13 +79,24 @@ func (b *bench) run(ctx context.Context) (err error) {
 	}
 	// A regular visitor likes more in seconds than the default allows in an hour.
 	settings = append(settings, "COUNTER_VIEWER_LIKES_PER_HOUR=1000000")
+	for _, days := range b.ages {
+		if err := b.runAt(ctx, days, settings, work); err != nil {
+			return err
+		}
+	}
+	return b.chart.Save(b.picture)
+}
+
+// runAt starts the installations at an age, and runs the scenarios.
+func (b *bench) runAt(ctx context.Context, days int, settings, work []string) (err error) {
+	b.sites = nil
 	run, err := b.Begin(settings...)
 	if err != nil {
 		return err
 	}
 	defer run.End(&err)
 	for who := range strings.SplitSeq(b.who, ",") {
-		s, err := b.start(ctx, run, who)
+		s, err := b.start(ctx, run, who, days)
 		if err != nil {
 			return fmt.Errorf("start %s: %w", who, err)
 		}
@@ -80,9 +107,9 @@ func (b *bench) run(ctx context.Context) (err error) {
 	}
 	for _, name := range work {
 		fmt.Printf("\n%s\n", name)
-		if err := scenarios[name](ctx, name); err != nil {
+		if err := b.scenarios()[name](ctx, name); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return b.chart.Save(b.picture)
+	return nil
 }

@@ -41,6 +41,8 @@ type site struct {
 	name, api, gateway string
 	totals             string // the path at which buttons read
 	peer               bool
+	run                *rig.Run
+	env                []string
 	parts              []part
 	tokens             []string // of the regular visitors; nil until [site.fill]
 	newcomers          atomic.Int64
@@ -55,13 +57,16 @@ type part struct {
 	program *program.Program // nil for the broker
 }
 
-func (b *bench) start(ctx context.Context, run *rig.Run, who string) (*site, error) {
+// unaged stands in for the days of an installation that starts empty.
+const unaged = -1
+
+func (b *bench) start(ctx context.Context, run *rig.Run, who string, days int) (*site, error) {
 	api, errAPI := program.FreeAddr()
 	gateway, err := program.FreeAddr()
 	if err := errors.Join(errAPI, err); err != nil {
 		return nil, err
 	}
-	s := &site{name: who, api: "http://" + api, gateway: "http://" + gateway, totals: "/totals"}
+	s := &site{name: who, api: "http://" + api, gateway: "http://" + gateway, totals: "/totals", run: run}
 	env := []string{"COUNTER_API_ADDR=" + api, "COUNTER_GATEWAY_ADDR=" + gateway, "COUNTER_DATA_DIR=" + run.Path(who)}
 	names := []string{who}
 	database, pool, _ := strings.Cut(who, ":")
@@ -77,23 +82,39 @@ func (b *bench) start(ctx context.Context, run *rig.Run, who string) (*site, err
 	default:
 		return nil, errors.New("expected parts, standalone, redis or postgres")
 	}
+	s.env = env
 	for _, name := range names {
-		cfg := program.Config{Path: filepath.Join(b.programs, name), Env: env, Log: run.Path(name + ".log")}
-		if s.peer {
-			cfg.Path = b.peer
+		if name == "gateway" && days != unaged {
+			s.name = fmt.Sprint(who, "/days=", days)
+			if err := b.age(ctx, run, s, days); err != nil {
+				return nil, err
+			}
 		}
-		p, err := run.Launch(ctx, cfg)
-		if err == nil {
-			_, err = p.Ready(ctx)
-		}
+		p, err := b.launch(ctx, s, name)
 		if err != nil {
 			return nil, err
 		}
-		s.parts = append(s.parts, part{name, p.PID(), p})
+		s.parts = append(s.parts, p)
 	}
 	err = s.readTotals(ctx, 0)
 	if refused, is := errors.AsType[*probe.StatusError](err); is && refused.Status == http.StatusNotFound {
 		s.totals, err = "/videos/likes", nil // an earlier release
 	}
 	return s, err
+}
+
+func (b *bench) path(name string) string { return filepath.Join(b.programs, name) }
+
+// launch starts a program of a site, and waits until it is ready.
+func (b *bench) launch(ctx context.Context, s *site, name string) (part, error) {
+	cfg := program.Config{Path: b.path(name), Env: s.env, Log: s.run.Path(name + ".log")}
+	if s.peer {
+		cfg.Path = b.peer
+	}
+	p, err := s.run.Launch(ctx, cfg)
+	if err != nil {
+		return part{}, err
+	}
+	_, err = p.Ready(ctx)
+	return part{name, p.PID(), p}, err
 }

@@ -54,7 +54,7 @@ bench-pairs: build ## one like per viewer: a backlog of 10,000,000 likes, HTTP a
 	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench-pairs $(BENCH)
 
 .PHONY: bench-site
-bench-site: build ## an ordinary day: CPU and disk writes while idle, for page views and for a viral video, compared with Redis and PostgreSQL
+bench-site: build ## an ordinary day: CPU and disk writes while idle, for page views and for a viral video, compared with Redis and PostgreSQL; BENCH="-days 0,730" also after two years
 	@$(GO) build -o dist/bench-site ./bench/site
 	@$(GO) build -o dist/bench-site-peer ./bench/peers/handler
 	@scripts/bench/bench.sh bench-site $(BENCH)
