@@ -67,7 +67,7 @@ COUNTER_GATEWAY_DIR; "-" is standard input. Restart the gateway afterwards. It t
 its present history aside, takes the copy, and adds the later final counts from Kafka.
 
 With --output json, it prints the "file" that it has written.
-docs/reference/http.md#copying-the-history has the rules.`,
+docs/reference/history.md#copying-the-history has the rules.`,
 		Example: "  counter restore-history likes.history.gz /srv/likes/gateway",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -238,7 +238,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: '{{ $labels.instance }} has set its history aside, so its charts lack the older days'
-          remedy: 'Its log names the file. Follow "Bring back a history that was set aside" in docs/reference/http.md within a week, or delete the file if you do not want that history.'
+          remedy: 'Its log names the file. Follow "Bring back a history that was set aside" in docs/reference/history.md within a week, or delete the file if you do not want that history.'
       - alert: HistoryBehind
         # Only the lag behind the totals counts, since GatewayStale reports the rest. A large window may cause such a
         # lag, but it must be gone when the next ten-minute window ends.

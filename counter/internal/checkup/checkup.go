@@ -89,7 +89,7 @@ func historyProblems(ctx context.Context, p Program) []Problem {
 	}
 	if valueOf(metrics, "likes_gateway_history_set_aside") > 0 {
 		all = append(all, Problem{"the history was set aside",
-			`the charts lack its days. Follow "Bring back a history that was set aside" in docs/reference/http.md`})
+			`the charts lack its days. Follow "Bring back a history that was set aside" in docs/reference/history.md`})
 	}
 	if ratio := valueOf(metrics, "likes_gateway_history_fill_ratio"); ratio >= daysNearlyFull {
 		all = append(all, Problem{"the history is nearly full",

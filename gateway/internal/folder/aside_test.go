@@ -66,7 +66,7 @@ func TestCopiesThatWereAskedForAreNotMissed(t *testing.T) {
 // The manual's commands bring back a database that was set aside although it is whole. A damaged one is set aside
 // again, and a copy replaces it.
 func TestDatabaseIsBroughtBack(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/http.md")
+	page, err := os.ReadFile("../../../docs/reference/history.md")
 	must(t, err)
 	commands := regexp.MustCompile("(?s)# Put a database back\n.*?```sh\n(.*?)```").FindSubmatch(page)[1]
 	dir, kafka := t.TempDir(), newFleet(t, 1, 2)

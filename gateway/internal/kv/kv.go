@@ -92,7 +92,7 @@ const Reminders = "unrestored"
 func Reminder(aside string) string { return filepath.Join(Reminders, filepath.Base(aside)) }
 
 // WayBack ends the messages about a history that was set aside.
-const WayBack = `follow "Bring back a history that was set aside" in docs/reference/http.md`
+const WayBack = `follow "Bring back a history that was set aside" in docs/reference/history.md`
 
 // ErrNoScan is the error of [Disk.Scan] for a Store that is no Scanner.
 var ErrNoScan = errors.New("the store cannot list its rows")

@@ -20,6 +20,8 @@ var printed = map[string][]string{
 		"if-the-waiting-likes-are-about-to-expire", "a-gateway-cannot-reach-kafka", "counts-are-late",
 		"a-gateway-cannot-read-viewers-likes", "the-changelog-check", "kafka-was-down-for-more-than-a-day",
 	},
+	"reference/history.md":     {"copying-the-history", "bring-back-a-history-that-was-set-aside"},
+	"reference/http.md":        {"copying-the-history", "bring-back-a-history-that-was-set-aside"},
 	"reference/rare-faults.md": {"one-broker-was-down-for-more-than-a-day"},
 }
 
