@@ -27,7 +27,7 @@ func main() {
 		"the installations: parts, standalone, redis, postgres; postgres:4 has a pool of 4 connections")
 	flag.StringVar(&b.work, "work", "idle,trickle,busy,views,totals,counts,liked,stream,shown,full,viral,regulars",
 		"the scenarios; each like of full and viral has a new token, and each of regulars a known one; "+
-			"two more are rare, with 100 likes a day, and restart")
+			"also rare, with 100 likes a day, restart, and kept, which runs alone and with COUNTER_PANE=1s")
 	flag.Func("days", "ages, such as 0,730: measure parts at each in turn, as a quiet site with 100,000 videos", b.setAges)
 	flag.DurationVar(&b.settle, "settle", 30*time.Second, "the wait before the first scenario")
 	flag.DurationVar(&b.quiet, "quiet", 2*time.Minute, "how long idle, rare, trickle and busy last; whole minutes are fair")

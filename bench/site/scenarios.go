@@ -38,6 +38,7 @@ func (b *bench) scenarios() map[string]scenario {
 		"idle":     b.together(func(ctx context.Context, _ *site) (int, error) { return 0, sleep(ctx, b.quiet) }),
 		"rare":     b.together(paced(b.quiet, likeEvery, likeCat)),
 		"restart":  b.restart,
+		"kept":     b.kept,
 		"trickle":  b.together(paced(b.quiet, 10*time.Second, likeCat)),
 		"busy":     b.together(paced(b.quiet, time.Second/busyRate, likeAny)),
 		"full":     b.inTurn(b.flatOut(writers, likeAny)),
