@@ -54,8 +54,8 @@ func (t *tenant) awaitRefusal(words ...string) string {
 	return line
 }
 
-// kafkaCommand matches a call of one of Kafka's own commands in a message.
-var kafkaCommand = regexp.MustCompile(`kafka-[a-z-]+\.sh( [^ ,"]+)+`)
+// kafkaCommand matches a call of one of Kafka's own commands in a message. A comma ends it, except within a word.
+var kafkaCommand = regexp.MustCompile(`kafka-[a-z-]+\.sh( [^ ,"]+(,[^ ,"]+)*)+`)
 
 // obey runs the command that a message contains, exactly as it is written there.
 func (t *tenant) obey(message string) {
