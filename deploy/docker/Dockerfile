@@ -8,11 +8,13 @@
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.
 
-# Each program has a stage of its own, so that an image compiles only its program. The stages share one cache, and take
-# turns at it: stages that ran at the same time would each compile the packages that they have in common.
-FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS source
+FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS toolchain
 ENV GOCACHE=/cache/build GOMODCACHE=/cache/modules
 WORKDIR /source
+
+# Each program has a stage of its own, so that an image compiles only its program. The stages share one cache, and take
+# turns at it: stages that ran at the same time would each compile the packages that they have in common.
+FROM toolchain AS source
 COPY . .
 RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/counter-sql /sbom/processor \
     /sbom/standalone && install -d -m 1777 /temporary/tmp
@@ -43,13 +45,25 @@ RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     scripts/build/compile.sh linux/$TARGETARCH /out ./deploy/sql/counter-sql
 RUN sbom -version "$VERSION" /out/counter-sql >/sbom/counter-sql/sbom.cdx.json
 
-FROM source AS processor-build
+# RocksDB's libraries come before the sources and the version, so that a build after an edit needs no network. With
+# go.sum, each update of the dependencies also brings Debian's updates.
+FROM toolchain AS rocksdb
+COPY go.sum ./
+COPY scripts/build/compile.sh scripts/build/
+COPY scripts/lib/apt.sh scripts/lib/process.sh scripts/lib/rocksdb.sh scripts/lib/
+ARG TARGETARCH
+RUN STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH
+COPY --from=source /sbom /sbom
+COPY --from=source /usr/local/bin/sbom /usr/local/bin/
+COPY . .
+
+FROM rocksdb AS processor-build
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH /out ./processor
 RUN sbom -version "$VERSION" /out/processor dist/static/$TARGETARCH/*.deb >/sbom/processor/sbom.cdx.json
 
-FROM source AS standalone-build
+FROM rocksdb AS standalone-build
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH /out ./standalone

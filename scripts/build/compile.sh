@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compiles programs for releases and images:
 #   scripts/build/compile.sh SYSTEM/ARCHITECTURE FOLDER PROGRAM…
+#   scripts/build/compile.sh SYSTEM/ARCHITECTURE    only fetches the compiler and the libraries that STORE needs
 # The programs need no library or other file on the system on which they run. The build is reproducible: the same
 # sources, compilers and libraries yield the same bytes, in any folder.
 #   VERSION, COMMIT  what --version prints
@@ -12,8 +13,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/apt.sh
 . scripts/lib/rocksdb.sh
 
-target=$1 folder=$2
-shift 2
+target=$1
+shift
 system=${target%/*} architecture=${target#*/}
 link="-s -w -buildid= -X distributed-counter/process.version=${VERSION:-development} -X distributed-counter/process.commit=${COMMIT:-unknown}"
 
@@ -57,6 +58,7 @@ case ${STORE:-memory} in
     need_compiler
     gcc=$("$machine-gcc" -dumpversion)
     need_libraries
+    [ $# != 0 ] || exit 0
     export CGO_ENABLED=1 CC=$machine-gcc CXX=$machine-g++
     # The path may have spaces. The go command reads quotes in these flags, but rocksdb_found does not.
     export CGO_CFLAGS="-O2 \"-I$static/include\""
@@ -70,6 +72,9 @@ case ${STORE:-memory} in
     ;;
   *) die "STORE=$STORE: expected rocksdb or memory" ;;
 esac
+[ $# != 0 ] || exit 0
+folder=$1
+shift
 mkdir -p "$folder"
 # The build tags make Go use its own code to look up hosts and users. The C library's code for these lookups
 # would load shared libraries at run time.
