@@ -160,8 +160,9 @@ test-release: ## try the Linux programs and the client that "make release" built
 	@scripts/release/test-release.sh $(call arg,VERSION)
 
 .PHONY: clean
-clean: ## remove everything built or fetched: dist/
+clean: ## remove everything built or fetched: dist/, and the links of go.work into it
 	rm -rf dist
+	@for link in go.work go.work.sum; do case $$(readlink $$link) in dist/*) rm $$link ;; esac; done
 
 .PHONY: clean-data
 clean-data: ## remove all state: data/, and the containers and volumes of the fleet, which all clones on this machine share

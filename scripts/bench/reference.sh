@@ -6,4 +6,4 @@ command -v npm >/dev/null || scripts/build/deps.sh clients
 mkdir -p dist/reference
 cp bench/gateway/reference/* dist/reference
 cd dist/reference
-npm ci --silent --no-audit --no-fund
+npm ci --loglevel=error --no-audit --no-fund >/dev/null

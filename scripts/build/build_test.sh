@@ -262,6 +262,25 @@ test_plain_go_gets_the_binding_that_make_uses() {
   want "a RocksDB without a binding" "$(advised 6.11.4)" "export CGO_ENABLED=0"
 }
 
+test_clean_removes_only_the_links_to_its_own_workspace() {
+  machine clean
+  ln -s dist/.work/go.work dist/.work/go.work.sum "$dir"
+  make -s -C "$dir" -f "$PWD/Makefile" clean
+  want "links into dist" "$(find "$dir" -name 'go.work*')" ""
+  touch "$dir/go.work"
+  ln -s ../go.work.sum "$dir"
+  make -s -C "$dir" -f "$PWD/Makefile" clean
+  want "the user's own" "$(find "$dir" -name 'go.work*' | grep -c .)" 2
+}
+
+test_a_failed_install_of_packages_shows_why() {
+  machine npm
+  printf '#!/bin/sh\ncase $* in *--silent*) ;; *) echo ENOTEMPTY >&2 ;; esac\nexit 217\n' >"$dir/bin/npm"
+  printf '#!/bin/sh\n' >"$dir/bin/node"
+  chmod +x "$dir"/bin/{npm,node}
+  want "npm's error" "$(PATH=$dir/bin:$PATH "$dir/scripts/run/serverless.sh" check 2>&1)" "*ENOTEMPTY*delete */node_modules*"
+}
+
 # Only the C library resolves some names of brokers, such as those of mDNS.
 test_the_processor_may_use_the_resolver_of_the_c_library() {
   want "builds with netgo" "$(make -n build | grep -c netgo)" 0

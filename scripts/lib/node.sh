@@ -24,7 +24,7 @@ need_node() {
   node=$PWD/dist/node/node_modules/$package/bin/node
   if ! new_enough "$node"; then
     say "Node.js $(node --version) is too old: fetching $node_release into dist/node, once"
-    npm install --silent --no-audit --no-fund --no-save --prefix dist/node "$package@$node_release" >&2
+    npm install --loglevel=error --no-audit --no-fund --no-save --prefix dist/node "$package@$node_release" >&2
     new_enough "$node" || die "dist/node: Node.js $node_release does not run here: install 20.19 or newer, https://nodejs.org"
   fi
   # npm runs with the first Node.js in PATH, and silently skips optional packages that need a newer one.
@@ -38,6 +38,7 @@ need_packages() {
   [[ $(command -v node) != */dist/node/* ]] || stamp+=-fetched
   cmp -s package-lock.json $stamp && return
   say "installing $1, once"
-  npm ci --silent --no-audit --no-fund
+  npm ci --loglevel=error --no-audit --no-fund >&2 ||
+    die "npm could not install $1: see above. If an earlier install was interrupted, delete $PWD/node_modules, and try again"
   cp package-lock.json $stamp
 }

@@ -22,7 +22,7 @@ if ! cmp -s scripts/test/generated-clients.sh "$folder/installed"; then
   rm -rf "$folder"
   python3 -m venv "$folder/python"
   "$folder/python/bin/pip" install --quiet --disable-pip-version-check openapi-python-client==0.29.1
-  npm install --silent --no-audit --no-fund --no-save --prefix "$folder" typescript@7.1.2
+  npm install --loglevel=error --no-audit --no-fund --no-save --prefix "$folder" typescript@7.1.2 >/dev/null
   fetch_generator 7.16.0 older.jar
   fetch_generator 7.27.0 newer.jar
   cp scripts/test/generated-clients.sh "$folder/installed"
