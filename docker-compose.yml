@@ -15,11 +15,11 @@
 #
 # Ports 3000, 8000 and 8001 are open to the network. With PUBLISH_ON=127.0.0.1 in the shell, only this machine has them.
 #
-# Settings come from config/.env.prod. If config/.env exists, its settings take precedence. The settings in this file
-# override both files, and so do the shell's values of those in deploy/docker/shell.env, such as KAFKA_BROKERS for your
-# own Kafka. With RUNNER=docker, the Makefile uses this compose project, so you can mix make and docker compose
-# commands; only make passes on the shell's other settings. deploy/docker/three.yml is the same fleet with three
-# brokers.
+# Write your settings into config/.env. They take precedence over config/.env.prod, which only containers read. The
+# settings in this file override both files, and so do the shell's values of those in deploy/docker/shell.env, such as
+# KAFKA_BROKERS for your own Kafka. With RUNNER=docker, the Makefile uses this compose project and any override file, so
+# you can mix make and docker compose commands; only make passes on the shell's other settings. deploy/docker/three.yml
+# is the same fleet with three brokers.
 #
 # By default, anybody who reaches port 3000 may add or remove any number of likes. To prevent that, copy the settings
 # under "Who may like" from config/.env.prod to config/.env, which neither git nor an image takes in, and run "up" again.

@@ -6,6 +6,8 @@ settings_list=scripts/lib/settings.txt
 
 not_applied() { say "warning: $1 is not applied: $2" >&2; }
 
+is_setting() { grep -qE "^$1( |\$)" $settings_list; }
+
 # reads PROGRAM NAME reports whether the program reads a setting. PROGRAM is a regular expression.
 reads() { grep -qE "^$2( .*)? ($1)( |\$)" $settings_list; }
 
@@ -38,7 +40,7 @@ is_local_url() { [[ $1 =~ ^https?://(localhost|127\.[0-9.]+|\[::1\])([:/]|$) ]];
 fit_for_container() {
   local name
   for name in "${!COUNTER_@}"; do
-    grep -qE "^$name( |\$)" $settings_list || not_applied "$name" "there is no such setting"
+    is_setting "$name" || not_applied "$name" "there is no such setting"
   done
   for name in OTEL_EXPORTER_OTLP_{,TRACES_}ENDPOINT; do
     is_local_url "${!name:-}" || continue
@@ -110,12 +112,12 @@ fit_for_fleet() {
 fleet_settings() {
   local name
   printf 'services:\n  %s:\n    environment:\n' "$1"
-  for name in $(given_settings) GIVEN_SETTINGS; do say "      $name:"; done
+  for name in $(given_settings); do say "      $name:"; done
   # shellcheck disable=SC2016 # Compose expands the variables
   [ -z "$HOST_VIDEOS" ] || say '    volumes: [{type: bind, source: "$HOST_VIDEOS", target: "$COUNTER_VIDEOS_FILE", read_only: true}]'
 }
 
-# differing_settings PROGRAM reads the environment of a program, with a zero byte after each variable. It prints each
+# differing_settings PROGRAM reads the environment of a process, with a zero byte after each variable. It prints each
 # setting that the program has with another value than the given one, or that only its own start was given.
 differing_settings() {
   local each name environment=() had="" has

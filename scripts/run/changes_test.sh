@@ -145,9 +145,10 @@ last=${*: -1}
 case $* in
   ps*status=exited* | ps*-three*) ;;
   ps*) awk 'NF { print NR, $1 }' containers ;;
+  inspect*compose.service*) awk -v id="$last" 'NR == id { print $1 }' containers ;;
+  compose*" config "*) cat >/dev/null ;;
   inspect*Labels*) awk -v id="$last" 'NR == id { print $2 }' containers ;;
   *inspect*Created*) cat created ;;
-  inspect*x00*) cat environment ;;
   inspect*RestartCount*) echo 0 ;;
   compose*" build "*) echo "$CODE_CKSUM" >>builds ;;
   compose*" up "*)
@@ -164,7 +165,7 @@ case $* in
 esac
 SCRIPT
   chmod +x bin/docker
-  touch environment ports
+  touch ports
 }
 
 test_containers_with_other_code_are_named_until_they_are_restarted() {

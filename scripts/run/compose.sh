@@ -15,7 +15,15 @@ root=$PWD
 
 network=${NETWORK:-main-net}
 project=$(fleet_project)
-file=$(fleet_file "$project")
+files=(--file "$(fleet_file "$project")")
+
+# With --file, Compose does not look for an override file. Like Compose, use none for three brokers.
+for override in {,docker-}compose.override.{yml,yaml}; do
+  [[ -e $override && $project == "${fleets[0]}" ]] || continue
+  files+=(--file "$override")
+  break
+done
+export KAFKA_PORT_2=${KAFKA_PORT_2:-$((port + 1))} KAFKA_PORT_3=${KAFKA_PORT_3:-$((port + 2))}
 
 # Compose labels each network that it creates. So a network without the label was created by hand.
 if label=$(docker network inspect --format '{{index .Labels "com.docker.compose.network"}}' "$network" 2>/dev/null); then
@@ -41,4 +49,4 @@ if [[ " $* " == *" up "* ]]; then
 fi
 inline_certificates
 
-exec docker compose --project-name "$project" --file "$file" "$@"
+exec docker compose --project-name "$project" "${files[@]}" "$@"

@@ -25,6 +25,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/fleet.sh
 . scripts/lib/settings.sh
+. scripts/lib/environment.sh
 root=$PWD
 . deploy/kafka/nodes.sh
 . scripts/run/start/runner.sh

@@ -96,17 +96,30 @@ refusal='any words [code=foreign_stores]'
 # fake_docker NAME makes a machine whose docker knows the containers in $dir/containers, as lines of PROJECT SERVICE
 # BROKERS, and the volumes in $dir/volumes. No container starts unless $dir/ports has its ports. Each has logged $dir/log,
 # and has the state in $dir/state. Its healthcheck runs $dir/healthcheck. Its image has the code's checksum in
-# $dir/label, and its time in $dir/created.
+# $dir/label, and its time in $dir/created. Its environment is in $dir/SERVICE.has, and that of its image in
+# $dir/image.has. Compose's files give $dir/SERVICE.json, to which it adds the settings that make passes on.
 fake_docker() {
   machine "$1"
-  touch "$dir"/{containers,volumes,images,log,environment,healthcheck,label}
+  touch "$dir"/{containers,volumes,images,log,healthcheck,label} "$dir"/{image,kafka,processor,api,gateway-1}.{has,json}
   say 2100-01-01T00:00:00.123456789Z >"$dir/created"
   say running 0 >"$dir/state"
   cat >"$dir/bin/docker" <<'END'
 #!/usr/bin/env bash
+service() { awk -v id="$1" 'NR == id { name = $2 } END { print name ? name : "image" }' containers; }
 case $* in
   ps*) awk -v all="$*" 'index(all, "project=" $1 " ") { print NR, $2 }' containers ;;
-  inspect*x00*) cat environment ;;
+  inspect*json*) sed 's/.*/"&"/' "$(service "${*: -1}").has" ;;
+  inspect*compose.service*) service "${*: -1}" ;;
+  inspect*Image*) echo image ;;
+  compose*" config "*)
+    given=$(sed -n 's/^      \(.*\):$/\1/p')
+    for file in *.json; do
+      printf '    "%s": {\n      "environment": {\n' "${file%.json}"
+      sed 's/^/        /' "$file"
+      for name in $given; do printf '        "%s": "%s",\n' "$name" "${!name}"; done
+      printf '      },\n      "labels": {\n        "other": "text"\n      }\n    },\n'
+    done
+    ;;
   inspect*Labels*) cat label ;;
   *inspect*Created*) cat created ;;
   inspect*Status*) cat state ;;
@@ -115,7 +128,8 @@ case $* in
   "volume inspect"*) grep -qx "$3" volumes ;;
   logs*) cat log ;;
   compose*" build "*) echo step; [ ! -e slow ] || . ./slow; [ ! -e broken ] && echo "$CODE_CKSUM" >label ;;
-  compose*" up "*) echo "$*" >up; [[ $* == *--no-deps* ]] || : >kafka-up; cat >settings.yml; env >settings.env; [ -e ports ] ;;
+  compose*" up "*kafka*) echo "$*" >kafka-up ;;
+  compose*" up "*) echo "$*" >up; cat >settings.yml; env >settings.env; [ -e ports ] ;;
   "image inspect distributed-counter/"*) grep -qx "${3#*/}" images ;;
   "exec "*" healthcheck") . ./healthcheck ;;
   port*) cat ports ;;
@@ -417,7 +431,7 @@ test_a_running_program_has_its_other_settings_named() {
   fake_docker running
   say "f gateway-1" >"$dir/containers"
   touch "$dir/ports"
-  printf '%s\0' "${settings[@]}" >"$dir/environment"
+  printf '%s\n' "${settings[@]}" >"$dir/gateway-1.has"
   RUN=$dir/data/run process_start gateway env "${settings[@]}" bash -c ': >"$0"; exec sleep 60' "$dir/began"
   until [ -e "$dir/began" ]; do sleep 0.1; done
   for runner in docker host; do
@@ -428,6 +442,66 @@ test_a_running_program_has_its_other_settings_named() {
       "*: COUNTER_LISTINGS to restart, add your COUNTER_LISTINGS to this command: make stop-gateway *"
   done
   ended gateway
+}
+
+# unapplied [VARIABLE…] prints what a start of the processors names as not applied.
+unapplied() { bundled "$@" bash -c 'scripts/run/start.sh processor 2>&1 | sed -n "s/.*keeps the settings of its start: //p"'; }
+
+# shellcheck disable=SC2016 # Compose doubles each dollar
+test_settings_from_the_files_of_compose_are_compared() {
+  fake_docker compared
+  printf 'f %s\n' kafka processor >"$dir/containers"
+  touch "$dir/ports"
+  printf '%s\n' COUNTER_LOG_FORMAT=json LOG_LEVEL=warn >"$dir/image.has"
+  printf '%s\n' COUNTER_LOG_FORMAT=json LOG_LEVEL=info 'COUNTER_KAFKA_PASSWORD=a$b=<&>\"\n' COUNTER_GRACE=5 COUNTER_PANE= \
+    SHELL_COUNTER_PREFIX=a. KAFKA_BROKERS=localhost:9094 http_proxy=proxy >"$dir/processor.has"
+  printf '%s\n' '"COUNTER_KAFKA_PASSWORD": "a$$b=\u003c\u0026\u003e\"\n",' '"COUNTER_PANE": null,' '"COUNTER_GRACE": "5",' \
+    '"COUNTER_API_ORIGINS": "for the API",' '"LOG_LEVEL": "info"' >"$dir/processor.json"
+  want "no change" "$(bundled scripts/run/start.sh processor)" "processor: ready, 1 in containers; log: make logs "
+  want "a variable" "$(unapplied LOG_LEVEL=debug)" "LOG_LEVEL "
+  printf '%s\n' '"COUNTER_GRACE": "5.0",' '"COUNTER_LOG_FORMAT": "text",' '"GOGC": "50",' '"KAFKA_BROKERS": "own:9092"' >"$dir/processor.json"
+  want "changed, added and removed" "$(unapplied)" "COUNTER_GRACE COUNTER_KAFKA_PASSWORD COUNTER_LOG_FORMAT GOGC KAFKA_BROKERS LOG_LEVEL "
+}
+
+test_a_running_broker_stays_and_has_its_other_settings_named() {
+  fake_docker broker
+  printf 'f %s\n' kafka processor >"$dir/containers"
+  touch "$dir/ports"
+  say '"KAFKA_LOG_INITIAL_TASK_DELAY_MS": "3600000"' >"$dir/kafka.json"
+  want "the warning" "$(bundled scripts/run/start.sh processor)" "*: KAFKA_LOG_INITIAL_TASK_DELAY_MS *: make stop-kafka start-kafka RUNNER=docker "
+  want "starts of Kafka" "$(find "$dir" -name kafka-up)" ""
+  say KAFKA_LOG_INITIAL_TASK_DELAY_MS=3600000 >"$dir/kafka.has"
+  want "after a restart" "$(unapplied)" ""
+}
+
+test_stopped_brokers_start_with_the_present_settings() {
+  fake_docker stopped-brokers
+  touch "$dir/ports"
+  in_docker "" processor >/dev/null
+  want "one broker" "$(<"$dir/kafka-up")" "* up --detach --wait kafka"
+  want "the processors" "$(<"$dir/up")" "* --no-recreate * --no-deps processor"
+  bundled RUNNER=docker BROKERS=3 scripts/run/start.sh processor >/dev/null
+  want "three brokers" "$(<"$dir/kafka-up")" "* up --detach --wait kafka kafka-2 kafka-3"
+}
+
+test_an_override_file_applies_as_with_compose() {
+  fake_docker override
+  touch "$dir/ports" "$dir/docker-compose.override.yml"
+  in_docker "" processor >/dev/null
+  want "one broker" "$(<"$dir/up")" "* --file docker-compose.yml --file docker-compose.override.yml --file - *"
+  bundled RUNNER=docker BROKERS=3 scripts/run/start.sh processor >/dev/null
+  want "three brokers" "$(<"$dir/up")" "* --file deploy/docker/three.yml --file - *"
+}
+
+test_a_prefix_that_no_lambda_gets_is_named() {
+  local start=(RUNNER=docker scripts/run/start.sh processor)
+  fake_docker unshared
+  touch "$dir/ports"
+  printf '%s\n' '"COUNTER_PREFIX": "a.",' '"VIDEO_EVENTS_INGESTION_TOPIC_NAME": "video_clicks_ingestion"' >"$dir/processor.json"
+  want "only in a file of Compose" "$(bundled "${start[@]}")" "*move them to config/.env: COUNTER_PREFIX "
+  mkdir "$dir/config"
+  say COUNTER_PREFIX=a. >"$dir/config/.env"
+  want "the remedy" "$(bundled scripts/run/env.sh env "${start[@]}" | grep -c warning)" 0
 }
 
 # shellcheck disable=SC2016 # the dollars are for make

@@ -41,7 +41,7 @@ compare_process() {
 
 # compare_container ID
 compare_container() {
-  local name="$asked in container $1" image built names
+  local name="$asked in container $1" image built names port
   image=$(docker inspect --format '{{.Image}}' "$1")
   # Docker may drop an image when a newer one takes its name.
   built=$(docker image inspect --format '{{.Created}}' "$image" 2>/dev/null || docker inspect --format '{{.Created}}' "$1")
@@ -49,8 +49,10 @@ compare_container() {
   # A Mac's touch takes no offset from UTC. The checksum still shows other code then, but no file is named.
   touch -d "${built##*$'\n'}" "$RUN/$asked.image" 2>/dev/null || touch "$RUN/$asked.image"
   compare_code "$name" "$(docker inspect --format "{{index .Config.Labels \"$code_label\"}}" "$1")" "$RUN/$asked.image"
-  names=$(docker inspect --format '{{range .Config.Env}}{{printf "%s\x00" .}}{{end}}' "$1" | changed_settings "$asked")
-  name_settings "$name" "$names$(changed_port "$1")"
+  names=$(outdated_settings "$asked" "$1")
+  port=$(changed_port "$1")
+  [[ "$names " == *"$port "* ]] || names+=$port # a container also has the variables of config/.env
+  name_settings "$name" "$names"
 }
 
 # published ID prints the first address at which this machine reaches a container.
@@ -96,8 +98,8 @@ restart_advice() {
     say "that leaves gateway-2 stopped; then run: docker compose --file $(fleet_file "$project") up --detach --no-deps gateway-2"
 }
 
-# describe_changes prints how the running instances of the program differ from a new one, and how to replace them.
-describe_changes() {
+# describe_program prints how the running instances of the program differ from a new one, and how to replace them.
+describe_program() {
   local instances each compare=compare_process found
   if [ "$runner" = docker ]; then
     instances=$(fleet_containers "$project" "$asked") compare=compare_container
@@ -109,4 +111,34 @@ describe_changes() {
   say "$found"
   # shellcheck disable=SC2086 # one word for each instance
   restart_advice $instances
+}
+
+# describe_brokers PROJECT prints the settings that the running brokers have not taken, and how to apply them.
+describe_brokers() {
+  local id found three=""
+  found=$(for id in $(fleet_containers "$1" kafka); do name_settings "Kafka in container $id" "$(outdated_settings kafka "$id")"; done)
+  [ -n "$found" ] || return 0
+  [ "$1" = "${fleets[0]}" ] || three=" BROKERS=3"
+  say "$found"
+  say "to restart Kafka, run: make stop-kafka start-kafka RUNNER=docker$three"
+}
+
+# describe_unshared prints the settings that the processors' containers get, and a Lambda does not.
+describe_unshared() {
+  local names
+  names=$(unshared_settings)
+  [ -z "$names" ] || say "warning: a Lambda and make watch lack these settings of Compose's files; move them to config/.env:$names"
+}
+
+# describe_changes prints all warnings of a start. Processors start the bundled Kafka, so theirs covers it too.
+describe_changes() {
+  if [ "$asked" = processor ]; then
+    if [ "$runner" = host ]; then
+      ! names_bundled_kafka || describe_brokers "$(fleet_project)"
+    else
+      [ -n "$outside" ] || describe_brokers "$project"
+      describe_unshared
+    fi
+  fi
+  describe_program
 }

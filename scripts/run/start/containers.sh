@@ -18,6 +18,8 @@ setting_of() {
 # steps print, such as the compiler's progress. Cached steps print nothing.
 build_image() {
   local program=${1%-1} steps line printed='^#[0-9]+ [0-9]+\.[0-9]+ (.*)'
+  # Each build asks the registry about a base image that Docker has not pulled under its name.
+  has_images golang:1.26-bookworm || true
   if ! docker image inspect "distributed-counter/${program/api/functions}" >/dev/null 2>&1; then
     say "building the image of $1: several minutes the first time"
     scripts/run/compose.sh build "$1"
@@ -30,6 +32,16 @@ build_image() {
       [[ ! $line =~ $printed ]] || say "${BASH_REMATCH[1]}" >&3
     done) || { say "$steps" >&2; return 1; }
   } 3>&1
+}
+
+# start_brokers starts the bundled Kafka. Compose replaces a stopped broker whose settings have changed, and keeps its
+# volume. It stops waiting as soon as a container is unhealthy, so a Kafka that still runs may only be slow.
+start_brokers() {
+  local services=(kafka)
+  [ "$project" = "${fleets[0]}" ] || services+=(kafka-2 kafka-3)
+  scripts/run/compose.sh --progress quiet up --detach --wait "${services[@]}" </dev/null ||
+    [ -n "$(fleet_containers "$project" kafka --filter status=running --filter status=paused)" ] ||
+    die "Kafka did not start: see make logs"
 }
 
 # in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
@@ -46,12 +58,10 @@ in_fleet() {
   else
     count=$running
   fi
-  up() { fleet_settings "$1" | scripts/run/compose.sh --file - --progress quiet up "${flags[@]}" --scale "$1=$count" "${@:2}" "$1"; }
   # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
-  # Compose stops waiting as soon as a container is unhealthy, so a Kafka that still runs may only be slow.
-  [ -n "$outside$(fleet_containers "$project" kafka)" ] || up "$1" ||
-    [ -n "$(fleet_containers "$project" kafka --filter status=running --filter status=paused)" ] || die "Kafka did not start: see make logs"
-  up "$1" --no-deps || die "the containers of $1 did not start: see above and make logs"
+  [ -n "$outside$(fleet_containers "$project" kafka)" ] || start_brokers
+  fleet_settings "$1" | scripts/run/compose.sh --file - --progress quiet up "${flags[@]}" --scale "$1=$count" --no-deps "$1" ||
+    die "the containers of $1 did not start: see above and make logs"
   is_ready() { docker exec "$id" "${program/api/functions}" healthcheck; }
   is_running() { [ "$(docker inspect --format '{{.State.Status}} {{.RestartCount}}' "$id")" = "running $restarts" ]; }
   last_lines() { docker logs --tail 10 "$id" 2>&1; }

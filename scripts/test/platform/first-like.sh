@@ -86,6 +86,30 @@ only_dog_is_listed() {
 edit() { printf 'package main\n\nfunc init() { println("the edit runs") }\n' >functions/edit.go; }
 is_edited() { await lambda grep -q "the edit runs" "$RUN/lambda.log"; }
 
+# is_silent checks that a start of the running processors warns of no setting.
+is_silent() { [[ $(make start-processor 2>&1) != *"not applied"* ]] || die "make start-processor warns, although no setting has changed"; }
+
+# shellcheck disable=SC2016 # Compose's JSON and Docker's write these characters differently
+compares_the_files_of_compose() {
+  is_silent
+  say COUNTER_INGESTION_RETENTION=72h >>config/.env.prod
+  prints "start: COUNTER_INGESTION_RETENTION" make start-processor
+  git checkout config/.env.prod
+  say 'services: {kafka: {environment: {KAFKA_LOG_INITIAL_TASK_DELAY_MS: 3600000}}, processor: {environment: {ODD: "a$$b<&>\n"}}}' \
+    >docker-compose.override.yml
+  prints "start: KAFKA_LOG_INITIAL_TASK_DELAY_MS" make start-processor
+  prints "start: ODD" make start-processor
+  scripts/run/compose.sh stop
+  make start-processor
+  is_silent
+}
+
+restarts_without_a_download() {
+  local output
+  output=$(make stop-processor start-processor 2>&1) || die "$output"
+  [[ $output != *"fetching the static libraries"* ]] || die "the restart after an edit has downloaded RocksDB again"
+}
+
 on_host() {
   local offline=(npx serverless offline start --httpPort "$PORT" --lambdaPort "$API_PORT")
   export DOCKER_HOST=unix://$RUN/none
@@ -121,8 +145,10 @@ in_docker() {
   lambda "${sam[@]}"
   is_edited
   prints "these settings: COUNTER_ANONYMOUS" make start-processor COUNTER_ANONYMOUS=off
+  compares_the_files_of_compose
   say "// an edit" >>processor/main.go
   prints "runs other code" make start-processor
+  restarts_without_a_download
   lambda make start-sam "${listed[@]}"
   only_dog_is_listed
 
