@@ -55,10 +55,14 @@ func (r *retries) hasty() time.Duration {
 	return briefly
 }
 
-// remedyNoKafka begins with its condition, because some ways to start a processor start Kafka too. It puts the
-// processors first, so that they read expired likes before the brokers delete them.
-const remedyNoKafka = login.BeforeBrokersStart + ". After that, start any stopped processors, " +
-	"and only then start the brokers. If they run elsewhere, set KAFKA_BROKERS to where they are"
+// remedyNoKafka has a line for each case. That of a stopped fleet begins with its condition, because some ways to start
+// a processor start Kafka too. It puts the processors first, so that they read expired likes before the brokers delete
+// them.
+const remedyNoKafka = "Kafka is stopped, or runs elsewhere.\n" +
+	"  If it has never run here: start standalone, which has a broker of its own, or see docs/running.md.\n" +
+	"  If it runs elsewhere: set KAFKA_BROKERS.\n" +
+	"  If it has run here before: " + login.BeforeBrokersStart + ". " +
+	"Then start any stopped processors, and only then start the brokers"
 
 // Ping returns an error if Kafka does not answer. The error names the addresses, the cause and what to do.
 func (c *Cluster) Ping(ctx context.Context) error {
