@@ -146,14 +146,29 @@ func newRoot(c *console) *cobra.Command {
 	root.SetFlagErrorFunc(explainFlagError)
 	root.PersistentFlags().VarP(&c.output, "output", "o", "table for people, json for programs")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
-	root.AddCommand(serverCommand(c))
-	root.AddCommand(statusCommand(c), auditCommand(c), inspectCommand(c), transactionsCommand(c), watchCommand(c),
-		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
-		tokenCommand(c), importCommand(c), exportCommand(c), repairCommand(c), backupCommand(c), restoreCommand(c),
-		mergeCommand(c), unlikeCommand(c), backfillCommand(c), saveHistoryCommand(c), restoreHistoryCommand(c),
-		idleCommand())
+	addGroup(root, "Every day", statusCommand(c), watchCommand(c), inspectCommand(c), auditCommand(c), settingsCommand(c))
+	addGroup(root, "Backups", backupCommand(c), restoreCommand(c), saveHistoryCommand(c), restoreHistoryCommand(c))
+	addGroup(root, "Importing and exporting", importCommand(c), backfillCommand(c), exportCommand(c))
+	addGroup(root, "Correcting counts", eraseCommand(c), unlikeCommand(c), mergeCommand(c))
+	addGroup(root, "Access", keyCommand(c), tokenCommand(c))
+	addGroup(root, "Resizing and repairs", resizeCommand(c), repairCommand(c), republishCommand(c),
+		transactionsCommand(c), adoptCommand(c))
+	root.AddCommand(serverCommand(c), idleCommand())
+	explainArguments(root)
 	plainSwitches(root)
 	return root
+}
+
+// The help lists the verbs in the order in which newRoot adds them. Cobra has only a global variable for that.
+func init() { cobra.EnableCommandSorting = false }
+
+// addGroup adds verbs that the help lists under one title.
+func addGroup(root *cobra.Command, title string, verbs ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+	for _, verb := range verbs {
+		verb.GroupID = title
+	}
+	root.AddCommand(verbs...)
 }
 
 // plainSwitches makes the help show a switch as --yes. pflag adds [=true|false] if a value has the method IsBoolFlag.

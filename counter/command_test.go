@@ -33,7 +33,7 @@ func TestExitStatus(t *testing.T) {
 		errText string // a part of the error output
 	}{
 		{args: "--help", out: "Exit status: 0"},
-		{args: "", out: "Available Commands"},
+		{args: "", out: "Every day:\n  status "},
 		{args: "--version", out: "counter "},
 		{args: "--help", env: "COUNTER_PANE=x", out: "Exit status: 0"},
 		{args: "completion bash", env: "COUNTER_PANE=x", out: "bash completion"},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,7 +54,8 @@ func verbsPage() string {
 	root.InitDefaultCompletionCmd()
 
 	var contents, sections strings.Builder
-	for _, verb := range root.Commands() {
+	byName := func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) }
+	for _, verb := range slices.SortedFunc(slices.Values(root.Commands()), byName) {
 		if verb.Hidden {
 			continue
 		}
