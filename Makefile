@@ -96,12 +96,12 @@ JSON ?= ## set to 1 to print the records as they are in Kafka:  make watch JSON=
 .PHONY: watch
 watch: ## print running and final counts as they arrive, from KAFKA_BROKERS
 	@$(BUILD_PLAIN) ./counter
-	@$(ENV) dist/counter watch $(if $(filter 1,$(JSON)),--output json)
+	@$(ENV) scripts/run/counter.sh watch $(if $(filter 1,$(JSON)),--output json)
 
 .PHONY: status
 status: ## what is wrong with the fleet at KAFKA_BROKERS, and what to do
 	@$(BUILD_PLAIN) ./counter
-	@$(ENV) dist/counter status
+	@$(ENV) scripts/run/counter.sh status
 
 .PHONY: logs
 logs: ## follow the logs of all running programs, until Ctrl-C
