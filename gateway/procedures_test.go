@@ -54,7 +54,7 @@ func TestProceduresKeepTheCharts(t *testing.T) {
 			s.Cfg.Stores = s.outdated
 			s.loseChangelog(procedure.RebuildTopics)
 		}, []step{deleteTopics, {start, (*site).startProcessor}}},
-		{"troubleshooting.md", "The stores belong to other topics", (*site).replaceKafka,
+		{"reference/rare-faults.md", "The stores belong to other topics", (*site).replaceKafka,
 			[]step{{start, (*site).startProcessor}}},
 		{"backup.md", "Restore", nil, []step{{`Start a new fleet`, (*site).startNewFleet}}},
 		{"running.md", "Leaving the bundled Kafka", nil, []step{{`Run the printed commands`, (*site).startNewFleet}}},
