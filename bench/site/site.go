@@ -101,6 +101,10 @@ func (b *bench) start(ctx context.Context, run *rig.Run, who string, days int) (
 	if refused, is := errors.AsType[*probe.StatusError](err); is && refused.Status == http.StatusNotFound {
 		s.totals, err = "/videos/likes", nil // an earlier release
 	}
+	if err == nil && days != unaged {
+		// Processors look for their mark in the last running counts, and the prepared ones have none.
+		err = errors.Join(s.newLike(ctx, "cat"), s.recount(ctx))
+	}
 	return s, err
 }
 
