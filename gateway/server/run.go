@@ -49,9 +49,11 @@ type gateway struct {
 	verifier *auth.Verifier
 	ready    *readiness // nil if cfg.Health is nil
 
-	// customRanker serves the queries with dates or a prefix. With a budget of its own, it cannot delay the others.
+	// customRanker serves the rankings with dates or a prefix. With a budget of its own, it cannot delay the others.
 	customRanker *ranker.Ranker
-	stopping     <-chan struct{} // closed when the gateway stops
+	// sectionRanker serves the sums and charts of sections, which can take much longer than a ranking.
+	sectionRanker *ranker.Ranker
+	stopping      <-chan struct{} // closed when the gateway stops
 }
 
 // Run serves until ctx is done. Then it refuses new clients, closes all sessions, finishes the requests
@@ -83,6 +85,7 @@ func Run(ctx context.Context, cfg Config) error {
 	parts.Go(func() error { return g.streams.Run(ctx) })
 	parts.Go(func() error { g.ranker.Run(ctx); return nil })
 	parts.Go(func() error { g.customRanker.Run(ctx); return nil })
+	parts.Go(func() error { g.sectionRanker.Run(ctx); return nil })
 	parts.Go(func() error { return g.io.Run(ctx) })
 	parts.Go(func() error { return g.replicas.Run(ctx) })
 	// Reads that have begun may need a lookup, so the owners are tracked until the last request has ended.
@@ -169,6 +172,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	g.ranker = ranker.New(rankings)
 	rankings.Bounded = true
 	g.customRanker = ranker.New(rankings)
+	g.sectionRanker = ranker.New(rankings)
 	g.metrics, err = newMetrics(cfg.Metrics, g)
 	return g, err
 }

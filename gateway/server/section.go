@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"net/http"
 
 	"distributed-counter/gateway/feed"
@@ -24,28 +23,21 @@ func prefixOf(q query.Args) (string, error) {
 func (g *gateway) awaitSection(r *http.Request, q ranker.Query) (ranker.Ranking, feed.State, error) {
 	// Only erasures from before the request count. Otherwise a long series of them would outdate every result.
 	erased := ranker.DataOf(g.feed).History().LastErasure()
-	result := g.customRanker.GetSince(erased, q, g.client(r))
+	result := g.sectionRanker.GetSince(erased, q, g.client(r))
 	patience := rankingPatience
 	if result.Known && result.Err == nil && !g.stateOf(result).Stale {
 		patience = renewalPatience
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), patience)
-	defer cancel()
-	for result.Next != nil && ctx.Err() == nil {
-		select {
-		case <-result.Next:
-		case <-ctx.Done():
-		case <-g.stopping:
-			cancel()
-		}
-		newer := g.customRanker.GetSince(erased, q, g.client(r))
+	g.await(r, patience, dueOf(result), func() []<-chan struct{} {
+		newer := g.sectionRanker.GetSince(erased, q, g.client(r))
 		if newer.Known || !result.Known {
 			result = newer
 		}
 		if result.Known {
-			break
+			return nil
 		}
-	}
+		return dueOf(result)
+	})
 	return result.Ranking, g.stateOf(result), failureOf(result, errNotSummed)
 }
 

@@ -181,6 +181,30 @@ func TestSectionScansOnlyWhatHasChanged(t *testing.T) {
 	})
 }
 
+// After a slow chart, sections pause for ten times as long. Rankings go on meanwhile.
+func TestLargeSectionDelaysNoRanking(t *testing.T) {
+	inWorld(t, func(w *world) {
+		g, store := withSlowRankings(w)
+		defer g.stop()
+		w.finalEnding(time.Date(1999, time.June, 15, 0, 0, 0, 0, time.UTC), 2, "films/1", 1, 1)
+		time.Sleep(pane)
+		store.cost.Store(int64(time.Minute))
+		g.get("GET", "/likes/history?prefix=films/&window=1d&tz=Europe/Berlin&from=1999-01-01", "Client", "192.0.2.1")
+		store.cost.Store(0)
+		time.Sleep(time.Minute)
+		for path, want := range map[string]int{
+			"/videos/trending?window=1d&prefix=tiny/":  200,
+			"/videos/trending?window=all&prefix=tiny/": 200,
+			"/videos/trending?from=1999-06-01":         200,
+			"/likes/sum?prefix=tiny/":                  503,
+		} {
+			if resp, body := g.get("GET", path, "Client", "192.0.2.2"); resp.StatusCode != want {
+				t.Errorf("%s: got %d %s, want %d", path, resp.StatusCode, body, want)
+			}
+		}
+	})
+}
+
 func TestMadeUpSectionsDelayNothingElse(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g, store := withSlowRankings(w)

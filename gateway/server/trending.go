@@ -148,10 +148,16 @@ func (a *trendingAnswer) includeTotals(r ranker.Result, present status.Status) (
 
 // check notes whether a newer ranking is due, and returns an error if there is none to show.
 func (a *trendingAnswer) check(r ranker.Result) error {
-	if r.Next != nil {
-		a.pending = append(a.pending, r.Next)
-	}
+	a.pending = append(a.pending, dueOf(r)...)
 	return failureOf(r, errNotRanked)
+}
+
+// dueOf returns the channel that announces a newer result, if one is due.
+func dueOf(r ranker.Result) []<-chan struct{} {
+	if r.Next == nil {
+		return nil
+	}
+	return []<-chan struct{}{r.Next}
 }
 
 // failureOf returns why a result has nothing to show, or nil. The given error says that it is not computed yet.
@@ -183,10 +189,25 @@ func (g *gateway) awaitTrending(r *http.Request, q trendingQuery, patience time.
 	if q.custom() && err == nil && !answer.Stale {
 		patience = min(patience, renewalPatience)
 	}
+	g.await(r, patience, answer.pending, func() []<-chan struct{} {
+		// Counts may change all the time, so wait again only if a new period has begun meanwhile.
+		if answer, err = g.trending(q, g.client(r)); !errors.Is(err, errNotRanked) {
+			return nil
+		}
+		return answer.pending
+	})
+	return answer, err
+}
+
+// await waits until all pending channels are closed, and then calls reread, which returns those to wait for next. If
+// the patience, the request or the gateway ends first, it calls reread a last time.
+func (g *gateway) await(
+	r *http.Request, patience time.Duration, pending []<-chan struct{}, reread func() []<-chan struct{},
+) {
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
 	defer cancel()
-	for len(answer.pending) > 0 && ctx.Err() == nil {
-		for _, next := range answer.pending {
+	for len(pending) > 0 && ctx.Err() == nil {
+		for _, next := range pending {
 			select {
 			case <-next:
 			case <-ctx.Done():
@@ -194,12 +215,8 @@ func (g *gateway) awaitTrending(r *http.Request, q trendingQuery, patience time.
 				cancel()
 			}
 		}
-		// Counts may change all the time, so wait again only if a new period has begun meanwhile.
-		if answer, err = g.trending(q, g.client(r)); !errors.Is(err, errNotRanked) {
-			break
-		}
+		pending = reread()
 	}
-	return answer, err
 }
 
 // client returns the address of a request's client, for [gateway.trending].
