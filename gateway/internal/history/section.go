@@ -40,8 +40,8 @@ func (h *History) section(ctx context.Context, prefix string) rowSource {
 			return nil, err
 		}
 		key := sectionKey{prefix, p}
-		s, unsaved := h.knownSection(key)
-		if unsaved == nil {
+		s, unsaved, known := h.knownSection(key)
+		if known {
 			return s.row, nil
 		}
 		var t tally
@@ -55,19 +55,19 @@ func (h *History) section(ctx context.Context, prefix string) rowSource {
 	}
 }
 
-// knownSection returns the row of a section, and nil. If the period needs a scan, it returns only the version, and
-// the section's unsaved rows.
-func (h *History) knownSection(key sectionKey) (_ sectionRow, unsaved map[likes.VideoID][]byte) {
+// knownSection returns the row of a section, if that is known. Otherwise the period needs a scan, for which it returns
+// the version and the section's unsaved rows.
+func (h *History) knownSection(key sectionKey) (_ sectionRow, unsaved map[likes.VideoID][]byte, known bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	rows := h.rows.periods[key.period]
 	if rows == nil || h.rows.isDropped(key.period, anyVideo) {
-		return sectionRow{}, nil
+		return sectionRow{}, nil, true
 	}
-	if s, known := h.sections[key]; known && s.version == rows.version {
-		return s, nil
+	if s, kept := h.sections[key]; kept && s.version == rows.version {
+		return s, nil, true
 	}
-	return sectionRow{version: rows.version}, h.rows.unsavedWithPrefix(key.period, key.prefix)
+	return sectionRow{version: rows.version}, h.rows.unsavedWithPrefix(key.period, key.prefix), false
 }
 
 func (h *History) keepSection(key sectionKey, s sectionRow) {
