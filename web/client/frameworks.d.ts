@@ -13,6 +13,7 @@ export type LikeCounterProps = {
 /** What a template can bind on <like-button>. */
 export type LikeButtonProps = {
   video?: string | number | null | undefined
+  gateway?: string | URL | null | undefined
   /** A Viewer of 'like-counter/viewer'. */
   viewer?: { like(id: string): Promise<boolean> } | null | undefined
   pressed?: boolean | undefined

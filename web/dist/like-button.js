@@ -6,11 +6,11 @@ function i(e) {
 }
 // client/src/log.ts
 var dt = /* @__PURE__ */ new Set();
-function rs(e, t, ...n) {
+function ns(e, t, ...n) {
 	dt.has(String(t)) || (dt.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
-var ms = globalThis.HTMLElement ?? Object;
+var gs = globalThis.HTMLElement ?? Object;
 function e(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
@@ -29,7 +29,7 @@ function a(e, t, ...n) {
 }
 var o = 30;
 function s(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > o) && rs("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > o) && ns("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function c(e, t) {
 	let n = document.createElement(e);
@@ -82,13 +82,13 @@ function le(e, t) {
 		ce.unobserve(e), se.delete(e), r(!1);
 	};
 }
-function ue(e, t) {
-	let { message: n } = t;
-	u(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
+function ue(e, t, n) {
+	let { message: r } = t;
+	u(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
 		error: t,
-		message: n,
+		message: r,
 		cancelable: !0
-	})) && rs("error", t);
+	})) && (ns("error", t), n && ns("warn", n));
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
 function de(e, t) {
@@ -495,13 +495,13 @@ var ta = (e) => String(e).replace(/\/+$/, ""), na = (e) => `/likes/${encodeURICo
 ra = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), ia = (e) => e.toISOString?.() ?? String(e), aa = /* @__PURE__ */ new WeakMap(), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakSet(), la = class {
+}), ia = (e) => e.toISOString?.() ?? String(e), aa = /* @__PURE__ */ new WeakMap(), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), ca = class {
 	constructor(e = "", t = 200, n) {
-		_(this, ca), d(this, aa, void 0), d(this, oa, void 0), d(this, sa, void 0), m(aa, this, ta(e)), m(oa, this, t), m(sa, this, n);
+		_(this, w), d(this, aa, void 0), d(this, oa, void 0), d(this, sa, void 0), m(aa, this, ta(e)), m(oa, this, t), m(sa, this, n);
 	}
 	async counts(e, t = h) {
 		let n = rt(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await f(ca, this, ua).call(this, `videos/likes?${ct(e)}`));
+		for (let e of this.groups(n)) r.push(await f(w, this, la).call(this, `videos/likes?${ct(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(nt(e, "the gateway left it out; it may be older than this client"), e);
 		return {
@@ -512,7 +512,7 @@ ra = (e) => ({
 	async history(e, t = {}) {
 		rt([e], h);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return f(ca, this, ua).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return f(w, this, la).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
@@ -520,32 +520,32 @@ ra = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return rt([e], h), f(ca, this, ua).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return rt([e], h), f(w, this, la).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r
 		});
 	}
 	async trending(e = {}) {
-		return hi(e, await f(ca, this, ua).call(this, "videos/trending", {
+		return hi(e, await f(w, this, la).call(this, "videos/trending", {
 			...e,
 			of: pi(e)
 		}, p(sa, this)));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await f(ca, this, ua).call(this, `totals?${ct(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await f(w, this, la).call(this, `totals?${ct(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
 			...ra(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return f(ca, this, da).call(this, `${t}/stream?${ct(e)}&heartbeat=1`);
+		return f(w, this, ua).call(this, `${t}/stream?${ct(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { window: t, limit: n, tz: r, from: i, to: a, prefix: o } = e;
-		return f(ca, this, da).call(this, "videos/trending/stream", {
+		return f(w, this, ua).call(this, "videos/trending/stream", {
 			window: t,
 			limit: n,
 			tz: r,
@@ -560,84 +560,84 @@ ra = (e) => ({
 		return ot(e, p(oa, this));
 	}
 };
-async function ua(e, t, n) {
+async function la(e, t, n) {
 	let r = {
 		...i(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
 		signal: AbortSignal.timeout?.(gi)
-	}, a = await fetch(f(ca, this, da).call(this, e, t), r);
+	}, a = await fetch(f(w, this, ua).call(this, e, t), r);
 	if (a.ok) return a.json();
 	let o = await a.json().catch(() => ({}));
 	throw Error(`like counter: ${o.detail ?? `the gateway answered ${a.status}`}`, { cause: a });
 }
-function da(e, t = {}) {
+function ua(e, t = {}) {
 	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, ia(t)]]);
 	return `${p(aa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var fa = 1e3, pa = /* @__PURE__ */ new WeakMap(), ma = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), ha = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakSet(), ga = class {
+var da = 1e3, fa = /* @__PURE__ */ new WeakMap(), pa = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), ma = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), ha = class {
 	constructor(e) {
-		_(this, E), d(this, pa, void 0), d(this, ma, /* @__PURE__ */ new Set()), d(this, w, new or({
-			wanted: () => p(ma, this).size > 0,
-			begin: () => f(E, this, _a).call(this),
-			end: () => f(E, this, eo).call(this),
-			url: () => p(pa, this).url,
+		_(this, D), d(this, fa, void 0), d(this, pa, /* @__PURE__ */ new Set()), d(this, T, new or({
+			wanted: () => p(pa, this).size > 0,
+			begin: () => f(D, this, ga).call(this),
+			end: () => f(D, this, _a).call(this),
+			url: () => p(fa, this).url,
 			events: {
-				feed_state: ({ stale: e }) => f(E, this, ro).call(this, e),
-				trending: (e) => f(E, this, no).call(this, e)
+				feed_state: ({ stale: e }) => f(D, this, no).call(this, e),
+				trending: (e) => f(D, this, to).call(this, e)
 			},
-			silent: () => f(E, this, ro).call(this, !0),
-			poll: () => void f(E, this, to).call(this),
+			silent: () => f(D, this, no).call(this, !0),
+			poll: () => void f(D, this, eo).call(this),
 			lowPriority: !0
-		})), d(this, ha, new _e()), d(this, T, void 0), m(pa, this, e);
+		})), d(this, ma, new _e()), d(this, E, void 0), m(fa, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return p(T, this) && t(p(T, this)), p(ma, this).add(t), p(w, this).update(), () => {
-			p(ma, this).delete(t), p(w, this).update();
+		return p(E, this) && t(p(E, this)), p(pa, this).add(t), p(T, this).update(), () => {
+			p(pa, this).delete(t), p(T, this).update();
 		};
 	}
 };
+function ga() {
+	p(T, this).opened || p(T, this).pollLater(p(T, this).open() ? da : 0);
+}
 function _a() {
-	p(w, this).opened || p(w, this).pollLater(p(w, this).open() ? fa : 0);
+	p(pa, this).size === 0 && m(E, this, void 0);
 }
-function eo() {
-	p(ma, this).size === 0 && m(T, this, void 0);
-}
-async function to() {
-	if (p(w, this).works && p(T, this) || p(ha, this).waits) return;
-	let e = p(T, this);
+async function eo() {
+	if (p(T, this).works && p(E, this) || p(ma, this).waits) return;
+	let e = p(E, this);
 	try {
-		let t = await p(pa, this).request();
-		p(ha, this).worked(), p(w, this).opened && (!p(w, this).works || p(T, this) === e) && f(E, this, io).call(this, t);
+		let t = await p(fa, this).request();
+		p(ma, this).worked(), p(T, this).opened && (!p(T, this).works || p(E, this) === e) && f(D, this, ro).call(this, t);
 	} catch (e) {
-		p(ha, this).failed(e);
+		p(ma, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || t?.status === 400) && rs("error", n), p(w, this).works || f(E, this, ro).call(this, !0);
+		(e instanceof RangeError || t?.status === 400) && ns("error", n), p(T, this).works || f(D, this, no).call(this, !0);
 	}
 }
-function no(e) {
-	mi(p(pa, this).query, e) && f(E, this, io).call(this, hi(p(pa, this).query, e));
+function to(e) {
+	mi(p(fa, this).query, e) && f(D, this, ro).call(this, hi(p(fa, this).query, e));
 }
-function ro(e) {
-	p(T, this) && f(E, this, io).call(this, {
-		...p(T, this),
+function no(e) {
+	p(E, this) && f(D, this, ro).call(this, {
+		...p(E, this),
 		stale: e
 	});
 }
-function io({ now: e, last: t, stale: n }) {
+function ro({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(p(T, this))) {
-		m(T, this, r);
-		for (let e of [...p(ma, this)]) e(r);
+	if (JSON.stringify(r) !== JSON.stringify(p(E, this))) {
+		m(E, this, r);
+		for (let e of [...p(pa, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var ao = {
+var io = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -650,7 +650,7 @@ var ao = {
 			windows: n
 		}]
 	})
-}, oo = ({ id: e, total: t, windows: n }) => ({
+}, ao = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -658,16 +658,16 @@ var ao = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakMap(), lo = class extends ti {
+}), oo = /* @__PURE__ */ new WeakMap(), so = /* @__PURE__ */ new WeakMap(), co = class extends ti {
 	constructor(...e) {
-		super(...e), d(this, so, -1e400), d(this, co, void 0);
+		super(...e), d(this, oo, -1e400), d(this, so, void 0);
 	}
 	fresh(e, t) {
-		!e && t && m(so, this, Math.max(p(so, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && m(oo, this, Math.max(p(oo, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + p(so, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + p(oo, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -677,54 +677,54 @@ var ao = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (p(co, this) ?? m(co, this, setTimeout(() => {
-			m(co, this, void 0), this.showAll();
+		return Number.isFinite(r) && (p(so, this) ?? m(so, this, setTimeout(() => {
+			m(so, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(p(co, this)), m(co, this, void 0);
+		super.end(), clearTimeout(p(so, this)), m(so, this, void 0);
 	}
 }, 
 // client/src/index.ts
-uo = (e) => console.error(e), fo = ({ totals: e, ...t }) => ({
+lo = (e) => console.error(e), uo = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), po = /* @__PURE__ */ new WeakMap(), mo = /* @__PURE__ */ new WeakMap(), ho = /* @__PURE__ */ new WeakMap(), go = /* @__PURE__ */ new WeakMap(), _o = /* @__PURE__ */ new WeakSet(), es = class extends la {
+}), fo = /* @__PURE__ */ new WeakMap(), po = /* @__PURE__ */ new WeakMap(), mo = /* @__PURE__ */ new WeakMap(), ho = /* @__PURE__ */ new WeakMap(), go = /* @__PURE__ */ new WeakSet(), _o = class extends ca {
 	constructor(...e) {
-		super(...e), _(this, _o), d(this, po, new lo({
-			counts: (e, t) => f(_o, this, ts).call(this, e, t),
+		super(...e), _(this, go), d(this, fo, new co({
+			counts: (e, t) => f(go, this, es).call(this, e, t),
 			cachedFor: 0,
-			events: ao,
+			events: io,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), d(this, mo, new ti({
-			counts: (e, t, n) => f(_o, this, ns).call(this, e, t, n),
+		})), d(this, po, new ti({
+			counts: (e, t, n) => f(go, this, ts).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...ao,
-				totals: fo
+				...io,
+				totals: uo
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => p(ho, this) ? this.stream(e, "totals") : this.stream(e)
-		})), d(this, ho, !0), d(this, go, /* @__PURE__ */ new Map());
+			url: (e) => p(mo, this) ? this.stream(e, "totals") : this.stream(e)
+		})), d(this, mo, !0), d(this, ho, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = uo) {
-		return p(po, this).follow(e, t, n);
+	follow(e, t, n = lo) {
+		return p(fo, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = uo, { live: r = !0 } = {}) {
-		return p(mo, this).follow(e, t, n, r);
+	followTotals(e, t, n = lo, { live: r = !0 } = {}) {
+		return p(po, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return p(mo, this).read([String(e)], !0);
+		return p(po, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [p(po, this), p(mo, this)].map((t) => t.prefer(String(e)));
+		let t = [p(fo, this), p(po, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -732,43 +732,50 @@ uo = (e) => console.error(e), fo = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = p(go, this).get(n) ?? new ga(i);
-		return p(go, this).set(n, a), a.follow(t);
+		}, a = p(ho, this).get(n) ?? new ha(i);
+		return p(ho, this).set(n, a), a.follow(t);
 	}
 };
-async function ts(e, t) {
+async function es(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(oo)
+		videos: n.videos.map(ao)
 	};
 }
-async function ns(e, t, n) {
+async function ts(e, t, n) {
 	try {
-		if (p(ho, this)) return fo(await this.totals(e, n));
+		if (p(mo, this)) return uo(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await f(_o, this, ts).call(this, e, t);
-	return m(ho, this, !1), r;
+	let r = await f(go, this, es).call(this, e, t);
+	return m(mo, this, !1), r;
 }
 // client/src/counters.ts
-var n = globalThis, is = n[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function as(e) {
-	let t = ta(e), n = is.get(t) ?? new es(t);
-	return is.set(t, n), n;
+var n = globalThis, rs = n[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function is(e) {
+	let t = ta(e), n = rs.get(t) ?? new _o(t);
+	return rs.set(t, n), n;
 }
+// client/src/no-gateway.ts
+var as = (e) => [
+	void 0,
+	200,
+	403,
+	404
+].includes(e), os = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/like-counter-element.ts
-var os, ss = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", cs = /* @__PURE__ */ new WeakMap(), ls = /* @__PURE__ */ new WeakMap(), us = /* @__PURE__ */ new WeakMap(), ds = /* @__PURE__ */ new WeakMap(), fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakSet(), r = class extends ms {
+ss, cs = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ls = ({ cause: e, name: t }) => e instanceof Response ? as(e.status) : t !== "Error", us = /* @__PURE__ */ new WeakMap(), ds = /* @__PURE__ */ new WeakMap(), fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakMap(), ms = /* @__PURE__ */ new WeakMap(), hs = /* @__PURE__ */ new WeakSet(), r = class extends gs {
 	constructor(...e) {
-		super(...e), _(this, ps), d(this, cs, void 0), d(this, ls, {}), d(this, us, {}), d(this, ds, void 0), d(this, fs, void 0);
+		super(...e), _(this, hs), d(this, us, void 0), d(this, ds, {}), d(this, fs, {}), d(this, ps, void 0), d(this, ms, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		m(fs, this, e), u(this, "video", e);
+		m(ms, this, e), u(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -777,42 +784,42 @@ var os, ss = ":host{position:relative;display:inline-flex;align-items:center;gap
 		u(this, "gateway", e);
 	}
 	connectedCallback() {
-		ee(this, ["video", "gateway"]), this.shadowRoot || a(this, ss, l(), c("span", "count"), document.createElement("i")), f(ps, this, hs).call(this);
+		ee(this, ["video", "gateway"]), this.shadowRoot || a(this, cs, l(), c("span", "count"), document.createElement("i")), f(hs, this, _s).call(this);
 	}
 	disconnectedCallback() {
-		p(cs, this)?.call(this), m(cs, this, void 0);
+		p(us, this)?.call(this), m(us, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && m(ds, this, ie(n)), p(cs, this) && (e === "video" || e === "gateway" || e === "live" ? f(ps, this, hs).call(this) : n !== t && f(ps, this, gs).call(this, p(us, this)));
+		e === "total" && m(ps, this, ie(n)), p(us, this) && (e === "video" || e === "gateway" || e === "live" ? f(hs, this, _s).call(this) : n !== t && f(hs, this, ec).call(this, p(fs, this)));
 	}
 };
-function hs() {
-	p(cs, this)?.call(this);
-	let e = te(this, p(fs, this)), t = as(this.gateway ?? os.gatewayOf(this)), n = p(ls, this);
-	m(ls, this, {
+function _s() {
+	p(us, this)?.call(this);
+	let e = te(this, p(ms, this)), t = ta(this.gateway ?? ss.gatewayOf(this)), n = is(t), r = p(ds, this);
+	m(ds, this, {
 		id: e,
-		counter: t
-	}), n.id !== void 0 && e !== n.id && m(ds, this, void 0), f(ps, this, gs).call(this, e === n.id && t === n.counter ? p(us, this) : {});
-	let r = t.followTotals(e === void 0 ? [] : [e], (e) => f(ps, this, gs).call(this, e), (e) => {
-		f(ps, this, gs).call(this, {
-			...p(us, this),
-			stale: (p(us, this).total ?? p(ds, this)) !== void 0,
+		counter: n
+	}), r.id !== void 0 && e !== r.id && m(ps, this, void 0), f(hs, this, ec).call(this, e === r.id && n === r.counter ? p(fs, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => f(hs, this, ec).call(this, e), (e) => {
+		f(hs, this, ec).call(this, {
+			...p(fs, this),
+			stale: (p(fs, this).total ?? p(ps, this)) !== void 0,
 			error: e
-		}), ue(this, e);
-	}, { live: !re(this, "live") }), i = e === void 0 ? void 0 : le(this, () => t.prefer(e));
-	m(cs, this, () => {
-		r(), i?.();
+		}), ue(this, e, ls(e) ? os(t) : void 0);
+	}, { live: !re(this, "live") }), a = e === void 0 ? void 0 : le(this, () => n.prefer(e));
+	m(us, this, () => {
+		i(), a?.();
 	});
 }
-function gs(e) {
-	let { total: t = p(ds, this), stale: n, error: r } = m(us, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
-	i.textContent = oe(this, t), a.textContent = t === void 0 ? "" : ` ${f(ps, this, _s).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), u(this, "error", r?.message);
+function ec(e) {
+	let { total: t = p(ps, this), stale: n, error: r } = m(fs, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = oe(this, t), a.textContent = t === void 0 ? "" : ` ${f(hs, this, tc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), u(this, "error", r?.message);
 }
-function _s(e) {
+function tc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ae(this)).select(e)}`) ?? t;
 }
-os = r, v(r, "observedAttributes", [
+ss = r, v(r, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -828,50 +835,956 @@ os = r, v(r, "observedAttributes", [
 	"label-few",
 	"label-many"
 ]), v(r, "gatewayOf", () => ""), r.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", r);
-var ec = 1e4, tc = 4, nc = /* @__PURE__ */ new WeakMap(), rc = /* @__PURE__ */ new WeakMap(), ic = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), oc = /* @__PURE__ */ new WeakSet(), sc = class {
+var nc = 6e4, rc = 5e3, ic = {
+	first: 500,
+	last: 3e4
+}, ac = 6e4, oc = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), sc = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), cc = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), fc = /* @__PURE__ */ new WeakMap(), pc = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), mc = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), hc = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakSet(), gc = class e {
 	constructor(e) {
-		_(this, oc), v(this, "region", c("div", "status")), d(this, nc, c("span", "message")), d(this, rc, void 0), d(this, ic, void 0), d(this, ac, 0), m(rc, this, e), this.region.setAttribute("role", "status"), this.region.append(p(nc, this));
+		_(this, L), d(this, oc, void 0), d(this, O, void 0), d(this, k, void 0), d(this, A, 0), d(this, j, "idle"), d(this, sc, void 0), d(this, M, void 0), d(this, cc, void 0), d(this, lc, void 0), d(this, N, []), d(this, uc, 0), d(this, dc, 0), d(this, fc, !1), d(this, pc, 0), d(this, P, 0), d(this, mc, 0), d(this, F, []), d(this, I, void 0), d(this, hc, void 0), m(oc, this, e);
 	}
-	say(e) {
-		if (clearTimeout(p(ic, this)), p(ac, this) && cancelAnimationFrame(p(ac, this)), p(nc, this).textContent = "", !e) return p(nc, this).removeAttribute("popover");
-		m(ic, this, setTimeout(() => this.say(""), ec)), "showPopover" in p(nc, this) && getComputedStyle(p(nc, this)).position === "fixed" && f(oc, this, cc).call(this), p(nc, this).textContent = e;
+	get liked() {
+		return p(j, this) === "await" ? p(sc, this).liked : p(j, this) === "write" ? p(k, this).liked : p(O, this);
+	}
+	get pending() {
+		return p(j, this) !== "idle";
+	}
+	get unsent() {
+		return p(j, this) === "write" && p(k, this).until ? p(k, this) : void 0;
+	}
+	get trace() {
+		return {
+			at: p(A, this),
+			liked: this.liked,
+			receipts: p(N, this),
+			unanswered: p(j, this) === "write" || p(j, this) === "await"
+		};
+	}
+	get watch() {
+		let e = p(j, this) !== "write" && p(k, this)?.until;
+		return {
+			at: p(A, this),
+			click: e ? p(k, this) : void 0,
+			lost: p(F, this)
+		};
+	}
+	get delayed() {
+		return p(j, this) === "write" && p(fc, this);
+	}
+	get clickError() {
+		return p(I, this);
+	}
+	get readError() {
+		return p(hc, this);
+	}
+	get due() {
+		return p(M, this) ? 1e400 : p(j, this) === "await" ? Math.max(p(pc, this), p(sc, this).until) : p(j, this) === "write" ? p(uc, this) : p(pc, this);
+	}
+	busy(e) {
+		return this.pending || p(F, this).some(({ until: t }) => e < t + rc);
+	}
+	assume(e) {
+		p(O, this) ?? m(O, this, e);
+	}
+	press(e, t, n) {
+		f(L, this, el).call(this, {
+			liked: e,
+			at: Math.max(t, p(A, this) + 1),
+			...n && { until: n }
+		});
+	}
+	resume(e, t, n = !0) {
+		f(L, this, _c).call(this, e.at) && (n && f(L, this, nl).call(this, {
+			...e,
+			until: t + nc
+		}), f(L, this, el).call(this, e));
+	}
+	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
+		if (t !== void 0 && p(j, this) !== "write" && f(L, this, _c).call(this, e)) {
+			if (m(A, this, e), m(k, this, void 0), m(I, this, void 0), m(N, this, [.../* @__PURE__ */ new Set([...p(N, this), ...n])]), this.hear({}), r) {
+				let n = Math.min(e, i);
+				m(j, this, "await"), m(sc, this, {
+					liked: t,
+					at: e,
+					until: n + rc
+				}), f(L, this, nl).call(this, {
+					liked: t,
+					at: e,
+					until: n + nc
+				});
+			} else m(O, this, t), m(j, this, p(N, this).length > 0 ? "verify" : "idle");
+		}
+	}
+	join({ at: e, click: t, lost: n }) {
+		for (let e of n) f(L, this, nl).call(this, e);
+		p(j, this) === "write" || e < p(A, this) || (e > p(A, this) && m(k, this, void 0), !t || e === p(A, this) && p(I, this) || (m(A, this, e), p(k, this) ?? m(k, this, t)));
+	}
+	leave(e, t = !1) {
+		if (p(j, this) !== "write") return;
+		let n = p(k, this);
+		if (t && p(M, this)?.click === n) return;
+		p(M, this) && f(L, this, nl).call(this, {
+			...p(M, this).click,
+			until: e + nc
+		});
+		let r = p(F, this).some(({ liked: e }) => e !== n.liked), i = p(P, this) === 0 && e >= p(dc, this);
+		if (p(cc, this)?.liked !== n.liked && (r || i)) return f(L, this, nl).call(this, {
+			...n,
+			until: e + nc
+		}), m(cc, this, n), n;
+	}
+	restored(t) {
+		if (p(j, this) === "write" && !t) return this;
+		let n = new e(p(oc, this));
+		return m(O, n, this.liked), m(N, n, p(N, this)), this.pending && m(j, n, "verify"), n;
+	}
+	hurry() {
+		m(uc, this, p(dc, this));
+	}
+	letGo() {
+		p(k, this) && m(k, this, {
+			liked: p(k, this).liked,
+			at: p(k, this).at
+		}), this.hurry();
+	}
+	hear({ click: e, receipt: t, lost: n }) {
+		m(lc, this, void 0), m(pc, this, 0), t && p(N, this).push(t), n && f(L, this, nl).call(this, n), e && (p(M, this) && p(M, this).click.liked !== e.liked && (p(M, this).crossed = !0), e.at > p(A, this) || e.at === p(A, this) && (e.liked || !p(k, this)?.liked) ? (m(A, this, e.at), m(k, this, e), m(O, this, e.liked), m(I, this, void 0), m(P, this, 0), p(M, this) || m(j, this, "idle")) : p(k, this) && p(k, this).liked !== e.liked && f(L, this, il).call(this));
+	}
+	next(e) {
+		var t;
+		if (!(e < this.due)) return p(j, this) === "write" ? (m(P, this, (t = p(P, this), ++t)), m(cc, this, p(k, this)), m(M, this, {
+			click: p(k, this),
+			covers: p(N, this).length,
+			crossed: !1
+		}), { write: p(k, this) }) : (m(pc, this, 1e400), m(lc, this, { after: p(N, this)[0] }));
+	}
+	wrote(e, t) {
+		let { click: n, covers: r, crossed: i } = p(M, this), a = n.liked === p(k, this).liked;
+		if (m(M, this, void 0), m(cc, this, void 0), m(pc, this, m(mc, this, 0)), m(fc, this, typeof e != "string"), typeof e == "string") return p(N, this).splice(0, r, e), m(O, this, n.liked), a && !i && m(j, this, "verify"), {
+			click: a ? p(k, this) : n,
+			receipt: e
+		};
+		let { retryAfter: o = 1e400 } = e, s = t + o < (p(k, this).until ?? 0), c = a && !s && (o > ac || p(P, this) >= 5);
+		return (s || o <= ac) && (m(dc, this, t + o), m(uc, this, t + (c ? o : f(L, this, al).call(this, p(P, this), o)))), c && (m(fc, this, !1), m(j, this, "idle"), m(k, this, void 0), m(I, this, e)), o < 1e400 && e.status !== 429 ? { lost: f(L, this, nl).call(this, {
+			...n,
+			until: t + nc
+		}) } : void 0;
+	}
+	read(e, t, n, r) {
+		return e === p(lc, this) && (m(lc, this, void 0), m(hc, this, t instanceof C ? t : void 0), t instanceof C ? f(L, this, rl).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(O, this) ?? m(O, this, t.liked), f(L, this, rl).call(this, 0, r)) : (m(mc, this, 0), p(N, this).shift(), t.abandoned && p(N, this).length === 0 && t.liked !== p(O, this) && m(I, this, new C("failed", "the click could not be confirmed")), p(N, this).length === 0 ? f(L, this, tl).call(this, t.liked, n, r) : m(pc, this, 0)), !0);
 	}
 };
-function cc() {
-	let e = p(nc, this);
-	if (m(ac, this, requestAnimationFrame(() => f(oc, this, cc).call(this))), !e.isConnected) return;
+function _c(e) {
+	return e > p(A, this) || e === p(A, this) && p(j, this) === "await";
+}
+function el(e) {
+	m(A, this, e.at), m(k, this, e), m(P, this, 0), this.hurry(), f(L, this, il).call(this);
+}
+function tl(e, t, n) {
+	let r = p(k, this)?.liked === !e;
+	m(O, this, e);
+	let i = p(F, this).some((n) => n.liked === e && n.at <= p(A, this) && t < n.until + 6e4);
+	if (m(F, this, p(F, this).filter(({ until: e }) => t < e)), r && i && (p(P, this) < 5 || n < (p(k, this).until ?? 0))) return m(uc, this, Math.max(p(uc, this), n + f(L, this, al).call(this, p(P, this), 0))), f(L, this, il).call(this);
+	r && !e && this.pending && m(I, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(P, this, 0), p(F, this).some((t) => t.liked !== e) && m(pc, this, n + rc), m(j, this, "idle");
+}
+function nl(e) {
+	return p(F, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || m(F, this, [...p(F, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+}
+function rl(e, t) {
+	var n;
+	(m(mc, this, (n = p(mc, this), ++n)) >= 5 || e === void 0) && m(j, this, "idle"), e !== void 0 && m(pc, this, t + f(L, this, al).call(this, p(mc, this), Math.min(e, ac)));
+}
+function il() {
+	m(j, this, "write"), m(lc, this, m(I, this, void 0));
+}
+function al(e, t) {
+	return Math.max(t, Math.min(ic.first * 2 ** (e - 1), ic.last)) * (1 + p(oc, this).call(this) / 2);
+}
+// client/src/count.ts
+var ol = 1e4, sl = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), cl = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakSet(), dl = class {
+	constructor() {
+		_(this, ul), d(this, sl, void 0), d(this, R, void 0), d(this, z, void 0), d(this, cl, !1), d(this, ll, void 0);
+	}
+	get held() {
+		return p(z, this) === void 0 ? void 0 : {
+			others: p(R, this),
+			until: p(z, this)
+		};
+	}
+	get due() {
+		return p(z, this) ?? 1e400;
+	}
+	hold(e) {
+		p(R, this) ?? m(R, this, f(ul, this, fl).call(this, e) ?? p(ll, this)?.others), m(z, this, 1e400);
+	}
+	mark(e) {
+		p(ll, this) ?? m(ll, this, { others: p(R, this) ?? f(ul, this, fl).call(this, e) });
+	}
+	checked(e) {
+		e && p(ll, this) && this.hold(void 0), m(ll, this, void 0);
+	}
+	resume({ others: e, until: t }) {
+		p(R, this) ?? m(R, this, p(ll, this)?.others), m(z, this, Math.max(p(z, this) ?? 0, t)), e !== void 0 && (m(R, this, Math.max(p(R, this) ?? e, e)), m(cl, this, !0));
+	}
+	release() {
+		m(R, this, m(z, this, void 0)), m(cl, this, !1);
+	}
+	update(e, t, n) {
+		m(sl, this, e), p(z, this) !== void 0 && m(z, this, t ? 1e400 : Math.min(p(z, this), n + ol)), p(R, this) !== void 0 && e !== void 0 && (m(R, this, Math.max(p(R, this), e - 1)), p(cl, this) || m(R, this, Math.min(p(R, this), e)));
+	}
+	agrees(e) {
+		return p(R, this) !== void 0 && e !== void 0 && this.shown(e) === p(sl, this);
+	}
+	shown(e) {
+		if (p(sl, this) === void 0) return;
+		let t = +!!e;
+		return Math.max(t, p(R, this) === void 0 || e === void 0 ? p(sl, this) : p(R, this) + t);
+	}
+};
+function fl(e) {
+	return p(sl, this) === void 0 || e === void 0 ? void 0 : p(sl, this) - Number(e);
+}
+// client/src/json.ts
+function pl(e) {
+	return JSON.stringify(e, function(e) {
+		return this[e];
+	});
+}
+// client/src/kept.ts
+var ml = /* @__PURE__ */ new WeakMap(), hl = class {
+	constructor(e, t) {
+		d(this, ml, void 0), m(ml, this, `like-button ${e} ${t} `);
+	}
+	get(e) {
+		return gl((t) => JSON.parse(t.getItem(p(ml, this) + e) ?? "")) ?? void 0;
+	}
+	set(e, t) {
+		let n = p(ml, this) + e;
+		return !!gl((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, pl(t)), !0));
+	}
+	sift(e) {
+		return this.names().flatMap((t) => {
+			let n = this.get(t);
+			return n && e(n) ? [n] : (this.set(t), []);
+		});
+	}
+	names() {
+		return (gl((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(p(ml, this))).map((e) => e.slice(p(ml, this).length));
+	}
+}, gl = (e) => i(() => g && e(localStorage)), _l = 36e5, eu = /* @__PURE__ */ new WeakMap(), tu = class {
+	constructor(e, t) {
+		d(this, eu, void 0), m(eu, this, new hl(e, "count")), this.prune(t - _l);
+	}
+	ids() {
+		return p(eu, this).names();
+	}
+	get(e) {
+		return p(eu, this).get(e);
+	}
+	set(e, t, n, r) {
+		let i = this.get(e), a = i && r < i.until;
+		a && t < (i.at ?? 0) || (n ? p(eu, this).set(e, n) : a && p(eu, this).set(e, {
+			...i,
+			until: r
+		}));
+	}
+	receipt(e) {
+		let t = this.ids().flatMap((e) => this.get(e) ?? []).filter(({ until: t }) => e < t);
+		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
+	}
+	prune(e) {
+		p(eu, this).sift(({ until: t }) => e < t);
+	}
+}, nu = 1e4, ru = /* @__PURE__ */ new WeakMap(), iu = /* @__PURE__ */ new WeakSet(), au = class {
+	constructor(e) {
+		_(this, iu), d(this, ru, void 0), m(ru, this, new hl(e, "click"));
+	}
+	put(e) {
+		return f(iu, this, ou).call(this, e) || p(ru, this).set(uu(e), e);
+	}
+	remove(e) {
+		f(iu, this, ou).call(this, e) || p(ru, this).set(uu(e));
+	}
+	all(e) {
+		return p(ru, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + nu));
+	}
+};
+function ou(e) {
+	return (p(ru, this).get(uu(e))?.click?.at ?? 0) > e.click.at;
+}
+var su = /* @__PURE__ */ new WeakMap(), cu = class {
+	constructor(e) {
+		d(this, su, void 0), m(su, this, new hl(e, "watch"));
+	}
+	get(e, t) {
+		let n = p(su, this).get(uu(e));
+		return n && lu(n, t) ? {
+			...n,
+			lost: n.lost.filter(({ until: e }) => t < e)
+		} : void 0;
+	}
+	set(e, t, n) {
+		p(su, this).set(uu(e), lu(t, n) ? {
+			...e,
+			...t
+		} : void 0);
+	}
+	forget(e) {
+		p(su, this).sift(({ who: t }) => t !== e);
+	}
+	contested(e) {
+		return p(su, this).sift((t) => lu(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
+	}
+}, lu = (e, t) => !!i(() => e.lost.some(({ until: e }) => t < e)), uu = ({ who: e, id: t }) => pl([e, t]);
+// client/src/token.ts
+function du(e) {
+	try {
+		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
+		return t instanceof Object ? t : void 0;
+	} catch {}
+}
+var fu = /* @__PURE__ */ new Set([
+	"exp",
+	"iat",
+	"nbf",
+	"jti",
+	"nonce"
+]);
+function pu(e) {
+	let t = du(e);
+	if (!t) throw new C("failed", "the function `token` returned something other than a JWT");
+	return String(t.sub ?? pl(Object.entries(t).filter(([e]) => !fu.has(e))));
+}
+var mu = 864e5, 
+// client/src/guest.ts
+hu = "\0guest", gu = 864e5, _u = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), ed = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakSet(), nd = class {
+	constructor(e) {
+		_(this, V), d(this, _u, void 0), d(this, B, void 0), d(this, ed, void 0), d(this, td, !1), m(_u, this, e), m(B, this, new hl(e.gateway, "guest"));
+	}
+	get exists() {
+		return !!(od.call(f(V, this)) ?? f(V, this, H).call(this));
+	}
+	get possible() {
+		return this.exists || p(B, this).set("probe", "0".repeat(64)) && p(B, this).set("probe");
+	}
+	async request(e, t, n) {
+		let r = f(V, this, H).call(this);
+		try {
+			if (r) return await f(V, this, ad).call(this, "pass", r.token, e, t);
+		} catch (e) {
+			if (e.status !== 401 || !(od.call(f(V, this)) ?? n)) throw e;
+		}
+		if (!od.call(f(V, this)) && !p(B, this).set("secret", sd())) throw new C("failed", "the browser's storage is full");
+		(n || !p(ed, this)) && m(ed, this, f(V, this, id).call(this, n).finally(() => m(ed, this, void 0)));
+		let { token: i, receipt: a } = await p(ed, this);
+		return n && a ? { receipt: a } : f(V, this, ad).call(this, "pass", i, e, t);
+	}
+	fetchToken() {
+		p(td, this) || !od.call(f(V, this)) || f(V, this, H).call(this) || (m(td, this, !0), f(V, this, id).call(this).catch(() => void 0));
+	}
+	async renew() {
+		let e = f(V, this, H).call(this);
+		e && Date.now() >= e.since + gu && await f(V, this, id).call(this, void 0, e.token);
+	}
+	async move(e, t) {
+		let n = [...t && this.exists ? ["pass"] : [], ...p(B, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await f(V, this, rd).call(this, t, e).catch((e) => e.status === 401 || h(e));
+	}
+};
+async function rd(e, t) {
+	let n = async (t, n) => {
+		if (e === "pass" && this.exists) return this.request(t, n);
+		let { token: r } = f(V, this, H).call(this, e) ?? h(new C("failed", "another tab has moved the guest", 0));
+		return f(V, this, ad).call(this, e, r, t, n);
+	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
+		...e && { after: e },
+		...r && { cursor: r }
+	})}`);
+	for (;;) {
+		let { likes: a, cursor: o, stale: s } = await i(f(V, this, H).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : h(e));
+		if (a.length === 0 && s) throw new C("failed", "the guest's likes may be out of date", 0);
+		if (a.length === 0) break;
+		let c = !1;
+		for (let { id: e } of a) await t(e) ? await n("DELETE", na(e)) : c = !0;
+		if (c && !o) return;
+		c && (r = o);
+	}
+	r || (await n("DELETE", ""), p(B, this).set(e), e === "pass" && p(B, this).set("secret"));
+}
+async function id(e, t) {
+	let [n, r] = [od.call(f(V, this)), f(V, this, H).call(this)], i = await p(_u, this).send("POST", "/guests", t, n ? {
+		secret: n,
+		like: e
+	} : void 0), [a, o] = [f(V, this, H).call(this), pu(i.token)];
+	if (a && a.token !== r?.token && !i.receipt) return { token: a.token };
+	let s = a && pu(a.token) === o;
+	return (!a || s || p(B, this).set(`former ${pu(a.token)}`, a)) && (p(B, this).set("pass", {
+		...s && a,
+		...i,
+		since: Date.now()
+	}), p(B, this).set(`former ${o}`)), i;
+}
+async function ad(e, t, n, r) {
+	let i = await p(_u, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(V, this, H).call(this, e), i];
+	return o && a && pu(a.token) === pu(t) && p(B, this).set(e, {
+		...a,
+		receipt: o
+	}), i;
+}
+function od() {
+	return p(B, this).get("secret");
+}
+function H(e = "pass") {
+	return p(B, this).get(e);
+}
+var sd = () => [...crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16))].map((e) => e.toString(16).padStart(2, "0")).join(""), 
+// client/src/pairs.ts
+cd = 36e5, ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = class {
+	constructor(e) {
+		v(this, "receipt", void 0), d(this, ld, void 0), d(this, ud, /* @__PURE__ */ new Map()), m(ld, this, e);
+	}
+	forget() {
+		this.receipt = void 0, p(ud, this).clear();
+	}
+	abandoned(e, t) {
+		return t - (p(ud, this).get(e) ?? t) >= cd;
+	}
+	async write(e, t) {
+		let { receipt: n } = await p(ld, this).request(e, t ? na(t) : "", e === "PUT" ? t : void 0);
+		if (typeof n != "string") throw new C("failed", "the answer of the API has no receipt");
+		return this.keep(n);
+	}
+	keep(e) {
+		return p(ud, this).set(e, Date.now()), this.receipt = e;
+	}
+	async check(e, t) {
+		let { liked: n, stale: r } = await this.get(ct(e), t);
+		if (!Array.isArray(n)) throw new C("failed", "the answer of the gateway has no list of videos");
+		return {
+			liked: n,
+			stale: r
+		};
+	}
+	async get(e, t) {
+		if (!t) return p(ld, this).request("GET", `/likes?${e}`);
+		let n = Date.now();
+		try {
+			let n = await p(ld, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return p(ud, this).delete(t), n;
+		} catch (r) {
+			let { status: i, message: a } = r;
+			if (i !== 400 && i !== 409) throw r;
+			if (i === 409 && n - (p(ud, this).get(t) ?? -1e400) < cd) throw new C("failed", a, 0, i);
+			return this.get(e, void 0);
+		}
+	}
+}, 
+// client/src/site.ts
+fd = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), gd = /* @__PURE__ */ new WeakSet(), _d = class {
+	constructor(e = "", t) {
+		_(this, gd), v(this, "gateway", void 0), d(this, fd, void 0), d(this, pd, void 0), d(this, md, void 0), d(this, hd, void 0), this.gateway = ta(e), m(fd, this, t);
+	}
+	prepare() {
+		p(fd, this) === void 0 && f(gd, this, ef).call(this).catch(() => void 0);
+	}
+	expire() {
+		m(md, this, void 0);
+	}
+	async guests(e) {
+		if (!e) return !!(await f(gd, this, ef).call(this).catch((e) => p(hd, this) ?? h(e))).guests;
+		p(pd, this) ?? m(pd, this, ea(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await p(pd, this).catch(() => f(gd, this, ef).call(this));
+		return !!(p(hd, this) ?? m(hd, this, t)).guests;
+	}
+	async send(e, t, n, r) {
+		if (e === "GET") return ea(this.gateway + t, { method: e }, n);
+		this.prepare();
+		let i = p(fd, this) ?? (p(hd, this) ?? await f(gd, this, ef).call(this)).api;
+		return ea(ta(i) + t, {
+			method: e,
+			keepalive: !0,
+			...r && { body: JSON.stringify(r) }
+		}, n).catch(async (e) => {
+			if (p(fd, this) !== void 0) throw e;
+			this.expire();
+			let t = f(gd, this, ef).call(this).then((e) => e.api !== i, () => !1);
+			throw e.retryAfter === void 0 && await t ? new C("failed", "the API has moved", 0) : e;
+		});
+	}
+};
+function ef() {
+	return p(md, this) ?? m(md, this, ea(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(hd, this, e), (e) => (this.expire(), h(e))));
+}
+// client/src/session.ts
+var tf = 1e4, nf = /* @__PURE__ */ new WeakMap(), rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakMap(), ff = /* @__PURE__ */ new WeakSet(), pf = class {
+	constructor(e, t, n) {
+		_(this, ff), v(this, "gateway", void 0), v(this, "who", void 0), d(this, nf, void 0), d(this, rf, void 0), d(this, af, void 0), d(this, U, void 0), d(this, of, void 0), d(this, W, void 0), d(this, sf, void 0), d(this, cf, !1), d(this, lf, !0), d(this, uf, !1), d(this, df, 0), m(of, this, new _d(e.gateway, e.api)), this.gateway = p(of, this).gateway, m(nf, this, e), m(rf, this, t), m(af, this, n), m(U, this, new nd(p(of, this)));
+	}
+	async insist() {
+		if (m(lf, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+	}
+	expire() {
+		p(of, this).expire(), m(W, this, void 0), clearTimeout(p(sf, this));
+	}
+	reset() {
+		this.expire(), f(ff, this, gf).call(this, void 0);
+	}
+	async identify() {
+		for (;;) {
+			let e = p(W, this) ?? m(W, this, f(ff, this, hf).call(this, f(ff, this, mf).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
+			if (e === p(W, this) || p(W, this) === void 0 && t instanceof C) {
+				if (t instanceof C) throw this.expire(), t;
+				return f(ff, this, gf).call(this, p(nf, this).name ?? (t === "\0guest" ? "\0guest" : t ? pu(t) : null)), t;
+			}
+		}
+	}
+	async request(e, t, n) {
+		let r = p(df, this), i = () => {
+			if (this.who === null || r !== p(df, this)) throw this.gone();
+		};
+		for (let r = !0;; r = !1) {
+			let a = await this.identify(), [o, s] = [p(W, this), this.who === hu];
+			if (i(), s && !p(U, this).exists && e === "GET") return {
+				liked: [],
+				likes: [],
+				as_of: (/* @__PURE__ */ new Date()).toISOString(),
+				stale: !1
+			};
+			p(af, this).call(this) && p(of, this).prepare();
+			let c = `/viewers/${encodeURIComponent(p(nf, this).name ?? "me")}`, l = await (s ? p(U, this).request(e, t, n) : p(of, this).send(e, c + t, a)).catch((e) => e);
+			if (i(), !(l instanceof C)) return l;
+			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
+			o === p(W, this) && (m(cf, this, !0), this.expire());
+		}
+	}
+	prepareUnlike() {
+		this.who === "\0guest" && p(U, this).fetchToken();
+	}
+	async adoptGuest(e) {
+		let t = this.who === hu;
+		t && await p(U, this).renew().catch(() => void 0), await p(U, this).move(e, !t);
+	}
+	gone() {
+		if (this.who !== null) return new C("failed", "the viewer has changed");
+		let e = new C("signed-out", "nobody is signed in");
+		if (p(nf, this).token) return e;
+		let t = p(U, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
+		return e.remedy = p(uf, this) ? os(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
+	}
+};
+async function mf() {
+	let e = p(cf, this);
+	m(cf, this, !1);
+	let t = await new Promise((t, n) => {
+		let r = setTimeout(n, gi, "the function did not answer in time");
+		(async () => p(nf, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
+	});
+	if (t || p(nf, this).name !== void 0 || !p(U, this).possible) return t;
+	let { exists: n } = p(U, this);
+	return m(uf, this, !1), await p(of, this).guests(p(lf, this) && !n).catch((e) => (m(uf, this, as(e.status)), p(uf, this) && !p(nf, this).token && ns("warn", os(this.gateway)), n || e.status !== 404 && h(e))) ? hu : t;
+}
+function hf(e) {
+	let t = () => {
+		if (g?.hidden || !p(af, this).call(this)) return this.expire();
+		let t = f(ff, this, mf).call(this);
+		t.then(() => {
+			e === p(W, this) && (m(W, this, f(ff, this, hf).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(tf));
+	}, n = (n) => {
+		g && e === p(W, this) && m(sf, this, setTimeout(t, n));
+	};
+	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
+		let { exp: n, iat: r } = du(e) ?? {};
+		if (typeof n != "number") return mu;
+		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
+		return Math.min(mu, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+	}(e, Date.now())), () => void 0), e;
+}
+function gf(e) {
+	var t;
+	if (e === this.who && e !== void 0) return;
+	let n = this.who !== void 0 || !e;
+	n && m(df, this, (t = p(df, this), ++t)), this.who = e, p(rf, this).call(this, n);
+}
+// client/src/video.ts
+var _f = 36e5, ep = (e) => ({
+	id: e,
+	choice: new gc(Math.random),
+	count: new dl(),
+	since: Date.now(),
+	followers: /* @__PURE__ */ new Set(),
+	waiters: []
+}), tp = ({ count: e, followers: t }) => !g?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, np = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
+function rp(e, t, n) {
+	let { choice: r, count: i } = e;
+	np(e) || i.hold(r.liked);
+	let a = t.get(e.id);
+	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
+}
+function ip(e, t, n) {
+	e.count.release(), e.since = n, ap(e, t, void 0, n);
+}
+function ap(e, t, n, r) {
+	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
+		who: n,
+		...i,
+		...a
+	} : void 0;
+	e.kept !== JSON.stringify(o) && (e.kept = JSON.stringify(o), t.set(e.id, a.at, o && {
+		...o,
+		until: Math.min(o.until, r + 36e5)
+	}, r));
+}
+function op({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
+	let s = a.get(e);
+	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
+		...s,
+		others: r.total - Number(s.liked)
+	}, o);
+}
+function sp(e, t, n, r) {
+	let { id: i, choice: a } = e;
+	if (e.watched === JSON.stringify(a.watch)) return;
+	let o = t.get({
+		who: n,
+		id: i
+	}, r);
+	o && a.join(o);
+	let { watch: s } = a, c = o && o.at > s.at ? o : s;
+	t.set({
+		who: n,
+		id: i
+	}, {
+		...c,
+		lost: s.lost
+	}, r), e.watched = JSON.stringify(s);
+}
+// client/src/viewer.ts
+var cp = 20, lp = 200, up = 5e3, dp = 6e5, G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), fp = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), pp = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), mp = /* @__PURE__ */ new WeakMap(), hp = /* @__PURE__ */ new WeakMap(), gp = /* @__PURE__ */ new WeakMap(), _p = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), em = class {
+	constructor(e = {}) {
+		_(this, X), v(this, "counter", void 0), d(this, G, void 0), d(this, K, void 0), d(this, q, void 0), d(this, fp, void 0), d(this, J, void 0), d(this, pp, void 0), d(this, Y, /* @__PURE__ */ new Map()), d(this, mp, !1), d(this, hp, void 0), d(this, gp, void 0), d(this, _p, 1e400), m(G, this, new pf(e, (e) => f(X, this, lm).call(this, e), () => p(Y, this).size > 0)), m(K, this, new dd(p(G, this))), m(q, this, !!e.token || e.name !== void 0), m(fp, this, new au(p(G, this).gateway)), m(J, this, new tu(p(G, this).gateway, Date.now())), m(pp, this, new cu(p(G, this).gateway)), this.counter = e.counter ?? is(p(G, this).gateway), (p(fp, this).all(Date.now()).length !== 0 || p(pp, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
+			p(q, this) && f(X, this, um).call(this, void 0), f(X, this, cm).call(this);
+		});
+	}
+	like(e) {
+		return f(X, this, nm).call(this, e, !0);
+	}
+	unlike(e) {
+		return f(X, this, nm).call(this, e, !1);
+	}
+	toggle(e) {
+		return f(X, this, nm).call(this, e, !p(Y, this).get(String(e))?.choice.liked, Date.now() + _f);
+	}
+	async check(e) {
+		let t = [];
+		for (let n of ot(rt(e, h), lp)) t.push(...(await p(K, this).check(n, tm.call(f(X, this)))).liked);
+		return t;
+	}
+	list({ limit: e, cursor: t } = {}) {
+		return p(K, this).get(`${new URLSearchParams({
+			...e && { limit: String(e) },
+			...t && { cursor: t }
+		})}`, tm.call(f(X, this)));
+	}
+	async erase() {
+		let { who: e } = p(G, this);
+		for (let e of p(Y, this).values()) e.choice.letGo(), f(X, this, Z).call(this, e);
+		if (await Promise.all([...p(Y, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== p(G, this).who) throw p(G, this).gone();
+		let t = {
+			click: {
+				liked: !1,
+				at: Date.now()
+			},
+			receipt: await p(K, this).write("DELETE")
+		};
+		p(J, this).prune(Date.now());
+		for (let e of p(J, this).ids()) f(X, this, rm).call(this, e);
+		f(X, this, dm).call(this), f(X, this, pm).call(this, void 0, t), f(X, this, mm).call(this, void 0, t);
+	}
+	reset() {
+		p(G, this).reset(), f(X, this, cm).call(this);
+	}
+	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
+		let [a] = rt([e], (e) => t({
+			liked: void 0,
+			total: void 0,
+			stale: !1,
+			pending: !1,
+			signedOut: !1,
+			error: e
+		}));
+		if (a === void 0) return () => void 0;
+		let [o, s] = [f(X, this, rm).call(this, a), {
+			changed: t,
+			counts: n,
+			live: r
+		}], c = (e) => {
+			Object.assign(o, e), f(X, this, Z).call(this, o);
+		};
+		o.followers.add(s), p(q, this) && p(G, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
+			total: i.total,
+			stale: !1
+		});
+		let l = (this.counter.followTotals ?? this.counter.follow).call(this.counter, n ? a : [], (e) => c({
+			likes: e,
+			countError: void 0
+		}), (e) => c({ countError: e }), { live: r });
+		return f(X, this, Z).call(this, o), () => {
+			l(), o.followers.delete(s), f(X, this, hm).call(this, Date.now() + cp);
+		};
+	}
+};
+function tm() {
+	return p(K, this).receipt ?? p(J, this).receipt(Date.now());
+}
+async function nm(e, t, n) {
+	let r = rt([e], h)[0];
+	p(G, this).who === null && await p(G, this).insist();
+	let { choice: i, count: a, waiters: o } = f(X, this, rm).call(this, r);
+	i.unsent && !t && p(G, this).prepareUnlike(), a.hold(i.liked), i.press(t, Date.now(), n);
+	let s = new Promise((e) => o.push(e));
+	f(X, this, _m).call(this);
+	let c = await s;
+	return c instanceof C ? h(c) : c;
+}
+function rm(e) {
+	g && !p(mp, this) && f(X, this, am).call(this, g);
+	let t = p(Y, this).get(e);
+	return t || (t = ep(e), p(Y, this).set(e, t), f(X, this, im).call(this, t)), t;
+}
+function im(e) {
+	let { who: t } = p(G, this), n = t === void 0 && !p(q, this) && p(J, this).get(e.id)?.who === "\0guest";
+	{
+		let r = p(J, this), i = n ? hu : t, { choice: a, count: o, presumed: s } = e;
+		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
+		let c = r.get(e.id);
+		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
+	}
+	let r = t && p(pp, this).get({
+		who: t,
+		id: e.id
+	}, Date.now());
+	r && e.choice.join(r);
+}
+function am(e) {
+	m(mp, this, !0);
+	let t = () => i(() => {
+		m(hp, this, new BroadcastChannel(`like-button ${p(G, this).gateway}`)), p(hp, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === p(G, this).who) return n && f(X, this, mm).call(this, t, n);
+			n || f(X, this, cm).call(this);
+		};
+	}), n = () => {
+		for (let { choice: e, count: t } of p(Y, this).values()) t.mark(e.liked);
+		if (e.hidden) return f(X, this, om).call(this, !0);
+		p(G, this).expire();
+		for (let e of p(Y, this).values()) e.choice.hurry(), f(X, this, im).call(this, e);
+		f(X, this, mm).call(this, void 0, {});
+	};
+	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
+		f(X, this, om).call(this), p(hp, this)?.close(), m(hp, this, void 0), f(X, this, gm).call(this);
+		for (let e of p(Y, this).values()) op(e, p(J, this), Date.now());
+		for (let { unsent: e } of p(Y, this).values()) e && !e.who && p(fp, this).put({
+			...e,
+			left: Date.now()
+		});
+	}), addEventListener("pageshow", ({ persisted: e }) => {
+		e && (p(hp, this) || t(), n(), f(X, this, sm).call(this));
+	});
+}
+function om(e = !1) {
+	let { who: t } = p(G, this);
+	if (t) for (let [n, r] of p(Y, this)) {
+		if (!r.choice.pending) continue;
+		let i = r.choice.leave(Date.now(), e);
+		i && p(K, this).write(i.liked ? "PUT" : "DELETE", n).catch(() => void 0), sp(r, p(pp, this), t, Date.now());
+		for (let e of r.choice.watch.lost) f(X, this, pm).call(this, n, { lost: e });
+	}
+}
+function sm() {
+	for (let e of p(Y, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(X, this, im).call(this, e), f(X, this, Z).call(this, e);
+	let { who: e } = p(G, this);
+	e && f(X, this, um).call(this, e), f(X, this, dm).call(this), p(G, this).identify().then(() => p(q, this) && p(G, this).who && f(X, this, um).call(this, void 0), () => void 0);
+}
+function cm() {
+	p(G, this).expire(), p(G, this).identify().catch(() => void 0);
+}
+function lm(e) {
+	let { who: t } = p(G, this);
+	if (t !== void 0 && f(X, this, pm).call(this), e) {
+		p(K, this).forget();
+		for (let e of p(Y, this).values()) {
+			for (let t of e.waiters.splice(0)) t(p(G, this).gone());
+			let { liked: t, pending: n } = e.choice;
+			e.choice = new gc(Math.random), !p(q, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new dl(), np(e) || e.count.mark(void 0);
+		}
+	}
+	for (let e of p(Y, this).values()) f(X, this, im).call(this, e), f(X, this, Z).call(this, e);
+	t && (p(q, this) && f(X, this, um).call(this, void 0), f(X, this, um).call(this, t), f(X, this, dm).call(this), t !== "\0guest" && p(pp, this).forget(hu), f(X, this, fm).call(this, t));
+}
+function um(e) {
+	let t = Date.now();
+	for (let n of p(fp, this).all(t).filter(({ who: t }) => t === e)) {
+		let e = f(X, this, rm).call(this, n.id);
+		n.who !== p(G, this).who && p(fp, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === p(G, this).who), f(X, this, Z).call(this, e);
+	}
+}
+function dm() {
+	for (let { who: e, id: t } of p(pp, this).contested(Date.now())) e === p(G, this).who && f(X, this, Z).call(this, f(X, this, rm).call(this, t));
+}
+async function fm(e, t = up) {
+	let n = await p(G, this).adoptGuest(async (t) => {
+		if (e !== p(G, this).who) throw p(G, this).gone();
+		let n = await p(K, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : h(e));
+		if (!n) return !1;
+		f(X, this, pm).call(this, t, { receipt: n }), f(X, this, mm).call(this, t, { receipt: n });
+		let { liked: r } = await p(K, this).check([t], n);
+		return r.includes(t) || h(new C("refused", "the viewer may be at a limit", dp));
+	}).catch((e) => e);
+	e === p(G, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(X, this, um).call(this, hu) : setTimeout(() => void f(X, this, fm).call(this, e, Math.min(2 * t, dp)), Math.max(n.retryAfter, t)));
+}
+function pm(e, t) {
+	p(hp, this)?.postMessage({
+		who: p(G, this).who,
+		id: e,
+		news: t
+	});
+}
+function mm(e, t) {
+	t.receipt && p(K, this).keep(t.receipt);
+	for (let [n, r] of p(Y, this)) {
+		if (e !== void 0 && e !== n) continue;
+		let i = t.receipt && (e !== void 0 || r.choice.liked);
+		i && t.click ? rp(r, p(J, this), p(G, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(X, this, Z).call(this, r);
+	}
+}
+function Z(e) {
+	let [{ choice: t, count: n }, { who: r }, i] = [
+		e,
+		p(G, this),
+		Date.now()
+	];
+	n.update(e.likes?.total, t.pending, i), ap(e, p(J, this), r, i), r && sp(e, p(pp, this), r, i), function(e, t, n) {
+		let r = e.choice.unsent;
+		(r !== e.unsent?.click || r && n !== e.unsent?.who) && (e.unsent && t.remove(e.unsent), e.unsent = r && {
+			who: n,
+			id: e.id,
+			click: r
+		}, e.handedOver = e.unsent && t.put(e.unsent));
+	}(e, p(fp, this), p(q, this) ? r ?? void 0 : hu), f(X, this, hm).call(this, Math.max(i + cp, Math.min(t.due, tp(e)))), function(e, t) {
+		let { choice: n, count: r, likes: i, countError: a, followers: o, presumed: s } = e, { liked: c, pending: l, delayed: ee, clickError: te, readError: u } = n;
+		if (!l) for (let t of e.waiters.splice(0)) t(te ?? !!c);
+		let ne = r.shown(s && !l ? s.liked : c), re = te ?? (t ? void 0 : u) ?? a, ie = {
+			liked: c,
+			total: ne,
+			stale: !!i && (i.stale || !!a),
+			pending: l,
+			delayed: ee,
+			signedOut: t,
+			error: re
+		};
+		for (let e of [...o]) Object.entries(ie).every(([t, n]) => e.last?.[t] === n) || (e.last = ie, queueMicrotask(() => o.has(e) && e.changed(ie)));
+	}(e, r === null);
+}
+function hm(e) {
+	e >= p(_p, this) || (f(X, this, gm).call(this), m(_p, this, e), m(gp, this, setTimeout(() => f(X, this, _m).call(this), e - Date.now())));
+}
+function gm() {
+	clearTimeout(p(gp, this)), m(_p, this, 1e400);
+}
+function _m() {
+	f(X, this, gm).call(this);
+	let e = Date.now(), t = /* @__PURE__ */ new Map();
+	for (let [n, r] of p(Y, this)) {
+		let { choice: i, followers: a } = r;
+		if (a.size === 0 && !i.busy(e)) {
+			p(Y, this).delete(n);
+			continue;
+		}
+		e >= tp(r) && f(X, this, eh).call(this, r);
+		let o = i.next(e);
+		o && "write" in o ? p(K, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
+			if (r.choice !== i) return;
+			let t = i.wrote(e, Date.now());
+			t && f(X, this, pm).call(this, n, t), g && i.delayed && i.unsent && ns("warn", e.message), f(X, this, Z).call(this, r);
+		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), f(X, this, Z).call(this, r);
+	}
+	for (let [e, n] of t) for (let t of ot([...n.keys()], lp)) f(X, this, th).call(this, t, n, e);
+}
+async function eh(e) {
+	let { id: t, choice: n, count: r } = e;
+	if (np(e) && r.agrees(n.liked)) return ip(e, p(J, this), Date.now());
+	if (r.hold(void 0), n.readError) return;
+	let [{ receipt: i }, { liked: a }] = [p(K, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === p(K, this).receipt;
+	o && s && ip(e, p(J, this), Date.now()), f(X, this, Z).call(this, e);
+}
+async function th(e, t, n) {
+	let r = Date.now(), i = await p(K, this).check(e, n).catch((e) => e), a = !!n && p(K, this).abandoned(n, r);
+	for (let n of e) {
+		let e = i instanceof C ? i : {
+			liked: i.liked.includes(n),
+			stale: i.stale,
+			abandoned: a
+		}, o = p(Y, this).get(n);
+		if (!o) continue;
+		let { choice: s, count: c, choice: { liked: l } } = o;
+		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), f(X, this, Z).call(this, o), c.held?.others === void 0 && tp(o) < 1e400 && this.counter.refresh?.(n);
+	}
+}
+// client/src/default-viewers.ts
+var nh = globalThis, rh = nh[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
+function ih(e) {
+	let t = ta(i(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = rh.get(t) ?? new em({ gateway: t });
+	return rh.set(t, n), n;
+}
+var ah = 1e4, oh = 4, sh = /* @__PURE__ */ new WeakMap(), ch = /* @__PURE__ */ new WeakMap(), lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakSet(), fh = class {
+	constructor(e) {
+		_(this, dh), v(this, "region", c("div", "status")), d(this, sh, c("span", "message")), d(this, ch, void 0), d(this, lh, void 0), d(this, uh, 0), m(ch, this, e), this.region.setAttribute("role", "status"), this.region.append(p(sh, this));
+	}
+	say(e) {
+		if (clearTimeout(p(lh, this)), p(uh, this) && cancelAnimationFrame(p(uh, this)), p(sh, this).textContent = "", !e) return p(sh, this).removeAttribute("popover");
+		m(lh, this, setTimeout(() => this.say(""), ah)), "showPopover" in p(sh, this) && getComputedStyle(p(sh, this)).position === "fixed" && f(dh, this, ph).call(this), p(sh, this).textContent = e;
+	}
+};
+function ph() {
+	let e = p(sh, this);
+	if (m(uh, this, requestAnimationFrame(() => f(dh, this, ph).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = p(rc, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - tc);
-	e.style.setProperty("--x", `${Math.max(tc, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = p(ch, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - oh);
+	e.style.setProperty("--x", `${Math.max(oh, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var lc = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", uc = {
+var mh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", hh = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like."
-}, dc = /* @__PURE__ */ new Set(), fc, pc = /* @__PURE__ */ new WeakMap(), mc = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), hc = /* @__PURE__ */ new WeakMap(), gc = /* @__PURE__ */ new WeakMap(), _c = /* @__PURE__ */ new WeakMap(), el = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), tl = /* @__PURE__ */ new WeakMap(), nl = /* @__PURE__ */ new WeakMap(), rl = /* @__PURE__ */ new WeakMap(), il = /* @__PURE__ */ new WeakMap(), al = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakSet(), ol = class extends ms {
+}, gh = /* @__PURE__ */ new Set(), _h, eg = /* @__PURE__ */ new WeakMap(), tg = /* @__PURE__ */ new WeakMap(), ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakMap(), dg = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), fg = class extends gs {
 	constructor(...e) {
-		super(...e), _(this, k), d(this, pc, void 0), d(this, mc, void 0), d(this, D, void 0), d(this, hc, {}), d(this, gc, {}), d(this, _c, !1), d(this, el, {}), d(this, O, {}), d(this, tl, !1), d(this, nl, !1), d(this, rl, void 0), d(this, il, void 0), d(this, al, void 0);
+		super(...e), _(this, $), d(this, eg, void 0), d(this, tg, void 0), d(this, ng, void 0), d(this, rg, {}), d(this, ig, {}), d(this, ag, !1), d(this, og, {}), d(this, Q, {}), d(this, sg, !1), d(this, cg, !1), d(this, lg, void 0), d(this, ug, void 0), d(this, dg, void 0);
 	}
 	static get viewer() {
-		return fc;
+		return _h;
 	}
 	static set viewer(e) {
-		fc = e;
-		for (let e of dc) f(k, e, ul).call(e);
+		_h = e;
+		for (let e of gh) f($, e, gg).call(e);
 	}
 	get viewer() {
-		return p(pc, this) ?? fc;
+		return p(eg, this) ? p(eg, this) : _h && !((e) => [...rh.values()].includes(e))(_h) || this.gateway === null ? _h : ih(this.gateway);
 	}
 	set viewer(e) {
-		e !== p(pc, this) && (m(pc, this, e), f(k, this, ul).call(this));
+		e !== p(eg, this) && (m(eg, this, e), f($, this, gg).call(this));
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		m(mc, this, e), u(this, "video", e);
+		m(tg, this, e), u(this, "video", e);
+	}
+	get gateway() {
+		return this.getAttribute("gateway");
+	}
+	set gateway(e) {
+		u(this, "gateway", e);
 	}
 	get disabled() {
 		return this.hasAttribute("disabled");
@@ -892,81 +1805,82 @@ var lc = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 	connectedCallback() {
 		ee(this, [
 			"video",
+			"gateway",
 			"viewer",
 			"disabled"
-		]), p(D, this) ?? m(D, this, f(k, this, cl).call(this)), dc.add(this), f(k, this, dl).call(this);
+		]), p(ng, this) ?? m(ng, this, f($, this, mg).call(this)), gh.add(this), f($, this, _g).call(this);
 	}
 	disconnectedCallback() {
-		dc.delete(this), f(k, this, ul).call(this);
+		gh.delete(this), f($, this, gg).call(this);
 	}
 	formDisabledCallback() {
-		p(D, this) && (p(D, this).button.disabled = this.disabled || this.matches(":disabled"));
+		p(ng, this) && (p(ng, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		p(tl, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(gc, this).liked = m(_c, this, ne(n))), e === "total" && (p(gc, this).total = ie(n)), f(k, this, ul).call(this));
+		p(sg, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(ig, this).liked = m(ag, this, ne(n))), e === "total" && (p(ig, this).total = ie(n)), f($, this, gg).call(this));
 	}
 	focus(e) {
-		p(D, this)?.button.focus(e);
+		p(ng, this)?.button.focus(e);
 	}
 };
-function sl() {
-	return te(this, p(mc, this));
+function pg() {
+	return te(this, p(tg, this));
 }
-function cl() {
+function mg() {
 	let e = c("button", "button"), t = {
 		button: e,
 		heart: l(),
 		label: c("span", "label"),
 		count: c("span", "count"),
-		message: new sc(e)
+		message: new fh(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => f(k, this, ml).call(this, e), a(this, lc, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => f($, this, n_).call(this, e), a(this, mh, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
-		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f(k, this, ml).call(this, t);
+		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f($, this, n_).call(this, t);
 	}), t;
 }
-function ll() {
-	let { button: e, label: t } = p(D, this);
+function hg() {
+	let { button: e, label: t } = p(ng, this);
 	t.textContent = this.getAttribute("label") || "Like", u(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
-function ul() {
-	p(nl, this) || (m(nl, this, !0), queueMicrotask(() => {
-		m(nl, this, !1), f(k, this, dl).call(this);
+function gg() {
+	p(cg, this) || (m(cg, this, !0), queueMicrotask(() => {
+		m(cg, this, !1), f($, this, _g).call(this);
 	}));
 }
-function dl() {
-	let e = p(il, this);
-	if (p(al, this)?.call(this), m(il, this, m(al, this, void 0)), !dc.has(this)) return e && m(el, this, {
-		liked: p(O, this).liked,
-		total: p(O, this).total
+function _g() {
+	let e = p(ug, this);
+	if (p(dg, this)?.call(this), m(ug, this, m(dg, this, void 0)), !gh.has(this)) return e && m(og, this, {
+		liked: p(Q, this).liked,
+		total: p(Q, this).total
 	}), e?.();
 	let [t, n, r, i] = [
-		sl.call(f(k, this)),
+		pg.call(f($, this)),
 		this.viewer,
-		p(hc, this),
-		fl.call(f(k, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? p(gc, this) : {
-		...p(el, this),
-		...p(gc, this)
+		p(rg, this),
+		e_.call(f($, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? p(ig, this) : {
+		...p(og, this),
+		...p(ig, this)
 	};
-	p(gc, this).total !== void 0 && (o.liked ??= p(_c, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(O, this).total) ?? o.total);
+	p(ig, this).total !== void 0 && (o.liked ??= p(ag, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(Q, this).total) ?? o.total);
 	let s = n && n === r.viewer && t === r.id;
-	s || f(k, this, gl).call(this, ""), m(hc, this, {
+	s || f($, this, i_).call(this, ""), m(rg, this, {
 		id: t,
 		viewer: n
-	}), m(el, this, o), m(gc, this, {}), f(k, this, ll).call(this), this.formDisabledCallback(), f(k, this, pl).call(this, s ? p(O, this) : o), t !== void 0 && n && (m(il, this, n.follow(t, (e) => f(k, this, pl).call(this, e), {
+	}), m(og, this, o), m(ig, this, {}), f($, this, hg).call(this), this.formDisabledCallback(), f($, this, t_).call(this, s ? p(Q, this) : o), t !== void 0 && n && (m(ug, this, n.follow(t, (e) => f($, this, t_).call(this, e), {
 		count: i,
 		live: !re(this, "live"),
 		initial: o
-	})), i && m(al, this, le(this, () => n.counter.prefer(t)))), e?.();
+	})), i && m(dg, this, le(this, () => n.counter.prefer(t)))), e?.();
 }
-function fl() {
+function e_() {
 	return !re(this, "count");
 }
-function pl(e) {
-	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(D, this), te = p(O, this);
-	m(O, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = fl.call(f(k, this)) ? oe(this, n) : "", m(tl, this, !0);
+function t_(e) {
+	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(ng, this), te = p(Q, this);
+	m(Q, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = e_.call(f($, this)) ? oe(this, n) : "", m(sg, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
 		pending: i,
@@ -974,25 +1888,25 @@ function pl(e) {
 		stale: r,
 		"signed-out": o
 	})) u(this, e, n ? "" : null);
-	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(tl, this, !1);
+	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(sg, this, !1);
 	let ne = !t != !te.liked;
-	(ne || !a != !te.delayed) && f(k, this, gl).call(this, a ? f(k, this, hl).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f(k, this, gl).call(this, f(k, this, hl).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
+	(ne || !a != !te.delayed) && f($, this, i_).call(this, a ? f($, this, r_).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f($, this, i_).call(this, f($, this, r_).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
 }
-function ml(e) {
+function n_(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
-	})(e), p(nl, this) && f(k, this, dl).call(this);
-	let { id: t, viewer: n } = p(hc, this);
-	if (f(k, this, gl).call(this, p(O, this).delayed ? f(k, this, hl).call(this, "delayed") : ""), t === void 0 || !n) return f(k, this, pl).call(this, {
-		...p(O, this),
+	})(e), p(cg, this) && f($, this, _g).call(this);
+	let { id: t, viewer: n } = p(rg, this);
+	if (f($, this, i_).call(this, p(Q, this).delayed ? f($, this, r_).call(this, "delayed") : ""), t === void 0 || !n) return f($, this, t_).call(this, {
+		...p(Q, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
-	(p(rl, this)?.id !== t || p(rl, this).ended) && m(rl, this, {
+	(p(lg, this)?.id !== t || p(lg, this).ended) && m(lg, this, {
 		id: t,
-		before: p(O, this).liked
+		before: p(Q, this).liked
 	});
-	let r = p(rl, this);
-	m(el, this, {}), n.toggle(t).then((e) => {
+	let r = p(lg, this);
+	m(og, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -1004,21 +1918,22 @@ function ml(e) {
 		}));
 	}, (e) => {
 		let { kind: n = "failed", remedy: i } = e;
-		r.ended = !0, t === sl.call(f(k, this)) && (n !== "signed-out" || this.dispatchEvent(new Event("signedout", {
+		r.ended = !0, t === pg.call(f($, this)) && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && rs("warn", i), n === "failed" && p(O, this).signedOut && ue(this, e), f(k, this, gl).call(this, f(k, this, hl).call(this, n)));
+		}))) && (i && ns("warn", i), n === "failed" && p(Q, this).signedOut && ue(this, e), f($, this, i_).call(this, f($, this, r_).call(this, n)));
 	});
 }
-function hl(e) {
-	return this.getAttribute(`${e}-text`) ?? uc[e];
+function r_(e) {
+	return this.getAttribute(`${e}-text`) ?? hh[e];
 }
-function gl(e) {
-	p(D, this).message.say(e);
+function i_(e) {
+	p(ng, this).message.say(e);
 }
-v(ol, "observedAttributes", [
+v(fg, "observedAttributes", [
 	"video",
+	"gateway",
 	"count",
 	"live",
 	"label",
@@ -1034,896 +1949,10 @@ v(ol, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), v(ol, "formAssociated", !0);
-var _l = 6e4, eu = 5e3, tu = {
-	first: 500,
-	last: 3e4
-}, nu = 6e4, ru = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), iu = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), au = /* @__PURE__ */ new WeakMap(), ou = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), su = /* @__PURE__ */ new WeakMap(), cu = /* @__PURE__ */ new WeakMap(), lu = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), uu = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), du = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), fu = class e {
-	constructor(e) {
-		_(this, B), d(this, ru, void 0), d(this, A, void 0), d(this, j, void 0), d(this, M, 0), d(this, N, "idle"), d(this, iu, void 0), d(this, P, void 0), d(this, au, void 0), d(this, ou, void 0), d(this, F, []), d(this, su, 0), d(this, cu, 0), d(this, lu, !1), d(this, I, 0), d(this, L, 0), d(this, uu, 0), d(this, R, []), d(this, z, void 0), d(this, du, void 0), m(ru, this, e);
-	}
-	get liked() {
-		return p(N, this) === "await" ? p(iu, this).liked : p(N, this) === "write" ? p(j, this).liked : p(A, this);
-	}
-	get pending() {
-		return p(N, this) !== "idle";
-	}
-	get unsent() {
-		return p(N, this) === "write" && p(j, this).until ? p(j, this) : void 0;
-	}
-	get trace() {
-		return {
-			at: p(M, this),
-			liked: this.liked,
-			receipts: p(F, this),
-			unanswered: p(N, this) === "write" || p(N, this) === "await"
-		};
-	}
-	get watch() {
-		let e = p(N, this) !== "write" && p(j, this)?.until;
-		return {
-			at: p(M, this),
-			click: e ? p(j, this) : void 0,
-			lost: p(R, this)
-		};
-	}
-	get delayed() {
-		return p(N, this) === "write" && p(lu, this);
-	}
-	get clickError() {
-		return p(z, this);
-	}
-	get readError() {
-		return p(du, this);
-	}
-	get due() {
-		return p(P, this) ? 1e400 : p(N, this) === "await" ? Math.max(p(I, this), p(iu, this).until) : p(N, this) === "write" ? p(su, this) : p(I, this);
-	}
-	busy(e) {
-		return this.pending || p(R, this).some(({ until: t }) => e < t + eu);
-	}
-	assume(e) {
-		p(A, this) ?? m(A, this, e);
-	}
-	press(e, t, n) {
-		f(B, this, mu).call(this, {
-			liked: e,
-			at: Math.max(t, p(M, this) + 1),
-			...n && { until: n }
-		});
-	}
-	resume(e, t, n = !0) {
-		f(B, this, pu).call(this, e.at) && (n && f(B, this, gu).call(this, {
-			...e,
-			until: t + _l
-		}), f(B, this, mu).call(this, e));
-	}
-	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && p(N, this) !== "write" && f(B, this, pu).call(this, e)) {
-			if (m(M, this, e), m(j, this, void 0), m(z, this, void 0), m(F, this, [.../* @__PURE__ */ new Set([...p(F, this), ...n])]), this.hear({}), r) {
-				let n = Math.min(e, i);
-				m(N, this, "await"), m(iu, this, {
-					liked: t,
-					at: e,
-					until: n + eu
-				}), f(B, this, gu).call(this, {
-					liked: t,
-					at: e,
-					until: n + _l
-				});
-			} else m(A, this, t), m(N, this, p(F, this).length > 0 ? "verify" : "idle");
-		}
-	}
-	join({ at: e, click: t, lost: n }) {
-		for (let e of n) f(B, this, gu).call(this, e);
-		p(N, this) === "write" || e < p(M, this) || (e > p(M, this) && m(j, this, void 0), !t || e === p(M, this) && p(z, this) || (m(M, this, e), p(j, this) ?? m(j, this, t)));
-	}
-	leave(e, t = !1) {
-		if (p(N, this) !== "write") return;
-		let n = p(j, this);
-		if (t && p(P, this)?.click === n) return;
-		p(P, this) && f(B, this, gu).call(this, {
-			...p(P, this).click,
-			until: e + _l
-		});
-		let r = p(R, this).some(({ liked: e }) => e !== n.liked), i = p(L, this) === 0 && e >= p(cu, this);
-		if (p(au, this)?.liked !== n.liked && (r || i)) return f(B, this, gu).call(this, {
-			...n,
-			until: e + _l
-		}), m(au, this, n), n;
-	}
-	restored(t) {
-		if (p(N, this) === "write" && !t) return this;
-		let n = new e(p(ru, this));
-		return m(A, n, this.liked), m(F, n, p(F, this)), this.pending && m(N, n, "verify"), n;
-	}
-	hurry() {
-		m(su, this, p(cu, this));
-	}
-	letGo() {
-		p(j, this) && m(j, this, {
-			liked: p(j, this).liked,
-			at: p(j, this).at
-		}), this.hurry();
-	}
-	hear({ click: e, receipt: t, lost: n }) {
-		m(ou, this, void 0), m(I, this, 0), t && p(F, this).push(t), n && f(B, this, gu).call(this, n), e && (p(P, this) && p(P, this).click.liked !== e.liked && (p(P, this).crossed = !0), e.at > p(M, this) || e.at === p(M, this) && (e.liked || !p(j, this)?.liked) ? (m(M, this, e.at), m(j, this, e), m(A, this, e.liked), m(z, this, void 0), m(L, this, 0), p(P, this) || m(N, this, "idle")) : p(j, this) && p(j, this).liked !== e.liked && f(B, this, ed).call(this));
-	}
-	next(e) {
-		var t;
-		if (!(e < this.due)) return p(N, this) === "write" ? (m(L, this, (t = p(L, this), ++t)), m(au, this, p(j, this)), m(P, this, {
-			click: p(j, this),
-			covers: p(F, this).length,
-			crossed: !1
-		}), { write: p(j, this) }) : (m(I, this, 1e400), m(ou, this, { after: p(F, this)[0] }));
-	}
-	wrote(e, t) {
-		let { click: n, covers: r, crossed: i } = p(P, this), a = n.liked === p(j, this).liked;
-		if (m(P, this, void 0), m(au, this, void 0), m(I, this, m(uu, this, 0)), m(lu, this, typeof e != "string"), typeof e == "string") return p(F, this).splice(0, r, e), m(A, this, n.liked), a && !i && m(N, this, "verify"), {
-			click: a ? p(j, this) : n,
-			receipt: e
-		};
-		let { retryAfter: o = 1e400 } = e, s = t + o < (p(j, this).until ?? 0), c = a && !s && (o > nu || p(L, this) >= 5);
-		return (s || o <= nu) && (m(cu, this, t + o), m(su, this, t + (c ? o : f(B, this, td).call(this, p(L, this), o)))), c && (m(lu, this, !1), m(N, this, "idle"), m(j, this, void 0), m(z, this, e)), o < 1e400 && e.status !== 429 ? { lost: f(B, this, gu).call(this, {
-			...n,
-			until: t + _l
-		}) } : void 0;
-	}
-	read(e, t, n, r) {
-		return e === p(ou, this) && (m(ou, this, void 0), m(du, this, t instanceof C ? t : void 0), t instanceof C ? f(B, this, _u).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(A, this) ?? m(A, this, t.liked), f(B, this, _u).call(this, 0, r)) : (m(uu, this, 0), p(F, this).shift(), t.abandoned && p(F, this).length === 0 && t.liked !== p(A, this) && m(z, this, new C("failed", "the click could not be confirmed")), p(F, this).length === 0 ? f(B, this, hu).call(this, t.liked, n, r) : m(I, this, 0)), !0);
-	}
-};
-function pu(e) {
-	return e > p(M, this) || e === p(M, this) && p(N, this) === "await";
-}
-function mu(e) {
-	m(M, this, e.at), m(j, this, e), m(L, this, 0), this.hurry(), f(B, this, ed).call(this);
-}
-function hu(e, t, n) {
-	let r = p(j, this)?.liked === !e;
-	m(A, this, e);
-	let i = p(R, this).some((n) => n.liked === e && n.at <= p(M, this) && t < n.until + 6e4);
-	if (m(R, this, p(R, this).filter(({ until: e }) => t < e)), r && i && (p(L, this) < 5 || n < (p(j, this).until ?? 0))) return m(su, this, Math.max(p(su, this), n + f(B, this, td).call(this, p(L, this), 0))), f(B, this, ed).call(this);
-	r && !e && this.pending && m(z, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(L, this, 0), p(R, this).some((t) => t.liked !== e) && m(I, this, n + eu), m(N, this, "idle");
-}
-function gu(e) {
-	return p(R, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || m(R, this, [...p(R, this).filter(({ liked: t }) => t !== e.liked), e]), e;
-}
-function _u(e, t) {
-	var n;
-	(m(uu, this, (n = p(uu, this), ++n)) >= 5 || e === void 0) && m(N, this, "idle"), e !== void 0 && m(I, this, t + f(B, this, td).call(this, p(uu, this), Math.min(e, nu)));
-}
-function ed() {
-	m(N, this, "write"), m(ou, this, m(z, this, void 0));
-}
-function td(e, t) {
-	return Math.max(t, Math.min(tu.first * 2 ** (e - 1), tu.last)) * (1 + p(ru, this).call(this) / 2);
-}
-// client/src/count.ts
-var nd = 1e4, rd = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), id = /* @__PURE__ */ new WeakMap(), ad = /* @__PURE__ */ new WeakMap(), od = /* @__PURE__ */ new WeakSet(), sd = class {
-	constructor() {
-		_(this, od), d(this, rd, void 0), d(this, V, void 0), d(this, H, void 0), d(this, id, !1), d(this, ad, void 0);
-	}
-	get held() {
-		return p(H, this) === void 0 ? void 0 : {
-			others: p(V, this),
-			until: p(H, this)
-		};
-	}
-	get due() {
-		return p(H, this) ?? 1e400;
-	}
-	hold(e) {
-		p(V, this) ?? m(V, this, f(od, this, cd).call(this, e) ?? p(ad, this)?.others), m(H, this, 1e400);
-	}
-	mark(e) {
-		p(ad, this) ?? m(ad, this, { others: p(V, this) ?? f(od, this, cd).call(this, e) });
-	}
-	checked(e) {
-		e && p(ad, this) && this.hold(void 0), m(ad, this, void 0);
-	}
-	resume({ others: e, until: t }) {
-		p(V, this) ?? m(V, this, p(ad, this)?.others), m(H, this, Math.max(p(H, this) ?? 0, t)), e !== void 0 && (m(V, this, Math.max(p(V, this) ?? e, e)), m(id, this, !0));
-	}
-	release() {
-		m(V, this, m(H, this, void 0)), m(id, this, !1);
-	}
-	update(e, t, n) {
-		m(rd, this, e), p(H, this) !== void 0 && m(H, this, t ? 1e400 : Math.min(p(H, this), n + nd)), p(V, this) !== void 0 && e !== void 0 && (m(V, this, Math.max(p(V, this), e - 1)), p(id, this) || m(V, this, Math.min(p(V, this), e)));
-	}
-	agrees(e) {
-		return p(V, this) !== void 0 && e !== void 0 && this.shown(e) === p(rd, this);
-	}
-	shown(e) {
-		if (p(rd, this) === void 0) return;
-		let t = +!!e;
-		return Math.max(t, p(V, this) === void 0 || e === void 0 ? p(rd, this) : p(V, this) + t);
-	}
-};
-function cd(e) {
-	return p(rd, this) === void 0 || e === void 0 ? void 0 : p(rd, this) - Number(e);
-}
-// client/src/kept.ts
-var ld = /* @__PURE__ */ new WeakMap(), ud = class {
-	constructor(e, t) {
-		d(this, ld, void 0), m(ld, this, `like-button ${e} ${t} `);
-	}
-	get(e) {
-		return dd((t) => JSON.parse(t.getItem(p(ld, this) + e) ?? "")) ?? void 0;
-	}
-	set(e, t) {
-		let n = p(ld, this) + e;
-		return !!dd((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, JSON.stringify(t)), !0));
-	}
-	sift(e) {
-		return this.names().flatMap((t) => {
-			let n = this.get(t);
-			return n && e(n) ? [n] : (this.set(t), []);
-		});
-	}
-	names() {
-		return (dd((e) => Array.from({ length: e.length }, (t, n) => e.key(n) ?? "")) ?? []).filter((e) => e.startsWith(p(ld, this))).map((e) => e.slice(p(ld, this).length));
-	}
-}, dd = (e) => i(() => g && e(localStorage)), fd = 36e5, pd = /* @__PURE__ */ new WeakMap(), md = class {
-	constructor(e, t) {
-		d(this, pd, void 0), m(pd, this, new ud(e, "count")), this.prune(t - fd);
-	}
-	ids() {
-		return p(pd, this).names();
-	}
-	get(e) {
-		return p(pd, this).get(e);
-	}
-	set(e, t, n, r) {
-		let i = this.get(e), a = i && r < i.until;
-		a && t < (i.at ?? 0) || (n ? p(pd, this).set(e, n) : a && p(pd, this).set(e, {
-			...i,
-			until: r
-		}));
-	}
-	receipt(e) {
-		let t = this.ids().flatMap((e) => this.get(e) ?? []).filter(({ until: t }) => e < t);
-		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
-	}
-	prune(e) {
-		p(pd, this).sift(({ until: t }) => e < t);
-	}
-}, hd = 1e4, gd = /* @__PURE__ */ new WeakMap(), _d = /* @__PURE__ */ new WeakSet(), ef = class {
-	constructor(e) {
-		_(this, _d), d(this, gd, void 0), m(gd, this, new ud(e, "click"));
-	}
-	put(e) {
-		return f(_d, this, tf).call(this, e) || p(gd, this).set(of(e), e);
-	}
-	remove(e) {
-		f(_d, this, tf).call(this, e) || p(gd, this).set(of(e));
-	}
-	all(e) {
-		return p(gd, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + hd));
-	}
-};
-function tf(e) {
-	return (p(gd, this).get(of(e))?.click?.at ?? 0) > e.click.at;
-}
-var nf = /* @__PURE__ */ new WeakMap(), rf = class {
-	constructor(e) {
-		d(this, nf, void 0), m(nf, this, new ud(e, "watch"));
-	}
-	get(e, t) {
-		let n = p(nf, this).get(of(e));
-		return n && af(n, t) ? {
-			...n,
-			lost: n.lost.filter(({ until: e }) => t < e)
-		} : void 0;
-	}
-	set(e, t, n) {
-		p(nf, this).set(of(e), af(t, n) ? {
-			...e,
-			...t
-		} : void 0);
-	}
-	forget(e) {
-		p(nf, this).sift(({ who: t }) => t !== e);
-	}
-	contested(e) {
-		return p(nf, this).sift((t) => af(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
-	}
-}, af = (e, t) => !!i(() => e.lost.some(({ until: e }) => t < e)), of = ({ who: e, id: t }) => JSON.stringify([e, t]);
-// client/src/token.ts
-function sf(e) {
-	try {
-		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
-		return t instanceof Object ? t : void 0;
-	} catch {}
-}
-var cf = /* @__PURE__ */ new Set([
-	"exp",
-	"iat",
-	"nbf",
-	"jti",
-	"nonce"
-]);
-function lf(e) {
-	let t = sf(e);
-	if (!t) throw new C("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? JSON.stringify(Object.entries(t).filter(([e]) => !cf.has(e))));
-}
-var uf = 864e5, 
-// client/src/guest.ts
-df = "\0guest", ff = 864e5, pf = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), mf = /* @__PURE__ */ new WeakMap(), hf = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakSet(), gf = class {
-	constructor(e) {
-		_(this, W), d(this, pf, void 0), d(this, U, void 0), d(this, mf, void 0), d(this, hf, !1), m(pf, this, e), m(U, this, new ud(e.gateway, "guest"));
-	}
-	get exists() {
-		return !!(np.call(f(W, this)) ?? f(W, this, G).call(this));
-	}
-	get possible() {
-		return this.exists || p(U, this).set("probe", "0".repeat(64)) && p(U, this).set("probe");
-	}
-	async request(e, t, n) {
-		let r = f(W, this, G).call(this);
-		try {
-			if (r) return await f(W, this, tp).call(this, "pass", r.token, e, t);
-		} catch (e) {
-			if (e.status !== 401 || !(np.call(f(W, this)) ?? n)) throw e;
-		}
-		if (!np.call(f(W, this)) && !p(U, this).set("secret", rp())) throw new C("failed", "the browser's storage is full");
-		(n || !p(mf, this)) && m(mf, this, f(W, this, ep).call(this, n).finally(() => m(mf, this, void 0)));
-		let { token: i, receipt: a } = await p(mf, this);
-		return n && a ? { receipt: a } : f(W, this, tp).call(this, "pass", i, e, t);
-	}
-	fetchToken() {
-		p(hf, this) || !np.call(f(W, this)) || f(W, this, G).call(this) || (m(hf, this, !0), f(W, this, ep).call(this).catch(() => void 0));
-	}
-	async renew() {
-		let e = f(W, this, G).call(this);
-		e && Date.now() >= e.since + ff && await f(W, this, ep).call(this, void 0, e.token);
-	}
-	async move(e, t) {
-		let n = [...t && this.exists ? ["pass"] : [], ...p(U, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await f(W, this, _f).call(this, t, e).catch((e) => e.status === 401 || h(e));
-	}
-};
-async function _f(e, t) {
-	let n = async (t, n) => {
-		if (e === "pass" && this.exists) return this.request(t, n);
-		let { token: r } = f(W, this, G).call(this, e) ?? h(new C("failed", "another tab has moved the guest", 0));
-		return f(W, this, tp).call(this, e, r, t, n);
-	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
-		...e && { after: e },
-		...r && { cursor: r }
-	})}`);
-	for (;;) {
-		let { likes: a, cursor: o, stale: s } = await i(f(W, this, G).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : h(e));
-		if (a.length === 0 && s) throw new C("failed", "the guest's likes may be out of date", 0);
-		if (a.length === 0) break;
-		let c = !1;
-		for (let { id: e } of a) await t(e) ? await n("DELETE", na(e)) : c = !0;
-		if (c && !o) return;
-		c && (r = o);
-	}
-	r || (await n("DELETE", ""), p(U, this).set(e), e === "pass" && p(U, this).set("secret"));
-}
-async function ep(e, t) {
-	let [n, r] = [np.call(f(W, this)), f(W, this, G).call(this)], i = await p(pf, this).send("POST", "/guests", t, n ? {
-		secret: n,
-		like: e
-	} : void 0), [a, o] = [f(W, this, G).call(this), lf(i.token)];
-	if (a && a.token !== r?.token && !i.receipt) return { token: a.token };
-	let s = a && lf(a.token) === o;
-	return (!a || s || p(U, this).set(`former ${lf(a.token)}`, a)) && (p(U, this).set("pass", {
-		...s && a,
-		...i,
-		since: Date.now()
-	}), p(U, this).set(`former ${o}`)), i;
-}
-async function tp(e, t, n, r) {
-	let i = await p(pf, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(W, this, G).call(this, e), i];
-	return o && a && lf(a.token) === lf(t) && p(U, this).set(e, {
-		...a,
-		receipt: o
-	}), i;
-}
-function np() {
-	return p(U, this).get("secret");
-}
-function G(e = "pass") {
-	return p(U, this).get(e);
-}
-var rp = () => Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (e) => e.toString(16).padStart(2, "0")).join(""), 
-// client/src/pairs.ts
-ip = 36e5, ap = /* @__PURE__ */ new WeakMap(), op = /* @__PURE__ */ new WeakMap(), sp = class {
-	constructor(e) {
-		v(this, "receipt", void 0), d(this, ap, void 0), d(this, op, /* @__PURE__ */ new Map()), m(ap, this, e);
-	}
-	forget() {
-		this.receipt = void 0, p(op, this).clear();
-	}
-	abandoned(e, t) {
-		return t - (p(op, this).get(e) ?? t) >= ip;
-	}
-	async write(e, t) {
-		let { receipt: n } = await p(ap, this).request(e, t ? na(t) : "", e === "PUT" ? t : void 0);
-		if (typeof n != "string") throw new C("failed", "the answer of the API has no receipt");
-		return this.keep(n);
-	}
-	keep(e) {
-		return p(op, this).set(e, Date.now()), this.receipt = e;
-	}
-	async check(e, t) {
-		let { liked: n, stale: r } = await this.get(ct(e), t);
-		if (!Array.isArray(n)) throw new C("failed", "the answer of the gateway has no list of videos");
-		return {
-			liked: n,
-			stale: r
-		};
-	}
-	async get(e, t) {
-		if (!t) return p(ap, this).request("GET", `/likes?${e}`);
-		let n = Date.now();
-		try {
-			let n = await p(ap, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return p(op, this).delete(t), n;
-		} catch (r) {
-			let { status: i, message: a } = r;
-			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (p(op, this).get(t) ?? -1e400) < ip) throw new C("failed", a, 0, i);
-			return this.get(e, void 0);
-		}
-	}
-}, 
-// client/src/site.ts
-cp = /* @__PURE__ */ new WeakMap(), lp = /* @__PURE__ */ new WeakMap(), up = /* @__PURE__ */ new WeakMap(), dp = /* @__PURE__ */ new WeakMap(), fp = /* @__PURE__ */ new WeakSet(), pp = class {
-	constructor(e = "", t) {
-		_(this, fp), v(this, "gateway", void 0), d(this, cp, void 0), d(this, lp, void 0), d(this, up, void 0), d(this, dp, void 0), this.gateway = ta(e), m(cp, this, t);
-	}
-	prepare() {
-		p(cp, this) === void 0 && f(fp, this, mp).call(this).catch(() => void 0);
-	}
-	expire() {
-		m(up, this, void 0);
-	}
-	async guests(e) {
-		if (!e) return !!(await f(fp, this, mp).call(this).catch((e) => p(dp, this) ?? h(e))).guests;
-		p(lp, this) ?? m(lp, this, ea(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await p(lp, this).catch(() => f(fp, this, mp).call(this));
-		return !!(p(dp, this) ?? m(dp, this, t)).guests;
-	}
-	async send(e, t, n, r) {
-		if (e === "GET") return ea(this.gateway + t, { method: e }, n);
-		this.prepare();
-		let i = p(cp, this) ?? (p(dp, this) ?? await f(fp, this, mp).call(this)).api;
-		return ea(ta(i) + t, {
-			method: e,
-			keepalive: !0,
-			...r && { body: JSON.stringify(r) }
-		}, n).catch(async (e) => {
-			if (p(cp, this) !== void 0) throw e;
-			this.expire();
-			let t = f(fp, this, mp).call(this).then((e) => e.api !== i, () => !1);
-			throw e.retryAfter === void 0 && await t ? new C("failed", "the API has moved", 0) : e;
-		});
-	}
-};
-function mp() {
-	return p(up, this) ?? m(up, this, ea(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(dp, this, e), (e) => (this.expire(), h(e))));
-}
-// client/src/session.ts
-var hp = 1e4, gp = /* @__PURE__ */ new WeakMap(), _p = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), nm = /* @__PURE__ */ new WeakMap(), rm = /* @__PURE__ */ new WeakMap(), im = /* @__PURE__ */ new WeakMap(), am = /* @__PURE__ */ new WeakMap(), om = /* @__PURE__ */ new WeakSet(), sm = class {
-	constructor(e, t, n) {
-		_(this, om), v(this, "gateway", void 0), v(this, "who", void 0), d(this, gp, void 0), d(this, _p, void 0), d(this, em, void 0), d(this, K, void 0), d(this, tm, void 0), d(this, q, void 0), d(this, nm, void 0), d(this, rm, !1), d(this, im, !0), d(this, am, 0), m(tm, this, new pp(e.gateway, e.api)), this.gateway = p(tm, this).gateway, m(gp, this, e), m(_p, this, t), m(em, this, n), m(K, this, new gf(p(tm, this)));
-	}
-	async insist() {
-		if (m(im, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
-	}
-	expire() {
-		p(tm, this).expire(), m(q, this, void 0), clearTimeout(p(nm, this));
-	}
-	reset() {
-		this.expire(), f(om, this, um).call(this, void 0);
-	}
-	async identify() {
-		for (;;) {
-			let e = p(q, this) ?? m(q, this, f(om, this, lm).call(this, f(om, this, cm).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
-			if (e === p(q, this) || p(q, this) === void 0 && t instanceof C) {
-				if (t instanceof C) throw this.expire(), t;
-				return f(om, this, um).call(this, p(gp, this).name ?? (t === "\0guest" ? "\0guest" : t ? lf(t) : null)), t;
-			}
-		}
-	}
-	async request(e, t, n) {
-		let r = p(am, this), i = () => {
-			if (this.who === null || r !== p(am, this)) throw this.gone();
-		};
-		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [p(q, this), this.who === df];
-			if (i(), s && !p(K, this).exists && e === "GET") return {
-				liked: [],
-				likes: [],
-				as_of: (/* @__PURE__ */ new Date()).toISOString(),
-				stale: !1
-			};
-			p(em, this).call(this) && p(tm, this).prepare();
-			let c = `/viewers/${encodeURIComponent(p(gp, this).name ?? "me")}`, l = await (s ? p(K, this).request(e, t, n) : p(tm, this).send(e, c + t, a)).catch((e) => e);
-			if (i(), !(l instanceof C)) return l;
-			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === p(q, this) && (m(rm, this, !0), this.expire());
-		}
-	}
-	prepareUnlike() {
-		this.who === "\0guest" && p(K, this).fetchToken();
-	}
-	async adoptGuest(e) {
-		let t = this.who === df;
-		t && await p(K, this).renew().catch(() => void 0), await p(K, this).move(e, !t);
-	}
-	gone() {
-		if (this.who !== null) return new C("failed", "the viewer has changed");
-		let e = new C("signed-out", "nobody is signed in");
-		return p(gp, this).token || (e.remedy = `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${p(K, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage"}`), e;
-	}
-};
-async function cm() {
-	let e = p(rm, this);
-	m(rm, this, !1);
-	let t = await new Promise((t, n) => {
-		let r = setTimeout(n, gi, "the function did not answer in time");
-		(async () => p(gp, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
-	});
-	if (t || p(gp, this).name !== void 0 || !p(K, this).possible) return t;
-	let { exists: n } = p(K, this);
-	return await p(tm, this).guests(p(im, this) && !n).catch((e) => n || e.status !== 404 && h(e)) ? df : t;
-}
-function lm(e) {
-	let t = () => {
-		if (g?.hidden || !p(em, this).call(this)) return this.expire();
-		let t = f(om, this, cm).call(this);
-		t.then(() => {
-			e === p(q, this) && (m(q, this, f(om, this, lm).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(hp));
-	}, n = (n) => {
-		g && e === p(q, this) && m(nm, this, setTimeout(t, n));
-	};
-	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-		let { exp: n, iat: r } = sf(e) ?? {};
-		if (typeof n != "number") return uf;
-		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-		return Math.min(uf, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
-	}(e, Date.now())), () => void 0), e;
-}
-function um(e) {
-	var t;
-	if (e === this.who && e !== void 0) return;
-	let n = this.who !== void 0 || !e;
-	n && m(am, this, (t = p(am, this), ++t)), this.who = e, p(_p, this).call(this, n);
-}
-// client/src/video.ts
-var dm = 36e5, fm = (e) => ({
-	id: e,
-	choice: new fu(Math.random),
-	count: new sd(),
-	since: Date.now(),
-	followers: /* @__PURE__ */ new Set(),
-	waiters: []
-}), pm = ({ count: e, followers: t }) => !g?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, mm = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
-function hm(e, t, n) {
-	let { choice: r, count: i } = e;
-	mm(e) || i.hold(r.liked);
-	let a = t.get(e.id);
-	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
-}
-function gm(e, t, n) {
-	e.count.release(), e.since = n, _m(e, t, void 0, n);
-}
-function _m(e, t, n, r) {
-	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
-		who: n,
-		...i,
-		...a
-	} : void 0;
-	e.kept !== JSON.stringify(o) && (e.kept = JSON.stringify(o), t.set(e.id, a.at, o && {
-		...o,
-		until: Math.min(o.until, r + 36e5)
-	}, r));
-}
-function eh({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
-	let s = a.get(e);
-	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
-		...s,
-		others: r.total - Number(s.liked)
-	}, o);
-}
-function th(e, t, n, r) {
-	let { id: i, choice: a } = e;
-	if (e.watched === JSON.stringify(a.watch)) return;
-	let o = t.get({
-		who: n,
-		id: i
-	}, r);
-	o && a.join(o);
-	let { watch: s } = a, c = o && o.at > s.at ? o : s;
-	t.set({
-		who: n,
-		id: i
-	}, {
-		...c,
-		lost: s.lost
-	}, r), e.watched = JSON.stringify(s);
-}
-// client/src/viewer.ts
-var nh = 20, rh = 200, ih = 5e3, ah = 6e5, J = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), oh = /* @__PURE__ */ new WeakMap(), sh = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), ch = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakMap(), fh = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), ph = class {
-	constructor(e = {}) {
-		_(this, Q), v(this, "counter", void 0), d(this, J, void 0), d(this, Y, void 0), d(this, oh, void 0), d(this, sh, void 0), d(this, X, void 0), d(this, ch, void 0), d(this, Z, /* @__PURE__ */ new Map()), d(this, lh, !1), d(this, uh, void 0), d(this, dh, void 0), d(this, fh, 1e400), m(J, this, new sm(e, (e) => f(Q, this, ig).call(this, e), () => p(Z, this).size > 0)), m(Y, this, new sp(p(J, this))), m(oh, this, !!e.token || e.name !== void 0), m(sh, this, new ef(p(J, this).gateway)), m(X, this, new md(p(J, this).gateway, Date.now())), m(ch, this, new rf(p(J, this).gateway)), this.counter = e.counter ?? as(p(J, this).gateway), (p(sh, this).all(Date.now()).length !== 0 || p(ch, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
-			p(oh, this) && f(Q, this, ag).call(this, void 0), f(Q, this, rg).call(this);
-		});
-	}
-	like(e) {
-		return f(Q, this, hh).call(this, e, !0);
-	}
-	unlike(e) {
-		return f(Q, this, hh).call(this, e, !1);
-	}
-	toggle(e) {
-		return f(Q, this, hh).call(this, e, !p(Z, this).get(String(e))?.choice.liked, Date.now() + dm);
-	}
-	async check(e) {
-		let t = [];
-		for (let n of ot(rt(e, h), rh)) t.push(...(await p(Y, this).check(n, mh.call(f(Q, this)))).liked);
-		return t;
-	}
-	list({ limit: e, cursor: t } = {}) {
-		return p(Y, this).get(`${new URLSearchParams({
-			...e && { limit: String(e) },
-			...t && { cursor: t }
-		})}`, mh.call(f(Q, this)));
-	}
-	async erase() {
-		let { who: e } = p(J, this);
-		for (let e of p(Z, this).values()) e.choice.letGo(), f(Q, this, $).call(this, e);
-		if (await Promise.all([...p(Z, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== p(J, this).who) throw p(J, this).gone();
-		let t = {
-			click: {
-				liked: !1,
-				at: Date.now()
-			},
-			receipt: await p(Y, this).write("DELETE")
-		};
-		p(X, this).prune(Date.now());
-		for (let e of p(X, this).ids()) f(Q, this, gh).call(this, e);
-		f(Q, this, og).call(this), f(Q, this, cg).call(this, void 0, t), f(Q, this, lg).call(this, void 0, t);
-	}
-	reset() {
-		p(J, this).reset(), f(Q, this, rg).call(this);
-	}
-	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
-		let [a] = rt([e], (e) => t({
-			liked: void 0,
-			total: void 0,
-			stale: !1,
-			pending: !1,
-			signedOut: !1,
-			error: e
-		}));
-		if (a === void 0) return () => void 0;
-		let [o, s] = [f(Q, this, gh).call(this, a), {
-			changed: t,
-			counts: n,
-			live: r
-		}], c = (e) => {
-			Object.assign(o, e), f(Q, this, $).call(this, o);
-		};
-		o.followers.add(s), p(oh, this) && p(J, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
-			total: i.total,
-			stale: !1
-		});
-		let l = (this.counter.followTotals ?? this.counter.follow).call(this.counter, n ? a : [], (e) => c({
-			likes: e,
-			countError: void 0
-		}), (e) => c({ countError: e }), { live: r });
-		return f(Q, this, $).call(this, o), () => {
-			l(), o.followers.delete(s), f(Q, this, ug).call(this, Date.now() + nh);
-		};
-	}
-};
-function mh() {
-	return p(Y, this).receipt ?? p(X, this).receipt(Date.now());
-}
-async function hh(e, t, n) {
-	let r = rt([e], h)[0];
-	p(J, this).who === null && await p(J, this).insist();
-	let { choice: i, count: a, waiters: o } = f(Q, this, gh).call(this, r);
-	i.unsent && !t && p(J, this).prepareUnlike(), a.hold(i.liked), i.press(t, Date.now(), n);
-	let s = new Promise((e) => o.push(e));
-	f(Q, this, fg).call(this);
-	let c = await s;
-	return c instanceof C ? h(c) : c;
-}
-function gh(e) {
-	g && !p(lh, this) && f(Q, this, eg).call(this, g);
-	let t = p(Z, this).get(e);
-	return t || (t = fm(e), p(Z, this).set(e, t), f(Q, this, _h).call(this, t)), t;
-}
-function _h(e) {
-	let { who: t } = p(J, this), n = t === void 0 && !p(oh, this) && p(X, this).get(e.id)?.who === "\0guest";
-	{
-		let r = p(X, this), i = n ? df : t, { choice: a, count: o, presumed: s } = e;
-		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
-		let c = r.get(e.id);
-		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
-	}
-	let r = t && p(ch, this).get({
-		who: t,
-		id: e.id
-	}, Date.now());
-	r && e.choice.join(r);
-}
-function eg(e) {
-	m(lh, this, !0);
-	let t = () => i(() => {
-		m(uh, this, new BroadcastChannel(`like-button ${p(J, this).gateway}`)), p(uh, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === p(J, this).who) return n && f(Q, this, lg).call(this, t, n);
-			n || f(Q, this, rg).call(this);
-		};
-	}), n = () => {
-		for (let { choice: e, count: t } of p(Z, this).values()) t.mark(e.liked);
-		if (e.hidden) return f(Q, this, tg).call(this, !0);
-		p(J, this).expire();
-		for (let e of p(Z, this).values()) e.choice.hurry(), f(Q, this, _h).call(this, e);
-		f(Q, this, lg).call(this, void 0, {});
-	};
-	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		f(Q, this, tg).call(this), p(uh, this)?.close(), m(uh, this, void 0), f(Q, this, dg).call(this);
-		for (let e of p(Z, this).values()) eh(e, p(X, this), Date.now());
-		for (let { unsent: e } of p(Z, this).values()) e && !e.who && p(sh, this).put({
-			...e,
-			left: Date.now()
-		});
-	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (p(uh, this) || t(), n(), f(Q, this, ng).call(this));
-	});
-}
-function tg(e = !1) {
-	let { who: t } = p(J, this);
-	if (t) for (let [n, r] of p(Z, this)) {
-		if (!r.choice.pending) continue;
-		let i = r.choice.leave(Date.now(), e);
-		i && p(Y, this).write(i.liked ? "PUT" : "DELETE", n).catch(() => void 0), th(r, p(ch, this), t, Date.now());
-		for (let e of r.choice.watch.lost) f(Q, this, cg).call(this, n, { lost: e });
-	}
-}
-function ng() {
-	for (let e of p(Z, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(Q, this, _h).call(this, e), f(Q, this, $).call(this, e);
-	let { who: e } = p(J, this);
-	e && f(Q, this, ag).call(this, e), f(Q, this, og).call(this), p(J, this).identify().then(() => p(oh, this) && p(J, this).who && f(Q, this, ag).call(this, void 0), () => void 0);
-}
-function rg() {
-	p(J, this).expire(), p(J, this).identify().catch(() => void 0);
-}
-function ig(e) {
-	let { who: t } = p(J, this);
-	if (t !== void 0 && f(Q, this, cg).call(this), e) {
-		p(Y, this).forget();
-		for (let e of p(Z, this).values()) {
-			for (let t of e.waiters.splice(0)) t(p(J, this).gone());
-			let { liked: t, pending: n } = e.choice;
-			e.choice = new fu(Math.random), !p(oh, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new sd(), mm(e) || e.count.mark(void 0);
-		}
-	}
-	for (let e of p(Z, this).values()) f(Q, this, _h).call(this, e), f(Q, this, $).call(this, e);
-	t && (p(oh, this) && f(Q, this, ag).call(this, void 0), f(Q, this, ag).call(this, t), f(Q, this, og).call(this), t !== "\0guest" && p(ch, this).forget(df), f(Q, this, sg).call(this, t));
-}
-function ag(e) {
-	let t = Date.now();
-	for (let n of p(sh, this).all(t).filter(({ who: t }) => t === e)) {
-		let e = f(Q, this, gh).call(this, n.id);
-		n.who !== p(J, this).who && p(sh, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === p(J, this).who), f(Q, this, $).call(this, e);
-	}
-}
-function og() {
-	for (let { who: e, id: t } of p(ch, this).contested(Date.now())) e === p(J, this).who && f(Q, this, $).call(this, f(Q, this, gh).call(this, t));
-}
-async function sg(e, t = ih) {
-	let n = await p(J, this).adoptGuest(async (t) => {
-		if (e !== p(J, this).who) throw p(J, this).gone();
-		let n = await p(Y, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : h(e));
-		if (!n) return !1;
-		f(Q, this, cg).call(this, t, { receipt: n }), f(Q, this, lg).call(this, t, { receipt: n });
-		let { liked: r } = await p(Y, this).check([t], n);
-		return r.includes(t) || h(new C("refused", "the viewer may be at a limit", ah));
-	}).catch((e) => e);
-	e === p(J, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(Q, this, ag).call(this, df) : setTimeout(() => void f(Q, this, sg).call(this, e, Math.min(2 * t, ah)), Math.max(n.retryAfter, t)));
-}
-function cg(e, t) {
-	p(uh, this)?.postMessage({
-		who: p(J, this).who,
-		id: e,
-		news: t
-	});
-}
-function lg(e, t) {
-	t.receipt && p(Y, this).keep(t.receipt);
-	for (let [n, r] of p(Z, this)) {
-		if (e !== void 0 && e !== n) continue;
-		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? hm(r, p(X, this), p(J, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(Q, this, $).call(this, r);
-	}
-}
-function $(e) {
-	let [{ choice: t, count: n }, { who: r }, i] = [
-		e,
-		p(J, this),
-		Date.now()
-	];
-	n.update(e.likes?.total, t.pending, i), _m(e, p(X, this), r, i), r && th(e, p(ch, this), r, i), function(e, t, n) {
-		let r = e.choice.unsent;
-		(r !== e.unsent?.click || r && n !== e.unsent?.who) && (e.unsent && t.remove(e.unsent), e.unsent = r && {
-			who: n,
-			id: e.id,
-			click: r
-		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, p(sh, this), p(oh, this) ? r ?? void 0 : df), f(Q, this, ug).call(this, Math.max(i + nh, Math.min(t.due, pm(e)))), function(e, t) {
-		let { choice: n, count: r, likes: i, countError: a, followers: o, presumed: s } = e, { liked: c, pending: l, delayed: ee, clickError: te, readError: u } = n;
-		if (!l) for (let t of e.waiters.splice(0)) t(te ?? !!c);
-		let ne = r.shown(s && !l ? s.liked : c), re = te ?? (t ? void 0 : u) ?? a, ie = {
-			liked: c,
-			total: ne,
-			stale: !!i && (i.stale || !!a),
-			pending: l,
-			delayed: ee,
-			signedOut: t,
-			error: re
-		};
-		for (let e of [...o]) Object.entries(ie).every(([t, n]) => e.last?.[t] === n) || (e.last = ie, queueMicrotask(() => o.has(e) && e.changed(ie)));
-	}(e, r === null);
-}
-function ug(e) {
-	e >= p(fh, this) || (f(Q, this, dg).call(this), m(fh, this, e), m(dh, this, setTimeout(() => f(Q, this, fg).call(this), e - Date.now())));
-}
-function dg() {
-	clearTimeout(p(dh, this)), m(fh, this, 1e400);
-}
-function fg() {
-	f(Q, this, dg).call(this);
-	let e = Date.now(), t = /* @__PURE__ */ new Map();
-	for (let [n, r] of p(Z, this)) {
-		let { choice: i, followers: a } = r;
-		if (a.size === 0 && !i.busy(e)) {
-			p(Z, this).delete(n);
-			continue;
-		}
-		e >= pm(r) && f(Q, this, pg).call(this, r);
-		let o = i.next(e);
-		o && "write" in o ? p(Y, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
-			if (r.choice !== i) return;
-			let t = i.wrote(e, Date.now());
-			t && f(Q, this, cg).call(this, n, t), g && i.delayed && i.unsent && rs("warn", e.message), f(Q, this, $).call(this, r);
-		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), f(Q, this, $).call(this, r);
-	}
-	for (let [e, n] of t) for (let t of ot([...n.keys()], rh)) f(Q, this, mg).call(this, t, n, e);
-}
-async function pg(e) {
-	let { id: t, choice: n, count: r } = e;
-	if (mm(e) && r.agrees(n.liked)) return gm(e, p(X, this), Date.now());
-	if (r.hold(void 0), n.readError) return;
-	let [{ receipt: i }, { liked: a }] = [p(Y, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === p(Y, this).receipt;
-	o && s && gm(e, p(X, this), Date.now()), f(Q, this, $).call(this, e);
-}
-async function mg(e, t, n) {
-	let r = Date.now(), i = await p(Y, this).check(e, n).catch((e) => e), a = !!n && p(Y, this).abandoned(n, r);
-	for (let n of e) {
-		let e = i instanceof C ? i : {
-			liked: i.liked.includes(n),
-			stale: i.stale,
-			abandoned: a
-		}, o = p(Z, this).get(n);
-		if (!o) continue;
-		let { choice: s, count: c, choice: { liked: l } } = o;
-		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), f(Q, this, $).call(this, o), c.held?.others === void 0 && pm(o) < 1e400 && this.counter.refresh?.(n);
-	}
-}
+]), v(fg, "formAssociated", !0);
 // client/src/button.ts
-var hg = e("like-button", ol), 
+var a_ = e("like-button", fg), 
 // client/src/embed-button.ts
-gg = import.meta.url;
-hg.viewer ??= new ph({ gateway: new URL(".", gg) });
-export { hg as LikeButtonElement, C as LikeError, ph as Viewer };
+o_ = import.meta.url;
+a_.viewer ??= ih(new URL(".", o_).href);
+export { a_ as LikeButtonElement, C as LikeError, em as Viewer };

@@ -5,9 +5,9 @@ function g(e) {
 	} catch {}
 }
 // client/src/log.ts
-var cs = /* @__PURE__ */ new Set();
-function rc(e, t, ...n) {
-	cs.has(String(t)) || (cs.add(String(t)), console[e](t, ...n));
+var ls = /* @__PURE__ */ new Set();
+function $(e, t, ...n) {
+	ls.has(String(t)) || (ls.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
 var r = globalThis.HTMLElement ?? Object;
@@ -25,7 +25,7 @@ function i(e, t, ...n) {
 }
 var a = 30;
 function o(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && rc("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && $("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function s(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
@@ -532,7 +532,7 @@ async function ro() {
 	} catch (e) {
 		u(da, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || t?.status === 400) && rc("error", n), u(W, this).works || l(K, this, ao).call(this, !0);
+		(e instanceof RangeError || t?.status === 400) && $("error", n), u(W, this).works || l(K, this, ao).call(this, !0);
 	}
 }
 function io(e) {
@@ -614,16 +614,16 @@ es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
 		id: e,
 		total: t
 	}))
-}), ns = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakSet(), as = class extends ca {
+}), ns = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakSet(), os = class extends ca {
 	constructor(...e) {
-		super(...e), _(this, Y), c(this, ns, new uo({
-			counts: (e, t) => l(Y, this, os).call(this, e, t),
+		super(...e), _(this, as), c(this, ns, new uo({
+			counts: (e, t) => l(as, this, ss).call(this, e, t),
 			cachedFor: 0,
 			events: so,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
 		})), c(this, J, new ur({
-			counts: (e, t, n) => l(Y, this, ss).call(this, e, t, n),
+			counts: (e, t, n) => l(as, this, cs).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
 				...so,
@@ -655,39 +655,45 @@ es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
 		return u(is, this).set(n, a), a.follow(t);
 	}
 };
-async function os(e, t) {
+async function ss(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
 		videos: n.videos.map(co)
 	};
 }
-async function ss(e, t, n) {
+async function cs(e, t, n) {
 	try {
 		if (u(rs, this)) return ts(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(Y, this, os).call(this, e, t);
+	let r = await l(as, this, ss).call(this, e, t);
 	return d(rs, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, ls = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function us(e) {
-	let t = na(e), n = ls.get(t) ?? new as(t);
-	return ls.set(t, n), n;
+var t = globalThis, us = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ds(e) {
+	let t = na(e), n = us.get(t) ?? new os(t);
+	return us.set(t, n), n;
 }
+var ec = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/like-counter-element.ts
-var ds, ec = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", X = /* @__PURE__ */ new WeakMap(), tc = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), nc = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), n = class extends r {
+tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", rc = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
+	void 0,
+	200,
+	403,
+	404
+].includes(e))(e.status) : t !== "Error", Y = /* @__PURE__ */ new WeakMap(), ic = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), n = class extends r {
 	constructor(...e) {
-		super(...e), _(this, $), c(this, X, void 0), c(this, tc, {}), c(this, Z, {}), c(this, Q, void 0), c(this, nc, void 0);
+		super(...e), _(this, Q), c(this, Y, void 0), c(this, ic, {}), c(this, X, {}), c(this, Z, void 0), c(this, ac, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(nc, this, e), s(this, "video", e);
+		d(ac, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -701,7 +707,7 @@ var ds, ec = ":host{position:relative;display:inline-flex;align-items:center;gap
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || i(this, ec, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, nc, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -717,39 +723,39 @@ var ds, ec = ":host{position:relative;display:inline-flex;align-items:center;gap
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l($, this, ic).call(this);
+		}("span", "count"), document.createElement("i")), l(Q, this, oc).call(this);
 	}
 	disconnectedCallback() {
-		u(X, this)?.call(this), d(X, this, void 0);
+		u(Y, this)?.call(this), d(Y, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Q, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(X, this) && (e === "video" || e === "gateway" || e === "live" ? l($, this, ic).call(this) : n !== t && l($, this, ac).call(this, u(Z, this)));
+		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, oc).call(this) : n !== t && l(Q, this, sc).call(this, u(X, this)));
 	}
 };
-function ic() {
-	u(X, this)?.call(this);
+function oc() {
+	u(Y, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(nc, this)), t = us(this.gateway ?? ds.gatewayOf(this)), n = u(tc, this);
-	d(tc, this, {
+	}(this, u(ac, this)), t = na(this.gateway ?? tc.gatewayOf(this)), n = ds(t), r = u(ic, this);
+	d(ic, this, {
 		id: e,
-		counter: t
-	}), n.id !== void 0 && e !== n.id && d(Q, this, void 0), l($, this, ac).call(this, e === n.id && t === n.counter ? u(Z, this) : {});
-	let r = t.followTotals(e === void 0 ? [] : [e], (e) => l($, this, ac).call(this, e), (e) => {
-		l($, this, ac).call(this, {
-			...u(Z, this),
-			stale: (u(Z, this).total ?? u(Q, this)) !== void 0,
+		counter: n
+	}), r.id !== void 0 && e !== r.id && d(Z, this, void 0), l(Q, this, sc).call(this, e === r.id && n === r.counter ? u(X, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, sc).call(this, e), (e) => {
+		l(Q, this, sc).call(this, {
+			...u(X, this),
+			stale: (u(X, this).total ?? u(Z, this)) !== void 0,
 			error: e
-		}), function(e, t) {
-			let { message: n } = t;
-			s(e, "error", n), e.dispatchEvent(new ErrorEvent("error", {
+		}), function(e, t, n) {
+			let { message: r } = t;
+			s(e, "error", r), e.dispatchEvent(new ErrorEvent("error", {
 				error: t,
-				message: n,
+				message: r,
 				cancelable: !0
-			})) && rc("error", t);
-		}(this, e);
-	}, { live: !te(this, "live") }), i = e === void 0 ? void 0 : function(e, t) {
+			})) && ($("error", t), n && $("warn", n));
+		}(this, e, rc(e) ? ec(t) : void 0);
+	}, { live: !te(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
 			n?.(), n = e ? t() : void 0;
@@ -759,22 +765,22 @@ function ic() {
 		}, { rootMargin: "25%" }), re.set(e, r), ie.observe(e), () => {
 			ie.unobserve(e), re.delete(e), r(!1);
 		};
-	}(this, () => t.prefer(e));
-	d(X, this, () => {
-		r(), i?.();
+	}(this, () => n.prefer(e));
+	d(Y, this, () => {
+		i(), a?.();
 	});
 }
-function ac(e) {
-	let { total: t = u(Q, this), stale: n, error: r } = d(Z, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+function sc(e) {
+	let { total: t = u(Z, this), stale: n, error: r } = d(X, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
 	i.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), a.textContent = t === void 0 ? "" : ` ${l($, this, oc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Q, this, cc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function oc(e) {
+function cc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-ds = n, y(n, "observedAttributes", [
+tc = n, y(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -793,4 +799,4 @@ ds = n, y(n, "observedAttributes", [
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { as as LikeCounter, us as counterOf };
+export { os as LikeCounter, ds as counterOf };

@@ -123,9 +123,11 @@ export function whileVisible(host: HTMLElement, begin: () => () => void): () => 
   }
 }
 
-/** Sets the attribute `error` and fires the event `error`, which is logged unless a listener calls preventDefault. */
-export function report(host: HTMLElement, error: Error): void {
+/** Sets the attribute `error` and fires the event `error`, which is logged with any advice unless a listener calls preventDefault. */
+export function report(host: HTMLElement, error: Error, advice?: string): void {
   const { message } = error
   reflect(host, 'error', message)
-  if (host.dispatchEvent(new ErrorEvent('error', { error, message, cancelable: true }))) logOnce('error', error)
+  if (!host.dispatchEvent(new ErrorEvent('error', { error, message, cancelable: true }))) return
+  logOnce('error', error)
+  if (advice) logOnce('warn', advice)
 }

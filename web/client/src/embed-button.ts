@@ -2,10 +2,11 @@
 // hold in another version.
 
 import './embed.js'
-import { LikeButtonElement, Viewer } from './button.js'
+import { LikeButtonElement } from './button.js'
+import { defaultViewerOf } from './default-viewers.js'
 
 // Until the site sets its own Viewer, the buttons show this gateway's counts, and nobody is signed in.
 const script = import.meta.url
-LikeButtonElement.viewer ??= new Viewer({ gateway: new URL('.', script) })
+LikeButtonElement.viewer ??= defaultViewerOf(new URL('.', script).href)
 
 export * from './button.js'

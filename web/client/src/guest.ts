@@ -141,5 +141,5 @@ export class Guest {
   }
 }
 
-// Pages without HTTPS have no crypto.randomUUID.
-const newSecret = (): string => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')
+// Pages without HTTPS have no crypto.randomUUID, and old libraries replace Array.from.
+const newSecret = (): string => [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('')

@@ -3,6 +3,7 @@
 import { attempt } from './attempt.js'
 import type { Click, Trace, Watch } from './choice.js'
 import type { Held } from './count.js'
+import { toJson } from './json.js'
 import { page } from './page.js'
 
 /** The entries of one gateway in localStorage. Without storage, as in a sandboxed frame, nothing is kept. */
@@ -20,7 +21,7 @@ export class Shelf {
   /** Sets an entry, or removes it. Reports whether that worked. */
   set(name: string, value?: unknown): boolean {
     const key = this.#prefix + name
-    return !!stored((storage) => (value === undefined ? storage.removeItem(key) : storage.setItem(key, JSON.stringify(value)), true))
+    return !!stored((storage) => (value === undefined ? storage.removeItem(key) : storage.setItem(key, toJson(value)), true))
   }
 
   /** Returns the entries that are still good, and removes the others. */
@@ -34,7 +35,8 @@ export class Shelf {
   }
 
   names(): string[] {
-    const keys = stored((storage) => Array.from({ length: storage.length }, (_, i) => storage.key(i) ?? '')) ?? []
+    // Old libraries replace Array.from.
+    const keys = stored((storage) => [...Array(storage.length).keys()].map((i) => storage.key(i) ?? '')) ?? []
     return keys.filter((key) => key.startsWith(this.#prefix)).map((key) => key.slice(this.#prefix.length))
   }
 }
@@ -153,4 +155,4 @@ export class Watches {
 // A lost write that agrees with the last click can still undo the next one.
 const isNeeded = (watch: Watch, now: number): boolean => !!attempt(() => watch.lost.some(({ until }) => now < until))
 
-const nameOf = ({ who, id }: Pair): string => JSON.stringify([who, id])
+const nameOf = ({ who, id }: Pair): string => toJson([who, id])

@@ -1,3 +1,4 @@
+import { defaultViewerOf, isDefault } from './default-viewers.js'
 import { draw, Element, heartIcon, idOf, isOff, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeError, LikeErrorKind } from './like-error.js'
@@ -60,7 +61,7 @@ export type LikeChange = { video: string; liked: boolean }
  * A confirmed click fires `likechange`. A click without a signed-in user fires `signedout`.
  */
 export class LikeButtonElement extends Element {
-  static readonly observedAttributes = ['video', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
+  static readonly observedAttributes = ['video', 'gateway', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
     'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'error', 'disabled', 'tabindex']
   /** Lets the browser apply `disabled`, <fieldset disabled> and <label>. The button gives its form no value. */
   static readonly formAssociated = true
@@ -88,9 +89,11 @@ export class LikeButtonElement extends Element {
     for (const element of connected) element.#plan()
   }
 
-  /** The Viewer of this button. */
+  /** The Viewer of this button. One that the site has set wins over the attribute `gateway`. */
   get viewer(): Viewer | undefined {
-    return this.#viewer ?? shared
+    if (this.#viewer) return this.#viewer
+    if (shared && !isDefault(shared)) return shared
+    return this.gateway === null ? shared : defaultViewerOf(this.gateway)
   }
 
   set viewer(viewer: Viewer | null | undefined) {
@@ -107,6 +110,15 @@ export class LikeButtonElement extends Element {
   set video(id: VideoId | null | undefined) {
     this.#assigned = id
     reflect(this, 'video', id)
+  }
+
+  /** The attribute `gateway`. */
+  get gateway(): string | null {
+    return this.getAttribute('gateway')
+  }
+
+  set gateway(url: string | URL | null | undefined) {
+    reflect(this, 'gateway', url)
   }
 
   /** The attribute `disabled`. */
@@ -136,7 +148,7 @@ export class LikeButtonElement extends Element {
   setCustomValidity(_message: string): void {}
 
   connectedCallback(): void {
-    upgrade(this, ['video', 'viewer', 'disabled'])
+    upgrade(this, ['video', 'gateway', 'viewer', 'disabled'])
     this.#parts ??= this.#draw()
     connected.add(this)
     this.#update()
@@ -271,7 +283,8 @@ export class LikeButtonElement extends Element {
       const { kind = 'failed', remedy } = error
       clicks.ended = true
       if (id !== this.#id) return
-      if (kind === 'signed-out' && !this.dispatchEvent(new Event('signedout', { bubbles: true, composed: true, cancelable: true }))) return
+      // MooTools replaces Event.
+      if (kind === 'signed-out' && !this.dispatchEvent(new CustomEvent('signedout', { bubbles: true, composed: true, cancelable: true }))) return
       if (remedy) logOnce('warn', remedy)
       if (kind === 'failed' && this.#state.signedOut) report(this, error) // the state of nobody has no error
       this.#say(this.#text(kind))

@@ -2,6 +2,8 @@ import { counterOf } from './counters.js'
 import { draw, Element, heartIcon, idOf, isOff, languageOf, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeCounter } from './index.js'
+import { isAstray, noGateway } from './no-gateway.js'
+import { trimmed } from './requests.js'
 
 type State = { total?: number; stale?: boolean; error?: Error }
 
@@ -13,6 +15,9 @@ const look =
   ':host([stale]){opacity:.6}' +
   'svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}' +
   'i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}'
+
+/** Reports whether an error may come from a wrong address. The client's own errors, as for an id, are plain ones. */
+const missesGateway = ({ cause, name }: Error): boolean => (cause instanceof Response ? isAstray(cause.status) : name !== 'Error')
 
 /**
  * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While the number may
@@ -72,14 +77,15 @@ export class LikeCounterElement extends Element {
   #follow(): void {
     this.#stop?.()
     const id = idOf(this, this.#assigned)
-    const counter = counterOf(this.gateway ?? LikeCounterElement.gatewayOf(this))
+    const gateway = trimmed(this.gateway ?? LikeCounterElement.gatewayOf(this))
+    const counter = counterOf(gateway)
     const last = this.#followed
     this.#followed = { id, counter }
     if (last.id !== undefined && id !== last.id) this.#given = undefined
     this.#show(id === last.id && counter === last.counter ? this.#state : {}) // a moved element keeps its number
     const stop = counter.followTotals(id === undefined ? [] : [id], (likes) => this.#show(likes), (error) => {
       this.#show({ ...this.#state, stale: (this.#state.total ?? this.#given) !== undefined, error })
-      report(this, error)
+      report(this, error, missesGateway(error) ? noGateway(gateway) : undefined)
     }, { live: !isOff(this, 'live') })
     const unwatch = id === undefined ? undefined : whileVisible(this, () => counter.prefer(id))
     this.#stop = () => {

@@ -1,6 +1,8 @@
 import { guest, Guest, type Take } from './guest.js'
 import { raise } from './ids.js'
 import { LikeError } from './like-error.js'
+import { logOnce } from './log.js'
+import { isAstray, noGateway } from './no-gateway.js'
 import { page } from './page.js'
 import { timeout, type Method } from './requests.js'
 import { Site } from './site.js'
@@ -38,6 +40,7 @@ export class Session {
   #renewal: ReturnType<typeof setTimeout> | undefined
   #rejected = false
   #cached = true // whether a cached word on guests will do
+  #astray = false // whether the last question about guests may have reached no gateway
   #epoch = 0
 
   /**
@@ -133,7 +136,7 @@ export class Session {
     const error = new LikeError('signed-out', 'nobody is signed in')
     if (this.#options.token) return error
     const guests = this.#guest.possible ? `COUNTER_GUESTS=on at ${this.gateway || 'the gateway'}` : 'localStorage'
-    error.remedy = `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${guests}`
+    error.remedy = this.#astray ? noGateway(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${guests}`
     return error
   }
 
@@ -146,8 +149,13 @@ export class Session {
     })
     if (token || this.#options.name !== undefined || !this.#guest.possible) return token
     const { exists } = this.#guest
-    // While the gateway does not answer, it would be wrong to ask the visitor to sign in.
-    const guests = await this.#site.guests(this.#cached && !exists).catch((error: LikeError) => exists || (error.status !== 404 && raise(error)))
+    this.#astray = false
+    const guests = await this.#site.guests(this.#cached && !exists).catch((error: LikeError) => {
+      this.#astray = isAstray(error.status)
+      if (this.#astray && !this.#options.token) logOnce('warn', noGateway(this.gateway))
+      // While the gateway does not answer, it would be wrong to ask the visitor to sign in.
+      return exists || (error.status !== 404 && raise(error))
+    })
     return guests ? guest : token
   }
 

@@ -1,5 +1,6 @@
 // What the client reads in a token. It verifies nothing: the servers do.
 
+import { toJson } from './json.js'
 import { LikeError } from './like-error.js'
 
 type Claims = { sub?: unknown; exp?: number; iat?: number }
@@ -19,7 +20,7 @@ const passing = new Set(['exp', 'iat', 'nbf', 'jti', 'nonce']) // claims that di
 export function holder(token: string): string {
   const claims = claimsOf(token)
   if (!claims) throw new LikeError('failed', 'the function `token` returned something other than a JWT')
-  return String(claims.sub ?? JSON.stringify(Object.entries(claims).filter(([name]) => !passing.has(name))))
+  return String(claims.sub ?? toJson(Object.entries(claims).filter(([name]) => !passing.has(name))))
 }
 
 const day = 86_400_000
