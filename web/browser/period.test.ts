@@ -130,9 +130,29 @@ test('a section filters every figure in one spelling, and never gets those of th
   expect(await page.locator('.plot-read').innerText()).toContain('1 like on Thu, Dec 31')
   const states = await seen.evaluate((all) => [...all])
   expect(states.filter((state) => state !== 'Likes on your site 15 10 7 7 1')).toEqual(
-    ['Likes in Café –', 'Likes in /café/ – 1', 'Likes in /café/ 1 0 1'])
+    ['Likes in Café –', 'Likes in /café/ – 1', 'Likes in /café/ 1 1', 'Likes in /café/ 1 0 1'])
   await page.getByRole('button', { name: '料理/' }).click()
   await shows(page, '7 10 7')
+})
+
+test('a section’s number is requested before its chart, and does not wait for it', async ({ here }) => {
+  const page = await visit(here, '2020-12')
+  await shows(page, '15 10 7 7 1')
+  const asked: string[] = []
+  let busy = true
+  await page.route(/\/likes\/.*prefix=/, (route) => {
+    const { pathname } = new URL(route.request().url())
+    asked.push(pathname)
+    return busy && pathname === '/likes/history' ? route.fulfill({ status: 503, json: { detail: 'busy' } }) : route.fallback()
+  })
+  await page.getByRole('button', { name: '料理/' }).click()
+  await page.getByRole('alert').getByText('busy').waitFor()
+  await shows(page, '7 7')
+  await page.getByRole('button', { name: 'Earlier' }).click()
+  await shows(page, '10 10')
+  expect(asked.slice(0, 2)).toEqual(['/likes/sum', '/likes/history'])
+  busy = false
+  await shows(page, '10 0 10')
 })
 
 test('the year before stands beside a period, and the address keeps that choice', async ({ here }) => {

@@ -30,13 +30,18 @@ export function siteCaption(site: Site): string {
   const { before, compared, history, moment } = site
   const sentences = [caption(site, site.shown, site.doubtUntil)]
   const earlier = `the ${site.compare ?? 'period'} before`
-  if (before) sentences.push(compared?.some(Boolean) ? `Gray bars show ${earlier}.` : `Such short bars are no longer known for ${earlier}.`)
-  if (before?.coarse) sentences.push('There is no percentage, since older counts are kept only for whole hours or days.')
-  else if (before && before.scale !== 1) sentences.push('The percentage compares likes per hour, since the two times differ in length.')
+  if (before) sentences.push(compared?.some(Boolean) ? `Gray bars show ${earlier}.` : `Such short bars are not known for ${earlier}.`)
+  sentences.push(...percentage(site))
   if (site.failure) sentences.push(`The comparison cannot be read for now: ${site.failure}.`)
   // A section's counts may come from the gateway's cache, which the page's "Counts as of" does not know.
   if (site.prefix && history.stale && history.as_of) sentences.push(`As of ${instantName(Date.parse(history.as_of), moment.tz)}.`)
   return sentences.join(' ')
+}
+
+function percentage({ before }: Site): string[] {
+  if (!before || before.likes <= 0) return [] // there is no percentage of nothing, however long the times are
+  if (before.coarse) return ['There is no percentage, since older counts are kept only for whole hours or days.']
+  return before.scale === 1 ? [] : ['The percentage compares likes per hour, since the two times differ in length.']
 }
 
 function completeness({ history, moment, whole }: Series, doubtUntil: number | undefined): string[] {

@@ -3,10 +3,11 @@
 import type { Sum } from '../../client/src/gateway'
 import { reason } from '../format'
 import { bars, sum, type Slot } from '../past'
+import { dayAround, isOneCount } from './backfilled'
 import { addDays, dayMs } from './dates'
 import { earlierOf, type Compare, type Earlier } from './earlier'
 import type { Get } from './hooks'
-import { daysOf, rangeOf, type Range } from './period'
+import { daysOf, isShort, rangeOf, type Range } from './period'
 import { lacksHours, loadSeries, ofSection, sumOf, type Series } from './series'
 import { beginsDay, midnight } from './zone'
 
@@ -15,7 +16,7 @@ type Counted = Range & { likes: number; since: number }
 
 export type Comparison = {
   /**
-   * With `coarse`, the gateway has moved the bounds so far that a percentage would mislead. If it has moved them less,
+   * With `coarse`, the bounds have moved so far that a percentage would mislead. If they have moved less,
    * the likes times `scale` are those of a time as long as the later one.
    */
   before: (Counted & { coarse: boolean; scale: number }) | undefined
@@ -30,6 +31,9 @@ export type Comparison = {
 }
 
 type Later = Series & { shown: readonly Slot[]; prefix: string; compare: Compare }
+
+/** The time that should be compared, the time that is `read` for it, and whether its likes have their real hours. */
+type Span = { range: Range; read: Range; hasHours: boolean }
 
 const none: Comparison = { before: undefined }
 
@@ -49,27 +53,47 @@ export async function loadComparison(get: Get, later: Later): Promise<Comparison
   if (!later.whole) return { ...none, doubtUntil: Date.parse(history.complete_since) }
 
   // The site's sums tell what is on record for a section too, and cost no scan.
+  const span = await spanOf(get, later, range)
   const beginning = { from: 0, to: Math.max(1, range.from + Math.ceil(lengthOf(range) / 10)) }
-  const [site, early] = await Promise.all([sumOf(get, range, moment.tz), sumOf(get, beginning, moment.tz)])
+  const [site, early] = await Promise.all([sumOf(get, span.read, moment.tz), sumOf(get, beginning, moment.tz)])
   const ofSite = counted(site)
   if (ofSite.since > ofSite.from) return { ...none, doubtUntil: ofSite.since, unrecorded: site.likes ? undefined : 'all' }
   if (early.likes === 0) return { ...none, unrecorded: site.likes ? 'part' : 'all' }
 
-  if (!prefix) return compareWith(get, later, earlier, range, ofSite)
+  if (!prefix) return compareWith(get, later, earlier, span, ofSite)
   // A busy gateway may refuse these scans, which must not cost the section its own figures.
-  return compareWith(ofSection(get, prefix), later, earlier, range).catch((error: Error) => ({ ...none, failure: reason(error) }))
+  return compareWith(ofSection(get, prefix), later, earlier, span).catch((error: Error) => ({ ...none, failure: reason(error) }))
+}
+
+/** Widens a range to the whole of its first and its last day, if the likes of that day have no real hours. */
+async function spanOf(get: Get, { period, moment, unit }: Later, range: Range): Promise<Span> {
+  const { tz } = moment
+  const first = dayAround(range.from, tz)
+  const last = dayAround(range.to - 1, tz)
+  const days = first.from === last.from ? [first] : [first, last]
+  const span = { range, read: range, hasHours: true }
+  for (const day of days) {
+    const isDivided = isShort(unit) || day.from < range.from || day.to > range.to
+    const isEarlier = day.to <= rangeOf(period, moment).from
+    if (!isDivided || !isEarlier || !(await isOneCount(get, day, tz))) continue
+    span.read = { from: Math.min(span.read.from, day.from), to: Math.max(span.read.to, day.to) }
+    span.hasHours = false
+  }
+  return span
 }
 
 /** Reads the earlier bars, and the likes of the compared range unless those are known. */
-async function compareWith(get: Get, later: Later, earlier: Earlier, range: Range, known?: Counted): Promise<Comparison> {
+async function compareWith(get: Get, later: Later, earlier: Earlier, span: Span, known?: Counted): Promise<Comparison> {
+  const { range, read, hasHours } = span
   const series = await loadSeries(get, earlier.period, earlier.moment, later.unit)
-  const before = known ?? (await sumOfSection(get, series, range))
+  const before = known ?? (await sumOfSection(get, series, read))
   if (before.since > before.from) return { ...none, doubtUntil: before.since }
   if (lengthOf(before) <= 0) return none
   const moved = Math.abs(lengthOf(before) / lengthOf(range) - 1)
   const unfinished = range.to < rangeOf(earlier.period, earlier.moment).to
   const scale = unfinished && moved > 0.005 ? lengthOf(range) / lengthOf(before) : 1 // less hardly shows in whole percent
-  return { before: { ...before, coarse: moved > 0.05, scale }, compared: barsBeside(later, earlier, series) }
+  const compared = isShort(later.unit) && !hasHours ? [] : barsBeside(later, earlier, series)
+  return { before: { ...before, coarse: moved > 0.05, scale }, compared }
 }
 
 const counted = ({ from, to, complete_since, likes, unlikes = 0 }: Sum): Counted =>
@@ -79,7 +103,8 @@ const counted = ({ from, to, complete_since, likes, unlikes = 0 }: Sum): Counted
 async function sumOfSection(get: Get, series: Series, range: Range): Promise<Counted> {
   const { period, moment, history } = series
   const to = Date.parse(history.to)
-  if (range.to < rangeOf(period, moment).to || !beginsDay(to, moment.tz)) return sumOfPart(get, series, range)
+  const whole = rangeOf(period, moment)
+  if (range.from !== whole.from || range.to !== whole.to || !beginsDay(to, moment.tz)) return sumOfPart(get, series, range)
   const likes = sum(bars([range.from, range.to], history, Infinity)) ?? 0
   return { from: Date.parse(history.from), to, since: Date.parse(history.complete_since), likes }
 }

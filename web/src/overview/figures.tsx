@@ -9,7 +9,7 @@ import { loadRanking, type Ranked } from './ranking'
 import { SectionFilter } from './section-filter'
 import { readable } from './sections'
 import type { Select } from './selection'
-import { loadSite } from './site'
+import { loadFigure, loadSite } from './site'
 import { SiteChart } from './site-chart'
 
 /** Puts a section's name into the page's heading. An empty name stands for the whole site. */
@@ -26,9 +26,13 @@ export function Figures({ period, section, compare, tz, select, nameSection }: P
   const ranked = ranking.answer?.section === section ? ranking.answer : undefined
   const spelled = !section || ranked !== undefined
   const prefix = ranked ? (ranked.prefix ?? '') : section
-  const likes = useListing(spelled ? { period, prefix, compare, tz } : undefined, loadSite)
+  // A section's chart can take long, and the gateway pauses after it. So the number is requested first.
+  const figure = useListing(spelled && prefix ? { period, prefix, tz } : undefined, loadFigure)
+  const waits = !spelled || (prefix !== '' && figure.busy)
+  const likes = useListing(waits ? undefined : { period, prefix, compare, tz }, loadSite)
   const site = spelled && likes.answer?.prefix === prefix ? likes.answer : undefined
-  const { trouble, busy } = spelled ? likes : ranking
+  const { trouble, busy } = spelled ? { trouble: likes.trouble, busy: waits || likes.busy } : ranking
+  const early = prefix && !waits && (busy || !site) ? figure.answer : undefined
   const ids = useKnownIds(ranking.answer)
   useLayoutEffect(() => {
     nameSection(readable(prefix))
@@ -37,7 +41,7 @@ export function Figures({ period, section, compare, tz, select, nameSection }: P
   return (
     <>
       <SectionFilter section={section} prefix={prefix} ids={ids} choose={(next) => select({ section: next })} />
-      <SiteChart site={site} trouble={trouble} busy={busy} period={period} compare={compare} select={select} />
+      <SiteChart site={site} early={early} trouble={trouble} busy={busy} period={period} compare={compare} select={select} />
       <MostLiked answer={ranked} trouble={ranking.trouble} busy={ranking.busy} />
     </>
   )

@@ -9,23 +9,33 @@ import type { Compare } from './earlier'
 import type { Period } from './period'
 import { fileOfSection } from './sections'
 import type { Select } from './selection'
-import type { Site } from './site'
+import type { Figure, Site } from './site'
 import { change, timestamp, unitName, usedRangeName } from './words'
 
-type Props = { site: Site | undefined; trouble: string | undefined; busy: boolean; period: Period; compare: Compare; select: Select }
+type Props = {
+  site: Site | undefined
+  /** The number of the chosen period, while `site` is missing or still that of another choice. */
+  early: Figure | undefined
+  trouble: string | undefined
+  busy: boolean
+  period: Period
+  compare: Compare
+  select: Select
+}
 
 /** The likes of the site or of a section in a period: their sum, that of an earlier period, and a chart of both. */
-export function SiteChart({ site, trouble, busy, period, compare, select }: Props): ReactNode {
-  const comparison = site?.compare === compare ? site : undefined // the last figure must not get the next choice's name
+export function SiteChart({ site, early, trouble, busy, period, compare, select }: Props): ReactNode {
+  const comparison = !early && site?.compare === compare ? site : undefined // the last figure must not get the next choice's name
+  const figure = early ?? (site && { likes: sum(site.shown), partial: mayLack(site, site.shown) })
   const before = comparison?.before
   const changed = site && before && !before.coarse && change(site.likes, before.likes * before.scale)
   return (
     <section className="past site" aria-label="Likes over time" aria-busy={busy}>
-      <dl>
+      <dl data-current={early !== undefined}>
         <div>
-          <dt>{site && mayLack(site, site.shown) ? 'Likes on record' : 'Likes'}</dt>
+          <dt>{figure?.partial ? 'Likes on record' : 'Likes'}</dt>
           <dd>
-            <b>{number(site && sum(site.shown))}</b>{' '}
+            <b>{number(figure?.likes)}</b>{' '}
             {changed && <span className="change" data-up={changed.startsWith('+')}>{changed}</span>}
           </dd>
         </div>

@@ -28,6 +28,18 @@ export async function openingPeriod(get: Get, _: unknown, moment: Moment): Promi
   return ofHours! >= all && (all === 0 || ofMinutes! > 0) ? lastMinutes : lastHours
 }
 
+/** A section's likes, less unlikes, if those are known. With `partial`, the history may lack some. */
+export type Figure = { likes: number | undefined; partial: boolean }
+
+/** Reads the number of a section alone. Outside UTC, a gateway has that much sooner than the chart. */
+export async function loadFigure(get: Get, { period, prefix = '' }: Choice, moment: Moment): Promise<Figure> {
+  const range = rangeOf(period, moment)
+  const { likes, unlikes = 0, from, complete_since } = await sumOf(ofSection(get, prefix), range, moment.tz)
+  const whole = Date.parse(complete_since) <= Date.parse(from)
+  if (range.from > moment.now || !(whole || likes || unlikes)) return { likes: undefined, partial: false }
+  return { likes: likes - unlikes, partial: !whole || period.kind === 'all' }
+}
+
 export async function loadSite(get: Get, { period, prefix = '', compare }: Choice, moment: Moment): Promise<Site> {
   const series = await loadSeries(ofSection(get, prefix), period, moment)
   const shown = bars(closedLimits(series), series.history, moment.now)

@@ -30,8 +30,9 @@ export function Plot({ shown, compared, words, history, loading, labeled, open }
   const all = [...shown, ...faint.filter((each) => each !== undefined)]
   const top = ceiling(Math.max(...all.map(size)))
   const bottom = all.some(({ likes = 0 }) => likes < 0) ? -top : 0
-  const draw = (i: number) => bar(i, shown[i]!.likes, top, bottom, compared ? lanes.front : lanes.alone)
   const n = shown.length
+  const { front, behind } = n > mostSideBySide ? lanes.dense : lanes.paired
+  const draw = (i: number) => bar(i, shown[i]!.likes, top, bottom, compared ? front : lanes.alone)
   const place = shown.indexOf(slot)
   const last = Math.max(0, shown.findLastIndex(({ is }) => is !== 'future'))
   const lastReadable = Math.max(last, faint.findLastIndex(Boolean))
@@ -84,7 +85,7 @@ export function Plot({ shown, compared, words, history, loading, labeled, open }
         <svg viewBox={`0 0 ${n * 4} 100`} preserveAspectRatio="none" aria-hidden="true">
           {pointed && <rect className="plot-column" x={place * 4} width={4} height={100} />}
           <path className="plot-grid" d={`M0 0H${n * 4}M0 50H${n * 4}`} />
-          {compared && <path className="plot-compared" d={faint.map((each, i) => bar(i, each?.likes, top, bottom, lanes.behind)).join('')} />}
+          {compared && <path className="plot-compared" d={faint.map((each, i) => bar(i, each?.likes, top, bottom, behind)).join('')} />}
           <path className="plot-past" d={shown.slice(0, last).map((_, i) => draw(i)).join('')} />
           <path className={shown[last]!.is === 'final' ? 'plot-past' : 'plot-now'} d={draw(last)} />
           <path className="plot-chosen" d={draw(place)} />
@@ -132,12 +133,17 @@ const size = ({ likes = 0 }: Slot) => Math.abs(likes)
 /** Where a bar stands in its column, which is 4 wide. */
 type Lane = { left: number; width: number }
 
-/** The earlier bar sticks out on the left, so that it shows even behind a higher bar. */
-const lanes: Record<'alone' | 'front' | 'behind', Lane> = {
+/**
+ * The earlier bar sticks out on the left, so that it shows even behind a higher bar. In a dense chart on a phone, that
+ * would be less than a pixel, so there the earlier bars join to one area.
+ */
+const lanes = {
   alone: { left: 0.5, width: 3 },
-  front: { left: 1.25, width: 2.25 },
-  behind: { left: 0.25, width: 2.25 },
+  paired: { front: { left: 1.25, width: 2.25 }, behind: { left: 0.25, width: 2.25 } },
+  dense: { front: { left: 1.1, width: 1.8 }, behind: { left: 0, width: 4 } },
 }
+
+const mostSideBySide = 45 // bars
 
 /** Returns the path of a bar. A bar has a minimum height, so that even a single like can be seen. */
 function bar(i: number, likes: number | undefined, top: number, bottom: number, { left, width }: Lane): string {
