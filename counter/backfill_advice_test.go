@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	gateway "distributed-counter/gateway/server"
@@ -21,13 +22,30 @@ type backfillSite struct {
 }
 
 func inBackfillSite(t *testing.T, test func(*backfillSite)) {
-	inEmptySite(t, func(s *site) {
-		b := &backfillSite{site: s, dir: t.TempDir()}
-		s.set("COUNTER_GATEWAY_DIR=" + b.dir)
-		b.startGateway()
-		defer func() { b.gateway.end() }()
-		test(b)
+	inEmptySite(t, func(s *site) { s.withBackfills(test) })
+}
+
+// inSmallBackfillSite is cheap enough for a quick test: its topics have one partition, and it has no viewers.
+func inSmallBackfillSite(t *testing.T, test func(*backfillSite)) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.set("COUNTER_PANE=1s")
+		s.startKafka()
+		defer s.close()
+		cfg := s.processor()
+		cfg.IngestionPartitions, cfg.RepartitionPartitions, cfg.OutputPartitions = 1, 1, [3]int{1, 1, 1}
+		s.launch(cfg)
+		time.Sleep(5 * time.Second)
+		s.withBackfills(test)
 	})
+}
+
+func (s *site) withBackfills(test func(*backfillSite)) {
+	b := &backfillSite{site: s, dir: s.TempDir()}
+	s.set("COUNTER_GATEWAY_DIR=" + b.dir)
+	b.startGateway()
+	defer func() { b.gateway.end() }()
+	test(b)
 }
 
 func (b *backfillSite) startGateway() {

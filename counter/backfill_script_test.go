@@ -104,7 +104,7 @@ func TestBackfillScripts(t *testing.T) {
 	for i := 1; i < len(cases); i++ {
 		name, script, _ := strings.Cut(cases[i], "\n")
 		t.Run(name, func(t *testing.T) {
-			inBackfillSite(t, func(b *backfillSite) {
+			inSmallBackfillSite(t, func(b *backfillSite) {
 				got := b.play(script)
 				if got != script && !*rewrite {
 					b.Errorf("got:\n%s\nwant:\n%s", got, script)
