@@ -139,18 +139,6 @@ func (o *otherColumn) seeNumber(cell table.Cell) {
 	o.last = n.Value
 }
 
-// mayCount reports whether the column could hold counts: most cells are numbers, and it is not a key. A column of only
-// ones does not matter, because reading it would give the same result.
-func (o *otherColumn) mayCount() bool {
-	return most(o.numbers, o.cells) && o.ones < o.numbers && !o.IsKey()
-}
-
-// describes reports whether the column's numbers seem to be an attribute of a single like, and not a count: a rating, a
-// row number, or an id.
-func (o *otherColumn) describes() bool {
-	return ratingName.MatchString(o.Name) || o.numbered == o.numbers-1 || idName.MatchString(o.Name)
-}
-
 // periods returns the days or the hours that the column has in all its cells. It is empty for any other column.
 func (o *otherColumn) periods() period {
 	switch o.cells {

@@ -3,6 +3,7 @@ package pairfile
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -14,8 +15,7 @@ import (
 
 // This file checks whether the rows of a table fit the way in which it was read. Names of columns can mislead: daily
 // counts in a column "votes" would be read as one like a day, and snapshots of a total would be added up. A doubt never
-// changes how the table is read, since a wrong guess would go unnoticed. It is a warning, which names the option that
-// settles it. It stops the command only where the usual reading is nearly always wrong.
+// changes how the table is read, since a wrong guess would go unnoticed. It names the option that settles it.
 
 // shape describes how the rows of a video follow each other in time. A step leads from one row to the next of the same
 // video, and of the same viewer if the table has viewers.
@@ -48,67 +48,119 @@ func (s *shape) step(from, to timedCount) {
 	}
 }
 
-// manySteps is the number of steps from which a pattern in them is no chance.
-const manySteps = 10
+// A verdict says how much an unread column calls the reading into doubt.
+type verdict int
 
-// isRegular reports whether the videos have a row for nearly every day or hour, and for too long to be chance.
-func (s *shape) isRegular() bool {
-	return s.steps >= manySteps && 10*max(s.nextDay, s.nextHour) >= 9*s.steps
+const (
+	silent verdict = iota
+	warn
+	stop // only where the usual reading is nearly always wrong
+)
+
+// A rule is a row of a table, in which the first rule that applies decides. The last one applies always.
+type rule struct {
+	name    string
+	applies bool
+	then    verdict
+}
+
+func when(all ...bool) bool { return !slices.Contains(all, false) }
+
+func decide(rules []rule) verdict {
+	return rules[slices.IndexFunc(rules, func(r rule) bool { return r.applies })].then
+}
+
+// asCounts decides whether an unread column may have the likes of each row.
+func (c *datedChecker) asCounts(o *otherColumn, options DatedOptions) verdict {
+	d, s := c.dated, c.dated.shape
+	viewers, counts, named := c.viewer >= 0, c.count >= 0, namesLikes(o.Name)
+	daily := d.Grain() == "day"
+	long := s.steps >= 10 // a pattern in fewer steps may be chance
+	regular := long && 10*max(s.nextDay, s.nextHour) >= 9*s.steps
+	return decide([]rule{
+		{"an option has chosen the counts", when(options.CountColumn != ""), silent},
+		{"an option has chosen the viewers", when(viewers, options.ViewerColumn != ""), silent},
+		{"the viewers are not the videos' owners", when(viewers, d.Likes > d.Videos, d.repeated < d.Likes), silent},
+		{"likes are read already", counts && namesLikes(c.in.Name(c.count)), silent},
+		{"no numbers", when(!most(o.numbers, o.cells)), silent},
+		{"only ones, which give the same result", when(o.ones == o.numbers), silent},
+		{"a key", when(o.IsKey()), silent},
+		{"other numbers beside counts", when(counts, !named), silent},
+		{"other numbers beside pairs that never repeat", when(viewers, d.repeated == 0, !named), silent},
+
+		{"likes beside other counts", when(counts), warn},
+		{"a video has two rows at one time", when(s.sameTime > 0), warn},
+		{"the likes of a single day", when(named, daily, s.steps == 0, d.Oldest == d.Newest, !viewers), stop},
+		{"no two rows to compare", when(s.steps == 0), warn},
+		{"each row carries its video's total", when(!o.varies), warn},
+		{"daily likes", when(named, daily), stop},
+		{"hourly likes", when(named, d.wholeHours, long), stop},
+		{"missing days, as between the likes of a quiet site", when(!regular), warn},
+		{"regular likes", when(named), stop},
+		{"a rating", when(ratingName.MatchString(o.Name)), warn},
+		{"row numbers", when(o.numbered == o.numbers-1), warn},
+		{"an id", when(idName.MatchString(o.Name)), warn},
+		{"regular numbers", when(), stop},
+	})
+}
+
+// asTimes decides whether an unread column may have the day or the hour of each count. A table of daily counts often
+// has both date and created_at. The latter is read by default, but there it only says when the row was written.
+func (c *datedChecker) asTimes(o *otherColumn, options DatedOptions) verdict {
+	d, s, p := c.dated, c.dated.shape, o.periods()
+	read := table.Head{Name: c.in.Name(1)}
+	span := time.Duration(d.Newest-d.Oldest) * time.Millisecond
+	hours := when(d.Grain() == "hour", s.steps > 0, !most(s.nextDay, s.steps))
+	written := when(read.Is(createdNames...), d.Grain() != "day") // a plain date is no instant of writing
+	return decide([]rule{
+		{"an option has chosen the times", when(options.TimeColumn != ""), silent},
+		{"the times of the likes are read already", when(read.Is("date", "day", "hour", "likedat")), silent},
+		{"no other days or hours", when(p.others == 0), silent},
+		{"the date of something else", when(otherDateName.MatchString(o.Name)), silent},
+		{"one date for all days of a video", when(!o.varies, s.steps > s.sameTime, span >= 24*time.Hour), silent},
+
+		{"hours beside their week, or the date of another zone", when(hours, o.days.cells == o.cells), warn},
+		{"most rows agree", when(!most(p.others, p.cells)), warn},
+		{"a plain name", when(o.Is("date", "day", "hour")), stop},
+		{"days that were written on other days", when(written, dayName.MatchString(o.Name), p.others == p.cells), stop},
+		{"other times", when(), warn},
+	})
 }
 
 // checkShape raises the doubts that no option has settled. It needs the shape, which [Dated.sort] has gathered.
-func (c *datedChecker) checkShape(o DatedOptions) error {
-	if o.CountColumn == "" && (c.viewer < 0 || o.ViewerColumn == "") {
-		if err := c.doubtCountColumn(); err != nil {
-			return err
+func (c *datedChecker) checkShape(options DatedOptions) error {
+	if err := c.doubtCountColumn(options); err != nil || c.count < 0 {
+		return err
+	}
+	for i := range c.others {
+		o := &c.others[i]
+		v := c.asTimes(o, options)
+		question := fmt.Sprintf("the column %q has other times than %q: choose the one that says when the likes were given, "+
+			"as in --time-column %s", o.Name, c.in.Name(1), terminal.Argument(o.Name))
+		if v == stop {
+			return errors.New(question)
 		}
+		c.noteIf(v == warn, "Warning: %s.", question)
 	}
-	if c.count < 0 {
-		return nil
-	}
-	if o.TimeColumn == "" {
-		if err := c.doubtTimeColumn(); err != nil {
-			return err
-		}
-	}
-	if c.dated.cumulative {
-		c.noteSnapshots()
-		return nil
-	}
-	if n := c.dated.shape.sameTime; n > 0 && c.dated.Grain() != "" {
-		c.file.notef("Warning: rows that repeat a video and a time are added up: %d. "+
-			"If some are copies, or count other things than likes, leave them out.", n)
-	}
-	if o.Cumulative == nil {
-		c.doubtCounts()
-	}
+	c.noteCounts(options)
 	return nil
 }
 
-// doubtCountColumn looks for an unread column that may have the likes of each row.
-func (c *datedChecker) doubtCountColumn() error {
-	d := c.dated
-	// A table of pairs has no counts. But if no video has two viewers, or most rows repeat a pair, the column that was
-	// taken for the viewer may be the video's owner.
-	if c.viewer >= 0 && d.Likes > d.Videos && d.repeated < d.Likes {
-		return nil
-	}
+// doubtCountColumn names all unread columns that may have the likes of each row, in one message.
+func (c *datedChecker) doubtCountColumn(options DatedOptions) error {
 	var names, ofLikes []string
-	stop := false
+	worst := silent
 	for i := range c.others {
 		o := &c.others[i]
-		// Beside a column of counts, or pairs that never repeat, only a name can raise a doubt.
-		if !o.mayCount() || !namesLikes(o.Name) && (c.count >= 0 || c.viewer >= 0 && d.repeated == 0) {
+		v := c.asCounts(o, options)
+		if v == silent {
 			continue
 		}
+		worst = max(worst, v)
 		names = append(names, strconv.Quote(o.Name))
 		if namesLikes(o.Name) {
 			ofLikes = append(ofLikes, terminal.Argument(o.Name))
 		}
-		stop = stop || c.count < 0 && c.surelyCounts(o)
-	}
-	if names == nil || c.count >= 0 && namesLikes(c.in.Name(c.count)) {
-		return nil
 	}
 	choice := "NAME"
 	if len(ofLikes) == 1 {
@@ -116,88 +168,39 @@ func (c *datedChecker) doubtCountColumn() error {
 	}
 	question := fmt.Sprintf("the numbers in %s are not read. If a column has each row's likes, pass --count-column %s, "+
 		"and also --cumulative if that is the total so far", strings.Join(names, ", "), choice)
-	if stop {
+	if worst == stop {
 		return fmt.Errorf("the rows look like counts of days or hours, but %s. If each row is one like, pass --count-column none", question)
 	}
-	c.file.notef("Warning: %s.", question)
+	c.noteIf(worst == warn, "Warning: %s.", question)
 	return nil
 }
 
-// surelyCounts reports whether a column of numbers nearly always has counts: it varies, beside one row for each video
-// and day, or hour. Unless its name says so too, hardly any day or hour may be missing, because a site with few likes
-// has one like at most on a day.
-func (c *datedChecker) surelyCounts(o *otherColumn) bool {
+// noteCounts says how the counts are read. It asks the gateway to check that against the totals if the rows allow
+// another reading. The rows alone cannot decide: the new likes of a growing site rise as snapshots do.
+func (c *datedChecker) noteCounts(options DatedOptions) {
 	d, s := c.dated, c.dated.shape
-	daily := d.Grain() == "day"
-	switch {
-	case s.sameTime > 0:
-		return false
-	case s.steps == 0: // a single day's file has no two rows of a video that could differ
-		return daily && d.Oldest == d.Newest && c.viewer < 0 && namesLikes(o.Name)
-	case namesLikes(o.Name):
-		return o.varies && (daily || d.wholeHours && s.steps >= manySteps || s.isRegular())
-	}
-	return o.varies && s.isRegular() && !o.describes()
-}
-
-// doubtTimeColumn looks for an unread column that may have the day or the hour of each count. A table of daily counts
-// often has both date and created_at. The latter is read by default, but there it only says when the row was written,
-// which may be on the next day.
-func (c *datedChecker) doubtTimeColumn() error {
-	found := table.Head{Name: c.in.Name(1)}
-	if found.Is("date", "day", "hour", "likedat") {
-		return nil
-	}
-	d, s := c.dated, c.dated.shape
-	written := found.Is(createdNames...) && d.Grain() != "day" // a plain date is no instant at which a row was written
-	severalDays := d.Newest-d.Oldest >= 24*time.Hour.Milliseconds()
-	for i := range c.others {
-		o := &c.others[i]
-		p, named := o.periods(), o.Is("date", "day", "hour")
-		// If a video's rows span several days, but this column has only one, choosing it would put all likes there.
-		describesVideo := !o.varies && s.steps > s.sameTime && severalDays
-		if p.others == 0 || otherDateName.MatchString(o.Name) || describesVideo {
-			continue
-		}
-		question := fmt.Sprintf("the column %q has other times than %q: choose the one that says when the likes were given, "+
-			"as in --time-column %s", o.Name, found.Name, terminal.Argument(o.Name))
-		// Counts of hours may well stand beside the date of another zone, or beside the first day of their week.
-		finer := d.Grain() == "hour" && o.days.cells == o.cells && s.steps > 0 && !most(s.nextDay, s.steps)
-		ofEachRow := named || p.others == p.cells && dayName.MatchString(o.Name) && written
-		if ofEachRow && !finer && most(p.others, p.cells) {
-			return errors.New(question)
-		}
-		c.file.notef("Warning: %s.", question)
-	}
-	return nil
-}
-
-// doubtCounts says that the counts are added up, and asks the gateway to check that against the totals if the rows
-// allow another reading. The rows alone cannot decide: the new likes of a growing site rise as snapshots do.
-func (c *datedChecker) doubtCounts() {
-	d, s := c.dated, c.dated.shape
-	d.AddsCounts = true
+	d.AddsCounts = options.Cumulative == nil
 	// A total seldom falls, and then loses only a few likes. The new likes of a steady site fall every other day.
-	hardlyFall := s.falls <= max(1, s.steps/3) && backfill.IsSlight(s.fallen, c.sum)
-	d.MayBeCumulative = c.highest > 1 && s.steps > s.sameTime && hardlyFall
-	if d.MayBeCumulative {
-		c.file.notef("Warning: the counts of a video are added up, but they hardly fall, like snapshots of its total. " +
-			"If each is the total so far, pass --cumulative.")
-		return
-	}
-	c.file.notef("the counts of a video are added up (--cumulative reads each as the total so far)")
-	if c.highest > 1 && s.steps == 0 && d.Oldest < d.Newest {
-		c.file.notef("Warning: each video has only one row. If that has its total, all its likes are put at that one time.")
-	}
+	hardlyFall := when(s.falls <= max(1, s.steps/3), backfill.IsSlight(s.fallen, c.sum))
+	d.MayBeCumulative = when(d.AddsCounts, c.highest > 1, s.steps > s.sameTime, hardlyFall)
+
+	c.noteIf(d.cumulative, "each count is a total so far: a video's first one counts in full, and each later one with its rise")
+	c.noteIf(when(d.cumulative, s.falls > 0),
+		"Warning: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
+	c.noteIf(when(d.cumulative, s.sameTime > 0),
+		"Warning: rows that repeat a video and a time, and are not added up: %d", s.sameTime)
+	c.noteIf(when(!d.cumulative, s.sameTime > 0, d.Grain() != ""),
+		"Warning: rows that repeat a video and a time are added up: %d. If some are copies, or count other things than likes, leave them out.", s.sameTime)
+	c.noteIf(d.MayBeCumulative,
+		"Warning: the counts of a video are added up, but they hardly fall, like snapshots of its total. If each is the total so far, pass --cumulative.")
+	c.noteIf(when(d.AddsCounts, !d.MayBeCumulative),
+		"the counts of a video are added up (--cumulative reads each as the total so far)")
+	c.noteIf(when(d.AddsCounts, c.highest > 1, s.steps == 0, d.Oldest < d.Newest),
+		"Warning: each video has only one row. If that has its total, all its likes are put at that one time.")
 }
 
-func (c *datedChecker) noteSnapshots() {
-	s := c.dated.shape
-	c.file.notef("each count is a total so far: a video's first one counts in full, and each later one with its rise")
-	if s.falls > 0 {
-		c.file.notef("Warning: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
-	}
-	if s.sameTime > 0 {
-		c.file.notef("Warning: rows that repeat a video and a time, and are not added up: %d", s.sameTime)
+func (c *datedChecker) noteIf(applies bool, format string, args ...any) {
+	if applies {
+		c.file.notef(format, args...)
 	}
 }
