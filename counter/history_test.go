@@ -141,12 +141,18 @@ func TestRestoreOfAHistoryWarnsOfAWaitingBackfill(t *testing.T) {
 
 func TestRestoreOfAHistoryWarnsOfAnotherFolder(t *testing.T) {
 	file, top := writeFile(t, string(recordedHistories(t)[0])), t.TempDir()
-	for _, dir := range []string{"likes/gateway/counts", "likes/gateway/logs", "volume/lost+found", "empty"} {
+	for _, dir := range []string{"likes/gateway/counts", "likes/gateway/logs", "volume/lost+found", "empty", "renamed/counts.damaged"} {
 		if err := os.MkdirAll(filepath.Join(top, dir), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
+	for _, name := range []string{"renamed/LOCK", "renamed/backfill.json", "likes/gateway/counts/LOCK", "likes/gateway/counts/MANIFEST-000001"} {
+		if err := os.WriteFile(filepath.Join(top, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 	for folder, warning := range map[string]string{
+		"renamed": "", "likes/gateway/counts": "COUNTER_GATEWAY_DIR",
 		"likes": filepath.Join(top, "likes/gateway"), ".": "COUNTER_GATEWAY_DIR", "likes/gateway": "", "volume": "", "empty": "",
 	} {
 		status, _, errOut := execute(t, nil, "restore-history", file, filepath.Join(top, folder))

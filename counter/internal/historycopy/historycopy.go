@@ -28,7 +28,7 @@ const (
 )
 
 // besideDatabase is what a gateway's folder may hold before the gateway has created its database.
-var besideDatabase = []string{restoreName, backfill.FileName, "LOCK", "set-aside", "lost+found"}
+var besideDatabase = []string{restoreName, backfill.FileName, "set-aside", "lost+found"}
 
 // Fetch writes a copy of the history to w. It asks the gateway on this machine that has this admin address.
 func Fetch(ctx context.Context, adminAddr string, w io.Writer) error {
@@ -110,6 +110,13 @@ func Doubt(folder string) string {
 		return ""
 	}
 	entries, _ := os.ReadDir(folder) // Place reports a folder that cannot be used
+	// The gateway's lock stays if an operator renames a damaged database. The database itself has such a lock too.
+	has := func(prefix string) bool {
+		return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.HasPrefix(e.Name(), prefix) })
+	}
+	if has("LOCK") && !has("MANIFEST-") {
+		return ""
+	}
 	doubt := ""
 	for _, entry := range entries {
 		inner := filepath.Join(folder, entry.Name())
