@@ -1,7 +1,6 @@
 package pairfile
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -122,6 +121,7 @@ func (c *datedChecker) asTimes(o *otherColumn, options DatedOptions) verdict {
 		{"hours beside their week, or the date of another zone", when(hours, o.days.cells == o.cells), warn},
 		{"most rows agree", when(!most(p.others, p.cells)), warn},
 		{"a plain name", when(o.Is("date", "day", "hour")), stop},
+		{"old dates, unless all were loaded at once", when(most(o.longBefore, o.cells), span >= time.Hour), warn},
 		{"days that were written on other days", when(written, dayName.MatchString(o.Name), p.others == p.cells), stop},
 		{"other times", when(), warn},
 	})
@@ -135,12 +135,12 @@ func (c *datedChecker) checkShape(options DatedOptions) error {
 	for i := range c.others {
 		o := &c.others[i]
 		v := c.asTimes(o, options)
-		question := fmt.Sprintf("the column %q has other times than %q: choose the one that says when the likes were given, "+
-			"as in --time-column %s", o.Name, c.in.Name(1), terminal.Argument(o.Name))
+		doubt := fmt.Sprintf("the column %q has other times than %q", o.Name, c.in.Name(1))
+		option := "--time-column " + terminal.Argument(o.Name)
 		if v == stop {
-			return errors.New(question)
+			return fmt.Errorf("%s: choose the one that says when the likes were given, as in %s", doubt, option)
 		}
-		c.noteIf(v == warn, "Warning: %s.", question)
+		c.noteIf(v == warn, "Warning: %s, and is not read. Only if it says when the likes were given, pass %s.", doubt, option)
 	}
 	c.noteCounts(options)
 	return nil

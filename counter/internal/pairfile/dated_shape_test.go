@@ -52,6 +52,7 @@ func TestTablesOfCountsAskUntilTheyAreRight(t *testing.T) {
 	}{
 		{"date,video,votes", "DAY,cat,#", "", true},
 		{"date,video,likes_total", "DAY,cat,#", "", true},
+		{"date,video,Totals", "DAY,cat,#", "", true},
 		{"id,day,video_id,views,new_likes,dislikes,comments", "7,DAY,cat,900,#,2,4", "", true},
 		{"Date,Video,Video title,Video publish time,Duration,Views,Likes added,Likes removed", `DAY,cat,A cat,"Jan 5, 2020",61,900,#,3`, "", true},
 		{"video_id,day,count(id)", "cat,DAY 00:00:00+00,#", "", true},
@@ -113,6 +114,8 @@ func TestPlausibleTablesNeedNoOption(t *testing.T) {
 		{"favorites_post_id,created_at|cat,D1 09:15|cat,D2 10:30", "03-01:1 03-02:1", ""},
 		{"votes.video_id,time|7,D1 09:15|7,D2 10:30", "03-01:1 03-02:1", ""},
 		{"video,time,likes,week|cat,D2,9,D1|cat,D3,4,D2", "03-02:9 03-03:4", "--time-column week"},
+		{"video,created_at,count,signup_date|cat,D1 09:15,9,2021-05-02|cat,D2 17:40,4,2019-11-30", "03-01:9 03-02:4", "Only if"},
+		{"video,created_at,count,signup_date|cat,D1 09:15,9,20210502|cat,D1 17:40,4,20191130", "03-01:13", "Only if"},
 		{"video,date,total,new_likes|cat,D1,9,2|cat,D2,4,3", "03-01:9 03-02:4", "--count-column new_likes"},
 		{"video,date,total|cat,D1,9|cat,D2,4|cat,D3,7", "03-01:9 03-02:4 03-03:7", ""},
 		{"video,date,total|cat,D1,4|cat,D2,7|cat,D3,9", "03-01:4 03-02:7 03-03:9", "--cumulative"},

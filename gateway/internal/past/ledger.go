@@ -55,13 +55,15 @@ func mayInclude(total, likes int64) bool { return 2*total >= likes }
 // wrong time zone. Such likes are not recognized window by window, and would count twice.
 //
 // Too many likes alone are no proof, since an earlier file may have had likes that were taken back. So each video must
-// also have about as many likes in the history as in the file.
+// also have about as many likes in the history as in the file, or the file must contain them, as a longer export does.
 func (l *ledger) doubles(afterBackfill bool) bool {
 	added := l.file - l.known
 	excess := l.ever.likes + added - l.unlikes - l.totals
+	contains := 10*l.inPeriod.common >= 9*l.inPeriod.likes && 2*(l.inPeriod.likes-l.known) >= l.file
 	// Likes outside the file's period count only after an earlier backfill. Without one, they are the fleet's own, and
 	// an excess has other causes, such as spam that an operator has taken off the totals.
-	repeats := l.inPeriod.equals(l.file) || afterBackfill && l.ever.equals(l.file)
+	moved := afterBackfill && l.ever.equals(l.file)
+	repeats := l.inPeriod.equals(l.file) || contains || moved
 	return repeats && added > 0 && 2*min(added, excess) >= l.file
 }
 

@@ -47,6 +47,10 @@ func TestRepeatedLikes(t *testing.T) {
 		{"a small source, after too many likes", []video{{total: 5100, file: 300, inPeriod: 5000}}, false, warned},
 		{"a source of other favorites, after too many likes",
 			[]video{{total: 200, file: 100, inPeriod: 200}, {total: 200, file: 200, inPeriod: 100}}, false, warned},
+		{"a longer export, with other times", []video{{total: 5000, file: 5000, inPeriod: 4024}}, false, refused},
+		{"a longer export, with the same times", []video{{total: 5000, file: 5000, known: 4024, inPeriod: 4024}}, false, added},
+		{"a larger source, after too many likes", []video{{total: 1400, file: 1000, inPeriod: 800}}, false, warned},
+		{"too many likes, after a small source", []video{{total: 2800, file: 5000, inPeriod: 300}}, false, warned},
 		{"a few likes at the cut-over", []video{{total: 1000, file: 990, inPeriod: 10}}, true, added},
 	} {
 		l, got := ledgerOf(tc.videos), added
