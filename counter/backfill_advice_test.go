@@ -212,3 +212,22 @@ func TestBackfillRepeatsAnEarlierRelease(t *testing.T) {
 		}
 	})
 }
+
+// An owner who has only a log of anonymous likes follows the messages of both commands.
+func TestBackfillOfAnonymousLikes(t *testing.T) {
+	for name, log := range map[string]string{
+		"written times": "video,time|cat,1999-03-01T10:00:00Z|dog,1999-03-01T10:05:00Z|cat,1999-03-02T11:00:07Z",
+		"Unix times":    "video,time|cat,920282400|dog,920282700|cat,920372407",
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSmallBackfillSite(t, func(b *backfillSite) {
+				b.feeds("backfill", log, exitFinding, "import them")
+				b.feeds("import", log, exitUnknown, "--total-column none")
+				b.feeds("import --total-column none", log, exitGood, "adds 3 likes")
+				b.feeds("backfill", log, exitGood, "now has 3 likes of these videos, whose totals are 3")
+				b.has("cat", 2)
+				b.has("dog", 1)
+			})
+		})
+	}
+}

@@ -35,6 +35,7 @@ func importCommand(c *console) *cobra.Command {
 		Long: `Adds the totals in a CSV file to the totals of its videos, while counting goes on.
 No window, history or trending list of a period changes. The file has the columns
 video and total; "-" is standard input. It is checked before anything is written.
+For a log with one anonymous like in each row, pass --total-column none.
 
 The same totals imported twice are added once. If the command is interrupted, run
 it again. If no processor is running, the totals wait in Kafka until one starts or

@@ -34,18 +34,7 @@ var (
 	}
 	// writtenMidnight matches a time that is written as 00:00 with a zone or an offset, whichever that is.
 	writtenMidnight = regexp.MustCompile(`[T ]00:00(:00([.,]0+)?)? ?(Z|UTC|GMT|[-+]\d)`)
-	// compactDate matches a date such as 20240331, which is how analytics tools write a day.
-	compactDate = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)
 )
-
-// withDashes rewrites a date such as 20240331 for [table.Cell.Time]. All times of a backfill pass through it. The
-// search for the column of times does not, because there such a number may as well be a video's id.
-func withDashes(cell table.Cell) table.Cell {
-	if text := cell.ID().Text; len(text) == len("20240331") && compactDate.Match(text) {
-		cell.Text = compactDate.ReplaceAll(text, []byte("$1-$2-$3"))
-	}
-	return cell
-}
 
 // datedColumns adapts the columns of a file of pairs to a backfill, which needs a time but no viewer.
 func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
@@ -141,7 +130,7 @@ func newDatedChecker(o DatedOptions) (*datedChecker, error) {
 	case cmp.Or(o.ViewerColumn, "none") != "none" && cmp.Or(o.CountColumn, "none") != "none":
 		return nil, errors.New("a viewer likes a video once: leave out --viewer-column or --count-column")
 	}
-	before, _, err := withDashes(table.Cell{Text: []byte(o.Before)}).Time(clock)
+	before, _, err := table.Cell{Text: []byte(o.Before)}.WithDashes().Time(clock)
 	if err != nil {
 		return nil, fmt.Errorf("--before %q %w", o.Before, err)
 	}
@@ -157,7 +146,7 @@ func (c *datedChecker) row(line int64, cells []table.Cell) error {
 	if err != nil {
 		return err
 	}
-	at, err := c.time(line, withDashes(cells[1]))
+	at, err := c.time(line, cells[1].WithDashes())
 	if err != nil {
 		return err
 	}
@@ -262,5 +251,21 @@ func (c *datedChecker) finish(ctx context.Context) error {
 	if d.later > 0 {
 		f.notef("likes that --before leaves out: %d", d.later)
 	}
+	c.doubtVideoColumn()
 	return nil
+}
+
+// doubtVideoColumn warns if the column that was left for the videos seems to have times, or the figures of a whole
+// site: numbers, with at most one row for each day or hour.
+func (c *datedChecker) doubtVideoColumn() {
+	d, guessed := c.dated, c.in.Guessed[0]
+	period := time.Hour
+	if d.Grain() == "day" {
+		period = 23 * time.Hour // the shortest day
+	}
+	periods := 1 + (d.Newest-d.Oldest)/period.Milliseconds()
+	figures := when(guessed.First.Numeric(), d.wholeHours, c.rows-c.timeless.Count-d.later <= periods)
+	c.noteIf(when(figures || guessed.SeemsTimes(), !idName.MatchString(guessed.Name)),
+		"Warning: values such as %.40q are read as videos, but look like times or counts. "+
+			"If the table has no column of videos, add one. If they are ids, confirm that with --video-column.", guessed.First.Text)
 }

@@ -103,7 +103,7 @@ func (o *otherColumn) follow(video []byte, cell table.Cell) {
 // seeTime compares a cell with the time of its row. It reports whether the cell has a time.
 func (o *otherColumn) seeTime(cell table.Cell, clock table.Clock, at int64, timeCell table.Cell) bool {
 	if dayName.MatchString(o.Name) || !idName.MatchString(o.Name) { // an id such as 20240331 is no date
-		cell = withDashes(cell)
+		cell = cell.WithDashes()
 	}
 	ms, _, err := cell.Time(clock)
 	if err != nil || ms == 0 {

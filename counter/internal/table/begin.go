@@ -52,7 +52,13 @@ func (r *Reader) begin(dialects []dialect, o Options, all wanted) error {
 		if fault != nil {
 			return fault
 		}
-		return fmt.Errorf("line %d: found no row of %d cells: separate them with commas, semicolons or tabs", r.next, len(w))
+		return fmt.Errorf("line %d: found no row of %d cells: separate them with commas, semicolons or tabs%s",
+			r.next, len(w), w.orNone())
+	}
+	// Nothing in a single column of text tells an unknown header from a row.
+	if header < 0 && len(w) == 1 {
+		return fmt.Errorf("line %d: counting rows needs a header: pass its name for the videos with %s, "+
+			"or add a first line such as video,time if the file has none", rows[first].line, w[0].Flag)
 	}
 	r.doubt = o.Backslashes == "" && !r.dialect.escapes && (header < 0 || r.dialect.separator == '\t')
 	return r.chooseColumns(rows, header, first, all)
@@ -80,7 +86,7 @@ func (r *Reader) chooseDialect(dialects []dialect, w wanted) (rows []sampled, fa
 }
 
 // chooseColumns finds the columns, and moves to the first row of the table.
-func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) (err error) {
+func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) error {
 	top := first
 	if header >= 0 {
 		top = header
@@ -91,7 +97,7 @@ func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) (err
 	start := rows[top]
 	w = r.want(w, r.header)
 	r.width = len(start.cells)
-	if r.places, err = w.place(r.header, rows[first:], r.width); err != nil {
+	if err := r.place(w, r.header, rows[first:], r.width); err != nil {
 		return fmt.Errorf("line %d: %w", start.line, err)
 	}
 	for _, above := range rows[:top] {
@@ -120,6 +126,21 @@ func (r *Reader) want(all wanted, header []Cell) wanted {
 		r.optional = last
 	}
 	return w
+}
+
+// place finds the columns, and remembers those that were only guessed.
+func (r *Reader) place(w wanted, header []Cell, rows []sampled, width int) (err error) {
+	if r.places, err = w.place(header, rows, width); err != nil {
+		return err
+	}
+	r.Guessed = make([]Head, len(w))
+	for i, c := range w {
+		if c.Choice == "" && c.named(header) == nil {
+			r.Guessed[i] = heads(header, rows, width)[r.places[i]]
+			r.Guessed[i].First.Text = bytes.Clone(r.Guessed[i].First.Text)
+		}
+	}
+	return nil
 }
 
 // describe notes which columns are read, and which are not. The rows begin with the header, if there is one.

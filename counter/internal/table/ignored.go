@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 )
 
 const (
@@ -111,8 +110,7 @@ func (c *ignored) warning(timeFlag string, totals bool) string {
 	times := timeFlag != ""
 	for _, v := range c.values {
 		values = append(values, fmt.Sprintf("%.30q", v.Text))
-		ms, _, err := unwrap(v).Time(Clock{Zone: time.UTC, Order: "dmy"})
-		times = times && err == nil && ms > 0
+		times = times && unwrap(v).IsTime()
 	}
 	held := fmt.Sprintf("Warning: the column %.40q is ignored, and holds %s", c.name, strings.Join(values, ", "))
 	switch {

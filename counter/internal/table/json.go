@@ -23,14 +23,14 @@ func (r *Reader) beginJSON(w wanted) error {
 		return nil
 	})
 	if r.shape != nil && r.shape.what == jsonMap.what {
-		if w.names(names) == 0 {
+		if w.names(names) == 0 && len(w) > 1 {
 			return fmt.Errorf("choose its members with %s and %s", w[0].Flag, w[1].Flag) // Explain names the shape
 		}
 		r.shape = nil
 	}
 	if err == nil {
 		w = r.want(w, names)
-		r.places, err = w.place(names, []sampled{{cells: values}}, len(names))
+		err = r.place(w, names, []sampled{{cells: values}}, len(names))
 	}
 	if err != nil {
 		return fmt.Errorf("line %d: %w", 1+lines(r.data[:len(r.data)-len(rest)]), err)

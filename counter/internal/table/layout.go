@@ -19,6 +19,8 @@ type Column struct {
 	Fits   func(Cell) bool // tells its values from a header or a title; nil if any text fits
 	// Optional makes the last column one that is read only if it is chosen, or has a usual name.
 	Optional bool
+	// MayBeNone lets the choice "none" mean that the last column is not read, unless the file has one of that name.
+	MayBeNone bool
 	// Sparse lets an object of JSON Lines lack the last column, as it may lack an optional one.
 	Sparse bool
 	// Doubt, if set, returns why a column that was found without a choice may be the wrong one, or "".
@@ -183,13 +185,14 @@ func (w wanted) score(rows []sampled) int {
 	header, best := 0, 0
 	for _, r := range rows {
 		if w.names(r.cells) == len(w) {
-			header = 2 * sampleRows
+			header = 4 * sampleRows
 		}
 		if len(r.cells) >= len(w) {
 			if widths[len(r.cells)]++; w.data(r.cells) {
 				widths[len(r.cells)]++
 			}
-			best = max(best, widths[len(r.cells)])
+			// If one column is wanted, a line that the wrong separator leaves whole is a row too, but a worse one.
+			best = max(best, widths[len(r.cells)]*min(len(r.cells), 2))
 		}
 	}
 	return header + best
@@ -302,7 +305,7 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 		for _, i := range open {
 			flags = append(flags, w[i].Flag)
 		}
-		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s", strings.Join(flags, " and "))
+		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s%s", strings.Join(flags, " and "), w.orNone())
 	}
 	if last := w[open[len(open)-1]]; len(open) == 2 && !last.fitsMost(rows, free[1]) && last.fitsMost(rows, free[0]) {
 		slices.Reverse(free)
@@ -311,6 +314,14 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 		places[i] = free[n]
 	}
 	return places, nil
+}
+
+// orNone returns the end of a message that offers to do without the last column, or "".
+func (w wanted) orNone() string {
+	if last := w[len(w)-1]; last.MayBeNone && last.Choice == "" {
+		return ", or pass " + last.Flag + " none if each row is one like"
+	}
+	return ""
 }
 
 // notFound returns the error for a choice that names none of the columns.

@@ -62,6 +62,9 @@ func (o Options) dialects() (all []dialect, err error) {
 type Reader struct {
 	Manifest *Manifest // the one beside the file, or nil
 	Totals   bool      // set by the caller if each row is a total, and not one like
+	// Guessed has an element for each column of [Open] that is read. It is zero unless neither an option nor a usual
+	// name has chosen that column, which was only the last one left.
+	Guessed []Head
 
 	source     *source
 	in         *bufio.Reader
@@ -106,7 +109,12 @@ func Open(ctx context.Context, path string, stdin io.Reader, o Options, columns 
 	}
 	r.in = bufio.NewReaderSize(r.source, maxRow)
 	if err = r.fill(); err == nil {
+		unread := *r
 		err = r.begin(dialects, o, columns)
+		if last := len(columns) - 1; err != nil && columns[last].MayBeNone && columns[last].Choice == "none" {
+			*r = unread
+			err = r.begin(dialects, o, columns[:last])
+		}
 	}
 	if err != nil {
 		r.Close()
@@ -245,7 +253,7 @@ func (r *Reader) readRow() (n int, isData bool, err error) {
 
 // fit returns the cells of a row that has too many or too few, unless a wanted one may have been shifted.
 func (r *Reader) fit(cells []Cell, raw []byte) ([]Cell, error) {
-	last := slices.Max(r.places)
+	last := max(slices.Max(r.places), 1) // a line of one cell is rather a remark than a row
 	switch {
 	case slices.ContainsFunc(cells, func(c Cell) bool { return c.Kind == stray }):
 		return nil, errStray

@@ -25,7 +25,10 @@ var (
 	yearFirst = regexp.MustCompile(`^(\d{4})[-/.](\d\d?)[-/.](\d\d?)$`)
 	yearLast  = regexp.MustCompile(`^(\d\d?)([-/.])(\d\d?)[-/.](\d{4}|\d\d)$`)
 	weekday   = regexp.MustCompile(`^(?i)(mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `)
-	unixTime  = regexp.MustCompile(`^(\d{9,10})[.,](\d{1,9})$`)
+	// compactDate matches a date such as 20240331, which is how analytics tools write a day.
+	compactDate = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)
+	timeName    = regexp.MustCompile(`(?i)^(day|week|month|year|hour|date|time|datetime|timestamp)$|[_ ](at|date|time)$`)
+	unixTime    = regexp.MustCompile(`^(\d{9,10})[.,](\d{1,9})$`)
 )
 
 // A Clock settles what a time leaves open.
@@ -64,6 +67,29 @@ func (c Cell) Time(clock Clock) (ms int64, local bool, err error) {
 	ms, err = unix(whole)
 	return ms, false, err
 }
+
+// WithDashes rewrites a date such as 20240331 for [Cell.Time], which refuses it, since it may as well be an id.
+func (c Cell) WithDashes() Cell {
+	if text := c.ID().Text; len(text) == len("20240331") && compactDate.Match(text) {
+		c.Text = compactDate.ReplaceAll(text, []byte("$1-$2-$3"))
+	}
+	return c
+}
+
+// IsTime reports whether the cell can be read as a time, in any zone and order.
+func (c Cell) IsTime() bool {
+	ms, _, err := c.Time(Clock{Zone: time.UTC, Order: "dmy"})
+	if errors.Is(err, errNoDate) {
+		ms, _, err = c.Time(Clock{Zone: time.UTC, Order: "mdy"})
+	}
+	return err == nil && ms > 0
+}
+
+// NamesTimes reports whether the column is named as one of times is.
+func (h Head) NamesTimes() bool { return timeName.MatchString(h.Name) }
+
+// SeemsTimes reports whether the column's name or its first value is that of a time.
+func (h Head) SeemsTimes() bool { return h.NamesTimes() || h.First.WithDashes().IsTime() }
 
 // Zone returns the zone that the time in the cell names, or the given one if it names none.
 func (c Cell) Zone(otherwise *time.Location) *time.Location {

@@ -1,6 +1,7 @@
 package totals
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,9 +15,12 @@ var owners = []string{"userid", "authorid", "ownerid", "creatorid", "uploaderid"
 
 // doubtVideo doubts a column named id if another could name the video. In a table of counters, id only numbers the
 // rows. A table with titles is one of videos, so there it is the video's.
-func doubtVideo(found table.Head, all []table.Head) string {
+func (o *Options) doubtVideo(found table.Head, all []table.Head) string {
 	if !found.Is("id", "uuid") {
 		return ""
+	}
+	if o.TotalColumn == "none" && !slices.ContainsFunc(all, func(h table.Head) bool { return h.Is("none") }) {
+		return fmt.Sprintf("the column %.40q may only number the likes", found.Name)
 	}
 	titled := slices.ContainsFunc(all, func(h table.Head) bool { return h.Is("title", "name") })
 	for _, h := range all {
@@ -29,11 +33,32 @@ func doubtVideo(found table.Head, all []table.Head) string {
 	return ""
 }
 
-// doubtTotal doubts a column whose name says that its numbers are ids or times.
-func doubtTotal(found table.Head, _ []table.Head) string {
-	if found.IsKey() || strings.HasSuffix(found.Name, "_at") ||
-		found.Is("viewer", "user", "userid", "viewerid", "likedby", "voter", "createdat", "timestamp") {
-		return fmt.Sprintf("the column %.40q seems to hold no totals. If each row is one viewer's like, pass --pairs. If it does hold totals", found.Name)
+// doubtTotal doubts a column whose name says that its numbers are ids or times, and one that was only left over and
+// has no numbers.
+func doubtTotal(found table.Head, all []table.Head) string {
+	others := found.IsKey() || strings.HasSuffix(found.Name, "_at") ||
+		found.Is("viewer", "user", "userid", "viewerid", "likedby", "voter", "createdat", "timestamp")
+	times := found.NamesTimes() && found.First.WithDashes().IsTime()
+	text := !found.First.Null() && !found.First.Numeric() && !found.Is(slices.Concat(totalNames...)...)
+	log := found.Name != "" || slices.ContainsFunc(all, table.Head.SeemsTimes) // or else a faulty first row
+	if others || times || text && log {
+		return fmt.Sprintf("the column %.40q seems to hold no totals. If each row is one like, pass --total-column none, "+
+			"or --pairs if it names the viewer. If it does hold totals", cmp.Or(found.Name, string(found.First.Text)))
 	}
 	return ""
+}
+
+// warnOfGuesses warns if a column that was only left over seems to hold something else. That stops nothing, because
+// ids may be dates, and a total may be as large as a Unix time.
+func (f *File) warnOfGuesses(guessed []table.Head) {
+	video := guessed[0]
+	counts := video.First.Numeric() && video.Is("views", "plays", "comments", "shares", "votes", "count", "sum")
+	if counts || video.SeemsTimes() {
+		f.notef("Warning: values such as %.40q are read as videos, but look like times or counts. "+
+			"If the table has no column of videos, add one. If they are ids, confirm that with --video-column.", video.First.Text)
+	}
+	if total := guessed[len(guessed)-1]; len(guessed) > 1 && total.SeemsTimes() {
+		f.notef("Warning: values such as %.40q are read as totals, but look like times. "+
+			"If each row is one like, pass --total-column none.", total.First.Text)
+	}
 }

@@ -149,3 +149,88 @@ func TestExportsOfOtherSites(t *testing.T) {
 		f.Close()
 	}
 }
+
+// Each of these is a log of three anonymous likes. Its refusal names the option, with which it is read rightly.
+func TestLogsOfAnonymousLikes(t *testing.T) {
+	for _, tc := range []struct{ header, row, more string }{
+		{"video,time", "ID,2026-03-01T10:00:00Z", ""},
+		{"time;video", "1772359200;ID", ""},
+		{"video,date", "ID,20260301", ""},
+		{"video,ip", "ID,192.0.2.1", ""},
+		{"id,video_id,created_at", "7,ID,2026-03-01 10:00", ""},
+		{"video", "ID", ""},
+		{"video,", "ID,", ""},
+		{"clip,when", "ID,03/31/2026", "--video-column clip"},
+		{"clip,stamp", "ID,1772359200000", "--video-column clip"},
+		{"", `{"video":"ID","time":1772359200}`, ""},
+	} {
+		text := tc.header
+		for _, id := range []string{"cat", "dog", "cat"} {
+			text += "\n" + strings.Replace(tc.row, "ID", id, 1)
+		}
+		if got, err := read(t, text, ""); err == nil || !strings.Contains(err.Error(), "--total-column none") {
+			t.Errorf("%q: %q, %v; want a refusal that names the option", text, got, err)
+		}
+		if got, err := read(t, text, "--total-column none "+tc.more); got != "cat=2 dog=1" {
+			t.Errorf("%q: %q, %v", text, got, err)
+		}
+	}
+}
+
+func TestCountingRows(t *testing.T) {
+	for _, tc := range []struct{ text, flags, want, says string }{
+		{"video,time\ncat,1\nvideo,time\ncat,2\n", "", "cat=2", ""},
+		{"video,likes\ncat,5\ncat,5\n", "--duplicates sum", "cat=2", ""},
+		{"video,time\ncat,1\n", "--video-column 1", "cat=1", ""},
+		{"video,none\ncat,5\n", "", "cat=5", ""},
+		{"id,none\ncat,5\ncat,7\n", "--duplicates max", "cat=7", ""},
+		{"Likes of 2024\nclip,None\ncat,5\n", "", "cat=5", ""},
+		{`{"video":"cat","none":5}`, "", "cat=5", ""},
+		{"video,time\ncat,1\n", "--duplicates max", "", "leave out --duplicates"},
+		{"video,time\ncat,1\n", "--duplicates last", "", "leave out --duplicates"},
+		{"clip,time\ncat,1\n", "", "", "needs a header"},
+		{"clip,time\ncat,1\n", "--video-column 1", "", "needs a header"},
+		{`{"cat":5}`, "", "", "--video-column"},
+		{"cat\ndog\n", "", "", "needs a header"},
+		{"id,clip,time\n1,cat,1\n", "", "", "--video-column"},
+		{"video,time\ncat,1\nExported today\n", "", "", "line 3"},
+	} {
+		got, err := read(t, tc.text, "--total-column none "+tc.flags)
+		if got != tc.want || (err != nil) != (tc.says != "") || err != nil && !strings.Contains(err.Error(), tc.says) {
+			t.Errorf("%+v gives %q, %v", tc, got, err)
+		}
+	}
+}
+
+func TestTimesAndCountsInOtherRoles(t *testing.T) {
+	for _, tc := range []struct {
+		text    string
+		o       totals.Options
+		warning string
+	}{
+		{"date,likes\n2024-01-30,5\n", totals.Options{}, "read as videos"},
+		{"Month;Likes\nJanuary;5\n", totals.Options{}, "read as videos"},
+		{"Tag,Herzen\n30.01.2024,5\n", totals.Options{}, "read as videos"},
+		{"01/30/2024,5\n", totals.Options{}, "read as videos"},
+		{"d,likes\n20240130,5\n", totals.Options{}, "read as videos"},
+		{`{"ts":1772359200,"likes":5}`, totals.Options{}, "read as videos"},
+		{"views,likes\n900,5\n", totals.Options{}, "read as videos"},
+		{"cat,1772359200\ncat,1772359260\n", totals.Options{Duplicates: "sum"}, "--total-column none"},
+		{"video,time\ncat,\ndog,1772359200\n", totals.Options{}, "--total-column none"},
+		{"date,likes\n2024-01-30,5\n", totals.Options{VideoColumn: "date"}, ""},
+		{"video,likes\n2024-01-30,1772359200\n", totals.Options{}, ""},
+		{"clip,hearts\ncat,5\n", totals.Options{}, ""},
+		{"clip,likes\n501,5\n", totals.Options{}, ""},
+		{"video,time\ncat,2026-03-01T10:00:00Z\n", totals.Options{TotalColumn: "none"}, ""},
+	} {
+		f, err := totals.Read(t.Context(), "-", strings.NewReader(tc.text), tc.o)
+		if err != nil {
+			t.Fatalf("%q: %v", tc.text, err)
+		}
+		_, got, warns := strings.Cut(strings.Join(f.Notes, "\n"), "Warning: ")
+		if warns != (tc.warning != "") || !strings.Contains(got, tc.warning) {
+			t.Errorf("%q: got the warning %q, want %q", tc.text, got, tc.warning)
+		}
+		f.Close()
+	}
+}

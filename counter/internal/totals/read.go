@@ -30,7 +30,7 @@ const progressRows = 1 << 14
 // Options say how to read a file. The zero value reads any file that leaves no doubt.
 type Options struct {
 	table.Options
-	VideoColumn, TotalColumn string // a name, or a number from 1
+	VideoColumn, TotalColumn string // a name, or a number from 1; TotalColumn "none" counts the rows
 	DecimalMark              string // point or comma
 	Duplicates               string // sum, max or last
 	ExactIDs                 bool   // take ids as they stand
@@ -42,7 +42,7 @@ type Options struct {
 // Flags defines the options as flags.
 func (o *Options) Flags(f *pflag.FlagSet) {
 	f.StringVar(&o.VideoColumn, "video-column", "", "the column of video ids: its name, or its number from 1")
-	f.StringVar(&o.TotalColumn, "total-column", "", "the column of totals: its name, or its number from 1")
+	f.StringVar(&o.TotalColumn, "total-column", "", "the column of totals: its name, its number from 1, or none if each row is one like")
 	f.StringVar(&o.DecimalMark, "decimal-mark", "", "point if 1,000 is a thousand, comma if 1.000 is")
 	f.StringVar(&o.Duplicates, "duplicates", "", "the total of a video that is listed twice: sum, max or last")
 	f.BoolVar(&o.ExactIDs, "exact-ids", false, "take ids as they stand, even if they look padded, escaped or mangled")
@@ -59,15 +59,17 @@ func (o *Options) check() error {
 	return nil
 }
 
+var totalNames = [][]string{
+	{"total", "totals", "likes", "likecount", "likescount", "totallikes", "likestotal", "numlikes"}, {"count", "sum"},
+}
+
 func (o *Options) columns() []table.Column {
 	return []table.Column{
-		{Flag: "--video-column", Choice: o.VideoColumn, Doubt: doubtVideo, Names: [][]string{
+		{Flag: "--video-column", Choice: o.VideoColumn, Doubt: o.doubtVideo, Names: [][]string{
 			{"video", "videoid", "videouuid"}, {"id", "uuid", "slug"},
 		}},
-		{Flag: "--total-column", Choice: o.TotalColumn, Fits: table.Cell.Numeric, Doubt: doubtTotal, Names: [][]string{
-			{"total", "totals", "likes", "likecount", "likescount", "totallikes", "likestotal", "numlikes"},
-			{"count", "sum"},
-		}},
+		{Flag: "--total-column", Choice: o.TotalColumn, Fits: table.Cell.Numeric, Doubt: doubtTotal, MayBeNone: true,
+			Names: totalNames},
 	}
 }
 
@@ -98,11 +100,19 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 	if m := f.Manifest; m != nil {
 		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
 	}
+	in.Totals = len(in.Guessed) > 1
+	if !in.Totals {
+		if o.Duplicates != "" && o.Duplicates != "sum" {
+			return nil, fmt.Errorf("--total-column none adds up each video's rows: leave out --duplicates %s", o.Duplicates)
+		}
+		f.duplicates = "sum"
+		f.notef("each row is one like")
+	}
+	f.warnOfGuesses(in.Guessed)
 	if err := f.read(ctx, in, o); err != nil {
 		f.Close()
 		return nil, in.Explain(err)
 	}
-	in.Totals = true
 	f.Notes = append(in.Notes(), f.Notes...)
 	return f, nil
 }
@@ -113,6 +123,7 @@ func (f *File) notef(format string, args ...any) {
 
 func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 	c := newChecker(f, o)
+	one := table.Cell{Text: []byte("1")}
 	var rows int64
 	report := func() error {
 		if o.Progress != nil {
@@ -127,7 +138,11 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 		} else if err != nil {
 			return err
 		}
-		if err := c.row(in.Line(), cells[0], cells[1]); err != nil {
+		total := one
+		if in.Totals {
+			total = cells[1]
+		}
+		if err := c.row(in.Line(), cells[0], total); err != nil {
 			return fmt.Errorf("line %d: %w", in.Line(), err)
 		}
 		if rows++; rows%progressRows == 0 {
@@ -142,7 +157,7 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 	if err := f.summarize(report); err != nil {
 		return err
 	}
-	if merged := c.added - f.Videos; merged > 0 {
+	if merged := c.added - f.Videos; merged > 0 && in.Totals {
 		f.notef("rows merged by --duplicates %s: %d", f.duplicates, merged)
 	}
 	return nil
@@ -209,7 +224,7 @@ func (f *File) Each(see func(video []byte, total int64) error) error {
 			total = n
 		default:
 			return fmt.Errorf("line %d: video %q is listed twice, with %d here and %d on line %d: delete one, or pass --duplicates sum, max or last; "+
-				"if each row is one viewer's like, pass --pairs instead",
+				"if each row is one like, pass --total-column none instead, or --pairs if it names the viewer",
 				line, key, n, total, first)
 		}
 		return nil
