@@ -101,7 +101,8 @@ func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) erro
 		return fmt.Errorf("line %d: %w", start.line, err)
 	}
 	for _, above := range rows[:top] {
-		if len(above.cells) == r.width && w.data(r.pick(above.cells)) {
+		padded := r.width > 1 && filled(above.cells) == 1 // as a spreadsheet saves a title
+		if len(above.cells) == r.width && !padded && w.data(r.pick(above.cells)) {
 			return fmt.Errorf("line %d looks like data, but the header is on line %d: move the header to the top, or delete the lines above it",
 				above.line, start.line)
 		}

@@ -182,6 +182,8 @@ func TestCountingRows(t *testing.T) {
 		{"video,time\ncat,1\nvideo,time\ncat,2\n", "", "cat=2", ""},
 		{"video,likes\ncat,5\ncat,5\n", "--duplicates sum", "cat=2", ""},
 		{"video,time\ncat,1\n", "--video-column 1", "cat=1", ""},
+		{"Likes of 2024,\n,\nvideo,time\ncat,1\n", "", "cat=1", ""},
+		{"dog,1\nvideo,time\ncat,1\n", "", "", "looks like data"},
 		{"video,none\ncat,5\n", "", "cat=5", ""},
 		{"id,none\ncat,5\ncat,7\n", "--duplicates max", "cat=7", ""},
 		{"Likes of 2024\nclip,None\ncat,5\n", "", "cat=5", ""},
