@@ -270,12 +270,18 @@ func (t *countTask) takePosition(ctx context.Context, r *restored, pos window.Po
 	r.position.Identity = t.countIdentity()
 	// If the repartition topic has lost unpublished likes, the PARTITION tasks send these likes
 	// again. Either the tasks notice that the topic was replaced, or askForGaps sends them a request.
+	const (
+		effect = "counting goes on with the likes that are not published yet, unless they have expired"
+		remedy = "run counter audit"
+	)
 	switch replay := r.position.Replay; {
 	case !same:
-		t.Log.Error("the repartition topic was deleted and created again: counting goes on with the likes that are not published yet, unless they have expired; run counter audit", "topic", topics.Repartition)
+		t.Log.Error("the repartition topic was deleted and created again",
+			"topic", topics.Repartition, "effect", effect, "remedy", remedy)
 		r.position.Replay = start
 	case replay < start || replay > end:
-		t.Log.Error("Kafka has lost a part of the repartition topic: counting goes on with the likes that are not published yet, unless they have expired; run counter audit", "topic", topics.Repartition, "offset", replay, "start", start, "end", end)
+		t.Log.Error("Kafka has lost a part of the repartition topic",
+			"topic", topics.Repartition, "offset", replay, "start", start, "end", end, "effect", effect, "remedy", remedy)
 		r.position.Replay = min(max(replay, start), end)
 	default:
 		return nil
