@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  build-tags: [synctests, pebblegozstd] # as the tests, so that both share what Go has compiled
+  build-tags: [synctests, pebblegozstd, checkloans] # as the tests, so that both share what Go has compiled
 
 linters:
   default: none

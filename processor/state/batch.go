@@ -6,6 +6,7 @@ import (
 	"iter"
 	"math"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -57,6 +58,7 @@ const (
 
 // Reset empties the batch.
 func (b *WriteBatch) Reset() {
+	loan.End(b.rep)
 	b.block.reset()
 	for i := range b.single {
 		b.single[i] = b.single[i][:0]

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -57,6 +58,12 @@ func (w *blockWriter) reset() { w.key, w.value = w.key[:0], w.value[:0] }
 type blockReader struct {
 	row  window.Row
 	rest []byte // what follows the row
+}
+
+// lend returns a row whose id is valid until the book ends its loans.
+func lend(ids *loan.Book, row window.Row) window.Row {
+	row.ID = ids.Bytes(row.ID)
+	return row
 }
 
 // begin reads the first row of a block.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -16,7 +17,7 @@ type memoryRows struct {
 	it    btree.IterG[entry] // points to the next block, unless the field done is true
 	done  bool
 	end   []byte // the least key after the pane
-	id    []byte
+	ids   loan.Book
 	err   error
 }
 
@@ -53,6 +54,7 @@ func (r *memoryRows) at(found bool) {
 }
 
 func (r *memoryRows) Next() bool {
+	r.ids.End()
 	switch {
 	case r.err != nil:
 		return false
@@ -67,16 +69,10 @@ func (r *memoryRows) Next() bool {
 	return r.err == nil
 }
 
-// Row returns the current row. The next call deliberately overwrites the row's ID, as
-// happens with RocksDB's rows. That lets tests detect callers that keep the ID for too long.
-func (r *memoryRows) Row() window.Row {
-	row := r.block.row
-	r.id = append(r.id[:0], row.ID...)
-	row.ID = r.id
-	return row
-}
+func (r *memoryRows) Row() window.Row { return lend(&r.ids, r.block.row) }
 
 func (r *memoryRows) Close() error {
+	r.ids.End()
 	r.it.Release()
 	r.done, r.block = true, blockReader{}
 	return r.err

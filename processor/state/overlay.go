@@ -8,6 +8,7 @@ import (
 	"sort"
 	"unsafe"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -148,12 +149,14 @@ func (r *blockRows) next() bool {
 type mergedRows struct {
 	older              window.Rows
 	newer              *blockRows
-	hasOlder, hasNewer bool // whether the fields older and newer each have a current row
-	order              int  // negative if the current row of r.older comes first, 0 if the ids are equal
+	ids                loan.Book // of the newer rows
+	hasOlder, hasNewer bool      // whether the fields older and newer each have a current row
+	order              int       // negative if the current row of r.older comes first, 0 if the ids are equal
 	closed             bool
 }
 
 func (r *mergedRows) Next() bool {
+	r.ids.End()
 	if r.closed {
 		return false
 	}
@@ -178,10 +181,11 @@ func (r *mergedRows) Row() window.Row {
 	if r.order < 0 {
 		return r.older.Row()
 	}
-	return r.newer.block.row
+	return lend(&r.ids, r.newer.block.row)
 }
 
 func (r *mergedRows) Close() error {
+	r.ids.End()
 	r.closed = true
 	if err := r.older.Close(); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -22,6 +23,7 @@ type rocksRows struct {
 	it      *grocksdb.Iterator    // freed and set to nil after the last row, or by Close
 	started bool                  // whether the iterator is at a block whose rows are being read
 	block   blockReader
+	ids     loan.Book
 	err     error
 	// witness walks along, and ignores deleted ranges. Only such an iterator reports every damaged table in older
 	// versions of RocksDB.
@@ -71,6 +73,7 @@ func (r *rocksRows) skipTo(key []byte, after string) {
 }
 
 func (r *rocksRows) Next() bool {
+	r.ids.End()
 	switch {
 	case r.it == nil || r.err != nil:
 		return false
@@ -101,7 +104,7 @@ func (r *rocksRows) confirm(key []byte) error {
 	return classify(r.witness.Err())
 }
 
-func (r *rocksRows) Row() window.Row { return r.block.row }
+func (r *rocksRows) Row() window.Row { return lend(&r.ids, r.block.row) }
 
 func (r *rocksRows) Close() error {
 	r.free(nil)
@@ -117,6 +120,7 @@ func (r *rocksRows) free(why error) {
 	if r.it == nil {
 		return
 	}
+	r.ids.End()
 	r.it.Close()
 	r.witness.Close()
 	r.options.Destroy()

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"hash/maphash"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 )
 
@@ -90,6 +91,7 @@ func (k *knownVideos) id(at idPlace) []byte { return k.ids[at : at+idPlace(k.ids
 // forget forgets all videos.
 func (k *knownVideos) forget() {
 	clear(k.slots)
+	loan.End(k.ids)
 	k.ids, k.count = k.ids[:0], 0
 }
 

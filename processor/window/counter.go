@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 )
 
@@ -49,7 +50,8 @@ type Counter struct {
 	// epoch grows with each call of Follow, which means that another task may have changed the store.
 	// A video that was looked up in the store during an earlier epoch must be looked up again.
 	epoch   uint64
-	ids     []string // this field and the next two are the buffers of lookUp
+	taken   loan.Book // the ids that TakeRunning has returned
+	ids     []string  // this field and the next two are the buffers of lookUp
 	answers []Video
 	states  []*Video
 	spare   *chunkMemory // memory of the last applied chunk; nil while a new chunk uses it
@@ -118,6 +120,8 @@ type FoldResult struct {
 // Fold folds the record at offset. It skips a record that was written for an
 // earlier topic of the same name. Its error wraps [ErrForeign].
 func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
+	c.taken.End()
+	loan.Clear(c.answers)
 	b, err := ParseBatch(value)
 	if err != nil {
 		return FoldResult{}, fmt.Errorf("add up offset %d: %w: %w", offset, ErrForeign, err)

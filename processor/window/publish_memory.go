@@ -4,6 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 )
 
@@ -13,6 +14,7 @@ type chunkMemory struct {
 	panes   []ChunkPane // their slices are reused, too
 	running []RunningCounts
 	last    map[*tally]*Video
+	lent    loan.Book // the ids, since those in an earlier array of the field ids are out of reach
 	ids     []byte
 }
 
@@ -44,6 +46,12 @@ const sparePanes = 2
 // recycle empties a chunk except for its position, and keeps its memory for the next one.
 func (c *Counter) recycle(p *Chunk) {
 	if m := p.memory; m != nil {
+		m.lent.End()
+		loan.Clear(p.Running)
+		for i := range p.Panes {
+			loan.Clear(p.Panes[i].Finals)
+			loan.Clear(p.Panes[i].Values)
+		}
 		clear(m.last)
 		clear(p.Panes[min(len(p.Panes), sparePanes):])
 		m.panes, m.running, m.ids = p.Panes, p.Running, m.ids[:0]
@@ -57,5 +65,5 @@ func (c *Counter) recycle(p *Chunk) {
 // to each other in memory, which avoids most misses.
 func (m *chunkMemory) keep(id string) string {
 	m.ids = append(m.ids, id...) // if append reallocates, earlier copies still point to the old array
-	return unsafe.String(&m.ids[len(m.ids)-len(id)], len(id))
+	return m.lent.String(unsafe.String(&m.ids[len(m.ids)-len(id)], len(id)))
 }

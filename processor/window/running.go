@@ -44,7 +44,7 @@ func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, erro
 	running := make([]RunningCounts, len(picked))
 	var buffer [2]paneCount
 	for i, t := range picked {
-		running[i] = c.running(t.id(), states[i], t.panes(&buffer))
+		running[i] = c.running(c.taken.String(t.id()), states[i], t.panes(&buffer))
 		c.videos.remember(t, states[i], c.epoch)
 	}
 	return running, nil

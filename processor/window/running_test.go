@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"strings"
 	"testing"
 
 	"distributed-counter/internal/testing/race"
@@ -83,7 +84,8 @@ func TestBusiestAndOldestAreTakenFirst(t *testing.T) {
 		}
 		waves := 0
 		for _, r := range running {
-			if seen[r.ID]++; r.ID[0] == 'w' {
+			seen[strings.Clone(r.ID)]++
+			if r.ID[0] == 'w' {
 				waves++
 			}
 		}

@@ -1,6 +1,9 @@
 package window
 
-import "distributed-counter/likes"
+import (
+	"distributed-counter/internal/loan"
+	"distributed-counter/likes"
+)
 
 // maxIdle bounds the number of videos that a counter keeps although all of their likes are published. Such videos
 // are called idle. They will probably get more likes soon, and keeping them saves a look-up in the store.
@@ -120,6 +123,7 @@ func (s *tallies) forget() {
 		}
 		s.byID.remove(s.byID.hashOf(oldest), oldest)
 		s.releaseDetails(oldest)
+		loan.End(oldest.short[:])
 		if len(s.free) < s.mostIdle {
 			s.free = append(s.free, oldest)
 		}

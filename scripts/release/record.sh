@@ -21,7 +21,7 @@ trap 'process_stop standalone 10 >/dev/null; rm -rf "$RUN"' EXIT
 record() {
   say "recording in $1"
   for _ in 1 2 3; do
-    if scripts/build/go.sh go test -tags synctests,pebblegozstd -vet=off -timeout 30m "$1" -v -run "$2" -record "$3" \
+    if scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans -vet=off -timeout 30m "$1" -v -run "$2" -record "$3" \
       >"$RUN/test.log" 2>&1; then
       grep -o 'left out: .*' "$RUN/test.log" || true
       return 0

@@ -48,7 +48,7 @@ in_module() {
 go='[.]go$|go[.](mod|sum)$' scripts='^(scripts|deploy|config|[.]ci|[.]git[a-z]+)[/-]|^Makefile$|[.]yml$'
 step format "$go" formatted
 if [ ${#packages[@]} != 0 ]; then
-  step vet "$go" go vet -tags synctests,pebblegozstd "${packages[@]}"
+  step vet "$go" go vet -tags synctests,pebblegozstd,checkloans "${packages[@]}"
   step lint "$go|golangci" scripts/test/lint-go.sh "${packages[@]}"
 fi
 step tidy "$go" in_module . go mod tidy -diff
@@ -71,7 +71,7 @@ step settings "$scripts" scripts/run/env_test.sh
 step installing "$scripts" scripts/build/install_test.sh
 step "one server" "$scripts" scripts/test/one_server_test.sh
 # In CI, this script gets only the time that other tests leave.
-step "import rules and manual" . go test -tags synctests,pebblegozstd -vet=off -timeout 40m \
+step "import rules and manual" . go test -tags synctests,pebblegozstd,checkloans -vet=off -timeout 40m \
   ./internal/testing/lint ./internal/testing/manual
 if [ $target = check-changed ]; then
   # shellcheck disable=SC2086 # one word for each package

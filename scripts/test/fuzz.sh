@@ -22,7 +22,7 @@ targets() {
 # unlike a message of the target, names no file.
 fuzz() {
   # By default, Go may spend a minute on shortening each new input, and tries no others meanwhile.
-  go test -tags synctests,pebblegozstd -run '^$' -fuzz "^$1\$" -fuzztime "$time" -fuzzminimizetime 100x "$2" \
+  go test -tags synctests,pebblegozstd,checkloans -run '^$' -fuzz "^$1\$" -fuzztime "$time" -fuzzminimizetime 100x "$2" \
     >"$log" 2>&1 </dev/null && return
   grep -qx '    context deadline exceeded' "$log" && ! grep -q 'Failing input' "$log"
 }

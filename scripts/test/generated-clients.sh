@@ -29,5 +29,5 @@ if ! cmp -s scripts/test/generated-clients.sh "$folder/installed"; then
 fi
 
 PATH=$folder/python/bin:$folder/node_modules/.bin:$PATH \
-  scripts/build/go.sh go test -tags synctests,pebblegozstd ./standalone/stack -run TestGeneratedClients -count 1 -timeout 20m -v \
+  scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./standalone/stack -run TestGeneratedClients -count 1 -timeout 20m -v \
   -args -generators "$folder"

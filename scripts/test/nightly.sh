@@ -20,7 +20,7 @@ run() {
   case $1 in
     tests) # with new cases for the property tests, and new kinds of damage to stores
       RAPID_SEED=0 make test-all &&
-        scripts/build/go.sh go test ./processor/state -run '^TestDamageIsDetected$' -args -damageseed "$first"
+        scripts/build/go.sh go test -tags checkloans ./processor/state -run '^TestDamageIsDetected$' -args -damageseed "$first"
       ;;
     nocgo) scripts/test/check-nocgo.sh ;;
     clients) with_node make test-clients ;;
@@ -40,14 +40,14 @@ run() {
       ;;
     simulate) # After nine simulated days, the embedded broker's data must have stopped growing.
       scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
-        scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
+        scripts/build/go.sh go test -tags checkloans ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
         make simulate FIRST="$first"
       ;;
     outages) # From one night to the next, each step of a command meets the next kind of outage.
-      scripts/build/go.sh go test -tags synctests,pebblegozstd ./counter -run '^TestOutages$' -v -count 1 -timeout 3h \
+      scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./counter -run '^TestOutages$' -v -count 1 -timeout 3h \
         -args -outages 0 -outageseed $((first / 86400))
       ;;
-    claims) scripts/build/go.sh go test -tags synctests,pebblegozstd ./gateway/store -run '^TestClaims$' -timeout 1h -args -claims 500 ;;
+    claims) scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./gateway/store -run '^TestClaims$' -timeout 1h -args -claims 500 ;;
     fuzz) make fuzz ;;
     kafka-long) make test-kafka-long ;;
     soak) make soak ;;

@@ -6,7 +6,8 @@
 #   all    the tier "race", and then the tests that it has left out
 # The events of each pass, with the time of each test, go to dist/tests/, or to the folder TEST_EVENTS.
 # Package internal/testing/faketime explains the tag synctests. With pebblegozstd, Pebble uses the zstd that the gateway
-# ships with, although tests have cgo. TEST_TAGS adds build tags, also for the programs that tests build.
+# ships with, although tests have cgo. Package internal/loan explains checkloans.
+# TEST_TAGS adds build tags, also for the programs that tests build.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -20,7 +21,7 @@ if [ "$RAPID_SEED" != 1 ] || [ -n "${CI:-}" ]; then GOFLAGS+=" -count=1"; fi
 export GOFLAGS
 export GOGC=${GOGC:-400} # the compiler and the tests trade memory for time
 export GORACE=${GORACE:-atexit_sleep_ms=0}
-tags=synctests,pebblegozstd${TEST_TAGS:+,$TEST_TAGS}
+tags=synctests,pebblegozstd,checkloans${TEST_TAGS:+,$TEST_TAGS}
 tier=all
 case ${1:-} in quick | plain | race | all) tier=$1 && shift ;; esac
 # gotestsum is a tool in go.mod, so that "go mod download" fetches all that the tests need.

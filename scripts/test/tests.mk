@@ -115,7 +115,7 @@ check-security: ## known vulnerabilities in what is shipped, by govulncheck and 
 
 .PHONY: simulate
 simulate: deps ## simulate SEEDS random runs with crashes, and check each run against a plain recount
-	$(GO) test -tags synctests,pebblegozstd ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS) -first $(FIRST)
+	$(GO) test -tags synctests,pebblegozstd,checkloans ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS) -first $(FIRST)
 
 .PHONY: fuzz
 fuzz: deps ## run each fuzz target of PKG for FUZZTIME

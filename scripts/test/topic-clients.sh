@@ -15,4 +15,4 @@ fi
 version=$(deploy/kafka/bin/kafka-topics.sh --version) # fetches the jars
 
 PATH=$PWD/$python/bin:$PATH CLASSPATH="$PWD/dist/kafka/${version%% *}/*" \
-  scripts/build/go.sh go test -tags synctests,pebblegozstd ./counter -run 'Test(Producers|Readers)OfTheManual' -count 1 -v -args -clients
+  scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./counter -run 'Test(Producers|Readers)OfTheManual' -count 1 -v -args -clients

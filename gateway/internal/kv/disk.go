@@ -1,5 +1,7 @@
 package kv
 
+import "distributed-counter/internal/loan"
+
 // Disk is a Store, with all that it can do beyond that. Errors of reads are of the type [*Error].
 type Disk struct {
 	Store
@@ -42,7 +44,7 @@ func (d *Disk) Scan(begin, end []byte, use func(key, value []byte)) error {
 	if d.scanner == nil {
 		return &Error{ErrNoScan}
 	}
-	if err := d.scanner.Scan(begin, end, use); err != nil {
+	if err := d.scanner.Scan(begin, end, loan.During(use)); err != nil {
 		return &Error{err}
 	}
 	return nil

@@ -51,7 +51,7 @@ func runTagged(ctx context.Context) (code int, err error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a failed cleanup must not change the exit status
 	binary := filepath.Join(dir, filepath.Base(os.Args[0]))
-	args := []string{"test", "-c", "-tags", "synctests,pebblegozstd", "-o", binary}
+	args := []string{"test", "-c", "-tags", "synctests,pebblegozstd,checkloans", "-o", binary}
 	if race.Enabled {
 		args = append(args, "-race")
 	}

@@ -34,7 +34,7 @@ func load(t *testing.T, dir string) program {
 	}
 	var own []listed
 	// As in all tests, or Pebble would be compiled again, with a zstd in C.
-	tags := "-tags=pebblegozstd," + os.Getenv("TEST_TAGS")
+	tags := "-tags=pebblegozstd,checkloans," + os.Getenv("TEST_TAGS")
 	args := []string{"-C", dir, "list", tags, "-export", "-f", "{{.ImportPath}}={{.Export}}"}
 	all := goCommand(t, "-C", dir, "list", tags, "-deps", "-json=ImportPath,Dir,GoFiles,CgoFiles,DepOnly", "./...")
 	for out := json.NewDecoder(bytes.NewReader(all)); out.More(); {

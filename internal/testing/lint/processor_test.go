@@ -38,10 +38,10 @@ func init() {
 		never:   []string{ours + "/" + harness},
 		example: example{"processor/pipeline", ours + "/" + harness},
 	}, rule{
-		text:    "The core of VIEWER has no I/O, goroutine or logger; it imports only `likes` and `internal/format/pairs`.",
+		text:    "The core of VIEWER has no I/O, goroutine or logger; it imports only `likes`, `internal/format/pairs` and `internal/loan`.",
 		in:      []string{rooms + "viewer/ledger"},
 		never:   []string{ours, thirdParty, "context", "io", "log", "math/rand", "net", "os", "sync"},
-		may:     []string{ours + "/likes", ours + "/internal/format/pairs"},
+		may:     []string{ours + "/likes", ours + "/internal/format/pairs", ours + "/internal/loan"},
 		example: example{rooms + "viewer/ledger", "log/slog"},
 	}, rule{
 		text:    "`processor/internal/recovery` has no I/O, clock, goroutine or logger.",

@@ -40,15 +40,21 @@ var rules = []rule{
 		never:   []string{ours, thirdParty},
 		example: example{"likes", "github.com/twmb/franz-go/pkg/kgo"},
 	},
+	{
+		text:    "`internal/loan` imports nothing that the cores may not, since they import it.",
+		in:      []string{"internal/loan"},
+		never:   []string{ours, thirdParty, "context", "io", "log", "math/rand", "net", "os", "runtime", "sync", "time"},
+		example: example{"internal/loan", "os"},
+	},
 	apart("functions", "processor", "gateway"),
 	apart("processor", "functions", "gateway"),
 	apart("gateway", "functions", "processor"),
 	{
-		text: "The core, `processor/window`, has no I/O, clock, goroutine or logger; besides the standard library it imports `likes` only.",
+		text: "The core, `processor/window`, has no I/O, clock, goroutine or logger; besides the standard library it imports `likes` and `internal/loan` only.",
 		in:   []string{"processor/window"},
 		never: []string{ours, thirdParty, "bufio", "context", "crypto/rand", "io", "log", "math/rand", "net", "os",
 			"runtime", "sync", "syscall", "testing"},
-		may:     []string{ours + "/likes"},
+		may:     []string{ours + "/likes", ours + "/internal/loan"},
 		example: example{"processor/window", "log/slog"},
 	},
 	{

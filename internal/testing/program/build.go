@@ -16,8 +16,9 @@ import (
 
 // tags returns the flag with the build tags of all programs in tests, those in the variable TEST_TAGS, and more.
 // With pebblegozstd, Pebble uses the zstd of a gateway that is built without cgo, as it ships.
+// Package internal/loan explains checkloans.
 func tags(more ...string) string {
-	return "-tags=" + strings.Join(append([]string{"pebblegozstd", os.Getenv("TEST_TAGS")}, more...), ",")
+	return "-tags=" + strings.Join(append([]string{"pebblegozstd", "checkloans", os.Getenv("TEST_TAGS")}, more...), ",")
 }
 
 // noDebugInfo leaves out what only a debugger reads. Writing it takes two fifths of the linker's time.

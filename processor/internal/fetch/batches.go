@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/recordbatch"
+	"distributed-counter/internal/loan"
 	"distributed-counter/processor/internal/health"
 )
 
@@ -78,6 +79,7 @@ func (d *decoder) next(at health.TopicPartition) ([]*kgo.Record, error) {
 			d.records = append(d.records, &all[i])
 		}
 	}
+	loan.Clear(d.headers)
 	d.headers = d.headers[:0]
 	n := 0
 	for n < len(d.records) && d.more() {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/loan"
 	"distributed-counter/processor/internal/health"
 )
 
@@ -25,6 +26,7 @@ type Subscription struct {
 	around bool
 	// activeAt is when the task last took or processed records, or asked for single requests. Only the task uses it.
 	activeAt time.Time
+	lent     loan.Book // the records that the task took last, if the subscription is brief
 
 	mu      sync.Mutex // guards the fields below; never held together with the reader's mu
 	queue   []Fetched
@@ -98,6 +100,15 @@ func wake(c chan<- struct{}) {
 // Take returns the oldest fetch in the queue, or an empty fetch if the queue is empty.
 // It also releases the memory of the previous fetch, as [Subscription.Processed] does.
 func (s *Subscription) Take() Fetched {
+	s.lent.End()
+	f := s.take()
+	if s.brief {
+		f.Records = loan.Structs(&s.lent, f.Records)
+	}
+	return f
+}
+
+func (s *Subscription) take() Fetched {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.decoder.more() {

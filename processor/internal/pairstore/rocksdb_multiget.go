@@ -53,6 +53,7 @@ import (
 	"github.com/linxGnu/grocksdb"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/loan"
 	"distributed-counter/processor/state"
 )
 
@@ -96,7 +97,11 @@ func sortKeys(rows []pairs.Row) *sortedKeys {
 
 func (k *sortedKeys) at(p C.place) []byte { return k.all[p.from:p.to] }
 
-func (k *sortedKeys) release() { keyPool.Put(k) }
+func (k *sortedKeys) release() {
+	loan.End(k.all)
+	loan.Clear(k.values)
+	keyPool.Put(k)
+}
 
 // multiGet reads the values of the keys, of which there is at least one. It uses RocksDB's batched MultiGet, which
 // reads each filter and block once for neighboring keys. grocksdb 1.7 has only the one that does a Get for each key.

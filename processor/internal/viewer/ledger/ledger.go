@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 )
 
@@ -391,6 +392,9 @@ func (l *Ledger) Changes() *Changes {
 // Committed notes that the changes are committed, and that [Rows] has them.
 func (l *Ledger) Committed() {
 	c := &l.changes
+	loan.Clear(c.Rows)
+	loan.Clear(c.Sums)
+	loan.Clear(c.Forwards)
 	*c = Changes{Rows: c.Rows[:0], Sums: c.Sums[:0], Forwards: c.Forwards[:0]}
 	l.rows.reset()
 	clear(l.sums)
