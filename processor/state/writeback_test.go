@@ -137,6 +137,7 @@ func TestWriteBackHidesItsWrites(t *testing.T) {
 			if err := errors.Join(plain.Apply(b), s.Apply(b)); err != nil {
 				t.Fatal(err)
 			}
+			b.Reset() // neither store may have kept the batch's memory
 			history = append(history, p.content(t, plain))
 			synctest.Wait()
 			select {
