@@ -305,7 +305,8 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 		for _, i := range open {
 			flags = append(flags, w[i].Flag)
 		}
-		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s%s", strings.Join(flags, " and "), w.orNone())
+		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s%s",
+			strings.Join(flags, " and "), w.orNone())
 	}
 	if last := w[open[len(open)-1]]; len(open) == 2 && !last.fitsMost(rows, free[1]) && last.fitsMost(rows, free[0]) {
 		slices.Reverse(free)

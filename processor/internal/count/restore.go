@@ -281,7 +281,8 @@ func (t *countTask) takePosition(ctx context.Context, r *restored, pos window.Po
 		r.position.Replay = start
 	case replay < start || replay > end:
 		t.Log.Error("Kafka has lost a part of the repartition topic",
-			"topic", topics.Repartition, "offset", replay, "start", start, "end", end, "effect", effect, "remedy", remedy)
+			"topic", topics.Repartition, "offset", replay, "start", start, "end", end,
+			"effect", effect, "remedy", remedy)
 		r.position.Replay = min(max(replay, start), end)
 	default:
 		return nil
