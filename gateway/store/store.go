@@ -22,6 +22,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/loan"
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next Write starts a flush, even if it has
@@ -181,6 +182,7 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	if err != nil {
 		return err
 	}
+	use = loan.During(use)
 	for it.First(); it.Valid(); it.Next() {
 		use(it.Key(), it.Value())
 	}
