@@ -137,7 +137,9 @@ func (r *Reader) place(w wanted, header []Cell, rows []sampled, width int) (err 
 	r.Guessed = make([]Head, len(w))
 	for i, c := range w {
 		if c.Choice == "" && c.named(header) == nil {
-			r.Guessed[i] = heads(header, rows, width)[r.places[i]]
+			at := r.places[i]
+			filled := slices.IndexFunc(rows, func(row sampled) bool { return at < len(row.cells) && !row.cells[at].Null() })
+			r.Guessed[i] = heads(header, rows[max(filled, 0):], width)[at]
 			r.Guessed[i].First.Text = bytes.Clone(r.Guessed[i].First.Text)
 		}
 	}

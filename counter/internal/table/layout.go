@@ -29,8 +29,9 @@ type Column struct {
 
 // A Head is the top of a column: its name, if it has one, and its first value.
 type Head struct {
-	Name  string
-	First Cell
+	Name    string
+	First   Cell
+	Numbers bool // one of the first rows has a number in it
 }
 
 // Is reports whether the column has one of the names, which are in the form of [Column.Names].
@@ -50,6 +51,9 @@ func heads(header []Cell, rows []sampled, width int) []Head {
 		if len(rows) > 0 && i < len(rows[0].cells) {
 			all[i].First = rows[0].cells[i]
 		}
+		all[i].Numbers = slices.ContainsFunc(rows, func(r sampled) bool {
+			return i < len(r.cells) && !r.cells[i].Null() && r.cells[i].Numeric()
+		})
 	}
 	return all
 }
@@ -306,7 +310,7 @@ func (w wanted) find(header []Cell, rows []sampled, width int) ([]int, error) {
 			flags = append(flags, w[i].Flag)
 		}
 		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s%s",
-			strings.Join(flags, " and "), w.orNone())
+			strings.Join(flags, " and "), w[:open[len(open)-1]+1].orNone())
 	}
 	if last := w[open[len(open)-1]]; len(open) == 2 && !last.fitsMost(rows, free[1]) && last.fitsMost(rows, free[0]) {
 		slices.Reverse(free)

@@ -27,6 +27,7 @@ var (
 	weekday   = regexp.MustCompile(`^(?i)(mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `)
 	// compactDate matches a date such as 20240331, which is how analytics tools write a day.
 	compactDate = regexp.MustCompile(`^(20\d\d)(\d\d)(\d\d)$`)
+	otherTime   = regexp.MustCompile(`^20\d\d(-[01]\d|[01]\d[0-3]\d{7})$`) // 2024-03, 20240331100000
 	timeName    = regexp.MustCompile(`(?i)^(day|week|month|year|hour|date|time|datetime|timestamp)$|[_ ](at|date|time)$`)
 	unixTime    = regexp.MustCompile(`^(\d{9,10})[.,](\d{1,9})$`)
 )
@@ -85,11 +86,13 @@ func (c Cell) IsTime() bool {
 	return err == nil && ms > 0
 }
 
-// NamesTimes reports whether the column is named as one of times is.
-func (h Head) NamesTimes() bool { return timeName.MatchString(h.Name) }
+// BeginsWithTime reports whether the column's first value looks like a time, also in a form that cannot be read.
+func (h Head) BeginsWithTime() bool {
+	return h.First.WithDashes().IsTime() || otherTime.Match(h.First.ID().Text)
+}
 
 // SeemsTimes reports whether the column's name or its first value is that of a time.
-func (h Head) SeemsTimes() bool { return h.NamesTimes() || h.First.WithDashes().IsTime() }
+func (h Head) SeemsTimes() bool { return timeName.MatchString(h.Name) || h.BeginsWithTime() }
 
 // Zone returns the zone that the time in the cell names, or the given one if it names none.
 func (c Cell) Zone(otherwise *time.Location) *time.Location {

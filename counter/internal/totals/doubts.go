@@ -38,8 +38,8 @@ func (o *Options) doubtVideo(found table.Head, all []table.Head) string {
 func doubtTotal(found table.Head, all []table.Head) string {
 	others := found.IsKey() || strings.HasSuffix(found.Name, "_at") ||
 		found.Is("viewer", "user", "userid", "viewerid", "likedby", "voter", "createdat", "timestamp")
-	times := found.NamesTimes() && found.First.WithDashes().IsTime()
-	text := !found.First.Null() && !found.First.Numeric() && !found.Is(slices.Concat(totalNames...)...)
+	times := found.Is("date", "time", "datetime") && found.BeginsWithTime()
+	text := !found.First.Null() && !found.Numbers && !found.Is(slices.Concat(totalNames...)...)
 	log := found.Name != "" || slices.ContainsFunc(all, table.Head.SeemsTimes) // or else a faulty first row
 	if others || times || text && log {
 		return fmt.Sprintf("the column %.40q seems to hold no totals. If each row is one like, pass --total-column none, "+
@@ -57,8 +57,17 @@ func (f *File) warnOfGuesses(guessed []table.Head) {
 		f.notef("Warning: values such as %.40q are read as videos, but look like times or counts. "+
 			"If the table has no column of videos, add one. If they are ids, confirm that with --video-column.", video.First.Text)
 	}
-	if total := guessed[len(guessed)-1]; len(guessed) > 1 && total.SeemsTimes() {
+	if total := guessed[len(guessed)-1]; len(guessed) > 1 && total.BeginsWithTime() {
 		f.notef("Warning: values such as %.40q are read as totals, but look like times. "+
 			"If each row is one like, pass --total-column none.", total.First.Text)
 	}
+}
+
+// warnOfUnreadTotals warns if rows were counted although a column is named as one of totals is.
+func (f *File) warnOfUnreadTotals(in *table.Reader) {
+	in.EachIgnored(func(_ int, name string, _ table.Cell) {
+		if (table.Head{Name: name}).Is(slices.Concat(totalNames...)...) {
+			f.notef("Warning: the column %.40q is not read. If it has each row's likes, choose it with --total-column.", name)
+		}
+	})
 }

@@ -219,6 +219,14 @@ func TestTimesAndCountsInOtherRoles(t *testing.T) {
 		{"views,likes\n900,5\n", totals.Options{}, "read as videos"},
 		{"cat,1772359200\ncat,1772359260\n", totals.Options{Duplicates: "sum"}, "--total-column none"},
 		{"video,time\ncat,\ndog,1772359200\n", totals.Options{}, "--total-column none"},
+		{"period,likes\n2024-03,5\n", totals.Options{}, "read as videos"},
+		{"video,ts\ncat,\ndog,1772359200\n", totals.Options{}, "--total-column none"},
+		{"video,ts\ncat,20240301100000\n", totals.Options{}, "--total-column none"},
+		{"video,time,count\ncat,2026-03-01,5\n", totals.Options{TotalColumn: "none"}, `"count" is not read`},
+		{"video,Likes all time\ncat,700000000\n", totals.Options{}, "read as totals"},
+		{"video,likes_to_date\ncat,1234\n", totals.Options{}, ""},
+		{"video,week\ncat,\ndog,12\n", totals.Options{}, ""},
+		{"video,hearts\nvideo,hearts\ncat,5\n", totals.Options{}, ""},
 		{"date,likes\n2024-01-30,5\n", totals.Options{VideoColumn: "date"}, ""},
 		{"video,likes\n2024-01-30,1772359200\n", totals.Options{}, ""},
 		{"clip,hearts\ncat,5\n", totals.Options{}, ""},
@@ -234,5 +242,18 @@ func TestTimesAndCountsInOtherRoles(t *testing.T) {
 			t.Errorf("%q: got the warning %q, want %q", tc.text, got, tc.warning)
 		}
 		f.Close()
+	}
+}
+
+// Counting the rows of these tables would give each video one like.
+func TestTablesOfTotalsAreNoLogs(t *testing.T) {
+	for text, says := range map[string]string{
+		"Page,Likes,Comments\ncat,500,3\n": "--video-column",
+		"page,hearts\ncat,n/a\ndog,5\n":    "line 2",
+	} {
+		_, err := read(t, text, "")
+		if err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "none") {
+			t.Errorf("%q: got %v, want %q, and no advice to count rows", text, err, says)
+		}
 	}
 }

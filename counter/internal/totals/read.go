@@ -113,6 +113,9 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		f.Close()
 		return nil, in.Explain(err)
 	}
+	if !in.Totals {
+		f.warnOfUnreadTotals(in)
+	}
 	f.Notes = append(in.Notes(), f.Notes...)
 	return f, nil
 }

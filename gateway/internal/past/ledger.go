@@ -59,7 +59,8 @@ func mayInclude(total, likes int64) bool { return 2*total >= likes }
 func (l *ledger) doubles(afterBackfill bool) bool {
 	added := l.file - l.known
 	excess := l.ever.likes + added - l.unlikes - l.totals
-	contains := 10*l.inPeriod.common >= 9*l.inPeriod.likes && 2*(l.inPeriod.likes-l.known) >= l.file
+	other := l.inPeriod.likes - l.known // if the file repeats these, they are all too many
+	contains := 10*l.inPeriod.common >= 9*l.inPeriod.likes && 2*other >= l.file && 10*excess >= 9*other
 	// Likes outside the file's period count only after an earlier backfill. Without one, they are the fleet's own, and
 	// an excess has other causes, such as spam that an operator has taken off the totals.
 	moved := afterBackfill && l.ever.equals(l.file)

@@ -50,6 +50,8 @@ func TestRepeatedLikes(t *testing.T) {
 		{"a longer export, with other times", []video{{total: 5000, file: 5000, inPeriod: 4024}}, false, refused},
 		{"a longer export, with the same times", []video{{total: 5000, file: 5000, known: 4024, inPeriod: 4024}}, false, added},
 		{"a larger source, after too many likes", []video{{total: 1400, file: 1000, inPeriod: 800}}, false, warned},
+		{"a larger source, after too many likes in other years",
+			[]video{{total: 2800, file: 700, inPeriod: 500, outside: 2000}}, false, warned},
 		{"too many likes, after a small source", []video{{total: 2800, file: 5000, inPeriod: 300}}, false, warned},
 		{"a few likes at the cut-over", []video{{total: 1000, file: 990, inPeriod: 10}}, true, added},
 	} {
