@@ -55,6 +55,8 @@ outdated_settings() {
   for name in $(differing_names "$(image_environment "$2")"$'\n'"$wanted" "$(inspected_environment "$2")"); do
     case $name in
       SHELL_* | GIVEN_SETTINGS) continue ;; # these only carry other settings
+      # config/.env may also have the variables of counter-sql, Compose and make.
+      DATABASE_URL | *_PORT | KAFKA_PORT_? | KAFKA_VERSION | PUBLISH_ON | NETWORK | SUBNET | RUNNER | BROKERS | N) continue ;;
       KAFKA_BROKERS) [ -n "$(outside_brokers "$(sed -n 's/^KAFKA_BROKERS=//p' <<<"$wanted")")" ] || continue ;;
     esac
     if reads "$1" "$name" || ! is_setting "$name"; then printf ' %s' "$name"; fi

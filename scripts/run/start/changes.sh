@@ -83,7 +83,7 @@ passing_settings() {
 # restart_advice INSTANCE… prints the command that replaces the running processes or containers. It keeps their
 # number, and opens no port to the network that was closed.
 restart_advice() {
-  local count=$count PUBLISH_ON=${PUBLISH_ON:-} address page="" how=run
+  local count=$count PUBLISH_ON=${PUBLISH_ON:-} address page="" how=run file=""
   [[ $asked != processor || $count -ge $# ]] || count=$#
   if [ "$runner" = docker ] && [ -z "$PUBLISH_ON" ]; then
     address=$(published "$1")
@@ -94,8 +94,9 @@ restart_advice() {
   fi
   [ -z "$passing" ] || how="add your$passing to this command"
   say "to restart, $how: make stop-$asked $(start_arguments "$asked")$page"
+  [ "$project" = "${fleets[0]}" ] || file=" --file $(fleet_file "$project")" # with that, Compose reads no override file
   [[ $runner == host || $asked != gateway || -z $(fleet_containers "$project" gateway-2) ]] ||
-    say "that leaves gateway-2 stopped; then run: docker compose --file $(fleet_file "$project") up --detach --no-deps gateway-2"
+    say "that leaves gateway-2 stopped; then run: docker compose$file up --detach --no-deps gateway-2"
 }
 
 # describe_program prints how the running instances of the program differ from a new one, and how to replace them.
