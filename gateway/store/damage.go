@@ -22,8 +22,9 @@ const (
 	reportEvery = 10 * time.Second // the progress of a check
 )
 
-// untypedDamage are parts of the errors for a table of the wrong size, and for a format that this Pebble cannot read.
-var untypedDamage = []string{"object size mismatch", "format major version"}
+// untypedDamage are parts of the errors for a table of the wrong size, for a format that this Pebble cannot read, and
+// for a garbled name in the options.
+var untypedDamage = []string{"object size mismatch", "format major version", "name from file"}
 
 // isDamage reports whether an error is known to mean that the database's files are unusable. Any other error must leave
 // them in place, since they may have the only copy of the history.

@@ -96,6 +96,9 @@ func TestDamageIsSetAsideOnce(t *testing.T) {
 		"garbled options": func(t *testing.T, dir string) {
 			must(t, os.WriteFile(first(t, dir, "OPTIONS-*"), []byte("garbled\n"), 0o600))
 		},
+		"a garbled comparer": func(t *testing.T, dir string) {
+			must(t, os.WriteFile(first(t, dir, "OPTIONS-*"), []byte("[Options]\ncomparer=garbled\n"), 0o600))
+		},
 		"a later format": func(t *testing.T, dir string) {
 			must(t, os.WriteFile(dir+"/counts/marker.format-version.000999.999", nil, 0o600))
 		},
@@ -155,6 +158,25 @@ func TestStartWithoutQuota(t *testing.T) {
 		raised.Store(true)
 		must(t, errors.Join(takeStep(s, savedSteps), s.Close()))
 		restart(t, Config{Dir: dir}, modelAfter(savedSteps+1), 0)
+	}
+}
+
+// With a few free inodes, Pebble could create its manifest, but not the marker that makes it current.
+func TestStartWithFewInodes(t *testing.T) {
+	for free := range probeFiles + 1 {
+		dir := savedFolder(t, savedSteps)
+		files := func() int {
+			all, _ := filepath.Glob(dir + "/counts/*")
+			return len(all)
+		}
+		most := files() + free
+		disk := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Kind == errorfs.OpCreate && files() >= most {
+				return &os.PathError{Op: "open", Path: op.Path, Err: syscall.ENOSPC}
+			}
+			return nil
+		}))
+		restart(t, Config{Dir: dir, fs: disk}, modelAfter(savedSteps), 0)
 	}
 }
 

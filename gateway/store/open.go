@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,8 +49,11 @@ func (s *Store) open() error {
 	return nil
 }
 
-// probeBytes is more than Pebble writes while it opens a database.
-const probeBytes = 1 << 20
+// Together, the files of a probe take more space and more inodes than Pebble needs to open a database.
+const (
+	probeFiles = 6
+	probeBytes = 128 << 10
+)
 
 // takesFiles returns why the disk would refuse the files of an opening database. It has to try: a used-up quota does
 // not show in the free space, and Pebble ends the process if it cannot write its manifest.
@@ -57,13 +61,18 @@ func (s *Store) takesFiles() error {
 	if err := s.space(); err != nil {
 		return err
 	}
-	path := filepath.Join(s.cfg.Dir, "probe")
-	f, err := s.cfg.fs.Create(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
+	dir := s.database()
+	if info, err := s.cfg.fs.Stat(dir); err != nil || !info.IsDir() {
+		dir = s.cfg.Dir
 	}
-	_, err = f.Write(make([]byte, probeBytes))
-	return errors.Join(err, f.Sync(), f.Close(), s.cfg.fs.Remove(path))
+	for n := range probeFiles {
+		path := filepath.Join(dir, fmt.Sprint("probe-", n))
+		defer func() { _ = s.cfg.fs.Remove(path) }() // the next probe replaces a file that stays
+		if err := s.create(path, make([]byte, probeBytes)); err != nil {
+			return fmt.Errorf("the disk takes no files: check its quota, its inodes and the permissions: %w", err)
+		}
+	}
+	return nil
 }
 
 // replace moves the database to the folder set-aside, since it may have the only copy of the history, and creates an
@@ -96,11 +105,17 @@ func (s *Store) touch(path string) error {
 	if err := s.cfg.fs.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
+	return s.create(path, nil)
+}
+
+// create writes a file, and syncs it.
+func (s *Store) create(path string, data []byte) error {
 	f, err := s.cfg.fs.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Sync(), f.Close())
+	_, err = f.Write(data)
+	return errors.Join(err, f.Sync(), f.Close())
 }
 
 // errScanning delays the first write to a database that was opened only for reading.
