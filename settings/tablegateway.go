@@ -23,7 +23,7 @@ func gatewayRows() []setting {
 		row("COUNTER_GATEWAY_HISTORY_MIB", "", gateway, "a bound for the history, which has the final counts of past windows and their sums by hour and day. When it is reached, the oldest of the shorter windows are dropped first, and days last. Unless you set it, a history in COUNTER_GATEWAY_DIR never drops a day, and its shorter windows share a sixteenth of the disk. With 0, there is no history, and the one in the folder is deleted",
 			mebibytes(func(s *Settings) *int { return &s.GatewayHistoryMiB }, 0, 64<<10)).
 			follows("64 in memory; in a folder, as the disk allows", historyBound),
-		row("COUNTER_GATEWAY_DIR", "", gatewayAlone, "the folder for all counts that are not changing at the moment; each gateway needs a folder of its own; without a folder, these counts stay in memory, which takes 350 MB for a million videos; the folder also has the history, and is the only copy of the part that is older than Kafka's retention, so keep it or copy the history (see reading.md)",
+		row("COUNTER_GATEWAY_DIR", "", gatewayAlone, "the folder for all counts that are not changing at the moment; each gateway needs a folder of its own; without a folder, these counts stay in memory, which takes 350 MB for a million videos; the folder also has the history, and is the only copy of the part that is older than Kafka's retention, so keep it or copy the history (see history.md)",
 			text(func(s *Settings) *string { return &s.GatewayDir }, 4096)),
 		row("COUNTER_GATEWAY_CACHE_MIB", "64", gatewayAlone, "the memory for counts that were recently read from COUNTER_GATEWAY_DIR or written there",
 			mebibytes(func(s *Settings) *int { return &s.GatewayCacheMiB }, 8, 64<<10)),

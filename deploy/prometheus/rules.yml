@@ -172,7 +172,7 @@ groups:
         annotations:
           summary: 'The changelog is damaged: the stores of {{ $labels.instance }} are the only copy of some counts'
           remedy: 'Keep the stores, and follow the advice in the line "a restore would fail" in the log of {{ $labels.instance }}.'
-          runbook_url: '{{ $externalLabels.likes_repository }}docs/troubleshooting.md#the-changelog-check'
+          runbook_url: '{{ $externalLabels.likes_repository }}docs/reference/rare-faults.md#the-changelog-is-damaged'
       - alert: RunningCountsWait
         expr: max without (partition) (max_over_time(likes_running_wait_seconds[2m])) > 5
         for: 4m

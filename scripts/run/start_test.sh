@@ -469,6 +469,7 @@ test_settings_from_the_files_of_compose_are_compared() {
   printf '%s\n' COUNTER_LOG_FORMAT=json LOG_LEVEL=info 'COUNTER_KAFKA_PASSWORD=a$b=<&>\"\n' COUNTER_GRACE=5 COUNTER_PANE= \
     SHELL_COUNTER_PREFIX=a. KAFKA_BROKERS=localhost:9094 http_proxy=proxy >"$dir/processor.has"
   printf '%s\n' '"COUNTER_KAFKA_PASSWORD": "a$$b=\u003c\u0026\u003e\"\n",' '"COUNTER_PANE": null,' '"COUNTER_GRACE": "5",' \
+    '"DATABASE_URL": "for counter-sql",' '"GATEWAY_1_PORT": "8002",' \
     '"COUNTER_API_ORIGINS": "for the API",' '"LOG_LEVEL": "info"' >"$dir/processor.json"
   want "no change" "$(bundled scripts/run/start.sh processor)" "processor: ready, 1 in containers; log: make logs "
   want "a variable" "$(unapplied LOG_LEVEL=debug)" "LOG_LEVEL "

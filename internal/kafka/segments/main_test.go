@@ -1,0 +1,9 @@
+package segments_test
+
+import (
+	"testing"
+
+	"distributed-counter/internal/testing/faketime"
+)
+
+func TestMain(m *testing.M) { faketime.Main(m) }
