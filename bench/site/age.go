@@ -96,7 +96,8 @@ func runningCount(n int, at time.Time) *kgo.Record {
 	counts := likes.RunningCounts{Video: archived(n), Total: 1, AsOf: at}
 	for i, w := range likes.Windows {
 		length := time.Duration(w.Panes) * time.Minute
-		counts.Windows[i] = likes.WindowCount{Start: at.Truncate(length), End: at.Truncate(length).Add(length), Count: 1}
+		start := at.Truncate(length)
+		counts.Windows[i] = likes.WindowCount{Start: start, End: start.Add(length), Count: 1}
 	}
 	return &kgo.Record{Topic: topics.Live, Key: []byte(counts.Video), Value: counts.Append(nil), Timestamp: at}
 }
