@@ -45,6 +45,8 @@ func (w *world) importDog() {
 	if w.hasImportedDog() {
 		return
 	}
+	// A folder that opens only now sees a total that has outgrown the one before the erasure.
+	w.untraceable = w.untraceable || w.unsavedErasure && w.compacted && w.disk.refusal() != ""
 	for hour := range 100 {
 		w.likes = append(w.likes, like{video: dog, at: w.began.AddDate(0, 0, -11).Add(time.Duration(-hour) * time.Hour), backfilled: true})
 	}

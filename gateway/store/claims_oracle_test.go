@@ -67,9 +67,19 @@ func (w *world) judge() {
 	a := w.g.get(rankingPath)
 	w.judgePeriod("ranking", "cat", a, a.Start, a.End, added(a.Videos, "cat"))
 	a = w.g.get("/videos/trending?from=1999-01-01")
-	w.judgePeriod("ranking with dates", dog, a, a.From, a.To, added(a.Videos, dog))
+	claimed := func(l like) bool { return l.isDue() && !l.at.Before(a.CompleteSince) && l.at.Before(a.AsOf) }
+	if !a.outranks(dog, w.count(dog, claimed)) {
+		w.judgePeriod("ranking with dates", dog, a, a.From, a.To, added(a.Videos, dog))
+	}
 	a = w.g.get(rankingPath + "&prefix=birds/")
 	w.judgePeriod("ranking with a prefix", owl, a, a.Start, a.End, added(a.Videos, owl))
+}
+
+// outranks reports whether a ranking rightly lacks a video with so many likes, as it may after two floods.
+func (a answer) outranks(id string, likes int) bool {
+	const shortestLimit = 10
+	n := len(a.Videos)
+	return n >= shortestLimit && added(a.Videos, id) == 0 && a.Videos[n-1].Count > likes
 }
 
 func added(counts []answer, id string) (sum int) {
@@ -165,7 +175,7 @@ func (w *world) judgeCustomRankings() {
 			ranking := w.g.get("/videos/trending?limit=100&prefix=" + prefix + "&" + period)
 			for _, id := range []string{"cat", dog, owl} {
 				sum := w.g.get("/videos/" + url.PathEscape(id) + "/likes/sum?" + period)
-				if !strings.HasPrefix(id, prefix) {
+				if !strings.HasPrefix(id, prefix) || ranking.outranks(id, sum.Likes) {
 					sum.Likes = 0
 				}
 				if added(ranking.Videos, id) != sum.Likes || !ranking.From.Equal(sum.From) || !ranking.To.Equal(sum.To) ||
