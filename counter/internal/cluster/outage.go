@@ -60,7 +60,7 @@ func (r *retries) hasty() time.Duration {
 // them.
 const remedyNoKafka = "Kafka is stopped, or runs elsewhere.\n" +
 	"  If it has never run here: start standalone, which has a broker of its own, or see docs/running.md.\n" +
-	"  If it runs elsewhere: set KAFKA_BROKERS.\n" +
+	"  If the brokers run elsewhere: set KAFKA_BROKERS to where they are.\n" +
 	"  If it has run here before: " + login.BeforeBrokersStart + ". " +
 	"Then start any stopped processors, and only then start the brokers"
 
