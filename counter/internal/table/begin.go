@@ -138,8 +138,8 @@ func (r *Reader) place(w wanted, header []Cell, rows []sampled, width int) (err 
 	for i, c := range w {
 		if c.Choice == "" && c.named(header) == nil {
 			at := r.places[i]
-			filled := slices.IndexFunc(rows, func(row sampled) bool { return at < len(row.cells) && !row.cells[at].Null() })
-			r.Guessed[i] = heads(header, rows[max(filled, 0):], width)[at]
+			hasValue := func(row sampled) bool { return at < len(row.cells) && !row.cells[at].Null() }
+			r.Guessed[i] = heads(header, rows[max(slices.IndexFunc(rows, hasValue), 0):], width)[at]
 			r.Guessed[i].First.Text = bytes.Clone(r.Guessed[i].First.Text)
 		}
 	}
