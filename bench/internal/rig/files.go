@@ -1,20 +1,18 @@
 package rig
 
 import (
-	"fmt"
-	"syscall"
+	"errors"
+
+	"distributed-counter/internal/openfiles"
 )
 
-// MostClients raises the limit on open files as far as allowed, and returns how many clients fit within it.
+// MostClients returns how many clients fit within the limit on open files. The servers, in Go or in Node.js, raise
+// their limit as far as this program does.
 func MostClients() (int, error) {
 	const others = 500 // descriptors reserved for everything but the clients' sockets
-	var limit syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-		return 0, fmt.Errorf("read the limit on open files: %w", err)
+	limit := openfiles.Limit()
+	if limit == 0 {
+		return 0, errors.New("the limit on open files is not known on this system")
 	}
-	limit.Cur = limit.Max
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-		return 0, fmt.Errorf("raise the limit on open files: %w", err)
-	}
-	return int(min(limit.Max, 1<<30)) - others, nil
+	return int(min(limit, 1<<30)) - others, nil
 }
