@@ -5,11 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"syscall"
 	"time"
-
-	"distributed-counter/bench/program"
-	"distributed-counter/internal/wait"
 )
 
 // The case of a broker that is short of CPU.
@@ -57,23 +53,6 @@ func (t *trial) measureThrottled(ctx context.Context, rate int) (row, error) {
 	r.Recovery = t.ledger.recovery(from, to)
 	fmt.Println(r)
 	return r, nil
-}
-
-// throttle stops a process whenever it has used more than throttledShare, as a container's quota does. Unlike a
-// cgroup, that needs no privileges.
-func throttle(ctx context.Context, pid int, until time.Time) error {
-	began := time.Now()
-	before := program.CPU(pid)
-	for time.Now().Before(until) && wait.Sleep(ctx, 2*time.Millisecond) {
-		signal := syscall.SIGCONT
-		if used := program.CPU(pid) - before; used.Seconds() > throttledShare*time.Since(began).Seconds() {
-			signal = syscall.SIGSTOP
-		}
-		if err := syscall.Kill(pid, signal); err != nil {
-			return err
-		}
-	}
-	return syscall.Kill(pid, syscall.SIGCONT)
 }
 
 // recovery sums up the likes of a throttled period, and of the time after it. It judges them second by second, so
