@@ -34,7 +34,7 @@ type options struct {
 func main() {
 	o := options{Rig: new(rig.Rig)}
 	flag.StringVar(&o.sizes, "videos", "1000000,10000000", "the sizes of the catalog, one for each run")
-	flag.IntVar(&o.likes, "likes", 50_000, "the likes of each row")
+	flag.IntVar(&o.likes, "likes", 400_000, "the likes of each row; with fewer, the start of a program weighs more")
 	flag.StringVar(&o.processors, "processors", "dist/processor", "the programs to measure, with commas between them")
 	flag.StringVar(&o.filler, "fill", "", "the program that writes the stores; by default the first of -processors")
 	flag.StringVar(&o.counter, "counter", "dist/counter", "the program that imports and exports")
