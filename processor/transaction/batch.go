@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/recordbatch"
+	"distributed-counter/internal/loan"
 )
 
 // batch is a batch of records as Kafka stores it. Its header is written last, by [batch.seal].
@@ -75,6 +76,7 @@ func (b *batch) move(n int) {
 // free returns the batch's memory to its pool.
 func (b *batch) free() {
 	if old := b.bytes; old != nil {
+		loan.End(old)
 		buffers[bits.Len(uint(cap(old)-1))].Put(&old)
 		b.bytes = nil
 	}
