@@ -15,7 +15,7 @@ func republishCommand(c *console) *cobra.Command {
 Use this command if gateways or other readers have lost some running counts. No
 count changes its value, so it is safe to repeat.
 With many videos, republishing takes a while: it is limited
-to half of each partition's COUNTER_LIVE_BUDGET, and videos with new likes come first.
+by each partition's COUNTER_LIVE_BUDGET, and videos with new likes come first.
 
 If no processor is running, the counts are written when the next processor starts.
 You do not need this command after the topic of running counts was deleted and
