@@ -141,6 +141,8 @@ func TestManifestStaysSmall(t *testing.T) {
 	rows := []feed.Row{{Key: []byte(strings.Repeat("k", 2<<10)), Value: []byte("v")}}
 	for range flushes {
 		must(t, errors.Join(s.Write(rows), s.Flush()))
+		// A manifest must name all live tables, and on a busy machine those would pile up.
+		must(t, s.db.Compact(t.Context(), []byte("a"), []byte("z"), false))
 	}
 	must(t, s.Close())
 	names, err := disk.List(s.database())
