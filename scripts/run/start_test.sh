@@ -22,7 +22,7 @@ ended() {
 
 # script COMMAND… runs a script without containers, and prints its output on one line.
 script() {
-  (cd "$dir" && env -u KAFKA_BROKER_URL PATH="$dir/bin" FLEET="counter-test-$$" RUNNER=host KAFKA_BROKERS=127.0.0.1:1 \
+  (cd "$dir" && env -u KAFKA_BROKER_URL -u PUBLISH_ON PATH="$dir/bin" FLEET="counter-test-$$" RUNNER=host KAFKA_BROKERS=127.0.0.1:1 \
     COUNTER_KAFKA_ADDR=127.0.0.1:1 "$@" 2>&1) | tr '\n' ' ' || true
 }
 
