@@ -72,12 +72,14 @@ async function firefox(extraPrefsFirefox = {}): Promise<Tab> {
 }
 
 // Outside a task of the page, WebKit would run microtasks in the middle of the script. If Back restores a cached page
-// before that task, the driver neither answers nor times out, so the script must fail by itself.
+// before that task, the driver neither answers nor times out, so the script must fail by itself. The driver also calls
+// the toJSON that an old library gives to arrays, so on such a page the script writes the JSON itself.
 const runInTask = `return new Promise((resolve, reject) => {
   const left = () => reject(new Error('the page was left'))
   addEventListener('pagehide', left)
   new Promise((done) => setTimeout(done, 0, arguments[0]))
     .then((text) => (0, eval)(text))
+    .then((value) => ([].toJSON ? { json: JSON.stringify(value ?? null, function (name) { return this[name] }) } : { value }))
     .then(resolve, reject)
     .finally(() => removeEventListener('pagehide', left))
 })`
@@ -109,7 +111,10 @@ async function webkit(): Promise<Tab> {
   }
   return {
     goto: (url) => send('/url', { url }),
-    run: (script) => send('/execute/sync', { script: runInTask, args: [script] }),
+    run: async <T>(script: string): Promise<T> => {
+      const { json, value = null } = await send<{ json?: string; value?: T }>('/execute/sync', { script: runInTask, args: [script] })
+      return (json === undefined ? value : JSON.parse(json)) as T
+    },
     evaluate: (expression) => send('/execute/sync', { script: `return ${expression}`, args: [] }),
     click: (x, y) => send('/actions', { actions: [{ type: 'pointer', id: 'mouse', actions: [
       { type: 'pointerMove', x, y }, { type: 'pointerDown', button: 0 }, { type: 'pointerUp', button: 0 }] }] }),
