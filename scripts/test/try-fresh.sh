@@ -6,7 +6,7 @@
 #     bookworm, trixie  a fresh Debian 12 or 13, made by debootstrap, with git, make, curl, Go and no more. The user is
 #                       root. There is no /etc/hosts, so the name localhost does not resolve.
 #                       You need root and debootstrap
-#     pure              this machine, as a user who has only git, make, Go and the usual tools: no compilers, no RocksDB
+#     pure              this machine, as a user who has only git, make, curl, Go and the usual tools: no compilers, no RocksDB
 #                       and no sudo. You need neither root nor debootstrap
 #   PKG    the packages to test (default ./...); PKG=- skips the tests
 #   KEEP   1: keep the folder, and print its path
@@ -164,7 +164,7 @@ fresh_debian() {
 fresh_pure() {
   local dir=$tmp/pure tool as=()
   mkdir -p "$dir/bin" "$dir/home"
-  for tool in bash sh env git make go awk sed grep cat cut head tail tr sort uniq wc cksum cmp diff find xargs ls cp mv rm mkdir \
+  for tool in bash sh env git make curl go awk sed grep cat cut head tail tr sort uniq wc cksum cmp diff find xargs ls cp mv rm mkdir \
     rmdir ln chmod touch mktemp dirname basename uname id date sleep tee seq comm setsid nohup ps kill readlink stat getconf expr test true false; do
     ! command -v "$tool" >/dev/null || ln -s "$(type -P "$tool" || command -v "$tool")" "$dir/bin/$tool"
   done
