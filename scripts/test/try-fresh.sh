@@ -6,8 +6,8 @@
 #     bookworm, trixie  a fresh Debian 12 or 13, made by debootstrap, with git, make, curl, Go and no more. The user is
 #                       root. There is no /etc/hosts, so the name localhost does not resolve.
 #                       You need root and debootstrap
-#     pure              this machine, as a user who has only git, make, curl, Go and the usual tools: no compilers, no RocksDB
-#                       and no sudo. You need neither root nor debootstrap
+#     pure              this machine, as a user who has only git, make, curl, Go and the usual tools: no compilers,
+#                       no RocksDB and no sudo. You need neither root nor debootstrap
 #   PKG    the packages to test (default ./...); PKG=- skips the tests
 #   KEEP   1: keep the folder, and print its path
 #
