@@ -44,7 +44,7 @@ func TestSimulation(t *testing.T) {
 		}
 	})
 	report(t, &sum)
-	if n >= 16 {
+	if meetsAllFaults(*firstSeed, n) {
 		wantAllFaults(t, &sum)
 	}
 }
@@ -150,6 +150,15 @@ func report(t *testing.T, sum *counters) {
 	for _, what := range slices.Sorted(maps.Keys(sum.n)) {
 		t.Logf("%8d %s", sum.n[what], what)
 	}
+}
+
+// meetsAllFaults reports whether n worlds, from the seed first on, must meet each kind of event. The seeds 1 to 16
+// are known to. Other seeds are a random draw, in which only one world in 52 has an unclean election.
+func meetsAllFaults(first uint64, n int) bool {
+	if first == 1 {
+		return n >= 16
+	}
+	return n >= 400
 }
 
 // wantAllFaults checks that each kind of event happened at least once. Without this check,
