@@ -56,6 +56,21 @@ func TestSequences(t *testing.T) {
 	all.Wait()
 }
 
+// TestErasedStaysErased erases videos, and then runs acts that write all running counts again.
+func TestErasedStaysErased(t *testing.T) {
+	needLong(t)
+	bin := build(t, nil, "./processor", "./counter")
+	b := startBroker(t, workDir(t), true)
+	runActs(newTenant(t, b, bin),
+		act{"erase", erase},
+		act{"republish", republish},
+		act{"running-counts-made-anew", runningCountsMadeAnew},
+		act{"count-anew", countAnew},
+		act{"adopt", adopt},
+		act{"republish", republish},
+	)
+}
+
 // adoptEarly moves the act "adopt" before the first act that sends a bomb, which is a small record batch
 // that decompresses to a huge size. The act "adopt" copies the ingestion topic with an ordinary client,
 // which cannot read past a bomb.

@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -57,11 +58,7 @@ func (t *tenant) awaitAllRunning() {
 	t.Helper()
 	eventually(t.T, patience, "the running counts of all videos are there", func() bool {
 		t.checkRunning()
-		videos := make(map[string]bool)
-		for _, r := range t.read(t.topics.Live) {
-			videos[string(r.Key)] = true
-		}
-		return len(videos) == len(t.likes)+1
+		return maps.Equal(t.runningSince(nil), t.likedVideos())
 	})
 }
 

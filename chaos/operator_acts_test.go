@@ -4,12 +4,15 @@ package chaos_test
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/format/record"
 )
 
 var operatorsActs = []act{
@@ -53,7 +56,20 @@ func republish(t *tenant) {
 		t.Fatal(err)
 	}
 	t.interrupted("republish")
-	eventually(t.T, patience, "running counts of all videos are written again", func() bool { return len(t.runningSince(before)) == len(t.likes)+1 })
+	eventually(t.T, patience, "running counts of all videos are written again", func() bool {
+		return maps.Equal(t.runningSince(before), t.likedVideos())
+	})
+}
+
+// likedVideos returns the videos that must have running counts. An erased video must have none.
+func (t *tenant) likedVideos() map[string]bool {
+	videos := map[string]bool{steady: true}
+	for _, l := range t.likes {
+		if !l.lost {
+			videos[l.video] = true
+		}
+	}
+	return videos
 }
 
 // runningSince returns the videos that have running counts at or after the given offsets.
@@ -61,7 +77,10 @@ func (t *tenant) runningSince(from kadm.ListedOffsets) map[string]bool {
 	t.Helper()
 	videos := make(map[string]bool)
 	for _, r := range t.read(t.topics.Live) {
-		if r.Offset >= from[r.Topic][r.Partition].Offset {
+		switch {
+		case record.IsErasure(r):
+			delete(videos, string(r.Key))
+		case r.Offset >= from[r.Topic][r.Partition].Offset:
 			videos[string(r.Key)] = true
 		}
 	}
