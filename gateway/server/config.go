@@ -21,6 +21,7 @@ import (
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/idrule"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/openfiles"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -151,7 +152,7 @@ func (c Config) withDefaults() (Config, error) {
 
 // fitInto lowers MaxClients to what a limit on open files allows, and returns how many connections fit.
 func (c *Config) fitInto(limit uint64) (connections int) {
-	files := limits.FilesWithin(limit)
+	files := openfiles.GatewayShare(limit)
 	if files.Clients >= c.MaxClients {
 		return files.Connections
 	}
