@@ -18,7 +18,7 @@ import (
 func TestRemediesOnThreeBrokers(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)
-	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"))
+	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=1")
 	w.run("kafka-features.sh --bootstrap-server " + brokers[0].client + " downgrade --feature transaction.version=0")
 	w.begin()
 	w.stop()
