@@ -62,7 +62,8 @@ func testReplaceBroker(t *testing.T, bin string, dynamic bool) {
 			quorum = page.follow("describe --replication")
 			return caughtUp(quorum, "Observer") == 1 && caughtUp(quorum, "Leader|Follower") == 2
 		})
-		page.follow("add-controller")
+		page.follow("remove-controller")
+		addVoter(t, page)
 	}
 	eventually(t, kafkaWithin, "three voters have caught up", func() bool {
 		quorum = page.follow("describe --replication")
@@ -82,6 +83,23 @@ func testReplaceBroker(t *testing.T, bin string, dynamic bool) {
 	w.awaitLeaders()
 	w.count(50)
 	w.mustBeExact()
+}
+
+// addVoter makes broker 3 a voter. It repeats the command only after the failure that the manual names.
+func addVoter(t *testing.T, page *runbook) {
+	t.Helper()
+	isVoter := regexp.MustCompile(`(?m)^3\s.*(Leader|Follower)`)
+	eventually(t, kafkaWithin, "the broker is added to the voters", func() bool {
+		_, err := page.try(page.command("add-controller"))
+		if err == nil {
+			return true
+		}
+		if !strings.Contains(err.Error(), "NotLeaderOrFollowerException") {
+			t.Fatal(err)
+		}
+		t.Log(err)
+		return isVoter.MatchString(page.follow("describe --replication"))
+	})
 }
 
 // caughtUp counts the rows of "describe --replication" that have no lag, and whose status matches a pattern.

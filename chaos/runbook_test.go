@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -40,8 +41,14 @@ func openRunbook(t *testing.T, link string) *runbook {
 
 func (r *runbook) set(name, value string) { r.env = append(r.env, name+"="+value) }
 
-// follow runs the last block of commands that contains the words, and returns its standard output.
+// follow runs the block of commands that contains the words, and returns its standard output.
 func (r *runbook) follow(words string) string {
+	r.t.Helper()
+	return r.run(r.command(words))
+}
+
+// command returns the last block of commands that contains the words.
+func (r *runbook) command(words string) string {
 	r.t.Helper()
 	script := ""
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(r.text, -1) {
@@ -52,11 +59,21 @@ func (r *runbook) follow(words string) string {
 	if script == "" {
 		r.t.Fatalf("the section has no command with %q:\n%s", words, r.text)
 	}
-	return r.run(script)
+	return script
 }
 
 // run runs commands that must succeed, and returns their standard output.
 func (r *runbook) run(script string) string {
+	r.t.Helper()
+	out, err := r.try(script)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return out
+}
+
+// try runs commands, and returns their standard output. Its error has their standard error.
+func (r *runbook) try(script string) (string, error) {
 	r.t.Helper()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(r.t.Context(), "bash", "-euc", script)
@@ -65,9 +82,9 @@ func (r *runbook) run(script string) string {
 	out, err := cmd.Output()
 	r.t.Logf("%s\n%s", strings.TrimSpace(script), out)
 	if err != nil {
-		r.t.Fatalf("%v\n%s", err, stderr.String())
+		return "", fmt.Errorf("%w\n%s", err, stderr.String())
 	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(string(out)), nil
 }
 
 // mustFind returns what the pattern's first group matches in a text.
