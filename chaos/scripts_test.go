@@ -93,7 +93,10 @@ func remediesOfKafka(c *checkout) {
 	c.prints(start, "no Docker engine answers: start it, or try RUNNER=host")
 	c.prints(c.withDocker("compose*")+start, "install it, or try RUNNER=host")
 	c.prints(c.withDocker("image* | pull*")+start, "cannot be pulled: try RUNNER=host")
-	c.prints(c.withDocker("*' up '*")+start, "RUNNER=host needs no Docker")
+	failingUp := c.withDocker("*' up '*")
+	c.prints(failingUp+start, "make stop-kafka removes what is left; RUNNER=host needs no Docker")
+	c.prints("make stop-kafka", "Docker does not answer, so its containers are not stopped")
+	c.works(failingUp + "make stop-kafka")
 
 	c.occupy(c.env["KAFKA_BROKERS"])
 	c.prints("make start-kafka RUNNER=host", "choose another port with KAFKA_PORT=PORT, and set KAFKA_BROKERS=localhost:PORT")
