@@ -199,12 +199,13 @@ func (o options) crowdSizes() ([]int, error) {
 	default:
 		list = directFollowers
 	}
-	most, err := rig.MostClients()
+	sockets := 1
+	if o.caddy != "" {
+		sockets = 2 // the proxy connects to the gateway once for each client
+	}
+	most, err := rig.MostClients(sockets)
 	if err != nil {
 		return nil, err
-	}
-	if o.caddy != "" {
-		most /= 2 // the proxy connects to the gateway once for each client
 	}
 	most = max(most-pages-quietVideos, 0)
 	var sizes []int

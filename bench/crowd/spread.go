@@ -45,13 +45,17 @@ func runSpread(ctx context.Context, o options) error {
 	if o.videos < 1 || o.rate < 1 || o.viewers < o.videos {
 		return errors.New("usage: crowd [flags], with -videos and -rate at least 1, and -viewers at least -videos; see -h")
 	}
-	most, err := rig.MostClients()
+	most, err := rig.MostClients(1)
 	if err != nil {
 		return err
 	}
 	if most < o.videos {
 		return fmt.Errorf("the limit on open files allows only %d followers, fewer than the %d videos: "+
 			"lower -videos, or raise the limit with ulimit -n, as root", most, o.videos)
+	}
+	if o.hostile && most <= o.viewers {
+		return fmt.Errorf("the limit on open files allows only %d clients, which leaves no room for hostile ones: "+
+			"lower -viewers, or raise the limit with ulimit -n, as root", most)
 	}
 	if most < o.viewers {
 		fmt.Printf("the limit on open files allows only %d followers instead of %d\n", most, o.viewers)
