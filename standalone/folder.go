@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"distributed-counter/standalone/internal/brokerdir"
+	"distributed-counter/standalone/internal/partgroup"
 	"distributed-counter/standalone/stack"
 )
 
@@ -29,9 +31,16 @@ func runWatched(ctx context.Context, cfg stack.Config) error {
 		opened <- d
 		return show(ctx, at)
 	}
-	// The stack learns of a signal only after a look at the folder.
+	// The stack learns of a signal, or of a part's failure, only after a look at the folder.
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
+	var watched atomic.Pointer[brokerdir.Watch]
+	running = partgroup.BeforeStop(running, func() {
+		if watched.Load().Gone() {
+			ended <- folderGone(cfg.Process.Settings.DataDir)
+			select {} // until the program exits
+		}
+	})
 	go func() { ended <- stack.Run(running, cfg) }()
 
 	var d *display
@@ -44,7 +53,7 @@ func runWatched(ctx context.Context, cfg stack.Config) error {
 		stop()
 		return <-ended
 	}
-	err := watchFolder(ctx, cfg.Process.Settings.DataDir, stop, ended)
+	err := watchFolder(ctx, cfg.Process.Settings.DataDir, &watched, stop, ended)
 	d.cancel()
 	<-d.ended
 	return err
@@ -57,7 +66,10 @@ type display struct {
 }
 
 // watchFolder returns the stack's result, or an error as soon as the folder is gone. It stops the stack when ctx ends.
-func watchFolder(ctx context.Context, dir string, stop func(), ended <-chan error) error {
+// It shares its watch through watched.
+func watchFolder(ctx context.Context, dir string, watched *atomic.Pointer[brokerdir.Watch], stop func(),
+	ended <-chan error,
+) error {
 	watch, err := brokerdir.NewWatch(filepath.Join(dir, brokerdir.Name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return folderGone(dir)
@@ -66,6 +78,7 @@ func watchFolder(ctx context.Context, dir string, stop func(), ended <-chan erro
 		return errors.Join(fmt.Errorf("watch the data folder: %w", err), <-ended)
 	}
 	defer watch.Close()
+	watched.Store(watch)
 	tick := time.NewTicker(watchEvery)
 	defer tick.Stop()
 	signal := ctx.Done() // nil once it has come

@@ -88,6 +88,33 @@ func TestFolderGoesAway(t *testing.T) {
 	}
 }
 
+// A part that misses the folder before the program looks must not stop the others in order, since their stores would
+// write into the backup. This build never looks by the clock, so the broker is always first.
+func TestBrokerMissesTheFolderFirst(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	f, dir := newFleet(t), filepath.Join(t.TempDir(), "data")
+	blind := program.Edit{File: "standalone/folder.go", From: "= 100 * time.Millisecond", To: "= time.Hour"}
+	bin := f.build("standalone", program.Overlay(t, blind))
+	p := f.start(f.command(bin, "COUNTER_DATA_DIR="+dir, "COUNTER_STORE=auto", "MODE=prod"))
+	p.Line(t, "count_a_like")
+	f.like(1)
+	f.recount(1)
+
+	p.Signal(t, syscall.SIGSTOP)
+	if err := errors.Join(os.Rename(dir, dir+".moved"), os.CopyFS(dir, os.DirFS(dir+".moved"))); err != nil {
+		t.Fatal(err)
+	}
+	before := contents(t, dir)
+	p.Signal(t, syscall.SIGCONT)
+	if err := p.Wait(time.Minute); p.Running() || err == nil || !strings.Contains(p.Tail(5), dir+" is gone") {
+		t.Fatalf("the program ends with %v, want an error that says that the folder is gone", err)
+	}
+	if diff := cmp.Diff(before, contents(t, dir)); diff != "" {
+		t.Errorf("the program has written to the folder (-before +after):\n%s", diff)
+	}
+}
+
 // contents returns the size and the time of everything in a folder, by path. A missing folder has nothing.
 func contents(t *testing.T, dir string) map[string]string {
 	t.Helper()

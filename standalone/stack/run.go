@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/admin"
 	"distributed-counter/functions/api"
@@ -28,6 +27,7 @@ import (
 	"distributed-counter/settings"
 	"distributed-counter/standalone/broker"
 	"distributed-counter/standalone/internal/brokerdir"
+	"distributed-counter/standalone/internal/partgroup"
 	"distributed-counter/web"
 )
 
@@ -166,7 +166,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	}
 
 	p.Opened()
-	parts, ctx := errgroup.WithContext(ctx)
+	parts, ctx := partgroup.WithContext(ctx)
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
 		// The broker begins to clean its data only once the stack is ready. A cleaning closes all
