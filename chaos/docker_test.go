@@ -59,8 +59,7 @@ func useDocker(t *testing.T) *checkout {
 	c.env["GATEWAY_2_PORT"] = fmt.Sprint(freePorts(t, 1))
 	c.env["ENV_FILE"] = filepath.Join(t.TempDir(), "env")
 	c.write(c.env["ENV_FILE"], "COUNTER_PANE=1s\nCOUNTER_IDLE_AFTER=500ms\n")
-	// Publish the ports on loopback only.
-	c.works(`sed -i.old 's/ports: \["\$/ports: ["127.0.0.1:$/' docker-compose.yml`)
+	c.env["PUBLISH_ON"] = "127.0.0.1"
 	t.Cleanup(func() { c.works(stopAll + " && make clean-data") })
 	return c
 }
