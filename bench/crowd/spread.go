@@ -54,8 +54,8 @@ func runSpread(ctx context.Context, o options) error {
 			"lower -videos, or raise the limit with ulimit -n, as root", most, o.videos)
 	}
 	if o.hostile && most <= o.viewers {
-		return fmt.Errorf("the limit on open files allows only %d clients, which leaves no room for hostile ones: "+
-			"lower -viewers, or raise the limit with ulimit -n, as root", most)
+		fmt.Printf("warning: the limit on open files allows only %d clients, so hostile ones find no room, and the "+
+			"result understates their harm: lower -viewers, or raise the limit with ulimit -n, as root\n", most)
 	}
 	if most < o.viewers {
 		fmt.Printf("the limit on open files allows only %d followers instead of %d\n", most, o.viewers)
