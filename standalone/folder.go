@@ -31,7 +31,8 @@ func runWatched(ctx context.Context, cfg stack.Config) error {
 		opened <- d
 		return show(ctx, at)
 	}
-	// The stack learns of a signal, or of a part's failure, only after a look at the folder.
+	// Once the folder is watched, neither a signal nor a failed part stops the other parts before a look at it.
+	// A failed part has already closed its own files by then.
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	var watched atomic.Pointer[brokerdir.Watch]
