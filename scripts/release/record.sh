@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records what a release writes, offers and answers, for the tests of all later versions:
+# Records what a release writes and answers, for the tests of all later versions:
 #   scripts/release/record.sh COMMIT-OR-TAG
 # The release's own code writes the data, in a temporary clone. The recordings are named after its commit.
 # Needs Linux, for GNU's programs and a current bash.
@@ -79,14 +79,6 @@ END
   env -i dist/counter server settings --add-key "$entry" <"$etc/settings.env" >"$etc/checked.env"
 }
 
-# prune_exports removes the release's names from the list of those that no release has.
-prune_exports() {
-  local lists=internal/testing/lint/testdata
-  awk 'NR == FNR { sub(/^\*/, "", $2); released[$2]; next } !($1 in released)' \
-    "$lists/releases/$name.txt" $lists/new-exports.txt >"$RUN/new-exports.txt"
-  cp "$RUN/new-exports.txt" $lists
-}
-
 # link_duplicates PATH replaces a recorded file or folder with a link, if another release has the same bytes.
 link_duplicates() {
   local other file
@@ -121,11 +113,9 @@ record ./standalone/stack "TestDataOfEveryRelease/$name" "$name"
 record ./gateway/internal/folder "OfReleases/$name" "$name"
 record ./gateway/server TestWireOfEveryRelease "$name"
 
-# These two look at the release from outside, so today's script and rules apply.
+# The replay looks at the release from outside, so today's script applies.
 cd "$root"
 record ./standalone TestRecordReplay "$release"
-record ./internal/testing/lint TestRecordRelease "$release"
-prune_exports
 
 # The copy comes last, so that a run that has failed can be repeated. It fails if a recording is missing.
 recordings=("counter/testdata/servers/$name" "web/test/storage/$name.json"

@@ -29,7 +29,7 @@ func TestProgramsHaveDistinctNames(t *testing.T) {
 // An installed program has no Makefile, so neither its strings nor the files in it may recommend a target.
 func TestProgramsRecommendNoMakeTarget(t *testing.T) {
 	var targets []string
-	for _, m := range regexp.MustCompile(`(?m)^([a-z-]+):`).FindAllStringSubmatch(makefiles(t, root), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^([a-z-]+):`).FindAllStringSubmatch(makefiles(t), -1) {
 		targets = append(targets, m[1])
 	}
 	advice := regexp.MustCompile(`make (` + strings.Join(targets, "|") + `)\b`)
@@ -52,6 +52,16 @@ func TestProgramsRecommendNoMakeTarget(t *testing.T) {
 			t.Errorf("%s recommends %q: name a command of the programs instead", name, found)
 		}
 	}
+}
+
+// makefiles returns the text of the Makefile, and of the files that it includes.
+func makefiles(t *testing.T) string {
+	t.Helper()
+	text := read(t, filepath.Join(root, "Makefile"))
+	for _, include := range regexp.MustCompile(`(?m)^include \$\(\w+\)(\S+)`).FindAllStringSubmatch(text, -1) {
+		text += read(t, filepath.Join(root, include[1]))
+	}
+	return text
 }
 
 func stringLiterals(source string) string {

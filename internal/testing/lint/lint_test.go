@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	testprogram "distributed-counter/internal/testing/program"
+	"distributed-counter/internal/testing/program"
 )
 
 const (
@@ -24,6 +24,7 @@ type pkg struct {
 	Dir     string   // its folder in the module, such as "processor/window"
 	Name    string   // "main" for a program
 	Doc     string   // the first sentence of the package comment
+	HasCode bool     // whether it has files other than tests
 	Imports []string // what the package imports, not counting its tests
 	Tests   []string // what the package's tests import
 }
@@ -55,11 +56,11 @@ const ruleNoCgo = "`functions` and `counter` are linked without cgo."
 // TestNoCgo checks that functions and counter can run without a C library.
 // Outside the standard library, none of their dependencies may need cgo.
 func TestNoCgo(t *testing.T) {
-	for _, program := range []string{"functions", "counter"} {
+	for _, name := range []string{"functions", "counter"} {
 		const format = `{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}`
-		out := goCommand(t, "list", "-deps", "-f", format, "./"+program)
+		out := goCommand(t, "list", "-deps", "-f", format, "./"+name)
 		for _, p := range strings.Fields(string(out)) {
-			t.Errorf("%s is linked with %s, which needs cgo\n%s", program, p, ruleNoCgo)
+			t.Errorf("%s is linked with %s, which needs cgo\n%s", name, p, ruleNoCgo)
 		}
 	}
 }
@@ -69,19 +70,19 @@ const ruleNoRocksDB = "With `CGO_ENABLED=0`, `processor` and `standalone` are li
 // TestNoRocksDB checks that the programs that keep state do not link RocksDB
 // when they are built with CGO_ENABLED=0.
 func TestNoRocksDB(t *testing.T) {
-	testprogram.DependOnSources(t)
-	for program, uses := range map[string]string{"processor": "processor/state", "standalone": "processor/state", "gateway": "gateway/store"} {
-		cmd := exec.Command("go", "list", "-deps", "./"+program)
+	program.DependOnSources(t)
+	for name, uses := range map[string]string{"processor": "processor/state", "standalone": "processor/state", "gateway": "gateway/store"} {
+		cmd := exec.Command("go", "list", "-deps", "./"+name)
 		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
 		out, err := cmd.Output()
 		if err != nil {
-			t.Fatalf("go list ./%s: %v", program, err)
+			t.Fatalf("go list ./%s: %v", name, err)
 		}
 		if !strings.Contains(string(out), module+"/"+uses+"\n") {
-			t.Errorf("%s is linked without %s, the package that holds its store: update this test", program, uses)
+			t.Errorf("%s is linked without %s, the package that holds its store: update this test", name, uses)
 		}
 		if strings.Contains(string(out), "grocksdb") {
-			t.Errorf("%s is linked with grocksdb, which needs cgo\n%s", program, ruleNoRocksDB)
+			t.Errorf("%s is linked with grocksdb, which needs cgo\n%s", name, ruleNoRocksDB)
 		}
 	}
 }
@@ -115,12 +116,13 @@ func TestComments(t *testing.T) {
 func packages(t *testing.T) []pkg {
 	t.Helper()
 	// Naming the fields spares the go command the work of finding out which packages are stale.
-	listed := goCommand(t, "list", "-e", "-json=ImportPath,Name,Doc,Imports,TestImports,XTestImports", "./...")
+	listed := goCommand(t, "list", "-e", "-json=ImportPath,Name,Doc,GoFiles,Imports,TestImports,XTestImports", "./...")
 	out := json.NewDecoder(strings.NewReader(string(listed)))
 	var all []pkg
 	for {
 		var p struct {
 			ImportPath, Name, Doc              string
+			GoFiles                            []string
 			Imports, TestImports, XTestImports []string
 		}
 		if err := out.Decode(&p); errors.Is(err, io.EOF) {
@@ -132,6 +134,7 @@ func packages(t *testing.T) []pkg {
 			Dir:     strings.TrimPrefix(p.ImportPath, module+"/"),
 			Name:    p.Name,
 			Doc:     p.Doc,
+			HasCode: len(p.GoFiles) > 0,
 			Imports: p.Imports,
 			Tests:   append(p.TestImports, p.XTestImports...),
 		})
@@ -140,7 +143,7 @@ func packages(t *testing.T) []pkg {
 
 func goCommand(t *testing.T, args ...string) []byte {
 	t.Helper()
-	testprogram.DependOnSources(t)
+	program.DependOnSources(t)
 	cmd := exec.Command("go", args...)
 	cmd.Dir = root
 	out, err := cmd.Output()

@@ -1,0 +1,53 @@
+package lint_test
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// goAPI lists the packages that docs/reference/go.md offers to other modules.
+var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
+
+// unpromised lists the other packages outside internal/ folders. They may change in any release.
+var unpromised = []string{
+	"admin", "process", "settings", "settings/iam", "web",
+	"bench/gateway/hostile", "bench/program",
+	"chaos", "chaos/judge", "chaos/load", "chaos/proxy", "chaos/record",
+	"counter/reader", "counter/resize",
+	"functions/api", "functions/setup",
+	"gateway/feed", "gateway/replicas", "gateway/server", "gateway/setup", "gateway/store",
+	"gateway/socketio", "gateway/socketio/engineio", "gateway/socketio/sockettest",
+	"processor/disk", "processor/group", "processor/pipeline", "processor/schema", "processor/setup",
+	"processor/setup/counttest", "processor/state", "processor/state/statetest", "processor/transaction",
+	"processor/window",
+	"scripts/release", "simulation",
+	"standalone/broker", "standalone/show", "standalone/stack",
+}
+
+func TestImportablePackagesAreListed(t *testing.T) {
+	unseen := slices.Concat(goAPI, unpromised)
+	for _, p := range packages(t) {
+		if p.Name == "main" || !p.HasCode || slices.Contains(strings.Split(p.Dir, "/"), "internal") {
+			continue
+		}
+		i := slices.Index(unseen, p.Dir)
+		if i < 0 {
+			t.Errorf("other modules can import %s: move it under an internal/ folder, or list it in this file", p.Dir)
+			continue
+		}
+		unseen = slices.Delete(unseen, i, i+1)
+	}
+	for _, dir := range unseen {
+		t.Errorf("%s is no importable package: remove it from the list", dir)
+	}
+}
+
+func TestGoAPIHasExamples(t *testing.T) {
+	for _, dir := range goAPI {
+		if !strings.Contains(read(t, filepath.Join(root, dir, "example_test.go")), "// Output:") {
+			t.Errorf("package %s has no example that runs", dir)
+		}
+	}
+}
