@@ -108,6 +108,9 @@ func (t *trial) startOurs(ctx context.Context) (err error) {
 	if _, err := t.processor.Ready(ctx); err != nil {
 		return err
 	}
+	if err := t.o.LeaveFlushingToBroker(ctx); err != nil {
+		return err
+	}
 	if t.series.clients == 0 {
 		return nil
 	}

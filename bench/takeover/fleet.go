@@ -173,7 +173,7 @@ func (f *fleet) startAll(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return f.LeaveFlushingToBroker(ctx)
 }
 
 func (f *fleet) stop() error {

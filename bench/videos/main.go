@@ -48,7 +48,7 @@ func main() {
 	flag.IntVar(&o.videos, "videos", 10_000_000, "number of videos that have counts")
 	flag.IntVar(&o.streams, "streams", 1000,
 		"streams of server-sent events to open in the last run; each follows ten videos")
-	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, without COUNTER_GATEWAY_DIR")
+	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, with COUNTER_GATEWAY_DIR=off")
 	flag.DurationVar(&o.span, "span", 15*time.Second, "how long requests are sent after each start")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last run")
 	flag.IntVar(&o.rankings, "rankings", 0, "measure only rankings, and ask for this many different ones; try -videos 100000")
@@ -69,9 +69,11 @@ func run(ctx context.Context, o options) (err error) {
 		return err
 	}
 	defer run.End(&err)
-	if !o.memory {
-		run.Env = append(run.Env, "COUNTER_GATEWAY_DIR="+run.Path("counts"))
+	folder := run.Path("counts")
+	if o.memory {
+		folder = "off"
 	}
+	run.Env = append(run.Env, "COUNTER_GATEWAY_DIR="+folder)
 	p, err := newPublisher(o)
 	if err != nil {
 		return err

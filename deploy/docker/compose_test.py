@@ -115,6 +115,29 @@ class Compose(unittest.TestCase):
                 got = environment(self.files["deploy/docker/three.yml"]["services"][broker])
                 self.assertEqual(str(got["KAFKA_" + name.upper().replace(".", "_")]), value)
 
+    def test_only_a_single_broker_flushes_each_write(self):
+        def on_host(brokers):
+            script = f'. deploy/kafka/nodes.sh; settings_of 1 {brokers}; printf "%s\\n" "${{settings[@]}}"'
+            return subprocess.check_output(["bash", "-c", script], cwd=ROOT, text=True)
+
+        def flushes(settings):
+            values = re.findall(r"(?im)^[^#\n]*log.flush.interval.messages\D+(\d+)", settings)
+            return values == ["1"]
+
+        def in_compose(file, service):
+            return yaml.safe_dump(environment(self.files[file]["services"][service]))
+
+        single = ["one-server/kafka.properties", "kubernetes/dev/kafka.yaml", "kubernetes/test/kafka.yaml"]
+        for file in single:
+            self.assertTrue(flushes((ROOT / "deploy" / file).read_text()), file)
+        self.assertTrue(flushes(on_host(1)))
+        self.assertTrue(flushes(in_compose("docker-compose.yml", "kafka")))
+
+        self.assertFalse(flushes((ROOT / "deploy/kubernetes/kafka/kafka.yaml").read_text()))
+        self.assertFalse(flushes(on_host(3)))
+        for service in ("kafka", "kafka-2", "kafka-3"):
+            self.assertFalse(flushes(in_compose("deploy/docker/three.yml", service)), service)
+
     @needs_compose
     def test_likes_wait_for_one_of_three_brokers(self):
         for content, want in [("", "25s"), ("COUNTER_API_DEADLINE=3s", "3s")]:

@@ -18,6 +18,7 @@ x-quorum: &quorum
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 2
+  KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: "9223372036854775807" # Kafka's default: the copies make flushing needless
   # The others stop waiting for a vanished broker by the time its session ends, and not after 30 seconds.
   KAFKA_REQUEST_TIMEOUT_MS: 6000
   KAFKA_SOCKET_CONNECTION_SETUP_TIMEOUT_MS: 1500

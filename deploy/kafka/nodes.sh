@@ -119,6 +119,8 @@ settings_of() {
     # Our programs create the topics themselves, with the right settings. A mistyped name must not create a topic.
     auto.create.topics.enable=false
   )
+  # No other broker has a copy, so each write goes to the disk before it is acknowledged.
+  [ "$copies" != 1 ] || settings+=(log.flush.interval.messages=1)
   [ "$copies" = 1 ] || settings+=(
     # Three brokers are in three zones. A client that names its zone reads from the broker in that zone.
     "broker.rack=zone-$1"

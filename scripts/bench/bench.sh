@@ -28,6 +28,7 @@ elif [ "$program" = bench-site ]; then
   export KAFKA_JAVA_FLAGS=${KAFKA_JAVA_FLAGS:-$(sed -n 's/^flags=(\(.*\))$/\1/p' deploy/one-server/kafka.sh)}
   : "${KAFKA_JAVA_FLAGS:?deploy/one-server/kafka.sh has no line with flags}"
 fi
+export KAFKA_SETTINGS=${KAFKA_SETTINGS:-$root/scripts/bench/kafka.properties}
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
 peers=()

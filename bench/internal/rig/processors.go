@@ -38,6 +38,9 @@ func (r *Run) Share(ctx context.Context, path string, n int, partitions map[stri
 			return nil, err
 		}
 	}
+	if err := r.rig.LeaveFlushingToBroker(ctx); err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, sharedWithin)
 	defer cancel()
 	for {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/bench/program"
@@ -76,6 +77,26 @@ func (r *Rig) Create(ctx context.Context, partitions int, settings map[string]*s
 	created, err := r.Admin.CreateTopics(ctx, int32(partitions), 1, settings, topics...)
 	if err := errors.Join(err, created.Error()); err != nil {
 		return fmt.Errorf("create %v: %w", topics, err)
+	}
+	return nil
+}
+
+// LeaveFlushingToBroker removes the setting flush.messages, which processors give to some topics with one replica.
+// The broker's setting then applies to all systems alike. Call it once a processor is ready.
+func (r *Rig) LeaveFlushingToBroker(ctx context.Context) error {
+	topics, err := r.Admin.ListTopics(ctx)
+	if err != nil {
+		return fmt.Errorf("list topics: %w", err)
+	}
+	remove := []kadm.AlterConfig{{Op: kadm.DeleteConfig, Name: "flush.messages"}}
+	altered, err := r.Admin.AlterTopicConfigs(ctx, remove, topics.Names()...)
+	for _, topic := range altered {
+		if !errors.Is(topic.Err, kerr.UnknownTopicOrPartition) { // an earlier run's topic may just be going
+			err = errors.Join(err, topic.Err)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("remove flush.messages: %w", err)
 	}
 	return nil
 }

@@ -54,3 +54,22 @@ func TestARunDeletesOnlyItsOwn(t *testing.T) {
 		t.Errorf("left %v on a claimed broker", left)
 	}
 }
+
+func TestTopicsLoseOnlyTheirFlushSetting(t *testing.T) {
+	r := &Rig{Admin: kadm.NewClient(kafkatest.Start(t).Client(kgo.MetadataMinAge(10 * time.Millisecond)))}
+	settings := map[string]*string{"flush.messages": new("1"), "retention.ms": new("1000")}
+	if err := errors.Join(r.Create(t.Context(), 1, settings, "likes"), r.LeaveFlushingToBroker(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	topics, err := r.Admin.DescribeTopicConfigs(t.Context(), "likes")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := map[string]string{}
+	for _, setting := range topics[0].Configs {
+		got[setting.Key] = setting.MaybeValue()
+	}
+	if got["flush.messages"] == "1" || got["retention.ms"] != "1000" {
+		t.Errorf("the topic has %v, want the retention, and no flush after each record", got)
+	}
+}

@@ -108,8 +108,16 @@ func (r *Run) Start(ctx context.Context, path string, env ...string) (*program.P
 	return r.Launch(ctx, program.Config{Path: path, Env: env, Log: r.Path(filepath.Base(path) + ".log")})
 }
 
-// Ready starts a program, and waits until it is ready.
+// Ready starts a program, waits until it is ready, and calls [Rig.LeaveFlushingToBroker].
 func (r *Run) Ready(ctx context.Context, path string, env ...string) (*program.Program, error) {
+	p, err := r.ready(ctx, path, env)
+	if err == nil {
+		err = r.rig.LeaveFlushingToBroker(ctx)
+	}
+	return p, err
+}
+
+func (r *Run) ready(ctx context.Context, path string, env []string) (*program.Program, error) {
 	p, err := r.Start(ctx, path, env...)
 	if err == nil {
 		_, err = p.Ready(ctx)
@@ -117,13 +125,13 @@ func (r *Run) Ready(ctx context.Context, path string, env ...string) (*program.P
 	return p, err
 }
 
-// Serve is like Ready, for a server that takes its address from the given setting. It also returns the server's URL.
+// Serve starts a server that takes its address from the given setting, and returns its URL once it is ready.
 func (r *Run) Serve(ctx context.Context, path, setting string, env ...string) (*program.Program, string, error) {
 	addr, err := program.FreeAddr()
 	if err != nil {
 		return nil, "", err
 	}
-	p, err := r.Ready(ctx, path, append(env, setting+"="+addr)...)
+	p, err := r.ready(ctx, path, append(env, setting+"="+addr))
 	return p, "http://" + addr, err
 }
 

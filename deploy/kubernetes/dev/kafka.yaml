@@ -8,6 +8,7 @@ spec:
     config: # as in docker-compose.yml
       default.replication.factor: 1
       min.insync.replicas: 1
+      log.flush.interval.messages: 1
       offsets.topic.replication.factor: 1
       offsets.topic.num.partitions: 4
       transaction.state.log.replication.factor: 1

@@ -27,6 +27,7 @@ spec:
         - {name: KAFKA_CONTROLLER_LISTENER_NAMES, value: CONTROLLER}
         - {name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: "1@localhost:9093"}
         - {name: KAFKA_LOG_DIRS, value: /var/lib/kafka/data}
+        - {name: KAFKA_LOG_FLUSH_INTERVAL_MESSAGES, value: "1"}
         - {name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "1"}
         - {name: KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS, value: "4"}
         - {name: KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR, value: "1"}
