@@ -13,7 +13,7 @@ var fleet = dashboard{
 	rows: []row{
 		{height: 4, panels: []panel{
 			{title: "Tasks held up", width: 3, kind: number, unit: "short", alarm: 1,
-				text:  "Tasks that cannot count. Normal is 0. `counter status` names the cause and what to do. Likes wait in Kafka meanwhile, until they expire.",
+				text:  "Tasks that cannot count. Normal is 0. `counter status` names the cause and what to do. Likes wait in Kafka meanwhile.",
 				lines: []line{{query: `sum(likes_held_up_tasks)`}}},
 			{title: "Oldest window", width: 3, kind: number, unit: "s", warn: 120, alarm: 180,
 				text:  "How long ago the oldest window without final counts began. Up to 70 s is normal. If this time keeps growing, windows are not closing: `counter status` names the cause.",
@@ -31,7 +31,7 @@ var fleet = dashboard{
 				text:  "The free space of the processor that has the least. Delete what is not needed before the disk is full. Counting pauses while less than `COUNTER_DISK_RESERVE_MIB` is free.",
 				lines: []line{{query: `min(likes_disk_free_bytes)`}}},
 			{title: "Running", width: 6, kind: numbers, unit: "short", warn: 1, alarm: 0.5,
-				text: "Programs that Prometheus reaches. If one is missing, start it again. Accepted likes wait in Kafka meanwhile, until they expire.",
+				text: "Programs that Prometheus reaches. If one is missing, start it again. Accepted likes wait in Kafka meanwhile.",
 				lines: []line{
 					{name: "processors", query: `count(likes_connected_peers) or vector(0)`},
 					{name: "APIs", query: `count(likes_api_in_flight) or vector(0)`},
@@ -51,18 +51,15 @@ var fleet = dashboard{
 					{name: "processors removed", query: happened(`likes_removed_peers_total`)}}},
 		}},
 		{heading: "Is counting held up?", height: 7, panels: []panel{
-			{title: "Tasks held up, by cause", width: 6, kind: areaChart, unit: "short", empty: "Nothing is held up",
+			{title: "Tasks held up, by cause", width: 8, kind: areaChart, unit: "short", empty: "Nothing is held up",
 				text:  "\"What holds counting up\" in docs/troubleshooting.md has a remedy for each cause. Counting goes on by itself when the cause ends.",
 				lines: []line{{name: "{{cause}}", color: "red", query: `sum by (cause) (likes_held_up_tasks) > 0`}}},
-			{title: "Watermark age", width: 6, unit: "s", alarm: 60,
+			{title: "Watermark age", width: 8, unit: "s", alarm: 60,
 				text:  "For each ingestion partition, how far the summing of likes has fallen behind. Less than five seconds are normal. No window can close until the oldest watermark advances: `counter status` shows which processor has that partition.",
 				lines: []line{{name: "ingestion partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="partition"})`}}},
-			{title: "Oldest window", width: 6, unit: "s", alarm: 180,
+			{title: "Oldest window", width: 8, unit: "s", alarm: 180,
 				text:  "For each repartition partition, how long ago its oldest open window began. A sawtooth between 10 and 70 seconds is normal. If a line keeps rising, open `/readyz` of that partition's processor: the check `count` names the ingestion partition that the task waits for.",
 				lines: []line{{name: "partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="count"})`}}},
-			{title: "Waiting likes expire in", width: 6, unit: "s", empty: "No like has waited for a minute",
-				text:  "How long Kafka still keeps the oldest like that is not counted. To gain time, raise `retention.ms` of the topic.",
-				lines: []line{{name: "{{topic}}", query: `min by (topic) (likes_gateway_expiry_timestamp_seconds) - time()`}}},
 		}},
 		{heading: "Likes", height: 7, panels: []panel{
 			{title: "Likes per second", width: 5, unit: "short",

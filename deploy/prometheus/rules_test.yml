@@ -29,6 +29,8 @@ tests:
       - {series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '100x80'}
       - {series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-0-other-broker-0"}', values: '1x80'}
       - {series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-0-other-broker-0"}', values: '100x80'}
+      - {series: 'kube_persistentvolumeclaim_info{job="state",persistentvolumeclaim="data-0-likes-broker-0"}', values: '1x80'}
+      - {series: 'kube_persistentvolumeclaim_info{job="state",persistentvolumeclaim="data-0-other-broker-1"}', values: '1x80'}
       - {series: 'likes_api_kafka_up{instance="a"}', values: '1x76 0x3'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0x75 90 0x4'}
@@ -37,7 +39,6 @@ tests:
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.79x80'}
       - {series: 'likes_gateway_history_set_aside{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
-      - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '86400x80'}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 20m, exp_samples: []}
   - name: nothing is wrong, scraped once a minute, as by default
@@ -80,7 +81,7 @@ tests:
       - {series: 'likes_gateway_folder_failing{instance="h"}', values: '1x80'}
       - {series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '24x80'}
       - {series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '100x80'}
-      - {series: 'likes_gateway_expiry_timestamp_seconds{instance="g",topic="t"}', values: '3600x80'}
+      - {series: 'kube_persistentvolumeclaim_info{job="state",persistentvolumeclaim="data-0-likes-broker-1"}', values: '1x80'}
       - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="503"}', values: '0+1x80'}
     promql_expr_test:
       - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
@@ -88,6 +89,7 @@ tests:
         exp_samples: &all
           - {labels: '{alertname="APIWithoutKafka"}', value: 1}
           - {labels: '{alertname="BrokerDiskFillsUp"}', value: 1}
+          - {labels: '{alertname="BrokerDiskUnwatched"}', value: 1}
           - {labels: '{alertname="ChangelogDamaged"}', value: 1}
           - {labels: '{alertname="ClockWrong"}', value: 1}
           - {labels: '{alertname="DataPassedOver"}', value: 1}
@@ -102,7 +104,6 @@ tests:
           - {labels: '{alertname="HistorySetAside"}', value: 1}
           - {labels: '{alertname="KeysForgotten"}', value: 1}
           - {labels: '{alertname="LikesDeletedUnread"}', value: 1}
-          - {labels: '{alertname="LikesExpireSoon"}', value: 1}
           - {labels: '{alertname="LikesHeldUp"}', value: 1}
           - {labels: '{alertname="LikesLate"}', value: 1}
           - {labels: '{alertname="LikesNotStored"}', value: 1}
@@ -116,6 +117,9 @@ tests:
           - {labels: '{alertname="TransactionOpen"}', value: 1}
           - {labels: '{alertname="ViewerReadsFail"}', value: 1}
           - {labels: '{alertname="WindowsStayOpen"}', value: 1}
+      - expr: 'group by (severity) (ALERTS{alertname="BrokerDiskFillsUp"})'
+        eval_time: 20m
+        exp_samples: [{labels: '{severity="page"}', value: 1}]
   - name: everything is wrong, scraped once a minute, as by default
     interval: 61s # so that no range of a minute happens to hold two samples
     input_series: *wrong
@@ -293,14 +297,10 @@ tests:
       - {series: 'likes_watermark_age_seconds{env="staging",stage="count"}', values: '300x20'}
       - {series: 'likes_held_up_tasks{cluster="c",env="e",environment="v",fleet="f",job="j",namespace="n"}', values: '1x20'}
       - {series: 'likes_held_up_tasks{env="staging"}', values: '1x20'}
-      - {series: 'likes_gateway_expiry_timestamp_seconds{cluster="c",env="e",environment="v",fleet="f",job="j",namespace="n"}', values: '3600x20'}
-      - {series: 'likes_gateway_expiry_timestamp_seconds{env="staging"}', values: '3600x20'}
     promql_expr_test:
       - expr: 'group by (alertname, cluster, env, environment, fleet, job, namespace) (ALERTS{alertstate="firing"})'
         eval_time: 20m
         exp_samples:
-          - {labels: '{alertname="LikesExpireSoon",cluster="c",env="e",environment="v",fleet="f",job="j",namespace="n"}', value: 1}
-          - {labels: '{alertname="LikesExpireSoon",env="staging"}', value: 1}
           - {labels: '{alertname="LikesHeldUp",cluster="c",env="e",environment="v",fleet="f",job="j",namespace="n"}', value: 1}
           - {labels: '{alertname="LikesHeldUp",env="staging"}', value: 1}
           - {labels: '{alertname="LikesNotSummed",cluster="c",env="e",environment="v",fleet="f",job="j",namespace="n"}', value: 1}

@@ -114,20 +114,12 @@ spec:
           annotations:
             summary: '{{ $value | humanize }} likes were counted in a later minute than their own'
             remedy: 'This is normal after an outage. If there was no outage, raise COUNTER_GRACE.'
-        - alert: LikesExpireSoon
-          expr: clamp_min(min by (cluster, env, environment, fleet, job, namespace, topic) (likes_gateway_expiry_timestamp_seconds) - time(), 0) < 12 * 3600
-          for: 1m
-          labels: {severity: page}
-          annotations:
-            summary: 'The oldest likes that wait in {{ $labels.topic }} expire in {{ $value | humanizeDuration }}, and are then lost'
-            remedy: 'counter status shows why they wait. If they cannot be counted in time, raise retention.ms of that topic.'
-            runbook_url: '{{ $externalLabels.likes_repository }}docs/troubleshooting.md#if-the-waiting-likes-are-about-to-expire'
         - alert: LikesDeletedUnread
           expr: increase(likes_deleted_unread_total[1h]) > 0 or (likes_deleted_unread_total > 0 unless likes_deleted_unread_total offset 1h)
           labels: {severity: page}
           annotations:
             summary: 'Kafka deleted {{ $value | humanize }} likes before they were read: they are lost'
-            remedy: 'Raise retention.ms of the topic that the log names at once, and remove what holds counting up. counter status names the period: repeat its erasures.'
+            remedy: 'The topic that the log names has a retention that lets Kafka delete waiting likes. Raise it at once, and remove what holds counting up. counter status names the period: repeat its erasures.'
             runbook_url: '{{ $externalLabels.likes_repository }}docs/troubleshooting.md#likes-have-expired'
         - alert: LikesTruncated
           expr: increase(likes_truncated_records_total[1h]) > 0 or (likes_truncated_records_total > 0 unless likes_truncated_records_total offset 1h)
@@ -186,10 +178,20 @@ spec:
         - alert: BrokerDiskFillsUp
           expr: kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-([0-9]+-)?likes-.+"} / kubelet_volume_stats_capacity_bytes * 100 < 25
           for: 15m
-          labels: {severity: ticket}
+          labels: {severity: page}
           annotations:
             summary: '{{ $value | humanize }} % are free on the Kafka volume {{ $labels.persistentvolumeclaim }}'
-            remedy: 'Raise the size of the volumes in the KafkaNodePool. A broker ends when its disk is full, and all brokers fill at the same rate.'
+            remedy: 'If counter status shows that likes wait, get them counted. Otherwise raise the size of the volumes in the KafkaNodePool. A broker ends when its disk is full.'
+            runbook_url: '{{ $externalLabels.likes_repository }}docs/reference/brokers.md#when-the-disks-fill-up'
+        # kube-state-metrics lists the claims, also those whose space no kubelet reports.
+        - alert: BrokerDiskUnwatched
+          expr: kube_persistentvolumeclaim_info{persistentvolumeclaim=~"data-([0-9]+-)?likes-.+"} unless on (cluster, namespace, persistentvolumeclaim) kubelet_volume_stats_available_bytes
+          for: 15m
+          labels: {severity: ticket}
+          annotations:
+            summary: 'No kubelet reports the free space of the Kafka volume {{ $labels.persistentvolumeclaim }}, so BrokerDiskFillsUp cannot fire'
+            remedy: 'Let Prometheus scrape the kubelets, or watch that disk in another way.'
+            runbook_url: '{{ $externalLabels.likes_repository }}docs/reference/brokers.md#when-the-disks-fill-up'
         - alert: GatewayWithoutKafka
           expr: likes_gateway_kafka_up == 0
           for: 1m
@@ -212,7 +214,7 @@ spec:
           labels: {severity: ticket}
           annotations:
             summary: '{{ $labels.instance }} cannot write to its folder: totals go on, but the history is not saved'
-            remedy: 'Its log gives the cause. Usually, the disk of COUNTER_GATEWAY_DIR is down to COUNTER_DISK_RESERVE_MIB. Make room within a week, while Kafka has the final counts.'
+            remedy: 'Its log gives the cause. Usually, the disk of its folder is down to COUNTER_DISK_RESERVE_MIB. Make room within a week, while Kafka has the final counts.'
         - alert: HistorySetAside
           expr: likes_gateway_history_set_aside > 0
           for: 5m
@@ -228,14 +230,14 @@ spec:
           labels: {severity: ticket}
           annotations:
             summary: 'The history of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its totals, and does not catch up'
-            remedy: 'Give that gateway more CPU, or a faster disk for COUNTER_GATEWAY_DIR. More gateways do not help, because each reads all final counts.'
+            remedy: 'Give that gateway more CPU, or a faster disk for its folder. More gateways do not help, because each reads all final counts.'
         - alert: HistoryFillsUp
           expr: likes_gateway_history_fill_ratio >= 0.8
           for: 5m
           labels: {severity: ticket}
           annotations:
             summary: 'The days in the history of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their room: when it is full, the oldest are dropped'
-            remedy: 'Raise COUNTER_GATEWAY_HISTORY_MIB, or remove it and give the gateway a COUNTER_GATEWAY_DIR, where days are never dropped.'
+            remedy: 'Raise COUNTER_GATEWAY_HISTORY_MIB, or remove it. A gateway then drops no day, unless COUNTER_GATEWAY_DIR is off.'
         - alert: ViewerReadsFail
           expr: rate(likes_gateway_requests_total{resource=~"viewer.*",code="503"}[3m]) > 0
           for: 5m # so that the restart of a processor pages nobody
