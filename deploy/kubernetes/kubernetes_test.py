@@ -76,7 +76,7 @@ def permissions(viewers):
         kind = "transactionalId" if "transactional id" in resource else "group" if "group" in resource else "topic"
         kind = "cluster" if resource.endswith(": the cluster") else kind
         operations = operations.split("; with `MODE=dev`")[0]
-        for operation in re.findall(r"\b(?:Alter|Create|Delete|Describe|DescribeConfigs|Read|Write)\b", operations):
+        for operation in re.findall(r"\b(?:Alter|AlterConfigs|Create|Delete|Describe|DescribeConfigs|Read|Write)\b", operations):
             table[program] |= {(kind, name, operation) for name in found or ["*"]}
     del table["counter-sql"]  # the manifests have no pod for it
     return table

@@ -357,17 +357,12 @@ test_counts_in_the_other_kafka_are_named() {
   want "Docker is stopped" "$(bundled RUNNER=host deploy/kafka/start.sh)" "warning: this Kafka begins empty*"
 }
 
-test_only_a_kafka_without_data_gets_the_advice_to_start() {
+test_only_the_bundled_kafka_gets_the_advice_to_start() {
   local unstarted=(COUNTER_KAFKA_ADDR=localhost:1 scripts/run/counter.sh status)
   fake_docker unstarted
   ln -s "$(type -P echo)" "$dir/dist/counter"
   want "a fresh clone" "$(bundled "${unstarted[@]}")" "*make start-processor* status "
   want "another Kafka" "$(bundled KAFKA_BROKERS=localhost:2 "${unstarted[@]}")" "status "
-  say f_kafka >"$dir/volumes"
-  want "a volume" "$(bundled "${unstarted[@]}")" "status "
-  : >"$dir/volumes"
-  mkdir "$dir/data"
-  want "data on the host" "$(bundled "${unstarted[@]}")" "status "
 }
 
 test_a_gateway_asks_for_a_processor() {

@@ -35,7 +35,7 @@ spec:
   authorization:
     type: simple
     acls:
-      - {resource: {type: topic, name: video_clicks_ingestion}, operations: [Create, DescribeConfigs, Read]}
+      - {resource: {type: topic, name: video_clicks_ingestion}, operations: [AlterConfigs, Create, Delete, DescribeConfigs, Read]}
       - {resource: {type: topic, name: video_clicks_ingestion-positions}, operations: [Alter, Create, Delete, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_clicks_partitioned}, operations: [Create, Delete, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_clicks_partitioned-changelog}, operations: [Create, DescribeConfigs, Read, Write]}

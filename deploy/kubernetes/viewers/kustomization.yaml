@@ -20,7 +20,7 @@ patches:
       - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: group, name: distirbuted-video-clicks-counter-viewer}, operations: [Describe]}}
   - target: {kind: KafkaUser, name: processor}
     patch: |-
-      - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: topic, name: viewer_intents}, operations: [Create, DescribeConfigs, Read, Write]}}
+      - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: topic, name: viewer_intents}, operations: [AlterConfigs, Create, Delete, DescribeConfigs, Read, Write]}}
       - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: topic, name: viewer_likes}, operations: [Create, DescribeConfigs, Read, Write]}}
       - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: topic, name: video_clicks_ingestion}, operations: [Write]}}
       - {op: add, path: /spec/authorization/acls/-, value: {resource: {type: group, name: distirbuted-video-clicks-counter-viewer}, operations: [Read]}}
