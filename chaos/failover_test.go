@@ -66,6 +66,19 @@ func TestFailover(t *testing.T) {
 	_, noRocksDB := os.Stat(filepath.Join(p.data, "count-0", "CURRENT"))
 	primary.broker.kill()
 
+	configs, err := standby.admin.DescribeTopicConfigs(t.Context(), topics.Ingestion)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range configs[0].Configs {
+		if week := "604800000"; c.Key == "retention.ms" && c.MaybeValue() != week {
+			t.Errorf("the copy of the likes has retention.ms=%s, want Kafka's default of %s", c.MaybeValue(), week)
+		}
+	}
+	trimmed := []kadm.AlterConfig{{Name: "retention.ms", Value: new("631152000000")}}
+	if _, err := standby.admin.AlterTopicConfigs(t.Context(), trimmed, topics.Ingestion); err != nil {
+		t.Fatal(err)
+	}
 	p.w = standby
 	p.start()
 	p.exitExpected = true

@@ -32,7 +32,7 @@ func (w *world) checkTopics() {
 		partitions int
 		settings   map[string]string
 	}{
-		{names.Ingestion, 3, map[string]string{"cleanup.policy": "delete", "retention.ms": ms(24 * time.Hour), "message.timestamp.type": "LogAppendTime"}},
+		{names.Ingestion, 3, map[string]string{"cleanup.policy": "delete", "retention.ms": "631152000000", "flush.messages": "1", "message.timestamp.type": "LogAppendTime"}},
 		{names.Repartition, 3, with(internal, "segment.bytes", mib(64))},
 		{names.Positions, 3, with(with(internal, "segment.bytes", mib(1)), "message.timestamp.type", "LogAppendTime")},
 		{names.Changelog, 3, map[string]string{"cleanup.policy": "compact", "segment.bytes": mib(64), "min.cleanable.dirty.ratio": "0.3",

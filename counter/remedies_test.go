@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/admin"
+	"distributed-counter/internal/kafka/retention"
 )
 
 // remedy is a test case in which a command reports a problem and prints its remedy.
@@ -90,9 +91,9 @@ func TestRemediesOfStatus(t *testing.T) {
 				s.prints("transactions --abort", "transaction aborted")
 			}
 		}},
-		{"status", "raise the topic's retention.ms at once", func(s *site) func() {
-			away := func(retention string) {
-				s.alter(s.topics.Ingestion, "retention.ms", retention)
+		{"status", "keep Kafka from deleting more at once", func(s *site) func() {
+			away := func(ms string) {
+				s.alter(s.topics.Ingestion, "retention.ms", ms)
 				time.Sleep(20 * time.Second) // wait until the earlier likes are in final counts
 				s.stop()
 				s.like(2)
@@ -103,7 +104,7 @@ func TestRemediesOfStatus(t *testing.T) {
 			s.sent, s.partial = s.sent-2, true
 			return func() {
 				s.start()
-				away("172800000")
+				away(retention.Trimmed)
 				s.start()
 			}
 		}},

@@ -23,7 +23,7 @@ func resizeCommand(c *console) *cobra.Command {
 number limits how many processors can count at the same time. Totals, open windows
 and final counts stay as they are. The API still accepts likes during the resize.
 These likes are counted when the processors run again, anonymous ones in their own
-minutes, unless they have waited for longer than COUNTER_INGESTION_RETENTION.
+minutes.
 
 Stop all processors first. During the resize, processors refuse to start.
 After the resize, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the new number

@@ -64,7 +64,7 @@ type Settings struct {
 	BacklogBudget      int           // caps LiveBudget for a partition that is behind; 0 means no cap
 	Compression        string        // the codec of the topics that processors publish: "none" or "lz4"
 	EventTime          string        // the ingestion topic's timestamp type: "append" or "create"
-	IngestionRetention time.Duration // how long the ingestion topic keeps its records
+	IngestionRetention time.Duration // how long counted likes and intents stay in Kafka
 	DedupeWindow       time.Duration // how long an idempotency key is remembered
 	DedupeMiB          int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 	DevInterval        time.Duration // time between two likes that are generated with MODE=dev

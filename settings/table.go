@@ -65,7 +65,7 @@ func processRows() []setting {
 			follows("COUNTER_KAFKA_ADDR", embeddedBroker),
 		row("COUNTER_LOCALHOST_BROKERS", "", kafkaClients, "the brokers to use instead if KAFKA_BROKERS names only localhost, which in a container is the container itself; Docker Compose sets it to its own Kafka",
 			brokers(localBrokers)),
-		row("COUNTER_REPLICATION", "auto", processor, "the replication factor of topics that a processor creates; auto is 3 on three or more brokers, and otherwise 1. With 3 or more, a record is acknowledged once two brokers have it",
+		row("COUNTER_REPLICATION", "auto", processor, "the replication factor of topics that a processor creates; auto is the number of brokers, up to 3. With 3 or more, a record is acknowledged once two brokers have it",
 			orAuto(integer(func(s *Settings) *int { return &s.Replication }, 1, 16))),
 		row("KAFKA_GROUP_ID_FOR_WORKER", defaultGroup, "processor, gateway", "the consumer group of the processors; the default is spelled as in the original counter, so that users of the original keep their offsets",
 			text(func(s *Settings) *string { return &s.Group }, longestGroup)).

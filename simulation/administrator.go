@@ -36,7 +36,9 @@ var interferences = []interference{
 	{"elect-unclean", (*world).electUnclean, true},
 	{"resize", (*world).resize, true},
 	{"erase", (*world).erase, true},
-	{alterTopics, (*world).alterTopics, false}, // must stay last, since randomPlan picks the last entry separately
+	// These must stay last, since randomPlan picks them separately.
+	{alterTopics, (*world).alterTopics, false},
+	{outage, (*world).outlastRetention, false},
 }
 
 const alterTopics = "alter-topics"
@@ -174,7 +176,9 @@ func (w *world) alterTopics(rng random) {
 			w.addViolation("alter %s: %v", topic, err)
 		}
 	}
-	alter(w.topics.Ingestion, "retention.ms", "3600000") // longer than any world lasts
+	if w.plan.retention == 0 {
+		alter(w.topics.Ingestion, "retention.ms", "3600000") // longer than any world lasts
+	}
 	written := []string{w.topics.Repartition, w.topics.Changelog, w.topics.Live, w.topics.Aggregations[0]}
 	alter(pick(rng, written), "max.message.bytes", "20000")
 }

@@ -79,7 +79,10 @@
 //   - memory is too small for the videos of a window, bandwidth is low, disks are slow
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
-// After the faults, at most one of these things happens in a random world:
+// In half of the worlds, the retention is 20 seconds, so processors trim the likes and intents during these faults.
+// After the faults, some of these worlds have an outage of all processors that is longer than the retention.
+//
+// Then at most one of these things happens in a random world:
 //
 //   - an administrator changes the settings of topics, resizes the counter, moves the counter
 //     to copies of its topics, erases videos, or deletes a topic, some records or the consumer groups
@@ -164,6 +167,7 @@
 //	    not taken back, and changes no window. A repair changes only shares that have drifted
 //	I16 merges lose and double no like, and leave no lock. Neither they nor an import that is taken
 //	    back change the site's sum, which gets a bot's likes, their removal, and their return
+//	I17 likes and intents are deleted soon after they have been final for the retention
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
 // lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves

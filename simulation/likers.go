@@ -56,6 +56,7 @@ func likersPlan(seed uint64) plan {
 		// Copies keep their times. The oracle does not take over the budgets in them.
 		p.hostSkew, p.perHour, p.pairLosses, p.interferences = 0, 0, nil, nil
 	}
+	p.trimSoon(r)
 	return p
 }
 

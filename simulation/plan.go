@@ -17,7 +17,7 @@ type plan struct {
 	standbys                                          int
 	videos                                            int
 	shortInterval                                     time.Duration
-	pane, grace, idle                                 time.Duration
+	pane, grace, idle, retention                      time.Duration
 	chunkRecords, liveBudget                          int
 	chaos                                             time.Duration // how long faults strike
 	faultEvery                                        time.Duration // on average
@@ -58,6 +58,7 @@ func (p *plan) fields() []planField {
 		{"pane", &p.pane, "length of a pane, the shortest window"},
 		{"grace", &p.grace, "how long a pane stays open after its end"},
 		{"idle", &p.idle, "how far the watermark of an idle partition trails the clock"},
+		{"retention", &p.retention, "how long counted likes and intents stay; 0s means a day"},
 		{"short-interval", &p.shortInterval, "time between two transactions while they are quick; with 0s, it is always 100ms"},
 		{"chunk-records", &p.chunkRecords, "most records in one chunk; 0 means the processor's default limit"},
 		{"live-budget", &p.liveBudget, "running counts per second and partition, at most; 0 means 500"},
@@ -194,9 +195,8 @@ func randomPlan(seed uint64) plan {
 		p.skew = pick(r, []time.Duration{-time.Minute, -7 * time.Second, 7 * time.Second, time.Minute})
 	}
 	if p.gateways == 0 && r.oneIn(2) {
-		// The last interference, alterTopics, is not picked here. It is chosen separately below, so
-		// that each seed still picks the interference that it picked before alterTopics existed.
-		p.interferences = []string{pick(r, interferenceNames()[:len(interferences)-1])}
+		// The last two interferences are chosen separately, below.
+		p.interferences = []string{pick(r, interferenceNames()[:len(interferences)-2])}
 		if p.interferences[0] == "erase" {
 			// The interference "erase" asks Kafka for the time of the newest like. kfake, the simulated
 			// broker, would answer without the simulated error of its clock (the skew). So this world gets no skew.
@@ -229,6 +229,7 @@ func randomPlan(seed uint64) plan {
 	if seed%16 == 3 {
 		p.widen()
 	}
+	p.trimSoon(w.rand("retention", 0))
 	return p
 }
 

@@ -76,6 +76,7 @@ func (w *world) runChaos() []string {
 func (w *world) verdict() []string {
 	w.waitForWindows()
 	w.readAllPairs()
+	w.checkTrimmed()
 	w.calmSince.Store(nil)
 	w.stopProcessors()
 	w.compareGateways()

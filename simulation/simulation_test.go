@@ -176,6 +176,7 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
 		"frames on a narrow link", "waits for a slow disk", "floods", "tasks that began again",
 		"likes right after a hold-up", "worlds with a far broker", "folders of gateways compared with a new gateway",
+		"outages longer than the retention", "trimmed records",
 	)
 }
 

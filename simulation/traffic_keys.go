@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -16,9 +17,9 @@ type keyedLike struct {
 	first, last time.Time // when the first attempt began, and when the last attempt ended
 }
 
-// insistFor is how long a client keeps retrying a like. This time is well within the
-// time for which processors remember idempotency keys.
-const insistFor = 5 * time.Minute
+// insistFor returns how long a client keeps retrying a like. This time is well within the
+// time for which processors remember idempotency keys, and can read them again.
+func (p *plan) insistFor() time.Duration { return cmp.Or(p.retention/2, 5*time.Minute) }
 
 // insist sends a like with a key again and again, until the client gets a 200.
 // The last argument is the number of 200 responses that get lost before one reaches the client.
@@ -34,7 +35,7 @@ func (c *crowd) insist(video string, n int64, lost int) {
 	}
 	r := httptest.NewRequest(method, "/dev/videos/"+url.PathEscape(video)+"/likes", nil)
 	r.Header.Set("Idempotency-Key", strconv.Quote(key))
-	for wait := 50 * time.Millisecond; time.Since(l.first) < insistFor; wait = min(2*wait, 3*time.Second) {
+	for wait := 50 * time.Millisecond; time.Since(l.first) < c.w.plan.insistFor(); wait = min(2*wait, 3*time.Second) {
 		answer := httptest.NewRecorder()
 		c.api.ServeHTTP(answer, r.Clone(r.Context()))
 		c.mu.Lock()

@@ -91,7 +91,7 @@ func (w *world) populate() {
 	w.cfg = pipeline.Config{
 		Brokers: w.cluster.ListenAddrs(), Group: "simulation", Topics: w.topics,
 		IngestionPartitions: p.ingestionPartitions, RepartitionPartitions: p.repartitionPartitions, OutputPartitions: [...]int{1, 1, 2},
-		Replication: 1, IngestionRetention: 24 * time.Hour,
+		Replication: 1, IngestionRetention: cmp.Or(p.retention, 24*time.Hour),
 		Pane: p.pane, Grace: p.grace, IdleAfter: p.idle,
 		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: cmp.Or(p.liveBudget, liveBudget),
 		Keys:        window.KeyConfig{Window: time.Hour, Most: 1 << 20},

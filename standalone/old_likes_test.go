@@ -21,7 +21,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// The manual's recipe counts each old like in its own minute. Its example gets a recent day, and one untidy row.
+// The manual's recipe counts each old like in its own minute. Its example gets a day of three years ago, and one untidy row.
 func TestFillingInOldLikes(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
@@ -33,7 +33,7 @@ func TestFillingInOldLikes(t *testing.T) {
 		}
 		return found[1]
 	}
-	day := time.Now().UTC().AddDate(0, 0, -3).Format(time.DateOnly)
+	day := time.Now().UTC().AddDate(-3, 0, 0).Format(time.DateOnly)
 	clone := &session{dir: t.TempDir()}
 	for name, text := range map[string]string{
 		"go.mod": read(t, "../go.mod"), "go.sum": read(t, "../go.sum"),

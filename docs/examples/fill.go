@@ -7,7 +7,6 @@ package main
 import (
 	"context"
 	"encoding/csv"
-	"fmt"
 	"io"
 	"log"
 	"os"
@@ -19,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-const topic, partitions, copies, retention = "video_clicks_ingestion", 3, 1, 30 * 24 * time.Hour
+const topic, partitions, copies = "video_clicks_ingestion", 3, 1
 
 func main() {
 	likes := read()
@@ -28,8 +27,8 @@ func main() {
 	_, err = kadm.NewClient(client).CreateTopic(context.Background(), partitions, copies, map[string]*string{
 		"message.timestamp.type":          new("CreateTime"),
 		"message.timestamp.after.max.ms":  new("5000"),
-		"message.timestamp.before.max.ms": new(fmt.Sprint(retention.Milliseconds() / 2)),
-		"retention.ms":                    new(fmt.Sprint(retention.Milliseconds())),
+		"message.timestamp.before.max.ms": new("599184000000"), // 19 years
+		"retention.ms":                    new("631152000000"), // processors delete what they have counted
 	}, topic)
 	check(err)
 	check(client.ProduceSync(context.Background(), likes...).FirstErr())
@@ -49,9 +48,6 @@ func read() (likes []*kgo.Record) {
 		}
 		at, err := time.Parse(time.RFC3339, strings.Trim(row[0], " \t\ufeff"))
 		check(err)
-		if time.Since(at) > retention/2 {
-			log.Fatalf("%q is older than half the retention: raise that, or use counter backfill", row)
-		}
 		likes = append(likes, &kgo.Record{Topic: topic, Value: []byte(strings.TrimSpace(row[1])), Timestamp: at})
 	}
 	slices.SortFunc(likes, func(a, b *kgo.Record) int { return a.Timestamp.Compare(b.Timestamp) })

@@ -34,8 +34,7 @@ func (a *API) AwaitLogin(ctx context.Context, report func(failed error)) {
 		case login.Remedy(err) != "":
 			report(fmt.Errorf("cannot log in to Kafka: %w: %s", err, login.Remedy(err)))
 		default:
-			report(fmt.Errorf("cannot reach Kafka: %w: start the brokers, or correct KAFKA_BROKERS; but %s",
-				err, login.BeforeBrokersStart))
+			report(fmt.Errorf("cannot reach Kafka: %w: start the brokers, or correct KAFKA_BROKERS", err))
 		}
 		if !wait.Sleep(ctx, loginPause) {
 			return

@@ -112,7 +112,7 @@ func New(cfg Config) (*Feed, error) {
 	f.tail = tail.New(tail.Config{
 		Config: freshness.Config{
 			Topics: cfg.Topics, Pane: cfg.Pane, Group: cfg.Group, CommitInterval: cfg.CommitInterval,
-			Viewers: cfg.Viewers, Status: f.status, Expiry: m.expiry, Log: cfg.Log,
+			Viewers: cfg.Viewers, Status: f.status, Log: cfg.Log,
 		},
 		Brokers: cfg.Brokers, Kafka: cfg.Kafka, Audience: cfg.Audience, HistoryBytes: cfg.HistoryBytes,
 		Disk: kv.DiskOf(cfg.Store), Metrics: m.Metrics, Tracer: cfg.Tracer, BackfillDir: cfg.BackfillDir,

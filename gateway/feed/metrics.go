@@ -14,7 +14,6 @@ import (
 // metrics holds the metrics of the feed. No label has a value that a client can choose.
 type metrics struct {
 	tail.Metrics
-	expiry *prometheus.GaugeVec
 }
 
 func newMetrics() *metrics {
@@ -31,14 +30,7 @@ func newMetrics() *metrics {
 			Buckets: []float64{.002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10},
 		}),
 	}
-	return &metrics{
-		Metrics: reading,
-		expiry: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "likes_gateway_expiry_timestamp_seconds",
-			Help: "When Kafka may delete the oldest like or intent that waits. " +
-				"Only topics in which one has waited for a minute have a value.",
-		}, []string{"topic"}),
-	}
+	return &metrics{Metrics: reading}
 }
 
 func oneIf(is bool) float64 {
@@ -99,7 +91,7 @@ func (m *metrics) register(r prometheus.Registerer, f *Feed) error {
 			"The charts lack their days. The copies that restores and backfills make do not count.",
 	}, func() float64 { return float64(f.unrestored()) })
 	for _, c := range []prometheus.Collector{
-		m.Records, m.Foreign, m.Age, m.expiry, up, staleness, videos, size, historyStaleness, days, failing, aside,
+		m.Records, m.Foreign, m.Age, up, staleness, videos, size, historyStaleness, days, failing, aside,
 	} {
 		if err := r.Register(c); err != nil {
 			return fmt.Errorf("register metrics of the feed: %w", err)

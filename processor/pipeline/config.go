@@ -54,8 +54,8 @@ type Config struct {
 	IngestionPartitions   int                     // of a new ingestion topic; an existing topic may have more
 	RepartitionPartitions int                     // of the repartition topic; changed only by "counter resize"
 	OutputPartitions      [len(likes.Windows)]int // partitions of each aggregation topic
-	Replication           int                     // replicas of each topic; 0 is 3 on three or more brokers, else 1
-	IngestionRetention    time.Duration
+	Replication           int                     // replicas of each topic; 0 is the number of brokers, up to 3
+	IngestionRetention    time.Duration           // how long counted likes and intents stay
 	// CreateTime lets the ingestion topic keep its producers' timestamps
 	// instead of the broker's.
 	CreateTime bool

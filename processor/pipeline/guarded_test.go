@@ -38,7 +38,7 @@ func permissions() []kfake.ACL {
 	)
 	t := likes.DefaultTopics()
 	acls := slices.Concat(
-		permit(topic, t.Ingestion, read), permit(topic, t.Positions, read, write, del, alt),
+		permit(topic, t.Ingestion, read, del, kmsg.ACLOperationAlterConfigs), permit(topic, t.Positions, read, write, del, alt),
 		permit(topic, t.Repartition, read, write, del), permit(topic, t.Changelog, read, write),
 		permit(topic, t.Live, write), permit(topic, t.Dead, write),
 		permit(topic, t.Resize, kmsg.ACLOperationDescribe),

@@ -28,9 +28,9 @@ func TestRemediesInTheLog(t *testing.T) {
 		remedy string
 		begin  func(*repair) (follow func())
 	}{
-		{"raise its retention.ms", func(r *repair) func() { return r.expire("retention.ms", "5000", "60000") }},
-		{"or retention.bytes", func(r *repair) func() { return r.expire("retention.bytes", "1", "100000") }},
-		{"--add-config retention.ms=86400000", func(r *repair) func() {
+		{"retention.ms=631152000000 and", func(r *repair) func() { return r.expire("retention.ms", "5000", "631152000000") }},
+		{"and retention.bytes=-1", func(r *repair) func() { return r.expire("retention.bytes", "1", "-1") }},
+		{"--add-config retention.ms=631152000000", func(r *repair) func() {
 			r.Alter(r.Cfg.Topics.Ingestion, "retention.ms", "900000")
 			return func() {
 				command := regexp.MustCompile(`--entity-name (\S+) --add-config (\S+)=(\d+)`).FindStringSubmatch(r.line("weaker than ours"))

@@ -31,7 +31,7 @@ func (t *Topic) Differences(configs kadm.ResourceConfigs) ([]Difference, error) 
 	var found []Difference
 	for _, c := range rc.Configs {
 		want, set := t.Settings[c.Key]
-		if !set || c.Value == nil || !weaker(c.Key, *c.Value, want) || t.Copies <= 1 && protectsReplicas(c.Key) {
+		if !set || c.Value == nil || !weaker(c.Key, *c.Value, want) || !t.needs(c.Key) {
 			continue
 		}
 		retention := strings.HasPrefix(c.Key, "retention.")
@@ -40,9 +40,15 @@ func (t *Topic) Differences(configs kadm.ResourceConfigs) ([]Difference, error) 
 	return found, nil
 }
 
-// protectsReplicas reports whether a setting only guards against a replica that has fallen behind and then leads.
-func protectsReplicas(key string) bool {
-	return key == "delete.retention.ms" || key == "unclean.leader.election.enable"
+// needs reports whether a setting matters with the topic's number of copies.
+func (t *Topic) needs(key string) bool {
+	switch key {
+	case "delete.retention.ms", "unclean.leader.election.enable": // against a replica that falls behind, and then leads
+		return t.Copies > 1
+	case Flush:
+		return t.Copies <= 1
+	}
+	return true
 }
 
 // weaker reports whether the actual value of a topic's setting guarantees less than the wanted value.
@@ -56,7 +62,7 @@ func weaker(key, have, want string) bool {
 		h, err1 := strconv.ParseInt(have, 10, 64)
 		n, err2 := strconv.ParseInt(want, 10, 64)
 		return err1 == nil && err2 == nil && h != infinite && (n == infinite || h < n)
-	case "message.timestamp.before.max.ms", "max.compaction.lag.ms":
+	case "message.timestamp.before.max.ms", "max.compaction.lag.ms", Flush:
 		h, err1 := strconv.ParseInt(have, 10, 64)
 		n, err2 := strconv.ParseInt(want, 10, 64)
 		return err1 == nil && err2 == nil && h > n
@@ -69,7 +75,12 @@ const infinite = -1
 
 // Mend returns the command that changes the topic's setting to the wanted value.
 func (d *Difference) Mend(brokers []string) string {
-	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --alter --entity-type topics --entity-name %s --add-config %s=%s", brokers[0], d.Topic.Name, d.Key, d.Want)
+	return AlterCommand(brokers, d.Topic.Name, d.Key, d.Want)
+}
+
+// AlterCommand returns the command that changes a setting of a topic.
+func AlterCommand(brokers []string, topic, key, value string) string {
+	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --alter --entity-type topics --entity-name %s --add-config %s=%s", brokers[0], topic, key, value)
 }
 
 // Ignored returns the name of the environment variable that has no effect

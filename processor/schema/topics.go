@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/kafka/segments"
 	"distributed-counter/likes"
 )
@@ -16,10 +17,10 @@ type Config struct {
 	IngestionPartitions   int
 	RepartitionPartitions int
 	OutputPartitions      [len(likes.Windows)]int
-	Replication           int // with 3 or more, min.insync.replicas is 2
-	IngestionRetention    time.Duration
-	CreateTime            bool         // the ingestion topic keeps its producers' timestamps
-	Viewers               pairs.Config // if they are on, there are two more topics
+	Replication           int           // with 3 or more, min.insync.replicas is 2
+	IngestionRetention    time.Duration // how long counted likes and intents stay
+	CreateTime            bool          // the ingestion topic keeps its producers' timestamps
+	Viewers               pairs.Config  // if they are on, there are two more topics
 }
 
 // Topic describes a topic that processors need.
@@ -30,9 +31,14 @@ type Topic struct {
 	Copies     int  // replicas of each partition; some settings matter only if there are several
 	MayGrow    bool // the topic may have more partitions than the field Partitions states
 	State      bool // the topic's records are needed, no matter how old they are
+	Input      bool // the topic has what clients were promised: likes or intents
 	Viewers    bool // only VIEWER needs the topic, so what is wrong with it stops no other stage
 	Settings   map[string]string
 }
+
+// Flush is the setting that, with the value 1, makes a broker sync each record before it confirms it. Without that or a
+// second copy, a confirmed like is only in the memory of one machine.
+const Flush = "flush.messages"
 
 // repartitionSetting is the prefix of the repartition topic's settings.
 const repartitionSetting = "VIDEO_EVENTS_REPARTITIONED_TOPIC"
@@ -58,6 +64,9 @@ const (
 	// markers take 70 to 140 MB in each partition of the running counts.
 	keepMarks = 24 * time.Hour
 
+	// maxAge is how old a like with its producer's timestamp may be: a year less than [retention.Trimmed].
+	maxAge = 19 * 365 * 24 * time.Hour
+
 	// compactAfter is the min.compaction.lag.ms of the compacted topics. Most of their records are written in a burst,
 	// when a pane is published. Without this delay, the brokers would start to compact during the burst, and slow
 	// the publication down. With the delay, they compact halfway between two publications.
@@ -71,17 +80,15 @@ func (c *Config) All() []Topic {
 	t := c.Topics
 	ingestion := map[string]string{
 		"cleanup.policy":         delete_,
-		"retention.ms":           ms(c.IngestionRetention),
+		"retention.ms":           retention.Trimmed,
 		"retention.bytes":        forever,
 		"message.timestamp.type": "LogAppendTime",
 	}
 	if c.CreateTime {
 		ingestion["message.timestamp.type"] = "CreateTime"
 		ingestion["message.timestamp.after.max.ms"] = ms(MaxAhead) // the broker refuses likes from the future
-		// Kafka's retention uses the producers' timestamps, so an old like could be deleted before it is counted. The
-		// next setting therefore makes the broker refuse likes that are older than half of the retention. That leaves
-		// at least the other half for counting an accepted like.
-		ingestion["message.timestamp.before.max.ms"] = ms(c.IngestionRetention / 2)
+		// Kafka's retention uses the producers' timestamps, so a like from 1970 would expire before it is counted.
+		ingestion["message.timestamp.before.max.ms"] = ms(maxAge)
 	}
 	specs := []Topic{
 		{Name: t.Positions, Setting: "VIDEO_EVENTS_INGESTION_TOPIC", Partitions: c.IngestionPartitions,
@@ -122,12 +129,15 @@ func (c *Config) All() []Topic {
 	// accepted before it can be counted.
 	specs = append(specs, Topic{
 		Name: t.Ingestion, Setting: "VIDEO_EVENTS_INGESTION_TOPIC", Partitions: c.IngestionPartitions,
-		MayGrow: true, Settings: ingestion,
+		MayGrow: true, Input: true, Settings: ingestion,
 	})
 	for i := range specs {
 		s := &specs[i]
 		s.Copies = max(c.Replication, 1)
 		s.Settings["unclean.leader.election.enable"] = "false" // Apache Kafka's default, but not Amazon MSK's
+		if s.Input && s.Copies == 1 {
+			s.Settings[Flush] = "1"
+		}
 		if c.Replication >= 3 {
 			s.Settings["min.insync.replicas"] = "2"
 		}
@@ -147,9 +157,9 @@ func (c *Config) viewerTopics() []Topic {
 				"max.compaction.lag.ms":  ms(24 * time.Hour),
 				"delete.retention.ms":    ms(7 * 24 * time.Hour), // a store that is three days old is still used
 				"message.timestamp.type": "LogAppendTime"}},
-		{Name: v.Intents, Setting: "VIEWER_INTENTS_TOPIC", Partitions: v.Partitions, Viewers: true,
+		{Name: v.Intents, Setting: "VIEWER_INTENTS_TOPIC", Partitions: v.Partitions, Viewers: true, Input: true,
 			Settings: map[string]string{
-				"cleanup.policy": delete_, "retention.ms": ms(c.IngestionRetention), "retention.bytes": forever,
+				"cleanup.policy": delete_, "retention.ms": retention.Trimmed, "retention.bytes": forever,
 				"segment.ms": ms(time.Hour), "message.timestamp.type": "LogAppendTime"}},
 	}
 }

@@ -1,14 +1,15 @@
 package adopt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -163,12 +164,13 @@ func (c *copies) checkExpired(ctx context.Context, next []int64) error {
 	if err != nil {
 		return fmt.Errorf("describe topic %s: %w", topic, err)
 	}
-	recent := false
-	for _, config := range configs[0].Configs {
-		if ms, err := strconv.ParseInt(config.MaybeValue(), 10, 64); config.Key == "retention.ms" && err == nil {
-			recent = ms < 0 || time.Since(c.since).Milliseconds() < ms
-		}
+	// A copy of a trimmed topic keeps all that it gets, but may have begun after the original was trimmed.
+	have := retention.Of(configs, topic)
+	keep, bounded := retention.Expires(have)
+	if have == retention.Trimmed {
+		keep, bounded = cmp.Or(c.IngestionRetention, 24*time.Hour), true
 	}
+	recent := have != "" && (!bounded || time.Since(c.since) < keep)
 	for p, start := range c.starts[topic] {
 		if !recent && next[p] == start.Offset && (start.Offset > 0 || !c.plan.From.IsZero()) {
 			c.riskExpired()

@@ -2,10 +2,12 @@ package audit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/record"
@@ -104,6 +106,9 @@ func newAuditor(cfg Config) (*auditor, error) {
 	return &auditor{cfg, cl, kadm.NewClient(cl), lookup.ListerOf(cl)}, nil
 }
 
+// planAttempts is how often an audit begins, if old records are deleted while it plans or reads.
+const planAttempts = 5
+
 // Run audits a running counter, and changes nothing. An error means that there
 // is no result.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
@@ -114,7 +119,11 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	defer a.admin.Close()
 	var report *Report
 	err = a.whileSame(ctx, func() (err error) {
-		report, err = a.run(ctx)
+		for range planAttempts {
+			if report, err = a.run(ctx); !errors.Is(err, kerr.OffsetOutOfRange) {
+				break
+			}
+		}
 		return err
 	}, cfg.Topics.Changelog)
 	if err != nil {

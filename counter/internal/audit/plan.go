@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/record"
@@ -48,6 +51,7 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 		p.waiting += r.To - high
 		r.To = high
 	}
+	listed := slices.Clone(p.ingestion)
 	if err := a.kept(ctx, c, p); err != nil {
 		return nil, err
 	}
@@ -66,7 +70,22 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 		return nil, errors.New("the period to audit must contain a whole ten-pane window that is closed " +
 			"and still in Kafka: begin earlier, or end later")
 	}
-	return p, a.narrow(ctx, c, p)
+	if err := a.narrow(ctx, c, p); err != nil {
+		return nil, err
+	}
+	return p, a.checkUntrimmed(ctx, listed, p.ingestion)
+}
+
+// checkUntrimmed returns kerr.OffsetOutOfRange if a trim has moved the start of a narrowed range since the ranges were
+// listed. The search by time would then have skipped likes that the plan's panes need.
+func (a *auditor) checkUntrimmed(ctx context.Context, listed, narrowed []reader.Range) error {
+	now, err := a.offsets(ctx, a.cfg.Topics.Ingestion)
+	for i, r := range now[:min(len(now), len(listed))] {
+		if r.From > listed[i].From && r.From >= narrowed[i].From {
+			return fmt.Errorf("old likes of %s were deleted during the audit: %w", r.Topic, kerr.OffsetOutOfRange)
+		}
+	}
+	return err
 }
 
 // begin makes the plan start no earlier than the given pane. It rounds up to a pane at

@@ -158,6 +158,8 @@ type Config struct {
 	// Pane, Grace and IdleAfter are the settings of the processors. They determine the
 	// time by which a window should be final. A window is overdue if it is still open after that time.
 	Pane, Grace, IdleAfter time.Duration
+	// IngestionRetention is how long the processors keep counted likes. Zero means a day.
+	IngestionRetention time.Duration
 	// TransactionTimeout is the timeout that the processors use. If a transaction stays open
 	// for longer, it must belong to a program other than a processor.
 	TransactionTimeout time.Duration

@@ -55,14 +55,11 @@ func (r *retries) hasty() time.Duration {
 	return briefly
 }
 
-// remedyNoKafka has a line for each case. That of a stopped fleet begins with its condition, because some ways to start
-// a processor start Kafka too. It puts the processors first, so that they read expired likes before the brokers delete
-// them.
+// remedyNoKafka has a line for each case.
 const remedyNoKafka = "Kafka is stopped, or runs elsewhere.\n" +
 	"  If it has never run here: start standalone, which has a broker of its own, or see docs/running.md.\n" +
 	"  If the brokers run elsewhere: set KAFKA_BROKERS to where they are.\n" +
-	"  If it has run here before: " + login.BeforeBrokersStart + ". " +
-	"Then start any stopped processors, and only then start the brokers"
+	"  If it has run here before: start the brokers, and any stopped processors"
 
 // Ping returns an error if Kafka does not answer. The error names the addresses, the cause and what to do.
 func (c *Cluster) Ping(ctx context.Context) error {
@@ -78,7 +75,7 @@ func (c *Cluster) Ping(ctx context.Context) error {
 	brokers := strings.Join(c.Brokers, ", ")
 	if remedy := login.Remedy(err); remedy != "" {
 		if _, hungUp := errors.AsType[*kgo.ErrFirstReadEOF](err); hungUp {
-			remedy += ". The brokers may also be down behind a proxy: " + login.BeforeBrokersStart
+			remedy += ". The brokers may also be down behind a proxy"
 		}
 		return fmt.Errorf("cannot log in to Kafka at %s: %w: %s", brokers, err, remedy)
 	}

@@ -16,7 +16,9 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
 )
 
@@ -205,7 +207,7 @@ func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 	if strings.HasPrefix(brokers.Cluster, "embedded") {
 		return 0, errors.New("the broker of standalone cleans its topics by size, not by time")
 	}
-	intents, err := sumLimits(ctx, t.Cluster, t.Pairs.Intents, "segment.ms", "retention.ms")
+	intents, err := keepsIntents(ctx, t)
 	if err != nil {
 		return 0, err
 	}
@@ -216,6 +218,30 @@ func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 		return 0, err
 	}
 	return max(intents, likes) + 2*pairs.WriteEvery, nil // each cleaning waits for a write
+}
+
+// keepsIntents returns for how long the topic of intents holds a record, whether Kafka deletes it or processors do.
+func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
+	c, topic := t.Cluster, t.Pairs.Intents
+	configs, err := c.Admin.DescribeTopicConfigs(ctx, topic)
+	if err != nil {
+		return 0, fmt.Errorf("describe topic %s: %w", topic, c.Explain(ctx, err, kmsg.DescribeConfigs))
+	}
+	if retention.Of(configs, topic) != retention.Trimmed {
+		return sumLimits(ctx, c, topic, "segment.ms", "retention.ms")
+	}
+	offsets, err := offsetmeta.Fetch(ctx, c.Admin, t.Pairs.Group)
+	if err != nil {
+		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Pairs.Group, err)
+	}
+	noted := offsetmeta.Parse(offsets[topic][0].Metadata)
+	keep, trims := noted.Duration(retention.Setting)
+	if !trims || noted.Refused {
+		return 0, fmt.Errorf("the processors do not delete old records of topic %s", topic)
+	}
+	// The last record of a segment is old once its pane is final. The trim that follows also begins a new segment.
+	segment, err := sumLimits(ctx, c, topic, "segment.ms")
+	return segment + keep + c.Pane + c.Grace + c.IdleAfter + retention.TrimInterval(keep), err
 }
 
 // sumLimits adds up settings of a topic that are times. Kafka cleans only closed segments, so a broker that ignores

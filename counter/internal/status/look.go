@@ -17,7 +17,6 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/expiry"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
@@ -105,7 +104,6 @@ func (f observer) ask(ctx context.Context, s *sight) error {
 	s.build()
 	f.compareClocks(ctx, s)
 	f.measureLags(ctx, s)
-	f.findExpiries(ctx, s)
 	return s.refused
 }
 
@@ -156,7 +154,6 @@ type stage struct {
 	members            int
 	unknown            bool // the group did not answer
 	committed          map[int32]kadm.OffsetResponse
-	oldest             expiry.Oldest // zero unless records wait
 }
 
 func (f observer) topics(ctx context.Context, s *sight) error {

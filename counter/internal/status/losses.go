@@ -2,13 +2,11 @@ package status
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/expiry"
 )
 
 // input names the records that a stage reads.
@@ -17,41 +15,6 @@ func (s *stage) input() string {
 		return "viewers' likes, unlikes and erasures"
 	}
 	return "likes"
-}
-
-// findExpiries finds the oldest like and the oldest intent that wait.
-func (f observer) findExpiries(ctx context.Context, s *sight) {
-	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
-	defer cancel()
-	for i := range s.stages {
-		stage, before := &s.stages[i], s.now()
-		waits := func(t Task) bool { return t.Stage == stage.name && t.Waiting > 0 }
-		if stage.name == StageCount || !slices.ContainsFunc(s.Tasks, waits) {
-			continue
-		}
-		if stage.members > 0 {
-			before = before.Add(-expiry.Patience)
-		}
-		// What makes this fail, such as a partition without a leader, is a problem of its own.
-		stage.oldest, _ = expiry.Find(ctx, f.Admin, stage.topic, stage.committed, before)
-	}
-}
-
-// expiryWarnings says how much time is left to solve the problems.
-func (s *sight) expiryWarnings(warn adder) {
-	for _, stage := range s.stages {
-		o := stage.oldest
-		if o.Stored.IsZero() {
-			continue
-		}
-		when := "have expired, and Kafka may delete them at any moment"
-		if left := o.Expires.Sub(s.now()); left > 0 {
-			when = fmt.Sprintf("expire at %s, in %v, and are then lost", date(o.Expires), left.Round(time.Second))
-		}
-		warn("if they cannot be counted in time, raise retention.ms of that topic with kafka-configs.sh: "+
-			"see docs/troubleshooting.md#if-the-waiting-likes-are-about-to-expire",
-			"%s have waited in %s since %s: the oldest %s", stage.input(), stage.topic, clock(o.Stored), when)
-	}
 }
 
 // stageLoss is a loss in any number of partitions.
@@ -111,7 +74,7 @@ func (l *stageLoss) describe(period string) (what, remedy string) {
 	switch l.Cause {
 	case offsetmeta.Expired:
 		return fmt.Sprintf("some %s are lost: Kafka deleted them from %s before they were counted", writes, topic),
-			"raise the retention of that topic, and " + remedy
+			"keep Kafka from deleting more (docs/troubleshooting.md#likes-have-expired), and " + remedy
 	case offsetmeta.GivenUp:
 		return fmt.Sprintf("%s were lost: processors went on without their pairs, and %s no longer had them", writes, topic),
 			"if pairs are still missing, load the last backup with counter restore --only-pairs; " +

@@ -10,7 +10,6 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/transactions"
-	"distributed-counter/internal/kafka/login"
 )
 
 // build fills in the tasks from the results of the individual requests.
@@ -80,7 +79,6 @@ func (s *sight) diagnose() []Problem {
 		add(remedy, what, args...)
 		s.Blocking = append(s.Blocking, problems[len(problems)-1])
 	}
-	s.expiryWarnings(warn)
 	s.lossWarnings(warn)
 	s.importWarnings(warn)
 	s.refusalWarning(warn)
@@ -111,6 +109,7 @@ func (s *sight) diagnose() []Problem {
 		s.Blocking = slices.Clone(problems[before:])
 	}
 	s.viewerProblems(add, warn, len(problems) > before || len(s.Blocking) > 0)
+	s.retentionProblems(add, warn)
 	s.sameProblems(add)
 	s.clockProblems(add)
 	s.letterProblems(add)
@@ -153,7 +152,7 @@ func (s *sight) replicaProblems(add, block adder) {
 		leaderless = append(leaderless[:named], fmt.Sprintf("and %d more", n-named))
 	}
 	if len(leaderless) > 0 {
-		block("start the brokers that are down; but "+login.BeforeBrokersStart,
+		block("start the brokers that are down",
 			"%s down: there is no leader for %s", who, strings.Join(leaderless, ", "))
 	} else if behind > 0 {
 		add("start the brokers that are down, before another one fails; if one was down for more than a day, "+
@@ -216,8 +215,8 @@ func (s *sight) memberProblems(add, block adder) {
 		return
 	}
 	if len(s.Processors) == 0 && (!s.stages[0].unknown || !s.stages[1].unknown) {
-		block("start processors: the likes that Kafka still has are then counted, and anonymous ones in the minute in which they arrived",
-			"no processor is running: likes wait in Kafka until they expire, and nothing is counted")
+		block("start processors: the waiting likes are then counted, and anonymous ones in the minute in which they arrived",
+			"no processor is running: likes wait in Kafka, and nothing is counted")
 		return
 	}
 	for _, stage := range s.stages {
@@ -266,7 +265,7 @@ func (s *sight) offsetProblems(add adder) {
 				t.topic, t.Partition, t.end, t.next)
 		}
 		if t.committed && t.next < t.start && t.Stage != StageCount {
-			add("raise the topic's retention.ms at once, and get counting going: see docs/troubleshooting.md#likes-have-expired",
+			add("keep Kafka from deleting more at once, and get counting going: see docs/troubleshooting.md#likes-have-expired",
 				"%s/%d: %d records were deleted before they were counted: their likes are lost", t.topic, t.Partition, t.start-t.next)
 		}
 	}

@@ -37,6 +37,7 @@ func Cluster(s settings.Settings, kafka []kgo.Opt) cluster.Config {
 	return cluster.Config{
 		Brokers: s.Brokers, Kafka: kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
+		IngestionRetention: s.IngestionRetention,
 		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
 	}
 }

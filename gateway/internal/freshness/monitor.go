@@ -55,7 +55,6 @@ type Config struct {
 	// Settle is told that the history has all panes before an instant, and returns up to when its sums include them.
 	Settle func(time.Time) time.Time
 	Status *status.Publisher
-	Expiry *prometheus.GaugeVec // gets, by topic, when Kafka may delete what waits there
 	Log    *slog.Logger
 }
 

@@ -85,7 +85,6 @@ func (s *session) run(ctx context.Context, layout resume.Layout) error {
 		helpers.Go(func() { s.awaitDisk(ctx, layout) })
 	}
 	helpers.Go(func() { s.monitor.Observe(ctx, s.survey.kafka) })
-	helpers.Go(func() { s.monitor.WatchExpiry(ctx, s.survey.kafka) })
 	parts.Go(func() error { return s.poll(ctx) })
 	parts.Go(func() error { return s.watchTopics(ctx, layout) })
 	return parts.Wait()

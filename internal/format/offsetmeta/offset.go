@@ -20,6 +20,7 @@ import (
 //	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   3b7bb7e1
 //	fleet=GROUP,TOPIC,…    partition 0; see [Name] for the order      3b7bb7e1
 //	retention=86400000     partition 0; the value may be empty        82bfbe39
+//	trim=refused           partition 0; see Refused                   unreleased
 //	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                82bfbe39
 //	behind=1800000000      VIEWER, in a backlog                       82bfbe39
 //	read=HOST:PORT         VIEWER                                     bbed283f
@@ -49,8 +50,10 @@ type Offset struct {
 	Same []Setting
 	// Fleet is zero if it is not stated.
 	Fleet Fleet
-	// Retention is the topic's retention.ms, for those who may not read its settings. It is written only with Fleet.
+	// Retention is the topic's retention.ms, for those who may not read its settings.
 	Retention string
+	// Refused is set while Kafka does not let processors trim the topic.
+	Refused bool
 	// Losses are the recent losses of the partition.
 	Losses Losses
 	// Behind is the time that a task in a backlog has reached, or zero.
@@ -71,6 +74,17 @@ type Setting struct{ Name, Value string }
 
 // Same returns the note of a setting.
 func Same(name string, value any) Setting { return Setting{name, fmt.Sprint(value)} }
+
+// Duration returns the value of a setting in Same that is a duration, and whether it is noted.
+func (o Offset) Duration(setting string) (time.Duration, bool) {
+	for _, s := range o.Same {
+		if s.Name == setting {
+			d, err := time.ParseDuration(s.Value)
+			return d, err == nil
+		}
+	}
+	return 0, false
+}
 
 // String returns the metadata with which a processor commits the offset.
 func (o Offset) String() string {
@@ -95,7 +109,12 @@ func (o Offset) String() string {
 	}
 	if o.Fleet != (Fleet{}) {
 		add("fleet", formatFleet(o.Fleet))
+	}
+	if o.Fleet != (Fleet{}) || o.Retention != "" {
 		add("retention", o.Retention)
+	}
+	if o.Refused {
+		add("trim", "refused")
 	}
 	for _, l := range o.Losses {
 		add("lost", formatLoss(l))
@@ -146,6 +165,8 @@ func (o *Offset) set(key, value string) {
 		o.Fleet = parseFleet(value)
 	case "retention":
 		o.Retention = value
+	case "trim":
+		o.Refused = value == "refused"
 	case "lost":
 		if l, err := parseLoss(value); err == nil {
 			o.Losses = append(o.Losses, l)

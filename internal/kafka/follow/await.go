@@ -39,7 +39,7 @@ func Await(ctx context.Context, from Source, w io.Writer) bool {
 			return ctx.Err() == nil
 		}
 		if !printed {
-			remedy := cmp.Or(login.Remedy(err), "start it, or set KAFKA_BROKERS; but "+login.BeforeBrokersStart)
+			remedy := cmp.Or(login.Remedy(err), "start it, or set KAFKA_BROKERS")
 			fmt.Fprintf(w, "waiting for Kafka at %s (%v): %s\n", brokers, err, remedy)
 		}
 		if !wait.Sleep(ctx, often) {

@@ -55,8 +55,3 @@ func alert(err error) string {
 	}
 	return ""
 }
-
-// BeforeBrokersStart is the condition of any advice to start the brokers, which then delete the expired likes.
-const BeforeBrokersStart = "if counting has stood still for nearly COUNTER_INGESTION_RETENTION (a day by default) " +
-	"or longer, first follow docs/troubleshooting.md#kafka-was-down-for-more-than-a-day, " +
-	"or a starting broker deletes the uncounted likes"

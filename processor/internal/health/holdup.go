@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/joindata"
-	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/processor/state"
@@ -48,7 +47,7 @@ var Causes = []string{
 	causeDisk, causeData, CauseKeys, CauseMemory, CauseUpstream, CauseOther,
 }
 
-const remedyLeader = "start the brokers that hold the partition; but " + login.BeforeBrokersStart
+const remedyLeader = "start the brokers that hold the partition"
 
 // HoldUpOf returns the hold-up that has caused err, the error of a task. The text of
 // the hold-up does not repeat the error.
@@ -103,7 +102,7 @@ var ErrOpenTransaction = errors.New("an open transaction holds the records back"
 
 // RemedyBrokers is the remedy if requests get no useful answer.
 const RemedyBrokers = "look at the brokers: start those that are down, " +
-	"and check that this machine reaches them and that enough copies are in sync; but " + login.BeforeBrokersStart
+	"and check that this machine reaches them and that enough copies are in sync"
 
 // openFor is the delay before an open transaction is reported. The report is made only if the partition's last stable
 // offset has stood still for this long, and lies below the end offset. The delay exceeds the default transaction

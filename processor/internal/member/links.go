@@ -100,8 +100,7 @@ func (g *Groups) watchLinks(ctx context.Context, members []*member) {
 		}
 		switch {
 		case is == away && outage.Due():
-			g.Env.Log.Warn("Kafka does not answer: look at the brokers, counting goes on once they are back; "+
-				"if the waiting likes may have expired by then, first follow docs/troubleshooting.md#kafka-was-down-for-more-than-a-day",
+			g.Env.Log.Warn("Kafka does not answer: look at the brokers, counting goes on once they are back",
 				"brokers", g.Env.Brokers, "err", links.Away)
 		case is == cutOff && was != cutOff:
 			g.Env.Log.Warn("a broker does not answer: processors that reach it take over; if there is none, counting waits",

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/expiry"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -42,8 +42,12 @@ func (m *member) offsets() map[int32]int64 {
 }
 
 // taskNotes returns the notes of a task that can change while its offset does not.
-func taskNotes(t *task.Task) offsetmeta.Offset {
+func (m *member) taskNotes(t *task.Task) offsetmeta.Offset {
 	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind(), Final: t.Progress.Final()}
+	if t.Partition == 0 {
+		noted.Retention = retention.Of(t.TopicSet.Configs(), m.info.Topic)
+		noted.Refused = m.info.Trims && t.TopicSet.Refused(m.info.Topic)
+	}
 	if kept, short := t.Progress.KeyWindow(); short {
 		noted.Keys = &kept
 	}
@@ -58,14 +62,13 @@ func taskNotes(t *task.Task) offsetmeta.Offset {
 
 // notesOf returns all notes of a task's offset in a topic. [task.Recall] must come first.
 func (m *member) notesOf(t *task.Task, topicID [16]byte) offsetmeta.Offset {
-	noted := taskNotes(t)
+	noted := m.taskNotes(t)
 	noted.Admin = m.groups.AdminAddr
 	noted.Topic = hex.EncodeToString(topicID[:])
 	noted.Same = m.info.Same
 	noted.Read = m.readAddr()
 	if t.Partition == 0 {
 		noted.Fleet = m.env.TopicSet.Fleet
-		noted.Retention = expiry.Retention(m.env.TopicSet.Configs(), m.info.Topic)
 	}
 	return noted
 }
@@ -143,7 +146,7 @@ func (m *member) changingNotes() string {
 	defer m.mu.Unlock()
 	var all strings.Builder
 	for _, t := range m.tasksOf() {
-		all.WriteString(taskNotes(t).String() + ";")
+		all.WriteString(m.taskNotes(t).String() + ";")
 	}
 	return all.String()
 }

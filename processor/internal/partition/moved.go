@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -45,8 +46,8 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		return err
 	}
 	if start > next {
-		r.Log.Error("likes were deleted before they were counted, because the processors were down or too far behind; "+
-			"the ingestion topic must keep likes longer: raise its retention.ms or retention.bytes",
+		r.Log.Error("likes were deleted before they were counted: "+
+			"unless somebody has deleted them, set the topic's retention.ms="+retention.Trimmed+" and retention.bytes=-1",
 			"topic", topic, "from", next, "to", start)
 		r.Metrics.Lost.Add(float64(start - next))
 		r.lose(ctx, offsetmeta.Expired, next, start)

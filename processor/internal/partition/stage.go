@@ -14,6 +14,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
@@ -46,9 +47,10 @@ type stage struct {
 // New returns the stage PARTITION.
 func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
-		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions,
+		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions, Trims: true,
 		Same: []offsetmeta.Setting{
 			offsetmeta.Same("COUNTER_GRACE", e.Grace), offsetmeta.Same("COUNTER_DEDUPE_WINDOW", o.Keys.Window),
+			offsetmeta.Same(retention.Setting, e.TopicSet.IngestionRetention),
 		},
 	}
 	o.Keys.Forget = o.Keys.Disk == nil

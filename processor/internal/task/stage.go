@@ -72,6 +72,14 @@ type Yielder interface {
 	Yielding() <-chan struct{}
 }
 
+// A Roller is a [Work] whose trimmed input must leave the brokers' disks in a known time. Kafka keeps the last segment
+// of a partition, with its deleted records, until a later record has begun a new one.
+type Roller interface {
+	// Roll is called, by another goroutine, when a trim has emptied the partition at the given offset. It writes a
+	// record that changes nothing.
+	Roll(ctx context.Context, end int64) error
+}
+
 // Info names a stage, its group and its topics. Its methods are the defaults of a [Stage].
 type Info struct {
 	Name          string // in logs and metrics
@@ -80,6 +88,7 @@ type Info struct {
 	Positions     string // the topic that has the positions of the tasks
 	Optional      bool   // the other stages count without this one, so a stuck task does not end the process
 	Reads         bool   // the admin server answers reads, so the group's offsets name its address
+	Trims         bool   // the topic is written by clients, and leading tasks delete its old records
 	// Same has the settings that all processors must have alike, for "counter status".
 	Same []offsetmeta.Setting
 	// Readers is nil, unless Start creates readers of the stage's own. They run for as long as Env.Kafka does.
@@ -119,10 +128,9 @@ type Env struct {
 
 	PublicCompressor kgo.Compressor // see [Env.ToPublic]; nil if the public topics are not compressed
 
-	jobs          backgroundJobs
-	foreign       foreignData
-	skewLogged    health.LastValues
-	deleteRefused sync.Map // names of topics for which the missing permission Delete has been logged
+	jobs       backgroundJobs
+	foreign    foreignData
+	skewLogged health.LastValues
 }
 
 // DiskFull reports whether the stores have no space.
@@ -214,16 +222,19 @@ const (
 // CleanUp runs a job in the background when it is its turn. All tasks clean up at the same moment, so [Env.Background]
 // would skip most of them each time.
 func (e *Env) CleanUp(ctx context.Context, f func()) {
+	e.jobs.Go(func() { e.inTurn(ctx, f) })
+}
+
+// inTurn runs a job that cleans up when it is its turn, or skips it.
+func (e *Env) inTurn(ctx context.Context, f func()) {
 	e.jobs.once.Do(func() { e.jobs.cleaning = make(chan struct{}, mostCleaning) })
-	e.jobs.Go(func() {
-		select {
-		case e.jobs.cleaning <- struct{}{}:
-			f()
-			<-e.jobs.cleaning
-		case <-time.After(cleanWithin):
-		case <-ctx.Done():
-		}
-	})
+	select {
+	case e.jobs.cleaning <- struct{}{}:
+		f()
+		<-e.jobs.cleaning
+	case <-time.After(cleanWithin):
+	case <-ctx.Done():
+	}
 }
 
 // AwaitJobs waits for the background jobs.

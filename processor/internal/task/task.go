@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/processor/internal/commit"
@@ -118,6 +118,13 @@ func (t *Task) Yield() <-chan struct{} {
 // immediately. After further interruptions, it begins again at most once per AgainInterval.
 func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 	t.work.Started()
+	if t.info.Trims {
+		var trimming sync.WaitGroup
+		defer trimming.Wait()
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		trimming.Go(func() { t.trimInput(ctx) })
+	}
 	var logged time.Time
 	var last string     // the previous error
 	var again time.Time // when the task last began again
@@ -256,35 +263,4 @@ func (t *Task) EpochEnd(ctx context.Context, topic string, epoch int32) (int64, 
 		return 0, err
 	}
 	return end.Offset, nil
-}
-
-// deletionsToWarn is how many deletions must fail in a row for a warning. A few fail whenever a leader moves.
-const deletionsToWarn = 5
-
-// DeleteBefore deletes a partition's records below an offset, in the background. If that
-// fails, a later call deletes them. A missing permission and a lasting failure are each
-// logged once as a warning, because the topic has no retention, and grows meanwhile.
-func (t *Task) DeleteBefore(ctx context.Context, topic string, offset int64) {
-	t.CleanUp(ctx, func() {
-		asking, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-		defer cancel()
-		var below kadm.Offsets
-		below.AddOffset(topic, t.Partition, offset, -1)
-		deleted, err := t.Kafka.Admin.DeleteRecords(asking, below)
-		if err == nil {
-			err = deleted.Error()
-		}
-		switch {
-		case err == nil || ctx.Err() != nil:
-			t.failedDeletions.Store(0)
-		case errors.Is(err, kerr.TopicAuthorizationFailed):
-			if _, logged := t.deleteRefused.LoadOrStore(topic, true); !logged {
-				t.Log.Warn("this user may not delete old records of a topic, so the topic only grows: grant Delete on it", "topic", topic, "err", err)
-			}
-		case t.failedDeletions.Add(1) == deletionsToWarn:
-			t.Log.Warn("deleting old records keeps failing, so the topic only grows: the brokers must allow the request DeleteRecords", "topic", topic, "err", err)
-		default:
-			t.Log.Debug("cannot delete old records", "topic", topic, "below", offset, "err", err)
-		}
-	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -75,6 +76,9 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 				dangerous = append(dangerous, health.Stopf("topic %s has %s=%s, expected %s, without which counts would be lost: run %s, or set %s_NAME to another topic", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(t.Brokers), d.Topic.Setting))
 				continue
 			}
+			if d.Key == "retention.ms" && t.Refused(d.Topic.Name) {
+				continue // [Set.takeOverDeletion] has a remedy that keeps the topic from growing
+			}
 			if _, few := t.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
 				// Do not advise raising min.insync.replicas. This topic has too few copies, so the
 				// expected value could stop all writes to it.
@@ -129,13 +133,14 @@ func (t *Set) WatchSettings(ctx context.Context) {
 		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 		configs, err := t.describeTopics(asked, specs)
 		listed, _ := t.Admin.ListTopics(asked, NamesOf(specs)...) // on error, the configured copies are assumed
+		if err == nil {
+			t.protectInputs(asked, specs, listed, configs) // the permissions may arrive after the processor
+		}
 		cancel()
 		if err != nil {
 			continue // the tasks report what is wrong with Kafka
 		}
-		for i, s := range specs {
-			specs[i].Copies = max(t.Replication, listed[s.Name].Partitions.NumReplicas())
-		}
+		t.countCopies(specs, listed)
 		err = t.checkSettings(specs, configs)
 		if stop := (*health.StopError)(nil); err != nil && !errors.As(err, &stop) {
 			continue
@@ -153,6 +158,13 @@ func (t *Set) WatchSettings(ctx context.Context) {
 	}
 }
 
+// countCopies raises the copies of the specs to those that the topics have.
+func (t *Set) countCopies(specs []schema.Topic, listed kadm.TopicDetails) {
+	for i, s := range specs {
+		specs[i].Copies = max(t.Replication, listed[s.Name].Partitions.NumReplicas())
+	}
+}
+
 // warnOfFewCopies logs a warning for existing topics with fewer replicas than COUNTER_REPLICATION
 // requires. Such a topic loses its records after fewer broker failures than the operator expects.
 func (t *Set) warnOfFewCopies(listed kadm.TopicDetails) {
@@ -165,7 +177,7 @@ func (t *Set) warnOfFewCopies(listed kadm.TopicDetails) {
 	}
 }
 
-// logIgnored logs each setting of the processor that an existing topic exceeds: the topic keeps likes longer, or has
+// logIgnored logs each setting of the processor that an existing topic exceeds: the topic keeps all likes, or has
 // more copies, than the setting asks for. The setting then has no effect, which does no harm. The opposite cases are
 // handled elsewhere: checkSettings warns of a retention that is too short, and warnOfFewCopies warns of too few copies.
 func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
@@ -174,12 +186,9 @@ func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs)
 		t.Log.Info("a setting has no effect on a topic that exists", "setting", setting, "topic", topic,
 			"topic_has", value)
 	}
-	described, _ := configs.On(topic, nil) // cannot fail, because checkSettings has already found the topic
-	for _, c := range described.Configs {
-		ms, err := strconv.ParseInt(c.MaybeValue(), 10, 64)
-		if c.Key == "retention.ms" && err == nil && (ms < 0 || ms > t.IngestionRetention.Milliseconds()) {
-			ignored("COUNTER_INGESTION_RETENTION", topic, "retention.ms="+c.MaybeValue())
-		}
+	have := retention.Of(configs, topic)
+	if _, expires := retention.Expires(have); !expires && have != "" && have != retention.Trimmed {
+		ignored(retention.Setting, topic, "retention.ms="+have)
 	}
 	for _, detail := range listed.Sorted() {
 		if have := detail.Partitions.NumReplicas(); have > t.Replication && !t.autoCopies {

@@ -21,45 +21,53 @@ import (
 var optionalSettings = []string{
 	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "min.compaction.lag.ms", "delete.retention.ms",
 	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes", "max.compaction.lag.ms",
-	"min.insync.replicas", "unclean.leader.election.enable",
+	"min.insync.replicas", "unclean.leader.election.enable", schema.Flush,
 }
 
 // brokersWithin is how long a processor waits for enough brokers to hold all copies of a topic. After that, the
 // processor assumes that COUNTER_REPLICATION is too high.
 const brokersWithin = time.Minute
 
-// chooseCopies returns 3 if the cluster has three or more brokers, and otherwise 1.
+// chooseCopies returns the number of brokers, up to three.
 func (t *Set) chooseCopies(ctx context.Context, listed kadm.TopicDetails) (int, error) {
 	const safe = 3
 	brokers, err := t.Admin.ListBrokers(ctx)
 	if err != nil {
 		return 0, fmt.Errorf("list brokers: %w", err)
 	}
-	if len(brokers) >= safe {
-		return safe, nil
+	// A broker that is restarting is not listed, but Kafka still gives it copies.
+	for copies := safe; copies > len(brokers); copies-- {
+		can, err := t.canCreate(ctx, listed, copies)
+		if err != nil {
+			return 0, err
+		}
+		if can {
+			return copies, nil
+		}
 	}
+	return min(len(brokers), safe), nil
+}
+
+// canCreate reports whether a topic is missing, and can have the given number of copies.
+func (t *Set) canCreate(ctx context.Context, listed kadm.TopicDetails, copies int) (bool, error) {
 	for _, topic := range listed.Sorted() {
 		if !errors.Is(topic.Err, kerr.UnknownTopicOrPartition) {
 			continue
 		}
-		// A broker that is restarting is not listed, but Kafka still gives it copies.
-		answer, err := t.Admin.ValidateCreateTopics(ctx, 1, safe, nil, topic.Topic)
+		answer, err := t.Admin.ValidateCreateTopics(ctx, 1, int16(copies), nil, topic.Topic)
 		switch err = cmp.Or(err, answer.Error()); {
 		case err == nil:
-			return safe, nil
+			return true, nil
 		case errors.Is(err, kerr.TopicAlreadyExists): // it has just been created
 		case errors.Is(err, kerr.InvalidReplicationFactor), refusesSettings(err):
-			if len(brokers) > 1 && t.logged.Changed("copies", "1") {
-				t.Log.Warn("new topics get only one copy, because the cluster has fewer than three brokers: a lost disk loses likes")
-			}
-			return 1, nil
+			return false, nil
 		case errors.Is(err, kerr.TopicAuthorizationFailed):
-			return 1, nil // creating the topic reports that, after the checks that may name a better remedy
+			return false, nil // creating the topic reports that, after the checks that may name a better remedy
 		default:
-			return 0, fmt.Errorf("ask whether topic %s can have three copies: %w", topic.Topic, err)
+			return false, fmt.Errorf("ask whether topic %s can have %d copies: %w", topic.Topic, copies, err)
 		}
 	}
-	return 1, nil
+	return false, nil
 }
 
 // createTopic creates a topic that is missing. If the brokers refuse the topic's settings, createTopic tries again

@@ -38,8 +38,8 @@ func TestRetentionLeavesTimeToCount(t *testing.T) {
 		if err := pipelinetest.RunFor(t, cfg, 10*time.Second); err != nil {
 			t.Fatal(err)
 		}
-		if created["retention.ms"] != "86400000" || created["message.timestamp.before.max.ms"] != "43200000" {
-			t.Errorf("the ingestion topic has the settings %v, want it to refuse likes older than half of the retention", created)
+		if created["retention.ms"] != "631152000000" || created["message.timestamp.before.max.ms"] != "599184000000" {
+			t.Errorf("the ingestion topic has the settings %v, want it to refuse likes that are about to expire", created)
 		}
 	})
 }
@@ -227,7 +227,7 @@ func TestCopiesOfNewTopics(t *testing.T) {
 	for _, tt := range []struct {
 		brokers, setting, copies int
 		inSync                   string
-	}{{1, 0, 1, "1"}, {2, 0, 1, "1"}, {3, 0, 3, "2"}, {4, 0, 3, "2"}, {3, 1, 1, "1"}} {
+	}{{1, 0, 1, "1"}, {2, 0, 2, "1"}, {3, 0, 3, "2"}, {4, 0, 3, "2"}, {3, 1, 1, "1"}} {
 		synctest.Test(t, func(t *testing.T) {
 			cfg, kafka := pipelinetest.New(t, kfake.Ports([]int{9092, 9093, 9094, 9095}[:tt.brokers]...))
 			cfg.Replication = tt.setting
@@ -241,6 +241,10 @@ func TestCopiesOfNewTopics(t *testing.T) {
 				t.Fatalf("%+v: the topics are %v, %v", tt, listed.Names(), err)
 			}
 			for _, topic := range configs {
+				flushes := slices.ContainsFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == "flush.messages" })
+				if flushes != (topic.Name == cfg.Topics.Ingestion && tt.copies == 1) {
+					t.Errorf("%+v: %s has flush.messages: %v", tt, topic.Name, flushes)
+				}
 				i := slices.IndexFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == "min.insync.replicas" })
 				if copies, inSync := listed[topic.Name].Partitions.NumReplicas(), topic.Configs[i].MaybeValue(); copies != tt.copies || inSync != tt.inSync {
 					t.Errorf("%+v: %s has %d copies, and needs %s in sync", tt, topic.Name, copies, inSync)

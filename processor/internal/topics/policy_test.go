@@ -24,6 +24,8 @@ func manualsPolicy(t *testing.T) (acls []kfake.ACL) {
 		"Connect": kmsg.ACLOperationDescribe, "DescribeCluster": kmsg.ACLOperationDescribe, "WriteDataIdempotently": kmsg.ACLOperationIdempotentWrite,
 		"CreateTopic": kmsg.ACLOperationCreate, "AlterTopic": kmsg.ACLOperationAlter, "DeleteTopic": kmsg.ACLOperationDelete,
 		"DescribeTopic": kmsg.ACLOperationDescribe, "DescribeTopicDynamicConfiguration": kmsg.ACLOperationDescribeConfigs,
+		"AlterTopicDynamicConfiguration": kmsg.ACLOperationAlterConfigs,
+
 		"ReadData": kmsg.ACLOperationRead, "WriteData": kmsg.ACLOperationWrite,
 		"DescribeGroup": kmsg.ACLOperationDescribe, "AlterGroup": kmsg.ACLOperationRead,
 		"DescribeTransactionalId": kmsg.ACLOperationDescribe, "AlterTransactionalId": kmsg.ACLOperationWrite,

@@ -50,6 +50,7 @@ type Set struct {
 	autoCopies          bool         // Replication was 0, so [Set.Open] chooses it
 	fewCopies           sync.Map     // topics, by name, with fewer copies than COUNTER_REPLICATION
 	unsafe              sync.Map     // by name, the error of each topic of VIEWER that has a dangerous setting
+	refused             sync.Map     // by topic, whether Kafka keeps processors from deleting its old records
 	fewSince            time.Time    // the time when a shortage of brokers began; zero while there are enough
 }
 
@@ -155,6 +156,8 @@ func (t *Set) tryTopics(ctx context.Context) error {
 		return err
 	}
 	t.warnOfFewCopies(listed)
+	t.countCopies(specs, listed)
+	t.protectInputs(ctx, specs, listed, configs)
 	if err := errors.Join(t.checkPartitions(listed), t.checkSettings(specs, configs)); err != nil {
 		return err
 	}

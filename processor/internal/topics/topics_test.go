@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -81,16 +80,15 @@ func TestForbiddenClusterGetsNoTopics(t *testing.T) {
 
 // Two brokers are listed, so Kafka's answer decides whether there is a third.
 func TestCopiesWhileABrokerRestarts(t *testing.T) {
-	for code, want := range map[int16]int{0: 3, kerr.InvalidReplicationFactor.Code: 1, kerr.TopicAlreadyExists.Code: 1, kerr.UnknownServerError.Code: 0} {
+	for code, want := range map[int16]int{0: 3, kerr.InvalidReplicationFactor.Code: 2, kerr.TopicAlreadyExists.Code: 2, kerr.UnknownServerError.Code: 0} {
 		cluster := kafkatest.Start(t, kfake.NumBrokers(2))
 		cluster.ControlKey(kmsg.CreateTopics.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			return &kmsg.CreateTopicsResponse{Version: r.GetVersion(), Topics: []kmsg.CreateTopicsResponseTopic{{Topic: "new", ErrorCode: code}}}, nil, true
 		})
-		var log strings.Builder
-		set := &Set{Admin: kadm.NewClient(cluster.Client()), Log: slog.New(slog.NewTextHandler(&log, nil))}
+		set := &Set{Admin: kadm.NewClient(cluster.Client())}
 		listed, _ := set.Admin.ListTopics(t.Context(), "new")
-		if copies, err := set.chooseCopies(t.Context(), listed); copies != want || (log.Len() > 0) != (code == kerr.InvalidReplicationFactor.Code) {
-			t.Errorf("code %d: %d copies, %v, and the log %q; want %d", code, copies, err, &log, want)
+		if copies, err := set.chooseCopies(t.Context(), listed); copies != want || (err != nil) != (want == 0) {
+			t.Errorf("code %d: %d copies, %v; want %d", code, copies, err, want)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -75,7 +76,9 @@ func (r *leader) work(ctx context.Context) error {
 		}
 		switch next := r.ledger.Mark().Next; {
 		case next < start:
-			r.Log.Error("intents were deleted before they were read: raise the retention of their topic", "topic", r.intents, "records", start-next)
+			r.Log.Error("intents were deleted before they were read: "+
+				"unless somebody has deleted them, set the topic's retention.ms="+retention.Trimmed+" and retention.bytes=-1",
+				"topic", r.intents, "records", start-next)
 			r.Metrics.Lost.Add(float64(start - next))
 			cause := offsetmeta.Expired
 			if next == resumed && !r.Losses.Inherited() { // deleting the group is how an operator gives pairs up

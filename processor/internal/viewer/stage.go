@@ -18,8 +18,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/task"
@@ -53,9 +57,11 @@ func New(e *task.Env, o Options) task.Stage {
 	}
 	info := task.Info{
 		Name: "viewer", ConsumerGroup: v.Group, Topic: v.Intents, Positions: v.Likes, Optional: true, Reads: true,
+		Trims: true,
 		Same: []offsetmeta.Setting{
 			offsetmeta.Same("COUNTER_VIEWERS_SECRET", offsetmeta.Fingerprint(v.Secret)),
 			offsetmeta.Same("COUNTER_VIEWER_LIKES_PER_HOUR", v.PerHour),
+			offsetmeta.Same(retention.Setting, e.TopicSet.IngestionRetention),
 		},
 	}
 	return &stage{Info: info, Env: e, Options: o}
@@ -151,6 +157,19 @@ func (t *viewerTask) Ended() {
 	}
 	t.stage.Service.forget(t.Partition)
 	t.stage.inUse.Use(t.Partition, -1)
+}
+
+// Roll writes a parcel without pairs, so that the id of an erased viewer leaves the disks of a quiet site too.
+func (t *viewerTask) Roll(ctx context.Context, end int64) error {
+	cl, err := base.NewClient(append(t.Producers.ClientOptions("roll"), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.DisableIdempotentWrite())...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	nothing := pairs.Intent{Op: pairs.Add, Parcel: &pairs.Parcel{Seen: end, KeepTotals: true}}
+	record := &kgo.Record{Topic: t.intents, Partition: t.Partition, Value: nothing.AppendValue(nil)}
+	return cl.ProduceSync(ctx, record).FirstErr()
 }
 
 // Attempt follows the changelog until the task has to lead, and then leads.
