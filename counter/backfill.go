@@ -40,7 +40,7 @@ time and perhaps count; "-" is standard input. It is checked before anything is 
 If its columns could mean two things, the command warns or stops, and names the option.
 Counts are added up; pass --cumulative if each is the video's total so far.
 
-The command writes backfill.gz into the gateway's FOLDER, by default COUNTER_GATEWAY_DIR,
+The command writes backfill.gz into the gateway's FOLDER, by default that of the settings,
 and waits for the result. With OUT.gz, it only writes that file. A repetition adds nothing.
 The gateway compares the file with the totals, and refuses one that would double the history.
 
@@ -89,16 +89,12 @@ type backfilled struct {
 
 // backfillTarget returns the file to write, and whether it is in a gateway's folder.
 func (c *console) backfillTarget(args []string) (path string, inFolder bool, err error) {
-	path = c.settings.GatewayDir
-	if len(args) > 1 {
-		path = args[1]
+	if path, err = c.gatewayFolder(args); err != nil {
+		return "", false, err
 	}
 	target, err := os.Stat(path)
 	source, _ := os.Stat(args[0]) // a missing file is reported when it is read
 	switch {
-	case path == "":
-		return "", false, errors.New("a gateway needs a folder to keep old likes: give it a COUNTER_GATEWAY_DIR, and " +
-			"name that folder after the file; for standalone, name its COUNTER_DATA_DIR")
 	case err == nil && target.IsDir():
 		return filepath.Join(path, backfill.FileName), true, nil
 	case os.SameFile(source, target):

@@ -11,10 +11,13 @@ import (
 	"time"
 
 	gateway "distributed-counter/gateway/server"
+	gatewaysetup "distributed-counter/gateway/setup"
 	"distributed-counter/internal/format/backfill"
+	"distributed-counter/process"
+	"distributed-counter/settings"
 )
 
-// backfillSite is a site with a gateway that takes backfills as that of standalone does.
+// backfillSite is a site with a gateway that has a folder.
 type backfillSite struct {
 	*site
 	gateway *viewer
@@ -49,7 +52,19 @@ func (s *site) withBackfills(test func(*backfillSite)) {
 }
 
 func (b *backfillSite) startGateway() {
-	b.gateway = b.view(func(c *gateway.Config) { c.BackfillDir, c.Pane, c.HistoryBytes = b.dir, time.Second, 16<<20 })
+	var closeFolder func()
+	b.gateway = b.view(func(c *gateway.Config) {
+		c.Pane, c.HistoryBytes = time.Second, 16<<20
+		s := settings.Settings{GatewayDir: b.dir, GatewayCacheMiB: 8, GatewayKeepsDays: true}
+		var err error
+		closeFolder, err = gatewaysetup.UseFolder(&process.Process{Settings: s, Log: c.Log}, c)
+		b.Must(err)
+	})
+	end := b.gateway.end
+	b.gateway.end = func() {
+		end()
+		closeFolder()
+	}
 }
 
 func (b *backfillSite) restartGateway() {
@@ -88,9 +103,10 @@ func TestBackfillThatWouldDouble(t *testing.T) {
 				b.feeds("import", "video,total|cat,3", exitGood, "imported")
 				b.feeds("backfill", first, exitGood, "added 3 of 3")
 				b.feeds("backfill", first, exitGood, "added 0 of 3", "now has 3 likes")
-				b.feeds("backfill --time-zone Europe/Berlin", timed, exitUnknown, "nothing was added", "restart standalone")
+				b.feeds("backfill --time-zone Europe/Berlin", timed, exitUnknown, "nothing was added", "undo it")
 				b.has("cat", 3)
-				b.restartGateway()
+				b.undo()
+				b.feeds("backfill --time-zone Europe/Berlin", timed, exitGood, "added 3 of 3")
 				b.has("cat", 3)
 				b.gateway.gets("/videos/cat/likes/sum?from=1999-03-01T08:00:00Z&to=1999-03-01T09:00:00Z", 200, `"likes":1,`)
 			})
@@ -111,17 +127,10 @@ func TestBackfillAfterALoweredTotal(t *testing.T) {
 	})
 }
 
-// The totals of this file are lowered after its backfill, until a new file with these counts is refused as snapshots.
+// A standalone of 0.14.0 or earlier has left its file, whose totals were lowered until a new file with these counts is
+// refused as snapshots.
 func TestBackfillStaysAccepted(t *testing.T) {
 	const table = "video,date,count|cat,1999-03-01,100|cat,1999-03-02,101|dog,1999-03-01,7"
-	// earlierRelease writes the report as 0.11.0 did, which has neither a balance nor the member accepted.
-	earlierRelease := func(b *backfillSite) {
-		file, err := os.Stat(filepath.Join(b.dir, backfill.FileName))
-		b.Must(err)
-		report := fmt.Sprintf(`{"file":%q,"at":"2000-01-01T00:00:20Z","done":true,"likes":208,"added":208,"known":0,"open":0,"no_total":0}`,
-			file.ModTime().Format(time.RFC3339Nano))
-		b.Must(os.WriteFile(filepath.Join(b.dir, "backfill.json"), []byte(report), 0o600))
-	}
 	// killed leaves a report of a start that never comes to the comparison, because no processor runs.
 	killed := func(b *backfillSite) {
 		b.stop()
@@ -135,38 +144,31 @@ func TestBackfillStaysAccepted(t *testing.T) {
 		b.Must(os.WriteFile(path, report, 0o600))
 		pairSite{b.site}.launchWithViewers(time.Second)
 	}
-	for name, whileDown := range map[string][]func(*backfillSite){
-		"restart": nil, "upgrade": {earlierRelease}, "upgrade and kill": {earlierRelease, killed},
-	} {
+	for name, whileDown := range map[string]func(*backfillSite){"upgrade": func(*backfillSite) {}, "upgrade and kill": killed} {
 		t.Run(name, func(t *testing.T) {
 			inBackfillSite(t, func(b *backfillSite) {
-				b.feeds("import", "video,total|cat,201|dog,7", exitGood, "imported")
-				b.feeds("backfill", table, exitGood, "added 208 of 208")
-				b.feeds("import --set", "video,total|cat,101", exitGood, "")
+				b.feeds("import", "video,total|cat,101|dog,7", exitGood, "imported")
 				b.works("erase --yes dog")
+				b.feeds("backfill", table, exitUnknown, "nothing was added")
 				b.gateway.end()
-				for _, step := range whileDown {
-					step(b)
-				}
+				b.feeds("backfill", table, exitGood, "the likes wait")
+				file, err := os.Stat(filepath.Join(b.dir, backfill.FileName))
+				b.Must(err)
+				// The report of 0.11.0 has neither a balance nor the member accepted.
+				report := fmt.Sprintf(`{"file":%q,"at":"2000-01-01T00:00:20Z","done":true,"likes":208,"added":208,"known":0,"open":0,"no_total":0}`,
+					file.ModTime().Format(time.RFC3339Nano))
+				b.Must(os.WriteFile(filepath.Join(b.dir, "backfill.json"), []byte(report), 0o600))
+				const other = "video,date,count|cat,1998-03-01,1"
+				b.feeds("backfill", other, exitUnknown, "only copy")
+				whileDown(b)
 				b.startGateway()
 				time.Sleep(time.Minute)
 				b.has("cat", 201)
 				b.has("dog", 0)
-				b.feeds("backfill", table, exitUnknown, "nothing was added")
+				b.feeds("backfill", other, exitGood, "added 1 of 1")
 			})
 		})
 	}
-}
-
-// A file of which nothing was taken has not passed the comparison.
-func TestBackfillBeforeItsImportIsComparedAgain(t *testing.T) {
-	inBackfillSite(t, func(b *backfillSite) {
-		b.feeds("backfill", "video,date,total|cat,1999-03-01,100|cat,1999-03-02,101", exitFinding, "added 0 of 201")
-		b.feeds("import", "video,total|cat,101", exitGood, "imported")
-		b.restartGateway()
-		time.Sleep(30 * time.Second)
-		b.has("cat", 0)
-	})
 }
 
 func TestBackfillAfterOtherChores(t *testing.T) {
@@ -177,8 +179,7 @@ func TestBackfillAfterOtherChores(t *testing.T) {
 		b.works("merge --yes old new")
 		b.feeds("backfill", pairs, exitGood, "added 2 of 4", "merged", "new ids")
 
-		b.Must(os.Remove(filepath.Join(b.dir, backfill.FileName)))
-		b.restartGateway()
+		b.undo()
 		renamed := strings.ReplaceAll(pairs, "old", "new")
 		b.feeds("backfill", renamed, exitGood, "now has 3 likes of these videos, whose totals are 3")
 		b.has("new", 3)
@@ -188,8 +189,7 @@ func TestBackfillAfterOtherChores(t *testing.T) {
 			t.Errorf("the plan does not name the undo: %s", plan)
 		}
 		b.has("new", 3)
-		b.Must(os.Remove(filepath.Join(b.dir, backfill.FileName)))
-		b.restartGateway()
+		b.undo()
 		b.feeds("backfill", renamed[:strings.LastIndex(renamed, "|")], exitGood, "now has 2 likes of these videos, whose totals are 2")
 		b.has("new", 2)
 	})

@@ -65,10 +65,13 @@ func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
 	if err != nil {
 		return fmt.Errorf("an earlier backfill is unfinished (to give it up, delete %s): %w", path, err)
 	}
+	// A gateway deletes what it has added, so this is the file of a standalone of 0.14.0 or earlier.
+	if _, err := os.Stat(path); err == nil && r.Refusal == "" {
+		return fmt.Errorf("%s has the only copy of an earlier backfill: start this release's standalone first, "+
+			"which takes it into the history", path)
+	}
 	if r.Copy != "" {
 		c.say("An earlier backfill has ended. The history from before it is in " + r.Copy + ".")
-	} else if _, err := os.Stat(path); err == nil && r.Refusal == "" {
-		c.say("Warning: this replaces " + path + ". After a restart, standalone has only the new file's likes.")
 	}
 	return nil
 }
@@ -129,12 +132,9 @@ func (c *console) printBackfill(r backfill.Report, path string, addsCounts bool)
 			"That is right if this file or an earlier one includes likes that were taken back. " + snapshotAdvice +
 			"Otherwise, undo the backfill, and check the file's columns and time zone.")
 	}
-	switch {
-	case r.Copy != "":
+	if r.Copy != "" {
 		c.say("To undo the backfill, restore this copy of the history: " + r.Copy)
-	case r.Added > 0:
-		c.say("To undo the backfill, delete " + path + ", and restart standalone.")
-	default:
+	} else if r.Added == 0 {
 		c.say("The history is unchanged, so there is nothing to undo.")
 	}
 	err := c.printLine(result, line)

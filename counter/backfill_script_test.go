@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"distributed-counter/internal/format/backfill"
 )
 
 // verdict is what a run of counter backfill has done and said.
@@ -23,7 +21,7 @@ type verdict struct {
 	advice []string // the error, or the result's warnings and what it leaves out
 }
 
-var namedOption = regexp.MustCompile(`--(count|time)-column \w+|--[a-z-]+(=false)?|undo both|undo (it|th\w+)|restart standalone|import them|more than the totals`)
+var namedOption = regexp.MustCompile(`--(count|time)-column \w+|--[a-z-]+(=false)?|undo both|undo (it|th\w+)|import them|more than the totals`)
 
 // named returns the options and remedies that some messages name, in their order.
 func named(messages []string) (options []string) {
@@ -58,17 +56,21 @@ func (b *backfillSite) try(table string, options ...string) (v verdict) {
 		v.advice = regexp.MustCompile(`(?m)^(Warning|Left out: .*totals lack).*`).FindAllString(result, -1)
 	}
 	for line := range strings.Lines(plan) {
-		if strings.HasPrefix(line, "Warning") && !strings.Contains(line, backfill.FileName) { // standalone replaces its file
+		if strings.HasPrefix(line, "Warning") {
 			v.doubts = append(v.doubts, line)
 		}
 	}
 	return v
 }
 
-// undo undoes all backfills, as the manual says for standalone.
+// undo undoes all backfills, as the manual says.
 func (b *backfillSite) undo() {
-	b.Must(os.Remove(filepath.Join(b.dir, backfill.FileName)))
-	b.restartGateway()
+	b.Helper()
+	copies, _ := filepath.Glob(filepath.Join(b.dir, "set-aside", "*.before-backfill.history.gz"))
+	if len(copies) > 0 {
+		b.works("restore-history " + copies[0])
+		b.restartGateway()
+	}
 }
 
 // sum returns the likes that the history has of a video, before a date.

@@ -15,16 +15,16 @@ import (
 	"time"
 
 	"distributed-counter/internal/format/backfill"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/standalone/stack"
 )
 
 func TestBackfillAfterACutOver(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
 	dir := t.TempDir()
-	site, sh := startStackWith(t, stacktest.InMemory(), nil, "COUNTER_DATA_DIR="+dir), newShell(t)
-	site.environ = append(site.environ, "COUNTER_GATEWAY_DIR="+dir)
+	site, sh := startStackWith(t, stack.Config{}, nil, "COUNTER_DATA_DIR="+dir), newShell(t)
+	site.environ = append(site.environ, "COUNTER_DATA_DIR="+dir)
 	berlin, _ := time.LoadLocation("Europe/Berlin")
 	rng, table := rand.New(rand.NewPCG(1, 1)), "user_id,video_id,created_at\nann,gone,2019-05-05 10:00\n"
 	totals, in2019 := map[string]int64{}, map[string]int64{}
@@ -101,7 +101,7 @@ func TestBackfillOfDailyCounts(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	site := startStackWith(t, stacktest.InMemory(), nil, "COUNTER_DATA_DIR="+dir)
+	site := startStackWith(t, stack.Config{}, nil, "COUNTER_DATA_DIR="+dir)
 	file := writeFile(t, "video,date,count\ncat,2024-03-30,20\ndog,2024-03-30,3\ncat,2024-03-31,12\n")
 	paths := strings.NewReplacer("daily.csv", file, "/srv/likes/gateway", dir)
 	args := func(command []string) []string { return strings.Fields(paths.Replace(command[1]) + " --yes") }

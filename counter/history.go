@@ -12,6 +12,7 @@ import (
 	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
+	"distributed-counter/settings"
 )
 
 // historyFile is the result of "counter save-history" and "counter restore-history".
@@ -63,7 +64,7 @@ func restoreHistoryCommand(c *console) *cobra.Command {
 		Use:   "restore-history FILE [FOLDER]",
 		Short: "Give a gateway a copy of a history, which it restores at its next start",
 		Long: `Checks a copy of a history, and puts it into the gateway's FOLDER, by default
-COUNTER_GATEWAY_DIR; "-" is standard input. Restart the gateway afterwards. It then sets
+that of the settings; "-" is standard input. Restart the gateway afterwards. It then sets
 its present history aside, takes the copy, and adds the later final counts from Kafka.
 
 With --output json, it prints the "file" that it has written.
@@ -71,11 +72,7 @@ docs/reference/history.md#copying-the-history has the rules.`,
 		Example: "  counter restore-history likes.history.gz /srv/likes/gateway",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			folder := c.settings.GatewayDir
-			if len(args) > 1 {
-				folder = args[1]
-			}
-			if err := c.restoreHistory(cmd.Context(), args[0], folder); err != nil {
+			if err := c.restoreHistory(cmd.Context(), args); err != nil {
 				return fmt.Errorf("restore-history: %w", err)
 			}
 			return nil
@@ -83,12 +80,34 @@ docs/reference/history.md#copying-the-history has the rules.`,
 	}
 }
 
-func (c *console) restoreHistory(ctx context.Context, source, folder string) error {
+// gatewayFolder returns the folder that follows the file in args, or else that of the settings. A data folder stands for
+// the gateway's folder in it.
+func (c *console) gatewayFolder(args []string) (string, error) {
+	if len(args) > 1 && args[1] != "" {
+		inner := settings.Settings{DataDir: args[1]}.GatewayFolder()
+		if historycopy.HasDatabase(inner) && !historycopy.HasDatabase(args[1]) {
+			return inner, nil
+		}
+		return args[1], nil
+	}
+	folder := c.settings.GatewayFolder()
 	if folder == "" {
-		return errors.New("name the gateway's folder after the file, or set COUNTER_GATEWAY_DIR")
+		return "", errors.New("COUNTER_GATEWAY_DIR is off, but a gateway needs a folder for this: " +
+			"restart it without that setting, or name another gateway's folder after the file")
+	}
+	if c.settings.GatewayDir == "" && !historycopy.HasDatabase(folder) {
+		return "", fmt.Errorf("%s is no gateway's folder: name that after the file, or set COUNTER_GATEWAY_DIR", folder)
+	}
+	return folder, nil
+}
+
+func (c *console) restoreHistory(ctx context.Context, args []string) error {
+	folder, err := c.gatewayFolder(args)
+	if err != nil {
+		return err
 	}
 	in := c.in
-	if source != "-" {
+	if source := args[0]; source != "-" {
 		file, err := os.Open(source)
 		if err != nil {
 			return err
@@ -102,7 +121,7 @@ func (c *console) restoreHistory(ctx context.Context, source, folder string) err
 	}
 	c.done("copy of a history handed to the gateway", "file", path)
 	if doubt := historycopy.Doubt(folder); doubt != "" {
-		c.say("Warning: " + doubt + ". A gateway restores only a copy in its own COUNTER_GATEWAY_DIR. " +
+		c.say("Warning: " + doubt + ". A gateway restores only a copy in its own folder. " +
 			"If that is another folder, delete " + path + ", and run the command again with that folder.")
 	}
 	waiting := filepath.Join(folder, backfill.FileName)

@@ -141,7 +141,7 @@ func TestRestoreOfAHistoryWarnsOfAWaitingBackfill(t *testing.T) {
 
 func TestRestoreOfAHistoryWarnsOfAnotherFolder(t *testing.T) {
 	file, top := writeFile(t, string(recordedHistories(t)[0])), t.TempDir()
-	for _, dir := range []string{"likes/gateway/counts", "likes/gateway/logs", "volume/lost+found", "empty", "renamed/counts.damaged"} {
+	for _, dir := range []string{"likes/gateway/counts", "likes/gateway/logs", "site/history/counts", "volume/lost+found", "empty", "renamed/counts.damaged"} {
 		if err := os.MkdirAll(filepath.Join(top, dir), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -152,8 +152,8 @@ func TestRestoreOfAHistoryWarnsOfAnotherFolder(t *testing.T) {
 		}
 	}
 	for folder, warning := range map[string]string{
-		"renamed": "", "likes/gateway/counts": "COUNTER_GATEWAY_DIR",
-		"likes": filepath.Join(top, "likes/gateway"), ".": "COUNTER_GATEWAY_DIR", "likes/gateway": "", "volume": "", "empty": "",
+		"renamed": "", "likes/gateway/counts": "own folder",
+		"likes": "", "site": filepath.Join(top, "site/history"), ".": "own folder", "likes/gateway": "", "volume": "", "empty": "",
 	} {
 		status, _, errOut := execute(t, nil, "restore-history", file, filepath.Join(top, folder))
 		if status != exitGood || strings.Contains(errOut, "Warning") != (warning != "") || !strings.Contains(errOut, warning) {

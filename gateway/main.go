@@ -10,11 +10,8 @@ import (
 	"os"
 	"strings"
 
-	"distributed-counter/gateway/internal/folder"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
-	"distributed-counter/gateway/store"
 	"distributed-counter/process"
 	"distributed-counter/settings"
 	"distributed-counter/web"
@@ -37,42 +34,15 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", p.Settings.GatewayAddr); err != nil {
 		return err
 	}
-	if p.Settings.GatewayDir != "" {
-		defer useFolder(p, &cfg)()
+	closeFolder, err := setup.UseFolder(p, &cfg)
+	if err != nil {
+		return err
 	}
+	defer closeFolder()
 	p.Opened()
 	if err := server.Run(ctx, cfg); err != nil {
 		return err
 	}
 	p.Log.Info("gateway has stopped")
 	return nil
-}
-
-// useFolder lets the gateway keep counts on disk, and returns the function that closes the folder. The feed opens it,
-// and keeps trying if it cannot.
-func useFolder(p *process.Process, cfg *server.Config) (closeFolder func()) {
-	dir := p.Settings.GatewayDir
-	cache := p.Settings.GatewayCacheMiB << 20
-	capacity := kv.Capacity{
-		KeepsDays: p.Settings.GatewayKeepsDays, DiskBytes: folder.DiskBytes(dir), CacheBytes: cache / 3,
-	}
-	reserve := uint64(p.Settings.DiskReserveMiB) << 20
-	database := store.Config{
-		Dir: dir, MemoryBytes: int64(cache - capacity.CacheBytes), ReserveBytes: reserve, Log: p.Log,
-	}
-	s := folder.New(folder.Config{
-		Dir: dir, Log: p.Log, Capacity: capacity, ReserveBytes: reserve,
-		Open: func() (folder.Store, error) { return store.Open(database) },
-	})
-	cfg.Store = s
-	cfg.BackfillDir = dir
-	if cfg.HistoryBytes > 0 {
-		p.Handle("GET /history", s)
-	}
-	return func() {
-		if err := s.Close(); err != nil {
-			p.Log.Warn("cannot close the store of counts: the next start reads the unsaved counts from Kafka again",
-				"err", err)
-		}
-	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/gateway/setup"
 	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/procedure"
 	"distributed-counter/internal/testing/faketime"
@@ -227,9 +228,10 @@ func (s *site) restartGateway() {
 	log := slog.New(slog.NewTextHandler(&s.log, nil))
 	cfg := server.Config{Listener: listener, Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Topics: s.Cfg.Topics,
 		Pane: pane, Group: s.Cfg.Group, Metrics: s.metrics, Log: log}
-	closeFolder := useFolder(&process.Process{Log: log,
+	cfg.HistoryBytes = 1 << 20
+	closeFolder, err := setup.UseFolder(&process.Process{Log: log,
 		Settings: settings.Settings{GatewayDir: s.dir, GatewayCacheMiB: 8, GatewayKeepsDays: true}}, &cfg)
-	cfg.HistoryBytes = 1 << 20 // only now, because this process has no admin port to serve copies on
+	s.Must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- server.Run(ctx, cfg) }()

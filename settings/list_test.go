@@ -18,7 +18,7 @@ func readers(s settings.Setting) []string {
 			programs = append(programs, program)
 		}
 	}
-	if s.UsedBy == "standalone" || len(programs) > 0 && !slices.Contains(named, "not standalone") {
+	if s.UsedBy == "standalone" || len(programs) > 0 {
 		programs = append(programs, "standalone")
 	}
 	return programs

@@ -109,7 +109,7 @@ type Settings struct {
 	GatewayMaxPayload    int      // the most bytes in one message from a client
 	GatewayKeepsDays     bool     // no bound was chosen for the history, so one in GatewayDir follows its disk
 	GatewayHistoryMiB    int      // space for the final counts of past windows, in memory or in GatewayDir
-	GatewayDir           string   // the folder for counts; empty: all counts stay in memory
+	GatewayDir           string   // a path, "off", or "" for the default; see [Settings.GatewayFolder]
 	GatewayCacheMiB      int      // memory for caching the counts that are in GatewayDir
 	GatewayPeers         []string // all gateways behind one balancer; if empty, no request is passed on to a peer
 	GatewayAddressHeader string   // if set, the client's address is taken from the last entry of this header

@@ -25,7 +25,6 @@ const (
 	api          = "api"
 	processor    = "processor"
 	gateway      = "gateway"
-	gatewayAlone = "gateway, not standalone"
 	standalone   = "standalone"
 	nobody       = "none, it is ignored"
 	servers      = "processor, gateway, api"
@@ -82,9 +81,9 @@ func processRows() []setting {
 			integer(func(s *Settings) *int { return &s.Standbys }, 0, 16)),
 		row("COUNTER_DRAIN", "0s", servers, "how long a process still takes requests after SIGTERM, while /readyz answers 503 so that balancers stop sending requests to the process",
 			duration(func(s *Settings) *time.Duration { return &s.Drain }, 0, 10*time.Minute)),
-		row("COUNTER_DATA_DIR", "data", processor, "the folder for local state; only one process at a time can use it. With /* at the end, each process takes a subfolder of its own. The subfolders are named 1, 2, 3 and so on, and a process takes the first one that is not in use",
+		row("COUNTER_DATA_DIR", "data", "processor, gateway", "the folder for local state, and by default for the gateway's history; only one processor and one gateway at a time can use it. With /* at the end, each process takes a subfolder of its own. The subfolders are named 1, 2, 3 and so on, and a process takes the first one that is not in use",
 			text(func(s *Settings) *string { return &s.DataDir }, 4096)),
-		row("COUNTER_STORE", "auto", processor, "where state is kept: with rocksdb, in the data directory; with memory, it is rebuilt from Kafka at each start; auto is rocksdb, or memory if the program was built without RocksDB",
+		row("COUNTER_STORE", "auto", processor, "where state is kept: with rocksdb, in the data directory; with memory, it is rebuilt from Kafka at each start; auto is rocksdb, or memory if the program was built without RocksDB. On Windows, standalone needs memory, and loses all likes when it stops",
 			oneOf(func(s *Settings, v string) { s.Store = v }, "auto", "rocksdb", "memory")),
 		row("COUNTER_MEMORY_MIB", "", processor, "the most memory that a processor may use; it is divided among buffers, caches and open windows. When one of these has used up its share, the processor waits or works in several passes",
 			mebibytes(func(s *Settings) *int { return &s.MemoryMiB }, 256, 1<<20)).

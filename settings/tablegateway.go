@@ -1,8 +1,10 @@
 package settings
 
 import (
+	"cmp"
 	"net"
 	"net/url"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -20,12 +22,13 @@ func gatewayRows() []setting {
 			integer(func(s *Settings) *int { return &s.GatewayPerAddress }, 0, 1_000_000)),
 		row("COUNTER_GATEWAY_MAX_PAYLOAD", "1000000", gateway, "the most bytes in one message of a client; a client that sends more is disconnected",
 			byteSize(func(s *Settings) *int { return &s.GatewayMaxPayload }, 1024, 16<<20)),
-		row("COUNTER_GATEWAY_HISTORY_MIB", "", gateway, "a bound for the history, which has the final counts of past windows and their sums by hour and day. When it is reached, the oldest of the shorter windows are dropped first, and days last. Unless you set it, a history in COUNTER_GATEWAY_DIR never drops a day, and its shorter windows share a sixteenth of the disk. With 0, there is no history, and the one in the folder is deleted",
+		row("COUNTER_GATEWAY_HISTORY_MIB", "", gateway, "a bound for the history, which has the final counts of past windows and their sums by hour and day. When it is reached, the oldest of the shorter windows are dropped first, and days last. Unless you set it, a history in the gateway's folder never drops a day, and its shorter windows share a sixteenth of the disk. With 0, there is no history, and the one in the folder is deleted",
 			mebibytes(func(s *Settings) *int { return &s.GatewayHistoryMiB }, 0, 64<<10)).
 			follows("64 in memory; in a folder, as the disk allows", historyBound),
-		row("COUNTER_GATEWAY_DIR", "", gatewayAlone, "the folder for all counts that are not changing at the moment; each gateway needs a folder of its own; without a folder, these counts stay in memory, which takes 350 MB for a million videos; the folder also has the history, and is the only copy of the part that is older than Kafka's retention, so keep it or copy the history (see history.md)",
-			text(func(s *Settings) *string { return &s.GatewayDir }, 4096)),
-		row("COUNTER_GATEWAY_CACHE_MIB", "64", gatewayAlone, "the memory for counts that were recently read from COUNTER_GATEWAY_DIR or written there",
+		row("COUNTER_GATEWAY_DIR", "", gateway, "the folder for the history, and for all counts that are not changing at the moment. Each gateway needs a folder of its own. It has the only copy of the history that is older than Kafka's retention, so keep it or copy the history (see history.md). With off, everything stays in memory, which takes 350 MB for a million videos, and a restart loses that part of the history",
+			gatewayDir()).
+			follows("gateway in COUNTER_DATA_DIR", later),
+		row("COUNTER_GATEWAY_CACHE_MIB", "64", gateway, "the memory for counts that were recently read from the gateway's folder or written there",
 			mebibytes(func(s *Settings) *int { return &s.GatewayCacheMiB }, 8, 64<<10)),
 		row("COUNTER_GATEWAY_ADDRESS_HEADER", "", gateway, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. By default, the address of the connection is used",
 			header(func(s *Settings) *string { return &s.GatewayAddressHeader })),
@@ -96,6 +99,21 @@ func pageAPI(field func(*Settings) *string) kind {
 			return nil
 		},
 	}
+}
+
+func gatewayDir() kind {
+	k := text(func(s *Settings) *string { return &s.GatewayDir }, 4096)
+	k.accepts = "off, or " + k.accepts
+	return k
+}
+
+// GatewayFolder returns the path of a gateway's folder, or "" if it has none. The caller must first replace an asterisk
+// at the end of DataDir.
+func (s Settings) GatewayFolder() string {
+	if strings.EqualFold(s.GatewayDir, "off") {
+		return ""
+	}
+	return cmp.Or(s.GatewayDir, filepath.Join(s.DataDir, "gateway"))
 }
 
 // historyBound returns the default of COUNTER_GATEWAY_HISTORY_MIB. Only with this default may a history outgrow it.

@@ -107,7 +107,7 @@ func TestAStartOnANewFolderSaysSo(t *testing.T) {
 	}
 	for _, first := range []bool{true, false} {
 		f := newFleet(t)
-		cmd := f.command("standalone", "COUNTER_GATEWAY_DIR=history")
+		cmd := f.command("standalone")
 		cmd.Dir = dir
 		log, p := f.startUntilReady(cmd)
 		f.stop(p)
@@ -116,9 +116,6 @@ func TestAStartOnANewFolderSaysSo(t *testing.T) {
 		})
 		if says != first {
 			t.Errorf("first start: %t, but the log is %v", first, log)
-		}
-		if !slices.ContainsFunc(log, func(l logLine) bool { return l.Name == "COUNTER_GATEWAY_DIR" }) {
-			t.Errorf("the log does not say that COUNTER_GATEWAY_DIR is ignored: %v", log)
 		}
 	}
 }

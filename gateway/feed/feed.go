@@ -80,7 +80,7 @@ type Config struct {
 	// Store keeps all counts that have not changed in the last seconds. If Store is
 	// nil, all counts stay in memory.
 	Store Store
-	// BackfillDir is where the feed looks for the file of "counter backfill". It may be empty.
+	// BackfillDir is where the feed looks for the file of "counter backfill". It is the Store's folder, or empty.
 	BackfillDir string
 }
 

@@ -90,7 +90,7 @@ type Config struct {
 	// Store keeps the counts of videos that are not getting likes at the moment. If Store is nil, all counts stay
 	// in memory.
 	Store feed.Store
-	// BackfillDir is where the gateway looks for the file of "counter backfill". It may be empty.
+	// BackfillDir is where the gateway looks for the file of "counter backfill". It is the Store's folder, or empty.
 	BackfillDir string
 	// AddressHeader names a header, such as X-Forwarded-For, that a proxy in front of the gateway must always
 	// set. The last entry of the header is taken as the client's address. If AddressHeader is

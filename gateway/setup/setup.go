@@ -26,7 +26,7 @@ func Check(s settings.Settings) error {
 }
 
 // Config returns the gateway's configuration. The caller must add the listener, and may add
-// the page and a store.
+// the page and call [UseFolder].
 func Config(p *process.Process) server.Config {
 	s := p.Settings
 	return server.Config{

@@ -221,7 +221,7 @@ func TestBackfillOfAnErasedVideo(t *testing.T) {
 	})
 }
 
-// A gateway without a folder reads the file at each start. Until then, only its totals are fresh.
+// Until a gateway has read the file that waits at its start, only its totals are fresh.
 func TestSumsAreStaleUntilTheFileIsRead(t *testing.T) {
 	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -232,7 +232,7 @@ func TestSumsAreStaleUntilTheFileIsRead(t *testing.T) {
 		// The gateway waits for the last of the longest windows, which is published a little after its end.
 		time.Sleep(time.Until(time.Now().Truncate(lengthOf(2)).Add(lengthOf(2))))
 		w.work()
-		w.g = startGateway(&w.fleet, w.dir, nil)
+		w.g = startGateway(&w.fleet, w.dir, w.disk)
 		time.Sleep(time.Second)
 		totalsCameFirst := false
 		for range 200 {

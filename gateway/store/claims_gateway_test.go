@@ -67,7 +67,7 @@ type gateway struct {
 	stop      func()
 }
 
-// startGateway starts a gateway. Without a disk, it keeps all in memory, as in standalone.
+// startGateway starts a gateway.
 func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	listener := sockettest.Listen()
 	g := &gateway{T: f.T, http: listener.HTTP(), metrics: prometheus.NewRegistry()}
@@ -78,10 +78,7 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	cfg := server.Config{Listener: listener, Brokers: f.kafka.ListenAddrs(), Kafka: f.kafka.ClientOptions(), Pane: pane,
 		Group: testGroup, HistoryBytes: 64 << 20, Metrics: g.metrics, Log: log}
 	g.folder = folder.New(folder.Config{Dir: dir, Log: log, Capacity: kv.Capacity{KeepsDays: true}, Open: open})
-	if disk != nil {
-		cfg.Store = g.folder
-	}
-	cfg.BackfillDir = dir
+	cfg.Store, cfg.BackfillDir = g.folder, dir
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- server.Run(ctx, cfg) }()

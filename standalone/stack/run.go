@@ -68,7 +68,8 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	// The gateway and the processor are in this process, so nobody else needs to know their secret.
 	s.Viewers.Standalone, s.Viewers.Secret = true, cmp.Or(s.Viewers.Secret, rand.Text())
 	if cfg.MemoryBytes > 0 {
-		s.Store = "memory" // a store on disk would keep its counts after the broker has lost its topics
+		// Files would keep their counts after the broker has lost its topics.
+		s.Store, s.GatewayDir = "memory", "off"
 	}
 	dir, err := state.OpenDir(s.DataDir, setup.Stores(*s))
 	if err != nil {
@@ -96,10 +97,6 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	if files, _ := os.ReadDir(topics); len(files) == 0 && cfg.MemoryBytes == 0 {
 		p.Log.Info("the data folder is new or empty, so all counts start from zero: "+
 			"to continue with earlier counts, set COUNTER_DATA_DIR to their folder", "data", s.DataDir)
-	}
-	if s.GatewayDir != "" {
-		p.Log.Warn("COUNTER_GATEWAY_DIR is ignored, because this program keeps the gateway's counts in memory: "+
-			"after a restart, the history has only what the broker still holds", "name", "COUNTER_GATEWAY_DIR")
 	}
 	kafka, err := broker.Open(on.kafka, broker.Config{
 		Dir: topics, Space: guard.Err, Log: p.Log,
@@ -142,23 +139,30 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	if apiConfig.LocalGuests, err = localGuests(p.Settings); err != nil {
 		return err
 	}
-	likes, err := api.New(apiConfig)
-	if err != nil {
-		return err
-	}
-	apisetup.WarnIfOpen(p.Settings, p.Log)
 	counter := setup.Config(p, dir, guard)
 	// Counting must wait while the disk is full, even with stores in memory, because the embedded broker
 	// writes to that disk.
 	counter.Hold = guard.Err
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
-	gateway.BackfillDir = p.Settings.DataDir
+	closeFolder, err := gatewaysetup.UseFolder(p, &gateway)
+	if err != nil {
+		return err
+	}
+	defer closeFolder()
+	if err := handOverBackfill(p); err != nil {
+		return err
+	}
 	gateway.LocalGuests = apiConfig.LocalGuests
 	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // port 0: fill in the port that the system chose
 		_, port, _ := net.SplitHostPort(on.api.Addr().String())
 		gateway.APIURL = ":" + port + "/" + rest
 	}
+	likes, err := api.New(apiConfig)
+	if err != nil {
+		return err
+	}
+	apisetup.WarnIfOpen(p.Settings, p.Log)
 	ready := make(chan struct{})
 	place := Place{
 		API: on.api.Addr().String(), Page: on.gateway.Addr().String(), Kafka: p.Settings.Brokers,

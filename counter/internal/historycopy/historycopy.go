@@ -106,7 +106,7 @@ func Place(ctx context.Context, r io.Reader, folder string) (path string, err er
 // Doubt returns why no gateway may ever look for a copy in a folder, or "". A gateway's folder has a database, or is
 // still empty, as a new volume is.
 func Doubt(folder string) string {
-	if hasDatabase(folder) {
+	if HasDatabase(folder) {
 		return ""
 	}
 	entries, _ := os.ReadDir(folder) // Place reports a folder that cannot be used
@@ -120,7 +120,7 @@ func Doubt(folder string) string {
 	doubt := ""
 	for _, entry := range entries {
 		inner := filepath.Join(folder, entry.Name())
-		if hasDatabase(inner) {
+		if HasDatabase(inner) {
 			return folder + " is not a gateway's folder, but " + inner + " is"
 		}
 		if !slices.Contains(besideDatabase, entry.Name()) {
@@ -130,7 +130,8 @@ func Doubt(folder string) string {
 	return doubt
 }
 
-func hasDatabase(folder string) bool {
+// HasDatabase reports whether a gateway has used a folder.
+func HasDatabase(folder string) bool {
 	info, err := os.Stat(filepath.Join(folder, databaseName))
 	return err == nil && info.IsDir()
 }

@@ -73,9 +73,6 @@ func (j *job) attempt(ctx context.Context, found time.Time) error {
 	if err := p.reconcile(ctx); err != nil {
 		return err
 	}
-	if j.Folder == nil {
-		return p.eachWindow(ctx, p.add)
-	}
 	if err := p.inTurn(ctx, j.Save); err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ type Folder interface {
 // Config configures [Watch].
 type Config struct {
 	Dir       string
-	Folder    Folder // nil if the history is only in memory; the file then stays, and is added at each start
+	Folder    Folder
 	Pane      time.Duration
 	NoHistory bool
 	Status    *status.Publisher
@@ -85,7 +85,7 @@ func Watch(ctx context.Context, cfg Config) {
 		cfg.SetDue(due)
 		if err != nil {
 			taken = nil
-		} else if due && (cfg.Folder == nil || cfg.Folder.IsOpen()) {
+		} else if due && cfg.Folder.IsOpen() {
 			accepted := backfill.ReadReport(cfg.Dir, file.ModTime()).WasAccepted()
 			j := &job{Config: cfg, file: file, addedBefore: added, accepted: accepted}
 			j.supervise(ctx)
@@ -166,8 +166,8 @@ func (j *job) finish(r *backfill.Report) {
 		j.warn(r)
 	}
 	// A file that contradicts the totals is deleted too. Otherwise a later start, with other totals, could add it when
-	// nobody expects that. Without a Folder, the file must stay, because the history is rebuilt at each start.
-	if (r.Refusal == "" || j.refused) && j.Folder != nil && j.has(j.file) {
+	// nobody expects that.
+	if (r.Refusal == "" || j.refused) && j.has(j.file) {
 		err = os.Remove(j.path())
 	}
 	if err := errors.Join(err, r.Write(j.Dir)); err != nil {

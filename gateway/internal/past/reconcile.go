@@ -3,7 +3,6 @@ package past
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"hash/maphash"
 	"math"
@@ -11,7 +10,6 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
@@ -25,12 +23,9 @@ type refusal struct{ error }
 func (p *pass) reconcile(ctx context.Context) error {
 	l, err := p.survey(ctx)
 	switch {
-	// A store that cannot list its rows cannot sum the history, so the file is added without a comparison.
-	case errors.Is(err, kv.ErrNoScan):
-		return nil
 	case err != nil:
 		return err
-	// Without a Folder, each start adds the file again. The totals change meanwhile, and must not undo an old decision.
+	// An earlier start has accepted the file. The totals may have changed since, and must not undo that decision.
 	case p.accepted, p.header.IgnoreTotals:
 	case p.header.MayBeCumulative && l.isCumulative():
 		return refusal{fmt.Errorf("its counts add up to %s, but the totals of its videos are %s, so nothing was added. "+
@@ -52,18 +47,10 @@ func (p *pass) reconcile(ctx context.Context) error {
 
 // lastCopy returns the path of the copy that an earlier backfill has made, or "". It ignores the copy for the present
 // file. Otherwise a backfill that resumes would take itself for an earlier one, and could be refused halfway.
-func (p *pass) lastCopy() string {
-	if p.Folder == nil {
-		return ""
-	}
-	return p.Folder.LastCopy(p.file.ModTime())
-}
+func (p *pass) lastCopy() string { return p.Folder.LastCopy(p.file.ModTime()) }
 
 // undo says how to replace an earlier backfill with this one.
 func (p *pass) undo() string {
-	if p.Folder == nil {
-		return "restart standalone, which then has only this file's likes"
-	}
 	return "undo it, and run this one again. To undo the last backfill, copy " +
 		cmp.Or(p.lastCopy(), "the history from before it") + " into the gateway's folder " +
 		`as restore.history.gz, and restart the gateway; on one server, "sudo likes restore-history FILE" does that`

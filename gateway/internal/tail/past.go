@@ -17,10 +17,7 @@ const pastWithin = 100 * time.Millisecond
 func (t *Tail) watchPast(ctx context.Context) {
 	cfg := past.Config{Dir: t.cfg.BackfillDir, Pane: t.cfg.Pane, NoHistory: t.cfg.HistoryBytes == 0,
 		Status: t.cfg.Status, Log: t.cfg.Log, InTurn: t.inTurn, Counts: t.Counts(), Save: t.saveNow,
-		SetDue: t.monitor.SetFileDue}
-	if t.cfg.Disk != nil {
-		cfg.Folder, _ = t.cfg.Disk.Store.(past.Folder)
-	}
+		SetDue: t.monitor.SetFileDue, Folder: t.cfg.Disk.Store.(past.Folder)}
 	past.Watch(ctx, cfg)
 }
 
@@ -47,7 +44,7 @@ func (t *Tail) saveNow() error {
 // lacks counts from Kafka, because a backfill has to know all of the fleet's counts to avoid doubling them. It also
 // waits while the history cannot be saved.
 func (s *session) givePastATurn() {
-	if !s.cursor.hasAll() || s.saver.failing() || s.cfg.Disk != nil && s.saver.holds == nothing {
+	if !s.cursor.hasAll() || s.saver.failing() || s.saver.holds == nothing {
 		return
 	}
 	select {

@@ -1,0 +1,67 @@
+package stack
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"distributed-counter/internal/format/backfill"
+	"distributed-counter/process"
+)
+
+// handOverBackfill moves a backfill from the data folder into the gateway's. Releases up to 0.14.0 keep their only copy
+// of the backfilled likes there, and so does "counter backfill" before the gateway's folder exists.
+func handOverBackfill(p *process.Process) error {
+	from, to := p.Settings.DataDir, p.Settings.GatewayFolder()
+	path := filepath.Join(from, backfill.FileName)
+	if _, err := os.Stat(path); err != nil {
+		return nil
+	}
+	if to == "" {
+		p.Log.Warn("the history lacks the likes of a backfill, because the gateway has no folder", "file", path)
+		return nil
+	}
+	// A folder has room for one backfill, so this one waits for the next start.
+	if _, err := os.Stat(filepath.Join(to, backfill.FileName)); err == nil {
+		return nil
+	}
+	// The report goes first. Without it, a file that was accepted long ago could be refused for today's totals.
+	for _, name := range []string{"backfill.json", backfill.FileName} {
+		err := move(filepath.Join(from, name), filepath.Join(to, name))
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("move a backfill into the gateway's folder: check COUNTER_GATEWAY_DIR and its disk: %w", err)
+		}
+	}
+	return nil
+}
+
+// move moves a file, also to another disk. It keeps the file's time, by which a report names its backfill.
+func move(from, to string) error {
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	info, err := source.Stat()
+	if err := errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755)); err != nil {
+		return err
+	}
+	if os.Rename(from, to) == nil {
+		return nil
+	}
+	part, err := os.Create(to + ".part")
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(part, source)
+	err = errors.Join(err, os.Chtimes(part.Name(), info.ModTime(), info.ModTime()), part.Sync(), part.Close())
+	if err == nil {
+		err = os.Rename(part.Name(), to)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Remove(from)
+}

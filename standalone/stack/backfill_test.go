@@ -1,0 +1,66 @@
+package stack_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/testing/race"
+)
+
+// Release 0.14.0 has recorded testdata/backfilled.tar.gz: totals of 201 and 7, a backfill of these 208 likes, and
+// then a total so low that a new file with these counts would be refused. A tar file keeps the times of its files.
+func TestBackfillOfAnEarlierRelease(t *testing.T) {
+	race.SkipShort(t)
+	for name, folder := range map[string]func(*testing.T) string{
+		"default": func(*testing.T) string { return "" }, "another disk": onAnotherDisk,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := untar(t, "testdata/backfilled.tar.gz")
+			s := small(t, dir, "COUNTER_PANE=1s", "COUNTER_GATEWAY_DIR="+folder(t), "COUNTER_DISK_RESERVE_MIB=1")
+			for range 2 {
+				place, stop := start(t, s)
+				var sum string
+				for end := time.Now().Add(time.Minute); !strings.Contains(sum, `"stale":false`) && time.Now().Before(end); {
+					time.Sleep(100 * time.Millisecond)
+					_, sum = request(t, "GET", place.Page+"/likes/sum?from=2019-03-01&to=2019-04-01", "")
+				}
+				if !strings.Contains(sum, `"likes":208,`) {
+					t.Errorf("the sum is %s, want 208 likes", sum)
+				}
+				stop()
+			}
+			for _, dir := range []string{dir, s.GatewayFolder()} {
+				if _, err := os.Stat(filepath.Join(dir, "backfill.gz")); err == nil {
+					t.Errorf("%s still has the file", dir)
+				}
+			}
+		})
+	}
+}
+
+// onAnotherDisk returns a new folder, which is in memory on Linux, or on the disk if temporary files are in memory.
+func onAnotherDisk(t *testing.T) string {
+	parent := "/dev/shm"
+	if strings.HasPrefix(os.TempDir(), parent) {
+		parent = "/var/tmp"
+	}
+	dir, err := os.MkdirTemp(parent, "gateway")
+	if err != nil {
+		t.Skip(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return filepath.Join(dir, "new")
+}
+
+func untar(t *testing.T, path string) string {
+	dir := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "tar", "-xzf", path, "-C", dir).CombinedOutput(); err != nil {
+		t.Fatalf("unpack %s: %v: %s", path, err, out)
+	}
+	return dir
+}
