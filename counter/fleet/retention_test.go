@@ -126,7 +126,7 @@ func TestLikesAndErasuresWaitUntilTheyAreCounted(t *testing.T) {
 func TestTrimmedIntentsLeaveTheDisk(t *testing.T) {
 	inTrimmingSite(t, func(s *pairSite, _ []string) {
 		defer s.start()()
-		s.click(pairs.Like, "cat", 5, 2)
+		s.click(pairs.Like, "cat", 20, 2)
 		time.Sleep(10 * time.Second)
 		before := s.Kafka.PartitionInfos("intents")
 		time.Sleep(keep + 10*time.Second)

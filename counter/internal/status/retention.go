@@ -17,14 +17,14 @@ func (s *sight) retentionProblems(add, warn adder) {
 		noted := offsetmeta.Parse(stage.committed[0].Metadata)
 		age, expires := retention.Expires(noted.Retention)
 		what := fmt.Sprintf("Kafka deletes %s from %s after %v, even if they are not counted", stage.input(), stage.topic, age)
-		command := schema.AlterCommand(s.cfg.Brokers, stage.topic, "retention.ms", retention.Trimmed)
+		command := func() string { return schema.AlterCommand(s.cfg.Brokers, stage.topic, "retention.ms", retention.Trimmed) }
 		switch {
 		case expires && noted.Refused:
 			add("grant the processors' user Delete and AlterConfigs on that topic, and wait a minute; "+
-				"or grant only Delete, and run "+command,
+				"or grant only Delete, and run "+command(),
 				"%s, and it does not let processors take the deleting over", what)
 		case expires:
-			warn("unless you want that, let processors delete only what is counted: "+command, "%s", what)
+			warn("unless you want that, let processors delete only what is counted: "+command(), "%s", what)
 		case noted.Refused:
 			add("grant the processors' user Delete on that topic, and wait a minute",
 				"%s only grows, because processors may not delete what they have counted", stage.topic)
