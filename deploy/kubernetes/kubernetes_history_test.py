@@ -56,10 +56,11 @@ class History(unittest.TestCase):
         self.assertEqual(sidecar["image"], container(pods(after)["counter"])["image"])
         self.assertEqual(sidecar["securityContext"], container(new)["securityContext"])
 
-    def test_one_line_switches_it_on(self):
-        for overlay in OVERLAYS:
-            with self.subTest(overlay):
-                self.check(built(overlay), with_components("history", overlay=overlay))
+    def test_production_has_it(self):
+        self.check(with_components(without="history"), built("production"))
+
+    def test_one_line_switches_it_on_in_dev(self):
+        self.check(built("dev"), with_components("history", overlay="dev"))
 
     def test_overlays_have_no_empty_key(self):
         # Kustomize takes the last of two equal keys, so an empty "components" would drop those that a user has added.
@@ -69,10 +70,10 @@ class History(unittest.TestCase):
                 self.assertEqual([key for key, value in keys.items() if not value], [])
 
     def test_with_all_other_components(self):
-        self.check(with_components(*OTHERS), with_components(*OTHERS, "history"))
+        self.check(with_components(*OTHERS, without="history"), with_components(*OTHERS))
 
-    def test_in_an_overlay_that_is_based_on_production(self):
-        self.check(built("production"), own_overlay("production", "history"))
+    def test_an_overlay_that_is_based_on_production_may_add_it_again(self):
+        self.assertCountEqual(own_overlay("production", "history"), built("production"))
 
     def test_the_order_does_not_matter(self):
         others = ("backup", "kafka", "access", "viewers")

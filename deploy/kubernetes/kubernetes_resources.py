@@ -30,12 +30,15 @@ def built(overlay):
 
 
 @functools.cache
-def with_components(*names, settings="", overlay="production"):
-    """Returns the resources of an overlay, with its lines for these components switched on, and more settings."""
+def with_components(*names, without=None, settings="", overlay="production"):
+    """Returns the resources of an overlay, with its lines for these components switched on, one off, and more settings."""
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)  # the overlay also takes dashboards from there
         file = pathlib.Path(folder, "kubernetes", overlay, "kustomization.yaml")
-        file.write_text(re.sub(rf"# ((- |components: \[)\.\./({'|'.join(names)}))", r"\1", file.read_text()))
+        text = file.read_text()
+        for name in names:
+            text = re.sub(rf"# ((- |components: \[)\.\./{name})", r"\1", text)
+        file.write_text(re.sub(rf"(?m)^ +- \.\./{without}\b.*", "", text))
         with open(file.with_name("settings.env"), "a") as more:
             more.write(settings)
         return built(file.parent)
@@ -80,8 +83,8 @@ def pods(resources):
 
 
 def container(template):
-    (found,) = template["spec"]["containers"]
-    return found
+    """Returns the container of a pod's program, which comes before any sidecar."""
+    return template["spec"]["containers"][0]
 
 
 def environment(resources, template):

@@ -191,6 +191,10 @@ class Overlays(unittest.TestCase):
         self.assertIn(f"apache/kafka:{kafka['version']}\n", (FOLDER / "test/kafka.yaml").read_text())
         self.assertNotIn("metadataVersion", kafka, "Strimzi would try to lower it in a cluster that runs a newer Kafka")
 
+    def test_production_deletes_no_volume_with_its_programs(self):
+        policies = {each["metadata"]["name"]: each["spec"]["persistentVolumeClaimRetentionPolicy"] for each in of_kind(built("production"), "StatefulSet")}
+        self.assertEqual(policies, dict.fromkeys(["processor", "gateway"], {"whenScaled": "Retain", "whenDeleted": "Retain"}))
+
     def test_images_are_those_of_compose(self):
         compose = (ROOT / "docker-compose.yml").read_text()
         for template in pods(built("dev")).values():
@@ -242,7 +246,7 @@ class Overlays(unittest.TestCase):
         self.assertEqual(ingress["metadata"]["annotations"]["projectcontour.io/response-timeout"], "infinity")
 
     def test_contour_passes_all_that_the_programs_admit(self):
-        resources = built("production")
+        resources = with_components(without="history")  # which has the most gateways
         defaults = dict(re.findall(r"`(\w+)` \| `(\d+)`", (ROOT / "docs/reference/settings.md").read_text()))
         # Beside each stream, a gateway admits two other connections.
         for name, setting, factor in [("api", "COUNTER_API_CONNECTIONS", 1), ("gateway", "COUNTER_GATEWAY_CLIENTS", 3)]:

@@ -280,7 +280,8 @@ test_data() {
 
   step "lose the fleet and Kafka, and restore the good backup"
   k delete --kustomize . --cascade=foreground >/dev/null
-  k delete persistentvolumeclaims --selector app.kubernetes.io/name=processor
+  prints '^Bound$' k get persistentvolumeclaim data-processor-0 --output 'jsonpath={.status.phase}{.metadata.deletionTimestamp}'
+  follow "Delete the processors' volumes"
   apply "$components"
   rolled_out
   unset FILE

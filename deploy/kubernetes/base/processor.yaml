@@ -7,7 +7,7 @@ spec:
   podManagementPolicy: Parallel # no processor waits for another one
   persistentVolumeClaimRetentionPolicy:
     whenScaled: Retain # keep the volume, so that a processor that comes back reads only new records
-    whenDeleted: Delete # after a loss in Kafka, the volumes may have the only copy: see docs/internals/formats.md
+    whenDeleted: Retain # after a loss in Kafka, the volumes may have the only copy: see docs/internals/formats.md
   selector: {matchLabels: {app.kubernetes.io/name: processor}}
   template:
     metadata: {labels: {app.kubernetes.io/name: processor}}

@@ -5,5 +5,10 @@ kind: Kustomization
 namespace: likes
 resources: [../base, kafka.yaml]
 replicas: [{name: processor, count: 2}]
+patches:
+  # The broker's volume goes with the overlay, and the stores of its processors would not fit the next Kafka.
+  - target: {kind: StatefulSet, name: processor}
+    patch: |-
+      - {op: replace, path: /spec/persistentVolumeClaimRetentionPolicy/whenDeleted, value: Delete}
 # Volumes for the gateways. Without them, each restart loses the history that is older than a week.
 # components: [../history] # to take it out again, follow "Remove the component" in docs/reference/kubernetes.md

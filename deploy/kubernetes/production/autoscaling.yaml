@@ -1,4 +1,5 @@
 # These autoscalers need the Kubernetes Metrics Server. Processors are scaled separately, by the component ../keda.
+# The component ../history removes the gateways' autoscaler.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: api}

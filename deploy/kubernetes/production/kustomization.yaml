@@ -12,7 +12,7 @@ components:
   # - ../access # needs the Secret "access". Without this line, anybody may add or remove any number of likes
   # - ../viewers # one like per viewer. Needs ../access, and the Secret "viewers"
   # Volumes for the gateways. Without them, each restart loses the history that is older than a week.
-  # - ../history # to take it out again, follow "Remove the component" in docs/reference/kubernetes.md
+  - ../history # to take it out, follow "Remove the component" in docs/reference/kubernetes.md
 configMapGenerator:
   - name: settings
     behavior: merge
