@@ -164,9 +164,11 @@ clean: ## remove everything built or fetched: dist/, and the links of go.work in
 	rm -rf dist
 	@for link in go.work go.work.sum; do case $$(readlink $$link) in dist/*) rm $$link ;; esac; done
 
+YES ?= ## set to 1 to remove volumes without a question:  make clean-data YES=1
+
 .PHONY: clean-data
-clean-data: ## remove all state: data/, and the containers and volumes of the fleet, which all clones on this machine share
-	@$(ENV) scripts/run/clean-data.sh
+clean-data: ## remove all state: data/, and the containers and volumes of the fleet; asks first if there are volumes, which all clones on this machine share
+	@YES=$(call arg,YES) $(ENV) scripts/run/clean-data.sh
 
 define USAGE
 Everything in one process, including Kafka:

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Removes all state: data/, and the containers and volumes of the compose project. The script removes nothing
-# while a program is using the state.
+# while a program is using the state. All clones on a machine share the volumes, so it asks before it removes any.
+#   YES  1: do not ask
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -24,6 +25,18 @@ done
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 ! tcp_answers 127.0.0.1 "${kafka##*:}" || die "something serves Kafka at $kafka; perhaps the command make run is using this data: stop it first"
 
+# confirm exits unless the fleets have no volume, or the user agrees to lose them.
+confirm() {
+  local project volumes="" answer=""
+  for project in "${fleets[@]}"; do
+    volumes+=$(docker volume ls --quiet --filter "label=com.docker.compose.project=$project" | tr '\n' ' ')
+  done
+  [[ -n $volumes && ${YES:-} != 1 ]] || return 0
+  say "All clones on this machine keep their counts in these volumes: $volumes" >&2
+  [ ! -t 0 ] || read -r -p "Delete them, and data/? [y/N] " answer || true
+  [[ $answer == [yY] || $answer == yes ]] || die "nothing is removed; to remove all without a question, run make clean-data YES=1"
+}
+
 gone=""
 # remove KIND FLAG… removes the containers, volumes or networks of $project, by running "docker KIND rm FLAG…".
 remove() {
@@ -36,6 +49,7 @@ remove() {
   gone+=", ${#ids[@]} ${kind}s of $project"
 }
 if has_docker; then
+  confirm
   for project in "${fleets[@]}"; do
     all=1 remove container --volumes
     remove volume

@@ -87,6 +87,7 @@ case $* in
   "ps "*project=f\ *) cat containers ;;
   "rm -v "*) for id in "${@:3}"; do sed "/^$id /d" containers >left && mv left containers; done ;;
   "network ls "*project=f) echo net ;;
+  "volume ls "*project=f) echo f_kafka ;;
 esac
 END
   chmod +x "$dir/bin/docker"
@@ -111,6 +112,14 @@ test_processes_stop_quietly_beside_a_docker_that_is_not_started() {
   want "the API" "$(script scripts/run/stop.sh api)" "api stopped status 0 "
   start_sleeper data/kafka kafka
   want "Kafka" "$(script deploy/kafka/stop.sh)" "kafka stopped status 0 "
+}
+
+test_volumes_are_removed_only_with_consent() {
+  fake_docker shared
+  : >"$dir/containers"
+  want "no consent" "$(script scripts/run/clean-data.sh </dev/null)" "*f_kafka*make clean-data YES=1 status 1 "
+  want "what is left" "$(grep -c ' rm ' "$dir/calls") $(ls "$dir/data")" "0 run"
+  want "the remedy" "$(script YES=1 scripts/run/clean-data.sh </dev/null)" "removed data/, 1 volumes of f*status 0 "
 }
 
 test_a_stop_fails_if_docker_does() {

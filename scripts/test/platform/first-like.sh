@@ -38,7 +38,7 @@ cleanup() {
   [ $? = 0 ] || tail -n 15 "$RUN"/*.log || true
   interrupt watch
   interrupt lambda
-  make stop-api stop-processor stop-kafka clean-data
+  make stop-api stop-processor stop-kafka clean-data YES=1
   rm -rf "$RUN"
 }
 trap cleanup EXIT
