@@ -20,12 +20,13 @@ endif
 
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: scripts/build/deps.sh decides,
 # and scripts/build/go.sh runs go accordingly. This applies to processor and standalone.
-# The API, the gateway and counter are always built without cgo. TAGS has further flags for go build. It is empty,
-# because with the tag netgo a processor could not reach a broker whose name only the C library resolves.
+# The API, the gateway and counter are always built without cgo. TAGS has further flags for go build. Without
+# pebblegozstd, Pebble would bring a second zstd library beside RocksDB's. The tag netgo is left out, because a
+# processor could then not reach a broker whose name only the C library resolves.
 override STORE := $(strip $(STORE))
 export STORE
 GO          := scripts/build/go.sh go
-TAGS        :=
+TAGS        := -tags pebblegozstd
 # With "=", git runs only for the targets that use these. "git describe --dirty" touches .git, and Go would then repeat
 # the tests that list the repository's root.
 VERSION     = $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)

@@ -77,7 +77,7 @@ folder=$1
 shift
 mkdir -p "$folder"
 # The build tags make Go use its own code to look up hosts and users. The C library's code for these lookups
-# would load shared libraries at run time.
+# would load shared libraries at run time. With pebblegozstd, Pebble brings no second zstd library beside RocksDB's.
 GOOS=$system GOARCH=$architecture GOFLAGS='' GOWORK=off \
   scripts/build/progress.sh "building ${*##*/} for $target: a few minutes the first time" \
-  go build -v -buildvcs=false -trimpath -tags netgo,osusergo -ldflags "$link" -o "$folder/" "$@"
+  go build -v -buildvcs=false -trimpath -tags netgo,osusergo,pebblegozstd -ldflags "$link" -o "$folder/" "$@"

@@ -88,7 +88,7 @@ fit_for_fleet() {
   withhold "$1" "docker-compose.yml sets it for containers" COUNTER_{ADMIN_ADDR,DATA_DIR,GATEWAY_PEERS,LOCALHOST_BROKERS}
   check_origins "$1"
   fit_for_container "$1"
-  if [[ ${COUNTER_GATEWAY_DIR:-/data}/ != /data/* ]]; then
+  if [[ ${COUNTER_GATEWAY_DIR:-/data}/ != /data/* && $COUNTER_GATEWAY_DIR != off ]]; then
     withhold "$1" "a container keeps its files in its volume, at /data" COUNTER_GATEWAY_DIR
     export COUNTER_GATEWAY_DIR=/data
   fi
@@ -131,7 +131,7 @@ differing_settings() {
     for each in ${environment[@]+"${environment[@]}"}; do
       [[ $each != "$name="* ]] || has=${each#*=}
     done
-    [ "$name" != COUNTER_DATA_DIR ] || has=${has%/processor-*} # each processor has a folder below the given one
+    [ "$name" != COUNTER_DATA_DIR ] || has=${has%/"$1"-*} # each program has a folder below the given one
     if [ "$has" != "${!name:-}" ] && reads "$1" "$name"; then printf ' %s' "$name"; fi
   done <$settings_list
 }

@@ -12,7 +12,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # prepare_demo sets up the demo's settings and its folder, and starts the program that sends its likes.
 prepare_demo() {
   local setting name pid plan RUN=data/demo
-  for setting in MODE=dev COUNTER_{DATA_DIR=$RUN,PANE=2s,GRACE=1s,IDLE_AFTER=500ms,API_DEADLINE=800ms,DEV_INTERVAL=500ms}; do
+  for setting in MODE=dev COUNTER_{DATA_DIR=$RUN,GATEWAY_DIR=$RUN/gateway,PANE=2s,GRACE=1s,IDLE_AFTER=500ms,API_DEADLINE=800ms,DEV_INTERVAL=500ms}; do
     name=${setting%=*}
     [[ -z ${!name:-} || $name=${!name} == "$setting" ]] || not_applied "$name" "the demo has $setting"
     export "${setting?}"
@@ -31,13 +31,20 @@ prepare_demo() {
   dist/demo live $$ &
 }
 
+# leave_the_gateways_folder drops a folder that make start-gateway gets too. That gateway has another Kafka, so each
+# would set the other's history aside.
+leave_the_gateways_folder() {
+  [[ ${COUNTER_GATEWAY_DIR:-off} != off && " ${TYPED:-} " != *" COUNTER_GATEWAY_DIR "* ]] || return 0
+  withhold standalone "it is left to make start-gateway, unless it is an argument of make run" COUNTER_GATEWAY_DIR
+}
+
 # Refuse to start if the broker's port is in use, since this script may be running already.
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 if tcp_answers 127.0.0.1 "${kafka##*:}"; then
   die "$kafka is in use: is another make run going, or did you start make demo or make start-kafka? Stop that first, or set COUNTER_KAFKA_ADDR to another address"
 fi
 case ${1:-} in
-  "") ;;
+  "") leave_the_gateways_folder ;;
   demo) prepare_demo ;;
   *) die "usage: scripts/run/run.sh [demo]" ;;
 esac

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Starts the API, the gateway or processors, and waits until each is ready:
 #   scripts/run/start.sh api
-#   scripts/run/start.sh gateway
+#   scripts/run/start.sh gateway          keeps its history in data/gateway-1/gateway, or in the Docker volume "gateway-1"
 #   scripts/run/start.sh runner PROGRAM   only prints which RUNNER would be used
 #   scripts/run/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i
 #                                         keeps its state in data/processor-i, or in the Docker volume "processors"
@@ -121,7 +121,7 @@ case $1-$runner in
     start api "$state" dist/functions
     ;;
   api-docker) in_fleet api; note_open_ports api ;;
-  gateway-host) start gateway "$state" dist/gateway ;;
+  gateway-host) start gateway "$state/gateway-1" dist/gateway ;; # make run, with another Kafka, has $state/gateway
   gateway-docker) in_fleet gateway-1; note_page_api; note_open_ports gateway ;;
   processor-host)
     for ((i = 1; i <= ${2:-1}; i++)); do start "processor-$i" "$state/processor-$i" dist/processor; done

@@ -57,6 +57,25 @@ test_the_gateway_names_the_page() {
   ended gateway
 }
 
+test_run_and_the_gateway_keep_their_histories_apart() {
+  local program gateway=(FOREGROUND=1 scripts/run/start.sh gateway)
+  machine histories
+  for program in standalone gateway; do
+    # shellcheck disable=SC2016 # the program expands them
+    printf '#!/bin/sh\necho "in ${COUNTER_GATEWAY_DIR:-${COUNTER_DATA_DIR:-data}/gateway}"\n' >"$dir/dist/$program"
+    chmod +x "$dir/dist/$program"
+  done
+  want "make run" "$(script scripts/run/run.sh)" "in data/gateway "
+  want "make start-gateway" "$(script "${gateway[@]}")" "*in data/gateway-1/gateway "
+  want "a folder for both" "$(script COUNTER_GATEWAY_DIR=own scripts/run/run.sh)" "*in data/gateway "
+  want "the gateway's folder" "$(script COUNTER_GATEWAY_DIR=own "${gateway[@]}")" "*in own "
+  want "an argument" "$(script TYPED=COUNTER_GATEWAY_DIR COUNTER_GATEWAY_DIR=own scripts/run/run.sh)" "in own "
+  want "off" "$(script COUNTER_GATEWAY_DIR=off scripts/run/run.sh)" "in off "
+  fake_docker memory
+  bundled RUNNER=docker COUNTER_GATEWAY_DIR=off scripts/run/start.sh gateway >/dev/null
+  want "off in a container" "$(arrived COUNTER_GATEWAY_DIR)" off
+}
+
 test_clean_data_names_what_was_there() {
   machine clean
   want "clean-data without any data" "$(script scripts/run/clean-data.sh)" "*there was no state to remove "

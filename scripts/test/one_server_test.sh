@@ -220,6 +220,15 @@ test_a_folder_that_is_read_only_to_its_service_stops_nothing() {
   want "a folder that the owner has added to the unit" "$(DROP_IN=-$dir/elsewhere likes restart | grep -v ^Warning)" ""
 }
 
+test_the_gateway_needs_a_folder_unless_it_is_off() {
+  fake_server systemd
+  edit COUNTER_GATEWAY_DIR=
+  want "the default folder" "$(likes restart)" "*gateway cannot write to */processor/gateway. *refused"
+  edit COUNTER_GATEWAY_DIR=off
+  want "off" "$(likes restart | grep -v ^Warning)" ""
+  want "a copy of the history" "$(likes restore-history /dev/null)" "The gateway has no folder*refused"
+}
+
 test_the_check_asks_as_a_visitor() {
   fake_server systemd
   want "all is well" "$(likes check)" "All is well."
