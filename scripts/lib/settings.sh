@@ -88,7 +88,7 @@ fit_for_fleet() {
   withhold "$1" "docker-compose.yml sets it for containers" COUNTER_{ADMIN_ADDR,DATA_DIR,GATEWAY_PEERS,LOCALHOST_BROKERS}
   check_origins "$1"
   fit_for_container "$1"
-  if [[ ${COUNTER_GATEWAY_DIR:-/data}/ != /data/* && $COUNTER_GATEWAY_DIR != off ]]; then
+  if [[ ${COUNTER_GATEWAY_DIR:-/data}/ != /data/* && $COUNTER_GATEWAY_DIR != [oO][fF][fF] ]]; then
     withhold "$1" "a container keeps its files in its volume, at /data" COUNTER_GATEWAY_DIR
     export COUNTER_GATEWAY_DIR=/data
   fi

@@ -34,7 +34,7 @@ prepare_demo() {
 # leave_the_gateways_folder drops a folder that make start-gateway gets too. That gateway has another Kafka, so each
 # would set the other's history aside.
 leave_the_gateways_folder() {
-  [[ ${COUNTER_GATEWAY_DIR:-off} != off && " ${TYPED:-} " != *" COUNTER_GATEWAY_DIR "* ]] || return 0
+  [[ ${COUNTER_GATEWAY_DIR:-off} != [oO][fF][fF] && " ${TYPED:-} " != *" COUNTER_GATEWAY_DIR "* ]] || return 0
   withhold standalone "it is left to make start-gateway, unless it is an argument of make run" COUNTER_GATEWAY_DIR
 }
 

@@ -67,7 +67,7 @@ test_run_and_the_gateway_keep_their_histories_apart() {
   done
   want "make run" "$(script scripts/run/run.sh)" "in data/gateway "
   want "make start-gateway" "$(script "${gateway[@]}")" "*in data/gateway-1/gateway "
-  want "a folder for both" "$(script COUNTER_GATEWAY_DIR=own scripts/run/run.sh)" "*in data/gateway "
+  want "a folder for both" "$(script COUNTER_GATEWAY_DIR=own scripts/run/run.sh)" "*is not applied*in data/gateway "
   want "the gateway's folder" "$(script COUNTER_GATEWAY_DIR=own "${gateway[@]}")" "*in own "
   want "an argument" "$(script TYPED=COUNTER_GATEWAY_DIR COUNTER_GATEWAY_DIR=own scripts/run/run.sh)" "in own "
   want "off" "$(script COUNTER_GATEWAY_DIR=off scripts/run/run.sh)" "in off "
