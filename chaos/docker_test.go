@@ -33,7 +33,8 @@ func TestRemediesInDocker(t *testing.T) {
 	c.recountWithSAM()
 
 	c.prints("make clean-data", "stop them with "+stopAll)
-	c.works(stopAll + " && make clean-data")
+	c.prints(stopAll+" && make clean-data", "run make clean-data YES=1")
+	c.works("make clean-data YES=1")
 	c.sent = 0
 	c.prints("make start-sam", noNetwork)
 	c.works("docker compose up --detach --wait")
@@ -41,7 +42,7 @@ func TestRemediesInDocker(t *testing.T) {
 
 	stop := "docker compose -p " + c.env["FLEET"] + " stop"
 	c.prints("make clean-data", ", or "+stop)
-	c.works(stop + " && make clean-data")
+	c.works(stop + " && make clean-data YES=1")
 	c.sent = 0
 	c.works("make start-kafka RUNNER=docker")
 	c.startAndRecount()
@@ -60,7 +61,7 @@ func useDocker(t *testing.T) *checkout {
 	c.env["ENV_FILE"] = filepath.Join(t.TempDir(), "env")
 	c.write(c.env["ENV_FILE"], "COUNTER_PANE=1s\nCOUNTER_IDLE_AFTER=500ms\n")
 	c.env["PUBLISH_ON"] = "127.0.0.1"
-	t.Cleanup(func() { c.works(stopAll + " && make clean-data") })
+	t.Cleanup(func() { c.works(stopAll + " && make clean-data YES=1") })
 	return c
 }
 

@@ -120,7 +120,8 @@ func (w *world) startOnHosts(program string, hosts []host) (all []*process) {
 	for _, h := range hosts {
 		all = append(all, start(w.T, launch{
 			name: fmt.Sprint(program, "-", int(h)), path: filepath.Join(w.bin, program), dir: w.dir, on: h,
-			env: append(w.settings(), "COUNTER_ADMIN_ADDR="+h.addr(adminPort), "LOG_LEVEL="+*logLevel),
+			env: append(w.settings(), "COUNTER_ADMIN_ADDR="+h.addr(adminPort), "LOG_LEVEL="+*logLevel,
+				"COUNTER_GATEWAY_DIR="+filepath.Join(w.dir, fmt.Sprint("history-", int(h)))),
 		}))
 	}
 	return all

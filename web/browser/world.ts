@@ -109,7 +109,8 @@ export class Place {
     this.apiUrl = `http://127.0.0.1:${api}/dev`
     this.api = new Program('functions', apiAdmin, { ...settings, COUNTER_API_ADDR: `127.0.0.1:${api}`, ...more?.api })
     this.gateway = new Program('gateway', gatewayAdmin, {
-      ...settings, MODE: 'dev', COUNTER_GATEWAY_ADDR: `127.0.0.1:${gateway}`, COUNTER_PAGE_API: `:${api}/dev`, ...more?.gateway,
+      ...settings, MODE: 'dev', COUNTER_GATEWAY_ADDR: `127.0.0.1:${gateway}`, COUNTER_PAGE_API: `:${api}/dev`,
+      COUNTER_GATEWAY_DIR: 'off', ...more?.gateway,
     })
   }
 

@@ -138,7 +138,7 @@ func TestProblems(t *testing.T) {
 		"a replica is out of sync": {func(s *sight) {
 			s.details[ingestion].Partitions[1] = kadm.PartitionDetail{Partition: 1, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
 		}, []string{"broker 2 is down or behind → start the brokers"}},
-		"records were deleted before they were read":     {func(s *sight) { commit(s, 90) }, []string{"10 records were deleted before they were counted → raise"}},
+		"records were deleted before they were read":     {func(s *sight) { commit(s, 90) }, []string{"10 records were deleted before they were counted → keep Kafka"}},
 		"a committed offset is past the partition's end": {func(s *sight) { commit(s, 300) }, []string{"ends at offset 200, but was read up to 300 → read the log"}},
 		"late windows without another problem":           {late, []string{"windows are 8m53s overdue → read the logs"}},
 	} {

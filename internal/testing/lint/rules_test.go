@@ -73,8 +73,8 @@ var rules = []rule{
 		tests:   true,
 	},
 	{
-		text:    "Only the main package of `gateway` imports `gateway/store`.",
-		alone:   "gateway",
+		text:    "Only `gateway/setup` imports `gateway/store`.",
+		alone:   "gateway/setup",
 		never:   []string{ours + "/gateway/store"},
 		example: example{"standalone/stack", ours + "/gateway/store"},
 	},
