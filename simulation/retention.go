@@ -11,16 +11,16 @@ const outage = "outage"
 // shortRetention lets processors trim while the other faults strike.
 const shortRetention = 20 * time.Second
 
-// trimSoon gives half of the worlds a short retention, and half of those an outage that is longer.
+// trimSoon gives half of the worlds a short retention, and those without gateways an outage that is longer.
 func (p *plan) trimSoon(r random) {
 	p.retention = 0
 	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool { return name == outage })
-	// kfake would find offsets by time without the skew.
-	if r.oneIn(2) || p.skew != 0 {
+	// kfake would find offsets by time without the skew. To take back an import, its intents must still be there.
+	if r.oneIn(2) || p.skew != 0 || p.has("unlike") {
 		return
 	}
 	p.retention = shortRetention
-	if r.oneIn(2) && p.gateways == 0 {
+	if p.gateways == 0 {
 		p.interferences = append([]string{outage}, p.interferences...)
 	}
 }

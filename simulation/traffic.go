@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/processor/schema"
 )
 
 // crowd sends likes, both through the API and with a plain Kafka producer. It keeps track of
@@ -191,6 +192,9 @@ func (c *crowd) like(ctx context.Context, rng random, m likePattern) {
 			at := time.Now()
 			x := rng.IntN(100)
 			ago, ahead, n := rng.around(3*c.w.plan.pane), rng.N(time.Hour), int64(rng.IntN(12)-5)
+			if c.w.plan.retention > 0 {
+				ahead %= schema.MaxAhead // Apache Kafka refuses more, which would put off the trims
+			}
 			c.busy.Go(func() {
 				switch {
 				case x < 25:

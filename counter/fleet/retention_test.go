@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/audit"
@@ -249,6 +250,22 @@ func TestAuditOvertakenByATrim(t *testing.T) {
 			if r, err := audit.Run(s.Context(), s.audit()); err != nil || r.Findings > 0 {
 				s.Fatalf("with a trim at request %d: %+v, %v", request, r, err)
 			}
+		}
+	})
+}
+
+// Imports, merges and "counter unlike" read all intents, one partition after the other.
+func TestReadingIntentsOvertakenByATrim(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		s.start()()
+		s.click(pairs.Like, "cat", 40, 2)
+		read := int64(0)
+		s.Must(s.topics().ReadAllIntents(s.Context(), make([]int64, 2), func(*kgo.Record, pairs.Intent) error {
+			read++
+			return s.Kafka.DeleteRecords("intents", 1, 3)
+		}))
+		if read != 37 {
+			s.Errorf("read %d intents, want the 37 that are left", read)
 		}
 	})
 }

@@ -65,6 +65,25 @@ func (c *Cluster) Read(ctx context.Context, r reader.Range, see func(*kgo.Record
 	return reader.All(ctx, c.Kafka, c.Brokers, r, see)
 }
 
+// ReadKept is like [Cluster.Read], but skips the records that are deleted before it reaches them.
+func (c *Cluster) ReadKept(ctx context.Context, r reader.Range, see func(*kgo.Record) error) error {
+	for {
+		err := c.Read(ctx, r, func(rec *kgo.Record) error {
+			r.From = rec.Offset + 1
+			return see(rec)
+		})
+		if !errors.Is(err, kerr.OffsetOutOfRange) {
+			return err
+		}
+		starts, _ := c.List.Start(ctx, r.Topic)
+		start := starts[r.Topic][r.Partition].Offset
+		if start <= r.From { // no deletion explains the error
+			return err
+		}
+		r.From = min(start, r.To)
+	}
+}
+
 // Last returns the last record of a range that matches, or nil.
 func (c *Cluster) Last(ctx context.Context, r reader.Range, match func(*kgo.Record) bool) (*kgo.Record, error) {
 	return reader.Last(ctx, c.Kafka, c.Brokers, r, match)

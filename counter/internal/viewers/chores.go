@@ -85,7 +85,7 @@ func (t *Topics) readIntents(
 	}
 	for p, unread := range ranges {
 		unread.From = max(unread.From, next[p])
-		err := c.Read(ctx, unread, func(rec *kgo.Record) error {
+		err := c.ReadKept(ctx, unread, func(rec *kgo.Record) error {
 			if done := rec.Offset - unread.From; done >= pairs.MaxParcel { // not for the few between two parcels
 				c.Progress("read", done, unread.To-unread.From, "clicks of a partition")
 			}

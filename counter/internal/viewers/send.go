@@ -122,7 +122,7 @@ func (t *Topics) LastIntents(ctx context.Context) (map[int32]int64, error) {
 	next := make(map[int32]int64)
 	for _, r := range ranges {
 		last, err := t.Cluster.Last(ctx, r, func(*kgo.Record) bool { return true })
-		if err != nil {
+		if cluster.UnlessDeleted(err) != nil { // processors delete only what they have handled
 			return nil, err
 		}
 		if last != nil {
