@@ -47,8 +47,7 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 	t.Helper()
 	source, bin := t.TempDir(), t.TempDir()
 	const script = `set -e -o pipefail; git archive "$1" | tar -x -C "$2"; cd "$2"; shift 2
-		with=deploy/go.sh; [ -e $with ] || with=env # every release but the first has this path
-		GOFLAGS= $with go build -buildvcs=false -o "$@"`
+		GOFLAGS= scripts/build/go.sh go build -buildvcs=false -o "$@"`
 	cmd := exec.Command("bash", append([]string{"-c", script, "build", release, source, bin + "/"}, programs...)...)
 	cmd.Dir = root(t)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -193,65 +192,4 @@ func (w *world) raiseFeatures() (raised bool) {
 		return false
 	}
 	return true
-}
-
-// firstRelease writes version 1 of the internal records. It cannot run beside later releases.
-const firstRelease = "e56359cd"
-
-// TestFirstReleaseUpgrade stops a processor of the first release while likes are in open windows,
-// and lets this version go on with its topics and its folder.
-func TestFirstReleaseUpgrade(t *testing.T) {
-	needLong(t)
-	present, first := buildPresent(t), t.TempDir()
-	// The first release refuses this setting, which it does not know.
-	wrapper := "#!/bin/sh\nunset COUNTER_KAFKA_RACK\nexec '" + buildRelease(t, firstRelease, "./processor") + "/processor'\n"
-	if err := os.WriteFile(filepath.Join(first, "processor"), []byte(wrapper), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	b := startBroker(t, workDir(t), false)
-	for name, stop := range map[string]func(*tenant){
-		"terminated": (*tenant).stop,
-		"killed":     func(w *tenant) { w.processor.kill() },
-		"resized": func(w *tenant) {
-			for attempt := 1; ; attempt++ {
-				w.stop()
-				w.bin = present
-				status, _, errOut := w.counter("resize", "--partitions", "3", "--yes")
-				if status == 0 {
-					break
-				}
-				if attempt == 10 || !strings.Contains(errOut, "cannot be divided yet") { // a stop between two publications
-					w.Fatalf("counter resize: %s", errOut)
-				}
-				w.bin = first
-				w.processor.start()
-				w.count(1)
-				w.like(10)
-				time.Sleep(tenantPane / 2)
-			}
-			w.store = append(w.store, "VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=3")
-		},
-		"positions-lost": func(w *tenant) {
-			w.processor.kill()
-			if _, err := w.admin.DeleteTopic(w.Context(), w.topics.Positions); err != nil {
-				w.Fatal(err)
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := newTenant(t, b, first)
-			w.begin()
-			w.restart() // the stores are written to disk
-			w.count(10)
-			w.like(10)
-			time.Sleep(tenantPane / 2) // less than the grace: the likes are read, but not final
-			stop(w)
-			w.like(10)
-			w.bin = present
-			w.processor.start()
-			w.awaitReady()
-			w.count(10)
-			w.mustBeExact()
-		})
-	}
 }

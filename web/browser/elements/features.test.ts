@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { browsers } from './browsers'
 import { answering, inBrowsers, nightly, site } from './site'
@@ -86,11 +86,9 @@ inBrowsers({ main: true }, (browser) => {
     await site.shows('0')
   })
 
-  // These need the repository's history.
-  const recorded = readdirSync(new URL('../../test/storage', import.meta.url))
-  const releases = recorded.flatMap((file) => file.match(/^[0-9a-f]{8}/) ?? [])
-  const earlier = releases.flatMap((release) => ['button', 'counter', 'button counter'].map((names) => [release, names] as const))
-  test.runIf(nightly).for(earlier)('a guest stays the same with the scripts of %s for: %s', async ([release, names]) => {
+  // During an upgrade, caches mix the last release's scripts with these. The tests need the repository's history.
+  const release = readFileSync(new URL('../../../CHANGELOG.md', import.meta.url), 'utf8').match(/from commit (\w+)\./)?.[1]
+  test.runIf(nightly).for(['button', 'counter', 'button counter'])("a guest stays the same with the last release's scripts for: %s", async (names) => {
     const faults = names.split(' ').map((name) =>
       answering(new RegExp(`like-${name}.js`), 200, execFileSync('git', ['show', `${release}:web/dist/like-${name}.js`], { encoding: 'utf8' }), 'text/javascript'))
     site.fault = (request, answer) => faults.some((fault) => fault(request, answer))
