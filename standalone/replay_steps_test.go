@@ -143,12 +143,8 @@ func output(cmd *exec.Cmd) (object, []byte, error) {
 
 // load makes a text the file config/.env, and takes the session's settings from it, as make does.
 func (s *session) load(ctx context.Context, text string) (object, error) {
-	name := "scripts/run/env.sh"
+	const name = "scripts/run/env.sh"
 	script, err := os.ReadFile(filepath.Join(s.source, name))
-	if err != nil {
-		name = "deploy/env.sh" // in the first releases
-		script, err = os.ReadFile(filepath.Join(s.source, name))
-	}
 	if err := errors.Join(err, s.write(name, string(script)), s.write("config/.env", text)); err != nil {
 		return nil, err
 	}

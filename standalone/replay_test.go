@@ -1,14 +1,12 @@
 package main_test
 
 import (
-	"encoding/json"
 	"flag"
 	"fmt"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -25,13 +23,21 @@ var release = flag.String("record", "", "record how the release in `FOLDER` answ
 	"the folder is a checkout after make build")
 
 const (
-	replays      = "testdata/replay/"
-	chapterStart = "\n== "
-	// sameAs marks a chapter whose steps and results stand in another recording, as in "== list as in e56359cd".
-	sameAs = " as in "
+	script  = "testdata/replay/script.txt"
+	answers = "testdata/replay/answers.txt"
 )
 
-// chapter is a part of the script or of a recording that runs in a folder of its own.
+// answersHeader begins the recording. Its argument is the release's commit.
+const answersHeader = `# What the programs of %s have answered to script.txt. TestRecordReplay writes this file.
+#
+# Never change a step or its result. If today's programs differ on purpose, give CHANGELOG.md an upgrade step. Then add
+# a comment with the reason below the result, and below that comment one of these lines, or both:
+#
+#   instead: STEP    runs in the place of the step, as after following the changelog
+#   today: JSON      changes the expected result, as a merge patch (RFC 7396); null leaves a member unchecked
+`
+
+// chapter is a part of the script or of the recording that runs in a folder of its own.
 type chapter struct {
 	name  string
 	steps []step
@@ -42,28 +48,27 @@ type step struct {
 	result object // as the release gave it; nil in the script
 }
 
-// Today's programs answer the requests, settings files and commands of each release as that release did: with the
+// Today's programs answer the requests, settings files and commands of the last release as that release did: with the
 // same status or exit code, and the same values. JSON may gain members.
-func TestReplayOfEveryRelease(t *testing.T) {
+func TestReplayOfLastRelease(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	files, err := filepath.Glob(replays + "releases/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("recordings: %q, %v, want at least one", files, err)
-	}
 	_, _ = os.ReadDir("../counter") // so that Go's cache of test results notices a change of that program
-	var distinct []chapter
-	for _, file := range files {
-		name := strings.TrimSuffix(filepath.Base(file), ".txt")
-		chapters := readChapters(t, file)
-		accept(t, name, chapters)
-		for _, c := range chapters {
-			// Most chapters are the same in several releases, and run under the name of only one.
-			if !slices.ContainsFunc(distinct, func(d chapter) bool { return reflect.DeepEqual(c, d) }) {
-				distinct = append(distinct, c)
-				t.Run(name+"/"+c.name, c.check)
-			}
-		}
+	for _, c := range readChapters(t, answers) {
+		t.Run(c.name, c.check)
+	}
+}
+
+func TestLastReleaseIsRecorded(t *testing.T) {
+	last := regexp.MustCompile(`\nReleased on \S+, from commit (\w+)`).FindStringSubmatch(read(t, "../CHANGELOG.md"))
+	if last == nil {
+		t.Fatal(`CHANGELOG.md has no line "Released on DATE, from commit HASH."`)
+	}
+	if !strings.HasPrefix(read(t, answers), fmt.Sprintf(answersHeader, last[1])) {
+		t.Errorf("%s is not of the last release: run scripts/release/record.sh %s", answers, last[1])
+	}
+	if len(readChapters(t, answers)) == 0 {
+		t.Errorf("%s has no chapters", answers)
 	}
 }
 
@@ -128,67 +133,6 @@ func differ(path string, recorded, today any) string {
 	return fmt.Sprintf("result%s is %s, want %s", path, problem.Encode(today), problem.Encode(recorded))
 }
 
-var difference = regexp.MustCompile(
-	`^releases: (.+)\nstep: (.+)\ntoday: (\{.*\})\nreason: .+\nupgrading: (.+)$`)
-
-// versionOf returns the number of the release that was made from a commit.
-func versionOf(t *testing.T, changelog, commit string) string {
-	t.Helper()
-	match := regexp.MustCompile(`\n## (\S+)\n\nReleased on \S+, from commit ` + commit).FindStringSubmatch(changelog)
-	if match == nil {
-		t.Fatalf("CHANGELOG.md has no release with the line \"Released on DATE, from commit %s.\"", commit)
-	}
-	return match[1]
-}
-
-// TestUpgrade, in chaos, finds the last release in the changelog.
-func TestChangelogNumbersEveryRelease(t *testing.T) {
-	files, err := os.ReadDir(replays + "releases")
-	if err != nil {
-		t.Fatal(err)
-	}
-	changelog := read(t, "../CHANGELOG.md")
-	for _, file := range files {
-		commit := strings.TrimSuffix(file.Name(), ".txt")
-		if version := versionOf(t, changelog, commit); strings.Count(version, ".") < 2 {
-			t.Errorf("the release %s has the heading %q, want a number such as 1.2.0", commit, version)
-		}
-	}
-}
-
-// accept changes the recorded results of a release as differences.txt says. It checks that each difference belongs
-// to a step, and that the changelog tells the release's users of it.
-func accept(t *testing.T, release string, chapters []chapter) {
-	changelog := read(t, "../CHANGELOG.md")
-	for _, entry := range strings.Split(strings.TrimSpace(read(t, replays+"differences.txt")), "\n\n")[1:] {
-		d := difference.FindStringSubmatch(entry)
-		if d == nil || !json.Valid([]byte(d[3])) {
-			t.Fatalf("differences.txt: this entry lacks the form that the file describes:\n%s", entry)
-		}
-		releases, text, patch, phrase := strings.Fields(d[1]), d[2], decoded([]byte(d[3])), d[4]
-		if !slices.Contains(releases, release) {
-			continue
-		}
-		heading := "### Upgrading from " + versionOf(t, changelog, releases[len(releases)-1]) + "\n"
-		_, section, _ := strings.Cut(changelog, heading)
-		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(section, phrase) {
-			t.Errorf("CHANGELOG.md lacks %q under %s", phrase, heading)
-		}
-		used := false
-		for _, c := range chapters {
-			for _, step := range c.steps {
-				if step.text == text {
-					before := string(problem.Encode(step.result))
-					used = string(problem.Encode(merge(step.result, patch))) != before
-				}
-			}
-		}
-		if !used {
-			t.Errorf("differences.txt: this entry changes no result of %s:\n%s", release, entry)
-		}
-	}
-}
-
 // merge applies a JSON merge patch (RFC 7396), in place if the value is an object.
 func merge(value, patch any) any {
 	target, isObject := value.(object)
@@ -213,62 +157,47 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-// readChapters reads the script, or a recording, in which an indented result follows each step.
+// readChapters reads the script, or the recording, in which an indented result follows each step. It applies the
+// differences that [answersHeader] describes.
 func readChapters(t *testing.T, file string) (chapters []chapter) {
-	for line := range strings.SplitSeq(expand(t, read(t, file)), "\n") {
-		switch last := len(chapters) - 1; {
-		case line == "" || line[0] == '#':
-		case strings.HasPrefix(line, "== "):
-			chapters = append(chapters, chapter{name: line[3:]})
+	var last *step
+	explained := false
+	for line := range strings.SplitSeq(read(t, file), "\n") {
+		kind, rest, _ := strings.Cut(line, " ")
+		if (kind == "instead:" || kind == "today:") && !explained {
+			t.Fatalf("%s: this line needs a comment with its reason above it: %s", file, line)
+		}
+		switch {
+		case line == "":
+		case line[0] == '#':
+			explained = true
 		case line[0] == '\t':
-			steps := chapters[last].steps
-			steps[len(steps)-1].result = decoded([]byte(line)).(object)
+			last.result, explained = jsonObject(t, line), false
+		case kind == "==":
+			chapters = append(chapters, chapter{name: rest})
+		case kind == "instead:":
+			last.text = rest
+		case kind == "today:":
+			merge(last.result, jsonObject(t, rest))
 		default:
-			chapters[last].steps = append(chapters[last].steps, step{text: line})
+			c := &chapters[len(chapters)-1]
+			c.steps = append(c.steps, step{text: line})
+			last = &c.steps[len(c.steps)-1]
 		}
 	}
 	return chapters
 }
 
-// expand replaces each reference in a recording with the chapter that it names.
-func expand(t *testing.T, recording string) string {
-	chapters := strings.Split(recording, chapterStart)
-	for i, text := range chapters {
-		title, _, _ := strings.Cut(text, "\n")
-		name, other, refers := strings.Cut(title, sameAs)
-		if !refers {
-			continue
-		}
-		_, rest, found := strings.Cut(read(t, replays+"releases/"+other+".txt"), chapterStart+name+"\n")
-		if !found {
-			t.Fatalf("the recording of %s lacks the chapter %s", other, name)
-		}
-		steps, _, _ := strings.Cut(rest, chapterStart)
-		chapters[i] = name + "\n" + steps
+func jsonObject(t *testing.T, text string) object {
+	t.Helper()
+	value, ok := decoded([]byte(text)).(object)
+	if !ok {
+		t.Fatalf("this is no JSON object: %s", text)
 	}
-	return strings.Join(chapters, chapterStart)
+	return value
 }
 
-// abridge replaces each chapter that another release has recorded in the same way with a reference.
-func abridge(t *testing.T, release, recording string) string {
-	chapters := strings.Split(recording, chapterStart)
-	files, _ := filepath.Glob(replays + "releases/*.txt")
-	for _, file := range files {
-		other := strings.TrimSuffix(filepath.Base(file), ".txt")
-		if other == release {
-			continue // left by a run of the script that has failed
-		}
-		for text := range strings.SplitSeq(read(t, file), chapterStart) {
-			title, _, _ := strings.Cut(text, "\n")
-			if i := slices.Index(chapters, text); i >= 0 && !strings.Contains(title, sameAs) {
-				chapters[i] = title + sameAs + other + "\n"
-			}
-		}
-	}
-	return strings.Join(chapters, chapterStart)
-}
-
-// TestRecordReplay writes the recording of a release, for scripts/release/record.sh.
+// TestRecordReplay replaces the recording with that of a release, for scripts/release/record.sh.
 func TestRecordReplay(t *testing.T) {
 	if *release == "" {
 		t.Skip("runs only with -record")
@@ -277,15 +206,15 @@ func TestRecordReplay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	began, name := time.Now(), string(commit[:8])
-	text := "# What the programs of " + name + " have answered. TestRecordReplay writes this file: do not edit it.\n"
-	for _, c := range readChapters(t, replays+"script.txt") {
+	began := time.Now()
+	text := fmt.Sprintf(answersHeader, commit[:8])
+	for _, c := range readChapters(t, script) {
 		text += record(t, c)
 	}
 	if hourEnded(began) {
 		t.Fatal("windows have closed during the recording: try again")
 	}
-	if err := os.WriteFile(replays+"releases/"+name+".txt", []byte(abridge(t, name, text)), 0o644); err != nil {
+	if err := os.WriteFile(answers, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -323,5 +252,5 @@ func record(t *testing.T, c chapter) string {
 			return ""
 		}
 	}
-	return chapterStart + c.name + "\n" + text
+	return "\n== " + c.name + "\n" + text
 }

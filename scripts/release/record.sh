@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Records what a release writes and answers, for the tests of all later versions:
 #   scripts/release/record.sh COMMIT-OR-TAG
-# The release's own code writes the data, in a temporary clone. The recordings are named after its commit.
+# The release's own code writes the data, in a temporary clone. The recordings of data are named after its
+# commit, and stay for good. Its answers replace those of the release before.
 # Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -21,7 +22,7 @@ trap 'process_stop standalone 10 >/dev/null; rm -rf "$RUN"' EXIT
 record() {
   say "recording in $1"
   for _ in 1 2 3; do
-    if scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans -vet=off -timeout 30m "$1" -v -run "$2" -record "$3" \
+    if scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans -vet=off -buildvcs=false -timeout 30m "$1" -v -run "$2" -record "$3" \
       >"$RUN/test.log" 2>&1; then
       grep -o 'left out: .*' "$RUN/test.log" || true
       return 0
@@ -101,6 +102,9 @@ cd "$release"
 git checkout --quiet --detach "$commit"
 make build STORE=rocksdb
 
+# The replay looks at the release from outside, so today's script applies.
+(cd "$root" && record ./standalone TestRecordReplay "$release")
+
 record_server
 start_standalone
 record_backup
@@ -113,11 +117,8 @@ record ./standalone/stack "TestDataOfEveryRelease/$name" "$name"
 record ./gateway/internal/folder "OfReleases/$name" "$name"
 record ./gateway/server TestWireOfEveryRelease "$name"
 
-# The replay looks at the release from outside, so today's script applies.
-cd "$root"
-record ./standalone TestRecordReplay "$release"
-
 # The copy comes last, so that a run that has failed can be repeated. It fails if a recording is missing.
+cd "$root"
 recordings=("counter/testdata/servers/$name" "web/test/storage/$name.json"
   "counter/internal/backup/testdata/$name.backup" "processor/window/testdata/$name"
   "gateway/internal/folder/testdata/$name".{folder.zip,folder.txt,history.gz} "gateway/server/testdata/wire/$name"
