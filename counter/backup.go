@@ -27,25 +27,27 @@ func backupCommand(c *console) *cobra.Command {
 		Long: `Writes everything that "counter restore" needs to bring back the totals and who likes
 what. Counting goes on, and nothing in Kafka changes. Windows and history are not included.
 
-The file has every like that was acknowledged before the command began. If processors
-are stopped or stuck, it lacks the likes that wait for them, and the command warns.
-It also warns if an import is unfinished, or if pairs and totals disagree, as when
-pairs are lost. With --strict, a warning makes it exit with 2 and replace or delete no
-backup. It saves what it got as FILE.incomplete, or as likes.incomplete in a FOLDER.
+The file has every like that was acknowledged before the command began. A backup is
+doubtful if processors are stopped or stuck, if an import is unfinished, or if pairs and
+totals disagree. So it is if FILE is a backup of another fleet, or from before a great
+drop: one with more than twice the pairs or likes, and at least ten more. A fleet with
+new topics is another fleet.
+
+A doubtful backup replaces and deletes nothing, and the command exits with 2. It saves
+what it got as FILE.incomplete, or as likes.incomplete in a FOLDER. If that file must be
+spared too, the name gets a number. With --strict=false, it replaces FILE all the same.
 
 A name that ends in .gz is compressed, and "-" is standard output. In a FOLDER, the file
 is named after the time. Many likes are sorted in temporary files in TMPDIR.
 A killed command leaves a file whose name ends in .part, which you may delete. A new
 file is readable only by its owner, and one that is replaced keeps its mode and group.
 
---keep deletes no backup of another fleet; a fleet with new topics is another fleet.
-It also spares the last backup before a great drop: one with more than twice the pairs
-or likes of the new backup, and at least ten more. It warns of that file each time, and
-deletes it once the fleet is back at half of its pairs and likes. If you removed those
-likes on purpose, delete the file yourself.
+--keep deletes no backup of another fleet. It also spares the last backup before a great
+drop. It warns of that file each time, and deletes it once the fleet is back at half of
+its pairs and likes. If you removed those likes on purpose, delete the file yourself.
 
 docs/backup.md has the steps for nightly backups, and for a restore.`,
-		Example: "  counter backup --strict likes.backup.gz\n  counter backup --strict --keep 30 /var/backups/likes",
+		Example: "  counter backup likes.backup.gz\n  counter backup --keep 30 /var/backups/likes",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("keep") && (flags.keep < 1 || args[0] == "-" || !backup.IsFolder(args[0])) {
@@ -57,7 +59,7 @@ docs/backup.md has the steps for nightly backups, and for a restore.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&flags.strict, "strict", false, "fail if there is a warning, and replace no file")
+	cmd.Flags().BoolVar(&flags.strict, "strict", true, "fail if the backup is doubtful, and replace no file")
 	cmd.Flags().IntVar(&flags.keep, "keep", 0, "keep only the fleet's newest `N` backups in FOLDER; implies --strict")
 	return cmd
 }
@@ -85,8 +87,7 @@ func (c *console) backup(ctx context.Context, f *cluster.Cluster, path string, f
 func (c *console) finishBackup(s *backup.Summary, flags backupFlags) error {
 	c.warnOfBackup(s)
 	if flags.strict && len(s.Warnings) > 0 {
-		return fmt.Errorf(`the backup in %s may lack likes, so keep the earlier ones: see "counter status"`,
-			cmp.Or(s.File, "standard output"))
+		return fmt.Errorf("the backup in %s may lack likes, so keep the earlier ones", cmp.Or(s.File, "standard output"))
 	}
 	if flags.keep > 0 {
 		if err := s.Prune(flags.keep); err != nil {

@@ -277,7 +277,7 @@ func TestChoresLeaveTheOverviewTrue(t *testing.T) {
 		s.totalsAre(totals)
 		s.proven()
 		s.ends(exitGood, "audit")
-		s.ends(exitGood, "backup --strict "+backup)
+		s.ends(exitGood, "backup "+backup)
 		before = s.allPairs()
 	})
 	inPairSite(t, func(s pairSite) {

@@ -85,11 +85,11 @@ func TestHalfAMergeIsVisible(t *testing.T) {
 			remedy := s.mergeRemedy()
 			s.says(exitUnknown, "merge cat eel", remedy)
 			s.says(exitUnknown, "import --abandon", remedy)
-			s.says(exitUnknown, "backup --strict "+backup, remedy)
+			s.says(exitUnknown, "backup "+backup, remedy)
 			s.typed(remedy, "run ", " to finish")
 			ids = append(ids[1:], ids[0])
 		}
-		s.ends(exitGood, "backup --strict "+backup)
+		s.ends(exitGood, "backup "+backup)
 		s.ends(exitGood, "merge "+ids[0]+" dog")
 		s.totalsAre("dog,7")
 	})
@@ -164,7 +164,7 @@ func TestBackupNoticesAMergeThatPasses(t *testing.T) {
 				pass.Do(func() { s.execute("merge cat dog") })
 			}
 		})))
-		if run(s.Context(), strings.Fields("backup --strict -"), c) == exitGood || !strings.Contains(out.String(), "merge") {
+		if run(s.Context(), strings.Fields("backup -"), c) == exitGood || !strings.Contains(out.String(), "merge") {
 			s.Errorf("want a failure that names the merge: %s", &out)
 		}
 	})

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -58,7 +59,7 @@ func (s pairSite) follow(steps []string) {
 		`kcat -C -e -b \S+ -t (\S+) >totals.jsonl`: s.saveTotals,
 		`\[Load the saved totals\]()`:              func(string) { s.loadTotals() },
 		`[Bb]ring back the history()`:              func(string) {}, // TestProceduresKeepTheCharts takes this step
-		"`counter backup (.+?)`":                   func(file string) { s.works("backup " + folder + "/" + file) },
+		"`counter backup (.+?)`":                   func(file string) { s.savesSomething(folder + "/" + file) },
 		"`counter (resize .+?)`":                   s.resize,
 		"`counter (repair --force)`":               func(command string) { s.works(command) },
 		"`counter (audit .+?)`":                    func(command string) { s.prints(command, "EXACT") },
@@ -74,6 +75,15 @@ func (s pairSite) follow(steps []string) {
 		if understood != 1 {
 			s.Fatalf("the test finds %d actions in the step %s", understood, step)
 		}
+	}
+}
+
+// savesSomething makes a backup of a fleet that may be damaged, so that the file may be set aside.
+func (s *site) savesSomething(file string) {
+	s.Helper()
+	_, printed := s.execute("backup " + file)
+	if saved, _ := filepath.Glob(file + "*"); len(saved) == 0 {
+		s.Fatalf("counter backup has saved nothing: %s", printed)
 	}
 }
 
@@ -204,7 +214,7 @@ func TestRepairDistrustsRowsThatContradictTheirPosition(t *testing.T) {
 					s.launchWithViewers(time.Second)
 					time.Sleep(20 * time.Second)
 				}
-				for _, command := range []string{"repair", "repair --force", "backup --strict -", "restore --only-pairs " + backup} {
+				for _, command := range []string{"repair", "repair --force", "backup -", "restore --only-pairs " + backup} {
 					s.says(exitUnknown, command, string(procedure.RewritePairs))
 				}
 				s.totalsAre("cat,47 dog,4")

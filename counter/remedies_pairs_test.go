@@ -203,7 +203,7 @@ func TestReplayInventsNoShares(t *testing.T) {
 		s.deleteTopic(pairs.DefaultLikes)
 		s.launchWithViewers(time.Second)
 		s.awaitPairs(12)
-		s.works("backup --strict -")
+		s.works("backup -")
 		s.works("repair")
 		s.totalsAre("cat,19")
 		s.proven()

@@ -60,7 +60,7 @@ func TestKilledImportBlocksNothing(t *testing.T) {
 		part := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{1}, Partitions: partitions, Through: "m"}}
 		s.Produce(&kgo.Record{Topic: s.topics.Repartition, Key: []byte(window.ParcelKey), Value: part.Append(nil)})
 		s.says(exitGood, "export --wait", "Warning: an import")
-		s.says(exitGood, "backup -", "Warning: an import")
+		s.says(exitUnknown, "backup -", "Warning: an import")
 		s.says(exitGood, "import --abandon --yes", "ends import 0100")
 		s.says(exitUnknown, "import --abandon --yes", "no import is unfinished")
 	})

@@ -40,13 +40,13 @@ func TestKilledRestoreOfPairsEndsAlike(t *testing.T) {
 					if s.audited().Pairs < 11 {
 						s.says(exitFinding, "status", "counter restore")
 						s.says(exitFinding, "audit --viewers", "counter restore")
-						s.says(exitUnknown, "backup --strict -", "counter restore")
+						s.says(exitUnknown, "backup -", "counter restore")
 					}
 				}
 				s.totalsAre(want)
 				s.proven()
 				s.works("status")
-				s.ends(exitGood, "backup --strict -")
+				s.ends(exitGood, "backup -")
 			})
 		})
 	}

@@ -50,7 +50,7 @@ var sweptCommands = []swept{
 	{name: "transactions-abort", command: "transactions --abort stranger", prepare: (*sweepSite).openTransaction},
 	{name: "export", command: "export --wait FILE", shows: `\w+,\d+`, prepare: (*sweepSite).likeMore},
 	{name: "export-pairs", command: "export --pairs --wait FILE", shows: `u\d+,\w+`, prepare: (*sweepSite).likeMore},
-	{name: "backup", command: "backup --strict FILE", shows: `(pair|other)\t\w+\t\w+`, prepare: (*sweepSite).likeMore},
+	{name: "backup", command: "backup FILE", shows: `(pair|other)\t\w+\t\w+`, prepare: (*sweepSite).likeMore},
 	{name: "restore", command: "restore FILE", prepare: (*sweepSite).moveByBackup},
 	{name: "restore-pairs", command: "restore --only-pairs FILE",
 		prepare: func(s *sweepSite) { s.file = s.losePairs() }},

@@ -150,6 +150,12 @@ func (f *failover) plan() (*fleet.Fleet, *fleet.Adoption, error) {
 func (f *failover) adopt() *fleet.Adoption {
 	fl, plan, err := f.plan()
 	f.check(err)
+	if len(plan.Risks) > 0 {
+		if err := fl.Adopt(f.Context(), plan); err == nil || !strings.Contains(err.Error(), "Fleet.Force") {
+			f.Fatalf("got %v, want a refusal of the risks %q", err, plan.Risks)
+		}
+		fl = fl.Force()
+	}
 	f.check(fl.Adopt(f.Context(), plan))
 	for i := range 20 {
 		f.like(f.to, fmt.Sprint("new", i))
@@ -365,7 +371,7 @@ func TestAdoptSkews(t *testing.T) {
 			fl, plan, err := f.plan()
 			f.check(err)
 			f.send(f.original[topic][0][len(f.copied[topic][0])])
-			if err := fl.Adopt(f.Context(), plan); err == nil || !strings.Contains(err.Error(), "still being copied to topic "+topic) {
+			if err := fl.Force().Adopt(f.Context(), plan); err == nil || !strings.Contains(err.Error(), "still being copied to topic "+topic) {
 				f.Errorf("got %v, want a refusal because of %s", err, topic)
 			}
 		}

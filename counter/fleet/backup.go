@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -15,23 +14,19 @@ import (
 // Backup writes the pairs and the other likes to w, as "counter backup" does. After an error, do not let what it has
 // written replace an earlier backup.
 //
-// It fails if the totals have viewers' likes whose topic it cannot see. If the backup may lack anything else, such as
-// likes that wait for a stopped processor, it warns (see [Fleet.Narrate]), and fails only with [Fleet.Strict].
+// It fails if the backup may lack likes, such as lost pairs, or likes that wait for a stopped processor. With
+// [Fleet.Force], it only warns of that (see [Fleet.Narrate]).
 func (f *Fleet) Backup(ctx context.Context, w io.Writer) error {
 	s, err := backup.Write(ctx, f.c, w)
 	if err != nil {
 		return err
-	}
-	if s.LacksPairs {
-		return errors.New("the backup lacks all pairs, although viewers have liked videos: " +
-			"pass the processors' settings to ConfigFromEnv, and let this user read the topics of viewers")
 	}
 	if f.c.Viewers.Likes == "" { // totals whose shares are not recorded do not show that there are pairs
 		if _, err := viewers.FindInUse(ctx, f.c); err != nil {
 			s.Warnings = append(s.Warnings, "pairs may be missing: "+err.Error())
 		}
 	}
-	if f.strict && len(s.Warnings) > 0 {
+	if !f.force && len(s.Warnings) > 0 {
 		return fmt.Errorf("the backup may lack likes, so keep the earlier ones: %s", strings.Join(s.Warnings, "; "))
 	}
 	f.warn(ctx, s.Warnings)

@@ -24,7 +24,7 @@ func Example() {
 		defer f.Close()
 
 		var backup bytes.Buffer
-		if err := f.Strict().Backup(context.Background(), &backup); err != nil {
+		if err := f.Backup(context.Background(), &backup); err != nil {
 			return err // keep the earlier backups
 		}
 		fmt.Println("pairs:", strings.Count(backup.String(), "\npair\t"))

@@ -1,6 +1,6 @@
-// Package fleet offers the verbs of the command counter to Go programs. Pass the result of [ConfigFromEnv] to [Open],
-// and call [Fleet.Strict] for a backup or a repair. No method asks for a confirmation. docs/reference/go.md says how
-// to import the package, and docs/reference/verbs.md describes each verb.
+// Package fleet offers the verbs of the command counter to Go programs. Pass the result of [ConfigFromEnv] to [Open].
+// A method refuses what its verb refuses, but asks for no confirmation. docs/reference/go.md says how to import the
+// package, and docs/reference/verbs.md describes each verb.
 //
 // Only Abort, Fence, Erase, Republish, Adopt, Merge, Unlike, and the methods that import, repair or restore change
 // anything in Kafka.
@@ -8,6 +8,8 @@ package fleet
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"time"
 
 	"distributed-counter/counter/internal/adopt"
@@ -57,8 +59,8 @@ const (
 
 // Fleet is a fleet in Kafka. It is safe for concurrent use.
 type Fleet struct {
-	c      *cluster.Cluster
-	strict bool
+	c     *cluster.Cluster
+	force bool
 }
 
 // ConfigFromEnv returns the configuration that the command counter has in an environment, such as that of
@@ -80,9 +82,12 @@ func Open(cfg Config) (*Fleet, error) {
 	return &Fleet{c: c}, nil
 }
 
-// Strict returns a Fleet whose Backup fails at any warning, and whose Repair refuses if pairs look lost. It shares
-// the connections of f, so close only one of the two.
-func (f *Fleet) Strict() *Fleet { return &Fleet{c: f.c, strict: true} }
+// Force returns a Fleet whose Backup, Repair and Adopt go on although likes may be lost. It shares the connections of
+// f, so close only one of the two.
+func (f *Fleet) Force() *Fleet { return &Fleet{c: f.c, force: true} }
+
+// Strict undoes [Fleet.Force]. Its result shares the connections of f too.
+func (f *Fleet) Strict() *Fleet { return &Fleet{c: f.c} }
 
 // Close closes the connections to Kafka.
 func (f *Fleet) Close() { f.c.Close() }
@@ -166,8 +171,14 @@ func (f *Fleet) Import(
 // PlanAdoption returns how counting can go on in copies of the topics, or nil if the topics are no copies.
 func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) { return adopt.Plan(ctx, f.c) }
 
-// Adopt carries out a plan.
-func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error { return adopt.Run(ctx, f.c, plan) }
+// Adopt carries out a plan. It refuses one with risks, unless the Fleet is from [Fleet.Force].
+func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error {
+	if len(plan.Risks) > 0 && !f.force {
+		return fmt.Errorf("totals may come out wrong, so nothing was changed: %s: if there is no better copy, use Fleet.Force",
+			strings.Join(plan.Risks, "; "))
+	}
+	return adopt.Run(ctx, f.c, plan)
+}
 
 // ImportPairs adds those pairs that are new, and returns their number. The function each yields them in the order of
 // viewers and videos, with their times in Unix milliseconds.
@@ -185,9 +196,9 @@ func (f *Fleet) ImportPairs(
 // no total.
 func (f *Fleet) RecordShares(ctx context.Context) error { return repair.Record(ctx, f.c) }
 
-// Repair makes the viewers' share of each total equal to the pairs. If many pairs look lost, it removes their likes,
-// as "counter repair --force" does. With [Fleet.Strict], it changes nothing then, and fails.
+// Repair makes the viewers' share of each total equal to the pairs. If many pairs look lost, it changes nothing, and
+// fails. With [Fleet.Force], it removes their likes, as "counter repair --force" does.
 func (f *Fleet) Repair(ctx context.Context) error {
-	_, err := repair.Run(ctx, f.c, repair.Options{Force: !f.strict}, nil)
+	_, err := repair.Run(ctx, f.c, repair.Options{Force: f.force}, nil)
 	return err
 }

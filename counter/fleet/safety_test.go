@@ -25,55 +25,56 @@ func TestBackupWithoutItsPairsFails(t *testing.T) {
 		defer blind.Close()
 		s.anonymous("dog", 1)
 		s.check()
-		s.Must(blind.Backup(s.Context(), io.Discard)) // no viewer has liked yet
-		s.fails(blind.Strict().Backup(s.Context(), io.Discard), "pairs may be missing")
+		s.Must(blind.Force().Backup(s.Context(), io.Discard)) // no viewer has liked yet
+		s.fails(blind.Backup(s.Context(), io.Discard), "pairs may be missing")
 
 		s.click(pairs.Like, "cat", 3, 2)
 		s.check()
-		s.fails(blind.Backup(s.Context(), io.Discard), "lacks all pairs")
+		s.fails(blind.Backup(s.Context(), io.Discard), "no pairs were found")
 		var file strings.Builder
-		s.Must(s.fleet.Strict().Backup(s.Context(), &file))
+		s.Must(s.fleet.Backup(s.Context(), &file))
 		if n := strings.Count(file.String(), "\npair\t"); n != 3 {
 			s.Errorf("with the processors' settings, the backup has %d pairs, want 3", n)
 		}
 	})
 }
 
-func TestBackupWarnsOfLostPairs(t *testing.T) {
+func TestBackupWithLostPairsFails(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		defer s.start()()
 		const remedy = "--only-pairs"
 		s.drift("cat", 20)
-		s.fails(s.fleet.Strict().Backup(s.Context(), io.Discard), remedy)
+		s.fails(s.fleet.Backup(s.Context(), io.Discard), remedy)
 
 		var logged, narrated strings.Builder
 		defer log.SetOutput(log.Writer())
 		log.SetOutput(&logged)
-		s.Must(s.fleet.Backup(s.Context(), io.Discard))
+		s.Must(s.fleet.Force().Backup(s.Context(), io.Discard))
 		s.fleet.Narrate(func(line string) { narrated.WriteString(line) })
-		s.Must(s.fleet.Backup(s.Context(), io.Discard))
+		s.Must(s.fleet.Force().Backup(s.Context(), io.Discard))
 		if strings.Count(logged.String(), remedy) != 1 || strings.Count(narrated.String(), remedy) != 1 {
 			s.Errorf("logged %q, and then narrated %q, want one warning each", &logged, &narrated)
 		}
 	})
 }
 
-func TestStrictRepairKeepsTheLikesOfLostPairs(t *testing.T) {
+func TestRepairKeepsTheLikesOfLostPairs(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		defer s.start()()
 		s.click(pairs.Like, "cat", 6, 2)
 		s.drift("cat", 1)
 		time.Sleep(2 * time.Second)
-		s.Must(s.fleet.Strict().Repair(s.Context()))
+		s.Must(s.fleet.Repair(s.Context()))
 		s.check()
 
 		s.drift("cat", 20)
 		time.Sleep(2 * time.Second)
-		s.fails(s.fleet.Strict().Repair(s.Context()), "nothing was changed")
+		s.fails(s.fleet.Repair(s.Context()), "nothing was changed")
+		s.fails(s.fleet.Force().Strict().Repair(s.Context()), "nothing was changed")
 		if r := s.auditPairs(); r.Findings != 1 || r.List[0].By != 20 {
 			s.Errorf("after the refusal: %+v, want 20 likes without a pair", r)
 		}
-		s.Must(s.fleet.Repair(s.Context()))
+		s.Must(s.fleet.Force().Repair(s.Context()))
 		s.check()
 	})
 }

@@ -130,7 +130,7 @@ func TestRepairAppliesOnce(t *testing.T) {
 		var running sync.WaitGroup
 		for range 3 {
 			running.Go(func() {
-				if err := s.fleet.Repair(s.Context()); err != nil {
+				if err := s.fleet.Force().Repair(s.Context()); err != nil {
 					s.Error(err)
 				}
 			})
@@ -145,10 +145,10 @@ func TestRepairAppliesOnce(t *testing.T) {
 		drift()
 		for life := time.Millisecond; life < 2*time.Second; life += life/2 + 1 {
 			ctx, cancel := context.WithTimeout(s.Context(), life)
-			_ = s.fleet.Repair(ctx)
+			_ = s.fleet.Force().Repair(ctx)
 			cancel()
 		}
-		s.Must(s.fleet.Repair(s.Context()))
+		s.Must(s.fleet.Force().Repair(s.Context()))
 		s.check()
 	})
 }
@@ -266,7 +266,7 @@ func TestRestore(t *testing.T) {
 		s.want["huge"] = 2 * window.MaxImported
 		backup := func(of *pairSite) func() io.Reader {
 			var file bytes.Buffer
-			s.Must(of.fleet.Backup(s.Context(), &file))
+			s.Must(of.fleet.Force().Backup(s.Context(), &file))
 			return func() io.Reader { return bytes.NewReader(file.Bytes()) }
 		}
 		monday := backup(s)

@@ -51,11 +51,9 @@ type Summary struct {
 	Videos   int64    `json:"videos"` // that have other likes
 	Other    *big.Int `json:"other_likes"`
 	Checksum string   `json:"checksum"`
-	Warnings []string `json:"warnings,omitempty"` // what the file lacks
+	Warnings []string `json:"warnings,omitempty"` // why the file is doubtful
 	File     string   `json:"file,omitempty"`     // where it was saved
 	Spared   []string `json:"spared,omitempty"`   // the older backups that [Summary.Prune] did not dare to delete
-
-	LacksPairs bool `json:"-"` // viewers have likes, but the topic of their pairs was not found
 
 	digest [32]byte
 }
@@ -170,7 +168,6 @@ func (s *Summary) writeOthers(
 		s.warnf("%v", b.Contradiction())
 	case differ == 0:
 	case t == nil:
-		s.LacksPairs = true
 		s.warnf("%s viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s",
 			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Likes)
 	case balance.Lost():

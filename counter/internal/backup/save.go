@@ -23,14 +23,15 @@ import (
 const datedName = "likes-20060102T150405Z.backup.gz"
 
 // Save is like [Write], but writes a file, which appears only when it is complete, and is compressed if its name ends
-// in .gz. If path is a folder, the file is named after the time. If strict is set, a backup with warnings gets a name
-// that ends in .incomplete, so that it neither replaces a good one nor passes for the newest.
+// in .gz. If path is a folder, the file is named after the time.
+//
+// If strict is set, it is a warning that path may be the last copy of some likes. A backup with any warning then gets a
+// name that ends in .incomplete, so that it neither replaces a good one nor passes for the newest.
 func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*Summary, error) {
-	aside := path + ".incomplete"
+	stem := path
 	if IsFolder(path) {
 		removeParts(path)
-		// There is only one such name, so that a series of failures does not fill the disk.
-		aside = filepath.Join(path, "likes.incomplete")
+		stem = filepath.Join(path, "likes")
 		path = filepath.Join(path, time.Now().UTC().Format(datedName))
 	}
 	file, err := atomicfile.Create(path, 0o600) // pairs are personal data
@@ -43,8 +44,15 @@ func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*S
 		return nil, err
 	}
 	s.File = path
-	if strict && len(s.Warnings) > 0 && file.Target != "" {
-		s.File, file.Target = aside, aside
+	aside := s.aside(stem)
+	if strict && file.Target != "" {
+		if why := s.whySpare(path); why != "" {
+			s.warnf("%s %s: if likes were lost, bring them back from it (docs/backup.md#restore); "+
+				"otherwise move it away, or add --strict=false", path, why)
+		}
+		if len(s.Warnings) > 0 {
+			s.File, file.Target = aside, aside
+		}
 	}
 	if err := file.Rename(); err != nil {
 		return nil, err
@@ -53,6 +61,29 @@ func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*S
 		_ = os.Remove(aside) // otherwise the next backup tries again
 	}
 	return s, nil
+}
+
+// aside returns the name for a doubtful backup. It reuses a name if it may, so that a series of failures does not fill
+// the disk.
+func (s *Summary) aside(stem string) string {
+	name := stem + ".incomplete"
+	for n := 2; s.whySpare(name) != ""; n++ {
+		name = fmt.Sprintf("%s.%d.incomplete", stem, n)
+	}
+	return name
+}
+
+// whySpare returns why the file at path may be the last copy of some likes, or "" if s may replace it.
+func (s *Summary) whySpare(path string) string {
+	switch old := sizeOf(path); {
+	case old == size{}: // missing, empty, or no backup
+		return ""
+	case !s.supersedes(path):
+		return "is a backup of another fleet, or from before this one got new topics"
+	case old.farAbove(s.size()):
+		return "has more than twice the likes or pairs of this backup"
+	}
+	return ""
 }
 
 // IsFolder reports whether path names a folder that exists.
@@ -93,8 +124,7 @@ func removeParts(folder string) {
 func (s *Summary) Prune(keep int) error {
 	folder := filepath.Dir(s.File)
 	entries, err := os.ReadDir(folder)
-	other, _ := s.Other.Float64()
-	most := size{float64(s.Pairs), float64(s.Pairs) + other}
+	most := s.size()
 	for _, entry := range slices.Backward(entries) {
 		path := filepath.Join(folder, entry.Name())
 		if _, other := time.Parse(datedName, entry.Name()); other != nil || path >= s.File || !s.supersedes(path) {
@@ -103,7 +133,7 @@ func (s *Summary) Prune(keep int) error {
 		if keep--; keep > 0 {
 			continue
 		}
-		if old := sizeOf(path); farMore(old.pairs, most.pairs) || farMore(old.likes, most.likes) {
+		if old := sizeOf(path); old.farAbove(most) {
 			s.Spared, most = append(s.Spared, path), size{max(old.pairs, most.pairs), max(old.likes, most.likes)}
 		} else {
 			err = errors.Join(err, os.Remove(path))
@@ -114,6 +144,13 @@ func (s *Summary) Prune(keep int) error {
 
 // size is roughly how much a backup has. The likes include those of the pairs.
 type size struct{ pairs, likes float64 }
+
+func (s *Summary) size() size {
+	other, _ := s.Other.Float64()
+	return size{float64(s.Pairs), float64(s.Pairs) + other}
+}
+
+func (a size) farAbove(b size) bool { return farMore(a.pairs, b.pairs) || farMore(a.likes, b.likes) }
 
 func farMore(a, b float64) bool {
 	const few = 10
