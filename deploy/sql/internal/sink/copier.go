@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/follow"
@@ -98,6 +97,15 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	ids, err := c.checkOrigins(ctx, c.client, c.status) // after describe, so that it sees topics at least as new
+	if err != nil {
+		return err
+	}
+	origin, exists := ids[c.origin]
+	if !exists {
+		return fmt.Errorf("the topic %s is missing", c.origin)
+	}
+	unrecorded := !p.empty && p.Origin != origin
 	var lost map[int32]int64
 	if p.Newest > 0 {
 		if lost, err = follow.Rewritten(ctx, kadm.NewClient(c.client), c.topic, p.Next, p.Newest); err != nil {
@@ -108,6 +116,12 @@ func (c *copier) resume(ctx context.Context) (err error) {
 		c.log.Info("reading a topic from its start", "table", c.table, "topic", c.topic)
 		*p = progress{version: p.version, Source: t.source, Pass: t.at.UnixMicro(), Next: t.starts, Current: t.at}
 		p.Moving = c.settles != nil
+	}
+	p.Origin = origin
+	if unrecorded { // a quiet table may store nothing for an hour
+		if err := c.store(ctx, c.db, c.status, p, nil); err != nil {
+			return err
+		}
 	}
 	c.goal, c.checked = &t, t.at
 	from := make(map[int32]kgo.Offset)
@@ -170,13 +184,11 @@ func (c *copier) checkPartitions(ctx context.Context) error {
 	if c.settles == nil {
 		return nil
 	}
-	request := kmsg.NewPtrMetadataRequest() // kadm would answer from its cache
-	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &c.topic}}
-	answer, err := request.RequestWith(ctx, c.client)
+	topics, err := listTopics(ctx, c.client, c.topic)
 	if err != nil {
-		return fmt.Errorf("describe the topic: %w", err)
+		return err
 	}
-	if len(answer.Topics) != 1 || len(answer.Topics[0].Partitions) != len(c.progress.Next) {
+	if len(topics) != 1 || len(topics[0].Partitions) != len(c.progress.Next) {
 		return errReplaced
 	}
 	return nil

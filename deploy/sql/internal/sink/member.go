@@ -24,8 +24,9 @@ import (
 // discarded, since only the database knows what was stored.
 type member struct {
 	*sink
-	admin  *kadm.Client
-	joined atomic.Bool // the group has given it its share, which may be empty
+	requests *kgo.Client // is in no group
+	admin    *kadm.Client
+	joined   atomic.Bool // the group has given it its share, which may be empty
 
 	goal    *goal     // what the member must read to be current; nil once it has
 	checked time.Time // when it last asked Kafka for a goal
@@ -45,7 +46,7 @@ func (s *sink) copyFinals(ctx context.Context) error {
 	}
 	defer requests.Close()
 	m := &member{
-		sink: s, admin: kadm.NewClient(requests), checked: time.Now(),
+		sink: s, requests: requests, admin: kadm.NewClient(requests), checked: time.Now(),
 		stored: make(map[partition]int64), next: make(map[partition]int64),
 	}
 	client, err := base.NewClient(append(slices.Clip(s.kafka),
@@ -106,6 +107,11 @@ func (m *member) copyBatch(ctx context.Context, client *kgo.Client) error {
 // The client then joins again by itself.
 func isDropped(err error) bool {
 	return errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.IllegalGeneration)
+}
+
+// isForgotten reports whether Kafka has lost a topic or the group. A new member then finds out what has replaced them.
+func isForgotten(err error) bool {
+	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.GroupIDNotFound)
 }
 
 // isDisconnected reports whether the client has lost its group or a broker, as when brokers move, elect a leader, or
@@ -190,6 +196,9 @@ func (m *member) includesLead(moved map[string][]int32) bool {
 // If the database has no offset for a partition, the map's entry stays unchanged. If new records have taken offsets
 // that were read, the entry is the first of them.
 func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
+	if _, err := m.checkOrigins(ctx, m.requests, m.finals); err != nil {
+		return nil, err
+	}
 	rows, err := m.db.transact(ctx, m.finals, verbatim(`SELECT topic, part, next_offset, coalesce(newest, 0)
 FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
 `))

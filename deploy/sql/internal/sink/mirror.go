@@ -19,6 +19,7 @@ import (
 // deletes the rows of other passes. Emptying the table first would be simpler, but would leave queries without rows.
 type mirror struct {
 	topic, table string
+	origin       string // a topic that a resize keeps, so that it gets a new id only if likes may be lost
 	keys, values []column
 	index        *index        // nil if the primary key suffices
 	tombstones   time.Duration // how long the mirror relies on tombstones at most, whatever the topic's setting
@@ -32,11 +33,14 @@ func (m *mirror) layout() layout {
 	return layout{name: m.table, keys: m.keys, values: append(slices.Clip(m.values), column{"pass", "bigint"})}
 }
 
+func (m *mirror) anyRow() string { return "SELECT 1 FROM " + m.table + " LIMIT 1;\n" }
+
 // progress says which part of its topic a mirror holds. It is stored as JSON in likes_progress.
 type progress struct {
 	version int64 // how many transactions have changed the mirror
 	empty   bool  // the table had no rows when this was loaded
 
+	Origin  string          `json:"origin"`  // the id of the mirror's origin; empty if that was not recorded
 	Source  string          `json:"source"`  // the topic's id and number of partitions
 	Pass    int64           `json:"pass"`    // when the pass began, in microseconds since the epoch
 	Next    map[int32]int64 `json:"next"`    // the next offset to read in each partition
@@ -73,7 +77,7 @@ func (m *mirror) load(ctx context.Context, db *database, st *status) (progress, 
 	if err != nil {
 		return progress{}, err
 	}
-	rows, err := db.createTables(ctx, st, missing, "SELECT 1 FROM "+m.table+" LIMIT 1;\n")
+	rows, err := db.createTables(ctx, st, missing, m.anyRow())
 	if err == nil && m.index != nil {
 		err = db.createIndex(ctx, st, *m.index)
 	}

@@ -15,7 +15,7 @@ import (
 // which the rows of the last one stay.
 func viewerLikes(topic string) mirror {
 	return mirror{
-		topic: topic, table: "viewer_likes", tombstones: 7 * 24 * time.Hour / 2,
+		topic: topic, origin: topic, table: "viewer_likes", tombstones: 7 * 24 * time.Hour / 2,
 		keys:   []column{{"viewer", "text"}, {"video", "text"}},
 		values: []column{{"liked_at", "timestamptz"}},
 		index:  &index{"viewer_likes_video", "viewer_likes (video)"},

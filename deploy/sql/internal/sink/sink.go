@@ -11,6 +11,9 @@
 // Only one copy writes likes_totals and viewer_likes, whose offsets are in likes_progress. Each reading of their whole
 // topics has a number, and the column pass has that of the last reading that saw the row.
 //
+// Those two tables may be the last copy of likes that Kafka has lost. So likes_progress also has the id of a topic that
+// lasts as long as the fleet's likes do, and the program ends if that id changes.
+//
 // A failover of the database can lose the newest transactions. So each transaction checks the stored offsets, and an
 // idle program checks those in PostgreSQL every ten seconds. A transaction that starts from outdated offsets fails,
 // so an old total cannot overwrite a newer one, and the program continues from the stored offsets.
@@ -23,6 +26,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -108,10 +112,12 @@ type sink struct {
 	leads   atomic.Bool // whether it is this instance that writes the mirrors
 	release func()      // ends the client of [database.keepOpen]; nil if there is none
 	filling bool        // the offsets are known to belong to the table likes, even if that is empty
+
+	halt context.CancelCauseFunc // makes [sink.follow] return
 }
 
 // follow copies what is in Kafka, and then what arrives. It returns when ctx ends, when the database is unusable from
-// the start, or when final counts cannot be read.
+// the start, when final counts cannot be read, or with [errLastCopy].
 func (s *sink) follow(ctx context.Context) error {
 	disconnect, err := s.connect(ctx)
 	if err != nil {
@@ -121,8 +127,8 @@ func (s *sink) follow(ctx context.Context) error {
 	defer s.db.disconnect()
 	var mirrors sync.WaitGroup
 	defer mirrors.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	ctx, s.halt = context.WithCancelCause(ctx)
+	defer s.halt(nil)
 	defer s.closeFile()
 
 	s.finals = s.newStatus(likesTable.name)
@@ -141,7 +147,8 @@ func (s *sink) follow(ctx context.Context) error {
 		return err
 	}
 	s.finals.stored()
-	return s.retry(ctx, isDatabaseError, func(ctx context.Context) error {
+	mayPass := func(err error) bool { return isDatabaseError(err) || isForgotten(err) }
+	err = s.retry(ctx, mayPass, func(ctx context.Context) error {
 		// An instance that cannot reach the database stays out of the group, so that the others get its partitions.
 		if s.finals.isFailing() {
 			if err := s.prepare(ctx); err != nil {
@@ -150,6 +157,10 @@ func (s *sink) follow(ctx context.Context) error {
 		}
 		return s.copyFinals(ctx)
 	})
+	if cause := context.Cause(ctx); errors.Is(cause, errLastCopy) {
+		return cause
+	}
+	return err
 }
 
 // connect adds to the options of the clients, so that they avoid silent brokers, and do not wait for an absent Kafka

@@ -11,7 +11,7 @@ import (
 // totals returns the mirror of each video's total. It reads running counts, because an import writes no final counts.
 func totals(topics likes.Topics) mirror {
 	return mirror{
-		topic: topics.Live, table: "likes_totals", tombstones: 12 * time.Hour,
+		topic: topics.Live, origin: topics.Aggregations[0], table: "likes_totals", tombstones: 12 * time.Hour,
 		keys:   []column{{"video", "text"}},
 		values: []column{{"total", "bigint"}},
 		row: func(r *kgo.Record, _ int) (key, values []string, err error) {
