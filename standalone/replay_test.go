@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -69,6 +70,24 @@ func TestLastReleaseIsRecorded(t *testing.T) {
 	}
 	if len(readChapters(t, answers)) == 0 {
 		t.Errorf("%s has no chapters", answers)
+	}
+}
+
+func TestStatedDifferencesApply(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "answers.txt")
+	const text = `== chapter
+counter old
+	{"exit":0,"output":{"kept":"a","changed":"b","gone":"c"}}
+# The reason.
+instead: counter new
+today: {"output":{"changed":"d","gone":null}}
+`
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want := []step{{"counter new", jsonObject(t, `{"exit":0,"output":{"kept":"a","changed":"d"}}`)}}
+	if got := readChapters(t, file)[0].steps; !reflect.DeepEqual(got, want) {
+		t.Errorf("the steps are %v, want %v", got, want)
 	}
 }
 
