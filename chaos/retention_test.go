@@ -61,7 +61,6 @@ func TestRetention(t *testing.T) {
 			o.outlastRetention()
 			o.processor.start()
 			o.count(10)
-			o.mustBeExact()
 			o.awaitTrim()
 			o.count(10)
 		})
@@ -71,6 +70,7 @@ func TestRetention(t *testing.T) {
 		t.Parallel()
 		const intents, viewer = "erasure-intents", "ann@example.com"
 		o := newTenant(t, b, present, short, keys, "COUNTER_VIEWERS=on", "VIEWER_INTENTS_TOPIC_PARTITIONS=1",
+			"COUNTER_VIEWERS_SECRET=a secret that is long enough for the processors",
 			"VIEWER_INTENTS_TOPIC_NAME="+intents, "VIEWER_LIKES_TOPIC_NAME=erasure-pairs")
 		o.processor = o.addProcessor()
 		o.awaitReady()

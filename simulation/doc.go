@@ -80,7 +80,7 @@
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
 // In half of the worlds, the retention is 20 seconds, so processors trim the likes and intents during these faults.
-// After the faults, some of these worlds have an outage of all processors that is longer than the retention.
+// After the faults, those without gateways have an outage of all processors that is longer than the retention.
 //
 // Then at most one of these things happens in a random world:
 //
