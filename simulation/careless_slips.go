@@ -219,6 +219,6 @@ func (o *careless) failOver() {
 		if err != nil || plan == nil {
 			return err
 		}
-		return f.Adopt(ctx, plan)
+		return f.Force().Adopt(ctx, plan)
 	})
 }

@@ -126,7 +126,9 @@ func (w *world) importing(file []pair, rng random) command {
 	}
 }
 
-func repairing(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error { return f.Repair(ctx) }
+func repairing(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+	return f.Force().Repair(ctx)
+}
 
 // drift changes the viewers' shares of some videos, as if pairs were lost or had come back.
 func (w *world) drift(rng random) {
@@ -156,7 +158,7 @@ func (w *world) backUp(rng random) {
 	w.finish(rng, "backup", func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
 		file.Reset()
 		r.from = time.Now()
-		return f.Backup(ctx, &file)
+		return f.Force().Backup(ctx, &file)
 	})
 	r.to = time.Now().Add(time.Second) // by then, the observer has all that the backup has read
 

@@ -70,7 +70,7 @@ func (w *world) adopt(rng random) {
 			if err != nil || plan == nil {
 				return err
 			}
-			return f.Adopt(ctx, plan)
+			return f.Force().Adopt(ctx, plan)
 		})
 	})
 }
