@@ -29,6 +29,8 @@ import (
 type faultyDisk struct {
 	*vfs.MemFS
 	full    atomic.Bool
+	frozen  atomic.Bool  // no file can be created
+	created atomic.Int64 // the number of files
 	refused atomic.Value // the end of the paths that are refused, or ""
 }
 
@@ -37,6 +39,14 @@ func (d *faultyDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
 		return vfs.DiskUsage{AvailBytes: testReserve - 1}, nil
 	}
 	return vfs.DiskUsage{AvailBytes: 1 << 40}, nil
+}
+
+func (d *faultyDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if d.frozen.Load() {
+		return nil, &os.PathError{Op: "open", Path: name, Err: syscall.EPERM}
+	}
+	d.created.Add(1)
+	return d.MemFS.Create(name, category)
 }
 
 func (d *faultyDisk) refusal() string {

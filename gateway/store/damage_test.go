@@ -93,6 +93,11 @@ func TestDamageIsSetAsideOnce(t *testing.T) {
 		"no marker of manifest": func(t *testing.T, dir string) { must(t, os.Remove(first(t, dir, "marker.manifest.*"))) },
 		"no marker of format":   func(t *testing.T, dir string) { must(t, os.Remove(first(t, dir, "marker.format-*"))) },
 		"an empty manifest":     func(t *testing.T, dir string) { must(t, os.Truncate(first(t, dir, "MANIFEST-*"), 0)) },
+		"a changed bit in the manifest": func(t *testing.T, dir string) {
+			log, check := manifestOf(t, dir)
+			log[len(log)/2] ^= 1
+			_ = check(log)
+		},
 		"garbled options": func(t *testing.T, dir string) {
 			must(t, os.WriteFile(first(t, dir, "OPTIONS-*"), []byte("garbled\n"), 0o600))
 		},

@@ -69,10 +69,37 @@ func (s *Store) takesFiles() error {
 		path := filepath.Join(dir, fmt.Sprint("probe-", n))
 		defer func() { _ = s.cfg.fs.Remove(path) }() // the next probe replaces a file that stays
 		if err := s.create(path, make([]byte, probeBytes)); err != nil {
-			return fmt.Errorf("the disk takes no files: check its quota, its inodes and the permissions: %w", err)
+			return takesNoFiles(err)
 		}
 	}
 	return nil
+}
+
+// probeEvery is the time between two probes of an open store. With the feed's pause between two calls of Write, a disk
+// that refuses files is noticed within a minute.
+const probeEvery = 45 * time.Second
+
+// probe returns why the disk refuses a file, which a quiet store would learn only at its next flush. The file is deleted
+// without a sync, so its byte never reaches the disk.
+func (s *Store) probe() error {
+	if time.Since(s.probed) < probeEvery {
+		return nil
+	}
+	path := filepath.Join(s.database(), "probe-0")
+	f, err := s.cfg.fs.Create(path, vfs.WriteCategoryUnspecified)
+	if err == nil {
+		_, err = f.Write([]byte{0})
+		err = errors.Join(err, f.Close(), s.cfg.fs.Remove(path))
+	}
+	if err != nil {
+		return takesNoFiles(err)
+	}
+	s.probed = time.Now()
+	return nil
+}
+
+func takesNoFiles(cause error) error {
+	return fmt.Errorf("the disk takes no files: check its quota, its inodes and the permissions: %w", cause)
 }
 
 // replace moves the database to the folder set-aside, since it may have the only copy of the history, and creates an
@@ -152,6 +179,11 @@ func (s *Store) openPebble(readOnly bool) error {
 	names, err := s.cfg.fs.List(s.database())
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
+	}
+	if len(names) > 0 {
+		if err := s.checkManifest(); err != nil {
+			return err
+		}
 	}
 	s.compactions = newScheduler(&reserveFS{FS: s.cfg.fs, dir: s.cfg.Dir, reserve: s.cfg.ReserveBytes})
 	o := s.options()

@@ -130,6 +130,23 @@ func TestOldGatewayNoticesAFullDisk(t *testing.T) {
 	})
 }
 
+func TestOldGatewayNoticesADiskThatRefusesFiles(t *testing.T) {
+	inOldWorld(t, func(w *world) {
+		before := w.disk.created.Load()
+		w.idle(2 * time.Minute)
+		if n := w.disk.created.Load() - before; n > 3 {
+			w.Errorf("a resting gateway has created %d files in two minutes", n)
+		}
+		for _, frozen := range []bool{true, false} {
+			w.disk.frozen.Store(frozen)
+			w.idle(time.Minute)
+			if failing := w.g.gauges()["folder_failing"] == 1; failing != frozen {
+				w.Errorf("the disk refuses files: %t, but the alert fires: %t", frozen, failing)
+			}
+		}
+	})
+}
+
 // A start reads the whole manifest into memory, so that must not grow with the number of flushes.
 func TestManifestStaysSmall(t *testing.T) {
 	race.SkipDetector(t)

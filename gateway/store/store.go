@@ -84,6 +84,7 @@ type Store struct {
 	flushed time.Time      // used only by Write and Clear, which are called one at a time
 	changed bool           // a change has not been flushed; used like the field 'flushed'
 	cleared bool           // likewise, for a Clear
+	probed  time.Time      // when the disk last took the file of a probe; likewise
 	refused atomic.Int64   // when the disk last refused a file, in nanoseconds since the epoch
 	warned  atomic.Int64   // when Store.warn last logged, in nanoseconds since the epoch
 }
@@ -104,7 +105,7 @@ func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 	if cfg.fs == nil {
 		cfg.fs = vfs.Default
 	}
-	s := &Store{cfg: cfg, tune: &tune, flushed: time.Now()}
+	s := &Store{cfg: cfg, tune: &tune, flushed: time.Now(), probed: time.Now()}
 	s.iterators = &iterators{open: make(map[byte]*pebble.Iterator)}
 	if err := cfg.fs.MkdirAll(cfg.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder of the store: %w", err)
@@ -230,6 +231,9 @@ func (s *Store) admit() error {
 		return errClosed
 	}
 	err := s.writable()
+	if err == nil {
+		err = s.probe()
+	}
 	if err == nil && s.compactions.waiting.Load() && s.db.Metrics().Levels[0].Sublevels >= mostSublevels {
 		err = errFull
 	}
