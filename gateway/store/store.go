@@ -118,6 +118,7 @@ func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
 		}
 		return nil, fmt.Errorf("lock %s: %w", cfg.Dir, err)
 	}
+	s.cfg.fs = whileInPlace(cfg.fs, cfg.Dir)
 	if err := s.open(); err != nil {
 		_ = s.lock.Close()
 		return nil, fmt.Errorf("open the store in %s: %w", cfg.Dir, err)
