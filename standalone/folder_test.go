@@ -73,13 +73,7 @@ func TestFolderGoesAway(t *testing.T) {
 				p.Signal(t, syscall.SIGINT)
 			}
 			p.Signal(t, syscall.SIGCONT)
-			err := p.Wait(time.Minute)
-			if p.Running() || err == nil || !strings.Contains(p.Tail(5), dir+" is gone") {
-				t.Fatalf("the program ends with %v, want an error that says that the folder is gone", err)
-			}
-			if diff := cmp.Diff(before, contents(t, dir)); diff != "" {
-				t.Errorf("the program has written to the folder (-before +after):\n%s", diff)
-			}
+			f.endsWithoutWriting(p, dir, before)
 
 			start(tc.next)
 			f.like(3)
@@ -88,30 +82,91 @@ func TestFolderGoesAway(t *testing.T) {
 	}
 }
 
-// A part that misses the folder before the program looks must not stop the others in order, since their stores would
-// write into the backup. This build never looks by the clock, so the broker is always first.
-func TestBrokerMissesTheFolderFirst(t *testing.T) {
+// A part that fails before the program looks at the folder must not close the stores in order, since they would write
+// into the backup. In this build, the program looks only after a part has had ample time for that, and SIGUSR1 ends the
+// processor alone, as its failure does.
+func TestPartFailsBeforeTheFolderIsMissed(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	f, dir := newFleet(t), filepath.Join(t.TempDir(), "data")
-	blind := program.Edit{File: "standalone/folder.go", From: "= 100 * time.Millisecond", To: "= time.Hour"}
-	bin := f.build("standalone", program.Overlay(t, blind))
-	p := f.start(f.command(bin, "COUNTER_DATA_DIR="+dir, "COUNTER_STORE=auto", "MODE=prod"))
-	p.Line(t, "count_a_like")
-	f.like(1)
-	f.recount(1)
+	bin := newFleet(t).build("standalone", program.Overlay(t,
+		program.Edit{File: "standalone/stack/watch.go", From: "	setGone()\n", To: "	time.Sleep(3 * time.Second)\n	setGone()\n"},
+		program.Edit{File: "standalone/stack/run.go", From: "pipeline.Run(ctx,", To: "pipeline.Run(untilUSR1(ctx),"},
+		program.Edit{File: "standalone/stack/shares.go", From: "\n)\n", To: `; "os/signal"; "syscall")
+			func untilUSR1(ctx context.Context) context.Context { ctx, _ = signal.NotifyContext(ctx, syscall.SIGUSR1); return ctx }
+`}))
+	for _, part := range []string{"broker", "processor"} {
+		t.Run(part, func(t *testing.T) {
+			t.Parallel()
+			f, dir := newFleet(t), filepath.Join(t.TempDir(), "data")
+			p := f.start(f.command(bin, "COUNTER_DATA_DIR="+dir, "COUNTER_STORE=auto", "COUNTER_VIEWERS=off"))
+			p.Line(t, "count_a_like")
+			f.like(1)
+			f.recount(1)
 
-	p.Signal(t, syscall.SIGSTOP)
-	if err := errors.Join(os.Rename(dir, dir+".moved"), os.CopyFS(dir, os.DirFS(dir+".moved"))); err != nil {
-		t.Fatal(err)
+			p.Signal(t, syscall.SIGSTOP)
+			if err := errors.Join(os.Rename(dir, dir+".moved"), os.CopyFS(dir, os.DirFS(dir+".moved"))); err != nil {
+				t.Fatal(err)
+			}
+			before := contents(t, dir)
+			if part == "processor" {
+				p.Signal(t, syscall.SIGUSR1)
+			}
+			p.Signal(t, syscall.SIGCONT)
+			f.endsWithoutWriting(p, dir, before)
+		})
 	}
-	before := contents(t, dir)
-	p.Signal(t, syscall.SIGCONT)
+}
+
+// The start waits for its list of videos, which is a pipe, while a backup takes the folder's place.
+func TestFolderIsReplacedDuringTheStart(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	for name, signal := range map[string]syscall.Signal{"no signal": syscall.SIGCONT, "Ctrl-C": syscall.SIGINT} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f, dir := newFleet(t), filepath.Join(t.TempDir(), "data")
+			f.environ = append(f.environ, "COUNTER_DATA_DIR="+dir, "COUNTER_STORE=auto")
+			p := f.start(f.command("standalone"))
+			f.like(1)
+			f.recount(1)
+			f.stop(p)
+			if err := errors.Join(os.CopyFS(dir+".backup", os.DirFS(dir)), syscall.Mkfifo(dir+".json", 0o600)); err != nil {
+				t.Fatal(err)
+			}
+
+			p = f.start(f.command("standalone", "COUNTER_VIDEOS_FILE="+dir+".json"))
+			videos, err := os.OpenFile(dir+".json", os.O_WRONLY, 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			p.Signal(t, syscall.SIGSTOP)
+			_, err = videos.WriteString(`[{"unique_identifier":"cat","title":"Cat"}]`)
+			err = errors.Join(err, videos.Close(), os.Rename(dir, dir+".moved"), os.Rename(dir+".backup", dir))
+			if err != nil {
+				t.Fatal(err)
+			}
+			before := contents(t, dir)
+			p.Signal(t, signal)
+			if signal != syscall.SIGCONT {
+				p.Signal(t, syscall.SIGCONT)
+			}
+			f.endsWithoutWriting(p, dir, before)
+
+			f.start(f.command("standalone"))
+			f.like(2)
+			f.recount(2)
+		})
+	}
+}
+
+// endsWithoutWriting checks that a program says that its folder is gone, and has left the path as it was.
+func (f *fleet) endsWithoutWriting(p *program.Process, dir string, before map[string]string) {
+	f.Helper()
 	if err := p.Wait(time.Minute); p.Running() || err == nil || !strings.Contains(p.Tail(5), dir+" is gone") {
-		t.Fatalf("the program ends with %v, want an error that says that the folder is gone", err)
+		f.Fatalf("the program ends with %v, want an error that says that the folder is gone", err)
 	}
-	if diff := cmp.Diff(before, contents(t, dir)); diff != "" {
-		t.Errorf("the program has written to the folder (-before +after):\n%s", diff)
+	if diff := cmp.Diff(before, contents(f.T, dir)); diff != "" {
+		f.Errorf("the program has written to the folder (-before +after):\n%s", diff)
 	}
 }
 

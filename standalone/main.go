@@ -6,11 +6,12 @@
 // like. It shows the counts as a table if its output is a terminal, and as log lines
 // otherwise. Package stack starts and stops the parts of the system.
 //
-// On Windows, the broker keeps its data in memory, so each start counts from zero.
+// On Windows, the broker keeps its data in memory, so the program starts only with COUNTER_STORE=memory.
 package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"runtime"
 	"time"
@@ -54,14 +55,22 @@ func run(ctx context.Context, p *process.Process) error {
 		return show.Windows(ctx, from, s.Topics, p.Log)
 	}}
 	if runtime.GOOS == "windows" {
-		p.Log.Warn("on Windows, all counts are lost when this program stops: to keep them, use WSL, " +
-			"or run the programs processor, functions and gateway with Apache Kafka")
-		cfg.MemoryBytes = windowsMemoryBytes
-		return stack.Run(ctx, cfg)
+		return runInMemory(ctx, cfg)
 	}
-	err := runWatched(ctx, cfg)
+	err := stack.Run(ctx, cfg)
 	if err == nil {
 		p.Log.Info("stopped; all counts are kept", "data", s.DataDir)
 	}
 	return err
+}
+
+// runInMemory runs the stack without files, which the embedded broker cannot keep on Windows. It acknowledges likes that
+// it will lose, so the user must ask for that.
+func runInMemory(ctx context.Context, cfg stack.Config) error {
+	if cfg.Process.Settings.Store != "memory" {
+		return errors.New("on Windows, this program loses all likes when it stops: to keep them, use WSL, or run the " +
+			"programs processor, functions and gateway with Apache Kafka; to try it anyway, set COUNTER_STORE=memory")
+	}
+	cfg.MemoryBytes = windowsMemoryBytes
+	return stack.Run(ctx, cfg)
 }

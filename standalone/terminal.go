@@ -42,7 +42,7 @@ func (t *terminal) logger(s *settings.Settings) *slog.Logger {
 }
 
 func (t *terminal) run(ctx context.Context, p *process.Process) error {
-	err := runWatched(ctx, stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
+	err := stack.Run(ctx, stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
 		titles := make(map[likes.VideoID]string, len(at.Videos))
 		for _, v := range at.Videos {
 			titles[v.ID] = v.Title

@@ -21,10 +21,12 @@ import (
 	"distributed-counter/standalone/internal/brokerdir"
 )
 
-// Config configures a [Broker]. Dir, Space and Log must be set.
+// Config configures a [Broker]. Dir, Watch, Space and Log must be set.
 type Config struct {
 	// Dir is the folder that holds the data. Only one broker at a time may use it.
 	Dir string
+	// Watch gets a file of Dir. Once it reports that a folder is gone, the broker refuses all requests.
+	Watch *brokerdir.Watch
 	// Space returns an error while the disk is full. As long as Space returns an error, the
 	// broker refuses new records.
 	Space func() error
@@ -46,8 +48,8 @@ type Broker struct {
 	cfg      Config
 	id       string // the cluster id
 	listener *listener
+	root     *os.Root // Dir as it was opened, so that no repair or cleaning reaches a folder that has replaced it
 	decision *decision
-	watch    *brokerdir.Watch // nil if the data is in memory
 	cleaner  *cleaner
 	disk     *syncer
 	term     term
@@ -68,7 +70,7 @@ const (
 // the listener stays open until [Broker.Close] is called.
 func Open(l net.Listener, cfg Config) (*Broker, error) {
 	cfg.SegmentBytes = cmp.Or(cfg.SegmentBytes, defaultSegmentBytes)
-	b := &Broker{cfg: cfg, id: sharedID, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
+	b := &Broker{cfg: cfg, id: sharedID, listener: listen(l)}
 	if err := b.open(); err != nil {
 		b.Close()
 		return nil, fmt.Errorf("start the embedded broker on %s: %w: "+
@@ -90,20 +92,24 @@ func (b *Broker) open() (err error) {
 		return err
 	}
 	_ = os.Chmod(b.cfg.Dir, 0o700) // topics have viewers' ids; some file systems know no modes
-	if b.id, err = clusterID(b.cfg.Dir); err != nil {
+	if b.root, err = os.OpenRoot(b.cfg.Dir); err != nil {
+		return err
+	}
+	b.cleaner = newCleaner(b.root, b.cfg.SegmentBytes)
+	if b.id, err = clusterID(b.root); err != nil {
 		return err
 	}
 	if b.cfg.fsync == nil {
 		b.cfg.fsync = (*os.File).Sync
 	}
 	b.disk, b.written = newSyncer(b.cfg.Dir, b.cfg.fsync), make(map[string][]string)
-	if b.decision, err = openDecision(filepath.Join(b.cfg.Dir, decisionFile), b.disk); err != nil {
+	if b.decision, err = openDecision(b.root, b.disk); err != nil {
 		return err
 	}
-	if b.watch, err = brokerdir.NewWatch(b.cfg.Dir); err != nil {
+	if err := b.cfg.Watch.Add(filepath.Join(b.cfg.Dir, decisionFile)); err != nil {
 		return err
 	}
-	histories, err := recoverData(b.cfg.Dir, b.decision)
+	histories, err := recoverData(b.root, b.decision)
 	if err != nil {
 		return err
 	}
@@ -124,13 +130,15 @@ func (b *Broker) Close() {
 	if b.decision != nil {
 		b.decision.file.Close()
 	}
-	b.watch.Close()
+	if b.root != nil {
+		b.root.Close()
+	}
 }
 
 // checkFolder returns an error if the folder has been removed, moved or replaced. The broker must then write
 // nothing: kfake would create the folder again with a part of its state, which looks like a loss of records.
 func (b *Broker) checkFolder() error {
-	if !b.watch.Gone() {
+	if !b.cfg.Watch.Gone() {
 		return nil
 	}
 	return fmt.Errorf("the embedded broker's folder %s is gone, because it was removed, moved or replaced: "+
@@ -171,7 +179,7 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 
 // clean does one cleaning, if one is due.
 func (b *Broker) clean(ctx context.Context, now time.Time) error {
-	parts, err := readPartitions(b.cfg.Dir)
+	parts, err := readPartitions(b.root)
 	if err != nil || !b.cleaner.due(parts, now) {
 		return err
 	}
@@ -181,7 +189,7 @@ func (b *Broker) clean(ctx context.Context, now time.Time) error {
 		}
 	}
 	defer b.cleaner.discard()
-	ready, err := b.cleaner.prepare(ctx, parts, now, b.running.cluster.DeleteRecords)
+	ready, err := b.cleaner.prepare(ctx, parts, now, b.deleteRecords)
 	if err != nil {
 		return err
 	}
@@ -193,6 +201,13 @@ func (b *Broker) clean(ctx context.Context, now time.Time) error {
 		b.cfg.Log.Debug("cleaned the embedded broker's data", "files", len(ready), "pause", time.Since(began))
 	}
 	return b.cleaner.done(now)
+}
+
+func (b *Broker) deleteRecords(topic string, partition int32, below int64) error {
+	if err := b.checkFolder(); err != nil { // kfake deletes segments by their paths
+		return err
+	}
+	return b.running.cluster.DeleteRecords(topic, partition, below)
 }
 
 // restart stops kfake, puts the new files in place, and starts kfake again. Consumer
@@ -208,7 +223,7 @@ func (b *Broker) restart(ready []*replacement) error {
 		err = b.cleaner.replace(ready)
 	}
 	if err != nil {
-		if _, failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
+		if _, failed := recoverData(b.root, b.decision); failed != nil {
 			return errors.Join(err, failed)
 		}
 	}
@@ -242,19 +257,19 @@ func (b *Broker) start() error {
 
 // load starts kfake on the folder, and reports whether it has taken the term's epoch for each partition.
 func (b *Broker) load() (current bool, err error) {
-	if err := restartTimeouts(b.cfg.Dir); err != nil {
+	if err := restartTimeouts(b.root); err != nil {
 		// restartTimeouts could not rewrite the file in which kfake saves open transactions, perhaps because
 		// the disk is full. Recover as after a crash: recoverData removes that file and ends all open
 		// transactions.
-		if _, failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
+		if _, failed := recoverData(b.root, b.decision); failed != nil {
 			return false, errors.Join(err, failed)
 		}
 	}
-	parts, err := b.term.partitions(b.cfg.Dir)
+	parts, err := b.term.partitions(b.root)
 	for _, p := range parts {
 		err = cmp.Or(err, setEpoch(p, b.term.epoch))
 	}
-	if err := errors.Join(err, b.disk.expectAll()); err != nil {
+	if err := errors.Join(err, b.disk.expectAll(b.root), b.checkFolder()); err != nil { // kfake goes by paths
 		return false, err
 	}
 	if err := b.serve(kfake.DataDir(b.cfg.Dir)); err != nil {
@@ -326,13 +341,13 @@ func (b *Broker) stop() (saved bool) {
 	}
 	in.listener.own.Close()
 	in.members.Close()
-	if b.watch.Gone() {
+	if b.cfg.Watch.Gone() {
 		return false // kfake cannot be closed without saving, so it is left behind, refusing all requests
 	}
 	before := in.log.errors.Load()
 	in.cluster.Close()
 	if b.disk != nil {
-		if err := errors.Join(b.disk.expectAll(), b.disk.flush()); err != nil {
+		if err := errors.Join(b.disk.expectAll(b.root), b.disk.flush()); err != nil {
 			in.log.Logf(kfake.LogLevelError, "cannot sync the data: %v", err)
 		}
 	}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/standalone/internal/brokerdir"
 )
 
 // testBroker is a broker with small segments, together with an admin client.
@@ -43,12 +45,23 @@ func openConfig(t *testing.T, cfg Config) *testBroker {
 	must(t, err)
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	cfg.Space, cfg.Log = func() error { return nil }, log
+	cfg.Watch = new(brokerdir.Watch)
+	t.Cleanup(cfg.Watch.Close)
 	inner, err := Open(l, cfg)
 	must(t, err)
 	b := &testBroker{Broker: inner, t: t, close: sync.OnceFunc(inner.Close)}
 	t.Cleanup(b.close)
 	b.admin = kadm.NewClient(b.client())
 	return b
+}
+
+// rootOf opens a folder until the test ends.
+func rootOf(t *testing.T, dir string) *os.Root {
+	t.Helper()
+	root, err := os.OpenRoot(dir)
+	must(t, err)
+	t.Cleanup(func() { root.Close() })
+	return root
 }
 
 func must(t *testing.T, err error) {

@@ -28,7 +28,7 @@ const (
 
 // cleaner keeps the size of the data in a folder bounded.
 type cleaner struct {
-	dir          string
+	root         *os.Root
 	segmentBytes int64
 	daily        time.Time        // when a small growth is enough
 	sizes        map[string]int64 // each partition's size after the last cleaning, by folder
@@ -36,8 +36,8 @@ type cleaner struct {
 	seen         []*partition     // the partitions as they were when the current cleaning began
 }
 
-func newCleaner(dir string, segmentBytes int64) *cleaner {
-	return &cleaner{dir: dir, segmentBytes: segmentBytes, daily: time.Now().Add(firstDaily)}
+func newCleaner(root *os.Root, segmentBytes int64) *cleaner {
+	return &cleaner{root: root, segmentBytes: segmentBytes, daily: time.Now().Add(firstDaily)}
 }
 
 // due reports whether the data has grown enough since the last cleaning to justify another one.
@@ -85,8 +85,7 @@ func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time
 			return nil, err
 		}
 	}
-	prepared := filepath.Join(c.dir, preparedDir)
-	if err := errors.Join(os.RemoveAll(prepared), os.Mkdir(prepared, 0o755)); err != nil {
+	if err := errors.Join(c.root.RemoveAll(preparedDir), c.root.Mkdir(preparedDir, 0o755)); err != nil {
 		return nil, err
 	}
 	var ready []*replacement
@@ -97,7 +96,7 @@ func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time
 				return nil, err
 			}
 			files++
-			path := filepath.Join(prepared, fmt.Sprint(files, segmentSuffix))
+			path := filepath.Join(preparedDir, fmt.Sprint(files, segmentSuffix))
 			r, rewrite := &replacement{partition: p, path: path, old: old, rest: -1}, pack
 			if p.topic.compacted() {
 				rewrite = func(r *replacement) (bool, error) { return compact(r, now) }
@@ -168,7 +167,7 @@ func expire(p *partition, now time.Time, del deleter) error {
 // replace replaces old segments with the new ones. kfake must have stopped. A new
 // segment is skipped if a client has deleted the topic or the old segments since [cleaner.prepare] ran.
 func (c *cleaner) replace(ready []*replacement) error {
-	parts, err := readPartitions(c.dir)
+	parts, err := readPartitions(c.root)
 	if err != nil {
 		return err
 	}
@@ -194,9 +193,10 @@ func (c *cleaner) replace(ready []*replacement) error {
 // process is killed after the rename, [recoverData] rebuilds the index and removes the
 // remaining old segments.
 func (r *replacement) install() error {
+	root := r.partition.root
 	if r.rest >= 0 {
 		last := r.old[len(r.old)-1]
-		err := appendSegment(r.path, func(write func(*batch) error) error {
+		err := appendSegment(root, r.path, func(write func(*batch) error) error {
 			end, err := last.scan(r.rest, func(b *batch, _ int64) error { return write(b) })
 			if err == nil && (end == r.rest || end < last.size) {
 				err = last.damaged(end)
@@ -207,14 +207,14 @@ func (r *replacement) install() error {
 			return err
 		}
 	}
-	if err := os.Rename(r.path, r.old[0].path); err != nil {
+	if err := root.Rename(r.path, r.old[0].path); err != nil {
 		return err
 	}
-	if err := os.Rename(indexOf(r.path), indexOf(r.old[0].path)); err != nil {
+	if err := root.Rename(indexOf(r.path), indexOf(r.old[0].path)); err != nil {
 		return err
 	}
 	// A power cut must not keep the removals and lose the rename.
-	if err := syncPath(r.partition.dir, (*os.File).Sync); err != nil {
+	if err := syncPath(root.Open, r.partition.dir, (*os.File).Sync); err != nil {
 		return err
 	}
 	for _, s := range r.old[1:] {
@@ -222,7 +222,7 @@ func (r *replacement) install() error {
 			return err
 		}
 	}
-	return updateSnapshot(r.partition.dir, r.abortedBelow)
+	return updateSnapshot(root, r.partition.dir, r.abortedBelow)
 }
 
 func (s segment) damaged(at int64) error {
@@ -232,7 +232,7 @@ func (s segment) damaged(at int64) error {
 // done must be called after each cleaning. It saves the size of each partition, and notes which segments are complete.
 func (c *cleaner) done(now time.Time) error {
 	c.daily = now.Add(day)
-	parts, err := readPartitions(c.dir)
+	parts, err := readPartitions(c.root)
 	if err != nil {
 		return err
 	}
@@ -250,5 +250,5 @@ func (c *cleaner) done(now time.Time) error {
 
 // discard removes new segments that were not used.
 func (c *cleaner) discard() {
-	_ = os.RemoveAll(filepath.Join(c.dir, preparedDir)) // if this fails, the next cleaning removes them
+	_ = c.root.RemoveAll(preparedDir) // if this fails, the next cleaning removes them
 }

@@ -31,7 +31,7 @@ func (b *testBroker) cleanNow(now time.Time) {
 
 func (b *testBroker) partitions() []*partition {
 	b.t.Helper()
-	parts, err := readPartitions(b.cfg.Dir)
+	parts, err := readPartitions(b.root)
 	must(b.t, err)
 	return parts
 }
@@ -141,7 +141,7 @@ func TestKillDuringCleaning(t *testing.T) {
 	}
 	want, dir := table(b.committed("table", 0)), b.killed()
 	b.cleanNow(time.Now())
-	compacted, err := os.ReadFile(b.partitions()[0].segments[0].path)
+	compacted, err := b.root.ReadFile(b.partitions()[0].segments[0].path)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(dir, "partitions", "table-0", "0.dat"), compacted, 0o644))
 

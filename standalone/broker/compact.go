@@ -44,7 +44,7 @@ func compact(r *replacement, now time.Time) (worth bool, err error) {
 	}
 	kept := append(slices.Collect(maps.Values(s.newest)), s.unreadable...)
 	slices.Sort(kept)
-	return true, appendSegment(r.path, func(write func(*batch) error) error {
+	return true, appendSegment(r.partition.root, r.path, func(write func(*batch) error) error {
 		f := filter{kept: kept, unmarked: make(map[int64]bool), write: write}
 		for i, segment := range r.old {
 			if i == len(r.old)-1 {

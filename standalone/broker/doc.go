@@ -30,7 +30,8 @@
 //
 // A consumer group recovers if a member dies while it joins, because package keepalive corrects kfake's sessions.
 //
-// If its folder is removed, moved or replaced, the broker answers no further request, and writes nothing back.
+// If its folder is removed, moved or replaced, the broker answers no further request, and saves nothing. Its own
+// repairs and cleanings go through a handle, and so stay in the folder that it has opened.
 //
 // Each data folder has a cluster id of its own, by which processors tell folders apart.
 //

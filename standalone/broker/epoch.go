@@ -2,6 +2,7 @@ package broker
 
 import (
 	"math"
+	"os"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -73,8 +74,8 @@ func newTerm(before map[string]history, now time.Time) term {
 }
 
 // partitions returns the partitions that are older than the term. Younger ones stay at epoch 0 until the next term.
-func (t term) partitions(dir string) (older []*partition, err error) {
-	parts, err := readPartitions(dir)
+func (t term) partitions(root *os.Root) (older []*partition, err error) {
+	parts, err := readPartitions(root)
 	for _, p := range parts {
 		if t.before[p.dir].topicID == p.topic.ID {
 			older = append(older, p)
@@ -85,7 +86,7 @@ func (t term) partitions(dir string) (older []*partition, err error) {
 
 // epochEnds answers a request for the ends of epochs, as Kafka does. kfake does not know where an earlier epoch ends
 // until the present one has a record, and readers ask right after the start.
-func (t term) epochEnds(dir string, cluster *kfake.Cluster, req *kmsg.OffsetForLeaderEpochRequest) kmsg.Response {
+func (t term) epochEnds(cluster *kfake.Cluster, req *kmsg.OffsetForLeaderEpochRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	for _, asked := range req.Topics {
 		topic := kmsg.NewOffsetForLeaderEpochResponseTopic()
@@ -103,7 +104,7 @@ func (t term) epochEnds(dir string, cluster *kfake.Cluster, req *kmsg.OffsetForL
 			case p.LeaderEpoch == info.Epoch:
 				answer.LeaderEpoch, answer.EndOffset = info.Epoch, info.HighWatermark
 			case p.LeaderEpoch >= 0 && p.LeaderEpoch < info.Epoch:
-				epoch, end := t.before[partitionDir(dir, asked.Topic, p.Partition)].endOf(p.LeaderEpoch)
+				epoch, end := t.before[partitionDir("", asked.Topic, p.Partition)].endOf(p.LeaderEpoch)
 				answer.LeaderEpoch, answer.EndOffset = epoch, max(end, info.LogStartOffset)
 			}
 			topic.Partitions = append(topic.Partitions, answer)

@@ -22,17 +22,19 @@ import (
 
 // partition describes the folder of a partition at the moment when the folder was listed.
 type partition struct {
+	root     *os.Root
 	topic    *topic
 	number   int32
-	dir      string
+	dir      string    // within root
 	segments []segment // sorted by offset
 	start    int64     // the records below this offset are deleted; only kfake knows it, so it is 0 after a listing
 }
 
 // segment is a file of batches. Each segment has an index file in the same folder, with one entry per batch.
 type segment struct {
-	path     string
-	base     int64 // no batch in the segment has a lower offset
+	root     *os.Root
+	path     string // within root
+	base     int64  // no batch in the segment has a lower offset
 	size     int64
 	modified time.Time
 }
@@ -74,15 +76,15 @@ func durableFiles(dir string) (map[string]fs.FileInfo, error) {
 }
 
 // readPartitions lists the partitions of all topics. kfake may run meanwhile.
-func readPartitions(dir string) ([]*partition, error) {
-	topics, err := readTopics(dir)
+func readPartitions(root *os.Root) ([]*partition, error) {
+	topics, err := readTopics(root)
 	if err != nil {
 		return nil, err
 	}
 	var all []*partition
 	for _, t := range topics {
 		for n := range t.Partitions {
-			p := &partition{topic: t, number: n, dir: partitionDir(dir, t.Name, n)}
+			p := &partition{root: root, topic: t, number: n, dir: partitionDir("", t.Name, n)}
 			if err := p.list(); err != nil {
 				return nil, err
 			}
@@ -93,7 +95,7 @@ func readPartitions(dir string) ([]*partition, error) {
 }
 
 func (p *partition) list() error {
-	entries, err := os.ReadDir(p.dir)
+	entries, err := fs.ReadDir(p.root.FS(), p.dir)
 	if err != nil {
 		return unlessMissing(err) // the folder does not exist until kfake writes the first record
 	}
@@ -104,9 +106,9 @@ func (p *partition) list() error {
 			continue
 		}
 		path := filepath.Join(p.dir, e.Name())
-		info, err := os.Stat(path)
+		info, err := p.root.Stat(path)
 		if err == nil {
-			p.segments = append(p.segments, segment{path, base, info.Size(), info.ModTime()})
+			p.segments = append(p.segments, segment{p.root, path, base, info.Size(), info.ModTime()})
 		} else if unlessMissing(err) != nil {
 			return err
 		}
@@ -130,14 +132,14 @@ func unlessMissing(err error) error {
 }
 
 func (s segment) remove() error {
-	return errors.Join(unlessMissing(os.Remove(indexOf(s.path))), os.Remove(s.path))
+	return errors.Join(unlessMissing(s.root.Remove(indexOf(s.path))), s.root.Remove(s.path))
 }
 
 // scan reads the file from the given position up to s.size, and calls f with each batch
 // and its position. The batch is valid only during the call. scan stops before the first
 // batch that is incomplete or damaged, and returns the position at which it stopped.
 func (s segment) scan(at int64, f func(b *batch, at int64) error) (int64, error) {
-	file, err := os.Open(s.path)
+	file, err := s.root.Open(s.path)
 	if err != nil {
 		return at, err
 	}
@@ -188,8 +190,8 @@ func appendIndex(index []byte, b *batch) []byte {
 // appendSegment appends batches to a segment and its index. The callback fill supplies the batches:
 // it is given a function, and calls that function once for each batch. appendSegment creates the
 // files if necessary, and syncs the segment to disk.
-func appendSegment(path string, fill func(write func(*batch) error) error) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+func appendSegment(root *os.Root, path string, fill func(write func(*batch) error) error) error {
+	file, err := root.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
@@ -204,14 +206,22 @@ func appendSegment(path string, fill func(write func(*batch) error) error) error
 	if err != nil {
 		return err
 	}
-	return errors.Join(out.Flush(), file.Sync(), appendFile(indexOf(path), index))
+	return errors.Join(out.Flush(), file.Sync(), appendFile(root, indexOf(path), index))
 }
 
-func appendFile(path string, data []byte) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+func appendFile(root *os.Root, path string, data []byte) error {
+	file, err := root.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
 	_, err = file.Write(data)
 	return errors.Join(err, file.Close())
+}
+
+func truncate(root *os.Root, path string, size int64) error {
+	file, err := root.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Truncate(size), file.Close())
 }

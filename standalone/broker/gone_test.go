@@ -4,12 +4,17 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/standalone/internal/brokerdir"
 )
 
 // A broker whose folder has been moved away takes no record, and leaves alone whatever is at the path now. The moved
@@ -52,5 +57,50 @@ func TestFolderIsGone(t *testing.T) {
 			}
 			goesOn(t, moved, "before")
 		})
+	}
+}
+
+// The start has listed the sizes of the old folder's segments when a backup with longer ones takes its place.
+func TestFolderIsReplacedDuringTheStart(t *testing.T) {
+	short, long := open(t, t.TempDir()), open(t, t.TempDir())
+	short.create("facts", width)
+	short.commit("a")
+	long.create("facts", width)
+	long.commit("backup")
+	long.commit("more")
+	dir, backup := short.killed(), long.killed()
+	moved := filepath.Join(t.TempDir(), "moved")
+	replace := sync.OnceValue(func() error { return errors.Join(os.Rename(dir, moved), os.Rename(backup, dir)) })
+
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	cfg := Config{Dir: dir, Watch: new(brokerdir.Watch), Log: slog.New(slog.DiscardHandler),
+		fsync: func(*os.File) error { return replace() }}
+	defer cfg.Watch.Close()
+	if b, err := Open(l, cfg); err == nil {
+		t.Error("the broker has started, want an error")
+		b.Close()
+	}
+	goesOn(t, dir, "backup", "more")
+	goesOn(t, moved, "a")
+}
+
+// A cleaning that goes on after the folder was replaced deletes nothing in the new one.
+func TestFolderIsReplacedDuringACleaning(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "kafka")
+	b := open(t, dir)
+	b.create("facts", 1, "retention.ms", "1000")
+	cl := b.client(kgo.ProducerBatchCompression(kgo.NoCompression()))
+	for range 10 {
+		b.produce(cl, &kgo.Record{Topic: "facts", Value: make([]byte, testSegmentBytes)})
+	}
+	backup := b.killed()
+	must(t, os.Mkdir(filepath.Join(backup, preparedDir), 0o700))
+	must(t, errors.Join(os.Rename(dir, dir+".moved"), os.Rename(backup, dir)))
+	_ = b.clean(t.Context(), time.Now().Add(2*day)) // it may or may not come to the restart, which fails
+	for _, path := range []string{filepath.Join(dir, preparedDir), segmentOf(dir, 0)} {
+		if _, err := os.Stat(path); err != nil {
+			t.Error(err)
+		}
 	}
 }

@@ -46,7 +46,7 @@ func (f *forward) idleDay() {
 			}
 		}
 	}
-	parts, err := readPartitions(f.dir)
+	parts, err := readPartitions(f.root)
 	must(f.t, err)
 	for _, p := range parts {
 		full, err := strconv.ParseInt(p.topic.Configs["segment.bytes"], 10, 64)
@@ -65,8 +65,8 @@ func (f *forward) appendTo(p *partition, full int64) {
 		path = p.segments[n-1].path
 	}
 	if len(l.raw) > 0 {
-		must(f.t, appendFile(path, l.raw))
-		must(f.t, appendFile(indexOf(path), l.index))
+		must(f.t, appendFile(f.root, path, l.raw))
+		must(f.t, appendFile(f.root, indexOf(path), l.index))
 		l.raw, l.index, l.from = l.raw[:0], l.index[:0], l.end
 	}
 }

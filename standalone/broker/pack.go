@@ -2,7 +2,6 @@ package broker
 
 import (
 	"bytes"
-	"os"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -27,7 +26,7 @@ func pack(r *replacement) (worth bool, err error) {
 		return false, err
 	}
 	old := r.old[0]
-	err = appendSegment(r.path, func(write func(*batch) error) error {
+	err = appendSegment(old.root, r.path, func(write func(*batch) error) error {
 		p := packer{zstd: zstd, out: write}
 		end, err := old.scan(0, func(b *batch, _ int64) error { return p.add(b) })
 		if err != nil {
@@ -41,7 +40,7 @@ func pack(r *replacement) (worth bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	info, err := os.Stat(r.path)
+	info, err := old.root.Stat(r.path)
 	if err != nil {
 		return false, err
 	}

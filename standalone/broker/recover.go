@@ -5,13 +5,11 @@ import (
 	"errors"
 	"io"
 	"os"
-	"path/filepath"
 	"time"
-
-	"distributed-counter/standalone/internal/brokerdir"
 )
 
-const decisionFile = brokerdir.DecisionFile
+// decisionFile holds the [decision]. It is never replaced, so it also identifies the folder.
+const decisionFile = "committing"
 
 // A decision identifies the transaction that is being committed. The transaction counts as
 // committed once the decision is on the disk, as with PREPARE_COMMIT in Kafka. kfake
@@ -29,8 +27,8 @@ type decision struct {
 
 const decisionBytes = 8 + 2
 
-func openDecision(path string, disk *syncer) (*decision, error) {
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
+func openDecision(root *os.Root, disk *syncer) (*decision, error) {
+	file, err := root.OpenFile(decisionFile, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, err
 	}
@@ -67,32 +65,32 @@ func (d *decision) set(p producer) error {
 // transactions. It commits the transaction that the decision names, and aborts the others. kfake must not be
 // running. If the process is killed during recoverData, the next call does the rest. It returns the
 // history of each partition, by folder.
-func recoverData(dir string, d *decision) (map[string]history, error) {
-	parts, err := readPartitions(dir)
+func recoverData(root *os.Root, d *decision) (map[string]history, error) {
+	parts, err := readPartitions(root)
 	if err != nil {
 		return nil, err
 	}
 	err = errors.Join(
 		d.disk.syncNow(d.file), // a kill may have come between the write and its sync
-		recoverProducers(dir),
-		cutTornEntry(filepath.Join(dir, groupsFile), func([]byte) {}),
+		recoverProducers(root),
+		cutTornEntry(root, groupsFile, func([]byte) {}),
 		// kfake would reopen the transactions that this file lists.
-		unlessMissing(os.Remove(filepath.Join(dir, sessionFile))),
-		os.RemoveAll(filepath.Join(dir, preparedDir)),
+		unlessMissing(root.Remove(sessionFile)),
+		root.RemoveAll(preparedDir),
 	)
 	if err != nil {
 		return nil, err
 	}
 	histories := make(map[string]history, len(parts))
 	for _, p := range parts {
-		if histories[p.dir], err = recoverPartition(dir, p, d.commits); err != nil {
+		if histories[p.dir], err = recoverPartition(root, p, d.commits); err != nil {
 			return nil, err
 		}
 	}
 	return histories, nil
 }
 
-func recoverPartition(dir string, p *partition, committed producer) (history, error) {
+func recoverPartition(root *os.Root, p *partition, committed producer) (history, error) {
 	var (
 		open = make(map[int64]producer)
 		last string // the newest segment
@@ -124,10 +122,10 @@ func recoverPartition(dir string, p *partition, committed producer) (history, er
 		case intact == 0:
 			err = s.remove()
 		case intact < s.size:
-			err = os.Truncate(s.path, intact)
+			err = truncate(root, s.path, intact)
 		}
 		if err == nil && intact > 0 {
-			last, err = s.path, os.WriteFile(indexOf(s.path), index, 0o644)
+			last, err = s.path, root.WriteFile(indexOf(s.path), index, 0o644)
 		}
 		if err != nil {
 			return h, err
@@ -137,11 +135,11 @@ func recoverPartition(dir string, p *partition, committed producer) (history, er
 	// without writing markers. Consumers would then treat later records of the same producers as
 	// aborted, too. In addition, a producer's next commit marker would make the aborted records look committed.
 	for _, owner := range open {
-		if err := fence(dir, owner, owner == committed); err != nil {
+		if err := fence(root, owner, owner == committed); err != nil {
 			return h, err
 		}
 		b := marker(h.end, h.lastEpoch(), owner, owner == committed, time.Now())
-		if err := appendSegment(last, func(write func(*batch) error) error { return write(&b) }); err != nil {
+		if err := appendSegment(root, last, func(write func(*batch) error) error { return write(&b) }); err != nil {
 			return h, err
 		}
 		h.add(&b)

@@ -55,7 +55,7 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	case *kmsg.DeleteRecordsRequest:
 		keepLast(in.cluster, req)
 	case *kmsg.OffsetForLeaderEpochRequest:
-		return b.term.epochEnds(b.cfg.Dir, in.cluster, req), nil
+		return b.term.epochEnds(in.cluster, req), nil
 	}
 	if err != nil {
 		in.log.Logf(kfake.LogLevelError,

@@ -36,10 +36,10 @@ const sharedID = "embedded"
 
 // clusterID returns the cluster id of a folder. For a new folder it returns a random id, which kfake saves before it
 // serves. It replaces sharedID by a hash of the topics' random ids, so that a backup of the folder gets the same id.
-func clusterID(dir string) (string, error) {
+func clusterID(root *os.Root) (string, error) {
 	idOf := func(seed string) string { return fmt.Sprintf("%s-%.8x", sharedID, sha256.Sum256([]byte(seed))) }
-	path := filepath.Join(dir, metaFile)
-	data, err := os.ReadFile(path)
+	const path = metaFile
+	data, err := root.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return idOf(rand.Text()), nil
 	} else if err != nil {
@@ -55,7 +55,7 @@ func clusterID(dir string) (string, error) {
 	if meta.ID != sharedID || meta.Version != formatVersion { // kfake refuses a newer version
 		return meta.ID, nil
 	}
-	topics, err := readTopics(dir)
+	topics, err := readTopics(root)
 	if err != nil {
 		return "", err
 	}
@@ -68,7 +68,7 @@ func clusterID(dir string) (string, error) {
 	if data, err = json.Marshal(meta); err != nil {
 		return "", err
 	}
-	return meta.ID, replaceFile(path, data)
+	return meta.ID, replaceFile(root, path, data)
 }
 
 // topic is an entry of the topics file.
@@ -85,9 +85,9 @@ const (
 	defaultTombstones = 24 * time.Hour
 )
 
-func readTopics(dir string) ([]*topic, error) {
-	path := filepath.Join(dir, topicsFile)
-	data, err := os.ReadFile(path)
+func readTopics(root *os.Root) ([]*topic, error) {
+	const path = topicsFile
+	data, err := root.ReadFile(path)
 	if err != nil {
 		return nil, unlessMissing(err)
 	}
@@ -130,8 +130,8 @@ const (
 // cutTornEntry removes an incomplete entry from the end of a file. Otherwise kfake would
 // append new entries after the incomplete one, and could never read the new entries.
 // It calls see with the JSON of each complete entry.
-func cutTornEntry(path string, see func(entry []byte)) error {
-	data, err := os.ReadFile(path)
+func cutTornEntry(root *os.Root, path string, see func(entry []byte)) error {
+	data, err := root.ReadFile(path)
 	if err != nil {
 		return unlessMissing(err)
 	}
@@ -145,7 +145,7 @@ func cutTornEntry(path string, see func(entry []byte)) error {
 		see(rest[entryHeadBytes+entryVersionBytes : end])
 		rest = rest[end:]
 	}
-	return os.Truncate(path, int64(len(data)-len(rest)))
+	return truncate(root, path, int64(len(data)-len(rest)))
 }
 
 // recoverProducers repairs the producers file, and leaves each transactional id only its newest producer id.
@@ -153,9 +153,9 @@ func cutTornEntry(path string, see func(entry []byte)) error {
 // When the epochs of a producer id run out, kfake takes a new id, but forgets the old one only in memory. It would
 // load both, later save them in any order, and then fence the wrong one. An appended entry retires the old id, since a
 // copy of the file might not fit on the disk.
-func recoverProducers(dir string) error {
+func recoverProducers(root *os.Root) error {
 	names, newest := make(map[int64]string), make(map[string]int64)
-	err := cutTornEntry(filepath.Join(dir, producersFile), func(data []byte) {
+	err := cutTornEntry(root, producersFile, func(data []byte) {
 		var entry struct {
 			Type, TxID string
 			PID        int64
@@ -166,7 +166,7 @@ func recoverProducers(dir string) error {
 	})
 	for id, name := range names {
 		if err == nil && name != "" && newest[name] != id {
-			err = appendProducer(dir, fmt.Sprintf(`{"type":"init","pid":%d,"epoch":%d}`, id, math.MaxInt16))
+			err = appendProducer(root, fmt.Sprintf(`{"type":"init","pid":%d,"epoch":%d}`, id, math.MaxInt16))
 		}
 	}
 	return err
@@ -174,17 +174,17 @@ func recoverProducers(dir string) error {
 
 // fence notes in the producers file that a transaction has ended, and raises the producer's epoch.
 // Otherwise a producer that has outlived the broker could continue that transaction.
-func fence(dir string, p producer, committed bool) error {
-	return appendProducer(dir,
+func fence(root *os.Root, p producer, committed bool) error {
+	return appendProducer(root,
 		fmt.Sprintf(`{"type":"endtx","pid":%d,"epoch":%d,"commit":%t}`, p.id, p.epoch+1, committed))
 }
 
 // appendProducer appends an entry with the given JSON to the producers file.
-func appendProducer(dir, text string) error {
+func appendProducer(root *os.Root, text string) error {
 	body := append(binary.LittleEndian.AppendUint16(nil, formatVersion), text...)
 	entry := binary.LittleEndian.AppendUint32(nil, uint32(len(body)))
 	entry = binary.LittleEndian.AppendUint32(entry, crc32.Checksum(body, castagnoli))
-	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
+	return appendFile(root, producersFile, append(entry, body...))
 }
 
 // updateSnapshot lists the current segments of a partition in its snapshot file. Otherwise kfake would ignore
@@ -194,14 +194,14 @@ func appendProducer(dir, text string) error {
 // since compaction has removed their records and markers. If such a transaction were still listed, a
 // consumer would never find its marker. The consumer would then treat all later records of that
 // transaction's producer as aborted.
-func updateSnapshot(dir string, abortedBelow int64) error {
+func updateSnapshot(root *os.Root, dir string, abortedBelow int64) error {
 	type abortedTransaction struct {
 		Producer int64 `json:"producer_id"`
 		First    int64 `json:"first_offset"`
 		Last     int64 `json:"last_offset"`
 	}
 	path := filepath.Join(dir, snapshotFile)
-	data, err := os.ReadFile(path)
+	data, err := root.ReadFile(path)
 	if err != nil {
 		return err
 	}
@@ -215,7 +215,7 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 			return fmt.Errorf("read %s: %w", path, err)
 		}
 	}
-	p := partition{dir: dir}
+	p := partition{root: root, dir: dir}
 	if err := p.list(); err != nil {
 		return err
 	}
@@ -233,19 +233,19 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 	if data, err = json.Marshal(snapshot); err != nil {
 		return err
 	}
-	return os.WriteFile(path, data, 0o644) // kfake ignores an incomplete snapshot
+	return root.WriteFile(path, data, 0o644) // kfake ignores an incomplete snapshot
 }
 
 // setEpoch writes a leader epoch into the snapshot of a partition, since kfake has no other way to be told one.
 // That has no effect if the snapshot is missing, damaged or outdated.
 func setEpoch(p *partition, epoch int32) error {
-	path := filepath.Join(p.dir, snapshotFile)
+	root, path := p.root, filepath.Join(p.dir, snapshotFile)
 	if p.size() == 0 { // kfake reads the snapshot only if there is a segment
 		empty := fmt.Appendf(nil, `{"version":%d,"epoch":%d,"segments":[{"base_offset":0,"size":0}]}`, formatVersion, epoch)
-		return errors.Join(os.MkdirAll(p.dir, 0o755), appendFile(filepath.Join(p.dir, "0"+segmentSuffix), nil),
-			os.WriteFile(path, empty, 0o644))
+		return errors.Join(root.MkdirAll(p.dir, 0o755), appendFile(root, filepath.Join(p.dir, "0"+segmentSuffix), nil),
+			root.WriteFile(path, empty, 0o644))
 	}
-	data, err := os.ReadFile(path)
+	data, err := root.ReadFile(path)
 	var fields map[string]json.RawMessage
 	if valid := json.Unmarshal(data, &fields) == nil && fields != nil; !valid {
 		return unlessMissing(err)
@@ -258,29 +258,29 @@ func setEpoch(p *partition, epoch int32) error {
 	if data, err = json.Marshal(fields); err != nil {
 		return err
 	}
-	return os.WriteFile(path, data, 0o644)
+	return root.WriteFile(path, data, 0o644)
 }
 
 // restartTimeouts edits the session file so that the timeout of each open transaction begins anew when
 // kfake starts. This avoids a bug in kfake. If a timeout passes while kfake is stopped, kfake aborts
 // the transaction on starting up, but does not fence the producer. The producer could then write the
 // rest of the transaction's records and commit them, although the first records were aborted.
-func restartTimeouts(dir string) error {
-	path := filepath.Join(dir, sessionFile)
-	data, err := os.ReadFile(path)
+func restartTimeouts(root *os.Root) error {
+	const path = sessionFile
+	data, err := root.ReadFile(path)
 	if err != nil {
 		return unlessMissing(err)
 	}
-	return replaceFile(path, bytes.ReplaceAll(data, []byte(`"txStart":"`), []byte(`"ignored":"`)))
+	return replaceFile(root, path, bytes.ReplaceAll(data, []byte(`"txStart":"`), []byte(`"ignored":"`)))
 }
 
 // replaceFile replaces the contents of a file, so that a kill or a power cut leaves either the old or the new ones.
-func replaceFile(path string, data []byte) error {
-	if err := os.WriteFile(path+".new", data, 0o644); err != nil {
+func replaceFile(root *os.Root, path string, data []byte) error {
+	if err := root.WriteFile(path+".new", data, 0o644); err != nil {
 		return err
 	}
-	if err := syncPath(path+".new", (*os.File).Sync); err != nil {
+	if err := syncPath(root.Open, path+".new", (*os.File).Sync); err != nil {
 		return err
 	}
-	return os.Rename(path+".new", path)
+	return root.Rename(path+".new", path)
 }

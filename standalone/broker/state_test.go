@@ -16,6 +16,7 @@ import (
 	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
+	"distributed-counter/standalone/internal/brokerdir"
 )
 
 func (b *testBroker) clusterID() string {
@@ -66,7 +67,7 @@ func TestClusterIDWithoutAFolder(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	inner, err := Open(l, Config{Log: slog.New(slog.DiscardHandler), MemoryBytes: 1 << 20})
+	inner, err := Open(l, Config{Watch: new(brokerdir.Watch), Log: slog.New(slog.DiscardHandler), MemoryBytes: 1 << 20})
 	must(t, err)
 	t.Cleanup(inner.Close)
 	if id := (&testBroker{Broker: inner, t: t}).clusterID(); id != "embedded" {
@@ -93,7 +94,7 @@ func TestFenceAfterEpochsRanOut(t *testing.T) {
 	b.create("facts", width)
 	old := b.fenceWriter(b.client())
 	b.close()
-	must(t, fence(b.cfg.Dir, producer{old.id, math.MaxInt16 - 2}, false)) // leaves the last epoch
+	must(t, fence(rootOf(t, b.cfg.Dir), producer{old.id, math.MaxInt16 - 2}, false)) // leaves the last epoch
 	b = open(t, b.cfg.Dir)
 	current := b.fenceWriter(b.client())
 	if current.id == old.id {

@@ -63,11 +63,11 @@ func union(all, more []string) []string {
 }
 
 // expectAll makes the next round look at every folder. kfake must not be serving.
-func (s *syncer) expectAll() error {
-	parts, err := readPartitions(s.root)
+func (s *syncer) expectAll(root *os.Root) error {
+	parts, err := readPartitions(root)
 	folders := []string{s.root}
 	for _, p := range parts {
-		folders = append(folders, p.dir)
+		folders = append(folders, filepath.Join(s.root, p.dir))
 	}
 	s.expect(folders...)
 	return err
@@ -158,7 +158,7 @@ func (s *syncer) syncAll(paths []string) error {
 	errs := make([]error, len(paths)) // all of them, so that no other error hides errDisk
 	for i, path := range paths {
 		syncs.Go(func() error {
-			errs[i] = unlessMissing(syncPath(path, s.fsync))
+			errs[i] = unlessMissing(syncPath(os.Open, path, s.fsync))
 			return nil
 		})
 	}
@@ -166,8 +166,8 @@ func (s *syncer) syncAll(paths []string) error {
 }
 
 // syncPath syncs a file or a folder.
-func syncPath(path string, fsync func(*os.File) error) error {
-	file, err := os.Open(path)
+func syncPath(open func(string) (*os.File, error), path string, fsync func(*os.File) error) error {
+	file, err := open(path)
 	if err != nil {
 		return err
 	}

@@ -162,7 +162,7 @@ func TestWaitersShareARound(t *testing.T) {
 	var waiters sync.WaitGroup
 	for range 11 {
 		s.expect(dir)
-		must(t, appendFile(path, []byte("like")))
+		must(t, appendFile(rootOf(t, dir), filepath.Base(path), []byte("like")))
 		waiters.Go(func() {
 			if err := s.flush(); err != nil {
 				t.Error(err)

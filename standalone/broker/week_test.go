@@ -69,6 +69,7 @@ func TestFastForward(t *testing.T) {
 
 // forward generates the records that the API and the processors would write.
 type forward struct {
+	root    *os.Root
 	t       *testing.T
 	dir     string
 	topics  likes.Topics
@@ -92,7 +93,8 @@ type partitionLog struct {
 func newForward(t *testing.T) *forward {
 	f := &forward{t: t, dir: t.TempDir(), topics: likes.DefaultTopics(), random: rand.New(rand.NewPCG(1, 2)),
 		now: time.Now().AddDate(0, 0, -*days).Truncate(time.Hour), logs: make(map[string]*partitionLog)}
-	f.cleaner = newCleaner(f.dir, defaultSegmentBytes)
+	f.root = rootOf(t, f.dir)
+	f.cleaner = newCleaner(f.root, defaultSegmentBytes)
 	for v := range f.ids {
 		r := f.random
 		f.ids[v] = fmt.Appendf(nil, "%08x-%04x-%04x-%04x-%012x", r.Uint32(), r.UintN(1<<16), r.UintN(1<<16), r.UintN(1<<16), r.Uint64N(1<<48))
@@ -113,7 +115,7 @@ func newForward(t *testing.T) *forward {
 }
 
 func (f *forward) dirOf(topic string, p int32) string {
-	return filepath.Join(f.dir, "partitions", fmt.Sprint(topic, "-", p))
+	return filepath.Join("partitions", fmt.Sprint(topic, "-", p))
 }
 
 func (f *forward) logsOf(topic string) (logs [topicPartitions]*partitionLog) {
@@ -205,17 +207,17 @@ func (f *forward) minute(everything bool) {
 // clean appends the buffered batches to the files, and cleans the files if a cleaning is due. It
 // returns the size of all files before the cleaning.
 func (f *forward) clean() (size int64) {
-	parts, err := readPartitions(f.dir)
+	parts, err := readPartitions(f.root)
 	must(f.t, err)
 	for _, p := range parts {
 		f.appendTo(p, defaultSegmentBytes)
-		files, err := os.ReadDir(p.dir)
+		files, err := os.ReadDir(filepath.Join(f.dir, p.dir))
 		must(f.t, err)
 		for _, file := range files {
-			size += sizeOf(f.t, filepath.Join(p.dir, file.Name()))
+			size += sizeOf(f.t, filepath.Join(f.dir, p.dir, file.Name()))
 		}
 	}
-	parts, err = readPartitions(f.dir)
+	parts, err = readPartitions(f.root)
 	must(f.t, err)
 	if f.cleaner.due(parts, f.now) {
 		ready, err := f.cleaner.prepare(f.t.Context(), parts, f.now, f.delete)
@@ -227,7 +229,7 @@ func (f *forward) clean() (size int64) {
 }
 
 func (f *forward) delete(topic string, number int32, below int64) error {
-	p := partition{dir: f.dirOf(topic, number)}
+	p := partition{root: f.root, dir: f.dirOf(topic, number)}
 	must(f.t, p.list())
 	for _, s := range slices.DeleteFunc(p.segments, func(s segment) bool { return s.base >= below }) {
 		must(f.t, s.remove())
@@ -239,7 +241,7 @@ func (f *forward) delete(topic string, number int32, below int64) error {
 // ends at the expected offset, and that the broker still has the likes of the last day.
 func (f *forward) start() (start, pause time.Duration, memory uint64) {
 	for dir := range f.logs {
-		must(f.t, os.Remove(filepath.Join(dir, snapshotFile)))
+		must(f.t, f.root.Remove(filepath.Join(dir, snapshotFile)))
 	}
 	began := time.Now()
 	b := openSized(f.t, f.dir, 0)

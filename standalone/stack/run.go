@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/admin"
 	"distributed-counter/functions/api"
@@ -26,8 +27,6 @@ import (
 	"distributed-counter/processor/state"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/broker"
-	"distributed-counter/standalone/internal/brokerdir"
-	"distributed-counter/standalone/internal/partgroup"
 	"distributed-counter/web"
 )
 
@@ -62,7 +61,10 @@ type Place struct {
 // finishes open transactions, writes all data to disk and returns nil. The next Run
 // on the same data directory continues where this one stopped. If Run fails, its error
 // message is a single line that states what the user should do.
-func Run(ctx context.Context, cfg Config) (err error) {
+//
+// If the data folder is removed, moved or replaced, Run fails at once, and leaves the parts as they are. The program
+// must then exit.
+func Run(ctx context.Context, cfg Config) error {
 	p := cfg.Process
 	s := &p.Settings
 	// The gateway and the processor are in this process, so nobody else needs to know their secret.
@@ -75,12 +77,26 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, dir.Close()) }()
-	if s.DataDir, err = filepath.Abs(dir.Path()); err != nil {
-		return err
+	k := new(keeper)
+	defer k.watch.Close()
+	s.DataDir, err = filepath.Abs(dir.Path())
+	if err == nil && cfg.MemoryBytes == 0 {
+		err = k.watch.Add(filepath.Join(s.DataDir, "lock"))
 	}
+	if err != nil {
+		return errors.Join(err, dir.Close())
+	}
+	return k.run(ctx, s.DataDir, func(ctx context.Context) error {
+		return errors.Join(cfg.runBroker(ctx, k, dir), dir.Close())
+	})
+}
+
+// runBroker opens the ports and the broker, and runs the other parts on them.
+func (c *Config) runBroker(ctx context.Context, k *keeper, dir *state.Dir) error {
+	p := c.Process
+	s := &p.Settings
 	defer context.AfterFunc(ctx, dir.Interrupt)()
-	guard, err := setup.Disk(p, cfg.Free)
+	guard, err := setup.Disk(p, k.hold(c.Free))
 	if err != nil {
 		return err
 	}
@@ -93,21 +109,21 @@ func Run(ctx context.Context, cfg Config) (err error) {
 		return err
 	}
 	defer on.close()
-	topics := filepath.Join(s.DataDir, brokerdir.Name)
-	if files, _ := os.ReadDir(topics); len(files) == 0 && cfg.MemoryBytes == 0 {
+	topics := filepath.Join(s.DataDir, "kafka")
+	if files, _ := os.ReadDir(topics); len(files) == 0 && c.MemoryBytes == 0 {
 		p.Log.Info("the data folder is new or empty, so all counts start from zero: "+
 			"to continue with earlier counts, set COUNTER_DATA_DIR to their folder", "data", s.DataDir)
 	}
 	kafka, err := broker.Open(on.kafka, broker.Config{
-		Dir: topics, Space: guard.Err, Log: p.Log,
-		SegmentBytes: cfg.SegmentBytes, MemoryBytes: cfg.MemoryBytes,
+		Dir: topics, Space: guard.Err, Log: p.Log, Watch: &k.watch,
+		SegmentBytes: c.SegmentBytes, MemoryBytes: c.MemoryBytes,
 	})
 	if err != nil {
 		return err
 	}
 	defer kafka.Close()
 	useEmbedded(p, kafka)
-	return cfg.run(ctx, on, kafka, dir, guard)
+	return c.run(ctx, k, on, kafka, dir, guard)
 }
 
 // useEmbedded makes all parts use the embedded broker, which is a single broker
@@ -129,7 +145,9 @@ func useEmbedded(p *process.Process, b *broker.Broker) {
 
 // run runs the parts and returns when all have stopped. The broker is closed after
 // run returns, so that the parts can finish open transactions.
-func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *state.Dir, guard *disk.Guard) error {
+func (c *Config) run(
+	ctx context.Context, k *keeper, on *ports, kafka *broker.Broker, dir *state.Dir, guard *disk.Guard,
+) error {
 	p := c.Process
 	apiConfig, err := apisetup.Config(p.Settings, p.Log)
 	if err != nil {
@@ -145,6 +163,9 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	counter.Hold = guard.Err
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
+	if k.watch.Gone() { // the broker may have loaded for long
+		return nil // the keeper reports it
+	}
 	closeFolder, err := gatewaysetup.UseFolder(p, &gateway)
 	if err != nil {
 		return err
@@ -170,7 +191,9 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	}
 
 	p.Opened()
-	parts, ctx := partgroup.WithContext(ctx)
+	// The group keeps the first error. Its context only tells the keeper of it, who decides whether the others stop.
+	parts, failed := errgroup.WithContext(context.Background())
+	context.AfterFunc(failed, k.stop)
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
 		// The broker begins to clean its data only once the stack is ready. A cleaning closes all
@@ -192,7 +215,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	parts.Go(func() error { return warm(ctx, likes, p.Health, ready) })
 	parts.Go(func() error { recordShares(ctx, p, ready); return nil })
 	if c.Show != nil {
-		parts.Go(func() error { return c.Show(ctx, place) })
+		parts.Go(func() error { return k.show(ctx, func(ctx context.Context) error { return c.Show(ctx, place) }) })
 	}
 	return parts.Wait()
 }

@@ -5,53 +5,57 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
+	"slices"
+	"sync"
 	"syscall"
 )
 
-const (
-	// Name is the name of the broker's folder within the data folder.
-	Name = "kafka"
-	// DecisionFile is the file that holds the id and epoch of the producer whose transaction is being committed. The
-	// broker creates it when it opens the folder, and never replaces it, so it also identifies the folder.
-	DecisionFile = "committing"
-)
-
-// Watch remembers which folder a path has led to. It is safe for concurrent use.
+// Watch remembers to which files some paths have led. Its zero value watches nothing. It is safe for concurrent use.
 type Watch struct {
+	mu    sync.RWMutex
+	files []watched
+}
+
+type watched struct {
 	file *os.File // stays open, so that no new file can get its inode
 	info fs.FileInfo
 }
 
-// NewWatch watches the folder of a broker that has been opened. The caller must call Close.
-func NewWatch(dir string) (*Watch, error) {
-	file, err := os.Open(filepath.Join(dir, DecisionFile))
+// Add watches a file that is never replaced, and so identifies its folder. The caller must call Close.
+func (w *Watch) Add(path string) error {
+	file, err := os.Open(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	info, err := os.Stat(file.Name())
+	info, err := file.Stat()
 	if err != nil {
-		return nil, errors.Join(err, file.Close())
+		return errors.Join(err, file.Close())
 	}
-	return &Watch{file, info}, nil
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.files = append(w.files, watched{file, info})
+	return nil
 }
 
-// Gone reports whether the path leads to no folder, or to another one. Other errors of the disk do not count, since
-// they may pass. A nil Watch reports false.
+// Gone reports whether a path leads to no file, or to another one. Other errors of the disk do not count, since they
+// may pass.
 func (w *Watch) Gone() bool {
-	if w == nil {
-		return false
-	}
-	info, err := os.Stat(w.file.Name())
-	if err != nil {
-		return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
-	}
-	return !os.SameFile(info, w.info)
+	w.mu.RLock()
+	defer w.mu.RUnlock()
+	return slices.ContainsFunc(w.files, func(f watched) bool {
+		info, err := os.Stat(f.file.Name())
+		if err != nil {
+			return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+		}
+		return !os.SameFile(info, f.info)
+	})
 }
 
-// Close ends the watch, which may be nil.
+// Close closes the files. A folder that is gone stays gone.
 func (w *Watch) Close() {
-	if w != nil {
-		_ = w.file.Close() // nothing was written
+	w.mu.RLock()
+	defer w.mu.RUnlock()
+	for _, f := range w.files {
+		_ = f.file.Close() // nothing was written
 	}
 }
