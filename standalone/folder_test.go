@@ -98,10 +98,12 @@ func TestPartFailsBeforeTheFolderIsMissed(t *testing.T) {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
 			f, dir := newFleet(t), filepath.Join(t.TempDir(), "data")
-			p := f.start(f.command(bin, "COUNTER_DATA_DIR="+dir, "COUNTER_STORE=auto", "COUNTER_VIEWERS=off"))
+			p := f.start(f.command(bin, "COUNTER_DATA_DIR="+dir, "COUNTER_STORE=auto", "MODE=prod"))
 			p.Line(t, "count_a_like")
 			f.like(1)
 			f.recount(1)
+			f.ask(f.api, "PUT /viewers/ann/likes/cat", "ann", "receipt")
+			f.recount(2)
 
 			p.Signal(t, syscall.SIGSTOP)
 			if err := errors.Join(os.Rename(dir, dir+".moved"), os.CopyFS(dir, os.DirFS(dir+".moved"))); err != nil {

@@ -224,6 +224,8 @@ func (s *rocksStore) Close() error {
 	db := s.db
 	s.db = nil
 	s.mu.Unlock()
+	// The guard of standalone holds this call if the folder was replaced, since closing would write into the new one.
+	_ = s.gate.Write(func() error { return nil })
 	err := state.Classify(db.Flush(s.flush))
 	db.Close()
 	s.folder.release()
