@@ -174,8 +174,8 @@ func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) { return ad
 // Adopt carries out a plan. It refuses one with risks, unless the Fleet is from [Fleet.Force].
 func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error {
 	if len(plan.Risks) > 0 && !f.force {
-		return fmt.Errorf("totals may come out wrong, so nothing was changed: %s: if there is no better copy, use Fleet.Force",
-			strings.Join(plan.Risks, "; "))
+		return fmt.Errorf("totals may come out wrong, so nothing was changed: %s: "+
+			"if there is no better copy, use Fleet.Force", strings.Join(plan.Risks, "; "))
 	}
 	return adopt.Run(ctx, f.c, plan)
 }

@@ -13,8 +13,9 @@ import (
 // errLastCopy ends the program, because a new pass would delete rows that Kafka may have lost.
 var errLastCopy = errors.New("the tables may have the last copy of some likes, so nothing more is written")
 
-const lastCopyRemedy = "if KAFKA_BROKERS or a topic's name is wrong, correct it; otherwise save the tables as CSV, and " +
-	"import what the fleet lacks, as docs/reference/sql.md#bring-likes-back-from-the-tables shows; " +
+const lastCopyRemedy = "if KAFKA_BROKERS or a topic's name is wrong, correct it; " +
+	"otherwise save the tables as CSV, and import what the fleet lacks, " +
+	"as docs/reference/sql.md#bring-likes-back-from-the-tables shows; " +
 	`then run "DELETE FROM likes_progress" in the database, and the next start replaces the rows with the fleet's`
 
 // checkOrigins ends the program if a mirror has rows from topics that are gone. It returns the ids of the mirrors'
