@@ -87,7 +87,8 @@ func (c *console) backup(ctx context.Context, f *cluster.Cluster, path string, f
 func (c *console) finishBackup(s *backup.Summary, flags backupFlags) error {
 	c.warnOfBackup(s)
 	if flags.strict && len(s.Warnings) > 0 {
-		return fmt.Errorf("the backup in %s may lack likes, so keep the earlier ones", cmp.Or(s.File, "standard output"))
+		return fmt.Errorf("the backup in %s may lack likes, so keep the earlier ones",
+			cmp.Or(s.File, "standard output"))
 	}
 	if flags.keep > 0 {
 		if err := s.Prune(flags.keep); err != nil {
