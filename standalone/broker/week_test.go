@@ -50,6 +50,9 @@ func TestFastForward(t *testing.T) {
 			if minute%10 == 9 {
 				most = max(most, f.clean())
 			}
+			if minute%60 == 59 {
+				f.trimLikes()
+			}
 		}
 		start, pause, memory := f.start()
 		t.Logf("day %d: at most %d MB on disk, %d MB in memory; "+
@@ -77,6 +80,7 @@ type forward struct {
 	random  *rand.Rand
 	cleaner *cleaner
 	logs    map[string]*partitionLog // by folder
+	ends    [][topicPartitions]int64 // of the likes, at the end of each hour
 	ids     [videos][]byte
 	totals  [videos]int64
 	counts  [len(likes.Windows)][videos]uint64
@@ -226,6 +230,25 @@ func (f *forward) clean() (size int64) {
 		must(f.t, f.cleaner.done(f.now))
 	}
 	return size
+}
+
+// trimLikes deletes the likes that are a day old, as processors do once an hour. kfake removes only whole segments.
+func (f *forward) trimLikes() {
+	var ends [topicPartitions]int64
+	for p, l := range f.logsOf(f.topics.Ingestion) {
+		ends[p] = l.end
+	}
+	f.ends = append(f.ends, ends)
+	if len(f.ends) <= 24 {
+		return
+	}
+	for number, below := range f.ends[len(f.ends)-25] {
+		p := partition{root: f.root, dir: f.dirOf(f.topics.Ingestion, int32(number))}
+		must(f.t, p.list())
+		for i := 1; i < len(p.segments) && p.segments[i].base <= below; i++ {
+			must(f.t, p.segments[i-1].remove())
+		}
+	}
 }
 
 func (f *forward) delete(topic string, number int32, below int64) error {
