@@ -17,7 +17,9 @@ func (s *sight) retentionProblems(add, warn adder) {
 		noted := offsetmeta.Parse(stage.committed[0].Metadata)
 		age, expires := retention.Expires(noted.Retention)
 		what := fmt.Sprintf("Kafka deletes %s from %s after %v, even if they are not counted", stage.input(), stage.topic, age)
-		command := func() string { return schema.AlterCommand(s.cfg.Brokers, stage.topic, "retention.ms", retention.Trimmed) }
+		command := func() string {
+			return schema.AlterCommand(s.cfg.Brokers, stage.topic, "retention.ms", retention.Trimmed)
+		}
 		switch {
 		case expires && noted.Refused:
 			add("grant the processors' user Delete and AlterConfigs on that topic, and wait a minute; "+
