@@ -5,6 +5,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -39,6 +40,8 @@ var pingSources = []string{"aws.events", "aws.scheduler", "serverless-plugin-war
 func newGatewayEvents(h http.Handler) *gatewayEvents {
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		restore(r)
+		// The adapter takes the event's domain name, which serverless-offline makes up.
+		r.Host = cmp.Or(r.Header.Get("Host"), r.Host)
 		// Do not compress. A Lambda returns compressed bytes as base64, and a REST API that is not
 		// configured for binary types sends them to the client still encoded. An API
 		// Gateway can compress answers itself.

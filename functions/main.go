@@ -63,7 +63,7 @@ func runLambda() error {
 	if err != nil {
 		return err
 	}
-	setup.WarnIfOpen(s, log)
+	cfg.Auth.WarnIfClosed(cfg.Viewers)
 	go warm(context.Background(), a, cfg.Log) // runs beside the first request; ends when the API is closed
 	handler := newGatewayEvents(sendTraces(a, cfg.Tracer))
 	if metrics != nil {

@@ -4,11 +4,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"runtime"
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/contact"
 	"distributed-counter/functions/setup"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/process"
 	"distributed-counter/settings"
 )
@@ -28,7 +30,13 @@ func run(ctx context.Context, p *process.Process) error {
 		return err
 	}
 	cfg.Kafka, cfg.Registerer, cfg.Tracer = p.Kafka, p.Registry, p.Tracer
-	listener, err := settings.Listen("COUNTER_API_ADDR", p.Settings.APIAddr)
+	if cfg.Anonymous == auth.Auto && cfg.Viewers.On && !cfg.Viewers.Trial {
+		// Some sites want both, and a refused like is lost, so no default is right.
+		return errors.New("COUNTER_VIEWERS is on, but anonymous likes would let a viewer like again and again: " +
+			"set COUNTER_ANONYMOUS to off, or to single if your site sends such likes too")
+	}
+	addr, _ := p.Settings.ListenAddrs()
+	listener, err := settings.Listen("COUNTER_API_ADDR", addr)
 	if err != nil {
 		return err
 	}
@@ -41,7 +49,7 @@ func run(ctx context.Context, p *process.Process) error {
 	go contact.Watch(ctx, a, cfg, p.Health.Check("api"))
 	p.Opened()
 	p.Log.Info("taking likes", "addr", listener.Addr().String(), "brokers", cfg.Brokers, "topic", cfg.Topic)
-	setup.WarnIfOpen(p.Settings, p.Log)
+	cfg.Auth.WarnIfClosed(cfg.Viewers)
 	go warm(ctx, a, p.Log) // ends when ctx does, or when the API is closed
 	return a.Serve(ctx, listener)
 }

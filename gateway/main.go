@@ -7,8 +7,6 @@ package main
 
 import (
 	"context"
-	"os"
-	"strings"
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
@@ -26,12 +24,9 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	}
 	cfg := setup.Config(p)
 	cfg.Auth.WarnIfClosed(cfg.Viewers)
-	if strings.TrimSpace(os.Getenv("COUNTER_LISTINGS")) == "" {
-		p.Log.Warn("anybody can see the page, the site's history, and rankings that reveal the id of any liked video: " +
-			"set COUNTER_LISTINGS to private, or to public if that is what you want")
-	}
 	cfg.Page = web.Page()
-	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", p.Settings.GatewayAddr); err != nil {
+	_, addr := p.Settings.ListenAddrs()
+	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", addr); err != nil {
 		return err
 	}
 	closeFolder, err := setup.UseFolder(p, &cfg)

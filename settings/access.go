@@ -1,11 +1,13 @@
 package settings
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"distributed-counter/internal/http/auth"
@@ -16,7 +18,8 @@ import (
 // processor may share an environment that lacks the secret.
 func (s Settings) Auth(log *slog.Logger) auth.Config {
 	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
-		Keys: s.TokenKeys, Secret: s.TokenSecret, Restricted: auth.Anonymous(s.Anonymous).Restricts(), Log: log,
+		Keys: s.TokenKeys, Secret: s.TokenSecret, Anonymous: auth.Anonymous(s.Anonymous), Log: log,
+		Trial: s.Pairs().Trial, TrialOrigins: slices.Concat(s.APIOrigins, s.GatewayOrigins),
 		Viewer: s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
 		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour}
 	if s.TokenSecretID != "" {
@@ -26,6 +29,22 @@ func (s Settings) Auth(log *slog.Logger) auth.Config {
 		}
 	}
 	return cfg
+}
+
+// Trial reports whether the programs allow their own machine everything: in standalone or with MODE=dev, while there
+// are neither keys nor tokens.
+func (s Settings) Trial() bool { return s.Pairs().Trial && !s.Auth(nil).HasCredentials() }
+
+// The ports at which the API and the gateway listen by default.
+const apiPort, gatewayPort = "3000", "8000"
+
+// ListenAddrs returns the addresses of the API and the gateway. By default, a trial listens only on loopback.
+func (s Settings) ListenAddrs() (api, gateway string) {
+	host := ""
+	if s.Trial() {
+		host = "localhost"
+	}
+	return cmp.Or(s.APIAddr, host+":"+apiPort), cmp.Or(s.GatewayAddr, host+":"+gatewayPort)
 }
 
 // VideoRule returns which ids can be liked. It panics if VideoIDs is a value that [Load] refuses.
@@ -40,11 +59,11 @@ func (s Settings) VideoRule() idrule.Rule {
 func accessRows() []setting {
 	const both = "api, gateway"
 	return []setting{
-		row("COUNTER_ANONYMOUS", "open", both,
-			"what callers without a server key may write: with open, everything; with single, one like per request, "+
-				"but no batches or unlikes; with off, nothing. Unless it is open, "+
-				"viewers' likes always need a token or a key (see access.md)",
-			oneOf(func(s *Settings, v string) { s.Anonymous = v }, "open", "single", "off")),
+		row("COUNTER_ANONYMOUS", "auto", both,
+			"what callers without a server key may write: with single, one like per request, but no batches or unlikes; "+
+				"with open, everything; with off, nothing. auto is single, but open for the own machine of a trial. "+
+				"With viewers and credentials, an API server needs another value than auto (see access.md)",
+			oneOf(func(s *Settings, v string) { s.Anonymous = v }, "auto", "open", "single", "off")),
 		row("COUNTER_VIDEO_IDS", "", both,
 			"what the whole id of a liked video must match; a like of another id gets 404, and stores nothing. "+
 				"A gateway uses it for the examples at /docs",
@@ -53,10 +72,11 @@ func accessRows() []setting {
 				_, err := idrule.Parse(v)
 				return err
 			}}),
-		row("COUNTER_LISTINGS", "public", both,
-			"with private, the built-in page, the list of videos, the rankings of any period or prefix, "+
-				"and the site's history need a key; the counts of named videos stay public",
-			oneOf(func(s *Settings, v string) { s.PrivateListings = v == "private" }, "public", "private")),
+		row("COUNTER_LISTINGS", "auto", both,
+			"with auto, rankings and the site's sums and history need a key, except on the own machine of a trial; "+
+				"with private, so do the built-in page and the list of videos; with public, nothing does. "+
+				"The counts of named videos are always public",
+			oneOf(func(s *Settings, v string) { s.Listings = v }, "auto", "public", "private")),
 		row("COUNTER_API_KEYS", "", both,
 			"the keys of your servers, which may write anything at any rate, and read-only keys; "+
 				"`counter key` makes a key and its entry",

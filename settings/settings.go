@@ -36,8 +36,8 @@ type Settings struct {
 	Partitions Partitions
 
 	// Listen addresses, host:port. With port 0, the system chooses a free one.
-	APIAddr     string
-	GatewayAddr string
+	APIAddr     string // empty by default: see ListenAddrs
+	GatewayAddr string // likewise
 	AdminAddr   string
 	KafkaAddr   string // of the embedded broker
 	PeerAddr    string // where other processors connect to this one, or "off"
@@ -78,12 +78,12 @@ type Settings struct {
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
 	ListedOnly     bool          // only the videos in that list can be liked
 
-	VideoIDs        string // a regular expression that liked ids must match; see VideoRule
-	PrivateListings bool   // the page, the list of videos and the rankings need a server key
+	VideoIDs string // a regular expression that liked ids must match; see VideoRule
+	Listings string // who sees videos that a request does not name: "auto", "public" or "private"
 
 	TrustedProxies []netip.Prefix // proxies whose entries in an address header are skipped
 
-	Anonymous        string   // what callers without a server key may write: "open", "single" or "off"
+	Anonymous        string   // what callers without a server key may write: "auto", "open", "single" or "off"
 	APIKeys          []string // the keys of servers, each as name:hash
 	APIRate          int      // writes per second and client address; 0 sets no limit
 	APIAddressHeader string   // if set, the client's address is taken from the last entry of this header

@@ -50,7 +50,7 @@ func later(*Settings) string { return "" }
 
 func processRows() []setting {
 	return []setting{
-		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a control that generates likes, and the API accepts requests from any origin. Unless server keys, tokens or COUNTER_ANONYMOUS restrict it, anybody may also act for every viewer",
+		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a control that generates likes, and the API accepts requests from any origin. Without server keys or tokens, it is a trial, which allows its own machine everything (see access.md)",
 			oneOf(func(s *Settings, v string) { s.Dev = v == "dev" }, "prod", "dev")),
 		row("LOG_LEVEL", "info", all, "the lowest level that is logged",
 			level(func(s *Settings) *slog.Level { return &s.LogLevel })),
@@ -69,10 +69,12 @@ func processRows() []setting {
 		row("KAFKA_GROUP_ID_FOR_WORKER", defaultGroup, "processor, gateway", "the consumer group of the processors; the default is spelled as in the original counter, so that users of the original keep their offsets",
 			text(func(s *Settings) *string { return &s.Group }, longestGroup)).
 			also("KAFKA_GROUP_ID_FOR_WORKDER"),
-		row("COUNTER_API_ADDR", ":3000", api, "the address at which the API listens, outside of Lambda",
-			address(func(s *Settings) *string { return &s.APIAddr })),
-		row("COUNTER_GATEWAY_ADDR", ":8000", gateway, "the address at which the gateway listens",
-			address(func(s *Settings) *string { return &s.GatewayAddr })),
+		row("COUNTER_API_ADDR", "", api, "the address at which the API listens, outside of Lambda",
+			address(func(s *Settings) *string { return &s.APIAddr })).
+			follows(":"+apiPort+", or localhost:"+apiPort+" in a trial (see access.md)", later),
+		row("COUNTER_GATEWAY_ADDR", "", gateway, "the address at which the gateway listens",
+			address(func(s *Settings) *string { return &s.GatewayAddr })).
+			follows(":"+gatewayPort+", or localhost:"+gatewayPort+" in a trial", later),
 		row("COUNTER_ADMIN_ADDR", "localhost:0", servers+", counter-sql", "the address of /livez, /readyz and /metrics; with port 0, a free port is chosen and logged",
 			address(func(s *Settings) *string { return &s.AdminAddr })),
 		row("COUNTER_PEER_ADDR", ":0", processor, "the address at which other processors connect to this one, so that they notice at once if this processor dies; with off, they notice its death only after COUNTER_SESSION_TIMEOUT. If the value names no host, this processor uses the IP address from which it reaches Kafka. With port 0, a free port is chosen",

@@ -37,7 +37,7 @@ func gatewayRows() []setting {
 		row("COUNTER_PAGE_API", "", gateway, "the address to which the page sends likes; if the address names no host, the page uses the host from which it was loaded",
 			pageAPI(func(s *Settings) *string { return &s.PageAPI })).
 			follows("the port of COUNTER_API_ADDR, with the first of COUNTER_API_STAGES", func(s *Settings) string {
-				_, port, _ := net.SplitHostPort(s.APIAddr)
+				_, port, _ := net.SplitHostPort(cmp.Or(s.APIAddr, ":"+apiPort))
 				if len(s.APIStages) == 0 {
 					return ":" + port
 				}

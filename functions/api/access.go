@@ -26,7 +26,7 @@ type access struct {
 }
 
 func newAccess(cfg Config) (access, error) {
-	cfg.Auth.Restricted = cfg.Anonymous.Restricts()
+	cfg.Auth.Anonymous = cfg.Anonymous
 	verifier, err := auth.New(cfg.Auth)
 	a := access{verifier: verifier, anonymous: cfg.Anonymous, guests: cfg.Auth.Guests,
 		address: func(r *http.Request) string { return remote.Address(r, cfg.AddressHeader, cfg.TrustedProxies) }}
@@ -70,7 +70,7 @@ func (a *API) permit(r *http.Request, single bool) error {
 	if err != nil {
 		return err
 	}
-	return a.access.anonymous.Permit(caller, single)
+	return a.access.verifier.PermitWrite(a.access.anonymous, caller, single)
 }
 
 // private is the header Cache-Control of an answer that depends on the caller.

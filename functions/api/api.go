@@ -6,8 +6,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
-	"net/url"
-	"strings"
 	"sync"
 	"time"
 
@@ -58,8 +56,8 @@ type Config struct {
 	LocalGuests func(*http.Request) *auth.Verifier
 	// Anonymous says what callers without a server key may write; by default, everything.
 	Anonymous auth.Anonymous
-	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, anybody may name any viewer,
-	// or nobody if Anonymous restricts writes. Intents have a bound of InFlight to themselves.
+	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, whoever Anonymous lets write
+	// everything may name any viewer. Intents have a bound of InFlight to themselves.
 	Viewers pairs.Config
 	// Rate limits the writes per second of a client address without a server key. By default, there is no limit.
 	Rate int
@@ -80,8 +78,8 @@ type Config struct {
 	VideosFile *catalog.File
 	// VideoIDs refuses likes and anonymous unlikes of other ids. By default, it allows all.
 	VideoIDs idrule.Rule
-	// PrivateListings serves the list of videos only to callers with a server key.
-	PrivateListings bool
+	// Listings, if it is private, serves the list of videos only to callers with a key.
+	Listings auth.Listings
 	// Log receives a line when likes begin to fail, another when the API begins to refuse
 	// likes without trying Kafka, and a third when likes are accepted again. Log also receives errors of
 	// the Kafka client and of the HTTP server. If nil, nothing is logged.
@@ -201,25 +199,15 @@ func (a *API) Close() {
 	closing.Wait()
 }
 
-// resource is a resource of the API, with its methods.
-type resource struct {
-	name    string // a label of the metrics
-	route   string // the resource's name in traces; empty if the resource accepts no likes
-	methods string // for the header Allow
-	hint    string // appended to the text of a 405 answer
-	serve   func(http.ResponseWriter, *http.Request) error
-	missing error // the 404 if serve is nil; the default is errNoResource
-}
-
 // ServeHTTP answers one request.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	begin := time.Now()
 	answer := &problem.Recorder{ResponseWriter: w, Code: http.StatusOK}
-	res := a.resource(r.Method, r.URL)
+	res, segments := a.route(r.Method, r.URL)
 	a.cors.allow(w.Header(), r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	r, span := a.traceRequest(r, res)
-	if err := a.dispatch(answer, r, res); err != nil {
+	if err := a.dispatch(answer, r, res, segments); err != nil {
 		problem.Write(answer, r, err, "the API failed with an internal error")
 	}
 	span.Set(slog.Int("http.response.status_code", answer.Code))
@@ -228,79 +216,32 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.metrics.duration.WithLabelValues(res.name).Observe(time.Since(begin).Seconds())
 }
 
-func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res resource) error {
+func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res *Route, segments []string) error {
 	switch {
 	case res.serve == nil:
-		return cmp.Or(res.missing, errNoResource)
+		return notFound(segments)
 	case r.Method == http.MethodOptions:
-		a.cors.preflight(w.Header(), r, res.methods)
-		w.Header().Set("Allow", res.methods)
+		a.cors.preflight(w.Header(), r, res.Methods)
+		w.Header().Set("Allow", res.Methods)
 		w.WriteHeader(http.StatusNoContent)
 		return nil
-	case !allows(res.methods, r.Method):
-		w.Header().Set("Allow", res.methods)
-		return problem.New(http.StatusMethodNotAllowed, "this resource takes "+res.methods+res.hint)
+	case !allows(res.Methods, r.Method):
+		w.Header().Set("Allow", res.Methods)
+		return problem.New(http.StatusMethodNotAllowed, "this resource takes "+res.Methods+res.hint)
 	}
 	if r.URL.RawQuery != "" && res.name != "metadata" { // only the list takes parameters
+		if err := res.checkParameters(r.URL.RawQuery); err != nil {
+			return err
+		}
 		problem.WarnOfUnknown(w.Header(), r.URL.RawQuery)
 	}
-	return res.serve(w, r)
+	return res.serve(a, w, r, segments)
 }
-
-func allows(methods, method string) bool {
-	for m := range strings.SplitSeq(methods, ", ") {
-		if m == method {
-			return true
-		}
-	}
-	return false
-}
-
-// resource returns the resource that a URL's path names. The path is split before it is decoded, so
-// that an id may contain an encoded slash. Unlike [http.ServeMux], the API does not redirect a path
-// such as /a//b to its clean form, because a client may follow a redirect with a GET instead of a POST.
-func (a *API) resource(method string, u *url.URL) resource {
-	// EscapedPath alone would decode %2F in a path that also has an unescaped letter such as ü.
-	segments := strings.Split(strings.TrimPrefix(cmp.Or(u.RawPath, u.EscapedPath()), "/"), "/")
-	if a.stages[segments[0]] {
-		segments = segments[1:]
-	}
-	switch {
-	case len(segments) == 2 && segments[0] == "videos" && segments[1] == "metadata":
-		return resource{name: "metadata", methods: readMethods, serve: a.serveVideos}
-	case len(segments) == 3 && segments[0] == "videos" && segments[2] == "likes":
-		return resource{name: "likes", route: "/videos/{id}/likes", methods: "POST, DELETE, OPTIONS", hint: countsHint,
-			serve: func(w http.ResponseWriter, r *http.Request) error { return a.serveLike(w, r, segments[1]) }}
-	case len(segments) == 1 && segments[0] == "likes":
-		return resource{name: "batch", route: "/likes", methods: "POST, OPTIONS", serve: a.serveBatch}
-	case len(segments) > 1 && segments[0] == "viewers":
-		return a.viewerResource(segments[1:])
-	case len(segments) == 1 && segments[0] == "guests":
-		return resource{name: "guests", methods: "POST, OPTIONS", serve: a.serveGuest}
-	case len(segments) == 1 && segments[0] == "whoami":
-		return resource{name: "whoami", methods: readMethods, serve: a.serveCaller}
-	case len(segments) == 1 && (segments[0] == "healthz" || segments[0] == "" && allows(readMethods, method)):
-		return resource{name: "health", methods: readMethods, serve: serveHealth} // a POST to / has the wrong path
-	}
-	return resource{name: "none"}
-}
-
-const readMethods = "GET, HEAD, OPTIONS"
 
 // serveHealth answers the probes of load balancers. It does not ask Kafka: an outage hits all servers alike,
 // and their 503 tells a client more than a load balancer's.
-func serveHealth(w http.ResponseWriter, r *http.Request) error {
+func (*API) serveHealth(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", "no-store")
 	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte("ok\n"))
 	return nil
 }
-
-// countsHint helps clients that request the counts of a video from the API instead
-// of the gateway.
-const countsHint = "; the counts of a video are read from the gateway, on port 8000 by default: GET /videos/{id}/likes"
-
-// errNoResource lists the resources, for clients that mistyped a path.
-var errNoResource = problem.New(http.StatusNotFound,
-	"no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, "+
-		"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; "+
-		"write a slash within an id as %2F")

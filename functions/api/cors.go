@@ -3,7 +3,6 @@ package api
 import (
 	"fmt"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"strings"
 
@@ -39,19 +38,7 @@ type cors struct {
 
 // admits reports whether a request's origin is allowed. For local guests, all names of this machine are one host.
 func (c cors) admits(origin string, r *http.Request) bool {
-	return c.origins.Has(origin) || sameHost(origin, r.Host) || c.local(r) != nil && onLoopback(origin)
-}
-
-// onLoopback reports whether a browser has loaded the pages of an origin from its own machine.
-func onLoopback(origin string) bool {
-	page, err := url.Parse(origin)
-	if err != nil {
-		return false
-	}
-	if ip, err := netip.ParseAddr(page.Hostname()); err == nil {
-		return ip.IsLoopback() || ip.IsUnspecified() // development servers print http://0.0.0.0
-	}
-	return strings.HasSuffix("."+page.Hostname(), ".localhost")
+	return c.origins.Has(origin) || sameHost(origin, r.Host) || c.local(r) != nil && remote.IsLocalOrigin(origin)
 }
 
 // checkWrite refuses a write from a page whose origin is not allowed. The headers of CORS alone would only hide

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/reference"
 	"distributed-counter/internal/http/reference/conform"
 )
@@ -101,7 +102,7 @@ func TestReference(t *testing.T) {
 		check("POST", batch, `{"likes":[{"video":"cat"}]}`)
 		check("POST", "/guests", "")
 		private, _, viewer := credentials(t)
-		w = newWorld(t, func(c *api.Config) { c.Auth, c.PrivateListings = private, true })
+		w = newWorld(t, func(c *api.Config) { c.Auth, c.Listings = private, auth.Private })
 		check("GET", list, "")
 		check("GET", list, "", "Authorization", viewer)
 		w = newWorld(t, withGuests(1))

@@ -31,16 +31,16 @@ type spanKey struct{}
 
 // traceRequest starts the span of a request that carries likes, and puts the span into the
 // request's context. The span is nil if the trace of the request is not recorded here.
-func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace.Span) {
-	if a.tracer == nil || res.route == "" || r.Method == http.MethodOptions {
+func (a *API) traceRequest(r *http.Request, res *Route) (*http.Request, *trace.Span) {
+	if a.tracer == nil || res.traced == "" || r.Method == http.MethodOptions {
 		return r, nil
 	}
 	parent, recorded := a.tracer.Begin(traceParent(r.Header))
 	if !recorded {
 		return r, nil
 	}
-	span := a.tracer.Start(parent, trace.Server, r.Method+" "+res.route,
-		slog.String("http.request.method", r.Method), slog.String("http.route", res.route))
+	span := a.tracer.Start(parent, trace.Server, r.Method+" "+res.traced,
+		slog.String("http.request.method", r.Method), slog.String("http.route", res.traced))
 	return r.WithContext(context.WithValue(r.Context(), spanKey{}, span)), span
 }
 

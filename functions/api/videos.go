@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"distributed-counter/functions/internal/catalog"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/problem"
 )
 
@@ -50,9 +51,9 @@ func ReadCatalog(path string, log *slog.Logger) (*Catalog, error) { return catal
 
 // serveVideos answers GET /videos/metadata.
 func (a *API) serveVideos(w http.ResponseWriter, r *http.Request) error {
-	if a.producer.cfg.PrivateListings {
+	if a.producer.cfg.Listings == auth.Private {
 		w.Header().Set("Cache-Control", private)
-		if err := a.access.verifier.PermitListing(r); err != nil {
+		if err := a.access.verifier.PermitListing(auth.Private, r); err != nil {
 			return err
 		}
 	}

@@ -67,23 +67,6 @@ func (in *intents) close() {
 	}
 }
 
-// viewerResource returns the resource whose path has the given segments after /viewers.
-func (a *API) viewerResource(segments []string) resource {
-	const hint = "; a viewer's likes are read from the gateway, on port 8000 by default: GET /viewers/{viewer}/likes"
-	serve := func(w http.ResponseWriter, r *http.Request) error { return a.serveIntent(w, r, segments) }
-	switch {
-	case len(segments) == 1:
-		return resource{name: "viewer", route: "/viewers/{viewer}", methods: "DELETE, OPTIONS",
-			hint: hint, serve: serve}
-	case len(segments) == 3 && segments[1] == "likes":
-		return resource{name: "viewer_like", route: "/viewers/{viewer}/likes/{video}", methods: "PUT, DELETE, OPTIONS",
-			hint: hint, serve: serve}
-	}
-	return resource{name: "none", missing: problem.New(http.StatusNotFound,
-		"no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, "+
-			"and write a slash within an id as %2F"+hint)}
-}
-
 var errViewersOff = problem.New(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
 
 // serveIntent stores the intent of a request, and answers 202 once it is durable.
@@ -92,7 +75,7 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 	if a.intents == nil {
 		return errViewersOff
 	}
-	intent, err := a.intentOf(r, segments)
+	intent, err := a.intentOf(r, segments[1:])
 	if err != nil {
 		return err
 	}
@@ -135,7 +118,8 @@ func (a *API) storeIntent(r *http.Request, intent pairs.Intent) (string, error) 
 	return receipt.String(), nil
 }
 
-// intentOf returns the intent of a request, unless the caller may not have it.
+// intentOf returns the intent of a request whose path has the given segments after /viewers, unless the
+// caller may not have it.
 func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error) {
 	verifier := a.access.verifier
 	if local := a.access.local(r); local != nil && segments[0] == "me" {

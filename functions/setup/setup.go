@@ -27,7 +27,7 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
 		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
 		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
-		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), PrivateListings: s.PrivateListings,
+		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
 		TrustedProxies: s.TrustedProxies,
 	}
 	if err := cfg.Auth.Protects(cfg.Viewers); err != nil {
@@ -47,15 +47,6 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		cfg.Dialer = settings.LoopbackDialer
 	}
 	return cfg, nil
-}
-
-// WarnIfOpen logs what anonymous callers can do, if they may write everything in production, and the remedy if the
-// routes of viewers are closed. Programs call it once the API has started.
-func WarnIfOpen(s settings.Settings, log *slog.Logger) {
-	s.Auth(log).WarnIfClosed(s.Pairs())
-	if auth.Anonymous(s.Anonymous) == auth.Open && !s.Dev {
-		log.Warn("anybody who reaches the API can add or remove 500,000,000 likes with one request: set COUNTER_ANONYMOUS to single or off")
-	}
 }
 
 // patience returns how long a like waits while no broker answers. Whoever has raised the grace beyond a long deadline

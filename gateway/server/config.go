@@ -54,15 +54,15 @@ type Config struct {
 	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
 	// request from another machine. That verifier serves only /viewers/me, which is otherwise refused.
 	LocalGuests func(*http.Request) *auth.Verifier
-	// PrivateListings serves the page, the rankings and the site's history only to callers with a key.
-	PrivateListings bool
+	// Listings says whether the page, the rankings and the site's history need a key. By default, none does.
+	Listings auth.Listings
 	// Anonymous, VideoIDs and ListedOnly repeat the API's rules, so that the page and the reference offer only what the
 	// API accepts.
 	Anonymous  auth.Anonymous
 	VideoIDs   idrule.Rule
 	ListedOnly bool
-	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, anybody may name any viewer,
-	// or nobody if Auth is restricted.
+	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, whoever Auth.Anonymous lets
+	// write everything may name any viewer.
 	Viewers pairs.Config
 	// DialProcessor connects to a processor, for those reads. The default is TCP.
 	DialProcessor func(ctx context.Context, network, address string) (net.Conn, error)
@@ -141,6 +141,7 @@ func (c Config) withDefaults() (Config, error) {
 			*n.value = n.fallback
 		}
 	}
+	c.Auth.Anonymous = c.Anonymous
 	if c.LocalGuests == nil {
 		c.LocalGuests = func(*http.Request) *auth.Verifier { return nil }
 	}

@@ -80,9 +80,6 @@ func ofVideo(serve historyHandler) handler {
 
 func ofSite(serve historyHandler) handler {
 	return func(g *gateway, w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
-		if ids, err := query.Parse(r.URL.RawQuery, listParameters, query.Refuse); err != nil || len(ids) > 0 {
-			return query.BadRequest("this route adds up all videos, and takes no ids: use /videos/{id}%s", r.URL.Path)
-		}
 		return serve(g, w, r, site, q)
 	}
 }

@@ -118,10 +118,10 @@ func (g *gateway) resource(r *http.Request) resource {
 		return documentResource(eventsDocument)
 	}
 	if route, id := routeOf(path); route != nil {
-		guarded := route.listing && g.cfg.PrivateListings
+		guarded := route.listing && g.verifier.GuardsRankings(g.cfg.Listings, r)
 		serve := func(w http.ResponseWriter, r *http.Request) error {
 			if guarded {
-				if err := g.verifier.PermitListing(r); err != nil {
+				if err := g.verifier.PermitListing(g.cfg.Listings, r); err != nil {
 					return err
 				}
 			}

@@ -9,6 +9,7 @@ import (
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/problem"
 	"distributed-counter/likes"
 )
@@ -26,7 +27,7 @@ func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
 	h.Set("Content-Security-Policy", page.Policy(r.Host, g.apiURL(r)))
 	h.Set("Referrer-Policy", "same-origin")
 	if g.isPrivatePage(sentPath(r)) {
-		if err := g.verifier.PermitListing(r); err != nil {
+		if err := g.verifier.PermitListing(auth.Private, r); err != nil {
 			return g.askForKey(w, r, err)
 		}
 	}
@@ -40,7 +41,7 @@ func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
 
 // isPrivatePage reports whether a path of the page needs a server key. Scripts, styles and fonts never do.
 func (g *gateway) isPrivatePage(path string) bool {
-	return g.cfg.PrivateListings && page.IsHTML(path)
+	return g.cfg.Listings == auth.Private && page.IsHTML(path)
 }
 
 // askForKey refuses a request for a private page. A browser cannot send a key when it opens an address, so its 401
@@ -65,7 +66,7 @@ type pageConfig struct {
 	Viewers   string       `json:"viewers,omitempty"`   // "open" or "token"; left out if viewers are off
 	Guests    bool         `json:"guests,omitempty"`    // whether the API answers POST /guests
 	Anonymous string       `json:"anonymous,omitempty"` // "single" or "off"
-	Listings  string       `json:"listings,omitempty"`  // "private"
+	Listings  string       `json:"listings,omitempty"`  // "auto" or "private"
 }
 
 type pageWindow struct {
@@ -77,12 +78,12 @@ type pageWindow struct {
 // serveConfig answers with the settings that the page needs.
 func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	config := pageConfig{API: g.apiURL(r), Live: followers.LiveEvent, MaxRooms: g.cfg.MaxRooms,
-		Generator: g.cfg.Generator, Viewers: g.viewersMode(), Guests: g.cfg.Auth.Guests || g.cfg.LocalGuests(r) != nil}
-	if g.cfg.Anonymous.Restricts() {
-		config.Anonymous = string(g.cfg.Anonymous)
+		Generator: g.cfg.Generator, Viewers: g.viewersMode(r), Guests: g.cfg.Auth.Guests || g.cfg.LocalGuests(r) != nil}
+	if writes := g.cfg.Anonymous.For(g.anonymous(r)); writes != auth.Open {
+		config.Anonymous = string(writes)
 	}
-	if g.cfg.PrivateListings {
-		config.Listings = "private"
+	if g.verifier.GuardsRankings(g.cfg.Listings, r) {
+		config.Listings = string(g.cfg.Listings)
 	}
 	for i, l := range likes.Windows {
 		config.Windows = append(config.Windows,
@@ -92,6 +93,11 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", briefly)
 	response.WriteTagged(w, r, body, body)
 	return nil
+}
+
+// anonymous returns the caller of a request, without its credentials.
+func (g *gateway) anonymous(r *http.Request) auth.Caller {
+	return auth.Caller{Anonymous: true, Local: g.verifier.Trusts(r)}
 }
 
 // apiURL returns the URL to which likes are sent. If the configured URL begins with a colon, apiURL takes the

@@ -88,7 +88,7 @@ func TestSiteIsAListing(t *testing.T) {
 		w.finalEnding(end, 2, "dog", 5, 50)
 		key, entry, _ := auth.NewReadOnlyKey("owner")
 		g := w.gateway(func(c *server.Config) {
-			c.HistoryBytes, c.PrivateListings, c.Auth.ServerKeys = 1<<20, true, []string{entry}
+			c.HistoryBytes, c.Listings, c.Auth.ServerKeys = 1<<20, auth.Private, []string{entry}
 		})
 		defer g.stop()
 		for path, want := range map[string]string{

@@ -14,19 +14,19 @@ import (
 
 // serveReference answers GET /docs with the reference page.
 func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
-	reading, err := g.readingRequests(baseURL(r))
+	reading, err := g.readingRequests(r, baseURL(r))
 	if err != nil {
 		return err
 	}
-	g.page.ServeReference(w, r, g.writingRequests(g.apiURL(r)), reading)
+	g.page.ServeReference(w, r, g.writingRequests(r, g.apiURL(r)), reading)
 	return nil
 }
 
 // writingRequests returns the requests that the API accepts. The argument is the API's URL.
-func (g *gateway) writingRequests(api string) []page.Request {
+func (g *gateway) writingRequests(from *http.Request, api string) []page.Request {
 	var all []page.Request
 	for _, r := range reference.Requests() {
-		if curl := g.example(api, r, route{}); curl != "" {
+		if curl := g.example(from, api, r, route{}); curl != "" {
 			all = append(all, page.Request{Method: r.Method, Path: r.Path, Summary: r.Summary,
 				Parameters: r.Parameters, Curl: curl, Example: r.Answer})
 		}
@@ -35,11 +35,11 @@ func (g *gateway) writingRequests(api string) []page.Request {
 }
 
 // readingRequests returns the requests that the gateway accepts. The argument is the gateway's URL.
-func (g *gateway) readingRequests(base string) ([]page.Request, error) {
+func (g *gateway) readingRequests(from *http.Request, base string) ([]page.Request, error) {
 	var all []page.Request
 	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
 		shown := page.Request{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
-			Curl: g.example(base, reference.Request{Method: http.MethodGet, Path: route.path}, route)}
+			Curl: g.example(from, base, reference.Request{Method: http.MethodGet, Path: route.path}, route)}
 		if shown.Curl == "" {
 			continue
 		}
@@ -61,8 +61,8 @@ func (g *gateway) readingRequests(base string) ([]page.Request, error) {
 // example returns the curl command for a request of the reference, with the credentials and the video that the
 // settings demand. It returns "" if they let nobody send the request. What the gateway cannot know is a variable of
 // the shell, which the reference page explains.
-func (g *gateway) example(base string, r reference.Request, of route) string {
-	credential, possible := g.credentialFor(r, of)
+func (g *gateway) example(from *http.Request, base string, r reference.Request, of route) string {
+	credential, possible := g.credentialFor(from, r, of)
 	if !possible {
 		return ""
 	}
@@ -103,14 +103,14 @@ func (g *gateway) example(base string, r reference.Request, of route) string {
 	return strings.Join(words, " ")
 }
 
-// credentialFor returns the variable with the key or token that a request needs, if any.
-func (g *gateway) credentialFor(r reference.Request, of route) (variable string, possible bool) {
+// credentialFor returns the variable with the key or token that a request of the page's reader needs, if any.
+func (g *gateway) credentialFor(from *http.Request, r reference.Request, of route) (variable string, possible bool) {
 	keys := len(g.cfg.Auth.ServerKeys) > 0
 	switch {
 	case r.Path == "/guests":
 		return "", g.cfg.Auth.Guests
 	case strings.HasPrefix(r.Path, "/viewers/"):
-		if mode := g.viewersMode(); mode != "token" {
+		if mode := g.viewersMode(from); mode != "token" {
 			return "", mode == "open"
 		}
 		if !keys {
@@ -118,13 +118,11 @@ func (g *gateway) credentialFor(r reference.Request, of route) (variable string,
 		}
 	case of.needsHistory() && g.cfg.HistoryBytes <= 0:
 		return "", false
-	case of.listing, r.Path == "/videos/metadata":
-		if !g.cfg.PrivateListings {
-			return "", true
-		}
+	case of.listing && g.verifier.GuardsRankings(g.cfg.Listings, from):
+	case r.Path == "/videos/metadata" && g.cfg.Listings == auth.Private:
 	case r.Method == http.MethodGet:
 		return "", true
-	case g.cfg.Anonymous.Permit(auth.Caller{Anonymous: true}, r.Method == http.MethodPost && r.Body == "") == nil:
+	case g.verifier.PermitWrite(g.cfg.Anonymous, g.anonymous(from), r.Method == http.MethodPost && r.Body == "") == nil:
 		return "", true
 	}
 	return "$KEY", keys

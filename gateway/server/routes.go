@@ -27,7 +27,7 @@ type route struct {
 	sample  string // an example response in that media type
 	stream  bool   // whether the response goes on until the client disconnects
 	listing bool   // whether the response covers videos that the request did not name
-	strict  bool   // whether a [query.Doubt] gets 400; other routes only warn, since a release has answered 200
+	strict  bool   // whether an unknown parameter gets 400, since it may be meant to select what is added up
 	serve   handler
 }
 
@@ -36,8 +36,8 @@ type handler func(g *gateway, w http.ResponseWriter, r *http.Request, segment st
 
 // These sentences are shared by several parameters.
 const (
-	windowSpellings = "Spellings such as 5m, 5 minutes and 300s work too. 24h means 1d and 60min means 1h, " +
-		"as the header Warning then says. The default is 1min."
+	windowSpellings = "Spellings such as 5m, 5 minutes and 300s work too. Windows do not slide, so a ranking " +
+		"refuses 24h and 60min. The default is 1min."
 	fromText = "The beginning of the period: a date, which means 00:00 in 'tz', or an instant with its offset, " +
 		"such as 2026-12-26T19:00:00Z or 2026-12-26 19:00+01:00. The + needs no escape. "
 )
@@ -104,7 +104,6 @@ var (
 		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
 			Text: fromText + "The default is the beginning of 1970."},
 		toParameter, zoneParameter}
-	// It has no synonyms: its routes would refuse them, and a release has answered them with 200.
 	sectionParameters = []query.Parameter{{Name: "prefix", Example: "recipes/",
 		Text: "Adds up only the ids that begin with this text, which must end with a slash, a colon, a period or a " +
 			"vertical bar. The response repeats it."}}
@@ -154,7 +153,7 @@ var routes = []route{
 		sample: "event: totals\ndata: " + string(problem.Encode(exampleTotals)) + "\n\n",
 	},
 	{
-		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory),
+		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory), strict: true,
 		summary: "The final counts of a video in closed windows, oldest first. " +
 			"Windows without likes or unlikes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
@@ -196,7 +195,7 @@ var routes = []route{
 		other: "image/svg+xml", sample: string(response.Badge(3461, exampleFreshness)),
 	},
 	{
-		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true,
+		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending, listing: true, strict: true,
 		summary: "The videos with the most likes in a window, or between two dates. Unlikes are subtracted. " +
 			"A ranking with dates, or of an hour or more, includes late likes, as the sums do. " +
 			"A shorter window leaves them out, " +
@@ -207,7 +206,7 @@ var routes = []route{
 	},
 	{
 		path: "/videos/trending/stream", name: "trending_stream", serve: (*gateway).serveTrendingStream, stream: true,
-		listing: true,
+		listing: true, strict: true,
 		summary: "A stream of server-sent events with the current rankings of videos, and then each change, " +
 			"at most twice a second. The events are 'feed_state' and 'trending'. " +
 			"The event 'trending' carries the response to GET /videos/trending.",
@@ -225,11 +224,12 @@ var ownRoutes = []route{
 		summary: "The settings that the page needs: the URL of the API, the name of the event with running counts, " +
 			"each window's event name and length in milliseconds, and how many videos a client may watch. " +
 			"The member 'generator' is left out unless there is a like generator at /generate. " +
-			"The member 'viewers' is 'open' if anybody may name any viewer, 'token' if that needs a token or a server key, " +
+			"The member 'viewers' is 'open' if the caller may name any viewer, 'token' if that needs a token or a server key, " +
 			"and left out if viewers are off or their routes are closed. " +
 			"The member 'guests' is left out unless the API gives tokens to guests. " +
-			"The member 'anonymous' is 'single' or 'off' if COUNTER_ANONYMOUS is, " +
-			"and 'listings' is 'private' if COUNTER_LISTINGS is; otherwise they are left out.",
+			"The member 'anonymous' is 'single' or 'off' if the caller may write only that much without a key. " +
+			"The member 'listings' is 'auto' if the caller needs a key for rankings and the site's sums, " +
+			"and 'private' if also for the page and the list of videos. Otherwise these two are left out.",
 		example: pageConfig{API: "http://localhost:3000/dev", Live: followers.LiveEvent, MaxRooms: 200, Generator: true,
 			Viewers: "token", Guests: true,
 			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
@@ -250,17 +250,22 @@ var ownRoutes = []route{
 	},
 }
 
-// parse returns the arguments in a query, and adds a warning to the headers if a part of it has no effect.
+// parse returns the arguments in a query. It refuses an unknown parameter, or warns of it in the headers.
 func (r *route) parse(h http.Header, rawQuery string) (query.Args, error) {
+	q, err := query.Parse(rawQuery, r.query)
+	if err != nil {
+		return nil, err
+	}
 	names := make([]string, 0, 8) // a constant capacity keeps it off the heap
 	for _, p := range r.query {
 		names = append(names, p.Name)
 	}
-	problem.WarnOfUnknown(h, rawQuery, names...)
-	if r.strict {
-		return query.Parse(rawQuery, r.query, query.Refuse)
+	if !r.strict {
+		problem.WarnOfUnknown(h, rawQuery, names...)
+	} else if name := problem.Unknown(rawQuery, names...); name != "" {
+		return nil, query.BadRequest("there is no parameter '%.40s': this route takes only %s", name, strings.Join(names, ", "))
 	}
-	return query.Parse(rawQuery, r.query, query.WarnIn(h))
+	return q, nil
 }
 
 // needsHistory reports whether the route answers 404 in a gateway that keeps no history.

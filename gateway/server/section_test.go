@@ -112,7 +112,7 @@ func TestSectionsAreListings(t *testing.T) {
 		key, entry, _ := auth.NewReadOnlyKey("owner")
 		g := w.gateway(func(c *server.Config) {
 			c.HistoryBytes = 1 << 20
-			c.PrivateListings = true
+			c.Listings = auth.Private
 			c.Auth.ServerKeys = []string{entry}
 		})
 		defer g.stop()

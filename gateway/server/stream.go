@@ -73,7 +73,7 @@ func (g *gateway) stream(
 		return err
 	}
 	if r.Method == http.MethodHead {
-		w.Header().Set("Content-Type", "text/event-stream")
+		w.Header().Set("Content-Type", "text/event-stream; charset=utf-8")
 		return nil
 	}
 	s, err := g.streams.Admit(g.cfg.address(r))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/reference"
 	"distributed-counter/internal/http/reference/conform"
 )
@@ -20,7 +21,7 @@ type totals struct {
 
 func TestTotals(t *testing.T) {
 	inWorld(t, func(w *world) {
-		g := w.gateway(func(c *server.Config) { c.PrivateListings = true })
+		g := w.gateway(func(c *server.Config) { c.Listings = auth.Private })
 		defer g.stop()
 		get := func(query string, status int, caching string) string {
 			w.Helper()

@@ -164,7 +164,7 @@ func TestPrivateSectionsWithoutHistory(t *testing.T) {
 		w.create()
 		key, entry, _ := auth.NewReadOnlyKey("owner")
 		g := w.gateway(func(c *server.Config) {
-			c.PrivateListings = true
+			c.Listings = auth.Private
 			c.Auth.ServerKeys = []string{entry}
 		})
 		defer g.stop()

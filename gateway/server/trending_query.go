@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"time"
 
 	"distributed-counter/gateway/feed"
@@ -45,12 +44,9 @@ func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
 	if t.window, err = query.WindowOf(q, query.TrendingWindows); err != nil {
 		return t, err
 	}
-	dates, err := query.Dates(q)
-	if err != nil {
-		return t, err
-	}
+	dates := q.NonEmpty("from", "to")
 	if dates == nil {
-		if err = query.DoubtSliding(q, t.window); err != nil {
+		if err = query.RefuseSliding(q, t.window); err != nil {
 			return t, err
 		}
 	}
@@ -86,19 +82,19 @@ func (g *gateway) withDates(t trendingQuery, dates query.Args, hasWindow bool) (
 	switch {
 	case err != nil:
 		return t, err
-	case t.of != "now" && t.covers(from, to, now): // releases have served this rightly
+	case t.of != "now" && t.covers(from, to, now):
 		return t, g.cfg.keeps(true)
 	case t.of != "now":
 		return t, query.BadRequest("of: '%s' needs a window, but 'from' and 'to' name one period: leave it out", t.of)
 	case hasWindow && t.window != query.AllTime:
-		err = dates[0].Doubt("window: has no effect, since 'from' and 'to' set the period: leave it out")
+		return t, query.BadRequest("window: has no effect, since 'from' and 'to' set the period: leave it out")
 	}
 	t.window = query.AllTime
 	t.from = from
 	if dates.Has("to") {
 		t.to = to
 	}
-	return t, cmp.Or(err, g.cfg.keeps(true))
+	return t, g.cfg.keeps(true)
 }
 
 // covers reports whether dates only repeat what a window with of=last or of=both ranks anyway.

@@ -24,7 +24,7 @@ const defaultPage = 50
 
 // viewerRoute is apart from routes, since its answers are private.
 var viewerRoute = route{
-	path: "/viewers/{viewer}/likes", name: "viewer_likes", strict: true,
+	path: "/viewers/{viewer}/likes", name: "viewer_likes",
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
@@ -264,12 +264,14 @@ func freshnessOfRead(a pairs.Answer) response.Freshness {
 }
 
 // viewersMode returns the member "viewers" of /config.json.
-func (g *gateway) viewersMode() string {
+func (g *gateway) viewersMode(r *http.Request) string {
 	switch {
-	case g.owners == nil, g.cfg.Auth.ClosesViewers():
+	case g.owners == nil:
 		return ""
 	case g.verifier.Configured():
 		return "token"
+	case g.verifier.OpensViewers(g.anonymous(r)):
+		return "open"
 	}
-	return "open"
+	return ""
 }

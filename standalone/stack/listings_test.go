@@ -24,6 +24,7 @@ func request(t *testing.T, method, url, body string, headers ...string) (*http.R
 		name, value, _ := strings.Cut(header, ": ")
 		req.Header.Set(name, value)
 	}
+	req.Host = req.Header.Get("Host")
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		t.Fatal(err)

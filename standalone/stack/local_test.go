@@ -9,10 +9,10 @@ import (
 )
 
 func TestWhoMayBeALocalGuest(t *testing.T) {
-	const local, here = "COUNTER_GUESTS=local ", "127.0.0.1:1"
+	const local, here = "COUNTER_GUESTS=local ", "localhost:3000"
 	secret := " COUNTER_TOKEN_SECRET=" + strings.Repeat("s", 32)
 	for _, c := range []struct {
-		env, peer, header string
+		env, host, header string
 		admitted          bool
 	}{
 		{local, here, "", true},
@@ -20,6 +20,7 @@ func TestWhoMayBeALocalGuest(t *testing.T) {
 		{local, "192.0.2.1:1", "", false},
 		{local, here, "X-Forwarded-For", false},
 		{local, here, "Forwarded", false},
+		{local, here, "Origin", false},
 		{"", here, "", false},
 		{"MODE=dev", here, "", false},
 		{local + "COUNTER_VIEWERS=off", here, "", false},
@@ -34,7 +35,7 @@ func TestWhoMayBeALocalGuest(t *testing.T) {
 		s.Viewers.Standalone = true
 		verifier, err := localGuests(s)
 		r := httptest.NewRequest("POST", "/guests", nil)
-		r.RemoteAddr = c.peer
+		r.Host = c.host
 		if c.header != "" {
 			r.Header.Set(c.header, "192.0.2.1")
 		}

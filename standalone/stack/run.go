@@ -183,7 +183,7 @@ func (c *Config) run(
 	if err != nil {
 		return err
 	}
-	apisetup.WarnIfOpen(p.Settings, p.Log)
+	apiConfig.Auth.WarnIfClosed(apiConfig.Viewers)
 	ready := make(chan struct{})
 	place := Place{
 		API: on.api.Addr().String(), Page: on.gateway.Addr().String(), Kafka: p.Settings.Brokers,
@@ -197,8 +197,7 @@ func (c *Config) run(
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
 		// The broker begins to clean its data only once the stack is ready. A cleaning closes all
-		// connections, so an earlier cleaning could make the parts fail to start. After a long downtime,
-		// it could also delete likes that the processor has not read yet.
+		// connections, so an earlier cleaning could make the parts fail to start.
 		select {
 		case <-ready:
 			return kafka.Run(ctx, p.Settings.Pane)
@@ -266,13 +265,14 @@ type ports struct{ kafka, api, gateway net.Listener }
 
 func listen(s *settings.Settings) (*ports, error) {
 	p := new(ports)
+	apiAddr, gatewayAddr := s.ListenAddrs()
 	for _, l := range []struct {
 		on         *net.Listener
 		name, addr string
 	}{
 		{&p.kafka, "COUNTER_KAFKA_ADDR", s.KafkaAddr},
-		{&p.api, "COUNTER_API_ADDR", s.APIAddr},
-		{&p.gateway, "COUNTER_GATEWAY_ADDR", s.GatewayAddr},
+		{&p.api, "COUNTER_API_ADDR", apiAddr},
+		{&p.gateway, "COUNTER_GATEWAY_ADDR", gatewayAddr},
 	} {
 		var err error
 		if *l.on, err = settings.Listen(l.name, l.addr); err != nil {

@@ -17,11 +17,15 @@ import { Back, ViewLink } from './ui/view-link'
 import { WindowsNow } from './ui/windows-now'
 
 export function Page() {
-  const { route, address, key } = useServices()
+  const { route, address, key, trending } = useServices()
   const view = useStore(route.view)
-  const { needsKey } = useStore(address.config)
+  const { needsKey, rankingsNeedKey } = useStore(address.config)
   const hasKey = Boolean(useStore(key.value))
   const locked = !hasKey && needsKey
+  const ranks = hasKey || !rankingsNeedKey
+  useEffect(() => {
+    if (!ranks) trending.stop()
+  }, [ranks, trending])
   const before = useRef(view)
   useEffect(() => {
     // A change of view removes the link that had the focus. So move the focus to the start of the new view, for users
@@ -50,8 +54,8 @@ export function Page() {
         <Connections />
       </Top>
       <main>
-        {view === 'list' && <List />}
-        {view === 'overview' && <OverviewPage />}
+        {view === 'list' && <List ranks={ranks} />}
+        {view === 'overview' && (ranks ? <OverviewPage /> : <KeyForm />)}
         {view === 'generator' && <GeneratorPage />}
         {typeof view === 'object' && <VideoPage key={view.video} id={view.video} />}
       </main>
@@ -79,15 +83,15 @@ function Skip() {
   )
 }
 
-/** All videos, and the most liked ones. */
-function List() {
+/** All videos, and the most liked ones if this visitor may see them. */
+function List({ ranks }: { ranks: boolean }) {
   return (
     <>
       <WindowsNow>
         <Title />
       </WindowsNow>
-      <div className="beside">
-        <Trending />
+      <div className={ranks ? 'beside' : undefined}>
+        {ranks && <Trending />}
         <Videos />
       </div>
     </>

@@ -33,6 +33,14 @@ export class Trending {
     this.#next(0)
   }
 
+  /** Ends the requests and forgets their result, for a visitor who may not see rankings. */
+  stop(): void {
+    this.#turn++
+    clearTimeout(this.#timer)
+    this.list.set(undefined)
+    this.failure.set(undefined)
+  }
+
   #next(wait: number): void {
     const turn = ++this.#turn
     clearTimeout(this.#timer)

@@ -32,7 +32,8 @@ export type Video = { id: string; title: string; thumbnail?: string; link?: stri
 /**
  * The page's configuration from the gateway. `windows` is in the order of windowNames. `generator` is true if
  * there is a like generator, `viewers` if viewers are on, and `openViewers` if anybody may name any viewer.
- * `anonymous` is set if COUNTER_ANONYMOUS restricts likes, and `needsKey` if listings are private.
+ * `anonymous` is set if COUNTER_ANONYMOUS restricts likes. `needsKey` is set if the whole page needs a key, and
+ * `rankingsNeedKey` if at least the rankings and the overview do.
  */
 export type Config = {
   api: string
@@ -44,6 +45,7 @@ export type Config = {
   openViewers?: boolean
   anonymous?: 'single' | 'off'
   needsKey?: true
+  rankingsNeedKey?: true
 }
 export type WindowConfig = { event: string; ms: number }
 
@@ -122,6 +124,7 @@ export function readConfig(value: unknown): Config | undefined {
     openViewers: viewers === 'open',
     ...((anonymous === 'single' || anonymous === 'off') && { anonymous }),
     ...(listings === 'private' && { needsKey: true }),
+    ...(isText(listings) && { rankingsNeedKey: true }),
   }
 }
 

@@ -19,7 +19,7 @@ type Parameter struct {
 	Name, Text string
 	Example    any
 	Values     []any    // the documented values; nil if they are too many to list
-	Synonyms   []string // names that people guess; they are doubted, since the answer is not the one that was meant
+	Synonyms   []string // names that people guess; they are refused, since the answer is not the one that was meant
 	Shown      string   // the value in the example on the reference page; "" leaves the parameter out
 }
 
@@ -31,26 +31,11 @@ type Arg struct {
 	Name  string // as the route spells it
 	Value string
 	raw   string // the value as it was sent, still percent-encoded
-	doubt Doubt  // for a value that contradicts an earlier one
 }
 
-// Doubt handles a part of a query that can have no effect. If it returns nil, the part is skipped.
-type Doubt func(text string) error
-
-// Refuse is the doubt that ends in a 400.
-func Refuse(text string) error { return BadRequest("%s", text) }
-
-// WarnIn returns the doubt that ends in a warning.
-func WarnIn(h http.Header) Doubt {
-	return func(text string) error {
-		problem.Warn(h, text)
-		return nil
-	}
-}
-
-// Parse returns the arguments for the given parameters. It accepts their names in any letter case, and doubts
+// Parse returns the arguments for the given parameters. It accepts their names in any letter case, and refuses
 // their synonyms. It skips all other names, because clients add such names to bypass caches.
-func Parse(raw string, parameters []Parameter, doubt Doubt) (Args, error) {
+func Parse(raw string, parameters []Parameter) (Args, error) {
 	var q Args
 	for pair := range strings.SplitSeq(raw, "&") {
 		rawName, rawValue, _ := strings.Cut(pair, "=")
@@ -67,11 +52,9 @@ func Parse(raw string, parameters []Parameter, doubt Doubt) (Args, error) {
 		name, _, _ = strings.Cut(fold(name), "[") // some libraries write a list as ids[]=… or ids[0]=…
 		for _, p := range parameters {
 			if name == p.Name {
-				q = append(q, Arg{p.Name, value, rawValue, doubt})
+				q = append(q, Arg{p.Name, value, rawValue})
 			} else if slices.Contains(p.Synonyms, name) {
-				if err := doubt(fmt.Sprintf("there is no parameter '%s': use '%s'", name, p.Name)); err != nil {
-					return nil, err
-				}
+				return nil, BadRequest("there is no parameter '%s': use '%s'", name, p.Name)
 			}
 		}
 	}
@@ -95,7 +78,7 @@ func BadRequest(format string, args ...any) error {
 func fold(text string) string { return strings.ToLower(strings.TrimSpace(text)) }
 
 // Single returns the parsed value of a parameter that takes one value, or the fallback if the query lacks the
-// parameter. The first value counts, and a later one with another meaning is doubted.
+// parameter. It refuses a second value with another meaning.
 func Single[T comparable](q Args, name string, fallback T, parse func(string) (T, error)) (T, error) {
 	result, found := fallback, false
 	for _, a := range q {
@@ -109,9 +92,7 @@ func Single[T comparable](q Args, name string, fallback T, parse func(string) (T
 		case !found:
 			result, found = value, true
 		case err != nil || value != result:
-			if err := a.doubt(name + ": given more than once, with different values: expected one value"); err != nil {
-				return fallback, err
-			}
+			return fallback, BadRequest("%s: given more than once, with different values: expected one value", name)
 		}
 	}
 	return result, nil
@@ -137,9 +118,6 @@ func (q Args) NonEmpty(names ...string) (given Args) {
 	}
 	return given
 }
-
-// Doubt passes a text to the [Doubt] of the argument's query.
-func (a Arg) Doubt(text string) error { return a.doubt(text) }
 
 // Has reports whether the query has any of the parameters.
 func (q Args) Has(names ...string) bool {

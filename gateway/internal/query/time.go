@@ -3,7 +3,6 @@ package query
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -59,9 +58,9 @@ func WindowOf(q Args, choices []Window) (Window, error) {
 	})
 }
 
-// DoubtSliding doubts a ranking's window that is written like one that slides, such as 24h for 1d. Such a ranking
+// RefuseSliding refuses a ranking's window that is written like one that slides, such as 24h for 1d. Such a ranking
 // begins anew with each period of the calendar.
-func DoubtSliding(q Args, w Window) error {
+func RefuseSliding(q Args, w Window) error {
 	i := slices.IndexFunc(q, func(a Arg) bool { return a.Name == "window" })
 	if i < 0 || w.Unit == 0 {
 		return nil
@@ -71,7 +70,7 @@ func DoubtSliding(q Args, w Window) error {
 		return nil
 	}
 	const text = "window: '%s' does not slide, but means %s: write '%s', and add of=both for the period before"
-	return q[i].doubt(fmt.Sprintf(text, written[0], periodWords[w.Unit], w.Name))
+	return BadRequest(text, written[0], periodWords[w.Unit], w.Name)
 }
 
 var periodWords = map[calendar.Unit]string{
@@ -112,23 +111,6 @@ func InstantIn(zone *time.Location) func(string) (time.Time, error) {
 		}
 		return NotBefore1970(calendar.Midnight(at.Year(), at.Month(), at.Day(), zone)), nil
 	}
-}
-
-// timeAttempt matches what is meant as a time, in any spelling: it has only words of time before its first digit.
-var timeAttempt = regexp.MustCompile(`(?i)^\PL*(\d|((` +
-	`now|today|yesterday|tomorrow|last|this|(hour|day|week|month|year)s?|invalid date|nan|` +
-	`mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun|` +
-	`jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?` +
-	`)\PL*)+(\d|$))`)
-
-// Dates returns the arguments "from" and "to" of a ranking, or nil if none is meant as a time. Links carry labels such
-// as from=newsletter, which releases have served, so those are only doubted.
-func Dates(q Args) (Args, error) {
-	given := q.NonEmpty("from", "to")
-	if given == nil || slices.ContainsFunc(given, func(a Arg) bool { return timeAttempt.MatchString(a.Value) }) {
-		return given, nil
-	}
-	return nil, given[0].doubt(given[0].Name + ": has no effect, since it is not a date such as 2026-11-27")
 }
 
 // NotBefore1970 returns t, or the epoch if that is later. Windows are numbered from the epoch.

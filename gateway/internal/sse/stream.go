@@ -93,7 +93,7 @@ func (s *Stream) beat() {
 // usually at once. The function finished is called when the stream has ended, without any lock held.
 func (s *Stream) Serve(w http.ResponseWriter, r *http.Request, finished func()) {
 	h := w.Header()
-	h.Set("Content-Type", "text/event-stream")
+	h.Set("Content-Type", "text/event-stream; charset=utf-8")
 	h.Set("Cache-Control", "no-store, no-transform") // a compressing proxy would delay the events
 	h.Set("X-Accel-Buffering", "no")                 // buffering in nginx would also delay the events
 	answer := &response{ResponseController: http.NewResponseController(w), writer: w, finished: make(chan struct{})}

@@ -70,7 +70,7 @@ func (s *Session) SetHeartbeat(m *Message) {
 // writeEvents writes messages until the session ends. If the client is gone, writeEvents ends the session.
 func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEvent func(dst, text []byte) []byte) {
 	h := w.Header()
-	h.Set("Content-Type", "text/event-stream")
+	h.Set("Content-Type", "text/event-stream; charset=utf-8")
 	h.Set("Cache-Control", "no-store, no-transform") // a compressing proxy would delay the events
 	h.Set("X-Accel-Buffering", "no")                 // buffering in nginx would also delay the events
 	err := s.flushEvents(w, retry())

@@ -11,6 +11,8 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+
+	"distributed-counter/internal/http/remote"
 )
 
 // Config configures a [Verifier]. With the zero value, every caller is anonymous.
@@ -38,8 +40,11 @@ type Config struct {
 	// Freezes says that the process runs only during requests, as a Lambda does. Keys are then never read in
 	// the background.
 	Freezes bool
-	// Restricted closes the routes of viewers unless there are keys or tokens. See [Anonymous.Restricts].
-	Restricted bool
+	// Anonymous decides who may act for a viewer while there are neither keys nor tokens: whoever it lets write anything.
+	Anonymous Anonymous
+	// Trial makes callers Local if [remote.IsLocal] says so with TrialOrigins. It has no effect beside keys or tokens.
+	Trial        bool
+	TrialOrigins []string
 	// Log receives failures to read keys. If nil, nothing is logged.
 	Log *slog.Logger
 }
@@ -87,12 +92,13 @@ func (c Config) secretIssuer() string {
 	return cmp.Or(c.SecretIssuer, c.Issuer)
 }
 
-// Caller is who sent a request. Exactly one field is set. Its JSON is the answer to GET /whoami.
+// Caller is who sent a request. Its JSON, which has exactly one member, is the answer to GET /whoami.
 type Caller struct {
 	Server    string `json:"server,omitempty"` // the name of the key
 	Reader    string `json:"reader,omitempty"` // the name of a read-only key
 	Viewer    string `json:"viewer,omitempty"` // the id in the token
 	Anonymous bool   `json:"anonymous,omitempty"`
+	Local     bool   `json:"-"` // an anonymous caller that a trial trusts
 }
 
 // Refusal is the answer to a request that may not proceed. It never quotes a key or a token.
@@ -121,6 +127,10 @@ type Verifier struct {
 	servers map[digest]string
 	tokens  *tokens // nil if none are accepted
 	closed  bool    // nobody may act for a viewer
+
+	anonymous Anonymous
+	trial     bool
+	origins   remote.Origins // of the trial
 }
 
 // New returns a Verifier. It reads a key set from a file at once, and does not wait for one at a URL.
@@ -133,7 +143,8 @@ func New(cfg Config) (*Verifier, error) {
 	if err != nil {
 		return nil, fmt.Errorf("COUNTER_API_KEYS: %w", err)
 	}
-	v := &Verifier{servers: servers, closed: cfg.ClosesViewers()}
+	v := &Verifier{servers: servers, closed: cfg.ClosesViewers(), anonymous: cfg.Anonymous,
+		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins)}
 	if cfg.hasTokens() {
 		if v.tokens, err = newTokens(cfg); err != nil {
 			return nil, err
@@ -164,7 +175,7 @@ func (v *Verifier) Identify(r *http.Request) (Caller, error) {
 func (v *Verifier) Recognize(r *http.Request) (Caller, error) {
 	headers := r.Header["Authorization"]
 	if len(headers) == 0 || !v.Configured() {
-		return Caller{Anonymous: true}, nil
+		return Caller{Anonymous: true, Local: v.Trusts(r)}, nil
 	}
 	scheme, credential, _ := strings.Cut(strings.TrimSpace(headers[0]), " ")
 	credential = strings.TrimSpace(credential)

@@ -62,8 +62,11 @@ func NewOrigins(list []string) Origins {
 func (o Origins) All() bool { return o.all }
 
 // Has reports whether the value of a header Origin is allowed.
-func (o Origins) Has(header string) bool {
-	if o.all || o.exact[header] {
+func (o Origins) Has(header string) bool { return o.all || o.Names(header) }
+
+// Names is like [Origins.Has], but "*" names no origin.
+func (o Origins) Names(header string) bool {
+	if o.exact[header] {
 		return true
 	}
 	origin, err := ParseOrigin(header)

@@ -44,7 +44,8 @@ func live(ctx context.Context, s settings.Settings) error {
 			return err
 		}
 	}
-	api := "http://" + dialable(s.APIAddr)
+	addr, _ := s.ListenAddrs()
+	api := "http://" + dialable(addr)
 	var listed []video
 	err = retry(ctx, func() error { return call(ctx, http.MethodGet, api+"/videos/metadata?limit=12", nil, &listed) })
 	if err != nil {

@@ -1,7 +1,7 @@
 import { useState, type FormEvent } from 'react'
 import { useServices } from '../services'
 
-/** Stands in for the page while listings are private and this tab has no key. */
+/** Stands in for the page or the overview while it needs a key, and this tab has none. */
 export function KeyForm() {
   const { key } = useServices()
   const [typed, setTyped] = useState('')

@@ -1,0 +1,144 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"distributed-counter/internal/http/problem"
+)
+
+// Route is a resource of the API. The router reads [Routes], and so does the test of the Lambda's templates.
+type Route struct {
+	Path       string // as in the templates: a segment in braces stands for any
+	Methods    string // for the header Allow
+	ServerOnly bool   // no API Gateway passes it on
+
+	name   string   // a label of the metrics
+	traced string   // the name in traces; empty if the route accepts no likes
+	hint   string   // appended to the text of a 405 answer
+	fields []string // what a parameter may not be named like; see [checkParameters]
+	serve  func(a *API, w http.ResponseWriter, r *http.Request, segments []string) error
+}
+
+const (
+	readMethods = "GET, HEAD, OPTIONS"
+	countsHint  = "; the counts of a video are read from the gateway, on port 8000 by default: GET /videos/{id}/likes"
+	viewersHint = "; a viewer's likes are read from the gateway, on port 8000 by default: GET /viewers/{viewer}/likes"
+)
+
+// Routes has all resources of the API. A path may also begin with a stage, such as /dev.
+var Routes = []Route{
+	{
+		Path: "/videos/{video_id}/likes", Methods: "POST, DELETE, OPTIONS",
+		name: "likes", traced: "/videos/{id}/likes", hint: countsHint, fields: []string{"count", "idempotencykey"},
+		serve: func(a *API, w http.ResponseWriter, r *http.Request, s []string) error { return a.serveLike(w, r, s[1]) },
+	},
+	{
+		Path: "/likes", Methods: "POST, OPTIONS",
+		name: "batch", traced: "/likes", fields: []string{"count", "idempotencykey", "video"}, serve: plain((*API).serveBatch),
+	},
+	{
+		Path: "/viewers/{viewer}/likes/{video_id}", Methods: "PUT, DELETE, OPTIONS",
+		name: "viewer_like", traced: "/viewers/{viewer}/likes/{video}", hint: viewersHint, serve: (*API).serveIntent,
+	},
+	{
+		Path: "/viewers/{viewer}", Methods: "DELETE, OPTIONS",
+		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, fields: []string{"video", "videoid"},
+		serve: (*API).serveIntent,
+	},
+	{Path: "/guests", Methods: "POST, OPTIONS", name: "guests", fields: []string{"secret", "like"}, serve: plain((*API).serveGuest)},
+	{Path: "/videos/metadata", Methods: readMethods, name: "metadata", serve: plain((*API).serveVideos)},
+	{Path: "/whoami", Methods: readMethods, name: "whoami", serve: plain((*API).serveCaller)},
+	{Path: "/healthz", Methods: readMethods, ServerOnly: true, name: "health", serve: plain((*API).serveHealth)},
+}
+
+// plain adapts the handler of a route whose path has no variable.
+func plain(
+	serve func(*API, http.ResponseWriter, *http.Request) error,
+) func(*API, http.ResponseWriter, *http.Request, []string) error {
+	return func(a *API, w http.ResponseWriter, r *http.Request, _ []string) error { return serve(a, w, r) }
+}
+
+// noRoute stands for all other paths.
+var noRoute = Route{name: "none"}
+
+// route returns the route that a URL's path names, and the path's segments. The path is split before it is decoded, so
+// that an id may contain an encoded slash. Unlike [http.ServeMux], the API does not redirect a path
+// such as /a//b to its clean form, because a client may follow a redirect with a GET instead of a POST.
+func (a *API) route(method string, u *url.URL) (*Route, []string) {
+	// EscapedPath alone would decode %2F in a path that also has an unescaped letter such as ü.
+	segments := strings.Split(strings.TrimPrefix(cmp.Or(u.RawPath, u.EscapedPath()), "/"), "/")
+	if a.stages[segments[0]] {
+		segments = segments[1:]
+	}
+	if len(segments) == 1 && segments[0] == "" && allows(readMethods, method) { // a POST to / has the wrong path
+		segments[0] = "healthz"
+	}
+	for i := range Routes {
+		if Routes[i].matches(segments) {
+			return &Routes[i], segments
+		}
+	}
+	return &noRoute, segments
+}
+
+func (r *Route) matches(segments []string) bool {
+	for want := range strings.SplitSeq(r.Path[1:], "/") {
+		if len(segments) == 0 || want != segments[0] && want[0] != '{' {
+			return false
+		}
+		segments = segments[1:]
+	}
+	return len(segments) == 0
+}
+
+func allows(methods, method string) bool {
+	for m := range strings.SplitSeq(methods, ", ") {
+		if m == method {
+			return true
+		}
+	}
+	return false
+}
+
+var separators = strings.NewReplacer("-", "", "_", "")
+
+// checkParameters refuses a parameter that is named like a field or a header of the route, since the request would not
+// do what its sender means. Other parameters, such as source=ios, must not cost a like.
+func (r *Route) checkParameters(rawQuery string) error {
+	query, _ := url.ParseQuery(rawQuery) // a malformed part names nothing
+	for name, values := range query {
+		field := separators.Replace(strings.ToLower(name))
+		meant := slices.ContainsFunc(values, func(v string) bool { return v != "" && (field != "count" || v != "1") })
+		if !meant || !slices.Contains(r.fields, field) {
+			continue
+		}
+		return problem.New(http.StatusBadRequest, "the parameter '"+name+"' has no effect, so nothing was stored: "+
+			parameterRemedies[field])
+	}
+	return nil
+}
+
+var parameterRemedies = map[string]string{
+	"count":          "send a count in the body of POST /likes",
+	"idempotencykey": "send the header Idempotency-Key with one like, or the member 'key' in a batch",
+	"video":          "name a video in the path, or in the body of POST /likes",
+	"videoid":        "name a video in the path",
+	"secret":         "send it in the body",
+	"like":           "send it in the body",
+}
+
+// notFound lists the resources, for clients that mistyped a path.
+func notFound(segments []string) error {
+	if len(segments) > 1 && segments[0] == "viewers" {
+		return problem.New(http.StatusNotFound, "no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, "+
+			"and write a slash within an id as %2F"+viewersHint)
+	}
+	return problem.New(http.StatusNotFound,
+		"no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, "+
+			"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; "+
+			"write a slash within an id as %2F")
+}

@@ -1,0 +1,31 @@
+package remote
+
+import (
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strings"
+)
+
+// IsLocal reports whether a request was made on the server's own machine, and not by a foreign page there: its Host is
+// local, no proxy has forwarded it, and its Origin is absent, local, or named in the list. The peer's address is not
+// tested, because Docker changes it. So only a server that listens on loopback keeps other machines out.
+func IsLocal(r *http.Request, listed Origins) bool {
+	if len(r.Header["X-Forwarded-For"])+len(r.Header["Forwarded"]) > 0 || !IsLocalOrigin("//"+r.Host) {
+		return false
+	}
+	origin := r.Header.Get("Origin")
+	return origin == "" || IsLocalOrigin(origin) || listed.Names(origin)
+}
+
+// IsLocalOrigin reports whether a browser loads the pages of an origin from its own machine.
+func IsLocalOrigin(origin string) bool {
+	page, err := url.Parse(origin)
+	if err != nil {
+		return false
+	}
+	if ip, err := netip.ParseAddr(page.Hostname()); err == nil {
+		return ip.IsLoopback() || ip.IsUnspecified() // development servers print http://0.0.0.0
+	}
+	return strings.HasSuffix("."+strings.ToLower(page.Hostname()), ".localhost")
+}
