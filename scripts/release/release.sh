@@ -156,7 +156,7 @@ changes=$(notes "${version#v}")
   else
     printf 'These programs keep state in memory, and read it from Kafka again at each start.\n'
   fi
-  printf 'On Windows, standalone loses all counts when it stops.\n'
+  printf 'On Windows, standalone starts only with COUNTER_STORE=memory, and loses all counts when it stops.\n'
   printf 'To use the browser client in a project, pass like-counter-%s.tgz to npm install.\n' "${version#v}"
   printf 'The programs need nothing else: unpack the archive for your system, and read README.txt. Built with %s from commit %s.\n' "$(go env GOVERSION)" "$commit"
 } >"$out/notes.md"
