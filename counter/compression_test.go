@@ -56,7 +56,8 @@ func TestReadersOfCompressedTopics(t *testing.T) {
 	r.stop()
 
 	var fetched lz4Topics
-	r = startStackIn(t, dir, []kgo.Opt{kgo.WithHooks(&fetched)})
+	// Without its folder, the gateway reads all counts again.
+	r = startStackIn(t, dir, []kgo.Opt{kgo.WithHooks(&fetched)}, "COUNTER_GATEWAY_DIR=off")
 	for _, topic := range []string{topics.Live, topics.Aggregations[0], pairs.DefaultLikes} {
 		r.eventually("lz4 is fetched from "+topic, func() bool { return fetched.have(topic) })
 	}
