@@ -44,7 +44,7 @@ N ?= 1 ## start processors 1 to N:  make start-processor N=3
 KAFKA_VERSION ?= ## the version of Apache Kafka; by default 4.2.2, or 4.4.0 if the existing data needs it:  make start-kafka KAFKA_VERSION=4.1.1
 BROKERS ?= ## 1 or 3 Kafka brokers:  make start-kafka BROKERS=3
 RUNNER ?= auto ## where programs run, docker or host:  make start-kafka RUNNER=host
-PUBLISH_ON ?= ## the address at which the containers of the API and the gateway listen; by default all:  make start-api PUBLISH_ON=127.0.0.1
+PUBLISH_ON ?= ## the address at which the containers of the API and the gateway listen; by default 127.0.0.1:  make start-api PUBLISH_ON=0.0.0.0
 
 START   = RUNNER=$(call arg,RUNNER) BROKERS=$(call arg,BROKERS) $(ENV)
 ON_HOST = runner=$$($(START) scripts/run/start.sh runner $(@:start-%=%)) || exit; [ "$$runner" = docker ] ||

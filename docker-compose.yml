@@ -13,7 +13,8 @@
 #   Kafka        localhost:9094; containers on the network main-net use kafka.broker.1.local:9092
 #   dashboards   http://localhost:3030; Prometheus is on port 9090. Both need --profile monitoring
 #
-# Ports 3000, 8000 and 8001 are open to the network. With PUBLISH_ON=127.0.0.1 in the shell, only this machine has them.
+# Only this machine has these ports. To open 3000, 8000 and 8001 to the network, write PUBLISH_ON=0.0.0.0 into a file
+# .env beside this one.
 #
 # Write your settings into config/.env. They take precedence over config/.env.prod, which only containers read. The
 # settings in this file override both files, and so do the shell's values of those in deploy/docker/shell.env, such as
@@ -21,8 +22,8 @@
 # you can mix make and docker compose commands; only make passes on the shell's other settings. deploy/docker/three.yml
 # is the same fleet with three brokers.
 #
-# By default, anybody who reaches port 3000 may add or remove any number of likes. To prevent that, copy the settings
-# under "Who may like" from config/.env.prod to config/.env, which neither git nor an image takes in, and run "up" again.
+# Batches, unlikes and rankings need a key. To set one, copy the settings under "Who may like" from config/.env.prod to
+# config/.env, which neither git nor an image takes in, and run "up" again.
 # "docker compose run --rm counter key" makes a server key. The containers have none of this machine's files, so give
 # COUNTER_TOKEN_KEYS as a URL or as JSON. For one like per viewer or guest, copy the settings under that heading too;
 # to try it without keys, copy config/.env.dev to config/.env.
@@ -162,16 +163,16 @@ services:
     mem_limit: 512m
     stop_grace_period: 45s # after COUNTER_DRAIN, a like may wait for COUNTER_API_DEADLINE
     environment: {<<: *environment, COUNTER_API_ADDR: ":3000"}
-    ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${API_PORT:-3000}:3000"]
+    ports: ["${PUBLISH_ON:-127.0.0.1}:${API_PORT:-3000}:3000"]
 
   gateway-1:
     <<: *gateway
-    ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_1_PORT:-8000}:8000"]
+    ports: ["${PUBLISH_ON:-127.0.0.1}:${GATEWAY_1_PORT:-8000}:8000"]
     volumes: ["gateway-1:/data"]
 
   gateway-2:
     <<: *gateway
-    ports: ["${PUBLISH_ON:-}${PUBLISH_ON:+:}${GATEWAY_2_PORT:-8001}:8000"]
+    ports: ["${PUBLISH_ON:-127.0.0.1}:${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
 
   # Operators use this service to run one command at a time. It starts no other service, because "counter status" has

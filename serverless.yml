@@ -33,9 +33,11 @@ params:
     origins: "*" # the websites whose pages may use the API from a browser, separated by commas, such as https://*.example.com
 
     # Who may like (docs/access.md). Pass these at every deployment: one that would open the API without them fails.
-    anonymous: open # without a server key, a request may write anything (open), one like (single), or nothing (off)
+    # Without a server key, a request may write one like (auto or single), nothing (off), or anything (open). With viewers,
+    # choose another value than auto.
+    anonymous: auto
     videoIds: "" # a regular expression that the whole id of a liked video must match, such as [0-9]+
-    listings: public # with private, the list of videos needs a server key
+    listings: auto # with private, the list of videos needs a server key
     apiKeys: "" # NAME:HASH of each server key, as "counter key" prints it, separated by commas
     tokenIssuer: "" # the claim iss of viewers' tokens; several are separated by commas
     tokenAudience: "" # their claim aud, likewise

@@ -118,19 +118,20 @@ Parameters:
       https://*.example.com allows the subdomains of example.com.
   Anonymous:
     Type: String
-    Default: open
-    AllowedValues: [open, single, "off"]
+    Default: auto
+    AllowedValues: [auto, open, single, "off"]
     Description: >-
-      What a request without a server key may do. With open, it may add or remove any number of likes; with single, it
-      may add one like; with "off", it may write nothing. See docs/access.md.
+      What a request without a server key may do. With auto or single, it may add one like; with "off", it may write
+      nothing; with open, it may add or remove any number of likes. Viewers need another value than auto. See
+      docs/access.md.
   VideoIds:
     Type: String
     Default: ""
     Description: A regular expression that the whole id of a liked video must match, such as [0-9]+. If empty, any id.
   Listings:
     Type: String
-    Default: public
-    AllowedValues: [public, private]
+    Default: auto
+    AllowedValues: [auto, public, private]
     Description: With private, the list of videos needs a server key. Give the gateways COUNTER_LISTINGS, too.
   ApiKeys:
     Type: String
@@ -279,7 +280,7 @@ Parameters:
       If set to "true", a new version gets a tenth of the requests for five minutes, and then all requests. If an alarm
       goes off in those minutes, the old version gets all requests again. Alarms exist only if AlarmTopic is set.
 
-# With these parameters the function would refuse to start, so CloudFormation refuses them first.
+# CloudFormation refuses parameters with which the function would not start, or would not count what they mean.
 Rules:
   Certificate:
     RuleCondition: !Not [!Equals [!Ref KafkaTlsSecret, ""]]
@@ -317,6 +318,10 @@ Rules:
     Assertions:
       - Assert: !Or [!Not [!Equals [!Ref ApiKeys, ""]], !Not [!Equals [!Ref TokenIssuer, ""]], !Equals [!Ref Guests, "on"]]
         AssertDescription: Viewers need ApiKeys, tokens or Guests.
+      - Assert: !Not [!Equals [!Ref Anonymous, auto]]
+        AssertDescription: >-
+          Anonymous likes would let a viewer like again and again. Set Anonymous to "off", or to single if your site
+          sends such likes too.
 
 Conditions:
   HasSecret: !Not [!Equals [!Ref KafkaSecret, ""]]

@@ -29,7 +29,7 @@ func (s setup) viewerSettings() []string {
 	}
 	return []string{
 		"COUNTER_VIEWERS=on", "COUNTER_VIEWERS_SECRET=nobody-reads-pairs-in-these-tests", "COUNTER_VIEWER_LIKES_PER_HOUR=0",
-		fmt.Sprintf("VIEWER_INTENTS_TOPIC_PARTITIONS=%d", partitions),
+		"COUNTER_ANONYMOUS=single", fmt.Sprintf("VIEWER_INTENTS_TOPIC_PARTITIONS=%d", partitions),
 		fmt.Sprintf("COUNTER_API_KEYS=load:%x", sha256.Sum256([]byte(serverKey))),
 	}
 }

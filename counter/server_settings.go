@@ -20,18 +20,19 @@ import (
 	"distributed-counter/settings"
 )
 
-// scriptSettings are those that only the scripts of deploy/one-server read.
+// scriptSettings are those that the scripts of deploy/one-server read.
 var scriptSettings = []struct{ name, fallback, pattern, expected string }{
 	// Caddy also takes several names, each with a scheme and a port.
 	{"LIKES_HOST", "", `((https?://)?[\pL\d.*:_\[\]-]+(,? +|$))+`, "a host name, such as likes.example.com"},
 	{"LIKES_RUNNER", "", `systemd|compose`, "systemd or compose"},
 	{"LIKES_PROXY", "caddy", `caddy|own`, "caddy or own"},
 	{"LIKES_BACKUP_DAYS", "14", `\d{1,9}`, "a number of days"},
+	// By a value in checked.env, setup.sh knows that the server does not rely on an earlier default, which was open.
+	{"COUNTER_ANONYMOUS", "auto", `.*`, ""},
 }
 
 func serverSettingsCommand(c *console) *cobra.Command {
 	var entry string
-	var wasOpen bool
 	cmd := &cobra.Command{
 		Use:   "settings",
 		Short: "Check the settings file on standard input, and print it for systemd and Compose, secrets included",
@@ -50,8 +51,8 @@ func serverSettingsCommand(c *console) *cobra.Command {
 				keys.Value = strings.TrimPrefix(keys.Value+","+entry, ",")
 				file.Set(keys)
 			}
-			unknown := warnOfUnknownNames(file)
-			err = errors.Join(checkAnonymous(file, unknown, wasOpen), checkForScripts(file), checkForPrograms(file))
+			warnOfUnknownNames(file)
+			err = errors.Join(checkForScripts(file), checkForPrograms(file))
 			for _, warning := range file.Warnings {
 				fmt.Fprintf(c.err, "Warning: settings.env, %s\n", warning)
 			}
@@ -66,12 +67,11 @@ func serverSettingsCommand(c *console) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&entry, "add-key", "", "a further entry of COUNTER_API_KEYS")
-	cmd.Flags().BoolVar(&wasOpen, "was-open", false, "accept a file that relies on the default of COUNTER_ANONYMOUS")
 	return cmd
 }
 
-// warnOfUnknownNames only warns, since a name such as HTTPS_PROXY or GOGC may be meant. It returns those settings.
-func warnOfUnknownNames(file *envfile.File) (unknown []envfile.Setting) {
+// warnOfUnknownNames only warns, since a name such as HTTPS_PROXY or GOGC may be meant.
+func warnOfUnknownNames(file *envfile.File) {
 	var known []string
 	for _, row := range settings.Table() {
 		known = append(append(known, row.Name), row.Aliases...)
@@ -82,28 +82,8 @@ func warnOfUnknownNames(file *envfile.File) (unknown []envfile.Setting) {
 	for _, s := range file.Settings {
 		if !slices.Contains(known, s.Name) && !strings.HasPrefix(s.Name, "COUNTER_") { // Load refuses those
 			file.Warn(s.Line, "the counter has no setting of this name: check its spelling")
-			unknown = append(unknown, s)
 		}
 	}
-	return unknown
-}
-
-// checkAnonymous demands a value for COUNTER_ANONYMOUS, because with its default a typo would let anybody write.
-func checkAnonymous(file *envfile.File, unknown []envfile.Setting, wasOpen bool) error {
-	const remedy = "write COUNTER_ANONYMOUS=off, or =open to let anybody add and remove any number of likes"
-	if strings.TrimSpace(file.Get("COUNTER_ANONYMOUS").Value) != "" {
-		return nil
-	}
-	misspelled := regexp.MustCompile(`(?i)^\w*(anon|nym|_\w*=(off|single)$)`)
-	for _, s := range unknown {
-		if misspelled.MatchString(s.Name + "=" + s.Value) {
-			return fmt.Errorf("%s may be misspelled, and COUNTER_ANONYMOUS is not set: %s", s.Name, remedy)
-		}
-	}
-	if wasOpen {
-		return nil
-	}
-	return errors.New("COUNTER_ANONYMOUS is not set: " + remedy)
 }
 
 // warnOfDisagreement only warns, since an API under another name, or a site that only reads, may be meant.
@@ -156,6 +136,9 @@ func checkForPrograms(file *envfile.File) error {
 	warnOfDisagreement(file, s)
 	if v := s.Pairs(); v.On && !v.Trial && v.Secret == "" {
 		return errors.New("COUNTER_VIEWERS_SECRET is not set: give it a random text of 32 bytes or more")
+	}
+	if v := s.Pairs(); v.On && !v.Trial && auth.Anonymous(s.Anonymous) == auth.Auto {
+		return errors.New("COUNTER_ANONYMOUS is not set: write off, or single if your site also sends anonymous likes")
 	}
 	quiet := slog.New(slog.DiscardHandler)
 	_, kafkaErr := s.KafkaOptions()

@@ -65,26 +65,20 @@ func TestServerSettingsNameTheLine(t *testing.T) {
 	}
 }
 
+// With viewers, the API would not start without a choice.
 func TestServerSettingsSayWhoMayLikeAnonymously(t *testing.T) {
-	for line, want := range map[string]struct{ plain, wasOpen int }{
-		"COUNTER_ANONYMOUS=open":     {exitGood, exitGood},
-		"":                           {exitFinding, exitGood},
-		"COUNTER_ANONYMOUS=":         {exitFinding, exitGood},
-		"COUNTER_ANONYMOUS=' '":      {exitFinding, exitGood},
-		"GOGC=off":                   {exitFinding, exitGood},
-		"CONTER_ANONYMOUS=off":       {exitFinding, exitFinding},
-		"counter_anonymous=off":      {exitFinding, exitFinding},
-		"ANONYMOUS=no":               {exitFinding, exitFinding},
-		"CONTER_ANOYNMUS=single":     {exitFinding, exitFinding},
-		"COUNTER_ANONYMUS=off":       {exitFinding, exitFinding},
-		"exportCOUNTER_ANONYMOUS=of": {exitFinding, exitFinding},
+	for line, want := range map[string]string{
+		"COUNTER_ANONYMOUS=open":   "open",
+		"COUNTER_ANONYMOUS=single": "single",
+		"":                         "",
+		"COUNTER_ANONYMOUS=' '":    "",
+		"COUNTER_ANONYMOUS=auto":   "",
+		"CONTER_ANONYMOUS=off":     "",
+		"COUNTER_VIEWERS=off\nCOUNTER_GUESTS=off": "auto",
 	} {
-		text := strings.Replace(serverFile(t), "COUNTER_ANONYMOUS=off", line, 1)
-		if _, messages, exit := checkServerFile(t, text); exit != want.plain {
-			t.Errorf("%q: exit status %d, want %d: %s", line, exit, want.plain, messages)
-		}
-		if _, messages, exit := checkServerFile(t, text, "--was-open"); exit != want.wasOpen {
-			t.Errorf("%q in an upgrade: exit status %d, want %d: %s", line, exit, want.wasOpen, messages)
+		checked, messages, exit := checkServerFile(t, strings.Replace(serverFile(t), "COUNTER_ANONYMOUS=off", "", 1)+line)
+		if (exit == exitFinding) != (want == "") || want != "" && !strings.Contains(checked, `ANONYMOUS="`+want) {
+			t.Errorf("%q: exit status %d, want the value %q: %s%s", line, exit, want, messages, checked)
 		}
 	}
 }

@@ -226,12 +226,14 @@ class Compose(unittest.TestCase):
                 self.assertRegex(environment(service)["COUNTER_ADMIN_ADDR"], r"^:\d+$", where)
 
     @needs_compose
-    def test_ports_are_open_unless_an_address_is_given(self):
+    def test_ports_are_on_loopback_unless_an_address_is_given(self):
+        def addresses(config):
+            return {(name, port.get("host_ip")) for name, each in config["services"].items() for port in each.get("ports", [])}
+
         for file, config in self.files.items():
-            closed = resolved(file, PUBLISH_ON="127.0.0.1")["services"]
-            self.assertEqual({port["host_ip"] for each in closed.values() for port in each.get("ports", [])}, {"127.0.0.1"})
-            for name in ("api", "gateway-1", "gateway-2"):
-                self.assertNotIn("host_ip", config["services"][name]["ports"][0], f"{file}: {name}")
+            self.assertEqual({address for _, address in addresses(config)}, {"127.0.0.1"}, file)
+            opened = addresses(resolved(file, PUBLISH_ON="0.0.0.0")) - addresses(config)
+            self.assertEqual(opened, {(name, "0.0.0.0") for name in ("api", "gateway-1", "gateway-2")}, file)
 
     def test_monitoring_is_for_this_machine(self):
         for where, name, service in self.services():

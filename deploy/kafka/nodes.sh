@@ -149,6 +149,7 @@ prepare() {
     "advertised.listeners=OUTSIDE://$host:$((${KAFKA_ADVERTISED_PORT:-$port} + $1 - 1))"
   )
   mkdir -p "$folder"
+  chmod 700 "$folder" 2>/dev/null || true # topics have viewers' ids; some file systems know no modes
   printf '%s\n' "${settings[@]}" >"$folder/server.properties"
   read -ra flags <<<"${KAFKA_JAVA_FLAGS:--Xms256m -Xmx${KAFKA_HEAP:-1g} -XX:+UseG1GC}"
   local java=(java "${flags[@]}" -cp "$jars/*"

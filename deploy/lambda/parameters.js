@@ -6,13 +6,14 @@
 const prepareFunction = require('./deploy-function');
 const request = require('./request');
 
-const rank = (anonymous) => ['off', 'single', 'open'].indexOf(anonymous);
+const writes = { off: 0, auto: 1, single: 1, open: 2 };
+const lists = { private: 0, auto: 1, public: 2 };
 const limit = (number) => Number(number) || Infinity;
 
 // For each parameter: its variable, and whether a change lets more in. The others can only make likes fail.
 const variables = {
-  anonymous: ['COUNTER_ANONYMOUS', (from, to) => rank(to) > rank(from)],
-  listings: ['COUNTER_LISTINGS', (from, to) => to === 'public'],
+  anonymous: ['COUNTER_ANONYMOUS', (from, to) => writes[to] > writes[from]],
+  listings: ['COUNTER_LISTINGS', (from, to) => lists[to] > lists[from]],
   videoIds: ['COUNTER_VIDEO_IDS', (from, to) => to === ''],
   origins: ['COUNTER_API_ORIGINS', (from, to) => to === '*'],
   guestsPerHour: ['COUNTER_GUESTS_PER_HOUR', (from, to) => limit(to) > limit(from)],
@@ -99,6 +100,9 @@ module.exports = class Parameters {
       if (!omitted(name) || !from || from === to) continue;
       if (loosens?.(from, to)) loosened.push([name, from, to]);
       else this.warnOfDefault(name, name === 'kafkaPassword' && to ? '…' : to);
+    }
+    if (omitted('anonymous') && before.COUNTER_ANONYMOUS === 'open' && after.COUNTER_ANONYMOUS === 'auto') {
+      this.log.warning('batches and unlikes without a server key will get 401. To allow them, add: --param anonymous=open');
     }
     this.compareProperties(deployed.Configuration, omitted, stack);
     if (!stack) prepareFunction(this.serverless, deployed.Configuration, this.options, this.log);

@@ -102,11 +102,11 @@ module.exports = class Preflight {
 
 // faultOfAccess returns what is wrong with the settings of who may like, if anything. It quotes no secret.
 function faultOfAccess(variables) {
-  if (!['open', 'single', 'off'].includes(variables.COUNTER_ANONYMOUS)) {
-    return `anonymous is "${variables.COUNTER_ANONYMOUS}": expected open, single or off`;
+  if (!['auto', 'open', 'single', 'off'].includes(variables.COUNTER_ANONYMOUS)) {
+    return `anonymous is "${variables.COUNTER_ANONYMOUS}": expected auto, open, single or off`;
   }
-  if (!['public', 'private'].includes(variables.COUNTER_LISTINGS)) {
-    return `listings is "${variables.COUNTER_LISTINGS}": expected public or private`;
+  if (!['auto', 'public', 'private'].includes(variables.COUNTER_LISTINGS)) {
+    return `listings is "${variables.COUNTER_LISTINGS}": expected auto, public or private`;
   }
   if (!/^( *[\w.-]{1,64}:[0-9a-fA-F]{64} *(,|$))*$/.test(variables.COUNTER_API_KEYS)) {
     return 'apiKeys: expected NAME:HASH of each server key, as "counter key" prints it, separated by commas';
@@ -128,6 +128,12 @@ function faultOfAccess(variables) {
   if (keys && secret && !secretIssuer && guests === 'off') return 'beside tokenKeys, tokenSecret needs tokenSecretIssuer or guests';
   if (viewers === 'on' && !complete && guests === 'off' && !variables.COUNTER_API_KEYS) {
     return 'viewers need apiKeys or tokens, or guests';
+  }
+  if (viewers === 'on' && variables.COUNTER_ANONYMOUS === 'auto') {
+    return (
+      'anonymous likes would let a viewer like again and again: ' +
+      'add --param anonymous=off, or --param anonymous=single if your site sends such likes too'
+    );
   }
   return undefined;
 }

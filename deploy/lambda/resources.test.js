@@ -96,7 +96,7 @@ test('without optional parameters', () => {
   assert.equal(lambda.Environment.Variables.KAFKA_BROKERS, 'broker.example:9092');
   assert.deepEqual(ofType(resources, 'AWS::IAM::RolePolicy'), []);
   assert.deepEqual([outputs.RequestsPerSecond.Value, outputs.Burst.Value], ['2500', '100']); // within each region's quota
-  assert.deepEqual(access(lambda), ['open', '', '', '', '', '']);
+  assert.deepEqual(access(lambda), ['auto', '', '', '', '', '']);
   assert.equal(lambda.Environment.Variables.COUNTER_VIEWERS, 'off');
   assert.deepEqual(ofType(resources, 'AWS::WAFv2::WebACL'), []);
 });
@@ -176,7 +176,7 @@ test('with server keys, a token secret and a firewall', () => {
 test('with a key set in a parameter', () => {
   const keys = '{"keys":[{"kty":"OKP","crv":"Ed25519","x":"a"}]}';
   const { Properties: lambda } = packaged('tokenIssuer=site', 'tokenAudience=likes', `tokenKeys=${keys}`).VideosLambdaFunction;
-  assert.deepEqual(access(lambda), ['open', '', 'site', 'likes', keys, '']);
+  assert.deepEqual(access(lambda), ['auto', '', 'site', 'likes', keys, '']);
 });
 
 test('parameters with which the function would not start are refused', () => {
@@ -190,14 +190,15 @@ test('parameters with which the function would not start are refused', () => {
 
 test('with guests', () => {
   const guests = ['guests=on', 'tokenSecret=arn:aws:secretsmanager:eu-central-1:123456789012:secret:tokens'];
-  const { Variables } = packaged('viewers=on', ...guests).VideosLambdaFunction.Properties.Environment;
+  const { Variables } = packaged('viewers=on', 'anonymous=off', ...guests).VideosLambdaFunction.Properties.Environment;
   assert.deepEqual([Variables.COUNTER_GUESTS, String(Variables.COUNTER_GUESTS_PER_HOUR)], ['on', '60']);
   refused(/guests need viewers=on/, () => packaged(...guests));
+  refused(/add --param anonymous=off/, () => packaged('viewers=on', ...guests));
 });
 
 test('with a prefix and viewers', () => {
   const msk = ['kafkaSasl=aws-msk-iam', 'mskCluster=arn:aws:kafka:eu-central-1:1:cluster/likes/a'];
-  const resources = packaged('prefix=staging.', 'viewers=on', `apiKeys=site:${'0a'.repeat(32)}`, ...msk);
+  const resources = packaged('prefix=staging.', 'viewers=on', 'anonymous=single', `apiKeys=site:${'0a'.repeat(32)}`, ...msk);
   const { Variables } = resources.VideosLambdaFunction.Properties.Environment;
   assert.deepEqual([Variables.COUNTER_PREFIX, Variables.COUNTER_VIEWERS], ['staging.', 'on']);
   assert.deepEqual(
@@ -239,8 +240,9 @@ test('a second deployment, with other origins and limits', () => {
 
   // These are also the names of the framework's own preflights. A stack that has those updates them in place; under
   // other names, they would be deleted only after the deployment had taken its snapshot.
-  for (const route of ['VideosVideoidVarLikes', 'Likes', 'VideosMetadata', 'Whoami', 'Guests', 'ViewersViewerVar', 'ViewersViewerVarLikesVideoidVar']) {
-    const name = `ApiGatewayMethod${route}Options`;
+  const preflights = Object.keys(second.Resources).filter((name) => /^ApiGatewayMethod.*Options$/.test(name));
+  assert.ok(preflights.includes('ApiGatewayMethodVideosVideoidVarLikesOptions'), preflights.join());
+  for (const name of preflights) {
     assert.equal(second.Resources[name].Properties.Integration.Type, 'AWS_PROXY', name);
     assert.ok(deployment.DependsOn.includes(name), name);
   }
@@ -327,11 +329,18 @@ test('a deployment opens a closed API only if it says so', async () => {
   for (const remedy of remedies) await deploys(true, deployed, remedy.replace('LIMIT', '600'));
 });
 
+test('the default closes an open API, and says how to keep it open', async () => {
+  const deployed = { Variables: { COUNTER_ANONYMOUS: 'open', COUNTER_LISTINGS: 'public' } };
+  const [remedy] = (await deploys(true, structuredClone(deployed))).match(/(?<=401.*add: ).*/);
+  assert.doesNotMatch(await deploys(true, deployed, remedy), /will get 401/);
+  assert.doesNotMatch(await deploys(true, { Variables: { COUNTER_ANONYMOUS: 'single' } }), /will get 401/);
+});
+
 test('a deployment of the function alone, or of a package, is checked too', async () => {
-  const deployed = { Variables: { COUNTER_ANONYMOUS: 'single' } };
-  assert.match(await deploys(false, deployed, 'function --function videos'), /anonymous=single/);
+  const deployed = { Variables: { COUNTER_ANONYMOUS: 'off' } };
+  assert.match(await deploys(false, deployed, 'function --function videos'), /anonymous=off/);
   packaged();
-  assert.match(await deploys(false, deployed, '--package packaged --param anonymous=single'), /anonymous=single/);
+  assert.match(await deploys(false, deployed, '--package packaged --param anonymous=off'), /anonymous=off/);
   packaged('anonymous=open');
   await deploys(true, deployed, '--package packaged');
 });

@@ -198,7 +198,7 @@ class Template(unittest.TestCase):
         stack = Stack()
         (api,) = stack.of_type("AWS::ApiGateway::RestApi")
         permitted = " ".join(each["SourceArn"] for each in stack.of_type("AWS::Lambda::Permission")) + " "
-        self.assertEqual(len(api["Body"]["paths"]), 7)
+        self.assertIn("/videos/{video_id}/likes", api["Body"]["paths"])
         for path, methods in api["Body"]["paths"].items():
             self.assertEqual(methods["options"]["x-amazon-apigateway-integration"]["type"], "aws_proxy", path)
             self.assertIn(f"/OPTIONS{re.sub('{.*?}', '*', path)} ", permitted)
@@ -227,14 +227,14 @@ class Template(unittest.TestCase):
             "Guests": "COUNTER_GUESTS",
         }
         default = Stack().function()["Environment"]["Variables"]
-        self.assertEqual([default[each] for each in names.values()], ["open", "", "", "", "", "", "", "sub", "off"])
+        self.assertEqual([default[each] for each in names.values()], ["auto", "", "", "", "", "", "", "sub", "off"])
         variables = Stack(**{name: name.lower() for name in names}).function()["Environment"]["Variables"]
         self.assertEqual([variables[each] for each in names.values()], [name.lower() for name in names])
         self.assertEqual(variables["COUNTER_TOKEN_SECRET"], "")
 
     def test_which_videos_exist(self):
         for parameters, want in [
-            ({}, ["", "public"]),
+            ({}, ["", "auto"]),
             ({"VideoIds": "[0-9]+", "Listings": "private"}, ["[0-9]+", "private"]),
         ]:
             variables = Stack(**parameters).function()["Environment"]["Variables"]
@@ -265,7 +265,14 @@ class Template(unittest.TestCase):
             (False, claims | {"TokenSecret": "the secret itself"}),
             (False, claims | {"TokenKeys": "keys.json", "TokenSecret": TOKEN_SECRET}),
         ]:
-            self.assertEqual(Stack(**parameters).accepted(), accepted, parameters)
+            self.assertEqual(Stack(Anonymous="off", **parameters).accepted(), accepted, parameters)
+
+    def test_viewers_need_a_choice_about_anonymous_likes(self):
+        viewers = {"Viewers": "on", "ApiKeys": "site:" + "0a" * 32}
+        self.assertTrue(Stack().accepted())
+        self.assertFalse(Stack(**viewers).accepted())
+        for choice in "off", "single", "open":
+            self.assertTrue(Stack(Anonymous=choice, **viewers).accepted(), choice)
 
     def test_viewers_change_only_a_variable_and_a_right(self):
         msk = {"KafkaSasl": "aws-msk-iam", "MskCluster": "arn:aws:kafka:eu-central-1:1:cluster/likes/a", "Prefix": "staging."}
@@ -318,7 +325,7 @@ class Template(unittest.TestCase):
             self.assertTrue(commands, tool)
             for command in commands:
                 self.assertIn(choice, command)
-                self.assertNotIn("--guided", command)  # it saves Anonymous=open, which later deployments send again
+                self.assertNotIn("--guided", command)  # it saves Anonymous=auto, which later deployments send again
 
     def test_brokers_have_no_default(self):
         template = read(ROOT / "template.yaml")

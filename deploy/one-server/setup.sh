@@ -49,6 +49,13 @@ install_packages() {
   [ "${missing[0]}" != caddy ] || systemctl --quiet disable --now caddy.service
 }
 
+# was_open succeeds if the server runs a release whose default for COUNTER_ANONYMOUS was open, and relies on that. Later
+# releases write a value into checked.env. A line that its owner may have meant for this setting counts as a value.
+was_open() {
+  [[ -e /opt/likes/likes && -e $settings ]] &&
+    ! grep -Eiqs "^[^#=]*(anon|nym)[^#=]*=[\"' ]*[^\"'#[:space:]]" $settings $checked
+}
+
 # keep_open writes the default on which a server has relied into its settings, and warns of it when the script ends.
 keep_open() {
   printf '\n\n# Anybody may add and remove any number of likes. With off, that needs a server key.\n%s\n' \
@@ -100,13 +107,9 @@ fi
 
 # Check everything that can be checked, before anything changes.
 cd /
-[ -e $settings ] || text=$(new_settings "$1" "$2")
-# Only a server that does not run with a value for COUNTER_ANONYMOUS can have relied on its default.
-was_open=true
-! grep -qs '^COUNTER_ANONYMOUS=" *[^" ]' $checked || was_open=false
-values=$(if [ -e $settings ]; then cat $settings; else echo "$text"; fi |
-  "$programs/counter" server settings --was-open=$was_open) || die "Nothing was changed."
-unset COUNTER_ANONYMOUS
+if [ -e $settings ]; then text=$(<$settings); else text=$(new_settings "$1" "$2"); fi
+! was_open || text+=$'\n'COUNTER_ANONYMOUS=open
+values=$("$programs/counter" server settings <<<"$text") || die "Nothing was changed."
 eval "${values//\`/\\\`}" # each value is in double quotes, where only a backtick still needs an escape
 [ $# = 0 ] || [ "${1,,} $2 $runner $proxy" = "$LIKES_HOST ${COUNTER_API_ORIGINS:-} $LIKES_RUNNER $LIKES_PROXY" ] ||
   die "$settings has another host, other origins, runner or proxy. Edit it, and run setup.sh without arguments."
@@ -137,7 +140,7 @@ esac
 id likes >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/likes --shell /usr/sbin/nologin likes
 install -d /etc/likes /opt/likes/bin
 [ -e $settings ] || save $settings "$text"
-[[ ${COUNTER_ANONYMOUS:-} = *[![:space:]]* ]] || keep_open
+! was_open || keep_open
 [ -e $checked ] || save $checked "$values"
 chown root:likes $settings $checked
 chmod 640 $settings $checked

@@ -60,7 +60,11 @@ module.exports = class Offline {
     // it kills when it stops. A bootstrap that waits for an event would then lose its connection to the Runtime API,
     // and log two lines about that, before it gets SIGTERM.
     service.custom ??= {};
-    service.custom['serverless-offline'] = { ...service.custom['serverless-offline'], useInProcess: true };
+    service.custom['serverless-offline'] = {
+      disableCookieValidation: true, // all programs on localhost share cookies, and API Gateway accepts any
+      ...service.custom['serverless-offline'],
+      useInProcess: true,
+    };
   }
 
   /**

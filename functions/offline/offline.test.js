@@ -98,6 +98,11 @@ test("the function gets a request's credentials, and this machine's settings", a
   assert.deepEqual(await response.json(), ['Bearer key', 'off']);
 });
 
+test("another program's cookie does not fail a request", async () => {
+  const response = await fetch(`${url}/dev/patient/access`, { method: 'POST', headers: { Cookie: 'prefs={"theme":"dark"}' } });
+  assert.equal(response.status, 200);
+});
+
 // A call fails after an error, a crash or a timeout. It also fails if the
 // function's answer is too large or is not an HTTP response.
 for (const [name, what, status] of [

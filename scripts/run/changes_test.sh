@@ -156,7 +156,7 @@ case $* in
     wanted=${*: -3:1}
     while (($(grep -c "^$last" containers) < ${wanted#*=})); do
       echo "$last $(tail -n 1 builds)" >>containers
-      [ "$last" = processor ] || echo "1/tcp -> ${PUBLISH_ON:-0.0.0.0}:${API_PORT:-3000}" >ports
+      [ "$last" = processor ] || echo "1/tcp -> ${PUBLISH_ON:-127.0.0.1}:${API_PORT:-3000}" >ports
     done
     ;;
   port*) cat ports ;;
@@ -189,15 +189,15 @@ test_containers_with_other_code_are_named_until_they_are_restarted() {
   want "an older image" "$(typed "make start-processor")" "*may run older code*make stop-processor start-processor*status 0"
 }
 
-test_a_restart_opens_no_port() {
+test_a_restart_keeps_the_address() {
   local said broker=""
   checkout ports
   with_docker
-  typed "make start-api PUBLISH_ON=127.0.0.1" >/dev/null
+  typed "make start-api PUBLISH_ON=0.0.0.0" >/dev/null
   said=$(typed "make start-api API_PORT=3005")
   want "another port" "$said" "*of its start: API_PORT*add your API_PORT *"
   follow "$said" API_PORT=3005
-  want "its address" "$(<ports)" "* 127.0.0.1:3005"
+  want "its address" "$(<ports)" "* 0.0.0.0:3005"
 }
 
 test_the_settings_that_a_bare_sam_lacks_are_named() {

@@ -120,9 +120,9 @@ case $1-$runner in
     kafka_answers || goal=live # the API may start before Kafka, but is not ready without it
     start api "$state" dist/functions
     ;;
-  api-docker) in_fleet api; note_open_ports api ;;
+  api-docker) in_fleet api ;;
   gateway-host) start gateway "$state/gateway-1" dist/gateway ;; # make run, with another Kafka, has $state/gateway
-  gateway-docker) in_fleet gateway-1; note_page_api; note_open_ports gateway ;;
+  gateway-docker) in_fleet gateway-1; note_page_api ;;
   processor-host)
     for ((i = 1; i <= ${2:-1}; i++)); do start "processor-$i" "$state/processor-$i" dist/processor; done
     ! on_bundled_kafka || rm -f $joined
@@ -141,6 +141,6 @@ case $1 in
     gateway=${COUNTER_GATEWAY_ADDR:-:8000}
     [ "$runner" = host ] || gateway=${GATEWAY_1_PORT:-8000}
     gateway=http://localhost:${gateway##*:}
-    say "the page: $gateway; counts: $gateway/videos/trending"
+    say "the page: $gateway; counts: $gateway/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
     ;;
 esac

@@ -161,16 +161,6 @@ END
 # in_docker BROKERS ARGUMENT… runs start.sh on the machine of fake_docker.
 in_docker() { script env -u BROKERS FLEET=f RUNNER=docker "KAFKA_BROKERS=$1" scripts/run/start.sh "${@:2}"; }
 
-test_open_ports_are_named() {
-  fake_docker ports
-  printf 'f %s\n' api gateway-1 >"$dir/containers"
-  printf '3000/tcp -> %s:3000\n' 0.0.0.0 '[::]' >"$dir/ports"
-  want "the API" "$(in_docker "" api)" "*open to the network at 0.0.0.0:3000 *: make stop-api start-api RUNNER=docker PUBLISH_ON=127.0.0.1 *"
-  want "the gateway" "$(in_docker "" gateway)" "*: make stop-gateway start-gateway RUNNER=docker PUBLISH_ON=127.0.0.1 *"
-  printf '3000/tcp -> %s:3000\n' 127.0.0.1 '[::1]' >"$dir/ports"
-  want "on loopback" "$(in_docker "" api)" "*api: ready, 1 in containers; log: make logs likes: *"
-}
-
 test_only_a_first_or_failed_build_shows_its_steps() {
   fake_docker cached
   want "the first build" "$(in_docker "" api)" "building *minutes* step starting *"
@@ -335,6 +325,16 @@ fake_java() {
   printf '#!/bin/sh\necho version \\"17\\"\n[ "$1" = -version ]\n' >"$dir/bin/java"
   chmod +x "$dir/bin/java"
   mkdir -p "$dir/dist/kafka/4.2.2"
+}
+
+test_only_its_owner_enters_the_folder_of_kafka() {
+  fake_docker private
+  fake_java
+  ln -sf "$(type -P chmod)" "$dir/bin"
+  mkdir -p "$dir/data/kafka"
+  chmod 755 "$dir/data/kafka"
+  bundled RUNNER=host deploy/kafka/start.sh >/dev/null
+  want "its mode" "$(find "$dir/data/kafka" -prune -perm 700)" "?*"
 }
 
 test_processors_start_kafka_where_its_data_is() {

@@ -243,7 +243,7 @@ test_the_check_asks_as_a_visitor() {
   rm "$dir/likes.localhost.answer"
   want "no answer" "$(likes check)" "*cannot reach https://likes.localhost/health*your proxy*refused"
   sed -i s/^COUNTER_ANON/CONTER_ANON/ "$dir/etc/settings.env"
-  want "a typo" "$(likes restart)$(cat "$dir/calls")" "*CONTER_ANONYMOUS may be misspelled*refused"
+  want "a typo" "$(likes restart)$(cat "$dir/calls")" "*COUNTER_ANONYMOUS is not set*refused"
 }
 
 # check_behind LINE… runs the check behind an nginx that has these lines, and the counter's block.

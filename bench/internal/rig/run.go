@@ -32,7 +32,10 @@ func (r *Rig) Begin(env ...string) (*Run, error) {
 		return nil, fmt.Errorf("make a folder: %w", err)
 	}
 	run := &Run{Folder: folder, rig: r}
-	run.Env = append([]string{"KAFKA_BROKERS=" + r.Broker, "COUNTER_DATA_DIR=" + run.Data()}, env...)
+	run.Env = append([]string{
+		"KAFKA_BROKERS=" + r.Broker, "COUNTER_DATA_DIR=" + run.Data(),
+		"COUNTER_ANONYMOUS=open", "COUNTER_LISTINGS=public", // the load has batches and rankings, and no key
+	}, env...)
 	return run, nil
 }
 

@@ -1,4 +1,4 @@
-# This component limits who may like, and how often. It needs the Secret "access": see docs/reference/kubernetes.md.
+# This component adds server keys, tokens and a rate limit. It needs the Secret "access": see docs/reference/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [network.yaml]

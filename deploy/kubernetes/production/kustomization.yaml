@@ -9,7 +9,7 @@ components:
   - ../kafka # needs Strimzi. Leave it out if you already have brokers
   - ../monitoring # needs the Prometheus Operator
   - ../keda # needs KEDA, and ../monitoring
-  # - ../access # needs the Secret "access". Without this line, anybody may add or remove any number of likes
+  # - ../access # server keys, tokens and a rate limit. Needs the Secret "access"
   # - ../viewers # one like per viewer. Needs ../access, and the Secret "viewers"
   # Volumes for the gateways. Without them, each restart loses the history that is older than a week.
   - ../history # to take it out, follow "Remove the component" in docs/reference/kubernetes.md

@@ -7,7 +7,7 @@ replicas: [{name: processor, count: 2}]
 configMapGenerator:
   - name: settings
     behavior: merge
-    literals: [COUNTER_PANE=5s, VIEWER_INTENTS_TOPIC_PARTITIONS=3]
+    literals: [COUNTER_PANE=5s, COUNTER_LISTINGS=public, VIEWER_INTENTS_TOPIC_PARTITIONS=3]
 patches:
   - target: {kind: Deployment|StatefulSet}
     patch: |-

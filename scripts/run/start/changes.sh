@@ -81,13 +81,13 @@ passing_settings() {
 }
 
 # restart_advice INSTANCE… prints the command that replaces the running processes or containers. It keeps their
-# number, and opens no port to the network that was closed.
+# number, and the address at which they are published.
 restart_advice() {
   local count=$count PUBLISH_ON=${PUBLISH_ON:-} address page="" how=run file=""
   [[ $asked != processor || $count -ge $# ]] || count=$#
   if [ "$runner" = docker ] && [ -z "$PUBLISH_ON" ]; then
     address=$(published "$1")
-    [[ $address =~ ^(0\.0\.0\.0|\[?::\]?):[0-9]+$ ]] || PUBLISH_ON=${address%:*}
+    [[ $address == 127.0.0.1:* ]] || PUBLISH_ON=${address%:*}
   fi
   if [[ $asked == gateway && -n ${COUNTER_PAGE_API:-} && "${AS_IN_FILE:-} " != *" COUNTER_PAGE_API "* ]]; then
     page=" COUNTER_PAGE_API=$(printf %q "$COUNTER_PAGE_API")"

@@ -73,16 +73,6 @@ in_fleet() {
   say "$1: ready, $count in containers; log: make logs"
 }
 
-# note_open_ports PROGRAM says if its containers listen beyond this machine, and how to change that.
-note_open_ports() {
-  local id open
-  open=$(for id in $(fleet_containers "$project" "$1"); do docker port "$id"; done |
-    awk '$3 !~ /^(127\.|\[?::1\]?:)/ { printf " %s", $3 }') || true
-  [ -n "$open" ] || return 0
-  say "$1 is open to the network at$open, even behind a firewall such as ufw; docs/access.md says who may like and read"
-  say "to close it: make stop-$1 $(PUBLISH_ON=127.0.0.1 start_again "$1")"
-}
-
 # note_page_api says where the page of the gateway's container sends likes, and how to change that.
 note_page_api() {
   local api

@@ -75,7 +75,7 @@ same "an anonymous like after export" "$(status --request POST $counter/api/vide
 say "== A typo, a folder that is read-only to the service, and settings that disagree"
 cp "$settings" "$work/settings"
 sed -i s/COUNTER_ANONYMOUS=/CONTER_ANONYMOUS=/ "$settings"
-for command in "likes "{restart,check} deploy/one-server/setup.sh; do refused misspelled on sh -c "$command"; done
+for command in "likes "{restart,check} deploy/one-server/setup.sh; do refused "COUNTER_ANONYMOUS is not set" on sh -c "$command"; done
 sed -i /CONTER_ANONYMOUS=/d "$settings"
 refused "COUNTER_ANONYMOUS is not set" on deploy/one-server/setup.sh
 on install -d -o likes /srv/likes
@@ -171,7 +171,7 @@ same "the likes of the snapshot" "$(state)" "$before"
 visit "true 3" "false 2"
 
 new_server second
-cp -r "$work/likes" "$server/root"
+cp -r "$work/likes" "$server/root/likes-backups"
 follow "Restore on a new server"
 eventually "the new server is healthy" healthy
 same "the restored likes" "$(state)" "$before"

@@ -13,7 +13,7 @@ dir=$(mktemp -d) name=counter-history-$$ manual=$PWD/docs/reference/fleet.md beg
 export COMPOSE_FILE=$PWD/docker-compose.yml COMPOSE_PROJECT_NAME=$name NETWORK=$name NETWORK_IS_MINE=true ENV_FILE=$dir/env
 export COMPOSE_PROGRESS=quiet PUBLISH_ON=127.0.0.1 KAFKA_PORT=$((RANDOM % 10000 + 20000)) API_PORT=0 GATEWAY_1_PORT=0 GATEWAY_2_PORT=0
 while tcp_answers 127.0.0.1 $KAFKA_PORT; do KAFKA_PORT=$((KAFKA_PORT + 1)); done
-say COUNTER_PANE=2s >"$ENV_FILE"
+printf '%s\n' COUNTER_PANE=2s COUNTER_LISTINGS=public >"$ENV_FILE"
 
 cleanup() {
   [ $? = 0 ] || docker compose logs --tail 15

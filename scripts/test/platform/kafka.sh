@@ -59,7 +59,7 @@ start_own_kafka() {
 }
 
 printf '%s\n' COUNTER_PANE=2s COUNTER_VIEWERS=on "COUNTER_VIEWERS_SECRET=$(openssl rand -hex 32)" \
-  "COUNTER_TOKEN_SECRET=$(openssl rand -hex 32)" COUNTER_GUESTS=on >"$ENV_FILE"
+  "COUNTER_TOKEN_SECRET=$(openssl rand -hex 32)" COUNTER_GUESTS=on COUNTER_ANONYMOUS=single >"$ENV_FILE"
 compose build counter
 
 say "== A volume of Kafka $newest keeps opening, and localhost means the bundled Kafka"
