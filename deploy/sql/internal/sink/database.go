@@ -31,6 +31,8 @@ type database struct {
 	begin   func(limit time.Duration) string // returns the statements that begin a transaction
 	commit  string                           // ends a transaction, and the script
 	index   string                           // selects a row if the index exists that the literal %s names
+	private string                           // takes from other roles their rights on the new table %s
+	files   []string                         // those that may hold rows
 	hasWAL  bool                             // it is SQLite's file, which can have a write-ahead log
 	columns string                           // selects the literal %s with each column of the table that it names
 	server  bool                             // it is no file, so a failover can undo transactions

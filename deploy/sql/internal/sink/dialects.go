@@ -26,6 +26,13 @@ WHERE relname = 'likes_offsets' AND nspname <> current_schema()
 AND (current_schema() = current_user OR nspname = ANY (current_schemas(false)));
 `
 
+// postgresPrivate revokes what default privileges have granted on a table. On Supabase, they let anybody write to it.
+const postgresPrivate = `DO $$ DECLARE other text; BEGIN
+FOR other IN SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+FROM pg_class, aclexplode(relacl) WHERE oid = '%s'::regclass AND grantee <> relowner
+LOOP EXECUTE 'REVOKE ALL ON %[1]s FROM ' || other; END LOOP; END $$;
+`
+
 // environ returns the variables that psql gets beside the URL.
 func (c *connection) environ() []string {
 	env := []string{"LANGUAGE=en"} // for clientOutage
@@ -60,6 +67,7 @@ func postgres(c connection) *database {
 		commit:         "COMMIT;\n",
 		index:          "SELECT 1 WHERE to_regclass(quote_ident(current_schema()) || '.' || %s) IS NOT NULL;\n",
 		server:         true,
+		private:        postgresPrivate,
 		mayQuoteSecret: c.mayQuoteSecret || passwordWord.MatchString(url),
 	}
 	if c.schema == "" {
@@ -93,6 +101,7 @@ func sqlite(path string) *database {
 		columns: "SELECT %s, lower(name) FROM pragma_table_info(%[1]s);\n",
 		commit:  sqliteCommit,
 		index:   "SELECT 1 FROM sqlite_master WHERE name = %s;\n",
+		files:   []string{path, path + "-wal", path + "-shm", path + "-journal"},
 		hasWAL:  true,
 	}
 }
@@ -105,6 +114,7 @@ func duckDB(path string) *database {
 		columns: "SELECT %s, lower(column_name) FROM information_schema.columns WHERE lower(table_name) = %[1]s " +
 			"AND table_schema = current_schema() AND table_catalog = current_database();\n",
 		index:    "SELECT 1 FROM duckdb_indexes() WHERE index_name = %s AND schema_name = current_schema();\n",
+		files:    []string{path, path + ".wal"},
 		columnar: true,
 	}
 }

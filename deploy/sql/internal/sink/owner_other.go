@@ -5,3 +5,5 @@ package sink
 import "os"
 
 func belongsToRoot(os.FileInfo) bool { return false }
+
+func createPrivately() bool { return false }

@@ -11,3 +11,9 @@ func belongsToRoot(file os.FileInfo) bool {
 	stat, ok := file.Sys().(*syscall.Stat_t)
 	return ok && stat.Uid == 0
 }
+
+// createPrivately makes this process and its children create files only for their owner, if the system has modes.
+func createPrivately() bool {
+	syscall.Umask(0o077)
+	return true
+}

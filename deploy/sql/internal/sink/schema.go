@@ -3,6 +3,8 @@ package sink
 import (
 	"context"
 	"fmt"
+	"log/slog"
+	"os"
 	"slices"
 	"strings"
 )
@@ -65,6 +67,9 @@ func (db *database) createTables(ctx context.Context, st *status, missing []layo
 	var create strings.Builder
 	for _, l := range missing {
 		create.WriteString(l.create())
+		if db.private != "" {
+			fmt.Fprintf(&create, db.private, l.name)
+		}
 	}
 	rows, err := db.transact(ctx, st, verbatim(create.String()+then))
 	switch {
@@ -78,6 +83,20 @@ func (db *database) createTables(ctx context.Context, st *status, missing []layo
 		return nil, fmt.Errorf("%w: grant the role SELECT, INSERT, UPDATE, DELETE on this program's tables", err)
 	}
 	return nil, fmt.Errorf("set up the tables: %w", err)
+}
+
+// hideFiles keeps viewers' ids from other users. An existing file keeps the rights of its group, which may be a reader.
+func (db *database) hideFiles(log *slog.Logger) {
+	if !createPrivately() {
+		return
+	}
+	for _, file := range db.files {
+		if info, err := os.Stat(file); err == nil && info.Mode()&0o007 != 0 {
+			if err := os.Chmod(file, info.Mode()&^0o007); err != nil {
+				log.Warn("every user can read who likes what: run chmod o= on the file as its owner", "err", err)
+			}
+		}
+	}
 }
 
 // createIndex creates an index if it is missing. Copying needs none, so a role that may not create it only warns.

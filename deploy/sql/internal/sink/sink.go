@@ -90,6 +90,7 @@ func run(ctx context.Context, p *process.Process, withPairs bool) error {
 		health:  p.Health, metrics: p.Registry, opened: p.Opened,
 	}
 	if withPairs {
+		db.hideFiles(p.Log)
 		s.mirrors = append(s.mirrors, viewerLikes(p.Settings.Pairs().Likes))
 	}
 	return s.follow(ctx)

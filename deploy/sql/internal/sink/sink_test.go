@@ -195,6 +195,7 @@ func TestRemedies(t *testing.T) {
 // kafka is a broker with the topics of counts.
 type kafka struct {
 	*testing.T
+	broker string
 	opts   []kgo.Opt
 	topics likes.Topics
 }
@@ -202,7 +203,8 @@ type kafka struct {
 func newKafka(t *testing.T, opts ...kfake.Opt) *kafka {
 	topics := likes.DefaultTopics()
 	cluster := kafkatest.Start(t, append(opts, kfake.SeedTopics(2, append(topics.Aggregations[:], topics.Live)...))...)
-	return &kafka{T: t, opts: []kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...)}, topics: topics}
+	return &kafka{T: t, broker: cluster.ListenAddrs()[0], opts: []kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...)},
+		topics: topics}
 }
 
 func (k *kafka) sink(db *database) *sink {
