@@ -65,7 +65,8 @@ func metrics(t *testing.T, log string) map[string]float64 {
 func TestLambdaMetrics(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "AWS_LAMBDA_INITIALIZATION_TYPE=on-demand",
-		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	first := event(t, "rest-api.json", nil)
 	lambda.invoke("first", first, time.Minute)
 	p.Line(t, `"_aws"`)
@@ -93,7 +94,8 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 	race.SkipShort(t)
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_INITIALIZATION_TYPE=provisioned-concurrency",
-		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	for range 4 { // the last request is refused without being sent to Kafka
 		lambda.invoke("refused", event(t, "rest-api.json", batchEvent("/likes", `{"likes":[{"video":"a"},{"video":"b"}]}`)), time.Second)
 	}
@@ -116,7 +118,8 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 func TestLambdaLog(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_LOG_LEVEL=WARN", "COUNTER_ANONYMOUS=single", "AGGREGATION_TABLE_NAME_1_MIN=ignored",
-		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	lambda.invoke("the-invocation", event(t, "rest-api.json", nil), time.Second)
 	line := p.Line(t, `"message":"likes are refused"`)
 	for name, want := range map[string]string{

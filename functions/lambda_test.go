@@ -71,7 +71,8 @@ func withKeys(keys ...string) func(map[string]any) {
 // Idempotency keys and unlikes reach Kafka through both kinds of API Gateway (REST and HTTP).
 func TestLambdaKeysAndCounts(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
-	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	want := map[string]int{}
 	for _, file := range []string{"rest-api.json", "http-api.json"} {
 		for _, tc := range []struct {
@@ -123,7 +124,8 @@ func (a answer) header(name string) string {
 func TestLambda(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_ORIGINS=http://localhost:8000",
-		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	want := map[string]int{}
 	for _, tc := range []struct {
 		name   string
@@ -198,7 +200,8 @@ func TestLambda(t *testing.T) {
 // event is answered.
 func TestLambdaOtherEvents(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
-	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	for _, text := range []string{`{}`, `[]`, `null`, `"x"`, `{"version":"2.0"}`, `{"version":"2.0","headers":[]}`,
 		`{"source":"aws.s3","detail-type":"Object Created"}`, `{"source":7}`, `{"Records":[{"eventSource":"aws:sqs"}]}`,
 		`{"httpMethod":"POST","isBase64Encoded":true,"body":"!"}`, `{"httpMethod":"PO ST"}`} {
@@ -215,7 +218,8 @@ func TestLambdaOtherEvents(t *testing.T) {
 // Kafka works. TestDeadlineOfTheRequest, in package api, checks under fake time when that answer comes.
 func TestLambdaKeepsTheInvocationsDeadline(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
-	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	if a := lambda.invoke("in time", event(t, "http-api.json", nil), time.Minute); a.StatusCode != 200 {
 		t.Errorf("with a minute left: %d %s, error %q; want 200", a.StatusCode, a.Body, a.failed)
 	}
@@ -228,7 +232,8 @@ func TestLambdaKeepsTheInvocationsDeadline(t *testing.T) {
 // is still served.
 func TestLambdaWithoutKafka(t *testing.T) {
 	lambda := newRuntime(t)
-	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
+	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s",
+		"COUNTER_ANONYMOUS=open")...)
 	if a := lambda.invoke("list", event(t, "rest-api.json", withMethod("GET", "/videos/metadata")), time.Minute); a.StatusCode != 200 {
 		t.Errorf("the list: %d, error %q; want 200", a.StatusCode, a.failed)
 	}

@@ -141,7 +141,6 @@ func (c Config) withDefaults() (Config, error) {
 			*n.value = n.fallback
 		}
 	}
-	c.Auth.Anonymous = c.Anonymous
 	if c.LocalGuests == nil {
 		c.LocalGuests = func(*http.Request) *auth.Verifier { return nil }
 	}

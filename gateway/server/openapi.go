@@ -215,7 +215,7 @@ func schemaOf(t reflect.Type) map[string]any {
 		properties, required := make(object), []string{}
 		for _, f := range reflect.VisibleFields(t) {
 			name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-			if f.Anonymous || name == "" {
+			if f.Anonymous || name == "" || name == "-" {
 				continue // VisibleFields also lists each field of an embedded struct
 			}
 			switch {

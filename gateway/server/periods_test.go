@@ -59,10 +59,9 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 			"24h": "since midnight", "24+hours": "since midnight", "60m": "this hour", "168h": "six days", "720h": "29 days",
 			"1d": "", "day": "", "7+days": "", "1h": "", "5m": "", "all": "",
 		} {
-			resp, _ := g.get("GET", trending+"window="+window)
-			got := resp.Header.Get("Warning")
-			if resp.StatusCode != 200 || !strings.Contains(got, want) || (got == "") != (want == "") {
-				t.Errorf("window=%s: got %d with the warning %q, want 200 and %q", window, resp.StatusCode, got, want)
+			resp, body := g.get("GET", trending+"window="+window)
+			if (resp.StatusCode == 200) != (want == "") || !strings.Contains(body, want) {
+				t.Errorf("window=%s: got %d %s, want a refusal only with %q", window, resp.StatusCode, body, want)
 			}
 		}
 		s := g.follow(trending[:len(trending)-1] + "/stream?window=1d&tz=Asia/Kolkata")
@@ -99,7 +98,7 @@ func TestSiteIsAListing(t *testing.T) {
 			"history?since=1999-12-31": "use 'from'",
 			"sum":                      `"likes":8,"unlikes":0,"late":2,`,
 			"sum?to=1999-12-31":        `"likes":0,`,
-			"sum?id=cat":               "use /videos/{id}/likes/sum",
+			"sum?id=cat":               "no parameter 'id'",
 		} {
 			resp, body := g.get("GET", "/likes/"+path, "Authorization", "Bearer "+key)
 			if !strings.Contains(body, want) || !strings.Contains(resp.Header.Get("Cache-Control"), "no-store") {

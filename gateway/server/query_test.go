@@ -59,8 +59,8 @@ func TestListsAsClientsSendThem(t *testing.T) {
 			"ids=cat,%20" + long:            "cat=1|" + long + "=0",
 			"ids=" + long + "%2C+cat%2Cdog": long + "=0|cat=1|dog=2",
 			"id=cat&id=":                    "400 id[1]: empty video id",
-			"video=cat":                     "400 ids: expected 1 to 200 video ids, as ids=cat,dog or id=cat&id=dog",
-			"ids=cat&video=dog":             "cat=1",
+			"video=cat":                     "400 there is no parameter 'video': use 'ids'",
+			"ids=cat&video=dog":             "400 there is no parameter 'video': use 'ids'",
 		} {
 			if got := g.totals(query); got != want {
 				t.Errorf("%s: got %q, want %q", query, got, want)
@@ -158,23 +158,33 @@ func TestParametersAsPeopleTypeThem(t *testing.T) {
 				}
 			}
 		}
+		for path, want := range map[string]string{
+			history + "since=2026-12-26":                    "use 'from'",
+			history + "Start=2026-12-26":                    "use 'from'",
+			history + "until=2026-12-26":                    "use 'to'",
+			history + "window=5min&Window=1min":             "window: given more than once",
+			history + "format=csv&format=json":              "format: given more than once",
+			history + "limit=5":                             "'limit'",
+			history + "prefix=food/":                        "'prefix'",
+			trending + "page=2":                             "'page': this route takes only window, tz,",
+			trending + "Sort[by]=asc":                       "'sort'",
+			trending + "window=24h":                         "does not slide",
+			trending + "top=3":                              "use 'limit'",
+			trending + "limit=3&limit=x":                    "limit: given more than once",
+			"/videos/trending/stream?page=2":                "'page'",
+			"/likes/sum?category=food/":                     "'category'",
+			"/likes/sum?from=2025-01-01&to_date=2025-02-01": "'to_date'",
+			"/videos/cat/likes/sum?to_date=2025-02-01":      "'to_date'",
+		} {
+			if resp, body := g.get("GET", path); resp.StatusCode != 400 || !strings.Contains(body, want) {
+				t.Errorf("%s: got %d %s, want 400 with %q", path, resp.StatusCode, body, want)
+			}
+		}
 		for path, want := range map[string]struct{ like, warning string }{
-			history + "since=2026-12-26":        {history, "use 'from'"},
-			history + "Start=2026-12-26":        {history, "use 'from'"},
-			history + "until=2026-12-26":        {history, "use 'to'"},
-			history + "window=5min&Window=1min": {history + "window=5min", "window: given more than once"},
-			history + "format=csv&format=json":  {history + "format=csv", "format: given more than once"},
-			trending + "page=2":                 {trending + "_=1&utm_source=mail&1799&page=", "'page': it takes only window, tz,"},
-			trending + "Sort[by]=asc":           {trending + "LIMIT=10", "'sort'"},
-			trending + "page=2&window=24h":      {trending + "window=1d", "does not slide"},
-			history + "limit=5":                 {history, "'limit'"},
+			trending + "LIMIT=10":               {trending + "_=1&utm_source=mail&1799&page=", ""},
 			"/totals?id=cat&window=1d":          {"/totals?ids%5B%5D=cat", "'window'"},
 			"/videos/cat/likes?from=2026-12-26": {"/videos/cat/likes", "'from'"},
-			"/likes/sum?category=food/":         {"/likes/sum", "'category'"},
-			history + "prefix=food/":            {history, "'prefix'"},
 			"/videos/cat/badge.svg?color=red":   {"/videos/cat/badge.svg?v=2", "'color': it takes none"},
-			trending + "top=3":                  {trending, "use 'limit'"},
-			trending + "limit=3&limit=x":        {trending + "limit=3", "limit: given more than once"},
 		} {
 			clean, body := g.get("GET", want.like)
 			resp, got := g.get("GET", path)

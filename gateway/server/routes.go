@@ -68,7 +68,7 @@ var (
 			"quarter hours such as +05:30, but no abbreviation such as EST. " +
 			"The default is UTC. The response states its bounds in UTC."}
 	trendingParameters = []query.Parameter{
-		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
+		{Name: "window", Example: "all", Values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "30d", "all"},
 			Synonyms: windowSynonyms,
 			Text: "The length of the window. 1h is this hour, 1d is today, and 7d and 30d end with today; " +
 				"they rank by final counts. 'all' ranks by total, imported likes included. " + windowSpellings},

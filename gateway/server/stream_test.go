@@ -113,7 +113,7 @@ func TestStream(t *testing.T) {
 		time.Sleep(time.Second)
 		s := g.stream("cat,a%2Cb", "Origin", "https://good.example")
 		begin := time.Now()
-		if h := s.resp.Header; s.resp.StatusCode != 200 || h.Get("Content-Type") != "text/event-stream" ||
+		if h := s.resp.Header; s.resp.StatusCode != 200 || h.Get("Content-Type") != "text/event-stream; charset=utf-8" ||
 			h.Get("Cache-Control") != "no-store, no-transform" || h.Get("Access-Control-Allow-Origin") != "https://good.example" {
 			t.Errorf("got %d %v, want an event stream that the page may read", s.resp.StatusCode, h)
 		}

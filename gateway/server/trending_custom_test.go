@@ -36,7 +36,6 @@ func TestRankingsWithDatesOrPrefix(t *testing.T) {
 		for query, want := range map[string]string{
 			june:                             "[{foodie 9} {food/éclair 4} {food/pie 2}]",
 			june + "&window=all":             "[{foodie 9} {food/éclair 4} {food/pie 2}]",
-			june + "&window=1d":              "[{foodie 9} {food/éclair 4} {food/pie 2}] warned",
 			june + "&of=now&limit=1":         "[{foodie 9}]",
 			june + "&prefix=food%2F":         "[{food/éclair 4} {food/pie 2}]",
 			june + "&prefix=Food/":           "[]",
@@ -48,7 +47,6 @@ func TestRankingsWithDatesOrPrefix(t *testing.T) {
 			"window=30d&prefix=food/":        "[{food/pie 7}]",
 			"window=1d&of=last&prefix=food/": "[]",
 			"window=all&prefix=food/":        "[{food/imported 1000} {food/pie 12}]",
-			"window=1d&since=1999-01-01":     "[{news:1 8} {food/pie 7}] warned",
 		} {
 			resp, body := g.get("GET", "/videos/trending?"+query)
 			type video struct {
@@ -71,6 +69,8 @@ func TestRankingsWithDatesOrPrefix(t *testing.T) {
 			"window=all&prefix=%01/":       "prefix: ",
 			"window=all&prefix=a/&of=last": "of: ",
 			june + "&of=both":              "of: ",
+			june + "&window=1d":            "window: has no effect",
+			"window=1d&since=1999-01-01":   "use 'from'",
 			"from=yesterday":               "from: ",
 			"from=2001-01-01":              "must be before",
 		} {
@@ -87,24 +87,15 @@ func TestRankingsWithDatesOrPrefix(t *testing.T) {
 	})
 }
 
-func TestRankingTellsLabelsFromMistypedDates(t *testing.T) {
+func TestRankingRefusesWhatIsNoDate(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g := withSections(w)
 		defer g.stop()
-		const path = "/videos/trending?window=1d&"
-		_, plain := g.get("GET", path+"of=both")
-		for _, label := range []string{
-			"from=newsletter", "from=mail-1999-12", "from=marketing", "from=may-sale", "from=/", "from=app&to=sidebar",
-			"from=https://example.com/1", "to=undefined",
-		} {
-			if resp, body := g.get("GET", path+"of=both&"+label); body != plain || resp.Header.Get("Warning") == "" {
-				t.Errorf("%s: got %s with the warning %q, want %s with one", label, body, resp.Header.Get("Warning"), plain)
-			}
-		}
+		const path = "/videos/trending?"
 		for _, date := range []string{
 			"from=1999-13-01", "from=1.6.1999", "from=%221999-06-01%22", "from=928195200", "from=-7d", "from=now-7d",
 			"from=last+week", "from=June", "to=Monday", "from=Tue+Jun+01+1999+00:00:00+GMT", "from=Invalid+Date",
-			"from=1999-06-01&to=tomorow",
+			"from=1999-06-01&to=tomorow", "from=newsletter", "to=undefined",
 		} {
 			if resp, body := g.get("GET", path+date); resp.StatusCode != 400 {
 				t.Errorf("%s: got %d %s, want 400", date, resp.StatusCode, body)

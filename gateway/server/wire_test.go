@@ -174,6 +174,8 @@ func compareWire(t *testing.T, name, got string) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		// The charset is an intended difference: without it, Python reads a stream as Latin-1.
+		recorded = bytes.ReplaceAll(recorded, []byte("Type: text/event-stream\n"), []byte("Type: text/event-stream; charset=utf-8\n"))
 		today := strings.Split(got, "\n\n")
 		for _, want := range strings.Split(string(recorded), "\n\n") {
 			title, _, _ := strings.Cut(want, "\n")
