@@ -68,21 +68,18 @@ func run(t *testing.T, name string, cluster *kafkatest.Cluster, environ ...strin
 	return p, line.URL
 }
 
-func TestGatewaySaysWhatIsPublic(t *testing.T) {
+// Anonymous likes defeat one like per viewer, but refusing them loses likes. So the operator must choose.
+func TestAPIWithViewersNeedsAChoice(t *testing.T) {
 	race.SkipShort(t)
 	cluster := kafkatest.Start(t)
-	for _, tc := range []struct {
-		name, listings string
-		warns          bool
-	}{{"gateway", "", true}, {"gateway", "public", false}, {"gateway", "private", false}, {"standalone", "", false}} {
-		addr := program.FreeAddr(t)
-		p, _ := run(t, tc.name, cluster, "COUNTER_LISTINGS="+tc.listings, "COUNTER_GATEWAY_ADDR="+addr,
-			"COUNTER_API_KEYS=server:"+strings.Repeat("ab", 32))
-		_, port, _ := strings.Cut(addr, ":")
-		p.Line(t, ":"+port+`"`) // it serves clients
-		if warned := strings.Contains(p.Output(), "set COUNTER_LISTINGS"); warned != tc.warns {
-			t.Errorf("%+v: the log is\n%s", tc, p.Output())
-		}
+	viewers := []string{"COUNTER_VIEWERS=on", "COUNTER_API_KEYS=server:" + strings.Repeat("ab", 32)}
+	out, err := command(t, "functions", viewers...).CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "set COUNTER_ANONYMOUS to off, or to single") {
+		t.Errorf("error %v, printed %s, want a refusal with the remedy", err, out)
+	}
+	for _, choice := range []string{"COUNTER_ANONYMOUS=off", "COUNTER_ANONYMOUS=single", "MODE=dev"} {
+		p, _ := run(t, "functions", cluster, append(viewers, choice)...)
+		p.Line(t, "taking likes")
 		p.Kill(t)
 	}
 }

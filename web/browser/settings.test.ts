@@ -28,7 +28,29 @@ both({ COUNTER_ANONYMOUS: 'single' })('with single likes, the page does not offe
   expect(await button.getAttribute('aria-pressed')).toBe('true')
 })
 
-const hidden = both({ COUNTER_LISTINGS: 'private', COUNTER_API_KEYS: `shop:${createHash('sha256').update(key).digest('hex')}` })
+const keys = `shop:${createHash('sha256').update(key).digest('hex')}`
+const defaults = both({ COUNTER_ANONYMOUS: 'auto', COUNTER_LISTINGS: 'auto', COUNTER_API_KEYS: keys })
+
+defaults('by default, a stranger sees the list and likes once, and rankings need a key', async ({ here }) => {
+  const page = await here.visit()
+  const button = card(page, here.ids[1]!).getByRole('button', { name: /^Like/ })
+  await button.click()
+  await eventually(() => total(page, here.ids[1]!)).toBe(1)
+  expect(await button.isDisabled()).toBe(true)
+  expect(await page.locator('.trending').count()).toBe(0)
+
+  await page.getByRole('link', { name: 'Overview' }).click()
+  await page.getByLabel('Server key').fill(key)
+  await page.keyboard.press('Enter')
+  await page.locator('.most-liked').waitFor()
+  await page.getByRole('link', { name: 'Videos', exact: true }).click()
+  await eventually(() => page.locator('.trending').innerText()).toContain('Faust rocks')
+
+  await page.getByRole('button', { name: 'Forget the key' }).click()
+  await eventually(() => page.locator('.trending').count()).toBe(0)
+})
+
+const hidden = both({ COUNTER_LISTINGS: 'private', COUNTER_API_KEYS: keys })
 
 hidden('a private page opens with a server key, until the key is replaced', async ({ here }) => {
   await here.like(here.ids[1]!, 2)

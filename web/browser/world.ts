@@ -37,6 +37,7 @@ export class World {
     this.#dir = mkdtempSync(join(tmpdir(), 'like-counter-'))
     const broker = `127.0.0.1:${kafka}`
     this.#settings = { KAFKA_BROKERS: broker, COUNTER_KAFKA_ADDR: broker, COUNTER_API_ORIGINS: '*', COUNTER_PANE: `${pane}ms`,
+      COUNTER_ANONYMOUS: 'open', COUNTER_LISTINGS: 'public', // settings.test.ts covers the defaults
       COUNTER_VIEWERS: 'off' } // button.test.ts covers viewers
     this.kafka = new Program('standalone', admin!, {
       ...this.#settings,
