@@ -69,7 +69,7 @@ func (v *viewer) gets(path string, status int, text string) (end func() error) {
 	if resp.StatusCode != status || !strings.Contains(string(body), text) {
 		v.Errorf("GET %s: %d %s, want %d with %q", path, resp.StatusCode, body, status, text)
 	}
-	if resp.Header.Get("Content-Type") != "text/event-stream" {
+	if resp.Header.Get("Content-Type") != "text/event-stream; charset=utf-8" {
 		_, _ = io.Copy(io.Discard, resp.Body)
 		resp.Body.Close()
 	}

@@ -77,7 +77,7 @@ func (f *fleet) ask(addr, request, key, want string) {
 		}
 		defer conn.Close()
 		_ = conn.SetDeadline(time.Now().Add(time.Minute))
-		fmt.Fprintf(conn, "%s HTTP/1.0\r\nIdempotency-Key: %s\r\nContent-Length: 0\r\n\r\n", request, key)
+		fmt.Fprintf(conn, "%s HTTP/1.0\r\nHost: localhost\r\nIdempotency-Key: %s\r\nContent-Length: 0\r\n\r\n", request, key)
 		answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil {
 			return err.Error()

@@ -75,7 +75,7 @@ func wantEveryID(t *testing.T, proxy string) {
 		t.Errorf("a stream by POST: %v", err)
 	} else {
 		resp.Body.Close()
-		if got := resp.Header.Get("Content-Type"); got != "text/event-stream" {
+		if got := resp.Header.Get("Content-Type"); got != "text/event-stream; charset=utf-8" {
 			t.Errorf("a stream by POST: got %d with %s, want a stream", resp.StatusCode, got)
 		}
 	}
