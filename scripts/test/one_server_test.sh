@@ -20,6 +20,25 @@ test_the_programs_accept_the_settings() {
   want "the messages" "$("$tmp/counter" server settings <<<"$template" 2>&1 >/dev/null || say refused)" ''
 }
 
+# upgrades_as SETTINGS CHECKED prints how setup.sh takes a server with these two files.
+upgrades_as() (
+  settings=$tmp/settings.env checked=$tmp/checked.env
+  say "$1" >"$settings"
+  say "$2" >"$checked"
+  eval "$(sed -n '/^was_open()/,/^}/ { s|/opt/likes/likes|/|; p; }' $files/setup.sh)"
+  if was_open; then say open; else say unchanged; fi
+)
+
+test_an_upgrade_keeps_only_an_open_server_open() {
+  local unset
+  unset=$(sed -E '/^COUNTER_(ANONYMOUS|VIEWERS|GUESTS)=/d' <<<"$template")
+  want "an earlier default" "$(upgrades_as "$unset" "")" open
+  want "an empty value" "$(upgrades_as "COUNTER_ANONYMOUS=''" 'COUNTER_ANONYMOUS=""')" open
+  want "a value" "$(upgrades_as "$template" "")" unchanged
+  want "a typo" "$(upgrades_as CONTER_ANONYMOUS=off "")" unchanged
+  want "the default" "$(upgrades_as "$unset" "$("$tmp/counter" server settings <<<"$unset")")" unchanged
+}
+
 test_the_syntax_is_that_of_make() {
   local line
   machine syntax
