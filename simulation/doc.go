@@ -112,7 +112,9 @@
 // the topic of pairs loses its end, or VIEWER alone is held up. The ingestion topic loses nothing in these worlds,
 // and a store of pairs is kept or lost whole. The flags -seeds and -seed apply to this test too.
 //
-// An operator has chores in these worlds (chores.go), and each of its commands may be killed at any request. It imports
+// Every fifth of these worlds has the short retention and its outage instead of those events, and no chores.
+//
+// An operator has chores in the other worlds (chores.go). Each of its commands may be killed at any request. It imports
 // a growing file while viewers take back its pairs, and repairs shares that have drifted, twice at once. It restores a
 // backup into an empty world, or fails over to copies in which the pairs lag. It merges two videos in both directions
 // at once, and takes back a bot's likes and a wrong import (chores_overview.go). Imports, repairs and merges also run

@@ -56,7 +56,13 @@ func likersPlan(seed uint64) plan {
 		// Copies keep their times. The oracle does not take over the budgets in them.
 		p.hostSkew, p.perHour, p.pairLosses, p.interferences = 0, 0, nil, nil
 	}
-	p.trimSoon(r)
+	p.retention = 0
+	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool { return name == outage })
+	if seed%5 == 0 {
+		// Chores, lost pairs and forwarded intents all look back at older intents, as far as the retention goes.
+		p.chores, p.pairLosses, p.holdUps = nil, nil, nil
+		p.retention, p.interferences = shortRetention, append([]string{outage}, p.interferences...)
+	}
 	return p
 }
 

@@ -19,7 +19,7 @@ func TestLikers(t *testing.T) {
 		first, last = *onlySeed, *onlySeed
 	case *seeds == 0:
 		race.SkipSlow(t)
-		last = first + 3
+		last = first + 4
 	}
 	t.Run("seeds", func(t *testing.T) {
 		for seed := first; seed <= last; seed++ {
@@ -30,11 +30,11 @@ func TestLikers(t *testing.T) {
 		}
 	})
 	report(t, &sum)
-	if first == 1 && last >= 4 {
+	if first == 1 && last >= 5 {
 		wantEvents(t, &sum, "kills", "losses of pairs", "hold-ups", "positions of VIEWER", "reads that showed their write",
 			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents",
 			"imported pairs that were known", "shares that equal their pairs", "corrections", "restored pairs", "failovers",
-			"moved pairs", "chores that ended halfway")
+			"moved pairs", "chores that ended halfway", "outages longer than the retention", "trimmed records")
 	}
 }
 

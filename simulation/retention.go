@@ -1,9 +1,6 @@
 package simulation
 
-import (
-	"slices"
-	"time"
-)
+import "time"
 
 // outage is the interference in which no processor runs for longer than the retention.
 const outage = "outage"
@@ -13,10 +10,8 @@ const shortRetention = 20 * time.Second
 
 // trimSoon gives half of the worlds a short retention, and those without gateways an outage that is longer.
 func (p *plan) trimSoon(r random) {
-	p.retention = 0
-	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool { return name == outage })
-	// kfake would find offsets by time without the skew. To take back an import, its intents must still be there.
-	if r.oneIn(2) || p.skew != 0 || p.has("unlike") {
+	// kfake would find offsets by time without the skew.
+	if r.oneIn(2) || p.skew != 0 {
 		return
 	}
 	p.retention = shortRetention

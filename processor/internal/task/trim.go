@@ -64,7 +64,7 @@ func (t *Task) trim(ctx context.Context) error {
 	err = errors.New("other deletions take too long")
 	t.inTurn(ctx, func() { err = t.deleteBefore(ctx, topic, below) })
 	if r, ok := t.work.(Roller); ok && err == nil && below > 0 {
-		return t.rollIfEmpty(ctx, r, below)
+		return t.rollIfOld(ctx, r, young)
 	}
 	return err
 }
@@ -89,12 +89,13 @@ func (t *Task) finalUntil(ctx context.Context) (time.Time, error) {
 	return until, nil
 }
 
-// rollIfEmpty writes a record to the partition if a trim up to the given offset has left none.
-func (t *Task) rollIfEmpty(ctx context.Context, r Roller, start int64) error {
+// rollIfOld writes a record to the partition if it has none from the offset young on. The partition need not be empty,
+// since a position may stop before a transaction's marker.
+func (t *Task) rollIfOld(ctx context.Context, r Roller, young int64) error {
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	end, err := t.Offset(ctx, fetch.AtEnd, t.info.Topic)
-	if err != nil || end > start {
+	if err != nil || end > young {
 		return err
 	}
 	return r.Roll(ctx, end)
