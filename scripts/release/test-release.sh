@@ -82,7 +82,7 @@ check_image() {
 start_image() {
   local root=$RUN/image-$architecture-$1/root config variables command
   config=(skopeo inspect --override-arch "$architecture" --config "oci-archive:$release/image-$version-$1.tar" --format)
-  read -ra variables <<<"$("${config[@]}" '{{range .Config.Env}}{{.}} {{end}}' | sed 's/COUNTER_ADMIN_ADDR=[^ ]*//')"
+  read -ra variables <<<"$("${config[@]}" '{{range .Config.Env}}{{.}} {{end}}' | sed 's/COUNTER_[A-Z]*_ADDR=[^ ]*//g')"
   command=("$(type -P chroot)" "--userspec=$("${config[@]}" '{{.Config.User}}')" "$root")
   if [ -n "${emulator:-}" ]; then
     cp "${emulator[0]}" "$root/emulator"

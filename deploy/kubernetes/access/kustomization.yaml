@@ -4,7 +4,7 @@ kind: Component
 resources: [network.yaml]
 configMapGenerator:
   # This ConfigMap stays in the cluster if an overlay is later applied without the component. ../base still reads it
-  # and the Secret, so such an omission does not open the API.
+  # and the Secret, so such an omission keeps the keys and the limits.
   - {name: access, envs: [settings.env], options: {disableNameSuffixHash: true}}
   # This copy has a hash in its name, so that a change restarts the programs. It is not merged into "settings", where it
   # would override a stricter value of the overlay.
