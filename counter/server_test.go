@@ -76,7 +76,8 @@ func TestServerSettingsSayWhoMayLikeAnonymously(t *testing.T) {
 		"CONTER_ANONYMOUS=off":     "",
 		"COUNTER_VIEWERS=off\nCOUNTER_GUESTS=off": "auto",
 	} {
-		checked, messages, exit := checkServerFile(t, strings.Replace(serverFile(t), "COUNTER_ANONYMOUS=off", "", 1)+line)
+		text := strings.Replace(serverFile(t), "COUNTER_ANONYMOUS=off", "", 1) + line
+		checked, messages, exit := checkServerFile(t, text)
 		if (exit == exitFinding) != (want == "") || want != "" && !strings.Contains(checked, `ANONYMOUS="`+want) {
 			t.Errorf("%q: exit status %d, want the value %q: %s%s", line, exit, want, messages, checked)
 		}

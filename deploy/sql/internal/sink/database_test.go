@@ -60,20 +60,20 @@ func TestRoleWithPassword(t *testing.T) {
 		t.Error("a wrong password was accepted, so the test proves nothing")
 	}
 
-	// The manual's schema keeps the tables from a role that gets every new table.
+	// Neither in public nor in the manual's schema do the tables go to a role that gets every new table.
 	must(owner, "CREATE ROLE anon; GRANT USAGE ON SCHEMA public TO anon;"+
 		"ALTER DEFAULT PRIVILEGES FOR ROLE counter GRANT SELECT ON TABLES TO anon;"+
 		strings.Join(regexp.MustCompile(`(?m)^    .*SCHEMA counts.*;$`).FindAllString(string(manual), -1), ""))
 	pairs := viewerLikes("viewer_likes")
-	for schema, readable := range map[string]bool{"public": true, "counts": false} {
+	for _, schema := range []string{"public", "counts"} {
 		db := as("user=counter password=se@cret dbname=postgres host=" + folder + " schema=" + schema)
 		if _, err := pairs.load(t.Context(), db, unwatched()); err != nil {
 			t.Fatal(err)
 		}
 		query := "TABLE " + schema + ".viewer_likes;"
 		must(owner, query)
-		if _, err := owner.run(t.Context(), "SET ROLE anon;"+query); (err == nil) != readable {
-			t.Errorf("anon reads the schema %s: got the error %v", schema, err)
+		if _, err := owner.run(t.Context(), "SET ROLE anon;"+query); err == nil {
+			t.Errorf("anon reads the schema %s", schema)
 		}
 	}
 }

@@ -73,7 +73,8 @@ func TestOtherRolesGetOnlyWhatIsGranted(t *testing.T) {
 			k.startAll(db)
 			k.eachHas(db, 2)
 			got := fmt.Sprint(mustRun(t, db, `SELECT grantee, table_name, privilege_type
-				FROM information_schema.table_privileges WHERE table_schema = 'public' AND grantee <> 'likes' ORDER BY 2;`))
+				FROM information_schema.table_privileges
+				WHERE table_schema = 'public' AND grantee <> 'likes' ORDER BY 2;`))
 			if want := "[[reader likes SELECT] [reader likes_totals SELECT]]"; got != want {
 				t.Errorf("got the rights %s, want %s", got, want)
 			}
