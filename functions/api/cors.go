@@ -48,6 +48,10 @@ func (c cors) checkWrite(r *http.Request) error {
 	if origin == "" || c.admits(origin, r) || ownPageBehindProxy(origin, r) {
 		return nil
 	}
+	return refuseOrigin(origin)
+}
+
+func refuseOrigin(origin string) error {
 	remedy := "add the origin to COUNTER_API_ORIGINS, or let a proxy on that host pass on the header Host"
 	if origin == "null" {
 		remedy = "serve the page over HTTP, outside a sandbox, from an origin in COUNTER_API_ORIGINS"

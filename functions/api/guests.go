@@ -33,6 +33,9 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	if verifier == nil {
 		return problem.New(http.StatusNotFound, "guests are off in this API: set COUNTER_GUESTS to on")
 	}
+	if !a.access.guests && !a.access.verifier.Trusts(r) { // "*" admits no page to a trial
+		return refuseOrigin(r.Header.Get("Origin"))
+	}
 	caller, err := a.writer(r, verifier)
 	if err != nil {
 		return err

@@ -75,6 +75,8 @@ type Config struct {
 	APIURL string
 	// Generator gives the page a like generator, at /generate.
 	Generator bool
+	// Demo says that processors add likes of their own, which the page then tells its visitors.
+	Demo bool
 
 	MaxRooms int // how many videos a client can register for; the default is 200
 	// MaxClients bounds the number of clients that are connected at once; the default is 20,000. It is lowered to

@@ -63,6 +63,7 @@ type pageConfig struct {
 	Windows   []pageWindow `json:"windows"`
 	MaxRooms  int          `json:"max_rooms"`
 	Generator bool         `json:"generator,omitempty"` // whether there is a page at /generate
+	Demo      bool         `json:"demo,omitempty"`      // whether processors add likes of their own
 	Viewers   string       `json:"viewers,omitempty"`   // "open" or "token"; left out if viewers are off
 	Guests    bool         `json:"guests,omitempty"`    // whether the API answers POST /guests
 	Anonymous string       `json:"anonymous,omitempty"` // "single" or "off"
@@ -77,7 +78,7 @@ type pageWindow struct {
 
 // serveConfig answers with the settings that the page needs.
 func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
-	config := pageConfig{API: g.apiURL(r), Live: followers.LiveEvent, MaxRooms: g.cfg.MaxRooms,
+	config := pageConfig{API: g.apiURL(r), Live: followers.LiveEvent, MaxRooms: g.cfg.MaxRooms, Demo: g.cfg.Demo,
 		Generator: g.cfg.Generator, Viewers: g.viewersMode(r), Guests: g.cfg.Auth.Guests || g.cfg.LocalGuests(r) != nil}
 	if writes := g.cfg.Anonymous.For(g.anonymous(r)); writes != auth.Open {
 		config.Anonymous = string(writes)

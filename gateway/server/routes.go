@@ -223,7 +223,8 @@ var ownRoutes = []route{
 		path: "/config.json", name: "config",
 		summary: "The settings that the page needs: the URL of the API, the name of the event with running counts, " +
 			"each window's event name and length in milliseconds, and how many videos a client may watch. " +
-			"The member 'generator' is left out unless there is a like generator at /generate. " +
+			"The member 'generator' is left out unless there is a like generator at /generate, " +
+			"and 'demo' unless processors add likes of their own. " +
 			"The member 'viewers' is 'open' if the caller may name any viewer, 'token' if that needs a token or a server key, " +
 			"and left out if viewers are off or their routes are closed. " +
 			"The member 'guests' is left out unless the API gives tokens to guests. " +

@@ -40,6 +40,7 @@ func Config(p *process.Process) server.Config {
 		Viewers:    s.Pairs(),
 		APIURL:     s.PageAPI,
 		Generator:  s.Dev || s.Trial(),
+		Demo:       s.Dev,
 
 		CommitInterval: s.CommitInterval,
 		Listings:       auth.Listings(s.Listings),

@@ -120,6 +120,7 @@ func knock(t *testing.T, at stack.Place, route string, headers ...string) (allow
 	case status/100 == 2, status == http.StatusServiceUnavailable: // a busy stack has let the request in, too
 		return true, answer
 	case status == http.StatusUnauthorized && strings.Contains(answer, "key"):
+	case status == http.StatusForbidden && strings.Contains(answer, "COUNTER_API_ORIGINS"):
 	case status == http.StatusNotFound && strings.Contains(answer, "COUNTER_GUESTS"):
 	default:
 		t.Errorf("%s with %q: %s %s", route, headers, resp.Status, answer)

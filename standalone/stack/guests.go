@@ -17,9 +17,8 @@ func localGuests(s settings.Settings) (func(*http.Request) *auth.Verifier, error
 	}
 	// The secret need not be kept: a button whose token is refused gets a new one for the same guest.
 	guests, err := auth.New(auth.Config{Guests: true, Secret: rand.Text() + rand.Text()})
-	listed := remote.NewOrigins(s.Auth(nil).TrialOrigins)
 	return func(r *http.Request) *auth.Verifier {
-		if !remote.IsLocal(r, listed) {
+		if !remote.ToLocalhost(r) {
 			return nil
 		}
 		return guests

@@ -20,7 +20,6 @@ func TestWhoMayBeALocalGuest(t *testing.T) {
 		{local, "192.0.2.1:1", "", false},
 		{local, here, "X-Forwarded-For", false},
 		{local, here, "Forwarded", false},
-		{local, here, "Origin", false},
 		{"", here, "", false},
 		{"MODE=dev", here, "", false},
 		{local + "COUNTER_VIEWERS=off", here, "", false},

@@ -31,7 +31,7 @@ export type Video = { id: string; title: string; thumbnail?: string; link?: stri
 
 /**
  * The page's configuration from the gateway. `windows` is in the order of windowNames. `generator` is true if
- * there is a like generator, `viewers` if viewers are on, and `openViewers` if anybody may name any viewer.
+ * there is a like generator, `demo` if processors add likes, `viewers` if viewers are on, and `openViewers` if anybody may name any viewer.
  * `anonymous` is set if COUNTER_ANONYMOUS restricts likes. `needsKey` is set if the whole page needs a key, and
  * `rankingsNeedKey` if at least the rankings and the overview do.
  */
@@ -41,6 +41,7 @@ export type Config = {
   windows: WindowConfig[]
   maxRooms: number
   generator: boolean
+  demo?: true
   viewers?: true
   openViewers?: boolean
   anonymous?: 'single' | 'off'
@@ -107,7 +108,7 @@ export function readVideos(value: unknown): Video[] | undefined {
 }
 
 export function readConfig(value: unknown): Config | undefined {
-  const { api, live_event, windows, max_rooms, generator, viewers, anonymous, listings } = members(value)
+  const { api, live_event, windows, max_rooms, generator, demo, viewers, anonymous, listings } = members(value)
   const read = windowNames.map((name) => {
     const found = Array.isArray(windows) ? windows.find((w) => members(w)['name'] === name) : undefined
     const { event, ms } = members(found)
@@ -120,6 +121,7 @@ export function readConfig(value: unknown): Config | undefined {
     windows: read as WindowConfig[],
     maxRooms: max_rooms,
     generator: generator === true && anonymous !== 'off',
+    ...(demo === true && { demo }),
     ...(isText(viewers) && { viewers: true }),
     openViewers: viewers === 'open',
     ...((anonymous === 'single' || anonymous === 'off') && { anonymous }),

@@ -11,11 +11,13 @@ import (
 // local, no proxy has forwarded it, and its Origin is absent, local, or named in the list. The peer's address is not
 // tested, because Docker changes it. So only a server that listens on loopback keeps other machines out.
 func IsLocal(r *http.Request, listed Origins) bool {
-	if len(r.Header["X-Forwarded-For"])+len(r.Header["Forwarded"]) > 0 || !IsLocalOrigin("//"+r.Host) {
-		return false
-	}
 	origin := r.Header.Get("Origin")
-	return origin == "" || IsLocalOrigin(origin) || listed.Names(origin)
+	return ToLocalhost(r) && (origin == "" || IsLocalOrigin(origin) || listed.Names(origin))
+}
+
+// ToLocalhost is like [IsLocal], whatever page has sent the request.
+func ToLocalhost(r *http.Request) bool {
+	return len(r.Header["X-Forwarded-For"])+len(r.Header["Forwarded"]) == 0 && IsLocalOrigin("//"+r.Host)
 }
 
 // IsLocalOrigin reports whether a browser loads the pages of an origin from its own machine.

@@ -193,6 +193,7 @@ export function inBrowsers({ main, keepsPages, settings }: Options, tests: (brow
       COUNTER_GATEWAY_ADDR: `127.0.0.1:${gateway}`,
       COUNTER_PAGE_API: `${await proxy(api)}/dev`,
       COUNTER_ANONYMOUS: 'off',
+      COUNTER_LISTINGS: 'public', // for live rankings
       COUNTER_TOKEN_ISSUER: 'site',
       COUNTER_TOKEN_AUDIENCE: 'likes',
       COUNTER_TOKEN_SECRET: secret,

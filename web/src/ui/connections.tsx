@@ -11,7 +11,7 @@ type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; ret
 export function Connections() {
   const { address, api, live, statusText } = useServices()
   const counts = useCountsState()
-  const { anonymous, generator } = useStore(address.config)
+  const { anonymous, demo } = useStore(address.config)
   const likes = likesState(useStore(api.health), anonymous === 'off')
 
   useEffect(() => {
@@ -21,8 +21,7 @@ export function Connections() {
 
   return (
     <>
-      {/* The page has its generator with MODE=dev, in which the processor generates likes too. */}
-      {generator && <p className="generated">Demo with generated likes</p>}
+      {demo && <p className="generated">Demo with generated likes</p>}
       <ul className="connections" aria-label="Connections">
         <Lamp state={counts} />
         <Lamp state={likes} />
