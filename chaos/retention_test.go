@@ -138,20 +138,20 @@ func (t *tenant) outlastRetention() {
 	})
 }
 
-// awaitTrim waits until processors have deleted all likes.
+// awaitTrim waits until processors have deleted all likes but the last of each partition.
 func (t *tenant) awaitTrim() {
 	t.Helper()
 	topic := t.topics.Ingestion
 	eventually(t.T, patience, "the counted likes are deleted", func() bool {
 		starts, _ := t.admin.ListStartOffsets(t.Context(), topic)
 		ends, _ := t.admin.ListEndOffsets(t.Context(), topic)
-		empty := 0
+		trimmed := 0
 		for p, start := range starts[topic] {
-			if start.Offset > 0 && start.Offset == ends[topic][p].Offset {
-				empty++
+			if start.Offset > 0 && start.Offset == ends[topic][p].Offset-1 {
+				trimmed++
 			}
 		}
-		return empty == t.partitions
+		return trimmed == t.partitions
 	})
 }
 

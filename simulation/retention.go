@@ -48,7 +48,7 @@ func (w *world) checkTrimmed() {
 	for _, topic := range topics {
 		for _, p := range w.cluster.PartitionInfos(topic) {
 			w.counters.addN("trimmed records", int(p.LogStartOffset))
-			if end := ends[topicPartition{topic, p.Partition}]; p.LogStartOffset < end {
+			if end := ends[topicPartition{topic, p.Partition}]; p.LogStartOffset < end-1 { // the last old like stays
 				w.addViolation("I17: %s/%d begins at offset %d, although all before %d is long final",
 					topic, p.Partition, p.LogStartOffset, end)
 			}

@@ -98,9 +98,10 @@ func (s *pairSite) outlast(stop func()) {
 	s.check()
 	s.wantStatus(0, 0, "")
 	time.Sleep(keep + 20*time.Second)
-	if n := s.held(s.Cfg.Topics.Ingestion); n > 0 {
-		s.Errorf("%d counted likes are left", n)
+	if n := s.held(s.Cfg.Topics.Ingestion); n > int64(s.Cfg.IngestionPartitions) {
+		s.Errorf("%d counted likes are left, want one in each partition", n)
 	}
+	s.recount() // a quiet site still has something to audit
 }
 
 // wantStatus checks the number of problems and warnings, and returns their text, which must have a given part.
@@ -199,6 +200,7 @@ func TestOperatorsRetentionStays(t *testing.T) {
 		if n := s.held(inputs[0]); n != 5 {
 			s.Errorf("a topic without a limit has %d of 5 likes", n)
 		}
+		s.wantStatus(0, 1, "first set COUNTER_INGESTION_RETENTION=2m0s")
 		command := regexp.MustCompile(`--entity-name (\S+) --add-config retention.ms=(\d+)`).
 			FindStringSubmatch(s.wantStatus(0, 1, "after 2m0s, even if they are not counted"))
 		s.setRetention(command[2], command[1])

@@ -101,8 +101,14 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 	for _, finals := range p.finals {
 		ranges = append(ranges, finals...)
 	}
+	// A trim leaves one old record, which may be a transaction's marker. Readers skip those, but this search does not.
+	oldest, _ := a.list.Since(ctx, 0, a.cfg.Topics.Ingestion) // without an answer, the first like is read
 	for _, r := range ranges {
 		if r.From == 0 {
+			continue
+		}
+		if o, ok := oldest.Lookup(r.Topic, r.Partition); ok && o.Err == nil && o.Offset == r.From && o.Timestamp > 0 {
+			p.begin(record.Pane(o.Timestamp+a.cfg.Keys.Milliseconds(), c.pane.Milliseconds()) + 1)
 			continue
 		}
 		first := reader.Open(a.cfg.Kafka, a.cfg.Brokers, r)

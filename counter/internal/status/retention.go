@@ -26,10 +26,14 @@ func (s *sight) retentionProblems(add, warn adder) {
 				"or grant only Delete, and run "+command(),
 				"%s, and it does not let processors take the deleting over", what)
 		case expires:
-			warn("unless you want that, let processors delete only what is counted: "+command(), "%s", what)
+			remedy := "run " + command()
+			if keep, _ := noted.Duration(retention.Setting); keep < age {
+				remedy = fmt.Sprintf("to keep counted ones as long, first set %s=%v on all processors; then %s", retention.Setting, age, remedy)
+			}
+			warn("unless you want that, let processors delete only what is counted: "+remedy, "%s", what)
 		case noted.Refused:
-			add("grant the processors' user Delete on that topic, and wait a minute",
-				"%s only grows, because processors may not delete what they have counted", stage.topic)
+			add("grant the processors' user Delete on that topic, and wait a minute; if it has that, their log names the error",
+				"%s only grows, because processors cannot delete what they have counted", stage.topic)
 		}
 	}
 }

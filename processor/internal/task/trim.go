@@ -60,11 +60,16 @@ func (t *Task) trim(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	roller, rolls := t.work.(Roller)
 	below := min(young, next)
+	if !rolls {
+		// The last old record stays. Its time tells an audit that a quiet partition has lost nothing since.
+		below = min(max(young-1, 0), next)
+	}
 	err = errors.New("other deletions take too long")
 	t.inTurn(ctx, func() { err = t.deleteBefore(ctx, topic, below) })
-	if r, ok := t.work.(Roller); ok && err == nil && below > 0 {
-		return t.rollIfOld(ctx, r, young)
+	if rolls && err == nil && below > 0 {
+		return t.rollIfOld(ctx, roller, young)
 	}
 	return err
 }
@@ -126,7 +131,7 @@ func (t *Task) deleteBefore(ctx context.Context, topic string, offset int64) err
 		if t.TopicSet.NoteRefusal(topic, true) {
 			t.Log.Warn("this user may not delete old records of a topic, so the topic only grows: grant Delete on it", "topic", topic, "err", err)
 		}
-	case t.failedDeletions.Add(1) == deletionsToWarn:
+	case t.failedDeletions.Add(1) >= deletionsToWarn && t.TopicSet.NoteRefusal(topic, true):
 		t.Log.Warn("deleting old records keeps failing, so the topic only grows: the brokers must allow the request DeleteRecords", "topic", topic, "err", err)
 	}
 	return err
