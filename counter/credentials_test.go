@@ -54,8 +54,8 @@ func TestReadOnlyKeyOnlyReadsListings(t *testing.T) {
 	for _, credential := range []string{made.Key, "\n" + made.Key} {
 		r := httptest.NewRequest("GET", "/", nil)
 		r.Header.Set("Authorization", "Bearer "+credential)
-		if got, err := v.Recognize(r); got != (auth.Caller{Reader: "reader"}) || v.PermitListing(r) != nil {
-			t.Errorf("got %+v, %v, and %v for a listing; want a reader who may list", got, err, v.PermitListing(r))
+		if got, err := v.Recognize(r); got != (auth.Caller{Reader: "reader"}) || v.PermitListing(auth.Private, r) != nil {
+			t.Errorf("got %+v, %v, and %v for a listing; want a reader who may list", got, err, v.PermitListing(auth.Private, r))
 		}
 		var refusal auth.Refusal
 		if got, err := v.Identify(r); !errors.As(err, &refusal) || refusal.Status != http.StatusForbidden {

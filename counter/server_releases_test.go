@@ -56,7 +56,7 @@ func TestServersOfReleases(t *testing.T) {
 			r := httptest.NewRequest("GET", "/likes/sum", nil)
 			r.Header.Set("Authorization", "Bearer "+key.Key)
 			caller, err := verifier.Recognize(r)
-			if err := errors.Join(err, verifier.PermitListing(r)); err != nil || caller != (auth.Caller{Reader: "likes-overview"}) {
+			if err := errors.Join(err, verifier.PermitListing(auth.Private, r)); err != nil || caller != (auth.Caller{Reader: "likes-overview"}) {
 				t.Errorf("the key is that of %+v with error %v, want a reader of listings", caller, err)
 			}
 
