@@ -25,7 +25,7 @@ func inUTF16(order binary.AppendByteOrder, s string) string {
 // Every encoding gives the same text, however the input is cut into reads.
 func TestEncodings(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		part := rapid.StringOf(rapid.RuneFrom([]rune("a\r\né猫🐱\ufffd"))).Draw(t, "part")
+		part := rapid.StringOf(rapid.RuneFrom([]rune("a\r\né猫🐱"))).Draw(t, "part")
 		want := strings.Repeat(part, rapid.SampledFrom([]int{1, 300}).Draw(t, "times"))
 		for _, saved := range []string{want, "\ufeff" + want, inUTF16(binary.LittleEndian, want), inUTF16(binary.BigEndian, want)} {
 			for _, cut := range []func(io.Reader) io.Reader{iotest.OneByteReader, iotest.HalfReader, iotest.DataErrReader} {
@@ -35,6 +35,12 @@ func TestEncodings(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestReplacementCharacterIsTextInUTF8(t *testing.T) {
+	if got, err := io.ReadAll(text.NewReader(strings.NewReader("\ufeffa\ufffd"))); string(got) != "a\ufffd" || err != nil {
+		t.Errorf("got %q, %v", got, err)
+	}
 }
 
 func TestWhatIsNotText(t *testing.T) {
