@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +12,7 @@ import (
 
 	"distributed-counter/functions/internal/rawjson"
 	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/jsonsplit"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -69,14 +69,14 @@ func parseBatch(body []byte) ([]batchItem, error) {
 
 // decodeJSON returns a body as valid JSON in UTF-8. It copies only a body with a byte order mark or a fault.
 func decodeJSON(body []byte) ([]byte, error) {
-	if utf8.Valid(body) && json.Valid(body) {
+	if utf8.Valid(body) && jsonsplit.Valid(body) {
 		return body, nil
 	}
 	body, err := io.ReadAll(text.NewReader(bytes.NewReader(body)))
 	if err != nil {
 		return nil, fmt.Errorf("the body is not UTF-8: %w", err)
 	}
-	if err := rawjson.SyntaxError(body, 1); err != nil {
+	if err := rawjson.SyntaxError(body); err != nil {
 		return nil, fmt.Errorf("the body is not JSON: %w", err)
 	}
 	return body, nil

@@ -1,25 +1,29 @@
 package catalog
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"distributed-counter/functions/internal/rawjson"
+	"distributed-counter/internal/jsonsplit"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
 
 // maxEntry is the greatest length of one entry in a file, in bytes, with the members that are ignored.
 const maxEntry = 4 << 20
+
+var errLongEntry = fmt.Errorf("is longer than %d bytes", maxEntry)
 
 const listForm = `expected [{"unique_identifier":"…","title":"…"}]`
 
@@ -32,8 +36,9 @@ func Read(path string, log *slog.Logger) (*Catalog, error) {
 		return nil, fmt.Errorf("open list of videos: %w", err)
 	}
 	defer f.Close()
-	r := listReader{line: 1}
-	r.src = bufio.NewReader(text.NewLenientReader(f, r.flaws.add))
+	var r listReader
+	r.source.Reader = text.NewLenientReader(f, r.flaws.add)
+	r.decoder = jsontext.NewDecoder(&r.source, jsonsplit.Options()...)
 	c, err := r.read()
 	if err != nil {
 		return nil, fmt.Errorf("list of videos %s: %w", path, err)
@@ -64,12 +69,31 @@ func (t *tally) add(err error) {
 	}
 }
 
+// source counts the lines that the decoder takes, and keeps it from holding a whole file as one entry.
+type source struct {
+	io.Reader
+	lineEnds int
+	pending  int // bytes since the last entry
+}
+
+func (s *source) Read(p []byte) (int, error) {
+	if s.pending > maxEntry {
+		return 0, errLongEntry
+	}
+	n, err := s.Reader.Read(p)
+	s.lineEnds += lineEnds(p[:n])
+	s.pending += n
+	return n, err
+}
+
+func lineEnds(text []byte) int { return bytes.Count(text, []byte("\n")) }
+
 // listReader reads a list of videos.
 type listReader struct {
-	src   *bufio.Reader
-	line  int     // of the next byte
-	lines []int32 // where each entry begins
-	entry []byte  // the text of the current entry
+	source  source
+	decoder *jsontext.Decoder
+	lines   []int32 // where each entry begins
+	entry   []byte  // the text of the current entry
 
 	leftOut tally // thumbnails and links
 	flaws   tally // broken characters and repeated members
@@ -80,122 +104,70 @@ func (r *listReader) here(err error) error { return fmt.Errorf("%s: %w", r.name(
 
 func (r *listReader) name(i int) string { return fmt.Sprintf("video %d (line %d)", i+1, r.lines[i]) }
 
+// line returns the line on which the decoder's last token has ended.
+func (r *listReader) line() int { return 1 + r.source.lineEnds - lineEnds(r.decoder.UnreadBuffer()) }
+
 func (r *listReader) read() (*Catalog, error) {
-	c := &Catalog{}
-	if err := r.expect("[", listForm+", a JSON array"); err != nil {
-		return nil, err
+	c, d := &Catalog{}, r.decoder
+	if d.PeekKind() != '[' {
+		return nil, r.found(listForm + ", a JSON array")
 	}
-	for end := byte(','); end == ','; {
-		var err error
-		if end, err = r.nextEntry(); err != nil {
-			return nil, err
+	_, _ = d.ReadToken() // the bracket
+	for d.PeekKind() != ']' {
+		entry, err := d.ReadValue()
+		if len(entry) > maxEntry {
+			err = errLongEntry
 		}
-		if len(r.entry) == 0 {
-			break
+		if err != nil {
+			return nil, r.explain(err)
 		}
+		r.entry = append(r.entry[:0], entry...)
+		r.lines = append(r.lines, int32(r.line()-lineEnds(entry)))
+		r.source.pending = 0
 		v, err := r.parseVideo()
 		if err == nil {
 			err = c.add(v)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", r.name(c.Len()), err)
+			return nil, r.here(err)
 		}
 	}
-	if err := r.expect("", "the list has ended, but more text follows"); err != nil {
-		return nil, err
+	if _, err := d.ReadToken(); err != nil {
+		return nil, r.explain(err)
+	}
+	if d.PeekKind(); len(bytes.Trim(d.UnreadBuffer(), rawjson.Space)) > 0 {
+		return nil, r.found("the list has ended, but more text follows")
+	}
+	if _, err := d.ReadToken(); !errors.Is(err, io.EOF) {
+		return nil, r.explain(err)
 	}
 	return c, c.index(r.name)
 }
 
-// skipSpace skips white space, and returns the next byte without consuming it. At the end, it returns "".
-func (r *listReader) skipSpace() (string, error) {
-	for {
-		b, err := r.src.ReadByte()
-		switch {
-		case errors.Is(err, io.EOF):
-			return "", nil
-		case err != nil:
-			return "", err
-		case b == '\n':
-			r.line++
-		case strings.IndexByte(rawjson.Space, b) < 0:
-			return string([]byte{b}), r.src.UnreadByte()
-		}
-	}
-}
-
-// expect consumes white space and then want, which is one byte, or "" for the end.
-func (r *listReader) expect(want, otherwise string) error {
-	next, err := r.skipSpace()
+// found returns an error that shows the text at which the decoder stands.
+func (r *listReader) found(problem string) error {
+	const shown = 80 // bytes
+	more, err := io.ReadAll(io.LimitReader(&r.source, shown))
+	rest := bytes.TrimLeft(slices.Concat(r.decoder.UnreadBuffer(), more), rawjson.Space)
 	if err != nil {
 		return err
 	}
-	if next != want {
-		found, _ := r.src.Peek(80) // fewer bytes will do
-		return fmt.Errorf("line %d: %s; found %.20q", r.line, otherwise, found)
-	}
-	_, err = r.src.Discard(len(want))
-	return err
+	return fmt.Errorf("line %d: %s; found %.20q", 1+r.source.lineEnds-lineEnds(rest), problem, rest)
 }
 
-// nextEntry reads valid JSON into r.entry, and returns the comma or bracket after it. r.entry is empty only if
-// the list is.
-func (r *listReader) nextEntry() (end byte, err error) {
-	if _, err := r.skipSpace(); err != nil {
-		return 0, err
-	}
-	first := r.line
-	r.lines = append(r.lines, int32(first))
-	end, err = r.scanEntry()
+// explain turns an error of the decoder into one with a line.
+func (r *listReader) explain(err error) error {
+	syntax, isSyntax := errors.AsType[*jsontext.SyntacticError](err)
 	switch {
-	case err != nil && !errors.Is(err, io.EOF):
-		return 0, err
-	case len(r.entry) == 0 && end == ']' && len(r.lines) == 1:
-		return end, nil
-	case len(r.entry) == 0 && end != 0:
-		return 0, fmt.Errorf("line %d: no video before %q: remove the extra comma", first, end)
-	case end != 0 && json.Valid(r.entry):
-		return end, nil
-	case end != 0:
-		return 0, rawjson.SyntaxError(append(r.entry, end), first)
+	case errors.Is(err, errLongEntry):
+		return fmt.Errorf("video %d (near line %d) %w", len(r.lines)+1, r.line(), errLongEntry)
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return fmt.Errorf("line %d: the file ends before the list's closing ]", 1+r.source.lineEnds)
+	case !isSyntax:
+		return err
 	}
-	// A missing quote or brace makes an entry swallow those after it, so look for that first.
-	if bad := rawjson.SyntaxError(r.entry, first); bad != nil && !errors.Is(bad, rawjson.ErrEndsEarly) {
-		return 0, bad
-	}
-	if err != nil {
-		return 0, fmt.Errorf("line %d: the file ends before the list's closing ]", r.line)
-	}
-	return 0, fmt.Errorf("%s is longer than %d bytes", r.name(len(r.lines)-1), maxEntry)
-}
-
-// scanEntry reads r.entry up to a comma or bracket of the list itself, which it returns. It returns 0 if the entry
-// is too long.
-func (r *listReader) scanEntry() (end byte, err error) {
-	r.entry = r.entry[:0]
-	for depth, quoted, escaped := 0, false, false; len(r.entry) <= maxEntry; {
-		b, err := r.src.ReadByte()
-		switch {
-		case err != nil:
-			return 0, err
-		case b == '\n':
-			r.line++
-		case escaped:
-			escaped = false
-		case b == '"':
-			quoted = !quoted
-		case quoted:
-			escaped = b == '\\'
-		case depth <= 0 && (b == ',' || b == ']'):
-			return b, nil
-		case b == '{' || b == '[':
-			depth++
-		case b == '}' || b == ']':
-			depth--
-		}
-		r.entry = append(r.entry, b)
-	}
-	return 0, nil
+	at := len(r.entry) + int(syntax.ByteOffset-r.decoder.InputOffset())
+	return rawjson.Unexpected(slices.Concat(r.entry, r.decoder.UnreadBuffer()), at, r.line()-lineEnds(r.entry))
 }
 
 // listMember holds what an entry has under one name, in any letter case.
@@ -213,12 +185,15 @@ func (m listMember) ambiguity() error {
 	return fmt.Errorf("%q appears twice with different values, perhaps in another letter case: keep one", m.name)
 }
 
-func (m listMember) parse(parser func([]byte) ([]byte, error)) (string, error) {
+// parse returns the text of a member, or "" if it is missing.
+func (r *listReader) parse(m listMember, parser func([]byte) ([]byte, error)) (string, error) {
 	if m.value == nil {
 		return "", nil
 	}
 	value, err := parser(m.value)
-	if err != nil {
+	if errors.Is(err, jsonsplit.ErrHalf) {
+		r.flaws.add(r.here(errors.New("a text has half of a character, as if it was cut within an emoji: remove it")))
+	} else if err != nil {
 		return "", fmt.Errorf("%q: %w", m.name, err)
 	}
 	return string(value), nil
@@ -226,9 +201,6 @@ func (m listMember) parse(parser func([]byte) ([]byte, error)) (string, error) {
 
 // parseVideo parses r.entry.
 func (r *listReader) parseVideo() (Video, error) {
-	if rawjson.ReplaceHalves(r.entry) {
-		r.flaws.add(r.here(errors.New("a text has half of a character, as if it was cut within an emoji: remove it")))
-	}
 	id, short := listMember{name: "unique_identifier"}, listMember{name: "id"}
 	title, thumbnail, link := listMember{name: "title"}, listMember{name: "thumbnail"}, listMember{name: "link"}
 	err := rawjson.AllMembers(r.entry, func(name, value []byte) error {
@@ -252,18 +224,18 @@ func (r *listReader) parseVideo() (Video, error) {
 	if err := cmp.Or(id.ambiguity(), title.ambiguity()); err != nil {
 		r.flaws.add(r.here(err))
 	}
-	video, err := id.parse(rawjson.StringOrInteger)
+	video, err := r.parse(id, rawjson.StringOrInteger)
 	if err != nil {
 		return Video{}, err
 	}
 	v := Video{ID: likes.VideoID(video), Thumbnail: r.parseURL(thumbnail), Link: r.parseURL(link)}
-	v.Title, err = title.parse(rawjson.StringOrInteger)
+	v.Title, err = r.parse(title, rawjson.StringOrInteger)
 	return v, err
 }
 
 // parseURL returns a thumbnail or a link, or "" if it must be left out.
 func (r *listReader) parseURL(m listMember) string {
-	value, err := m.parse(rawjson.String)
+	value, err := r.parse(m, rawjson.String)
 	value = strings.TrimSpace(value)
 	if err = cmp.Or(m.ambiguity(), err, checkURL(m.name, value)); err == nil {
 		return value

@@ -1,5 +1,5 @@
-// Package rawjson takes JSON apart without decoding it. Unlike encoding/json, it shows repeated members and all digits
-// of a number. Each function but [SyntaxError] needs JSON whose syntax is valid.
+// Package rawjson reads the JSON of requests and lists strictly, with errors for those who wrote it. Each function
+// but those of syntax.go needs JSON whose syntax is valid.
 package rawjson
 
 import (
@@ -7,10 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"distributed-counter/internal/jsonsplit"
 )
 
 // Space holds the characters that JSON takes for white space.
@@ -30,25 +30,10 @@ func Members(value []byte, f func(name, value []byte) error) error {
 
 // AllMembers calls f for each member of a JSON object, even if its name is repeated.
 func AllMembers(value []byte, f func(name, value []byte) error) error {
-	value = bytes.TrimLeft(value, Space)
-	if value[0] != '{' {
+	if jsontext.Value(value).Kind() != '{' {
 		return errors.New("the JSON value is not an object")
 	}
-	for rest := bytes.TrimLeft(value[1:], Space); rest[0] != '}'; {
-		var quoted, member []byte
-		quoted, rest = cutValue(rest)
-		_, rest, _ = bytes.Cut(rest, []byte(":"))
-		member, rest = cutValue(bytes.TrimLeft(rest, Space))
-		name, err := String(quoted)
-		if err != nil {
-			return err
-		}
-		if err := f(name, member); err != nil {
-			return err
-		}
-		rest = bytes.TrimLeft(rest, Space+",")
-	}
-	return nil
+	return jsonsplit.Each(value, f)
 }
 
 // Elements calls f for each element of an array.
@@ -56,41 +41,11 @@ func Elements(value []byte, f func(i int, value []byte) error) error {
 	if value[0] != '[' {
 		return errors.New("the JSON value is not an array")
 	}
-	rest := bytes.TrimLeft(value[1:], Space)
-	for i := 0; rest[0] != ']'; i++ {
-		var element []byte
-		element, rest = cutValue(rest)
-		if err := f(i, element); err != nil {
-			return err
-		}
-		rest = bytes.TrimLeft(rest, Space+",")
-	}
-	return nil
-}
-
-// cutValue splits a text after its first value. The text must begin with a value.
-func cutValue(text []byte) (value, rest []byte) {
-	if strings.IndexByte(`{["`, text[0]) < 0 { // a number, true, false or null
-		end := bytes.IndexAny(text, ",]}"+Space)
-		return text[:end], text[end:]
-	}
-	for i, depth := 0, 0; ; i++ {
-		switch text[i] {
-		case '{', '[':
-			depth++
-		case '}', ']':
-			depth--
-		case '"':
-			for i++; text[i] != '"'; i++ {
-				if text[i] == '\\' {
-					i++
-				}
-			}
-		}
-		if depth == 0 {
-			return text[:i+1], text[i+1:]
-		}
-	}
+	i := -1
+	return jsonsplit.Each(value, func(_, element []byte) error {
+		i++
+		return f(i, element)
+	})
 }
 
 // StringOrInteger decodes a string, or returns the digits of an integer, however many there are.
@@ -113,75 +68,10 @@ func TrimZeroFraction(value []byte) []byte {
 	return value
 }
 
-// String decodes a JSON string. If the string has no escapes, the result aliases the argument.
+// String decodes a JSON string, as [jsonsplit.Unquote] does.
 func String(value []byte) ([]byte, error) {
 	if value[0] != '"' {
 		return nil, errors.New("the JSON value is not a string")
 	}
-	value = value[1 : len(value)-1]
-	if bytes.IndexByte(value, '\\') < 0 {
-		return value, nil
-	}
-	text := make([]byte, 0, len(value))
-	for i := 0; i < len(value); i++ {
-		if value[i] != '\\' {
-			text = append(text, value[i])
-			continue
-		}
-		i++
-		if value[i] == 'u' {
-			r, n := parseEscape(value[i-1:])
-			if r < 0 {
-				return nil, errors.New("the JSON string contains only half of a UTF-16 surrogate pair")
-			}
-			text = utf8.AppendRune(text, r)
-			i += n - 2
-		} else if control := strings.IndexByte("bfnrt", value[i]); control >= 0 {
-			text = append(text, "\b\f\n\r\t"[control])
-		} else {
-			text = append(text, value[i]) // a quote, a slash or a backslash
-		}
-	}
-	return text, nil
-}
-
-// ReplaceHalves overwrites each escape that is only half of a surrogate pair with that of U+FFFD, and reports whether
-// there was one.
-func ReplaceHalves(value []byte) (found bool) {
-	for i := 0; i < len(value); i++ {
-		if value[i] != '\\' {
-			continue
-		}
-		if i++; value[i] != 'u' {
-			continue
-		}
-		if r, n := parseEscape(value[i-1:]); r >= 0 {
-			i += n - 2
-		} else {
-			copy(value[i:], "ufffd")
-			found = true
-		}
-	}
-	return found
-}
-
-// parseEscape decodes an escape such as \u00e9, or two escapes that are a surrogate
-// pair. It returns the character and the number of bytes that it has read. The
-// character is -1 if the escape is only half of a pair.
-func parseEscape(text []byte) (r rune, n int) {
-	unit := func(at int) rune {
-		if len(text) < at+6 || text[at] != '\\' || text[at+1] != 'u' {
-			return -1
-		}
-		u, _ := strconv.ParseUint(string(text[at+2:at+6]), 16, 16) // the syntax is valid
-		return rune(u)
-	}
-	r = unit(0)
-	if !utf16.IsSurrogate(r) {
-		return r, 6
-	}
-	if r = utf16.DecodeRune(r, unit(6)); r == utf8.RuneError {
-		return -1, 0
-	}
-	return r, 12
+	return jsonsplit.Unquote(value)
 }

@@ -2,27 +2,45 @@ package rawjson
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"distributed-counter/internal/jsonsplit"
 )
 
-// ErrEndsEarly is the cause of a [SyntaxError] if the text is valid as far as it goes.
-var ErrEndsEarly = errors.New("the text ends early")
-
-// SyntaxError returns nil for valid JSON, and otherwise an error with the line, the cause and the text before it.
-// The text is UTF-8, and begins in line firstLine.
-func SyntaxError(text []byte, firstLine int) error {
-	if json.Valid(text) {
+// SyntaxError returns nil for valid JSON in UTF-8, and otherwise the error of [Unexpected].
+func SyntaxError(text []byte) error {
+	d := jsontext.NewDecoder(bytes.NewBuffer(text), jsonsplit.Options()...)
+	_, err := d.ReadValue()
+	rest := bytes.TrimLeft(text[d.InputOffset():], Space)
+	at := len(text) - len(rest)
+	switch syntax, is := errors.AsType[*jsontext.SyntacticError](err); {
+	case err == nil && len(rest) == 0:
 		return nil
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		at = len(text)
+	case is:
+		at = int(syntax.ByteOffset)
 	}
-	at := firstInvalid(text)
+	return Unexpected(text, at, 1)
+}
+
+// Unexpected describes the fault at which a decoder has stopped: its line, its cause and the text before it. The text
+// begins in line firstLine.
+func Unexpected(text []byte, at, firstLine int) error {
+	if at < len(text) && text[at] == ',' { // the decoder may blame a last comma, or the bracket after it
+		if rest := bytes.TrimLeft(text[at+1:], Space); bytes.IndexAny(rest, "]}") == 0 {
+			at = len(text) - len(rest)
+		}
+	}
 	line := firstLine + bytes.Count(text[:at], []byte("\n"))
 	if at == len(text) {
-		return fmt.Errorf("line %d: %w", line, ErrEndsEarly)
+		return fmt.Errorf("line %d: the text ends early", line)
 	}
 	c, _ := utf8.DecodeRune(text[at:])
 	before := bytes.TrimRight(text[:at], Space)
@@ -32,7 +50,7 @@ func SyntaxError(text []byte, firstLine int) error {
 		cause = fmt.Sprintf("an extra comma before %q", c)
 	case c == '{' && bytes.HasSuffix(before, []byte("}")):
 		cause = "no comma before '{'"
-	case c < ' ' && endsInString(text[:at]):
+	case strings.ContainsRune("\t\r\n", c): // anywhere else, these are white space
 		cause += " within quotes"
 	case strings.ContainsRune("'‘“”„", c):
 		cause += " in place of a straight double quote"
@@ -41,55 +59,4 @@ func SyntaxError(text []byte, firstLine int) error {
 		cause += fmt.Sprintf(", after %#q", bytes.ToValidUTF8(before[max(len(before)-30, 0):], nil))
 	}
 	return fmt.Errorf("line %d: %s", line, cause)
-}
-
-// firstInvalid returns the index of the first byte with which no valid JSON goes on, or the length of the text.
-// The offsets of encoding/json's errors differ by a few bytes between versions of Go. So from such an offset on, this
-// function passes the text to a decoder byte by byte, and sees where it stops.
-func firstInvalid(text []byte) int {
-	if rest := bytes.TrimLeft(text, Space); len(rest) > 0 && (rest[0] == ',' || rest[0] == ':') {
-		return len(text) - len(rest) // a decoder may read past a separator before it refuses it
-	}
-	source := &trickle{text: text}
-	if syntax, is := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); is {
-		source.from = int(syntax.Offset) - 16 // it may be the end of a character or of two escapes
-	}
-	decoder := json.NewDecoder(source)
-	err := decoder.Decode(new(json.RawMessage))
-	switch {
-	case err == nil: // a whole value, after which only space may follow
-		return len(text) - len(bytes.TrimLeft(text[decoder.InputOffset():], Space))
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return len(text)
-	}
-	return source.given - 1
-}
-
-// trickle is a reader that gives one byte at a time, once it has reached the index from.
-type trickle struct {
-	text        []byte
-	from, given int
-}
-
-func (t *trickle) Read(p []byte) (int, error) {
-	if t.given == len(t.text) {
-		return 0, io.EOF
-	}
-	n := copy(p, t.text[t.given:max(t.from, t.given+1)])
-	t.given += n
-	return n, nil
-}
-
-// endsInString reports whether the beginning of valid JSON ends between a string's quotes.
-func endsInString(text []byte) bool {
-	quoted := false
-	for i := 0; i < len(text); i++ {
-		switch text[i] {
-		case '"':
-			quoted = !quoted
-		case '\\':
-			i++
-		}
-	}
-	return quoted
 }
