@@ -41,7 +41,19 @@ func (f *Feed) Videos() int { return f.tail.Counts().Videos() }
 // Trending returns two rankings. The second is for the window that contains the given time, and the first
 // is for the window before that one. The caller owns both. A window without likes has an empty ranking.
 func (f *Feed) Trending(window int, now time.Time) (last, current Ranking) {
-	return f.tail.Counts().Trending(window, now)
+	last, current = f.tail.Counts().Trending(window, now)
+	f.setTotals(last.Videos)
+	f.setTotals(current.Videos)
+	return last, current
+}
+
+// setTotals gives ranked videos their present totals. If the store fails, a video keeps that of its window.
+func (f *Feed) setTotals(videos []Ranked) {
+	for i := range videos {
+		if total, err := f.Total(videos[i].Video); err == nil {
+			videos[i].Total = total
+		}
+	}
 }
 
 // AllTime returns up to MaxTrending videos with the highest totals above 0. Each Count equals the Total.

@@ -61,7 +61,9 @@ func (f *Feed) MostLiked(from, to, now time.Time) (PeriodRanking, error) {
 	if err != nil {
 		return PeriodRanking{}, err
 	}
-	return PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: best.Shown()}, s.CompleteSince}, nil
+	videos := best.Shown()
+	f.setTotals(videos)
+	return PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: videos}, s.CompleteSince}, nil
 }
 
 // HistoryVersion returns a number that grows with each change of the history.

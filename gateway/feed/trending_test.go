@@ -10,7 +10,7 @@ import (
 )
 
 // Trending returns the rankings of the window that contains the given time and of the window before it.
-// Final counts correct the ranking of the earlier window.
+// Final counts correct the ranking of the earlier window, whose totals are the present ones.
 func TestTrendingOfTwoWindows(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -42,7 +42,7 @@ func TestTrendingOfTwoWindows(t *testing.T) {
 		w.running("cat", 1, 31)
 		time.Sleep(time.Second)
 		last, now = f.Trending(0, time.Now())
-		want = []feed.Ranked{{Video: "cow", Count: 9, Total: 9}, {Video: "dog", Count: 5, Total: 5}, {Video: "cat", Count: 3, Total: 30}}
+		want = []feed.Ranked{{Video: "cow", Count: 9, Total: 3}, {Video: "dog", Count: 5, Total: 5}, {Video: "cat", Count: 3, Total: 31}}
 		if !slices.Equal(last.Videos, want) || len(now.Videos) != 1 {
 			t.Errorf("after a final count: current ranking %+v, previous ranking %+v; want only cat, and %v",
 				now, last, want)

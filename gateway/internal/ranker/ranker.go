@@ -6,9 +6,11 @@ package ranker
 import (
 	"context"
 	"iter"
+	"slices"
 	"sync"
 	"time"
 
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/likes"
@@ -81,8 +83,9 @@ func (r *Ranker) present(q Query) (s stamp, now time.Time, st status.Status) {
 	return s, now, st
 }
 
-// Get returns at once what is known about a ranking, without the videos that were erased since. If that is outdated,
-// the ranking is computed in the turn of one of the given clients, or of another that has asked for it.
+// Get returns at once what is known about a ranking, with the present totals and without the videos that were erased
+// since. If it is outdated, the ranking is computed in the turn of one of the given clients, or of another that has
+// asked for it.
 func (r *Ranker) Get(q Query, clients iter.Seq[string]) Result { return r.GetSince(0, q, clients) }
 
 // GetSince is like [Ranker.Get], but a result from before a version of the history counts as unknown. A sum needs that,
@@ -91,7 +94,21 @@ func (r *Ranker) GetSince(version uint64, q Query, clients iter.Seq[string]) Res
 	present, now, st := r.present(q)
 	result := r.lookUp(version, q.key(r.cfg.Pane), clients, present, st)
 	result.Ranking = result.withBoundsOf(q, now, r.cfg.Pane)
+	if !q.Totals && result.Err == nil { // a total changes without a new ranking, as by an import
+		result.Videos, result.Err = withTotals(r.data, result.Videos)
+	}
 	return result
+}
+
+// withTotals returns a copy of a ranking that has each video's present total.
+func withTotals(d Data, videos []counts.Ranked) (_ []counts.Ranked, err error) {
+	videos = slices.Clone(videos)
+	for i := range videos {
+		if videos[i].Total, err = d.Counts().Total(videos[i].Video); err != nil {
+			return nil, err
+		}
+	}
+	return videos, nil
 }
 
 func (r *Ranker) lookUp(since uint64, q Query, clients iter.Seq[string], present stamp, st status.Status) Result {
