@@ -143,9 +143,9 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 
 // awaitExport waits until an export has all likes so far, or else at least those of imported pairs.
 func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool) error {
-	usually := ": usually within " + age(f.Pane+f.Grace+f.IdleAfter)
+	usually := func() string { return ": usually within " + age(f.Noted(ctx).FinalWithin()) }
 	if all {
-		c.say("waiting until the likes so far are final" + usually)
+		c.say("waiting until the likes so far are final" + usually())
 		if err := export.AwaitFinal(ctx, f); err != nil {
 			return fmt.Errorf("wait for the likes so far: %w", err)
 		}
@@ -156,7 +156,7 @@ func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool)
 		return fmt.Errorf("export: %w", err)
 	}
 	if lacks {
-		c.say("waiting until the likes of imported pairs are final" + usually)
+		c.say("waiting until the likes of imported pairs are final" + usually())
 		if err := export.AwaitFinal(ctx, f); err != nil && ctx.Err() == nil {
 			c.say(fmt.Sprintf("Warning: the likes of the newest imported pairs are not included: %v.", err))
 		}

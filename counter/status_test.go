@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -59,5 +60,26 @@ func TestStatusWithoutKafka(t *testing.T) {
 	}
 	if !strings.Contains(errOut, "start standalone") {
 		t.Errorf("want a newcomer's command: %s", errOut)
+	}
+}
+
+// Only processors need these settings, so the commands must learn them from the fleet.
+func TestCommandsGoByTheTimesOfTheProcessors(t *testing.T) {
+	for _, setting := range []string{"COUNTER_GRACE=3m", "COUNTER_IDLE_AFTER=3m"} {
+		t.Run(setting, func(t *testing.T) {
+			inSite(t, func(s *site) {
+				own := slices.Clone(s.environ)
+				s.set(setting)
+				s.restart()
+				s.environ = own
+				for range 8 {
+					s.like(1)
+					time.Sleep(30 * time.Second)
+					s.ends(exitGood, "status")
+				}
+				s.like(1)
+				s.says(exitGood, "export --wait", "cat,16")
+			})
+		})
 	}
 }

@@ -54,9 +54,13 @@ Without these flags, the exit status is 1 if a transaction has been open for too
 			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool {
 				return !t.Named(ids)
 			})
+			timeout := f.TransactionTimeout
+			if len(chosen) > 0 {
+				timeout = f.Noted(cmd.Context()).TransactionTimeout
+			}
 			if abort && len(ids) == 0 {
 				chosen = slices.DeleteFunc(chosen, func(t transactions.Transaction) bool {
-					return !transactions.TooLong(&t, f.TransactionTimeout, time.Now())
+					return !transactions.TooLong(&t, timeout, time.Now())
 				})
 			}
 			switch {
@@ -65,7 +69,7 @@ Without these flags, the exit status is 1 if a transaction has been open for too
 			case abort:
 				err = c.abortTransactions(cmd.Context(), f, chosen, yes)
 			default:
-				err = c.listTransactions(f, chosen, len(ids) > 0)
+				err = c.listTransactions(chosen, timeout, len(ids) > 0)
 			}
 			if allFound := len(ids) > 0 && len(chosen) >= len(ids); err == nil && partial && !allFound {
 				return transactions.ErrLeaderless
@@ -82,7 +86,7 @@ Without these flags, the exit status is 1 if a transaction has been open for too
 
 // listTransactions prints transactions. The last argument is true if the user has
 // chosen the transactions by their ids.
-func (c *console) listTransactions(f *cluster.Cluster, all []transactions.Transaction, named bool) error {
+func (c *console) listTransactions(all []transactions.Transaction, timeout time.Duration, named bool) error {
 	err := c.print(all, func(s terminal.Screen) []string {
 		switch {
 		case len(all) == 0 && named:
@@ -93,7 +97,7 @@ func (c *console) listTransactions(f *cluster.Cluster, all []transactions.Transa
 		return transactionGrid(all).Lines(s, 0)
 	})
 	if err == nil && slices.ContainsFunc(all, func(t transactions.Transaction) bool {
-		return transactions.TooLong(&t, f.TransactionTimeout, time.Now())
+		return transactions.TooLong(&t, timeout, time.Now())
 	}) {
 		return errFinding
 	}

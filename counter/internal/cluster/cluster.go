@@ -157,6 +157,7 @@ type Config struct {
 	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
 	// Pane, Grace and IdleAfter are the settings of the processors. They determine the
 	// time by which a window should be final. A window is overdue if it is still open after that time.
+	// Read them and TransactionTimeout through [Cluster.Noted].
 	Pane, Grace, IdleAfter time.Duration
 	// IngestionRetention is how long the processors keep counted likes. Zero means a day.
 	IngestionRetention time.Duration

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -99,6 +100,7 @@ var (
 // the operator's COUNTER_PANE may differ from the value that the processors use.
 func (c *Cluster) AwaitPublished(ctx context.Context, partition int32, soFar *LikesSoFar) (*window.Position, error) {
 	began := time.Now()
+	noted := sync.OnceValue(func() *Config { return c.Noted(ctx) }) // a short wait does not need it
 	for {
 		pane := c.Pane
 		pos, err := c.Position(ctx, partition)
@@ -114,7 +116,7 @@ func (c *Cluster) AwaitPublished(ctx context.Context, partition int32, soFar *Li
 			return pos, nil
 		// The timeout allows for two panes, because one commit can have likes of two panes. The offsets
 		// in the position advance past such a commit only when both panes are published.
-		case time.Since(began) > max(2*pane+c.Grace+c.IdleAfter+OverdueAfter, Patience):
+		case time.Since(began) > Patience && time.Since(began) > 2*pane+noted().Grace+noted().IdleAfter+OverdueAfter:
 			return nil, ErrOverdue
 		}
 		if !wait.Sleep(ctx, min(pane/10, time.Second)) {

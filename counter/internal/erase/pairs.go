@@ -241,7 +241,7 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 	}
 	// The last record of a segment is old once its pane is final. The trim that follows also begins a new segment.
 	segment, err := sumLimits(ctx, c, topic, "segment.ms")
-	return segment + keep + c.Pane + c.Grace + c.IdleAfter + retention.TrimInterval(keep), err
+	return segment + keep + c.Noted(ctx).FinalWithin() + retention.TrimInterval(keep), err
 }
 
 // sumLimits adds up settings of a topic that are times. Kafka cleans only closed segments, so a broker that ignores

@@ -40,8 +40,9 @@ func AwaitFinal(ctx context.Context, c *cluster.Cluster) error {
 	}
 	// A partition without new likes was ready at once, and may be a pane behind the others.
 	var p int32
-	patience := max(c.Pane+cluster.OverdueAfter, cluster.Patience)
-	err = wait.Until(ctx, min(c.Pane/10, time.Second), patience, func() (bool, error) {
+	pane := c.Noted(ctx).Pane
+	patience := max(pane+cluster.OverdueAfter, cluster.Patience)
+	err = wait.Until(ctx, min(pane/10, time.Second), patience, func() (bool, error) {
 		for ; p < int32(owners); p++ {
 			pos, err := c.Position(ctx, p)
 			if err != nil || pos == nil || pos.Published < target {

@@ -87,6 +87,7 @@ func (f observer) ask(ctx context.Context, s *sight) error {
 	}
 	// Read the end offsets after the groups' offsets, so that no committed offset is beyond its partition's end.
 	f.groups(ctx, s)
+	s.cfg = s.cfg.AsNoted(s.stages[0].committed)
 	f.offsets(ctx, s)
 	if s.refused != nil {
 		return s.refused

@@ -67,6 +67,9 @@ func (s *sight) sameProblems(add adder) {
 			name := s.leader(stage.name, p)
 			for _, same := range offsetmeta.Parse(offset.Metadata).Same {
 				setting, value := same.Name, same.Value
+				if setting == "COUNTER_IDLE_AFTER" || setting == "COUNTER_TRANSACTION_TIMEOUT" { // these may differ
+					continue
+				}
 				if who[setting] == nil {
 					who[setting] = make(map[string][]string)
 				}

@@ -55,7 +55,7 @@ func (f observer) progress(ctx context.Context, s *sight) error {
 			pos, at, err := f.ingestionPosition(ctx, s, partition)
 			return func() {
 				if pos != nil && pos.Known {
-					s.watermarks[partition] = time.UnixMilli(pos.Watermark).Add(-f.Grace)
+					s.watermarks[partition] = time.UnixMilli(pos.Watermark).Add(-s.cfg.Grace)
 				}
 				if at.After(s.positionAt) {
 					s.positionAt, s.skew = at, max(time.Until(at), 0)

@@ -3,6 +3,7 @@
 package partition
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -50,7 +51,10 @@ func New(e *task.Env, o Options) task.Stage {
 		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions, Trims: true,
 		Same: []offsetmeta.Setting{
 			offsetmeta.Same("COUNTER_GRACE", e.Grace), offsetmeta.Same("COUNTER_DEDUPE_WINDOW", o.Keys.Window),
-			offsetmeta.Same(retention.Setting, e.TopicSet.IngestionRetention),
+			offsetmeta.Same(retention.Setting, e.TopicSet.IngestionRetention), offsetmeta.Same("COUNTER_PANE", e.Pane),
+			// These may differ between processors. They tell "counter" when something is late.
+			offsetmeta.Same("COUNTER_IDLE_AFTER", e.IdleAfter),
+			offsetmeta.Same("COUNTER_TRANSACTION_TIMEOUT", cmp.Or(e.Producers.Timeout, health.TransactionTimeout)),
 		},
 	}
 	o.Keys.Forget = o.Keys.Disk == nil
