@@ -61,9 +61,7 @@ func (f *Feed) MostLiked(from, to, now time.Time) (PeriodRanking, error) {
 	if err != nil {
 		return PeriodRanking{}, err
 	}
-	videos := best.Shown()
-	f.setTotals(videos)
-	return PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: videos}, s.CompleteSince}, nil
+	return PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: best.Shown()}, s.CompleteSince}, nil
 }
 
 // HistoryVersion returns a number that grows with each change of the history.
