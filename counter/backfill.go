@@ -37,7 +37,7 @@ func backfillCommand(c *console) *cobra.Command {
 		Long: `Adds old likes to the sums, charts and rankings of a running gateway. Import their
 totals first. The file is that of "counter import --pairs", or has the columns video,
 time and perhaps count; "-" is standard input. It is checked before anything is written.
-If its columns could mean two things, the command warns or stops, and names the option.
+If its columns could mean two things, the command stops, and names the option.
 Counts are added up; pass --cumulative if each is the video's total so far.
 
 The command writes backfill.gz into the gateway's FOLDER, by default that of the settings,

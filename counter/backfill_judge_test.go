@@ -91,6 +91,8 @@ func (o *owner) follow(messages ...string) bool {
 		return true
 	}
 	switch {
+	case o.table.kind == "single likes" && slices.Contains(options, "--count-column none"):
+		o.options = append(o.options, "--count-column none")
 	case o.table.kind == "daily counts" && slices.Contains(options, "--cumulative=false"):
 		o.options = append(o.options, "--cumulative=false")
 	case slices.Contains(options, "--ignore-totals") && !slices.Contains(o.options, "--ignore-totals"):
@@ -146,7 +148,7 @@ func (o *owner) judge(v verdict) (fate string) {
 	wasRight := o.table.needs == nil && !slices.ContainsFunc(o.site.videos, func(v oldVideo) bool {
 		return 2*v.total() < o.table.likes[v.id]
 	})
-	if !wasRight {
+	if !wasRight || o.table.kind == "single likes" && strings.Contains(o.table.header, "likes_total") { // it may be counts
 		return v.ending
 	}
 	// Such a table may be refused only if snapshots would look the same, which takes a third of its likes taken back.

@@ -17,7 +17,7 @@ type verdict struct {
 	backfilled
 	ending string   // stops, refused, or backfilled
 	plan   string   // all that the command says before it writes
-	doubts []string // the warnings of the plan
+	doubts []string // the notes of the plan that doubt it
 	advice []string // the error, or the result's warnings and what it leaves out
 }
 
@@ -56,7 +56,7 @@ func (b *backfillSite) try(table string, options ...string) (v verdict) {
 		v.advice = regexp.MustCompile(`(?m)^(Warning|Left out: .*totals lack).*`).FindAllString(result, -1)
 	}
 	for line := range strings.Lines(plan) {
-		if strings.HasPrefix(line, "Warning") {
+		if strings.HasPrefix(line, "Note") {
 			v.doubts = append(v.doubts, line)
 		}
 	}
@@ -138,7 +138,7 @@ func (b *backfillSite) play(script string) string {
 			switch words := strings.Fields(line); words[0] {
 			case "#":
 			case "import":
-				b.feeds("import", "video,total|"+strings.Join(words[1:], "|"), exitGood, "imported")
+				b.feeds("import --add", "video,total|"+strings.Join(words[1:], "|"), exitGood, "imported")
 				for _, row := range words[1:] {
 					videos = append(videos, strings.Split(row, ",")[0])
 				}
@@ -167,7 +167,7 @@ func (v verdict) String() string {
 		text = fmt.Sprintf("adds %d of %d", v.Added, v.Likes)
 	}
 	if v.doubts != nil {
-		text += "\nplan: " + cmp.Or(strings.Join(named(v.doubts), ", "), "a warning")
+		text += "\nplan: " + cmp.Or(strings.Join(named(v.doubts), ", "), "a note")
 	}
 	if v.advice != nil {
 		text += "\nadvice: " + strings.Join(named(v.advice), ", ")

@@ -57,12 +57,16 @@ func TestBackfillAfterACutOver(t *testing.T) {
 		Videos []struct {
 			ID    string
 			Count int64
+			Total int
 		}
 	}
 	site.getJSON("/videos/trending?from=2019-01-01&to=2020-01-01&tz=Europe/Berlin", &ranking)
 	ranked := map[string]int64{}
 	for _, v := range ranking.Videos {
 		ranked[v.ID] = v.Count
+		if v.Total != site.total(v.ID) {
+			t.Errorf("the ranking gives %s a total of %d, but it has %d", v.ID, v.Total, site.total(v.ID))
+		}
 	}
 	if !maps.Equal(ranked, in2019) {
 		t.Errorf("2019 has %v, want %v", ranked, in2019)

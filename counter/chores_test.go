@@ -152,8 +152,7 @@ func TestUnlikeSurvivesKills(t *testing.T) {
 		s.proven()
 
 		undo := "import --pairs " + s.saved()
-		s.warned("--pairs --keep-totals "+s.saved(), "Leave out --keep-totals")
-		s.says(exitGood, undo+" --keep-totals -o json", `"added":0`)
+		s.stopped("--pairs --keep-totals "+s.saved(), "Leave out --keep-totals")
 		s.ends(exitGood, "erase --viewer guest:3")
 		s.click(pairs.Unlike, "cat", "guest:4")
 		s.ends(exitGood, undo)

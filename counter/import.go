@@ -24,7 +24,12 @@ type importFlags struct {
 	totals.Options
 	changeFlags
 	set, onlyRaise bool
+	add, bringBack bool
 	pairs          pairFlags
+}
+
+func (f *importFlags) answers() imports.Answers {
+	return imports.Answers{Add: f.add, KeepTotals: f.pairs.keepTotals, EveryRow: f.EveryRow, BringBack: f.bringBack}
 }
 
 func importCommand(c *console) *cobra.Command {
@@ -52,13 +57,15 @@ With --set, each listed total becomes the file's. Use it to correct an import.
 
 With --pairs, the file says who likes what, in the columns viewer, video and, if it has
 one, time. Each pair that the fleet lacks is added with one like, unless its viewer has
-taken it back since. So the same, a longer or a corrected file can be imported at any time.
+taken it back since. So the same, a longer or a corrected file adds no like twice.
 A file that "counter unlike" has saved also makes up for its unlikes in the history.
 
 Upgrade all processors first: the command refuses while one is too old. With --set or
 --pairs, they must be running.
-The command shows its plan, warns if likes may count twice or erased ones may return,
-and asks for a confirmation, unless --yes is given.
+
+The command stops if the file could mean two things, if likes may count twice, or if
+erased ones may return. It then names the option that settles the doubt, which --yes does
+not do. Otherwise it shows its plan, and asks for a confirmation, unless --yes is given.
 
 With --output json, it prints "id", "videos", "sum", and a "result" of imported, queued,
 repeated or planned. --pairs adds "pairs", and "added" for the number of new pairs; its
@@ -81,6 +88,10 @@ docs/reference/import.md has the recipes, and docs/reference/files.md the format
 				if flags.onlyRaise && !flags.set {
 					return errors.New("--only-raise needs --set")
 				}
+				if flags.add && (flags.set || flags.pairs.keepTotals) {
+					return errors.New("--add goes with neither --set nor --keep-totals")
+				}
+				flags.add = flags.add || cmd.Flags().Changed("keep-totals") && !flags.pairs.keepTotals
 				if flags.pairs.abandon {
 					return c.abandonImports(cmd.Context(), f, flags)
 				}
@@ -100,6 +111,8 @@ docs/reference/import.md has the recipes, and docs/reference/files.md the format
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	cmd.Flags().BoolVar(&flags.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
 	cmd.Flags().BoolVar(&flags.onlyRaise, "only-raise", false, "with --set: keep the totals that are above the file's")
+	cmd.Flags().BoolVar(&flags.add, "add", false, "add the file's likes to those that were imported before")
+	cmd.Flags().BoolVar(&flags.bringBack, "bring-back", false, "also import likes that were erased or taken back")
 	return cmd
 }
 
@@ -127,7 +140,11 @@ func (c *console) importTotals(ctx context.Context, f *cluster.Cluster, path str
 	if !flags.set {
 		return c.addTotals(ctx, f, file, flags)
 	}
-	for _, note := range slices.Concat(file.Notes, imports.SetWarnings(ctx, f, file.Each)) {
+	notes, err := imports.CheckSet(ctx, f, file.Each, flags.answers())
+	if err != nil {
+		return err
+	}
+	for _, note := range slices.Concat(file.Notes, notes) {
 		c.say(note)
 	}
 	return c.correct(ctx, flags.changeFlags, "the totals equal those of the file",
@@ -154,8 +171,11 @@ func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *total
 	} else if err != nil {
 		return err
 	}
-	text := describeImport(file, plan, imports.TotalsWarnings(ctx, f, file.Each, plan))
-	if err := c.approve(ctx, text, flags.changeFlags); errors.Is(err, errDryRun) {
+	notes, err := imports.CheckTotals(ctx, f, file.Each, plan, flags.answers())
+	if err != nil {
+		return err
+	}
+	if err := c.approve(ctx, describeImport(file, plan, notes), flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {
 		return err
@@ -181,7 +201,7 @@ func (c *console) printImport(i imported, result, line string) error {
 	return c.printLine(i, line)
 }
 
-func describeImport(file *totals.File, plan *parcels.Plan, warnings []string) string {
+func describeImport(file *totals.File, plan *parcels.Plan, notes []string) string {
 	lines := append(slices.Clone(file.Notes), fmt.Sprintf("This adds %s %s to %s of %s. No history changes.",
 		bigThousands(file.Sum), terminal.Agree(file.Sum.Int64(), "like[s]"),
 		terminal.Agree(file.Videos, "the total[s]"), terminal.Count(file.Videos, "video[s]")))
@@ -191,7 +211,7 @@ func describeImport(file *totals.File, plan *parcels.Plan, warnings []string) st
 	if plan.Queued {
 		lines = append(lines, "No processor is running, so the totals wait in Kafka until one starts, or until they expire.")
 	}
-	return strings.Join(append(lines, warnings...), "\n")
+	return strings.Join(append(lines, notes...), "\n")
 }
 
 func (c *console) abandonImports(ctx context.Context, f *cluster.Cluster, flags importFlags) error {

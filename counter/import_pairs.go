@@ -106,7 +106,11 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	}
 	plan := describePairs(file, keepTotals, earlier != nil)
 	if earlier == nil {
-		plan = strings.Join(append([]string{plan}, imports.PairsWarnings(ctx, t, file, keepTotals)...), "\n")
+		notes, err := imports.CheckPairs(ctx, t, file, flags.answers())
+		if err != nil {
+			return err
+		}
+		plan = strings.Join(append([]string{plan}, notes...), "\n")
 	}
 	if file.Windowed > 0 && !keepTotals {
 		if old, err := parcels.Earlier(ctx, t.Cluster); err != nil {

@@ -142,7 +142,7 @@ func (o *oracle) oldTotal(video string, n int) string {
 // furnish imports a site's pairs and totals.
 func (o *oracle) furnish(r *running) {
 	r.must(exitGood, "imported", "import", "--yes", "--pairs", writeFile(r.t, o.oldTable()))
-	r.must(exitGood, "imported", "import", "--yes", writeFile(r.t, o.oldTotal("cat", 1000)))
+	r.must(exitGood, "imported", "import", "--yes", "--add", writeFile(r.t, o.oldTotal("cat", 1000)))
 }
 
 // getJSON decodes an answer of the gateway.
@@ -210,7 +210,7 @@ func TestRecipeCutOver(t *testing.T) {
 	sh.run(site, cutOver)
 	stopWatching()
 
-	site.must(exitGood, "imported", "import", "--yes", writeFile(t, "video,total\nowl,7000\n")) // a mistake
+	site.must(exitGood, "imported", "import", "--yes", "--add", writeFile(t, "video,total\nowl,7000\n")) // a mistake
 	sh.write("totals.csv", "video,total\nowl,470\n")
 	sh.runKilled(site, recipes(t, "reference/import.md", "Correct totals")[0])
 

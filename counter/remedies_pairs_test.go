@@ -65,7 +65,7 @@ func TestRemedyForLostPairs(t *testing.T) {
 				s.Errorf("%s: status %d, want a failure that names the restore: %s", command, status, printed)
 			}
 		}
-		s.warned("--pairs "+writeFile(s.T, "viewer,video\nu0,dog\n"), "--keep-totals", "forgotten")
+		s.stopped("--pairs "+writeFile(s.T, "viewer,video\nu0,dog\n"), "--keep-totals")
 		for range 2 {
 			s.works("restore --only-pairs " + backup)
 			s.works("repair")
@@ -219,7 +219,7 @@ func TestForcedRepairIsUndone(t *testing.T) {
 		s.totalsAre("cat,27")
 		s.works("status")
 		s.works("import --set " + before)
-		s.works("restore --only-pairs " + backup)
+		s.works("restore --only-pairs --assume kept " + backup)
 		s.totalsAre("cat,39 dog,3")
 		s.proven()
 	})

@@ -34,8 +34,8 @@ With --only-pairs, it adds only who likes what, and changes no total. That is fo
 fleet that has lost its pairs, but kept its totals. If a repair has removed the likes
 of those pairs meanwhile, each pair brings its like back. The fleet remembers such a
 repair, but a later "counter import --set" may have undone it. If both are possible, the
-plan shows a total for each case, and says which it assumes. --yes accepts that
-assumption, and --assume kept or --assume removed replaces it.
+command stops, and shows a total for each case. Choose one with --assume kept or
+--assume removed.
 
 If the command is interrupted, run it again with the same file. It asks for a
 confirmation first, unless --yes is given.`,
@@ -134,11 +134,17 @@ func (c *console) restorePairs(
 		return err
 	}
 	removed, certain := survey.LikesRemoved()
-	if assume != "" && !certain {
+	if !certain {
+		if e := survey.Example; assume == "" {
+			return fmt.Errorf("nothing shows whether the totals still have the likes of %s.\n"+
+				"If they were kept, pass --assume kept: %s stays at %s.\n"+
+				"If they were removed, as by counter repair --force, pass --assume removed: it must rise to %s",
+				terminal.Count(survey.Lacking, "missing pair[s]"), terminal.Quote(e.Video),
+				thousands(e.From), thousands(e.To))
+		}
 		removed = assume == likesRemoved
-		certain = true
 	}
-	plan := describeRestoreOfPairs(file, survey, removed, certain)
+	plan := describeRestoreOfPairs(file, survey, removed)
 	if err := c.approve(ctx, plan, flags); err != nil {
 		return err
 	}
@@ -150,23 +156,13 @@ func (c *console) restorePairs(
 	return c.printLine(restored{&file.Summary, "restored"}, "restored "+terminal.Count(added, "pair[s]"))
 }
 
-func describeRestoreOfPairs(file *backup.File, s *backup.Survey, removed, certain bool) string {
-	effect, assumed, other := "No total changes.", likesKept, likesRemoved
+func describeRestoreOfPairs(file *backup.File, s *backup.Survey, removed bool) string {
+	effect := "No total changes."
 	if removed {
-		effect, assumed, other = "Each adds its like again, which the totals have lost.", likesRemoved, likesKept
+		effect = "Each adds its like again, which the totals have lost."
 	}
 	lines := append(s.Unmatched.Lines(),
 		"The backup has "+terminal.Count(file.Pairs, "pair[s]")+". This adds those that the fleet lacks. "+effect)
-	if !certain {
-		video := terminal.Quote(s.Example.Video)
-		lines = append(lines,
-			"Warning: nothing shows whether the totals still have the likes of "+
-				terminal.Count(s.Lacking, "missing pair[s]")+".",
-			fmt.Sprintf("  If they were kept, no total must change: %s stays at %s.", video, thousands(s.Example.From)),
-			fmt.Sprintf("  If they were removed, as by counter repair --force, %s must rise to %s.",
-				video, thousands(s.Example.To)),
-			fmt.Sprintf("This plan assumes that they were %s. Otherwise add --assume %s.", assumed, other))
-	}
 	if s.TooFew {
 		lines = append(lines, "Warning: far more pairs look lost than this backup has, so it may be from after the loss. "+
 			"The likes of the others then count as anonymous likes, and nothing reports the loss any more.")

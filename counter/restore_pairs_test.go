@@ -77,9 +77,10 @@ func TestRestoreOfPairsShowsBothReadings(t *testing.T) {
 		restore := "restore --only-pairs " + s.losePairs()
 		s.works("repair --force")
 		s.works("import --set " + writeFile(s.T, "cat,39\n"))
-		for _, text := range []string{"stays at 39", "rise to 47", "--assume kept", "new here, such as"} {
-			s.says(exitGood, restore+" --dry-run", text)
+		for _, text := range []string{"stays at 39", "rise to 47", "--assume kept", "--assume removed"} {
+			s.says(exitUnknown, restore+" --yes", text)
 		}
+		s.says(exitGood, restore+" --assume removed --dry-run", "Each adds its like again")
 		s.ends(exitGood, restore+" --assume kept")
 		s.totalsAre("cat,39")
 	})

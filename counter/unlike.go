@@ -105,7 +105,9 @@ func (o once) Set(v string) error {
 }
 
 func (u *unlikeFlags) check(f *pflag.FlagSet) error {
-	ofFile := []string{"viewer-column", "video-column", "time-column", "exact-ids", "separator", "backslashes"}
+	ofFile := []string{
+		"viewer-column", "video-column", "time-column", "exact-ids", "separator", "backslashes", "every-row",
+	}
 	if i := slices.IndexFunc(ofFile, f.Changed); i >= 0 && u.path == "" {
 		return fmt.Errorf("--%s needs --file", ofFile[i])
 	}

@@ -59,7 +59,7 @@ func TestPlansNameRowsThatMatchNothing(t *testing.T) {
 		s.says(exitGood, "import --dry-run --pairs "+changed, "1 video is new here, such as")
 		s.says(exitGood, "unlike --dry-run --file "+changed, "2 rows match no")
 		s.says(exitGood, "unlike --dry-run --file "+changed, `line 3, with the viewer "zoe"`)
-		for _, command := range []string{"import --dry-run ", "import --dry-run --set "} {
+		for _, command := range []string{"import --dry-run --add ", "import --dry-run --set "} {
 			s.says(exitGood, command+writeFile(s.T, "video,total\ncat,9\n7,5\n"), "1 video is new here, such as")
 		}
 	})

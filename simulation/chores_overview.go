@@ -131,7 +131,9 @@ func (w *world) unlike(rng random) {
 		panic(err)
 	}
 	importing := func(path string) command {
-		return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error { return f.ImportPairsFile(ctx, path) }
+		return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+			return f.Force().ImportPairsFile(ctx, path) // a repeated run may find that intents were trimmed
+		}
 	}
 	unliking := func(video, listed, save string) command {
 		return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error { return f.Unlike(ctx, video, listed, save) }

@@ -2,10 +2,12 @@ package fleet
 
 import (
 	"context"
+	"fmt"
 
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/table"
 	"distributed-counter/counter/internal/unlike"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/likes"
@@ -18,7 +20,7 @@ func (f *Fleet) Merge(ctx context.Context, from, to string) error {
 }
 
 // Unlike takes back the viewers' likes of a video, and adds their pairs to the CSV file save. Unless the path listed
-// is empty, it takes back only the pairs in that file.
+// is empty, it takes back only the pairs in that file, which it reads as [Fleet.ImportPairsFile] does.
 func (f *Fleet) Unlike(ctx context.Context, video, listed, save string) error {
 	t, err := viewers.Need(ctx, f.c)
 	if err != nil {
@@ -29,7 +31,7 @@ func (f *Fleet) Unlike(ctx context.Context, video, listed, save string) error {
 	}
 	filter := unlike.Filter{Video: video}
 	if listed != "" {
-		if filter.File, err = pairfile.Read(ctx, listed, nil, pairfile.Options{}); err != nil {
+		if filter.File, err = f.readPairs(ctx, listed); err != nil {
 			return err
 		}
 		defer filter.File.Close()
@@ -43,13 +45,40 @@ func (f *Fleet) Unlike(ctx context.Context, video, listed, save string) error {
 	return err
 }
 
-// ImportPairsFile adds the pairs of a file, such as one that [Fleet.Unlike] has saved.
+// ImportPairsFile adds the pairs of a file, such as one that [Fleet.Unlike] has saved. It refuses what
+// "counter import --pairs" refuses. [Fleet.Force] stands for the options --every-row, --add and --bring-back.
 func (f *Fleet) ImportPairsFile(ctx context.Context, path string) error {
-	file, err := pairfile.Read(ctx, path, nil, pairfile.Options{})
+	file, err := f.readPairs(ctx, path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
+	if !f.force {
+		t, err := viewers.Need(ctx, f.c)
+		if err != nil {
+			return err
+		}
+		notes, err := imports.CheckPairs(ctx, t, file, imports.Answers{})
+		if err != nil {
+			return fmt.Errorf("%w (in Go, Fleet.Force stands for --add and --bring-back)", err)
+		}
+		f.narrate(notes)
+	}
 	_, err = imports.Pairs(ctx, f.c, false, file.Each, func(int64) {})
 	return err
+}
+
+func (f *Fleet) readPairs(ctx context.Context, path string) (*pairfile.File, error) {
+	file, err := pairfile.Read(ctx, path, nil, pairfile.Options{Options: table.Options{EveryRow: f.force}})
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	f.narrate(file.Notes)
+	return file, nil
+}
+
+func (f *Fleet) narrate(notes []string) {
+	for _, note := range notes {
+		f.c.Sayf("%s", note)
+	}
 }

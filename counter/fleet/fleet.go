@@ -82,8 +82,8 @@ func Open(cfg Config) (*Fleet, error) {
 	return &Fleet{c: c}, nil
 }
 
-// Force returns a Fleet whose Backup, Repair and Adopt go on although likes may be lost. It shares the connections of
-// f, so close only one of the two.
+// Force returns a Fleet whose Backup, Repair and Adopt go on although likes may be lost, and which counts every row of
+// a file in spite of doubts. It shares the connections of f, so close only one of the two.
 func (f *Fleet) Force() *Fleet { return &Fleet{c: f.c, force: true} }
 
 // Strict undoes [Fleet.Force]. Its result shares the connections of f too.

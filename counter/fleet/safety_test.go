@@ -3,6 +3,8 @@ package fleet_test
 import (
 	"io"
 	"log"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -115,5 +117,32 @@ func TestAuditOfViewersNeedsAllPairs(t *testing.T) {
 		finds("with it", 0)
 		s.Must(journal.Write(s.Context(), s.topics().Cluster, journal.Keeping))
 		finds("during a restore", 1)
+	})
+}
+
+func TestDoubtfulFileOfPairsNeedsForce(t *testing.T) {
+	inPairSite(t, func(s *pairSite) {
+		defer s.start()()
+		path := filepath.Join(s.TempDir(), "likes.csv")
+		s.Must(os.WriteFile(path, []byte("viewer,video,deleted_at\nann,dog,2000-01-01\n"), 0o600))
+		s.fails(s.fleet.ImportPairsFile(s.Context(), path), "deleted_at")
+		s.fails(s.fleet.Unlike(s.Context(), "dog", path, path+".csv"), "deleted_at")
+		s.Must(s.fleet.Force().ImportPairsFile(s.Context(), path))
+		s.Must(s.fleet.Erase(s.Context(), []string{"dog"}, func(fleet.Erasure) {}))
+
+		hasPair := func() bool {
+			var file strings.Builder
+			s.Must(s.fleet.Backup(s.Context(), &file))
+			return strings.Contains(file.String(), "\npair\tann\tdog\t")
+		}
+		s.Must(os.WriteFile(path, []byte("viewer,video\nann,dog\n"), 0o600))
+		s.fails(s.fleet.ImportPairsFile(s.Context(), path), "Fleet.Force")
+		if hasPair() {
+			s.Error("the refused import has brought the erased video back")
+		}
+		s.Must(s.fleet.Force().ImportPairsFile(s.Context(), path))
+		if !hasPair() {
+			s.Error("the forced import has not brought the erased video back")
+		}
 	})
 }

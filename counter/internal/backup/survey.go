@@ -12,7 +12,6 @@ import (
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/spool"
 )
 
 // A Survey compares the pairs of a backup with a fleet that is to get only those.
@@ -26,10 +25,8 @@ type Survey struct {
 	// TooFew is set if the fleet's pairs would look lost even if all of the backup's were new to it.
 	TooFew bool
 
-	last      journal.Entry
-	lost      bool  // pairs look lost, so the viewers' shares still have their likes
-	below     int64 // of Lacking: by how much totals are below the backup's
-	corrected int64 // of Lacking: the same, or what corrections have taken from totals, if that is more
+	last journal.Entry
+	lost bool // pairs look lost, so the viewers' shares still have their likes
 }
 
 // LikesRemoved reports whether the totals have lost the likes of the missing pairs, and whether that is certain. Each
@@ -44,10 +41,8 @@ func (s *Survey) LikesRemoved() (removed, certain bool) {
 		return false, true
 	case s.last.Current:
 		return s.last.State == journal.Removed, true
-	case s.last.State == journal.Kept: // the corrections before that entry have not removed these likes
-		return s.below > s.Lacking/2, false
 	}
-	return s.corrected > s.Lacking/2, false
+	return false, false
 }
 
 // Survey reads all totals and pairs of a fleet. It changes nothing.
@@ -88,22 +83,14 @@ func (f *File) compare(ctx context.Context, b *audit.Books, s *Survey) error {
 	if err := f.eachPair(func(r pairs.Row) error { return cmp.Or(saved.Add(r.Video), ctx.Err()) }); err != nil {
 		return err
 	}
-	other := spool.NewCursor(f.eachOther)
-	defer other.Close()
 	return b.Join(saved.Each, func(a audit.Account, paired int64) error {
-		total := paired
-		for ; other.OK && other.Value.ID <= a.Video; other.Next() {
-			if other.Value.ID == a.Video {
-				total += other.Value.Total
-			}
-		}
-		s.add(a, paired, total)
-		return other.Err
+		s.add(a, paired)
+		return nil
 	})
 }
 
-// add enters a video, with its pairs and its total in the backup.
-func (s *Survey) add(a audit.Account, paired, total int64) {
+// add enters a video, with its pairs in the backup.
+func (s *Survey) add(a audit.Account, paired int64) {
 	s.Unmatched.Add(a, paired)
 	n := paired - max(a.Pairs, a.Share)
 	if n <= 0 || a.WasErased {
@@ -113,6 +100,4 @@ func (s *Survey) add(a audit.Account, paired, total int64) {
 		s.Example = repair.Change{Video: a.Video, From: a.Total, To: a.Total + n}
 	}
 	s.Lacking += n
-	s.below += min(n, max(total-a.Total, 0))
-	s.corrected += min(n, max(total-a.Total, -a.Imported, 0))
 }

@@ -71,6 +71,7 @@ type datedChecker struct {
 	nulls         table.Sighting // the rows whose count is empty or NULL
 	timesOfDay    bool           // at least one time does not match writtenMidnight
 	others        []otherColumn
+	unread        string // asks about numbers that are not read, if there are any
 }
 
 // ReadDated is like [Read], for the file of a backfill. Each row has a video and a time, and may have a viewer or a
@@ -108,12 +109,18 @@ func ReadDated(ctx context.Context, path string, stdin io.Reader, o DatedOptions
 	if err == nil {
 		err = c.checkShape(o)
 	}
+	if err == nil {
+		in.Totals = c.count >= 0
+		// A column that seems to rate each like, as score does, may instead have the counts.
+		if c.dated.Notes, err = in.Finish(); err != nil && c.unread != "" {
+			err = fmt.Errorf("%s.\nBesides, %w", c.unread, err)
+		}
+	}
 	if err != nil {
 		c.dated.Close()
 		return nil, in.Explain(err)
 	}
-	in.Totals = c.count >= 0
-	c.dated.Notes = slices.Concat(in.Notes(), c.file.Notes)
+	c.dated.Notes = append(c.dated.Notes, c.file.Notes...)
 	return c.dated, nil
 }
 
@@ -137,7 +144,7 @@ func newDatedChecker(o DatedOptions) (*datedChecker, error) {
 	c := &datedChecker{checker: *newChecker(new(File), clock, o.Options), viewer: -1, count: -1, decimal: decimal,
 		dated: &Dated{before: before, midnights: []*time.Location{clock.Zone, time.UTC}, wholeHours: true}}
 	c.dated.cumulative = o.Cumulative != nil && *o.Cumulative
-	c.withoutTime = "delete the row"
+	c.withoutTime = "choose another column with --time-column, or delete the row"
 	return c, nil
 }
 
@@ -231,7 +238,7 @@ func (c *datedChecker) finish(ctx context.Context) error {
 			"as in --time-zone Europe/Berlin, or write only the dates", c.clock.Zone)
 	}
 	if s := c.timeless; s.Count > 0 {
-		f.notef("Warning: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
+		f.notef("Note: rows without a time are left out: %d, the first on line %d.", s.Count, s.Line)
 	}
 	if s := c.nulls; s.Count > 0 {
 		f.notef("empty or NULL counts, which add nothing: %d, the first on line %d", s.Count, s.Line)
@@ -251,21 +258,21 @@ func (c *datedChecker) finish(ctx context.Context) error {
 	if d.later > 0 {
 		f.notef("likes that --before leaves out: %d", d.later)
 	}
-	c.doubtVideoColumn()
-	return nil
+	return c.checkVideoColumn()
 }
 
-// doubtVideoColumn warns if the column that was left for the videos seems to have times, or the figures of a whole
+// checkVideoColumn refuses a column that was left for the videos if it seems to have times, or the figures of a whole
 // site: numbers, with at most one row for each day or hour.
-func (c *datedChecker) doubtVideoColumn() {
+func (c *datedChecker) checkVideoColumn() error {
 	d, guessed := c.dated, c.in.Guessed[0]
 	period := time.Hour
 	if d.Grain() == "day" {
 		period = 23 * time.Hour // the shortest day
 	}
 	periods := 1 + (d.Newest-d.Oldest)/period.Milliseconds()
-	figures := when(guessed.First.Numeric(), d.wholeHours, c.rows-c.timeless.Count-d.later <= periods)
-	c.noteIf(when(figures || guessed.SeemsTimes(), !idName.MatchString(guessed.Name)),
-		"Warning: values such as %.40q are read as videos, but look like times or counts. "+
-			"If the table has no column of videos, add one. If they are ids, confirm that with --video-column.", guessed.First.Text)
+	figures := guessed.First.Numeric() && d.wholeHours && c.rows-c.timeless.Count-d.later <= periods
+	if (figures || guessed.SeemsTimes()) && !idName.MatchString(guessed.Name) {
+		return table.NoVideos(guessed)
+	}
+	return nil
 }

@@ -43,7 +43,6 @@ type otherColumn struct {
 	numbers, ones  int64 // whole numbers, and how many of them are 1
 	last, numbered int64 // the last number, and how many numbers were their predecessor plus one
 	days, hours    period
-	longBefore     int64 // times over two months before the row's; even a month's counts are written sooner
 
 	// A table that was joined with the table of videos has columns that describe the video and not the row: each row
 	// of a video carries the same total, or the same date of its creation.
@@ -108,9 +107,6 @@ func (o *otherColumn) seeTime(cell table.Cell, clock table.Clock, at int64, time
 	ms, _, err := cell.Time(clock)
 	if err != nil || ms == 0 {
 		return false
-	}
-	if time.UnixMilli(ms).AddDate(0, 2, 0).UnixMilli() < at {
-		o.longBefore++
 	}
 	// The row 2024-03-20T00:00+01:00,2024-03-20 has one day, although its time is on March 19 in UTC. So a cell without
 	// a zone is also read in the zone of the row's time.

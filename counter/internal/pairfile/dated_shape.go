@@ -1,8 +1,8 @@
 package pairfile
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -52,102 +52,92 @@ type verdict int
 
 const (
 	silent verdict = iota
-	warn
-	stop // only where the usual reading is nearly always wrong
+	note
+	stop
 )
-
-// A rule is a row of a table, in which the first rule that applies decides. The last one applies always.
-type rule struct {
-	name    string
-	applies bool
-	then    verdict
-}
-
-func when(all ...bool) bool { return !slices.Contains(all, false) }
-
-func decide(rules []rule) verdict {
-	return rules[slices.IndexFunc(rules, func(r rule) bool { return r.applies })].then
-}
 
 // asCounts decides whether an unread column may have the likes of each row.
 func (c *datedChecker) asCounts(o *otherColumn, options DatedOptions) verdict {
-	d, s := c.dated, c.dated.shape
-	viewers, counts, named := c.viewer >= 0, c.count >= 0, namesLikes(o.Name)
-	daily := d.Grain() == "day"
-	long := s.steps >= 10 // a pattern in fewer steps may be chance
-	regular := long && 10*max(s.nextDay, s.nextHour) >= 9*s.steps
-	return decide([]rule{
-		{"an option has chosen the counts", when(options.CountColumn != ""), silent},
-		{"an option has chosen the viewers", when(viewers, options.ViewerColumn != ""), silent},
-		{"the viewers are not the videos' owners", when(viewers, d.Likes > d.Videos, d.repeated < d.Likes), silent},
-		{"likes are read already", counts && namesLikes(c.in.Name(c.count)), silent},
-		{"no numbers", when(!most(o.numbers, o.cells)), silent},
-		{"only ones, which give the same result", when(o.ones == o.numbers), silent},
-		{"a key", when(o.IsKey()), silent},
-		{"other numbers beside counts", when(counts, !named), silent},
-		{"other numbers beside pairs that never repeat", when(viewers, d.repeated == 0, !named), silent},
+	d, viewers, counts := c.dated, c.viewer >= 0, c.count >= 0
+	switch {
+	case options.CountColumn != "", viewers && options.ViewerColumn != "":
+		return silent
+	case !most(o.numbers, o.cells), o.ones == o.numbers, o.IsKey(): // ones would give the same result
+		return silent
+	case viewers && d.Likes > d.Videos && d.repeated < d.Likes: // these are real viewers, not the videos' owners
+		return silent
+	case counts && namesLikes(c.in.Name(c.count)):
+		return silent
+	case namesLikes(o.Name):
+		return stop
+	case counts, viewers && d.repeated == 0:
+		return silent
+	case d.shape.regular() && o.varies && !o.describesRows():
+		return stop
+	}
+	return note
+}
 
-		{"likes beside other counts", when(counts), warn},
-		{"a video has two rows at one time", when(s.sameTime > 0), warn},
-		{"the likes of a single day", when(named, daily, s.steps == 0, d.Oldest == d.Newest, !viewers), stop},
-		{"no two rows to compare", when(s.steps == 0), warn},
-		{"each row carries its video's total", when(!o.varies), warn},
-		{"daily likes", when(named, daily), stop},
-		{"hourly likes", when(named, d.wholeHours, long), stop},
-		{"missing days, as between the likes of a quiet site", when(!regular), warn},
-		{"regular likes", when(named), stop},
-		{"a rating", when(ratingName.MatchString(o.Name)), warn},
-		{"row numbers", when(o.numbered == o.numbers-1), warn},
-		{"an id", when(idName.MatchString(o.Name)), warn},
-		{"regular numbers", when(), stop},
-	})
+// regular reports whether each video has one row for nearly every day or hour, as a table of counts has.
+func (s *shape) regular() bool {
+	const chance = 10 // a pattern in fewer steps may be chance
+	return s.sameTime == 0 && s.steps >= chance && 10*max(s.nextDay, s.nextHour) >= 9*s.steps
+}
+
+// describesRows reports whether the column's numbers are ratings, ids or the numbers of the rows.
+func (o *otherColumn) describesRows() bool {
+	return ratingName.MatchString(o.Name) || idName.MatchString(o.Name) || o.numbered == o.numbers-1
 }
 
 // asTimes decides whether an unread column may have the day or the hour of each count. A table of daily counts often
 // has both date and created_at. The latter is read by default, but there it only says when the row was written.
 func (c *datedChecker) asTimes(o *otherColumn, options DatedOptions) verdict {
 	d, s, p := c.dated, c.dated.shape, o.periods()
-	read := table.Head{Name: c.in.Name(1)}
 	span := time.Duration(d.Newest-d.Oldest) * time.Millisecond
-	hours := when(d.Grain() == "hour", s.steps > 0, !most(s.nextDay, s.steps))
-	written := when(read.Is(createdNames...), d.Grain() != "day") // a plain date is no instant of writing
-	return decide([]rule{
-		{"an option has chosen the times", when(options.TimeColumn != ""), silent},
-		{"the times of the likes are read already", when(read.Is("date", "day", "hour", "likedat")), silent},
-		{"no other days or hours", when(p.others == 0), silent},
-		{"the date of something else", when(otherDateName.MatchString(o.Name)), silent},
-		{"one date for all days of a video", when(!o.varies, s.steps > s.sameTime, span >= 24*time.Hour), silent},
-
-		{"hours beside their week, or the date of another zone", when(hours, o.days.cells == o.cells), warn},
-		{"most rows agree", when(!most(p.others, p.cells)), warn},
-		{"a plain name", when(o.Is("date", "day", "hour")), stop},
-		{"old dates, unless all were loaded at once", when(most(o.longBefore, o.cells), span >= time.Hour), warn},
-		{"days that were written on other days", when(written, dayName.MatchString(o.Name), p.others == p.cells), stop},
-		{"other times", when(), warn},
-	})
+	hours := d.Grain() == "hour" && s.steps > 0 && !most(s.nextDay, s.steps)
+	switch {
+	case options.TimeColumn != "", table.Head{Name: c.in.Name(1)}.Is("date", "day", "hour", "likedat"):
+		return silent
+	case p.others == 0, otherDateName.MatchString(o.Name):
+		return silent
+	case !o.varies && s.steps > s.sameTime && span >= 24*time.Hour: // one date for all days of a video
+		return silent
+	case hours && o.days.cells == o.cells: // hours beside their week, or beside the date of another zone
+		return note
+	case !most(p.others, p.cells):
+		return note
+	}
+	return stop
 }
 
 // checkShape raises the doubts that no option has settled. It needs the shape, which [Dated.sort] has gathered.
 func (c *datedChecker) checkShape(options DatedOptions) error {
-	if err := c.doubtCountColumn(options); err != nil || c.count < 0 {
+	if err := c.checkCountColumn(options); err != nil || c.count < 0 {
 		return err
 	}
 	for i := range c.others {
-		o := &c.others[i]
-		v := c.asTimes(o, options)
-		doubt := fmt.Sprintf("the column %q has other times than %q", o.Name, c.in.Name(1))
-		option := "--time-column " + terminal.Argument(o.Name)
-		if v == stop {
-			return fmt.Errorf("%s: choose the one that says when the likes were given, as in %s", doubt, option)
+		o, read := &c.others[i], c.in.Name(1)
+		doubt := fmt.Sprintf("the column %q has other times than %q, and is not read. If it says when the likes were given, "+
+			"pass --time-column %s", o.Name, read, terminal.Argument(o.Name))
+		switch c.asTimes(o, options) {
+		case stop:
+			return fmt.Errorf("%s. Otherwise pass --time-column %s", doubt, c.choice(1))
+		case note:
+			c.file.notef("Note: %s.", doubt)
+		case silent:
 		}
-		c.noteIf(v == warn, "Warning: %s, and is not read. Only if it says when the likes were given, pass %s.", doubt, option)
 	}
 	c.noteCounts(options)
 	return nil
 }
 
-// doubtCountColumn names all unread columns that may have the likes of each row, in one message.
-func (c *datedChecker) doubtCountColumn(options DatedOptions) error {
+// choice returns the value of the option that confirms the column of a cell.
+func (c *datedChecker) choice(cell int) string {
+	return terminal.Argument(cmp.Or(c.in.Name(cell), "NUMBER"))
+}
+
+// checkCountColumn names all unread columns that may have the likes of each row, in one message.
+func (c *datedChecker) checkCountColumn(options DatedOptions) error {
 	var names, ofLikes []string
 	worst := silent
 	for i := range c.others {
@@ -168,39 +158,49 @@ func (c *datedChecker) doubtCountColumn(options DatedOptions) error {
 	}
 	question := fmt.Sprintf("the numbers in %s are not read. If a column has each row's likes, pass --count-column %s, "+
 		"and also --cumulative if that is the total so far", strings.Join(names, ", "), choice)
-	if worst == stop {
-		return fmt.Errorf("the rows look like counts of days or hours, but %s. If each row is one like, pass --count-column none", question)
+	switch {
+	case worst == stop && c.count >= 0:
+		return fmt.Errorf("%s. Otherwise pass --count-column %s", question, c.choice(c.count))
+	case worst == stop:
+		return fmt.Errorf("%s. If each row is one like, pass --count-column none", question)
+	case worst == note:
+		c.unread = question
+		c.file.notef("Note: %s.", question)
 	}
-	c.noteIf(worst == warn, "Warning: %s.", question)
 	return nil
 }
 
 // noteCounts says how the counts are read. It asks the gateway to check that against the totals if the rows allow
 // another reading. The rows alone cannot decide: the new likes of a growing site rise as snapshots do.
 func (c *datedChecker) noteCounts(options DatedOptions) {
-	d, s := c.dated, c.dated.shape
+	d, s, f := c.dated, c.dated.shape, c.file
 	d.AddsCounts = options.Cumulative == nil
 	// A total seldom falls, and then loses only a few likes. The new likes of a steady site fall every other day.
-	hardlyFall := when(s.falls <= max(1, s.steps/3), backfill.IsSlight(s.fallen, c.sum))
-	d.MayBeCumulative = when(d.AddsCounts, c.highest > 1, s.steps > s.sameTime, hardlyFall)
+	hardlyFall := s.falls <= max(1, s.steps/3) && backfill.IsSlight(s.fallen, c.sum)
+	d.MayBeCumulative = d.AddsCounts && c.highest > 1 && s.steps > s.sameTime && hardlyFall
 
-	c.noteIf(d.cumulative, "each count is a total so far: a video's first one counts in full, and each later one with its rise")
-	c.noteIf(when(d.cumulative, s.falls > 0),
-		"Warning: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
-	c.noteIf(when(d.cumulative, s.sameTime > 0),
-		"Warning: rows that repeat a video and a time, and are not added up: %d", s.sameTime)
-	c.noteIf(when(!d.cumulative, s.sameTime > 0, d.Grain() != ""),
-		"Warning: rows that repeat a video and a time are added up: %d. If some are copies, or count other things than likes, leave them out.", s.sameTime)
-	c.noteIf(d.MayBeCumulative,
-		"Warning: the counts of a video are added up, but they hardly fall, like snapshots of its total. If each is the total so far, pass --cumulative.")
-	c.noteIf(when(d.AddsCounts, !d.MayBeCumulative),
-		"the counts of a video are added up (--cumulative reads each as the total so far)")
-	c.noteIf(when(d.AddsCounts, c.highest > 1, s.steps == 0, d.Oldest < d.Newest),
-		"Warning: each video has only one row. If that has its total, all its likes are put at that one time.")
-}
-
-func (c *datedChecker) noteIf(applies bool, format string, args ...any) {
-	if applies {
-		c.file.notef(format, args...)
+	switch {
+	case d.cumulative:
+		f.notef("each count is a total so far: a video's first one counts in full, and each later one with its rise")
+	case d.MayBeCumulative:
+		f.notef("Note: the counts of a video are added up, but they hardly fall, like snapshots of its total. " +
+			"If each is the total so far, pass --cumulative.")
+	case d.AddsCounts:
+		f.notef("the counts of a video are added up (--cumulative reads each as the total so far)")
+	}
+	if d.cumulative && s.falls > 0 {
+		f.notef("Note: totals that fall: %d, beside %d that rise. A video's likes add up to its last total.", s.falls, s.rises)
+	}
+	if d.AddsCounts && c.highest > 1 && s.steps == 0 && d.Oldest < d.Newest {
+		f.notef("Note: each video has only one row. If that has its total, all its likes are put at that one time.")
+	}
+	switch {
+	case s.sameTime == 0:
+	case d.cumulative:
+		c.in.Doubt("rows that repeat a video and a time, and are read as later snapshots: %d. "+
+			"If they are parts of one total, add them up", s.sameTime)
+	case d.Grain() != "":
+		c.in.Doubt("rows that repeat a video and a time, and are added up: %d. "+
+			"If some are copies, or count other things than likes, leave them out", s.sameTime)
 	}
 }

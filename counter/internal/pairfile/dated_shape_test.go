@@ -1,6 +1,7 @@
 package pairfile_test
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -26,7 +27,7 @@ func perDate(t *testing.T, text string, o pairfile.DatedOptions, zone *time.Loca
 		likes[time.UnixMilli(r.At).In(zone).Format("01-02")] += r.Count
 		return nil
 	})
-	warnings := slices.DeleteFunc(file.Notes, func(note string) bool { return !strings.HasPrefix(note, "Warning") })
+	warnings := slices.DeleteFunc(file.Notes, func(note string) bool { return !strings.HasPrefix(note, "Note") })
 	return strings.Trim(fmt.Sprint(likes), "map[]"), strings.Join(warnings, "\n"), nil
 }
 
@@ -35,6 +36,8 @@ var advice = regexp.MustCompile(`--(count|time)-column (?:'([^']*)'|(\w+))`)
 // follow sets the first option that a message names. The column of likes stands for NAME.
 func follow(message, likes string, o *pairfile.DatedOptions) bool {
 	switch m := advice.FindStringSubmatch(message); {
+	case m == nil && strings.Contains(message, "--every-row"):
+		o.EveryRow = true
 	case m == nil:
 		return false
 	case m[1] == "time":
@@ -56,15 +59,15 @@ func TestTablesOfCountsAskUntilTheyAreRight(t *testing.T) {
 		{"id,day,video_id,views,new_likes,dislikes,comments", "7,DAY,cat,900,#,2,4", "", true},
 		{"Date,Video,Video title,Video publish time,Duration,Views,Likes added,Likes removed", `DAY,cat,A cat,"Jan 5, 2020",61,900,#,3`, "", true},
 		{"video_id,day,count(id)", "cat,DAY 00:00:00+00,#", "", true},
-		{"post_id,date,score", "cat,DAY,#", "score", false},
+		{"post_id,date,score", "cat,DAY,#", "score", true},
 		{"video_id,day,f0_", "cat,DAY,#", "f0_", false},
 		{"video;date;Aufrufe;Gefällt mir", "cat;DAY;1.900;#", "Gefällt mir", false},
-		{"video,time,daily_likes", "cat,DAY 23:59:59,#", "", false},
-		{"date,video,country,hearts", "DAY,cat,de,#\nDAY,cat,fr,0", "", false},
+		{"video,time,daily_likes", "cat,DAY 23:59:59,#", "", true},
+		{"date,video,country,hearts", "DAY,cat,de,#\nDAY,cat,fr,0", "", true},
 		{"user_id,video_id,date,likes", "owner,cat,DAY,#", "", true},
 		{"", `{"video":"cat","date":"DAY","views":900,"upvotes":#}`, "", true},
 		{"video_id,date,likes,created_at", "cat,DAY,#,NEXT 00:05:12", "", true},
-		{"video_id,stat_date,votes,created_at,updated_at", "cat,DAY,#,NEXT 00:05:12,NEXT 00:05:12", "", false},
+		{"video_id,stat_date,votes,created_at,updated_at", "cat,DAY,#,NEXT 00:05:12,NEXT 00:05:12", "", true},
 		{"video,hour,likes,created_at", "cat,DAY 23:00,#,NEXT 00:05:12", "", true},
 		{"video_id,day,likes,timestamp", "cat,DAY,#,2024-06-01 13:05:12", "", true},
 		{"video_id,day,likes,created_at", "cat,DAY,#,2020-06-01", "", true},
@@ -91,19 +94,54 @@ func TestTablesOfCountsAskUntilTheyAreRight(t *testing.T) {
 	}
 }
 
+var days = strings.NewReplacer("D1", "2024-03-01", "D2", "2024-03-02", "D3", "2024-03-03", "|", "\n")
+
+// The usual reading of these tables may be right, so the refusal also names the option that confirms it.
+func TestDoubtfulTablesCanBeConfirmed(t *testing.T) {
+	for _, tc := range []struct{ text, want, option string }{
+		{"video,date,rating|cat,D1,5|cat,D2,3", "03-01:1 03-02:1", "--every-row"},
+		{"video,time,likes_total|cat,D1 09:15,2|cat,D2 10:30,2", "03-01:1 03-02:1", "--count-column none"},
+		{"video,date,likes_total|cat,D1,2|dog,D1,1|cat,D2,2", "03-01:2 03-02:1", "--count-column none"},
+		{"video,date,likes_total" + strings.Repeat("|cat,D1,500", 11), "03-01:11", "--count-column none"},
+		{"video,time,likes,week|cat,D2,9,D1|cat,D3,4,D2", "03-02:9 03-03:4", "--time-column time"},
+		{"video,created_at,count,signup_date|cat,D1 09:15,9,2021-05-02|cat,D2 17:40,4,2019-11-30", "03-01:9 03-02:4", "--time-column created_at"},
+		{"video,created_at,count,signup_date|cat,D1 09:15,9,20210502|cat,D1 17:40,4,20191130", "03-01:13", "--time-column created_at"},
+		{"video,date,total,new_likes|cat,D1,9,2|cat,D2,4,3", "03-01:9 03-02:4", "--count-column total"},
+		{"video,date,metric,count|cat,D1,likes,9|cat,D1,views,40", "03-01:49", "--every-row"},
+		{"video,date,votes|cat,D1,10|cat,D2,10", "03-01:1 03-02:1", "--count-column none"},
+		{"user,video,date,likes|owner,cat,D1,20|owner,dog,D2,7", "03-01:1 03-02:1", "--count-column none"},
+		{"video,report_date,created_at,likes|cat,2024-01-01,2024-06-01 09:15,300|cat,2024-01-02,2024-06-01 09:15,2", "01-01:300 01-02:2", "--time-column report_date"},
+		{"video,date,time|cat,D1,09:15|cat,D2,10:30", "03-01:1 03-02:1", "--time-column"},
+		{"date,n2|D1,12|D2,7", "03-01:1 03-02:1", "--video-column"},
+	} {
+		var o pairfile.DatedOptions
+		if got, _, err := perDate(t, days.Replace(tc.text), o, time.UTC); err == nil || !strings.Contains(err.Error(), tc.option) {
+			t.Errorf("%s gives %s, %v, want a refusal that names %s", tc.text, got, err, tc.option)
+		}
+		switch flag, value, _ := strings.Cut(tc.option, " "); flag {
+		case "--every-row":
+			o.EveryRow = true
+		case "--count-column":
+			o.CountColumn = value
+		case "--time-column":
+			o.TimeColumn = cmp.Or(value, "date")
+		case "--video-column":
+			o.VideoColumn = "n2"
+		}
+		if got, _, err := perDate(t, days.Replace(tc.text), o, time.UTC); got != tc.want {
+			t.Errorf("%s with %s gives %s, %v", tc.text, tc.option, got, err)
+		}
+	}
+}
+
 func TestPlausibleTablesNeedNoOption(t *testing.T) {
-	days := strings.NewReplacer("D1", "2024-03-01", "D2", "2024-03-02", "D3", "2024-03-03", "|", "\n")
 	for _, tc := range []struct{ text, want, warning string }{
 		{"id,video,time|7,cat,D1 09:15|9,cat,D2 10:30", "03-01:1 03-02:1", ""},
 		{"id,video,date|7,cat,D1|9,cat,D2", "03-01:1 03-02:1", ""},
 		{"video,date,vote|cat,D1,1|cat,D2,1", "03-01:1 03-02:1", ""},
 		{"video,time,seconds|cat,D1 09:15,40|cat,D2 10:30,7", "03-01:1 03-02:1", "--count-column"},
-		{"video,date,rating|cat,D1,5|cat,D2,3", "03-01:1 03-02:1", "--count-column"},
 		{",video,date|0,cat,D1|1,cat,D2", "03-01:1 03-02:1", "--count-column"},
 		{"video,date,seconds|cat,D1,40|cat,D1,7", "03-01:2", "--count-column"},
-		{"video,time,likes_total|cat,D1 09:15,2|cat,D2 10:30,2", "03-01:1 03-02:1", "--count-column likes_total"},
-		{"video,date,likes_total|cat,D1,2|dog,D1,1|cat,D2,2", "03-01:2 03-02:1", "--count-column likes_total"},
-		{"video,date,likes_total" + strings.Repeat("|cat,D1,500", 11), "03-01:11", "--count-column likes_total"},
 		{"user,video,date,likes|ann,cat,D1,2|bob,cat,D2,2", "03-01:1 03-02:1", ""},
 		{"user,video,date,likes|ann,cat,D1,2|ann,cat,D2,2|bob,cat,D2,2", "03-01:1 03-02:1", ""},
 		{"user,video,date,created_at|ann,cat,D1,D2 09:15", "03-02:1", ""},
@@ -113,13 +151,8 @@ func TestPlausibleTablesNeedNoOption(t *testing.T) {
 		{"video,created_at,likes,posted_on|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", ""},
 		{"favorites_post_id,created_at|cat,D1 09:15|cat,D2 10:30", "03-01:1 03-02:1", ""},
 		{"votes.video_id,time|7,D1 09:15|7,D2 10:30", "03-01:1 03-02:1", ""},
-		{"video,time,likes,week|cat,D2,9,D1|cat,D3,4,D2", "03-02:9 03-03:4", "--time-column week"},
-		{"video,created_at,count,signup_date|cat,D1 09:15,9,2021-05-02|cat,D2 17:40,4,2019-11-30", "03-01:9 03-02:4", "Only if"},
-		{"video,created_at,count,signup_date|cat,D1 09:15,9,20210502|cat,D1 17:40,4,20191130", "03-01:13", "Only if"},
-		{"video,date,total,new_likes|cat,D1,9,2|cat,D2,4,3", "03-01:9 03-02:4", "--count-column new_likes"},
 		{"video,date,total|cat,D1,9|cat,D2,4|cat,D3,7", "03-01:9 03-02:4 03-03:7", ""},
 		{"video,date,total|cat,D1,4|cat,D2,7|cat,D3,9", "03-01:4 03-02:7 03-03:9", "--cumulative"},
-		{"video,date,metric,count|cat,D1,likes,9|cat,D1,views,40", "03-01:49", "added up"},
 		{"date,video_id,views,likes|20240301,cat,70,9|20240302,cat,50,4", "03-01:9 03-02:4", ""},
 		{"video,created_at,count,video_created|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", ""},
 		{"video,created_at,count,date|cat,D2,9,D1|cat,D3,4,D1", "03-02:9 03-03:4", ""},
@@ -131,8 +164,6 @@ func TestPlausibleTablesNeedNoOption(t *testing.T) {
 		{"votes_post,time|7,D1 09:15|7,D2 10:30", "03-01:1 03-02:1", ""},
 		{"likes.seconds,video,date|71,cat,D1|34,cat,D2", "03-01:1 03-02:1", "--count-column"},
 		{"uid,post_id,date|71,cat,D1|34,cat,D3", "03-01:1 03-03:1", "--count-column"},
-		{"video,date,votes|cat,D1,10|cat,D2,10", "03-01:1 03-02:1", "--count-column votes"},
-		{"user,video,date,likes|owner,cat,D1,20|owner,dog,D2,7", "03-01:1 03-02:1", "--count-column likes"},
 		{"video,date,total|cat,D1,140|cat,D2,|cat,D3,139", "03-01:140 03-03:139", "--cumulative"},
 		{"video,date,count|cat,D1,1|cat,D2,1", "03-01:1 03-02:1", ""},
 		{"video,created_at,likes|cat,D1,9|dog,D2,4|eel,D3,7", "03-01:9 03-02:4 03-03:7", "only one row"},

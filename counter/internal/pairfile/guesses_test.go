@@ -10,6 +10,7 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		oid   = "65ba1f0c2f8fb814b56fa181"
 		votes = "id,votable_id,voter_id,created_at\n1,501,17,2024-01-31 23:59:00\n"
 		psql  = "  user_id   | video_id | created_at \n------------+----------+------------\n auth0|5f7c | dog      | \n(1 row)\n"
+		rails = "id,votable_type,votable_id,voter_type,voter_id\n1,Video,7,User,11\n2,Video,7,User,12\n3,Video,8,User,11\n"
 		at    = "@1706745540000"
 	)
 	numbered := options{ViewerColumn: "3", VideoColumn: "2"}
@@ -18,21 +19,30 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		o          options
 		want, note string
 	}{
+		{rails, options{ViewerColumn: "voter_id", VideoColumn: "votable_id"}, "11>7 11>8 12>7", "header: line 1"},
+		{rails, options{ViewerColumn: "5", VideoColumn: "3"}, "11>7 11>8 12>7", "header: line 1"},
+		{"fan,story\nann,cat\n", options{ViewerColumn: "fan", VideoColumn: "story"}, "ann>cat", "header: line 1"},
+		{"fan,story\n17,501\n", options{ViewerColumn: "1", VideoColumn: "2"}, "17>501 fan>story", "--every-row: line 1"},
+		{"user,cat\nann,dog\n", options{ViewerColumn: "1", VideoColumn: "2"}, "ann>dog user>cat", "--every-row: line 1"},
+		{"user,clip\n17,501\n", options{ViewerColumn: "1", VideoColumn: "2"}, "17>501", "header: line 1"},
+		{"user,video\nann,cat\nuser,video\nbob,cat\n", options{}, "ann>cat bob>cat", "repeated headers: 1, the first on line 3"},
+		{"id,user,video\n1,ann,cat\n2,user,video\n", options{}, "ann>cat user>video", ""},
+		{"id,user,video\na,ann,cat\nb,user,video\n", options{}, "ann>cat user>video", "--every-row: rows that may repeat the header"},
 		{psql, options{}, "auth0|5f7c>dog", ""},
 		{psql, options{TimeColumn: "none"}, "auth0|5f7c>dog", `ignored columns: "created_at"`},
 		{"| viewer     | video |\n| auth0|5f7c | dog   |\n", options{}, "auth0|5f7c>dog", ""},
 		{votes, numbered, "17>501" + at, "header: line 1"},
 		{votes, options{ViewerColumn: "voter_id", VideoColumn: "votable_id"}, "17>501" + at, `ignored columns: "id"`},
-		{"n,what,who\n1,501,17\n", numbered, "17>501 who>what", "Warning: line 1 is read as data"},
+		{"n,what,who\n1,501,17\n", numbered, "17>501 who>what", "--every-row: line 1 looks like a header"},
 		{"1,501,17,2024-01-31 23:59:00\n", numbered, "17>501", "--time-column"},
 		{"viewer,video,when\nann,cat,1706745540\n", options{}, "ann>cat", `"when" is ignored, and holds "1706745540". If these are the times`},
-		{"accountId,videoId,type\n17,501,like\n18,501,dislike\n", options{}, "17>501 18>501", `"type" is ignored, and holds "like", "dislike"`},
-		{"user,video,x\n17,501,1\n18,501,-1\n", options{}, "17>501 18>501", `Warning: the column "x"`},
-		{"user,video,dislikes\n17,501,1\n", options{}, "17>501", `Warning: the column "dislikes"`},
-		{"user,video,vote_flag\n17,501,f\n", options{}, "17>501", `Warning: the column "vote_flag"`},
-		{"user,video,deleted_at\n17,501,\n18,501,2024-01-31\n", options{}, "17>501 18>501", "deleted rows"},
-		{"user,video,deleted\n1,a,0\n1,b,f\n1,c,no\n1,d,n\n1,e,1\n", options{}, "1>a 1>b 1>c 1>d 1>e", "deleted rows"},
-		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"deletedAt":1}`, options{}, "1>2 1>3", `Warning: the column "deletedAt"`},
+		{"accountId,videoId,type\n17,501,like\n18,501,dislike\n", options{}, "17>501 18>501", `--every-row: the column "type" is ignored, and holds "like", "dislike"`},
+		{"user,video,x\n17,501,1\n18,501,-1\n", options{}, "17>501 18>501", `--every-row: the column "x"`},
+		{"user,video,dislikes\n17,501,1\n", options{}, "17>501", `--every-row: the column "dislikes"`},
+		{"user,video,vote_flag\n17,501,f\n", options{}, "17>501", `--every-row: the column "vote_flag"`},
+		{"user,video,deleted_at\n17,501,\n18,501,2024-01-31\n", options{}, "17>501 18>501", "--every-row"},
+		{"user,video,deleted\n1,a,0\n1,b,f\n1,c,no\n1,d,n\n1,e,1\n", options{}, "1>a 1>b 1>c 1>d 1>e", "--every-row"},
+		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"deletedAt":1}`, options{}, "1>2 1>3", `--every-row: the column "deletedAt"`},
 		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"time":{"$date":"2024-01-31T23:59:00Z"}}`, options{}, "1>2 1>3", "--time-column"},
 		{`{"user":1,"video":2,"time":1706745540}` + "\n" + `{"user":1,"video":3}`, options{}, "1>2" + at + " 1>3", "rows without a time"},
 		{"userId,videoId\nObjectId(" + oid + "),cat\n", options{}, oid + ">cat", "ObjectId()"},
@@ -44,14 +54,21 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{"viewer,video,time\na,b,01/02/2024\n", options{DateOrder: "dmy"}, "a>b@1706745600000", ""},
 		{"viewer,video,time\na,b,02/01/2024\n", options{DateOrder: "mdy"}, "a>b@1706745600000", ""},
 	} {
+		if strings.HasPrefix(tc.note, "--every-row") {
+			if got, _, err := read(t, tc.text, tc.o); err == nil || !strings.Contains(err.Error(), "--every-row") {
+				t.Errorf("%q: got %q, %v, want a refusal that names --every-row", tc.text, got, err)
+			}
+			tc.o.EveryRow = true
+		}
 		if got, notes, err := read(t, tc.text, tc.o); got != tc.want || err != nil || !strings.Contains(notes, tc.note) {
 			t.Errorf("%q: got %q, %v, want %q and the note %q in\n%s", tc.text, got, err, tc.want, tc.note, notes)
 		}
 	}
-	if _, notes, _ := read(t, "id,user,video,title,deleted_at\n1,ann,cat,A cat,NULL\n", options{}); strings.Contains(notes, "Warning") {
-		t.Errorf("a plain table gets a warning:\n%s", notes)
+	if _, notes, err := read(t, "id,user,video,title,deleted_at\n1,ann,cat,A cat,NULL\n", options{}); err != nil || strings.Contains(notes, "Note") {
+		t.Errorf("a plain table gets %v and the notes:\n%s", err, notes)
 	}
 	for text, says := range map[string]string{
+		rails:                                 "choose with --viewer-column and --video-column",
 		votes:                                 `3 ("voter_id"): "17"`,
 		"who,what\nann,cat\n":                 `choose by its names, and otherwise by number. The columns begin with:` + "\n" + `  1: "who", "ann"`,
 		"\"user\",\"video\"\nNA,\"cat\"\n":    "missing value",
@@ -67,7 +84,7 @@ func TestWhatDatabasesWrite(t *testing.T) {
 func TestColumnThatSaysTheKindOfRow(t *testing.T) {
 	for _, tc := range []struct {
 		name, first, second string
-		warns               bool
+		stops               bool
 	}{
 		{"likeable_type", "Video", "Comment", true},
 		{"votableType", "Video", "Photo", true},
@@ -102,9 +119,13 @@ func TestColumnThatSaysTheKindOfRow(t *testing.T) {
 		{"status", "Canceled", "Canceled", true},
 	} {
 		text := "user_id," + tc.name + ",video_id\n5," + tc.first + ",1\n6," + tc.second + ",1\n"
-		got, notes, err := read(t, text, options{})
-		if got != "5>1 6>1" || err != nil || strings.Contains(notes, "Warning") != tc.warns {
-			t.Errorf("%+v: got %q, %v, and the notes\n%s", tc, got, err, notes)
+		var o options
+		got, _, err := read(t, text, o)
+		if o.EveryRow = err != nil && strings.Contains(err.Error(), "--every-row"); o.EveryRow {
+			got, _, err = read(t, text, o)
+		}
+		if got != "5>1 6>1" || o.EveryRow != tc.stops {
+			t.Errorf("%+v: got %q, %v with %+v", tc, got, err, o)
 		}
 	}
 }

@@ -40,8 +40,6 @@ type Options struct {
 	Progress func(rows int64)
 }
 
-var createdNames = []string{"createdat", "createdon", "created", "insertedat"}
-
 func (o *Options) columns() []table.Column {
 	columns := []table.Column{
 		{Flag: "--viewer-column", Choice: o.ViewerColumn, Names: [][]string{
@@ -56,7 +54,8 @@ func (o *Options) columns() []table.Column {
 		return columns
 	}
 	return append(columns, table.Column{Flag: "--time-column", Choice: o.TimeColumn, Optional: true, Names: [][]string{
-		{"likedat"}, createdNames, {"time", "timestamp", "datetime", "at"}, {"date"},
+		{"likedat"}, {"createdat", "createdon", "created", "insertedat"},
+		{"time", "timestamp", "datetime", "at"}, {"date"},
 	}})
 }
 
@@ -115,7 +114,6 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		f.Close()
 		return nil, in.Explain(err)
 	}
-	f.Notes = append(in.Notes(), f.Notes...)
 	return f, nil
 }
 
@@ -158,7 +156,12 @@ func (c *checker) read(ctx context.Context, in *table.Reader) error {
 	if err := c.eachRow(ctx, in, c.row); err != nil {
 		return err
 	}
-	return c.finish(ctx)
+	if err := c.finish(ctx); err != nil {
+		return err
+	}
+	notes, err := in.Finish()
+	c.file.Notes = append(notes, c.file.Notes...)
+	return err
 }
 
 func (c *checker) eachRow(ctx context.Context, in *table.Reader, see func(line int64, cells []table.Cell) error) error {

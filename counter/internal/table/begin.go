@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // This file decides how a file is read, from its first rows.
@@ -57,8 +56,8 @@ func (r *Reader) begin(dialects []dialect, o Options, all wanted) error {
 	}
 	// Nothing in a single column of text tells an unknown header from a row.
 	if header < 0 && len(w) == 1 {
-		return fmt.Errorf("line %d: counting rows needs a header: pass its name for the videos with %s, "+
-			"or add a first line such as video,time if the file has none", rows[first].line, w[0].Flag)
+		return fmt.Errorf("line %d: a log of likes needs a header that names its column of videos. If this line is the "+
+			"header, pass that column's name to %s. Otherwise add a first line such as video,time", rows[first].line, w[0].Flag)
 	}
 	r.doubt = o.Backslashes == "" && !r.dialect.escapes && (header < 0 || r.dialect.separator == '\t')
 	return r.chooseColumns(rows, header, first, all)
@@ -89,7 +88,7 @@ func (r *Reader) chooseDialect(dialects []dialect, w wanted) (rows []sampled, fa
 func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) error {
 	top := first
 	if header >= 0 {
-		top = header
+		top, r.top = header, rows[header].line
 		for _, c := range rows[header].cells {
 			r.header = append(r.header, Cell{bytes.Clone(c.Text), c.Kind})
 		}
@@ -103,14 +102,17 @@ func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) erro
 	for _, above := range rows[:top] {
 		padded := r.width > 1 && filled(above.cells) == 1 // as a spreadsheet saves a title
 		if len(above.cells) == r.width && !padded && w.data(r.pick(above.cells)) {
-			return fmt.Errorf("line %d looks like data, but the header is on line %d: move the header to the top, or delete the lines above it",
-				above.line, start.line)
+			return fmt.Errorf("line %d looks like data or a header, but line %d has the names of the columns. If line %[1]d is "+
+				"the header, choose by its names, as with %[3]s. Otherwise move the header to the top, or delete the title above it",
+				above.line, start.line, w[0].Flag)
 		}
 	}
-	if top > 0 {
-		r.notef("skipped as a title: the lines above line %d, from %.60q", start.line, rows[0].cells[0].Text)
+	if start.line > r.next {
+		r.notef("skipped as a title: the lines above line %d, from %.60q", start.line, trim(r.data[:lineSize(r.data)]))
 	}
-	r.describe(w, rows[top:])
+	if err := r.describe(w, rows[top:]); err != nil {
+		return fmt.Errorf("line %d: %w", start.line, err)
+	}
 	r.data, r.next = r.data[start.offset:], start.line
 	r.widths = widthsOf(r.dialect, r.data[:lineSize(r.data)])
 	return nil
@@ -123,6 +125,7 @@ func (r *Reader) want(all wanted, header []Cell) wanted {
 		r.timeFlag = all[len(w)].Flag
 	}
 	r.cells = make([]Cell, len(w))
+	r.typed = !w.onlyText() || w[len(w)-1].Optional
 	if last := len(w) - 1; w[last].Optional || w[last].Sparse {
 		r.optional = last
 	}
@@ -147,7 +150,7 @@ func (r *Reader) place(w wanted, header []Cell, rows []sampled, width int) (err 
 }
 
 // describe notes which columns are read, and which are not. The rows begin with the header, if there is one.
-func (r *Reader) describe(w wanted, rows []sampled) {
+func (r *Reader) describe(w wanted, rows []sampled) error {
 	if r.header != nil {
 		r.notef("header: line %d", rows[0].line)
 	} else {
@@ -155,17 +158,15 @@ func (r *Reader) describe(w wanted, rows []sampled) {
 	}
 	data := rows[min(1, len(r.header)):]
 	if len(data) > 0 && w.names(r.header) == 0 && w.standsOut(data) {
-		r.notef("Warning: line %d is read as data, but looks like a header. If it is one, delete it.", data[0].line)
+		r.Doubt("line %d looks like a header. If it is one, delete it, or choose the columns by its names", data[0].line)
 	}
 	for i, c := range w {
 		r.notef("%s: %s", c.Flag, title(r.header, r.places[i]))
-		if name := heads(r.header, nil, r.width)[r.places[i]].Name; strings.Contains(normal(name), "dislike") {
-			r.notef("Warning: the column %.40q is read, but seems to be about dislikes.", name)
-		}
 	}
 	if last := w[len(w)-1]; last.Fits != nil && w.names(r.header) == 0 && w[0].Choice == "" && last.Choice == "" &&
 		last.fitsMost(rows, r.places[0]) {
-		r.notef("Warning: both columns hold numbers, and have no known name. If their order is wrong, pass %s.", w[0].Flag)
+		return fmt.Errorf("both columns hold numbers, and have no known name: choose with %s. %s",
+			w[0].Flag, listed(r.header, data, r.width))
 	}
 	r.others = make([][]byte, r.width)
 	used := freeColumns(nil, nil, data, r.width)
@@ -178,4 +179,5 @@ func (r *Reader) describe(w wanted, rows []sampled) {
 			r.others[i] = strconv.AppendInt(nil, int64(i+1), 10)
 		}
 	}
+	return nil
 }

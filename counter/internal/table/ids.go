@@ -26,9 +26,8 @@ type IDs struct {
 	Exact bool // take ids as they stand
 
 	changed, zeros Sighting
-	apostrophes    Sighting // ids between two
-	lost           int      // digits in zeros
-	intact         bool     // some long number has all its digits
+	lost           int  // digits in zeros
+	intact         bool // some long number has all its digits
 }
 
 // Of returns the id in a cell.
@@ -50,8 +49,8 @@ func (c *IDs) Check(line int64, cell Cell, id ID) error {
 	if cell.Kind == bare && missing(id.Text) {
 		return fmt.Errorf("the id %q looks like a missing value: delete such rows or, if it is an id, put it in quotes", id.Text)
 	}
-	if n := len(id.Text); n > 2 && id.Text[0] == '\'' && id.Text[n-1] == '\'' {
-		c.apostrophes.See(line, id.Text)
+	if cell.Kind == bare && inApostrophes(id.Text) {
+		return fmt.Errorf("the id %q stands in single quotes: remove them or, if they are part of the id, pass --exact-ids", id.Text)
 	}
 	if what := Mangled(id.Text); what != "" {
 		return fmt.Errorf("the id %q looks like %s that a spreadsheet made of it: %s", id.Text, what, asText)
@@ -65,6 +64,8 @@ func (c *IDs) Check(line int64, cell Cell, id ID) error {
 	return nil
 }
 
+func inApostrophes(id []byte) bool { return len(id) > 2 && id[0] == '\'' && id[len(id)-1] == '\'' }
+
 // Finish judges the column after its last row, and returns notes for people.
 func (c *IDs) Finish() (notes []string, err error) {
 	if c.lost >= lostDigits && !c.intact {
@@ -75,9 +76,11 @@ func (c *IDs) Finish() (notes []string, err error) {
 		notes = append(notes, fmt.Sprintf("ids without their padding, their ObjectId() or their protection for spreadsheets: %d, the first on line %d: %q (--exact-ids keeps them)",
 			s.Count, s.Line, s.Text))
 	}
-	if s := c.apostrophes; s.Count > 0 {
-		notes = append(notes, fmt.Sprintf("Warning: ids that keep the single quotes around them: %d, the first on line %d: %q",
-			s.Count, s.Line, s.Text))
-	}
 	return notes, nil
+}
+
+// NoVideos returns the error for a column that was left over for the videos, but seems to hold times or counts.
+func NoVideos(guessed Head) error {
+	return fmt.Errorf("values such as %.40q would be read as videos, but look like times or counts. "+
+		"If the table has no column of videos, add one. If they are ids, name their column with --video-column", guessed.First.Text)
 }

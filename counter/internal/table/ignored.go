@@ -104,42 +104,15 @@ func (c *ignored) marksOtherRows(totals bool) bool {
 	})
 }
 
-// warning returns what an operator should know about the column, or "". It warns of times if timeFlag is not empty.
-func (c *ignored) warning(timeFlag string, totals bool) string {
+// describe returns the column's name and its first values.
+func (c *ignored) describe() string {
 	var values []string
-	times := timeFlag != ""
 	for _, v := range c.values {
 		values = append(values, fmt.Sprintf("%.30q", v.Text))
-		times = times && unwrap(v).IsTime()
 	}
-	held := fmt.Sprintf("Warning: the column %.40q is ignored, and holds %s", c.name, strings.Join(values, ", "))
-	switch {
-	case values == nil:
-	case c.marksOtherRows(totals):
-		return held + ". If it marks dislikes, other actions, deleted rows or likes of other things than videos, leave those rows out of the file: every row counts. " +
-			"If it only counts or describes something beside the likes, keep them."
-	case times:
-		return held + ". If these are the times of the likes, choose it with " + timeFlag + "."
-	}
-	return ""
+	return fmt.Sprintf("the column %.40q is ignored, and holds %s", c.name, strings.Join(values, ", "))
 }
 
-// Notes says how the file was read. It is complete after the last row.
-func (r *Reader) Notes() []string {
-	notes := slices.Clone(r.notes)
-	var names, warnings []string
-	for _, c := range r.ignored {
-		names = append(names, fmt.Sprintf("%.40q", c.name))
-		if w := c.warning(r.timeFlag, r.Totals); w != "" {
-			warnings = append(warnings, w)
-		}
-	}
-	if names != nil {
-		notes = append(notes, "ignored columns: "+strings.Join(names, ", "))
-	}
-	if s := r.long; s.Count > 0 {
-		warnings = append(warnings, fmt.Sprintf("Warning: rows with more cells than the first, where the extra cells are empty: %d, the first on line %d. "+
-			"If a cell there holds the separator without quotes, the row is misread.", s.Count, s.Line))
-	}
-	return append(notes, warnings...)
+func (c *ignored) holdsTimes() bool {
+	return c.values != nil && !slices.ContainsFunc(c.values, func(v Cell) bool { return !unwrap(v).IsTime() })
 }

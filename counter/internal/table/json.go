@@ -2,12 +2,12 @@ package table
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"distributed-counter/internal/jsonsplit"
 )
 
 // flattenHint says what to do about a value that is nested in a member.
@@ -75,6 +75,7 @@ func (r *Reader) readObject() (n int, isData bool, err error) {
 	}
 	line := trim(r.data[:n])
 	if len(line) == 0 || line[0] != '{' && (remark.Match(line) || bytes.HasPrefix(line, []byte("//"))) {
+		r.Skip()
 		return n, false, nil
 	}
 	clear(r.cells)
@@ -134,63 +135,21 @@ func unwrap(c Cell) Cell {
 	return unwrap(inner)
 }
 
-// eachMember calls see for the members of an object. Unlike a decoder, it shows a member that occurs twice,
-// and allocates only for escapes.
+// eachMember calls see for the members of an object, also for one that occurs twice.
 func eachMember(line []byte, see func(name []byte, value Cell) error) error {
-	if !json.Valid(line) || line[0] != '{' {
+	if !jsonsplit.Valid(line) || line[0] != '{' {
 		return errors.New("the line is not one whole JSON object: write one per line, as jq -c does")
 	}
-	for rest := line[1:]; ; {
-		if rest = bytes.TrimLeft(rest, " \t\r,"); rest[0] == '}' {
-			return nil
+	return jsonsplit.Each(line, func(name, value []byte) error {
+		if value[0] != '"' {
+			return see(name, Cell{value, jsonOther})
 		}
-		name, n, err := jsonValue(rest)
-		if err != nil {
-			return err
+		text, err := jsonsplit.Unquote(value)
+		if err != nil { // keep half of a character invalid, so that it passes for no id
+			text = bytes.ReplaceAll(text, []byte("\ufffd"), []byte{0xff})
 		}
-		rest = bytes.TrimLeft(rest[n:], " \t\r:")
-		value, n, err := jsonValue(rest)
-		if err == nil {
-			err = see(name.Text, value)
-		}
-		if err != nil {
-			return err
-		}
-		rest = rest[n:]
-	}
-}
-
-// jsonValue returns the first value in the rest of a valid object, and its size.
-func jsonValue(data []byte) (Cell, int, error) {
-	n, depth, inString := 0, 0, false
-	for ; inString || depth > 0 || data[n] != ',' && data[n] != '}' && data[n] != ':'; n++ {
-		switch c := data[n]; {
-		case c == '"':
-			inString = !inString
-		case c == '\\':
-			n++
-		case inString:
-		case c == '{' || c == '[':
-			depth++
-		case c == '}' || c == ']':
-			depth--
-		}
-	}
-	raw := trim(data[:n])
-	if raw[0] != '"' {
-		return Cell{raw, jsonOther}, n, nil
-	}
-	if bytes.IndexByte(raw, '\\') < 0 {
-		return Cell{raw[1 : len(raw)-1], jsonString}, n, nil
-	}
-	var s string
-	err := json.Unmarshal(raw, &s)
-	text, unknown := []byte(s), []byte(string(utf8.RuneError))
-	// The decoder replaces half of a surrogate pair. Keep such text invalid, so that it passes for no id.
-	if bytes.Count(text, unknown) > bytes.Count(raw, unknown)+bytes.Count(bytes.ToLower(raw), []byte(`\ufffd`)) {
-		text = bytes.ReplaceAll(text, unknown, []byte{0xff})
-	}
-	return Cell{text, jsonString}, n, err
+		return see(name, Cell{text, jsonString})
+	})
 }
 
 // appendJSON appends text, which is UTF-8 without control characters, as a string.

@@ -202,79 +202,32 @@ func (w wanted) score(rows []sampled) int {
 	return header + best
 }
 
-// divide returns the index of the header, or -1, and that of the first row of data.
-func (w wanted) divide(rows []sampled) (header, first int) {
-	optional := w[len(w)-1]
-	w = w.required()
-	if i := slices.IndexFunc(rows, func(r sampled) bool { return w.names(r.cells) == len(w) }); i >= 0 {
-		return i, i + 1
-	}
-	first = slices.IndexFunc(rows, func(r sampled) bool { return w.data(r.cells) })
-	if first < 0 {
-		first = len(rows)
-	} else if w.onlyText() {
-		top := rows[first].cells
-		usual := slices.ContainsFunc(heads(top, nil, len(top)), Head.IsKey) || len(top) > len(w) && optional.heads(top)
-		if usual && !slices.ContainsFunc(top, notAName) ||
-			slices.ContainsFunc(w, func(c Column) bool { return c.heads(top) }) {
-			return first, first + 1
-		}
-		return -1, first
-	}
-	header = slices.IndexFunc(rows[:first], func(r sampled) bool {
-		return filled(r.cells) >= len(w) && w.names(r.cells) > 0
-	})
-	if header >= 0 {
-		return header, header + 1
-	}
-	// Without a known name, only the first full row can be the header: a faulty row must not pass for a title.
-	i := slices.IndexFunc(rows, func(r sampled) bool { return filled(r.cells) >= len(w) })
-	if i < 0 {
-		return -1, len(rows)
-	}
-	if i < first && !slices.ContainsFunc(rows[i].cells, notAName) {
-		return i, i + 1
-	}
-	return -1, i
-}
-
-// notAName reports whether a cell is rather a faulty value than the name of a column.
-func notAName(c Cell) bool {
-	text := trim(c.Text)
-	return len(text) > 0 && (strings.IndexByte("0123456789-#?\\", text[0]) >= 0 ||
-		slices.Contains([]string{"null", "na", "nan", "none", "inf"}, normal(string(text))))
-}
-
-// standsOut reports whether a cell of the first row is named like a column, or is of another kind than all below it.
-func (w wanted) standsOut(rows []sampled) bool {
-	for i, top := range rows[0].cells {
-		head := Head{Name: string(trim(top.Text))}
-		alike := func(r sampled) bool {
-			return i >= len(r.cells) || r.cells[i].Null() || notAName(r.cells[i]) == notAName(top)
-		}
-		if head.IsKey() || head.Is("name", "title", "url", "path", "page", "post", "item", "key", "index") ||
-			len(rows) > 1 && !top.Null() && !slices.ContainsFunc(rows[1:], alike) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(w, func(c Column) bool { return c.heads(rows[0].cells) })
-}
-
 // place finds each column, and refuses one that is in doubt.
 func (w wanted) place(header []Cell, rows []sampled, width int) ([]int, error) {
 	places, err := w.find(header, rows, width)
 	all := heads(header, rows, width)
 	for i, c := range w {
-		if err == nil && c.Choice == "" && c.Doubt != nil {
-			if why := c.Doubt(all[places[i]], all); why != "" {
-				err = fmt.Errorf("%s: choose with %s", why, c.Flag)
-			}
+		if err != nil || c.Choice != "" {
+			continue
+		}
+		if why := c.doubt(all[places[i]], all); why != "" {
+			err = fmt.Errorf("%s: choose with %s", why, c.Flag)
 		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w. %s", err, listed(header, rows, width))
 	}
 	return places, nil
+}
+
+func (c Column) doubt(found Head, all []Head) string {
+	switch {
+	case strings.Contains(normal(found.Name), "dislike"):
+		return fmt.Sprintf("the column %.40q would be read, but seems to be about dislikes", found.Name)
+	case c.Doubt != nil:
+		return c.Doubt(found, all)
+	}
+	return ""
 }
 
 // find finds each column: by its number, by its name, or as the only one that is left.

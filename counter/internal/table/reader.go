@@ -23,12 +23,14 @@ const (
 type Options struct {
 	Separator   string // comma, semicolon, tab or bar
 	Backslashes string // escape or text
+	EveryRow    bool   // settles the doubts of [Reader.Doubt]
 }
 
 // Flags defines the options as flags.
 func (o *Options) Flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Separator, "separator", "", "what separates cells, if the file leaves doubt: comma, semicolon, tab or bar")
 	f.StringVar(&o.Backslashes, "backslashes", "", "what a backslash is, if the file leaves doubt: escape or text")
+	f.BoolVar(&o.EveryRow, "every-row", false, "count the rows that the command has stopped to ask about")
 }
 
 // The comma is last because it loses ties: it also occurs inside numbers and titles.
@@ -78,6 +80,8 @@ type Reader struct {
 	names   []Cell   // the members of its first object, until the first row is read
 	places  []int
 	header  []Cell
+	top     int64 // the line of the header, or 0
+	typed   bool  // a column that is read holds numbers or times, so its name is no value
 	width   int
 	doubt   bool  // whether \\ could be one backslash or two
 	widths  []int // of the cells, if the table is drawn
@@ -87,7 +91,12 @@ type Reader struct {
 	shape    *shape // what the file is if it turns out to be no table, or nil
 	optional int    // the index of the cell that may be missing, or 0
 	notes    []string
+	doubts   []string
+	everyRow bool
 	long     Sighting // rows with empty cells beyond the last column
+	skipped  Sighting // rows without data
+	repeats  Sighting // of the header
+	alike    Sighting // rows that are read, but may repeat the header
 	others   [][]byte // by place, the name of each column that is not read
 	ignored  []*ignored
 	byName   map[string]*ignored
@@ -100,7 +109,7 @@ func Open(ctx context.Context, path string, stdin io.Reader, o Options, columns 
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{next: 1, byName: make(map[string]*ignored)}
+	r := &Reader{next: 1, everyRow: o.EveryRow, byName: make(map[string]*ignored)}
 	if r.Manifest, err = checkManifest(path); err != nil {
 		return nil, err
 	}
@@ -141,6 +150,9 @@ func (r *Reader) Also(name string) bool {
 	}
 	return i >= 0
 }
+
+// Skip counts the current row as one without data.
+func (r *Reader) Skip() { r.skipped.See(r.line, nil) }
 
 // Close releases the file.
 func (r *Reader) Close() { r.source.release() }
@@ -225,7 +237,11 @@ func (r *Reader) readRow() (n int, isData bool, err error) {
 		return 0, false, err
 	}
 	cells := r.row.cells
-	if r.isHeader(cells) || filler(cells, r.data[:n]) && (r.Manifest == nil || len(cells) != r.width) {
+	if r.line == r.top || r.repeatsHeader(cells) {
+		return n, false, nil
+	}
+	if filler(cells, r.data[:n]) && (r.Manifest == nil || len(cells) != r.width) {
+		r.Skip()
 		return n, false, nil
 	}
 	if len(cells) != r.width {
@@ -274,17 +290,4 @@ func (r *Reader) fit(cells []Cell, raw []byte) ([]Cell, error) {
 	}
 	r.long.See(r.line, nil)
 	return cells, nil
-}
-
-// isHeader reports whether a row is the header, which files that were joined have several times.
-func (r *Reader) isHeader(cells []Cell) bool {
-	if r.header == nil {
-		return false
-	}
-	for _, i := range r.places {
-		if i >= len(cells) || !bytes.Equal(trim(cells[i].Text), trim(r.header[i].Text)) {
-			return false
-		}
-	}
-	return true
 }

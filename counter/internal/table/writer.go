@@ -173,7 +173,8 @@ func appendCSV(to, id []byte) []byte {
 		return append(append(append(to, `"=""`...), id...), `"""`...)
 	}
 	// Other separators are quoted too: a spreadsheet may split at them, and find a formula behind.
-	quote := bytes.ContainsAny(id, "\",;|#\\ ") || len(trim(id)) != len(id) || missing(id) || isObjectID(id)
+	quote := bytes.ContainsAny(id, "\",;|#\\ ") || len(trim(id)) != len(id) || missing(id) || isObjectID(id) ||
+		inApostrophes(id)
 	if quote {
 		to = append(to, '"')
 	}

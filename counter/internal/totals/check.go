@@ -2,6 +2,7 @@ package totals
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -33,6 +34,7 @@ type shown struct {
 // A checker adds rows to a File, and judges what only the whole file can tell.
 type checker struct {
 	file         *File
+	in           *table.Reader
 	options      Options
 	added        int64
 	sum          int64 // of the totals without doubt; it may wrap, since it is only compared
@@ -46,8 +48,8 @@ type checker struct {
 	nulls, negatives table.Sighting
 }
 
-func newChecker(f *File, o Options) *checker {
-	return &checker{file: f, options: o, ids: table.IDs{Exact: o.ExactIDs},
+func newChecker(f *File, in *table.Reader, o Options) *checker {
+	return &checker{file: f, in: in, options: o, ids: table.IDs{Exact: o.ExactIDs},
 		point: mark{name: "point"}, comma: mark{name: "comma"}}
 }
 
@@ -61,14 +63,21 @@ func (c *checker) mark(b byte) *mark {
 func (c *checker) row(line int64, video, total table.Cell) error {
 	id := c.ids.Of(video)
 	nameless := !id.Marked && video.Null()
-	if nameless && total.Null() {
-		return nil // only other columns have something, such as the rest of a long title
+	isSum := nameless || !id.Marked && table.SumLabel(id.Text)
+	switch {
+	case nameless && total.Null(): // only other columns have something, such as the rest of a long title
+		c.in.Skip()
+		return nil
+	case nameless && !c.in.Totals:
+		return errors.New("the row has no video: delete such rows")
+	case isSum && !c.in.Totals:
+		return fmt.Errorf("%s: delete it or, if that is a video's id, pass --exact-ids", unnamed(string(id.Text)))
 	}
 	n, err := c.total(line, total)
 	if err != nil {
 		return err
 	}
-	if nameless || !id.Marked && table.SumLabel(id.Text) {
+	if isSum {
 		if c.sumRow != nil {
 			return fmt.Errorf("%s, and so does line %d: delete such rows", unnamed(string(id.Text)), c.sumRow.line)
 		}
@@ -132,12 +141,12 @@ func (c *checker) total(line int64, cell table.Cell) (table.Number, error) {
 }
 
 // finish judges the file after its last row.
-func (c *checker) finish(commas bool) error {
+func (c *checker) finish() error {
 	notes, err := c.ids.Finish()
 	if err != nil {
 		return err
 	}
-	if err := c.chooseDecimal(commas); err != nil {
+	if err := c.chooseDecimal(c.in.Commas()); err != nil {
 		return err
 	}
 	if err := c.checkSumRow(); err != nil {
@@ -216,7 +225,7 @@ func (c *checker) checkSumRow() error {
 		r.line, unnamed(r.video), sum, f.settle(r.total), remedy)
 }
 
-// doubtEnds warns of a first or last row that adds up the others, whatever its label. It may also be a video's, so it
+// doubtEnds looks for a first or last row that adds up the others, whatever its label. It may also be a video's, so it
 // is not skipped.
 func (c *checker) doubtEnds(sum int64) {
 	for _, r := range c.ends {
@@ -224,9 +233,9 @@ func (c *checker) doubtEnds(sum int64) {
 		switch {
 		case r.line == 0:
 		case table.SumLabel([]byte(strings.ReplaceAll(r.video, softHyphen, ""))):
-			c.file.notef("Warning: line %d is read as a video, but is named like a row of sums. If it is one, delete it.", r.line)
+			c.in.Doubt("line %d is named like a row of sums. If it is one, delete it", r.line)
 		case c.added > 2 && total > 0 && sum == 2*total:
-			c.file.notef("Warning: line %d is read as a video, but its total is the sum of all other rows. "+
+			c.file.notef("Note: line %d is read as a video, but its total is the sum of all other rows. "+
 				"If it is a row of sums, delete it.", r.line)
 		}
 	}

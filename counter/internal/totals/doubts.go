@@ -48,26 +48,26 @@ func doubtTotal(found table.Head, all []table.Head) string {
 	return ""
 }
 
-// warnOfGuesses warns if a column that was only left over seems to hold something else. That stops nothing, because
-// ids may be dates, and a total may be as large as a Unix time.
-func (f *File) warnOfGuesses(guessed []table.Head) {
+// checkGuesses refuses a column that was only left over, and seems to hold something else. Ids may be dates, and a
+// total may be as large as a Unix time, so an option can confirm it.
+func checkGuesses(guessed []table.Head) error {
 	video := guessed[0]
 	counts := video.First.Numeric() && video.Is("views", "plays", "comments", "shares", "votes", "count", "sum")
 	if counts || video.SeemsTimes() {
-		f.notef("Warning: values such as %.40q are read as videos, but look like times or counts. "+
-			"If the table has no column of videos, add one. If they are ids, confirm that with --video-column.", video.First.Text)
+		return table.NoVideos(video)
 	}
 	if total := guessed[len(guessed)-1]; len(guessed) > 1 && total.BeginsWithTime() {
-		f.notef("Warning: values such as %.40q are read as totals, but look like times. "+
-			"If each row is one like, pass --total-column none.", total.First.Text)
+		return fmt.Errorf("values such as %.40q would be read as totals, but look like times. If each row is one like, "+
+			"pass --total-column none. If they are totals, name their column with --total-column", total.First.Text)
 	}
+	return nil
 }
 
-// warnOfUnreadTotals warns if rows were counted although a column is named as one of totals is.
-func (f *File) warnOfUnreadTotals(in *table.Reader) {
+// doubtUnreadTotals doubts that rows are to be counted if a column is named as one of totals is.
+func doubtUnreadTotals(in *table.Reader) {
 	in.EachIgnored(func(_ int, name string, _ table.Cell) {
 		if (table.Head{Name: name}).Is(slices.Concat(totalNames...)...) {
-			f.notef("Warning: the column %.40q is not read. If it has each row's likes, choose it with --total-column.", name)
+			in.Doubt("the column %.40q is not read. If it has each row's likes, choose it with --total-column", name)
 		}
 	})
 }

@@ -36,6 +36,7 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{`#filetype:JSON-streaming {"type":"Class","class":"Counter"}` + "\n" + `{"video":"cat","likes":5}`, "", "cat=5"},
 		{"COPY public.likes (video, likes) FROM stdin;\ncat\t5\n\\.\n", "", "cat=5"},
 		{"video,total\n\"NA\",5\n", "", "NA=5"},
+		{"video,likes,2024\ncat,5,3\n", "", "cat=5"},
 	} {
 		if got, err := read(t, tc.text, tc.flags); err != nil || got != tc.want {
 			t.Errorf("%q %s: %q, %v; want %q", tc.text, tc.flags, got, err, tc.want)
@@ -51,6 +52,13 @@ func TestTwoReadingsAreRefused(t *testing.T) {
 		{"id,url,likes\n1,/cat,12\n", "--video-column", "--video-column url", "/cat=12"},
 		{`{"_id":{"$oid":"` + oid + `"},"articleId":"cat","likes":5}`, "--video-column", "--video-column articleId", "cat=5"},
 		{"user_id,video_id\n1017,cat\n", "--pairs", "--total-column user_id", "cat=1017"},
+		{"video,title,likes\ncat,Best, 2024,\n", "--every-row", "--every-row", "cat=2024"},
+		{"501,12\n502,13\n", "--video-column", "--video-column 1", "501=12 502=13"},
+		{"video,total\n'cat',5\n", "--exact-ids", "--exact-ids", "'cat'=5"},
+		{"video,dislikes\ncat,5\n", "--total-column", "--total-column dislikes", "cat=5"},
+		{`{"video":"cat","dislikes":5}`, "--total-column", "--total-column dislikes", "cat=5"},
+		{"video,likes\nGe\u00adsamt,65\ncat,10\n", "--every-row", "--every-row", "Ge\u00adsamt=65 cat=10"},
+		{"cat,20,video\nlikes,22,video\n7,23,video\n", "--video-column", "--video-column 1 --total-column 2", "7=23 cat=20 likes=22"},
 		{"id,video_id\n1,cat\n", "--pairs", "", ""},
 		{"video,created_at\ncat,1706745540\n", "--pairs", "", ""},
 		{"1017,cat\n1018,cat\n", "--pairs", "", ""},
@@ -61,7 +69,7 @@ func TestTwoReadingsAreRefused(t *testing.T) {
 		{"video,tags,likes\ncat,\"open,5\ndog,\"x\",7\n", "closing quote", "", ""},
 		{"video,total\nNA,5\n", "missing value", "--exact-ids", "NA=5"},
 		{`{"video":{"id":"cat","n":1},"likes":5}`, "jq", "", ""},
-		{"'cat',5\n", "sqlite3 -csv", "--separator comma", "'cat'=5"},
+		{"'cat',5\n", "sqlite3 -csv", "--separator comma --exact-ids", "'cat'=5"},
 		{"'video','likes'\n'cat',5\n", "sqlite3 -csv", "", ""},
 		{`"cat","1234","dog","7"` + "\n", "paste - -", "", ""},
 		{"cat\n1234\ndog\n7\n", "paste - -", "", ""},
@@ -85,12 +93,12 @@ func TestTwoReadingsAreRefused(t *testing.T) {
 
 func TestThePlanNamesWhatItPassesOver(t *testing.T) {
 	for text, note := range map[string]string{
-		"video,title,likes,views\ncat,A cat,5,9\n":   `ignored columns: "title", "views"`,
-		"video,likes,deleted_at\ncat,5,2024-01-31\n": `Warning: the column "deleted_at"`,
-		"video,title,likes\ncat,Best, 2024,\n":       "Warning: rows with more cells",
-		"501,12\n502,13\n":                           "Warning: both columns hold numbers",
-		"video,total\n'cat',5\n":                     "Warning: ids that keep the single quotes",
-		"video,dislikes\ncat,5\n":                    `Warning: the column "dislikes" is read`,
+		"video,title,likes,views\ncat,A cat,5,9\n":    `ignored columns: "title", "views"`,
+		"video,likes,deleted_at\ncat,5,2024-01-31\n":  `Note: the column "deleted_at"`,
+		"video,likes\ncat,5\n\n# more\nvideo,likes\n": "comments: 2, the first on line 3\nskipped as repeated headers: 1, the first on line 5",
+		"video,title,likes\ncat,A,5\n,cat,\n":         "comments: 1, the first on line 3",
+		"# all\nvideo,likes\ncat,5\n":                 "the lines above line 2",
+		"{\"video\":\"cat\",\"likes\":5}\n// end\n":   "comments: 1, the first on line 2",
 	} {
 		f, err := totals.Read(t.Context(), "-", strings.NewReader(text), totals.Options{})
 		if err != nil {
@@ -104,7 +112,7 @@ func TestThePlanNamesWhatItPassesOver(t *testing.T) {
 }
 
 func TestFirstRowThatMayBeAHeader(t *testing.T) {
-	for text, warns := range map[string]bool{
+	for text, stops := range map[string]bool{
 		"video,2024\ncat,5\ndog,7\n": true,
 		"a,b\nvideo,2024\ncat,5\n":   true,
 		"video_id,0\ncat,5\n":        true,
@@ -117,32 +125,29 @@ func TestFirstRowThatMayBeAHeader(t *testing.T) {
 		"cat,5\ndog,\n":              false,
 		"video,total\nvideo,2024\n":  false,
 	} {
-		f, err := totals.Read(t.Context(), "-", strings.NewReader(text), totals.Options{})
-		if err != nil {
-			t.Fatalf("%q: %v", text, err)
+		if got, err := read(t, text, "--video-column 1"); (err != nil) != stops || stops && !strings.Contains(err.Error(), "--every-row") {
+			t.Errorf("%q: %q, %v; want a refusal that names --every-row: %v", text, got, err, stops)
 		}
-		if notes := strings.Join(f.Notes, "\n"); strings.Contains(notes, "Warning: line") != warns {
-			t.Errorf("%q: want a warning: %v, got:\n%s", text, warns, notes)
+		rows := strings.Count(text, "\n") - strings.Count(text, "video,total") - strings.Count(text, "a,b")
+		if got, err := read(t, text, "--every-row --video-column 1"); strings.Count(got, "=") != rows {
+			t.Errorf("%q: %q, %v; want %d videos", text, got, err, rows)
 		}
-		f.Close()
 	}
 }
 
 func TestExportsOfOtherSites(t *testing.T) {
 	for text, want := range map[string]string{
-		"Video,Title,Likes\nGe\u00adsamt,,60\ncat,Cat,10\ndog,Dog,20\nowl,Owl,30\n": "line 2 is read as a video",
-		"video,likes\ncat,10\ndog,20\n合計,30\n":                                      "line 4 is read as a video",
-		"video,likes\ncat,10\ndog,20\nowl,31\n":                                     "",
-		"video,likes\nGe\u00adsamt,65\ncat,10\n":                                    "line 2 is read as a video",
-		"video,likes\ncat,10\ndog,10\n":                                             "",
-		`{"video":"cat","likes":5,"isDeleted":false}`:                               "",
-		"Video,Likes,Dislikes\ncat,10,3\ndog,20,0\n":                                "", // leaving the cat out would cost its likes
+		"video,likes\ncat,10\ndog,20\n合計,30\n":        "line 4 is read as a video",
+		"video,likes\ncat,10\ndog,20\nowl,31\n":       "",
+		"video,likes\ncat,10\ndog,10\n":               "",
+		`{"video":"cat","likes":5,"isDeleted":false}`: "",
+		"Video,Likes,Dislikes\ncat,10,3\ndog,20,0\n":  "", // leaving the cat out would cost its likes
 	} {
 		f, err := totals.Read(t.Context(), "-", strings.NewReader(text), totals.Options{})
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
-		_, got, warns := strings.Cut(strings.Join(f.Notes, "\n"), "Warning: ")
+		_, got, warns := strings.Cut(strings.Join(f.Notes, "\n"), "Note: ")
 		if warns != (want != "") || !strings.HasPrefix(got, want) {
 			t.Errorf("%q: got the warning %q, want %q", text, got, want)
 		}
@@ -180,7 +185,16 @@ func TestLogsOfAnonymousLikes(t *testing.T) {
 func TestCountingRows(t *testing.T) {
 	for _, tc := range []struct{ text, flags, want, says string }{
 		{"video,time\ncat,1\nvideo,time\ncat,2\n", "", "cat=2", ""},
-		{"video,likes\ncat,5\ncat,5\n", "--duplicates sum", "cat=2", ""},
+		{"video,likes\ncat,5\ncat,5\n", "", "", "--every-row"},
+		{"video,likes\ncat,5\ncat,5\n", "--duplicates sum --every-row", "cat=2", ""},
+		{"post_id,type,created_at\n7,video,2024-01-30\n7,video,2024-01-31\n", "", "", "choose with --video-column"},
+		{"post_id,type,created_at\n7,video,2024-01-30\n7,video,2024-01-31\n", "--video-column post_id", "7=2", ""},
+		{"video,time\nvideo,2024-01-30\ncat,2024-01-31\n", "", "cat=1 video=1", ""},
+		{"video,2024-01-30\ncat,2024-01-31\n", "", "", "needs a header"},
+		{"video\ncat\nvideo\n", "", "", "--every-row"},
+		{"video\ncat\nvideo\n", "--every-row", "cat=1 video=1", ""},
+		{"video,time\ncat,1\n,2\n", "", "", "line 3: the row has no video"},
+		{"video,time\ncat,1\nTotal,1\n", "", "", "--exact-ids"},
 		{"video,time\ncat,1\n", "--video-column 1", "cat=1", ""},
 		{"Likes of 2024,\n,\nvideo,time\ncat,1\n", "", "cat=1", ""},
 		{"dog,1\nvideo,time\ncat,1\n", "", "", "looks like data"},
@@ -204,44 +218,36 @@ func TestCountingRows(t *testing.T) {
 	}
 }
 
+// A refusal names the option, with which the table is read.
 func TestTimesAndCountsInOtherRoles(t *testing.T) {
-	for _, tc := range []struct {
-		text    string
-		o       totals.Options
-		warning string
-	}{
-		{"date,likes\n2024-01-30,5\n", totals.Options{}, "read as videos"},
-		{"Month;Likes\nJanuary;5\n", totals.Options{}, "read as videos"},
-		{"Tag,Herzen\n30.01.2024,5\n", totals.Options{}, "read as videos"},
-		{"01/30/2024,5\n", totals.Options{}, "read as videos"},
-		{"d,likes\n20240130,5\n", totals.Options{}, "read as videos"},
-		{`{"ts":1772359200,"likes":5}`, totals.Options{}, "read as videos"},
-		{"views,likes\n900,5\n", totals.Options{}, "read as videos"},
-		{"cat,1772359200\ncat,1772359260\n", totals.Options{Duplicates: "sum"}, "--total-column none"},
-		{"video,time\ncat,\ndog,1772359200\n", totals.Options{}, "--total-column none"},
-		{"period,likes\n2024-03,5\n", totals.Options{}, "read as videos"},
-		{"video,ts\ncat,\ndog,1772359200\n", totals.Options{}, "--total-column none"},
-		{"video,ts\ncat,20240301100000\n", totals.Options{}, "--total-column none"},
-		{"video,time,count\ncat,2026-03-01,5\n", totals.Options{TotalColumn: "none"}, `"count" is not read`},
-		{"video,Likes all time\ncat,700000000\n", totals.Options{}, "read as totals"},
-		{"video,likes_to_date\ncat,1234\n", totals.Options{}, ""},
-		{"video,week\ncat,\ndog,12\n", totals.Options{}, ""},
-		{"video,hearts\nvideo,hearts\ncat,5\n", totals.Options{}, ""},
-		{"date,likes\n2024-01-30,5\n", totals.Options{VideoColumn: "date"}, ""},
-		{"video,likes\n2024-01-30,1772359200\n", totals.Options{}, ""},
-		{"clip,hearts\ncat,5\n", totals.Options{}, ""},
-		{"clip,likes\n501,5\n", totals.Options{}, ""},
-		{"video,time\ncat,2026-03-01T10:00:00Z\n", totals.Options{TotalColumn: "none"}, ""},
+	for _, tc := range []struct{ text, option, want string }{
+		{"date,likes\n2024-01-30,5\n", "--video-column date", "2024-01-30=5"},
+		{"Month;Likes\nJanuary;5\n", "--video-column 1", "January=5"},
+		{"Tag,Herzen\n30.01.2024,5\n", "--video-column Tag", "30.01.2024=5"},
+		{"01/30/2024,5\n", "--video-column 1", "01/30/2024=5"},
+		{"d,likes\n20240130,5\n", "--video-column d", "20240130=5"},
+		{`{"ts":1772359200,"likes":5}`, "--video-column ts", "1772359200=5"},
+		{"views,likes\n900,5\n", "--video-column views", "900=5"},
+		{"period,likes\n2024-03,5\n", "--video-column period", "2024-03=5"},
+		{"video,ts\ncat,1735689600\n", "--total-column none", "cat=1"},
+		{"video,time\ncat,\ndog,1772359200\n", "--total-column none", "cat=1 dog=1"},
+		{"video,ts\ncat,\ndog,1772359200\n", "--total-column none", "cat=1 dog=1"},
+		{"video,ts\ncat,20240301100000\n", "--total-column none", "cat=1"},
+		{"video,Likes all time\ncat,700000000\n", "--total-column 2", "cat=700000000"},
+		{"video,likes_to_date\ncat,1234\n", "", "cat=1234"},
+		{"video,week\ncat,\ndog,12\n", "", "cat=0 dog=12"},
+		{"video,hearts\nvideo,hearts\ncat,5\n", "", "cat=5"},
+		{"video,likes\n2024-01-30,1772359200\n", "", "2024-01-30=1772359200"},
+		{"clip,hearts\ncat,5\n", "", "cat=5"},
+		{"clip,likes\n501,5\n", "", "501=5"},
 	} {
-		f, err := totals.Read(t.Context(), "-", strings.NewReader(tc.text), tc.o)
-		if err != nil {
-			t.Fatalf("%q: %v", tc.text, err)
+		flag, _, _ := strings.Cut(tc.option, " ")
+		if got, err := read(t, tc.text, ""); flag != "" && (err == nil || !strings.Contains(err.Error(), flag)) {
+			t.Errorf("%q: %q, %v; want a refusal that names %s", tc.text, got, err, flag)
 		}
-		_, got, warns := strings.Cut(strings.Join(f.Notes, "\n"), "Warning: ")
-		if warns != (tc.warning != "") || !strings.Contains(got, tc.warning) {
-			t.Errorf("%q: got the warning %q, want %q", tc.text, got, tc.warning)
+		if got, err := read(t, tc.text, tc.option); got != tc.want {
+			t.Errorf("%q %s: %q, %v; want %q", tc.text, tc.option, got, err, tc.want)
 		}
-		f.Close()
 	}
 }
 

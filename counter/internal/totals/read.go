@@ -108,15 +108,13 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		f.duplicates = "sum"
 		f.notef("each row is one like")
 	}
-	f.warnOfGuesses(in.Guessed)
+	if err := checkGuesses(in.Guessed); err != nil {
+		return nil, in.Explain(err)
+	}
 	if err := f.read(ctx, in, o); err != nil {
 		f.Close()
 		return nil, in.Explain(err)
 	}
-	if !in.Totals {
-		f.warnOfUnreadTotals(in)
-	}
-	f.Notes = append(in.Notes(), f.Notes...)
 	return f, nil
 }
 
@@ -125,7 +123,7 @@ func (f *File) notef(format string, args ...any) {
 }
 
 func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
-	c := newChecker(f, o)
+	c := newChecker(f, in, o)
 	one := table.Cell{Text: []byte("1")}
 	var rows int64
 	report := func() error {
@@ -154,7 +152,7 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 			}
 		}
 	}
-	if err := errors.Join(report(), c.finish(in.Commas())); err != nil {
+	if err := errors.Join(report(), c.finish()); err != nil {
 		return err
 	}
 	if err := f.summarize(report); err != nil {
@@ -163,7 +161,12 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 	if merged := c.added - f.Videos; merged > 0 && in.Totals {
 		f.notef("rows merged by --duplicates %s: %d", f.duplicates, merged)
 	}
-	return nil
+	if !in.Totals {
+		doubtUnreadTotals(in)
+	}
+	notes, err := in.Finish()
+	f.Notes = append(notes, f.Notes...)
+	return err
 }
 
 // summarize sets Videos, Sum and Digest. Systems remember digests, so the hashed text must never change.

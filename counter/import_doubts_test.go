@@ -1,0 +1,108 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/format/pairs"
+)
+
+// stopped checks that an import is refused in spite of --yes, and that the refusal has each text.
+func (s *site) stopped(args string, texts ...string) {
+	s.Helper()
+	status, printed := s.execute("import --yes " + args)
+	right := status == exitUnknown && !strings.Contains(printed, "This adds")
+	for _, text := range texts {
+		right = right && strings.Contains(printed, text)
+	}
+	if !right {
+		s.Errorf("import %s: status %d, want a refusal with %q: %s", args, status, texts, printed)
+	}
+}
+
+func TestImportStopsAtRepeatedLikes(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		ofCat := "--pairs " + writeFile(s.T, "viewer,video\nann,cat\nbob,cat\n")
+		s.works("import " + ofCat) // anonymous likes are no reason to stop
+		s.ends(exitGood, "import "+ofCat)
+		s.stopped(writeFile(s.T, "cat,2\n"), "--set", "--add")
+
+		first, corrected := writeFile(s.T, "dog,2\neel,5\n"), writeFile(s.T, "dog,2\neel,6\n")
+		ofDog := "--pairs " + writeFile(s.T, "viewer,video\nann,dog\nbob,dog\n")
+		s.stopped("--keep-totals "+ofDog, "leave out --keep-totals", "--every-row")
+		s.ends(exitGood, "import "+first)
+		s.ends(exitGood, "import --dry-run "+writeFile(s.T, "fox,1\n"))
+		s.stopped(corrected, "--set", "--add")
+		s.totalsAre("cat,9 dog,2 eel,5")
+		s.works("import --set " + corrected)
+		s.stopped(ofDog, "--keep-totals", "--add")
+		s.works("import --keep-totals " + ofDog)
+		s.totalsAre("cat,9 dog,2 eel,6")
+
+		s.works("import --add " + corrected)
+		s.totalsAre("cat,9 dog,4 eel,12")
+		s.works("import --add --pairs " + writeFile(s.T, "viewer,video\nann,eel\n"))
+		s.works("import --keep-totals=false --pairs " + writeFile(s.T, "viewer,video\nbob,eel\n"))
+		s.totalsAre("cat,9 dog,4 eel,14")
+	})
+}
+
+// A viewer's unlike has lowered the total since the pairs were first imported.
+func TestKeptTotalsMayBeBelowThePairs(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.works("import " + writeFile(s.T, "dog,2\n"))
+		ofDog := "--keep-totals --pairs " + writeFile(s.T, "viewer,video\nann,dog\nbob,dog\n")
+		s.works("import " + ofDog)
+		s.click(pairs.Unlike, "dog", "ann")
+		s.totalsAre("cat,7 dog,1")
+		s.stopped(ofDog, "--every-row")
+		s.ends(exitGood, "import --every-row "+ofDog)
+		s.totalsAre("cat,7 dog,1")
+	})
+}
+
+func TestImportStopsAtErasedData(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		ofEel := "--pairs " + writeFile(s.T, "viewer,video\nbob,eel\n")
+		ofDog := "--pairs " + writeFile(s.T, "viewer,video\nann,dog\n")
+		s.works("import " + ofEel)
+		s.works("import " + ofDog)
+		s.works("erase --viewer bob")
+		s.ends(exitGood, "import "+ofEel) // it leaves bob out
+		s.works("erase dog")
+		for _, args := range []string{ofDog, writeFile(s.T, "dog,1\n"), "--set " + writeFile(s.T, "dog,1\n")} {
+			s.stopped(args, `"dog"`, "erased", "--bring-back")
+		}
+
+		s.expire(pairs.DefaultIntents)
+		s.stopped(ofEel, "forgotten", "--bring-back")
+		s.likedBy("cat", 8)
+		s.stopped(ofEel, "forgotten", "--bring-back")
+		s.ends(exitGood, "import --dry-run --pairs "+writeFile(s.T, "viewer,video,time\nbob,eel,"+time.Now().Format(time.RFC3339)+"\n"))
+		s.says(exitGood, "import --dry-run --pairs "+writeFile(s.T, "viewer,video\nbob,fox\n"), "forgotten")
+		s.totalsAre("cat,15")
+
+		if later := "counter import --yes --add --bring-back --pairs likes.csv"; !strings.Contains(fromManual(s.T, "reference/import.md"), later) {
+			s.Errorf("the cut-over lacks %q", later)
+		}
+		s.works("import --yes --add --bring-back " + ofEel)
+		s.works("import --bring-back " + ofDog)
+		s.totalsAre("cat,15 dog,1 eel,1")
+	})
+}
+
+func TestDoubtfulPairsAreNeitherAddedNorTakenBack(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		file := writeFile(s.T, "viewer,video,deleted_at\nann,dog,\nbob,dog,2000-01-01\n")
+		s.stopped("--pairs "+file, "deleted_at", "--every-row")
+		s.totalsAre("cat,7")
+		s.works("import --every-row --pairs " + file)
+		unlike := "unlike --yes --save " + filepath.Join(s.TempDir(), "saved.csv") + " --file " + file
+		s.says(exitUnknown, unlike, "--every-row")
+		s.totalsAre("cat,7 dog,2")
+		s.works(unlike + " --every-row")
+		s.totalsAre("cat,7")
+	})
+}

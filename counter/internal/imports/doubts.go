@@ -1,0 +1,180 @@
+package imports
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/repair"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/terminal"
+	"distributed-counter/processor/window"
+)
+
+// EachTotal yields a number for each video of a file, in the order of the ids.
+type EachTotal = func(func(video []byte, n int64) error) error
+
+// Answers are the options that settle what a comparison with the fleet leaves in doubt.
+type Answers struct {
+	Add        bool // the file's likes are others than those that were imported before
+	KeepTotals bool // the totals include the likes of the file's pairs
+	EveryRow   bool // they do so even where a video has fewer likes than pairs
+	BringBack  bool // what was erased or taken back may return
+}
+
+// A doubt is a reason why importing a number for a video may not do what the operator expects.
+type doubt struct {
+	applies      func(a audit.Account, n int64) bool
+	what, advice string
+	settled      bool // so it is only noted
+}
+
+func erased(settled bool) doubt {
+	return doubt{
+		func(a audit.Account, _ int64) bool { return a.WasErased },
+		"were erased", "Leave their rows out, or pass --bring-back if their likes are to return", settled,
+	}
+}
+
+// CheckTotals compares totals that are about to be added with those of the fleet. It returns notes for the plan, or an
+// error with each doubt that the answers leave.
+func CheckTotals(
+	ctx context.Context, c *cluster.Cluster, each EachTotal, plan *parcels.Plan, answers Answers,
+) ([]string, error) {
+	if plan.Begun { // its first run has passed this check, and the rest leaves out what was erased since
+		return nil, nil
+	}
+	return compare(ctx, c, nil, each, erased(answers.BringBack), doubt{
+		func(a audit.Account, n int64) bool {
+			return hasImportedTotal(a, plan.Follows) || a.Imported > 0 && n >= a.Imported
+		},
+		"have imported likes already",
+		"If the file corrects or includes those likes, pass --set. If it has other likes, pass --add", answers.Add,
+	})
+}
+
+// CheckSet is like [CheckTotals], for totals that are about to be set.
+func CheckSet(ctx context.Context, c *cluster.Cluster, each EachTotal, answers Answers) ([]string, error) {
+	return compare(ctx, c, nil, each, erased(answers.BringBack))
+}
+
+// CheckPairs is like [CheckTotals], for pairs that are about to be added.
+func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, answers Answers) ([]string, error) {
+	if file.Saved { // to import such a file is to ask for its likes back
+		if answers.KeepTotals {
+			return nil, errors.New("counter unlike has taken the likes of these pairs out of the totals. " +
+				"Leave out --keep-totals to bring them back")
+		}
+		return compare(ctx, t.Cluster, nil, file.EachTotal, erased(true))
+	}
+	plan, err := parcels.Prepare(ctx, t.Cluster, window.ImportID{})
+	if err != nil {
+		return nil, unchecked(err)
+	}
+	until, err := forgottenUntil(ctx, t)
+	if err != nil {
+		return nil, unchecked(err)
+	}
+	totals := doubt{
+		func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
+		"have imported totals, or likes whose pairs are lost",
+		"If these include the file's likes, pass --keep-totals. If they are other likes, pass --add", answers.Add,
+	}
+	if answers.KeepTotals {
+		totals = doubt{
+			func(a audit.Account, n int64) bool { return n > a.Total },
+			"have fewer likes than the file has pairs",
+			"If the totals lack the file's likes, leave out --keep-totals. " +
+				"If they have only lost some, as to unlikes, pass --every-row", answers.EveryRow,
+		}
+	}
+	if file.Oldest >= until {
+		return compare(ctx, t.Cluster, t, file.EachTotal, erased(answers.BringBack), totals)
+	}
+	forgotten := "the fleet has forgotten the unlikes and erasures from before " +
+		time.UnixMilli(until).UTC().Format(time.RFC3339)
+	notes, err := compare(ctx, t.Cluster, t, file.EachTotal, erased(answers.BringBack), totals, doubt{
+		func(a audit.Account, _ int64) bool { return a.Imported > 0 },
+		"have imported likes, although " + forgotten,
+		"Leave out the rows of viewers who were erased or took their likes back, and then pass --bring-back",
+		answers.BringBack,
+	})
+	return append(notes, "Note: "+forgotten+". If the file still has such pairs, they return."), err
+}
+
+// hasImportedTotal reports whether some of a video's other likes seem to be imported. Imported pairs beside anonymous
+// likes look the same, so a fleet that never added a file of totals needs more imported likes than pairs explain.
+func hasImportedTotal(a audit.Account, totalsAdded bool) bool {
+	return a.Total > a.Share && a.Imported > 0 && (totalsAdded || a.Imported > a.Share)
+}
+
+// compare returns the lines of [Unmatched] and the settled doubts that apply to a video, or an error with those that
+// are not settled. It reads the pairs unless t is nil.
+func compare(
+	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, each EachTotal, doubts ...doubt,
+) (notes []string, err error) {
+	b, err := repair.ReadBooks(ctx, c, t, nil)
+	if err != nil {
+		return nil, unchecked(err)
+	}
+	defer b.Close()
+	videos, first := make([]int64, len(doubts)), make([]string, len(doubts))
+	var unmatched Unmatched
+	err = b.Join(each, func(a audit.Account, n int64) error {
+		unmatched.Add(a, 1)
+		for i, d := range doubts {
+			if n == 0 || !d.applies(a, n) {
+				continue
+			}
+			if videos[i]++; videos[i] == 1 {
+				first[i] = fmt.Sprintf("%s, with %s now and %s in the file",
+					terminal.Quote(a.Video), terminal.Count(a.Total, "like[s]"), terminal.Thousands(n))
+			}
+		}
+		return ctx.Err()
+	})
+	if err != nil {
+		return nil, unchecked(err)
+	}
+	notes = unmatched.Lines()
+	for i, d := range doubts {
+		switch found := fmt.Sprintf("videos that %s: %d, such as %s.", d.what, videos[i], first[i]); {
+		case videos[i] == 0:
+		case d.settled:
+			notes = append(notes, "Note: "+found)
+		default:
+			err = errors.Join(err, fmt.Errorf("%s %s", found, d.advice))
+		}
+	}
+	return notes, err
+}
+
+func unchecked(err error) error {
+	return fmt.Errorf("check whether the file repeats imported likes, or brings erased ones back: %w", err)
+}
+
+// forgottenUntil returns the time before which Kafka has deleted intents, in Unix milliseconds, or 0.
+func forgottenUntil(ctx context.Context, t *viewers.Topics) (int64, error) {
+	c, topic := t.Cluster, t.Pairs.Intents
+	firsts, err := lookup.Checked(c.List.Since(ctx, 0, topic))
+	if err != nil {
+		return 0, err
+	}
+	var until int64
+	for _, first := range firsts[topic] {
+		switch {
+		case first.Offset <= 0: // nothing was deleted
+		case first.Timestamp < 0: // nothing is left
+			until = time.Now().UnixMilli()
+		default:
+			until = max(until, first.Timestamp)
+		}
+	}
+	return until, nil
+}

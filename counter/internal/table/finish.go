@@ -1,0 +1,62 @@
+package table
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// Doubt records why some rows may not be meant to count, and what to do in that case. [Reader.Finish] reports it.
+func (r *Reader) Doubt(format string, args ...any) {
+	r.doubts = append(r.doubts, fmt.Sprintf(format, args...))
+}
+
+// Finish returns how the file was read, after its last row. It fails if there are doubts, unless [Options.EveryRow] is
+// set. The error has all of them, because that one option settles them all.
+func (r *Reader) Finish() (notes []string, err error) {
+	r.finishColumns()
+	if s := r.skipped; s.Count > 0 {
+		r.notef("skipped as empty rows, rules or comments: %d, the first on line %d", s.Count, s.Line)
+	}
+	if s := r.repeats; s.Count > 0 {
+		r.notef("skipped as repeated headers: %d, the first on line %d", s.Count, s.Line)
+	}
+	if s := r.alike; s.Count > 0 {
+		r.Doubt("rows that may repeat the header: %d, the first on line %d. If they do, delete them", s.Count, s.Line)
+	}
+	if s := r.long; s.Count > 0 {
+		r.Doubt("rows with more cells than the first, where the extra cells are empty: %d, the first on line %d. "+
+			"If a cell there holds the separator, put quotes around it", s.Count, s.Line)
+	}
+	if r.doubts != nil && !r.everyRow {
+		return nil, errors.New(strings.Join(r.doubts, ".\n") +
+			".\nIf the rows are right as they stand, pass --every-row")
+	}
+	for _, doubt := range r.doubts {
+		r.notef("settled by --every-row: %s", doubt)
+	}
+	return r.notes, nil
+}
+
+// finishColumns judges the columns that were not read.
+func (r *Reader) finishColumns() {
+	const others = "%s. If it marks dislikes, other actions, deleted rows or likes of other things than videos, " +
+		"leave those rows out of the file"
+	var names []string
+	for _, c := range r.ignored {
+		names = append(names, fmt.Sprintf("%.40q", c.name))
+	}
+	if names != nil {
+		r.notef("ignored columns: %s", strings.Join(names, ", "))
+	}
+	for _, c := range r.ignored {
+		switch marks := c.marksOtherRows(r.Totals); {
+		case marks && r.Totals: // it usually describes the video, whose total is right all the same
+			r.notef("Note: "+others+".", c.describe())
+		case marks:
+			r.Doubt(others, c.describe())
+		case r.timeFlag != "" && c.holdsTimes():
+			r.notef("Note: %s. If these are the times of the likes, choose it with %s.", c.describe(), r.timeFlag)
+		}
+	}
+}
