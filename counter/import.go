@@ -43,8 +43,8 @@ video and total; "-" is standard input. It is checked before anything is written
 For a log with one anonymous like in each row, pass --total-column none.
 
 The same totals imported twice are added once. If the command is interrupted, run
-it again. If no processor is running, the totals wait in Kafka until one starts or
-they expire, and "counter resize" refuses meanwhile. The topics must exist. Run the
+it again. If no processor is running, the totals wait in Kafka until one starts,
+and "counter resize" refuses meanwhile. The topics must exist. Run the
 import again later to confirm that all totals are added.
 
 Totals may be negative. The plan notes that, since some tables write -1 for an unknown
@@ -189,7 +189,7 @@ func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *total
 	}
 	c.done("totals imported", "id", result.ID, "videos", file.Videos, "sum", file.Sum, "queued", plan.Queued)
 	if plan.Queued {
-		return c.printImport(result, "queued", "the totals wait in Kafka: start the processors before the totals expire, "+
+		return c.printImport(result, "queued", "the totals wait in Kafka: start the processors, "+
 			"and run the command again to see that all are added")
 	}
 	return c.printImport(result, "imported", "imported "+terminal.Agree(file.Videos, "the total[s] of ")+
@@ -209,7 +209,7 @@ func describeImport(file *totals.File, plan *parcels.Plan, notes []string) strin
 		lines = append(lines, "An earlier run has added a part of these totals. Only the rest is added.")
 	}
 	if plan.Queued {
-		lines = append(lines, "No processor is running, so the totals wait in Kafka until one starts, or until they expire.")
+		lines = append(lines, "No processor is running, so the totals wait in Kafka until one starts.")
 	}
 	return strings.Join(append(lines, notes...), "\n")
 }

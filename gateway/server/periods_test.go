@@ -43,7 +43,7 @@ func TestHoursDaysAndAllTime(t *testing.T) {
 			sum + "from=2000-01-01T00:01:10Z&to=2000-01-01T00:01:20Z":               `"from":"2000-01-01T00:01:00Z","to":"2000-01-01T00:02:00Z","complete_since":"1970-01-01T00:00:00Z","likes":7,`,
 			sum + "from=2001-01-01":                                                 "must be before",
 			trending + "window=1h":                                                  `"end":"2000-01-01T01:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":7,"total":15}]`,
-			trending + "window=1d&tz=Asia/Kolkata&of=last":                          `"videos":[{"id":"cat","count":3,"total":3}]`,
+			trending + "window=1d&tz=Asia/Kolkata&of=last":                          `"videos":[{"id":"cat","count":3,"total":15}]`,
 			trending + "window=7d":                                                  `"start":"1999-12-26T00:00:00Z","end":"2000-01-02T00:00:00Z","complete_since":"1970-01-01T00:00:00Z","videos":[{"id":"cat","count":15,"total":15}]`,
 			trending + "window=all":                                                 `"videos":[{"id":"imported","count":1000,"total":1000},{"id":"cat","count":15,"total":15}]`,
 			trending + "window=all&of=last":                                         "nothing comes before all time",

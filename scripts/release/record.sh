@@ -58,7 +58,7 @@ start_standalone() {
 record_backup() {
   printf '%s\n' video,total old,5 owl,1000 yak,-3 | counter import --yes -
   printf '%s\n' viewer,video,time 007,old,2024-02-01T00:00:00Z ann,/héllo/,2024-03-01T00:00:00Z cy,owl, |
-    counter import --yes --pairs -
+    counter import --yes --pairs --keep-totals=false -
   counter merge --yes old /héllo/
   counter backup --strict - >"counter/internal/backup/testdata/$name.backup"
 }

@@ -198,7 +198,7 @@ func checkMerge(t *testing.T, s settings.Settings, place *stack.Place) {
 func importFiles(t *testing.T, at *stack.Place, result string) {
 	t.Helper()
 	for file, flag := range map[string]string{importedTotals: "--pairs=false", importedPairs: "--pairs"} {
-		runCounter(t, at, result, file, "import", flag, "-")
+		runCounter(t, at, result, file, "import", "--add", flag, "-")
 	}
 }
 

@@ -238,8 +238,8 @@ func TestLikesComeBackFromTheTables(t *testing.T) {
 			}
 			old.run(dir, `printf 'video,total\ncat,7\ndebt,-2\n' | counter import --yes -
 				counter backup likes.backup
-				printf 'viewer,video\nann,cat\n' | counter import --yes --pairs -
-				counter import --yes --exact-ids --pairs newer.jsonl`)
+				printf 'viewer,video\nann,cat\n' | counter import --yes --add --pairs -
+				counter import --yes --add --exact-ids --pairs newer.jsonl`)
 			stop := old.start(old.fullSink(db))
 			old.holds(db, totals)
 			old.holdsPairs(db, liked)
