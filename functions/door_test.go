@@ -42,7 +42,7 @@ func TestParametersOfAWrite(t *testing.T) {
 	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	stored := 0
 	for query, want := range map[string]int{
-		"idempotency_key=k1": 400, "Idempotency-Key=k1": 400, "idempotencyKey=k1": 400, "count=5": 400,
+		"idempotency_key=k1": 400, "Idempotency-Key=k1": 400, "idempotencyKey=k1": 400, "count=5": 400, "count[]=5": 400,
 		"count=1": 200, "count=": 200, "source=ios": 200, "key=for-a-proxy": 200, "_=1": 200,
 	} {
 		answer := lambda.invoke("like", event(t, "http-api.json", func(e map[string]any) { e["rawQueryString"] = query }), time.Minute)
@@ -55,5 +55,21 @@ func TestParametersOfAWrite(t *testing.T) {
 	}
 	if got := len(recordsIn(t, kafka)); got != stored {
 		t.Errorf("Kafka has %d likes, want %d", got, stored)
+	}
+}
+
+// This request would erase all likes of the viewer, and not the one that it names.
+func TestErasureRefusesAVideo(t *testing.T) {
+	kafka, lambda := broker(t), newRuntime(t)
+	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "MODE=dev", "COUNTER_ANONYMOUS=open")...)
+	for _, query := range []string{"ids=cat", "id=cat", "video=cat", "video_id=cat"} {
+		answer := lambda.invoke("erase", event(t, "http-api.json", func(e map[string]any) {
+			withMethod("DELETE", "/viewers/eve")(e)
+			e["routeKey"], e["rawQueryString"] = "$default", query
+			delete(e, "pathParameters")
+		}), time.Minute)
+		if answer.StatusCode != 400 || !strings.Contains(answer.Body, "name a video in the path") {
+			t.Errorf("%s: %d %s, want 400", query, answer.StatusCode, answer.Body)
+		}
 	}
 }

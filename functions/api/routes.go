@@ -46,7 +46,7 @@ var Routes = []Route{
 	},
 	{
 		Path: "/viewers/{viewer}", Methods: "DELETE, OPTIONS",
-		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, fields: []string{"video", "videoid"},
+		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, fields: []string{"video", "videoid", "id", "ids"},
 		serve: (*API).serveIntent,
 	},
 	{Path: "/guests", Methods: "POST, OPTIONS", name: "guests", fields: []string{"secret", "like"}, serve: plain((*API).serveGuest)},
@@ -111,13 +111,13 @@ var separators = strings.NewReplacer("-", "", "_", "")
 func (r *Route) checkParameters(rawQuery string) error {
 	query, _ := url.ParseQuery(rawQuery) // a malformed part names nothing
 	for name, values := range query {
-		field := separators.Replace(strings.ToLower(name))
+		field, _, _ := strings.Cut(separators.Replace(strings.ToLower(name)), "[")
 		meant := slices.ContainsFunc(values, func(v string) bool { return v != "" && (field != "count" || v != "1") })
 		if !meant || !slices.Contains(r.fields, field) {
 			continue
 		}
 		return problem.New(http.StatusBadRequest, "the parameter '"+name+"' has no effect, so nothing was stored: "+
-			parameterRemedies[field])
+			cmp.Or(parameterRemedies[field], "name a video in the path, or in the body of POST /likes"))
 	}
 	return nil
 }
@@ -125,8 +125,6 @@ func (r *Route) checkParameters(rawQuery string) error {
 var parameterRemedies = map[string]string{
 	"count":          "send a count in the body of POST /likes",
 	"idempotencykey": "send the header Idempotency-Key with one like, or the member 'key' in a batch",
-	"video":          "name a video in the path, or in the body of POST /likes",
-	"videoid":        "name a video in the path",
 	"secret":         "send it in the body",
 	"like":           "send it in the body",
 }

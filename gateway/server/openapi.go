@@ -124,7 +124,7 @@ func gatewayPaths() object {
 		if route.listing {
 			get["security"] = []object{{}, {"serverKey": []string{}}}
 			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
-			responses["403"] = object{"description": "COUNTER_LISTINGS is private, and a viewer's token is no server key.",
+			responses["403"] = object{"description": "COUNTER_LISTINGS demands a key, and a viewer's token is no server key.",
 				"content": errorContent}
 		}
 		paths[route.path] = object{"get": get}

@@ -64,6 +64,7 @@ func TestTheDoor(t *testing.T) {
 		{"a stranger", []string{"Host: 192.0.2.1:3000"}, false},
 		{"a stranger behind a proxy", []string{"X-Forwarded-For: 192.0.2.1"}, false},
 		{"a stranger behind another proxy", []string{"Forwarded: for=192.0.2.1"}, false},
+		{"a stranger behind a third proxy", []string{"X-Real-IP: 192.0.2.1"}, false},
 		{"a foreign page", []string{"Origin: https://other.example"}, false},
 		{"a page in a sandbox", []string{"Origin: null"}, false},
 		{"a foreign name of this machine", []string{"Host: other.example", "Origin: http://other.example"}, false},

@@ -5,9 +5,9 @@ function g(e) {
 	} catch {}
 }
 // client/src/log.ts
-var ls = /* @__PURE__ */ new Set();
+var us = /* @__PURE__ */ new Set();
 function $(e, t, ...n) {
-	ls.has(String(t)) || (ls.add(String(t)), console[e](t, ...n));
+	us.has(String(t)) || (us.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
 var r = globalThis.HTMLElement ?? Object;
@@ -385,9 +385,9 @@ function li({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ui = ({ from: e, to: t }) => e || t ? "now" : "both", di = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function ea(e, t) {
-	if (!di(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
+var ui = ({ from: e, to: t }) => e || t ? "now" : "both", di = ({ window: e, from: t, to: n }) => t || n ? void 0 : e, ea = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
+function ta(e, t) {
+	if (!ea(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
 	if (!("videos" in t)) return t;
 	let { as_of: n, stale: r, ...i } = t;
 	return {
@@ -402,14 +402,14 @@ function ea(e, t) {
 	};
 }
 // client/src/requests.ts
-var ta = 1e4, na = (e) => String(e).replace(/\/+$/, ""), 
+var na = 1e4, ra = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-ra = (e) => ({
+ia = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), ia = (e) => e.toISOString?.() ?? String(e), aa = /* @__PURE__ */ new WeakMap(), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ca = class {
+}), aa = (e) => e.toISOString?.() ?? String(e), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), la = class {
 	constructor(e = "", t = 200, n) {
-		_(this, B), c(this, aa, void 0), c(this, oa, void 0), c(this, sa, void 0), d(aa, this, na(e)), d(oa, this, t), d(sa, this, n);
+		_(this, B), c(this, oa, void 0), c(this, sa, void 0), c(this, ca, void 0), d(oa, this, ra(e)), d(sa, this, t), d(ca, this, n);
 	}
 	async counts(e, t = nt) {
 		let n = m(e, t), r = [];
@@ -418,7 +418,7 @@ ra = (e) => ({
 		for (let e of n) i.has(e) || t(et(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ra(r)
+			...ia(r)
 		};
 	}
 	async history(e, t = {}) {
@@ -439,31 +439,32 @@ ra = (e) => ({
 		});
 	}
 	async trending(e = {}) {
-		return ea(e, await l(B, this, V).call(this, "videos/trending", {
+		return ta(e, await l(B, this, V).call(this, "videos/trending", {
 			...e,
+			window: di(e),
 			of: ui(e)
-		}, u(sa, this)));
+		}, u(ca, this)));
 	}
 	async totals(e, t) {
 		let n = [];
 		for (let r of this.groups([...e].sort())) n.push(await l(B, this, V).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ra(n)
+			...ia(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(B, this, la).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
+		return l(B, this, ua).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
-		let { window: t, limit: n, tz: r, from: i, to: a, prefix: o } = e;
-		return l(B, this, la).call(this, "videos/trending/stream", {
-			window: t,
-			limit: n,
-			tz: r,
-			from: i,
-			to: a,
-			prefix: o,
+		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
+		return l(B, this, ua).call(this, "videos/trending/stream", {
+			window: di(e),
+			limit: t,
+			tz: n,
+			from: r,
+			to: i,
+			prefix: a,
 			of: ui(e),
 			heartbeat: 1
 		});
@@ -476,71 +477,75 @@ ra = (e) => ({
 				(r + e > rt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(oa, this));
+		}(e, u(sa, this));
 	}
 };
 async function V(e, t, n) {
 	let r = {
 		...g(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ta)
-	}, i = await fetch(l(B, this, la).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(na)
+	}, i = await fetch(l(B, this, ua).call(this, e, t), r);
 	if (i.ok) return i.json();
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function la(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, ia(t)]]);
-	return `${u(aa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function ua(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, aa(t)]]);
+	return `${u(oa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ua = 1e3, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), da = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), eo = class {
+var da = 1e3, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakSet(), eo = class {
 	constructor(e) {
-		_(this, K), c(this, H, void 0), c(this, U, /* @__PURE__ */ new Set()), c(this, W, new or({
+		_(this, q), c(this, H, void 0), c(this, U, /* @__PURE__ */ new Set()), c(this, W, new or({
 			wanted: () => u(U, this).size > 0,
-			begin: () => l(K, this, to).call(this),
-			end: () => l(K, this, no).call(this),
+			begin: () => l(q, this, to).call(this),
+			end: () => l(q, this, no).call(this),
 			url: () => u(H, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(K, this, ao).call(this, e),
-				trending: (e) => l(K, this, io).call(this, e)
+				feed_state: ({ stale: e }) => l(q, this, ao).call(this, e),
+				trending: (e) => l(q, this, io).call(this, e)
 			},
-			silent: () => l(K, this, ao).call(this, !0),
-			poll: () => void l(K, this, ro).call(this),
+			silent: () => l(q, this, ao).call(this, !0),
+			poll: () => void l(q, this, ro).call(this),
 			lowPriority: !0
-		})), c(this, da, new le()), c(this, G, void 0), d(H, this, e);
+		})), c(this, G, new le()), c(this, K, void 0), d(H, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return u(G, this) && t(u(G, this)), u(U, this).add(t), u(W, this).update(), () => {
+		return u(K, this) && t(u(K, this)), u(U, this).add(t), u(W, this).update(), () => {
 			u(U, this).delete(t), u(W, this).update();
 		};
 	}
 };
 function to() {
-	u(W, this).opened || u(W, this).pollLater(u(W, this).open() ? ua : 0);
+	u(W, this).opened || u(W, this).pollLater(u(W, this).open() ? da : 0);
 }
 function no() {
-	u(U, this).size === 0 && d(G, this, void 0);
+	u(U, this).size === 0 && d(K, this, void 0);
 }
 async function ro() {
-	if (u(W, this).works && u(G, this) || u(da, this).waits) return;
-	let e = u(G, this);
+	if (u(W, this).works && u(K, this) || u(G, this).waits) return;
+	let e = u(K, this);
 	try {
 		let t = await u(H, this).request();
-		u(da, this).worked(), u(W, this).opened && (!u(W, this).works || u(G, this) === e) && l(K, this, oo).call(this, t);
+		u(G, this).worked(), u(W, this).opened && (!u(W, this).works || u(K, this) === e) && l(q, this, oo).call(this, t);
 	} catch (e) {
-		u(da, this).failed(e);
+		u(G, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || t?.status === 400) && $("error", n), u(W, this).works || l(K, this, ao).call(this, !0);
+		(e instanceof RangeError || [
+			400,
+			401,
+			403
+		].includes(t?.status ?? 0)) && $("error", n), u(W, this).works || l(q, this, ao).call(this, !0);
 	}
 }
 function io(e) {
-	di(u(H, this).query, e) && l(K, this, oo).call(this, ea(u(H, this).query, e));
+	ea(u(H, this).query, e) && l(q, this, oo).call(this, ta(u(H, this).query, e));
 }
 function ao(e) {
-	u(G, this) && l(K, this, oo).call(this, {
-		...u(G, this),
+	u(K, this) && l(q, this, oo).call(this, {
+		...u(K, this),
 		stale: e
 	});
 }
@@ -550,8 +555,8 @@ function oo({ now: e, last: t, stale: n }) {
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(u(G, this))) {
-		d(G, this, r);
+	if (JSON.stringify(r) !== JSON.stringify(u(K, this))) {
+		d(K, this, r);
 		for (let e of [...u(U, this)]) e(r);
 	}
 }
@@ -577,9 +582,9 @@ var so = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), lo = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), uo = class extends ur {
+}), lo = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), uo = class extends ur {
 	constructor(...e) {
-		super(...e), c(this, lo, -1e400), c(this, q, void 0);
+		super(...e), c(this, lo, -1e400), c(this, J, void 0);
 	}
 	fresh(e, t) {
 		!e && t && d(lo, this, Math.max(u(lo, this), Date.parse(t) - Date.now())), super.fresh(e);
@@ -596,15 +601,15 @@ var so = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (u(q, this) ?? d(q, this, setTimeout(() => {
-			d(q, this, void 0), this.showAll();
+		return Number.isFinite(r) && (u(J, this) ?? d(J, this, setTimeout(() => {
+			d(J, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(u(q, this)), d(q, this, void 0);
+		super.end(), clearTimeout(u(J, this)), d(J, this, void 0);
 	}
 }, 
 // client/src/index.ts
@@ -614,36 +619,36 @@ es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
 		id: e,
 		total: t
 	}))
-}), ns = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakSet(), os = class extends ca {
+}), ns = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakSet(), ss = class extends la {
 	constructor(...e) {
-		super(...e), _(this, as), c(this, ns, new uo({
-			counts: (e, t) => l(as, this, ss).call(this, e, t),
+		super(...e), _(this, os), c(this, ns, new uo({
+			counts: (e, t) => l(os, this, cs).call(this, e, t),
 			cachedFor: 0,
 			events: so,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, J, new ur({
-			counts: (e, t, n) => l(as, this, cs).call(this, e, t, n),
+		})), c(this, rs, new ur({
+			counts: (e, t, n) => l(os, this, ls).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
 				...so,
 				totals: ts
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => u(rs, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, rs, !0), c(this, is, /* @__PURE__ */ new Map());
+			url: (e) => u(is, this) ? this.stream(e, "totals") : this.stream(e)
+		})), c(this, is, !0), c(this, as, /* @__PURE__ */ new Map());
 	}
 	follow(e, t, n = es) {
 		return u(ns, this).follow(e, t, n);
 	}
 	followTotals(e, t, n = es, { live: r = !0 } = {}) {
-		return u(J, this).follow(e, t, n, r);
+		return u(rs, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return u(J, this).read([String(e)], !0);
+		return u(rs, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(ns, this), u(J, this)].map((t) => t.prefer(String(e)));
+		let t = [u(ns, this), u(rs, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -651,49 +656,49 @@ es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = u(is, this).get(n) ?? new eo(i);
-		return u(is, this).set(n, a), a.follow(t);
+		}, a = u(as, this).get(n) ?? new eo(i);
+		return u(as, this).set(n, a), a.follow(t);
 	}
 };
-async function ss(e, t) {
+async function cs(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
 		videos: n.videos.map(co)
 	};
 }
-async function cs(e, t, n) {
+async function ls(e, t, n) {
 	try {
-		if (u(rs, this)) return ts(await this.totals(e, n));
+		if (u(is, this)) return ts(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(as, this, ss).call(this, e, t);
-	return d(rs, this, !1), r;
+	let r = await l(os, this, cs).call(this, e, t);
+	return d(is, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, us = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function ds(e) {
-	let t = na(e), n = us.get(t) ?? new os(t);
-	return us.set(t, n), n;
+var t = globalThis, ds = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ec(e) {
+	let t = ra(e), n = ds.get(t) ?? new ss(t);
+	return ds.set(t, n), n;
 }
-var ec = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+var tc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/like-counter-element.ts
-tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", rc = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
+nc, rc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ic = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e))(e.status) : t !== "Error", Y = /* @__PURE__ */ new WeakMap(), ic = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), n = class extends r {
+].includes(e))(e.status) : t !== "Error", Y = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), oc = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), n = class extends r {
 	constructor(...e) {
-		super(...e), _(this, Q), c(this, Y, void 0), c(this, ic, {}), c(this, X, {}), c(this, Z, void 0), c(this, ac, void 0);
+		super(...e), _(this, Q), c(this, Y, void 0), c(this, ac, {}), c(this, X, {}), c(this, Z, void 0), c(this, oc, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(ac, this, e), s(this, "video", e);
+		d(oc, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -707,7 +712,7 @@ tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || i(this, nc, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, rc, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -723,27 +728,27 @@ tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l(Q, this, oc).call(this);
+		}("span", "count"), document.createElement("i")), l(Q, this, sc).call(this);
 	}
 	disconnectedCallback() {
 		u(Y, this)?.call(this), d(Y, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, oc).call(this) : n !== t && l(Q, this, sc).call(this, u(X, this)));
+		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, sc).call(this) : n !== t && l(Q, this, cc).call(this, u(X, this)));
 	}
 };
-function oc() {
+function sc() {
 	u(Y, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(ac, this)), t = na(this.gateway ?? tc.gatewayOf(this)), n = ds(t), r = u(ic, this);
-	d(ic, this, {
+	}(this, u(oc, this)), t = ra(this.gateway ?? nc.gatewayOf(this)), n = ec(t), r = u(ac, this);
+	d(ac, this, {
 		id: e,
 		counter: n
-	}), r.id !== void 0 && e !== r.id && d(Z, this, void 0), l(Q, this, sc).call(this, e === r.id && n === r.counter ? u(X, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, sc).call(this, e), (e) => {
-		l(Q, this, sc).call(this, {
+	}), r.id !== void 0 && e !== r.id && d(Z, this, void 0), l(Q, this, cc).call(this, e === r.id && n === r.counter ? u(X, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, cc).call(this, e), (e) => {
+		l(Q, this, cc).call(this, {
 			...u(X, this),
 			stale: (u(X, this).total ?? u(Z, this)) !== void 0,
 			error: e
@@ -754,7 +759,7 @@ function oc() {
 				message: r,
 				cancelable: !0
 			})) && ($("error", t), n && $("warn", n));
-		}(this, e, rc(e) ? ec(t) : void 0);
+		}(this, e, ic(e) ? tc(t) : void 0);
 	}, { live: !te(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
@@ -770,17 +775,17 @@ function oc() {
 		i(), a?.();
 	});
 }
-function sc(e) {
+function cc(e) {
 	let { total: t = u(Z, this), stale: n, error: r } = d(X, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
 	i.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Q, this, cc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Q, this, lc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function cc(e) {
+function lc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-tc = n, y(n, "observedAttributes", [
+nc = n, y(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -799,4 +804,4 @@ tc = n, y(n, "observedAttributes", [
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { os as LikeCounter, ds as counterOf };
+export { ss as LikeCounter, ec as counterOf };

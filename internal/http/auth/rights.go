@@ -39,7 +39,7 @@ const sendKey = ": make one with `counter key`, add it to COUNTER_API_KEYS, and 
 // orLocal completes a sentence that demands a key.
 func (v *Verifier) orLocal() string {
 	if v.trial {
-		return " or a request from this machine, to localhost"
+		return " (or a request to localhost, from no page or one on localhost)"
 	}
 	return ""
 }

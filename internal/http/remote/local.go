@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -17,8 +18,12 @@ func IsLocal(r *http.Request, listed Origins) bool {
 
 // ToLocalhost is like [IsLocal], whatever page has sent the request.
 func ToLocalhost(r *http.Request) bool {
-	return len(r.Header["X-Forwarded-For"])+len(r.Header["Forwarded"]) == 0 && IsLocalOrigin("//"+r.Host)
+	forwarded := slices.ContainsFunc(proxyHeaders, func(name string) bool { return len(r.Header[name]) > 0 })
+	return !forwarded && IsLocalOrigin("//"+r.Host)
 }
+
+// proxyHeaders are those by which proxies show themselves. X-Forwarded-Proto is left out, since SAM's emulator sets it.
+var proxyHeaders = []string{"X-Forwarded-For", "Forwarded", "X-Forwarded-Host", "X-Real-Ip", "Via"}
 
 // IsLocalOrigin reports whether a browser loads the pages of an origin from its own machine.
 func IsLocalOrigin(origin string) bool {

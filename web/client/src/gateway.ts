@@ -2,7 +2,7 @@
 
 import { grouped, listed, raise, validIds, videoError, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
 import { unexpired } from './page.js'
-import { periodsOf, rankingsOf } from './rankings.js'
+import { periodsOf, rankingsOf, windowOf } from './rankings.js'
 import { timeout, trimmed } from './requests.js'
 import type { Freshness, History, HistoryWindow, Period, Ranking, Sum, Totals, TrendingQuery, VideoCounts, WindowName } from './types.js'
 
@@ -25,7 +25,7 @@ export class Gateway {
    * `url` is the gateway's address, such as https://likes.example; without it, the page's own origin
    * is used. `atOnce` is the maximum number of videos in one request. If the gateway's setting
    * COUNTER_GATEWAY_ROOMS is not 200, pass the value of that setting as `atOnce`. `key` is a server key, which the
-   * method `trending` needs where COUNTER_LISTINGS is private. Never put it into a public page.
+   * method `trending` needs unless COUNTER_LISTINGS is public. Never put it into a public page.
    */
   constructor(url: string | URL = '', atOnce = 200, key?: string) {
     this.#url = trimmed(url)
@@ -62,7 +62,7 @@ export class Gateway {
 
   /** Returns the most liked videos of a period and of the one before. For 'all' and for dates, `last` is empty. */
   async trending(query: TrendingQuery = {}): Promise<Freshness & { now: Ranking; last: Ranking }> {
-    return rankingsOf(query, await this.#get('videos/trending', { ...query, of: periodsOf(query) }, this.#key))
+    return rankingsOf(query, await this.#get('videos/trending', { ...query, window: windowOf(query), of: periodsOf(query) }, this.#key))
   }
 
   /** Returns the totals of valid ids. No cache keeps an answer to a request with `after`, whatever its value. */
@@ -95,8 +95,8 @@ export class Gateway {
 
   /** Returns the URL of a stream of rankings. The stream has the same data as the result of the method `trending`. */
   protected trendingStream(query: TrendingQuery): string {
-    const { window, limit, tz, from, to, prefix } = query
-    return this.#at('videos/trending/stream', { window, limit, tz, from, to, prefix, of: periodsOf(query), heartbeat: 1 })
+    const { limit, tz, from, to, prefix } = query
+    return this.#at('videos/trending/stream', { window: windowOf(query), limit, tz, from, to, prefix, of: periodsOf(query), heartbeat: 1 })
   }
 
   /** Splits ids into groups that fit into one request each. */

@@ -10,6 +10,9 @@ export type RankingResponse = Freshness & (Both | Ranking) & { from?: string; pr
 /** Returns the parameter `of`. Dates have no period before them. */
 export const periodsOf = ({ from, to }: TrendingQuery) => (from || to ? 'now' : 'both')
 
+/** Returns the parameter `window`. Dates take its place, and the gateway refuses both. */
+export const windowOf = ({ window, from, to }: TrendingQuery) => (from || to ? undefined : window)
+
 /** Reports whether a response is for a query. An older gateway ignores dates and prefixes, and ranks something else. */
 export const matches = ({ from, to, prefix }: TrendingQuery, response: RankingResponse): boolean =>
   (!(from || to) || 'from' in response) && (!prefix || 'prefix' in response)

@@ -78,9 +78,9 @@ export class FollowingTrending {
       if (this.#stream.opened && (!this.#stream.works || this.#newest === before)) this.#change(trending)
     } catch (error) {
       this.#backoff.failed(error)
-      // Asking again does not mend a wrong query, so its author must hear of it.
+      // Asking again does not mend a wrong query or a missing key, so its author must hear of it.
       const { cause, message } = error as Error
-      if (error instanceof RangeError || (cause as Response | undefined)?.status === 400) logOnce('error', message)
+      if (error instanceof RangeError || [400, 401, 403].includes((cause as Response | undefined)?.status ?? 0)) logOnce('error', message)
       if (!this.#stream.works) this.#fresh(true)
     }
   }
