@@ -28,6 +28,7 @@ func TestImportStopsAtRepeatedLikes(t *testing.T) {
 		s.works("import " + ofCat) // anonymous likes are no reason to stop
 		s.ends(exitGood, "import "+ofCat)
 		s.stopped(writeFile(s.T, "cat,2\n"), "--set", "--add")
+		s.stopped(writeFile(s.T, "cat,1\n"), "--set", "--add") // as from a counter that lags
 
 		first, corrected := writeFile(s.T, "dog,2\neel,5\n"), writeFile(s.T, "dog,2\neel,6\n")
 		ofDog := "--pairs " + writeFile(s.T, "viewer,video\nann,dog\nbob,dog\n")
@@ -104,5 +105,29 @@ func TestDoubtfulPairsAreNeitherAddedNorTakenBack(t *testing.T) {
 		s.totalsAre("cat,7 dog,2")
 		s.works(unlike + " --every-row")
 		s.totalsAre("cat,7")
+	})
+}
+
+func TestImportStopsBehindQueuedTotals(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.stop()
+		first, next := writeFile(s.T, "dog,1000\neel,500\n"), writeFile(s.T, "dog,1000\neel,501\n")
+		s.ends(exitGood, "import --yes "+first)
+		s.ends(exitGood, "import --yes "+first)
+		s.stopped(next, "Start the processors first", "--add")
+		s.start()
+		s.works("import --set " + next)
+		s.totalsAre("cat,7 dog,1000 eel,501")
+	})
+}
+
+// Without a number or a time in its rows, only the repetition shows that Video and User are values.
+func TestImportStopsAtRowsOfNamesWithoutAHeader(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		const rows = "aa-1,Video,bb-7,User,cc-11\naa-2,Video,bb-7,User,cc-12\naa-3,Video,bb-8,User,cc-11\n"
+		s.stopped("--every-row --pairs "+writeFile(s.T, rows), "add a header")
+		s.stopped("--pairs "+writeFile(s.T, strings.ReplaceAll(rows, "\n", ",created\n")), "add a header")
+		s.works("import --pairs --video-column what --viewer-column who " + writeFile(s.T, "row,a,what,b,who\n"+rows))
+		s.totalsAre("bb-7,2 bb-8,1 cat,7")
 	})
 }

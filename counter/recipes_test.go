@@ -288,7 +288,7 @@ func TestRecipeMove(t *testing.T) {
 	stop := o.load(old)
 	// In this run, the pause is one more like, so that the two backups surely differ.
 	sh.write("more.csv", o.oldTotal("owl", 1))
-	sh.refuses("still takes likes", old, "sleep() { counter import --yes more.csv; }\n"+move, environ...)
+	sh.refuses("still takes likes", old, "sleep() { counter import --yes --add more.csv; }\n"+move, environ...)
 	stop()
 
 	// The new cluster has none of the pairs that these clicks take back.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/pairfile"
@@ -50,13 +52,48 @@ func CheckTotals(
 	if plan.Begun { // its first run has passed this check, and the rest leaves out what was erased since
 		return nil, nil
 	}
+	if plan.Queued && !answers.Add {
+		if err := checkNoneQueued(ctx, c, plan.ID); err != nil {
+			return nil, err
+		}
+	}
 	return compare(ctx, c, nil, each, erased(answers.BringBack), doubt{
-		func(a audit.Account, n int64) bool {
-			return hasImportedTotal(a, plan.Follows) || a.Imported > 0 && n >= a.Imported
-		},
+		func(a audit.Account, _ int64) bool { return a.Imported > 0 },
 		"have imported likes already",
 		"If the file corrects or includes those likes, pass --set. If it has other likes, pass --add", answers.Add,
 	})
+}
+
+var errQueued = errors.New("other totals wait in Kafka, and the file cannot be compared with them. " +
+	"Start the processors first, or pass --add if the file has other likes")
+
+// checkNoneQueued returns errQueued if the totals of another import wait for a processor.
+func checkNoneQueued(ctx context.Context, c *cluster.Cluster, own window.ImportID) error {
+	positions, err := c.Positions(ctx)
+	if err != nil {
+		return unchecked(err)
+	}
+	ranges, err := c.Ranges(ctx, c.Topics.Repartition, len(positions))
+	if err != nil {
+		return unchecked(err)
+	}
+	for p, unread := range ranges {
+		if positions[p] != nil {
+			unread.From = max(unread.From, positions[p].Replay)
+		}
+		err := c.ReadKept(ctx, unread, func(rec *kgo.Record) error {
+			parcel, err := window.ParseParcel(rec.Value)
+			if string(rec.Key) == window.ParcelKey && err == nil && parcel.Import != own &&
+				!window.ImportFinished(positions, parcel.Import) {
+				return errQueued
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // CheckSet is like [CheckTotals], for totals that are about to be set.
@@ -83,15 +120,16 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	}
 	totals := doubt{
 		func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
-		"have imported totals, or likes whose pairs are lost",
-		"If these include the file's likes, pass --keep-totals. If they are other likes, pass --add", answers.Add,
+		"may have imported totals, or likes whose pairs are lost",
+		"If the totals include all of the file's likes, pass --keep-totals. " +
+			"If they are other likes, or only those of an earlier import of pairs, pass --add", answers.Add,
 	}
 	if answers.KeepTotals {
 		totals = doubt{
 			func(a audit.Account, n int64) bool { return n > a.Total },
 			"have fewer likes than the file has pairs",
 			"If the totals lack the file's likes, leave out --keep-totals. " +
-				"If they have only lost some, as to unlikes, pass --every-row", answers.EveryRow,
+				"If viewers have only taken some back, keep it, and add --every-row", answers.EveryRow,
 		}
 	}
 	if file.Oldest >= until {

@@ -43,6 +43,7 @@ type otherColumn struct {
 	numbers, ones  int64 // whole numbers, and how many of them are 1
 	last, numbered int64 // the last number, and how many numbers were their predecessor plus one
 	days, hours    period
+	far            int64 // times that are more than a week and a day from that of their row
 
 	// A table that was joined with the table of videos has columns that describe the video and not the row: each row
 	// of a video carries the same total, or the same date of its creation.
@@ -114,6 +115,9 @@ func (o *otherColumn) seeTime(cell table.Cell, clock table.Clock, at int64, time
 	own.Zone = timeCell.Zone(clock.Zone)
 	ownMs, _, _ := cell.Time(own) // it has a time in any zone
 	begin, ownBegin := time.UnixMilli(ms).In(clock.Zone), time.UnixMilli(ownMs).In(own.Zone)
+	if time.UnixMilli(at).Sub(begin).Abs() > 8*24*time.Hour {
+		o.far++
+	}
 	within := func(from, to time.Time) bool { return at >= from.UnixMilli() && at < to.UnixMilli() }
 	if isMidnight(ms, clock.Zone) || writtenMidnight.Match(cell.Text) {
 		o.days.see(within(begin, begin.AddDate(0, 0, 1)) || within(ownBegin, ownBegin.AddDate(0, 0, 1)))

@@ -22,6 +22,7 @@ type shape struct {
 	steps        int64
 	sameTime     int64 // steps to a row of the same time
 	nextDay      int64 // steps to the next day in UTC
+	withinDay    int64 // steps to a later time, of less than a day
 	nextHour     int64 // steps of exactly an hour
 	rises, falls int64 // steps to a higher count, and to a lower one
 	fallen       int64 // by how much the counts fall in all
@@ -32,6 +33,9 @@ func (s *shape) step(from, to timedCount) {
 	hour := time.Hour.Milliseconds()
 	if to.at-from.at == hour {
 		s.nextHour++
+	}
+	if to.at > from.at && to.at-from.at < 23*hour { // a day may lack an hour
+		s.withinDay++
 	}
 	if day := 24 * hour; to.at/day == from.at/day+1 {
 		s.nextDay++
@@ -94,7 +98,7 @@ func (o *otherColumn) describesRows() bool {
 func (c *datedChecker) asTimes(o *otherColumn, options DatedOptions) verdict {
 	d, s, p := c.dated, c.dated.shape, o.periods()
 	span := time.Duration(d.Newest-d.Oldest) * time.Millisecond
-	hours := d.Grain() == "hour" && s.steps > 0 && !most(s.nextDay, s.steps)
+	hours := d.Grain() == "hour" && s.withinDay > 0 && !most(s.nextDay, s.steps)
 	switch {
 	case options.TimeColumn != "", table.Head{Name: c.in.Name(1)}.Is("date", "day", "hour", "likedat"):
 		return silent
@@ -102,7 +106,7 @@ func (c *datedChecker) asTimes(o *otherColumn, options DatedOptions) verdict {
 		return silent
 	case !o.varies && s.steps > s.sameTime && span >= 24*time.Hour: // one date for all days of a video
 		return silent
-	case hours && o.days.cells == o.cells: // hours beside their week, or beside the date of another zone
+	case hours && o.days.cells == o.cells && o.far == 0: // hours beside their week, or beside the date of another zone
 		return note
 	case !most(p.others, p.cells):
 		return note

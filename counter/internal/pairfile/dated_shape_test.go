@@ -111,6 +111,9 @@ func TestDoubtfulTablesCanBeConfirmed(t *testing.T) {
 		{"video,date,votes|cat,D1,10|cat,D2,10", "03-01:1 03-02:1", "--count-column none"},
 		{"user,video,date,likes|owner,cat,D1,20|owner,dog,D2,7", "03-01:1 03-02:1", "--count-column none"},
 		{"video,report_date,created_at,likes|cat,2024-01-01,2024-06-01 09:15,300|cat,2024-01-02,2024-06-01 09:15,2", "01-01:300 01-02:2", "--time-column report_date"},
+		{"video,report_date,created_at,likes|cat,2024-01-01,2024-06-01 10:00,300|cat,2024-01-02,2024-06-01 11:00,2", "01-01:300 01-02:2", "--time-column report_date"},
+		{"video,report_date,created_at,likes|cat,2024-01-01,2024-06-01 10:00,300|cat,2024-01-02,2024-06-01 10:00,2", "01-01:300 01-02:2", "--time-column report_date"},
+		{"video,report_date,created_at,likes|cat,2024-01-01,2024-01-02 03:00,300|cat,2024-01-05,2024-01-06 03:00,2", "01-01:300 01-05:2", "--time-column report_date"},
 		{"video,date,time|cat,D1,09:15|cat,D2,10:30", "03-01:1 03-02:1", "--time-column"},
 		{"date,n2|D1,12|D2,7", "03-01:1 03-02:1", "--video-column"},
 	} {

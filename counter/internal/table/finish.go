@@ -14,6 +14,10 @@ func (r *Reader) Doubt(format string, args ...any) {
 // Finish returns how the file was read, after its last row. It fails if there are doubts, unless [Options.EveryRow] is
 // set. The error has all of them, because that one option settles them all.
 func (r *Reader) Finish() (notes []string, err error) {
+	if r.headless {
+		return nil, fmt.Errorf("line %d looks like a header, but the next row has the same words in the columns that are read. "+
+			"If it is a row too, add a header above it, with other names than those words, and choose the columns by name", r.top)
+	}
 	r.finishColumns()
 	if s := r.skipped; s.Count > 0 {
 		r.notef("skipped as empty rows, rules or comments: %d, the first on line %d", s.Count, s.Line)

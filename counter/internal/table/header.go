@@ -132,6 +132,7 @@ func (r *Reader) repeatsHeader(cells []Cell) bool {
 		}
 		same = false
 	}
+	r.headless = r.headless || r.rows == 0 && !same
 	if r.typed || same && filled(cells) > 1 {
 		r.repeats.See(r.line, nil)
 		return true

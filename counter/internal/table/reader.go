@@ -75,18 +75,19 @@ type Reader struct {
 	line, next int64  // where the current row and the next one begin
 	rows       int64
 
-	dialect dialect
-	members []string // the wanted members, if the file is JSON Lines
-	names   []Cell   // the members of its first object, until the first row is read
-	places  []int
-	header  []Cell
-	top     int64 // the line of the header, or 0
-	typed   bool  // a column that is read holds numbers or times, so its name is no value
-	width   int
-	doubt   bool  // whether \\ could be one backslash or two
-	widths  []int // of the cells, if the table is drawn
-	row     row
-	cells   []Cell
+	dialect  dialect
+	members  []string // the wanted members, if the file is JSON Lines
+	names    []Cell   // the members of its first object, until the first row is read
+	places   []int
+	header   []Cell
+	top      int64 // the line of the header, or 0
+	headless bool  // the first row has the header's text in the columns that are read, so both seem to be rows
+	typed    bool  // a column that is read holds numbers or times, so its name is no value
+	width    int
+	doubt    bool  // whether \\ could be one backslash or two
+	widths   []int // of the cells, if the table is drawn
+	row      row
+	cells    []Cell
 
 	shape    *shape // what the file is if it turns out to be no table, or nil
 	optional int    // the index of the cell that may be missing, or 0
