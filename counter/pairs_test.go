@@ -52,7 +52,7 @@ func TestLifeCycleOfPairs(t *testing.T) {
 	s.must(exitUnknown, "no import is unfinished", "import", "--pairs", "--abandon")
 
 	s.must(exitGood, "imported 2 pairs; 1 other was known", "import", "--pairs", "--yes", writeFile(t, "viewer,video\nann,cat\n=1,cat\ndan,cat\n"))
-	s.must(exitGood, "imported the total of 1 video", "import", "--yes", writeFile(t, "video,total\ncat,2\n"))
+	s.must(exitGood, "imported the total of 1 video", "import", "--yes", "--add", writeFile(t, "video,total\ncat,2\n"))
 	s.must(exitUnknown, "not the id of a viewer", "erase", "--viewer", "--yes", "me")
 	s.must(exitGood, `{"viewers":1}`, "erase", "--viewer", "--yes", "-o", "json", "dan") // standalone promises no date
 	s.eventually("the total has three pairs and two other likes", func() bool { return s.total("cat") == 5 })
