@@ -96,7 +96,7 @@ test('if the answers of the API are lost, the likes are sent again, and counted 
   await plan(sender, [Array(10).fill(2), Array(10).fill(0), Array(10).fill(0)])
   await send(sender).click()
   await sentAll(sender, 20)
-  expect(await sender.locator('.failures').innerText()).toContain('3 failed tries; the likes were sent again, and each counts once.')
+  expect(await sender.locator('.failures').innerText()).toContain('3 failed tries. A like that is sent again counts once.')
   await eventually(() => sender.locator('.ledger').innerText()).toContain('Every like that was sent is counted, once.')
   expect(await settled(sender)).toEqual([20, 20, 20])
   await eventually(() => total(page, first)).toBe(20)

@@ -4,8 +4,8 @@ import { Store } from './store'
 
 /**
  * This browser's like of one video. The first request likes the video, the second takes the like
- * back, and so on. The field `answered` is the number of requests that were acknowledged, or that were
- * given up because they had no answer for too long. If this number is odd, the page assumes that the like is counted.
+ * back, and so on. The field `answered` is the number of the last request that is over. It is odd only while the API
+ * has confirmed a like, so the page takes back no other.
  */
 export type Heart = {
   liked: boolean // whether the last press of the heart was a like, rather than an unlike
@@ -16,6 +16,13 @@ export type Heart = {
 export type HeartRequest = { id: string; key: string; back: boolean }
 
 const untouched: Heart = { liked: false, answered: 0, since: undefined }
+
+/** Reports whether the API has confirmed the like, and nothing has been sent since. */
+export const isSaved = ({ answered, since }: Heart): boolean => answered % 2 === 1 && since === undefined
+
+/** Returns a heart whose request may or may not have arrived. Its like is not the page's to take back. */
+const givenUp = ({ answered }: Heart): Heart => ({ liked: false, answered: answered + 2 - (answered % 2), since: undefined })
+
 const pause = { first: 1000, last: 30_000 } // milliseconds between attempts
 // For how many milliseconds a like may be sent again. Processors remember an idempotency key for ten minutes by
 // default, so a like that is repeated after ten minutes could count twice.
@@ -65,6 +72,11 @@ export class Hearts {
     void this.#settle(id)
   }
 
+  /** Forgets a confirmed like that the counter has lost or erased. */
+  forget(id: string): void {
+    if (isSaved(this.#heart(id))) this.#change(id, givenUp)
+  }
+
   /** Ends all pauses between attempts. */
   retry(): void {
     for (const end of [...this.#pausing.values()]) end()
@@ -108,8 +120,8 @@ export class Hearts {
       // An unanswered request may have reached the API. So keep repeating it, even if a later press has undone it.
       if (since === undefined && liked === counted) break
       if (since !== undefined && Date.now() - since > remembered) {
-        this.#changeAfter(answered, id, (heart) => ({ ...heart, answered: answered + 1, since: undefined }))
-        this.#trouble(id, 'The request got no answer for nine minutes. It is not sent again, because it could then count twice.')
+        this.#changeAfter(answered, id, givenUp)
+        this.#trouble(id, 'Not confirmed: the request got no answer for nine minutes. It is not sent again, because it could then count twice.')
         continue
       }
       if (since === undefined) this.#changeAfter(answered, id, (heart) => ({ ...heart, since: Date.now() }))
@@ -119,10 +131,11 @@ export class Hearts {
         this.#trouble(id, undefined)
         failures = 0
       } else if (outcome.again === undefined) {
-        this.#changeAfter(answered, id, (heart) => ({ ...heart, liked: counted, since: undefined }))
+        const mayBeTakenBack = counted && since !== undefined // by an earlier attempt
+        this.#changeAfter(answered, id, mayBeTakenBack ? givenUp : (heart) => ({ ...heart, liked: counted, since: undefined }))
         this.#trouble(id, `Refused: ${outcome.why}.`)
       } else {
-        this.#trouble(id, `Not confirmed yet: ${outcome.why}. The page repeats the request until it is confirmed. It counts only once.`)
+        this.#trouble(id, `Not confirmed yet: ${outcome.why}. The page repeats the request for nine minutes. It counts only once.`)
         await this.#wait(id, Math.max(outcome.again, Math.min(pause.first * 2 ** failures++, pause.last)))
       }
     }

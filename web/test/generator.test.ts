@@ -75,3 +75,41 @@ test('a duplicated tab forgets its run when the original tab finishes that run',
     expect(generator.run.progress.get().phase).toBe(phase)
   }
 })
+
+/** Returns a generator whose run of 60 likes a minute is in the middle of its third minute. */
+async function inThirdMinute(): Promise<Generator> {
+  const { services, generator } = page('a')
+  services.api.like = async () => ({ is: 'counted' })
+  generator.paste('a', 0, [Array(10).fill(60)])
+  generator.run.start()
+  await vi.advanceTimersByTimeAsync(2.5 * minute + 500)
+  return generator
+}
+
+test('the running minute cannot be lowered below what it has sent', async () => {
+  const generator = await inThirdMinute()
+  generator.paste('a', 0, [Array(10).fill(0)])
+  expect(generator.plan.row('a').slice(0, 4)).toEqual([60, 60, 30, 0])
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(generator.run.progress.get()).toMatchObject({ planned: 150, due: 150, sent: 150 })
+})
+
+test('a stopped run can go on after an edit of its future, and ends with an edit of its past', async () => {
+  const generator = await inThirdMinute()
+  generator.run.stop()
+  generator.paste('a', 3, [[0]])
+  expect(generator.run.progress.get().phase).toBe('stopped')
+  generator.paste('a', 0, [[1, 2, 3, 0, 0, 0, 0, 0, 0, 0]])
+  expect(generator.run.progress.get()).toMatchObject({ phase: 'finished', planned: 540, sent: 150 })
+  generator.run.start()
+  await vi.advanceTimersByTimeAsync(10 * minute + 1000)
+  expect(generator.run.progress.get()).toMatchObject({ phase: 'finished', planned: 6, sent: 6 })
+})
+
+test('clearing empties all minutes, and keeps the figures of the last run', async () => {
+  const generator = await inThirdMinute()
+  generator.run.stop()
+  generator.clear()
+  expect(generator.plan.row('a')).toEqual(Array(10).fill(0))
+  expect(generator.run.progress.get()).toMatchObject({ phase: 'finished', planned: 600, sent: 150 })
+})

@@ -25,7 +25,15 @@ describe('pasting', () => {
     ['commas', '1, 2, 3', [[1, 2, 3]]],
     ['spaces', '5 6', [[5, 6]]],
     ['in a line with tabs, a comma separates thousands', '1,000\t2', [[1000, 2]]],
+    ['a column with thousands', '1,000\r\n2,500\r\n30\r\n', [[1000], [2500], [30]]],
+    ['a column with spaces in its thousands', '1 000\n2\u00a0500', [[1000], [2500]]],
+    ['thousands in a list', '1,500 2,500\n1,000, 20', [[1500, 2500], [1000, 20]]],
+    ['semicolons', '1,000;2 000', [[1000, 2000]]],
+    ['CSV', '10,200\n100,200,300', [[10, 200], [100, 200, 300]]],
+    ['empty cells', '\t1\t\t3\n\n4\t\n', [[0, 1, 0, 3], [0], [4, 0]]],
   ])('%s', (_, text, rows) => expect(readPaste(text)).toEqual({ rows }))
+
+  test.each(['', '1\n1,000,000', '1,000,2,000'])('%j is refused', (text) => expect(readPaste(text)).toHaveProperty('wrong'))
 
   test('if one cell is wrong, nothing is pasted', () => {
     expect(readPaste('1\tabc\t3')).toEqual({ wrong: expect.stringContaining('“abc”') })

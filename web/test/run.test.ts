@@ -122,7 +122,7 @@ test('once a like is refused for good, its video gets no more likes, and the run
   refuses.run.start()
   run.start()
   await vi.advanceTimersByTimeAsync(10 * minute + 1000)
-  expect(refuses.run.progress.get()).toMatchObject({ phase: 'finished', sent: 0, failed: 2, trouble: 'no such id' })
+  expect(refuses.run.progress.get()).toMatchObject({ phase: 'finished', sent: 0, unconfirmed: 0, refused: [{ why: 'no such id' }, { why: 'no such id' }] })
   expect(run.progress.get()).toMatchObject({ phase: 'finished', sent: 6 })
   w.end()
   refuses.end()

@@ -4,7 +4,7 @@ import { recall } from '../storage'
 import { Store } from '../store'
 import { Ledger } from './ledger'
 import { RunLock } from './lock'
-import { mostRows, Plan, sum, type Edit, type Refusal } from './plan'
+import { edited, minutes, mostRows, Plan, sum, type Edit, type Refusal } from './plan'
 import { minuteOf } from './progress'
 import { Run } from './run'
 import { callOften } from './timer'
@@ -91,13 +91,12 @@ export class Generator {
 
   /** Keeps the lock while the plan is being sent, and releases it afterward. */
   #hold(): void {
-    const { phase, sent } = this.run.progress.get()
+    const { phase, sent, planned } = this.run.progress.get()
     if (phase !== 'running') {
       if (!this.#starting) this.lock.release()
       return
     }
-    const all = [...this.plan.rows.get().values()].reduce((likes, row) => likes + sum(row), 0)
-    if (this.lock.keep(this.run.id, sent, all)) return
+    if (this.lock.keep(this.run.id, sent, planned)) return
     this.run.stop()
     this.#announce('Stopped, because another tab is sending a plan.')
   }
@@ -117,22 +116,43 @@ export class Generator {
   }
 
   /**
-   * Writes numbers into the plan. During a run, the new numbers apply to the current minute and to later minutes; past
-   * minutes do not change. Sets `note` if the effect is not obvious.
+   * Writes numbers into the plan. Likes that a run has sent stay in its plan: while it is running, the numbers apply
+   * only to the likes that are still to come. If it is stopped, an edit of its past ends it. Sets `note` if the effect
+   * is not obvious.
    */
   edit(...edits: readonly Edit[]): void {
     this.refusal.set(undefined)
     this.note.set('')
-    const progress = this.run.progress.get()
-    const over = minuteOf(progress)
+    const { phase } = this.run.progress.get()
+    if (phase !== 'running' && phase !== 'stopped') return this.plan.set(...edits)
     const before = this.plan.rows.get()
-    const open = edits.map(({ id, minute, values }) => {
-      const first = Math.max(minute, over)
-      return { id, minute: first, values: values.slice(first - minute) }
-    })
+    const begun = this.run.begun()
+    const open = edits.map((edit) => this.#stillToCome(edit, begun.get(edit.id) ?? 0))
+    const touchesPast = edits.some((edit, i) => String(edited(this.plan.row(edit.id), edit)) !== String(edited(this.plan.row(edit.id), open[i]!)))
+    if (phase === 'stopped') {
+      if (touchesPast) this.run.end()
+      return this.plan.set(...edits)
+    }
     this.plan.set(...open)
     const changed = open.filter(({ id }) => this.plan.row(id) !== (before.get(id) ?? []))
-    if (progress.phase === 'running' && changed.length > 0) this.#announce(`The running plan now has ${this.#edited(changed)}.`)
+    const sentences = changed.length > 0 ? [`The running plan now has ${this.#describe(changed)}.`] : []
+    if (touchesPast) sentences.push('Likes that were sent stay in the plan.')
+    if (sentences.length > 0) this.#announce(sentences.join(' '))
+  }
+
+  /** Leaves the past minutes out of an edit, and keeps the likes that have begun in the current one. */
+  #stillToCome({ id, minute, values }: Edit, begun: number): Edit {
+    const current = minuteOf(this.run.progress.get())
+    const first = Math.max(minute, current)
+    const least = begun - sum(this.plan.row(id).slice(0, current))
+    return { id, minute: first, values: values.slice(first - minute).map((n, i) => (first + i === current ? Math.max(n, least) : n)) }
+  }
+
+  /** Sets all numbers of the plan to zero, and ends a stopped run. */
+  clear(): void {
+    this.run.end()
+    this.edit(...[...this.plan.rows.get().keys()].map((id) => ({ id, minute: 0, values: Array<number>(minutes).fill(0) })))
+    this.#page.statusText.set('The plan is cleared.')
   }
 
   /**
@@ -146,12 +166,12 @@ export class Generator {
     this.edit(...below.map((id, down) => ({ id, minute, values: rows[down]! })))
   }
 
-  #edited([edit, ...more]: readonly Edit[]): string {
+  #describe([edit, ...more]: readonly Edit[]): string {
     const { id, minute, values } = edit!
     if (more.length > 0) return `new numbers for ${more.length + 1} videos`
     const name = part(this.#page.address.config.get().windows[0]!.ms)
-    const minutes = values.length > 1 ? `${name}s ${minute + 1} and on` : `${name} ${minute + 1}`
-    return `${values.map((n) => number(n)).join(', ')} for ${minutes} of ${quoted(this.#page.titleOf(id))}`
+    const when = values.length > 1 ? `${name}s ${minute + 1} and on` : `${name} ${minute + 1}`
+    return `${values.map((n) => number(n)).join(', ')} for ${when} of ${quoted(this.#page.titleOf(id))}`
   }
 
   /** Shows at a cell why its edit was refused. If the argument `why` is undefined, removes the message instead. */

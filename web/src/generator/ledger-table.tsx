@@ -9,10 +9,11 @@ import type { Book, Line } from './ledger'
 /** Shows the planned, sent and counted likes: in total, and by window. */
 export function LedgerTable() {
   const { address } = useServices()
-  const { ledger, plan } = useGenerator()
+  const { ledger, plan, run } = useGenerator()
   const { windows, maxRooms } = useStore(address.config)
   const videos = useSelected(plan.rows, (rows) => rows.size)
   const book = useStore(ledger.book)
+  const unconfirmed = useSelected(run.progress, (p) => p.unconfirmed)
 
   const [row, setRow] = useState(0)
   const lines = [...(book.lines[row] ?? [])].reverse()
@@ -30,7 +31,7 @@ export function LedgerTable() {
       <p className="quiet">
         {videos > maxRooms
           ? `A page can receive the counts of only ${number(maxRooms)} videos at a time, but the plan has ${number(videos)}. So the counted likes are not added up.`
-          : verdict(book)}
+          : verdict(book, unconfirmed)}
       </p>
       <div className="ledger-lines" tabIndex={0} role="group" aria-label="Window by window">
         <table>
@@ -83,9 +84,11 @@ const WindowLine = memo(function WindowLine({ line }: { line: Line }) {
   )
 })
 
-function verdict({ sent, counted }: Book): string {
+function verdict({ sent, counted }: Book, unconfirmed: number): string {
   if (counted === undefined) return 'The counts of these videos are not known, so there is nothing to compare.'
   if (counted < sent) return `The total is ${number(sent - counted)} below the number sent. Some likes are still on their way, or were taken back.`
+  if (counted === 0) return 'No like has been sent or counted.'
   if (counted === sent) return 'Every like that was sent is counted, once.'
-  return `Every like that was sent is counted; ${number(counted - sent)} more came from the heart buttons or from other senders.`
+  const sources = `${unconfirmed > 0 ? 'the unconfirmed likes, ' : ''}the heart buttons or from other senders`
+  return `Every like that was sent is counted; ${number(counted - sent)} more came from ${sources}.`
 }

@@ -84,6 +84,7 @@ const PlanRow = memo(function PlanRow({ video: { id, title }, i, name, move }: R
   const draft = useSelected(generator.plan.draft, (d) => (d?.id === id ? d : undefined))
   const refusal = useSelected(generator.refusal, (r) => (r?.id === id ? r : undefined))
   const over = useSelected(generator.run.progress, minuteOf)
+  const runs = useSelected(generator.run.progress, (p) => p.phase === 'running')
   if (!row) return null
   return (
     <div role="row" className="plan-row">
@@ -96,7 +97,7 @@ const PlanRow = memo(function PlanRow({ video: { id, title }, i, name, move }: R
             name={`${title}, ${name} ${m + 1}`}
             place={`${i}.${m}`}
             value={row[m] ?? 0}
-            locked={m < over}
+            locked={runs && m < over}
             drafts={(value) => generator.plan.draft.set(value === undefined ? undefined : { id, minute: m, value })}
             save={(value) => generator.edit({ id, minute: m, values: [value] })}
             refused={refusal?.minute === m ? refusal.why : undefined}

@@ -32,18 +32,14 @@ export function readCell(text: string): Cell {
 
 export type Pasted = { rows: number[][] } | { wrong: string }
 
-/**
- * Parses numbers that were copied from a spreadsheet. In a line without tabs, the numbers may be separated by commas,
- * semicolons or spaces.
- */
+/** Parses numbers that were copied from a spreadsheet or from a text. An empty cell has no likes. */
 export function readPaste(text: string): Pasted {
-  const lines = text.replace(/\r/g, '').replace(/\n+$/, '').split('\n')
+  if (text === '') return { wrong: 'Nothing was pasted: the clipboard has no text.' }
   const rows: number[][] = []
-  for (const line of lines) {
-    const cells = line.trim().split(line.includes('\t') ? '\t' : /[;,\s]+/)
+  for (const cells of cellsOf(text.replace(/\r?\n$/, '').split(/\r?\n/))) {
     const row: number[] = []
     for (const text of cells) {
-      const cell = readCell(text)
+      const cell = readCell(text.trim() || '0')
       if ('wrong' in cell) return { wrong: `Nothing was pasted: “${text.slice(0, 20)}”. ${cell.wrong}` }
       row.push(cell.value)
     }
@@ -52,7 +48,21 @@ export function readPaste(text: string): Pasted {
   return { rows }
 }
 
+/** Splits lines into cells. Commas and spaces also separate thousands, so they are tried last. */
+function cellsOf(lines: readonly string[]): string[][] {
+  const separator = ['\t', ';'].find((sign) => lines.some((line) => line.includes(sign)))
+  if (separator) return lines.map((line) => line.split(separator))
+  const isColumn = lines.every((line) => /^(\d*|\d{1,3}[,\s]\d{3})$/.test(line.trim()))
+  return lines.map((line) => {
+    const cells = line.trim().split(/\S +\S/.test(line) ? /,? +/ : ',')
+    // A part such as 000 is the end of a larger number.
+    return isColumn || cells.some((cell) => /^0\d\d$/.test(cell)) ? [line] : cells
+  })
+}
+
 export const sum = (row: Row): number => row.reduce((a, b) => a + b, 0)
+
+export const total = (rows: Rows): number => sum([...rows.values()].map(sum))
 
 /**
  * Returns how many of a row's likes are due. The argument `passed` is the number of minutes since the plan began. Each
@@ -74,6 +84,8 @@ export type Refusal = { id: string; minute: number; why: string }
 
 /** New numbers for a video's row, beginning at the given minute. */
 export type Edit = { id: string; minute: number; values: readonly number[] }
+
+export const edited = (row: Row, { minute, values }: Edit): Row => row.map((n, m) => values[m - minute] ?? n)
 
 export type Rows = ReadonlyMap<string, Row>
 
@@ -97,11 +109,11 @@ export class Plan {
   set(...edits: readonly Edit[]): void {
     const rows = new Map(this.rows.get())
     let changed = false
-    for (const { id, minute, values } of edits) {
-      const before = rows.get(id) ?? []
-      const row = before.map((n, m) => values[m - minute] ?? n)
+    for (const edit of edits) {
+      const before = rows.get(edit.id) ?? []
+      const row = edited(before, edit)
       if (row.every((n, m) => n === before[m])) continue
-      rows.set(id, row)
+      rows.set(edit.id, row)
       changed = true
     }
     if (changed) this.#save(rows)

@@ -2,13 +2,17 @@ import { minutes } from './plan'
 
 /**
  * The progress of a run. A like is first planned, then due, and then sent, which means that the API has confirmed it.
- * Failed attempts are repeated with the same key, so that each like counts once.
+ * Failed attempts are repeated with the same key, so that each like counts once. A run is 'finished' once it cannot be
+ * continued, even if the user has ended it before its last minute.
  */
 export type Progress = {
   phase: 'idle' | 'running' | 'stopped' | 'finished'
   passed: number // how many minutes of the plan have passed
+  planned: number // the likes of the plan; later edits do not change this number of a finished run
   due: number
   sent: number
+  unconfirmed: number // how many likes got no answer and are not repeated: they may or may not have arrived
+  refused: readonly { id: string; why: string }[] // the videos whose likes the API does not take
   failed: number // how many attempts have failed
   rate: number // recent likes per second
   trouble: string | undefined // why the last attempt failed; a successful attempt clears this field
@@ -16,22 +20,24 @@ export type Progress = {
 }
 
 export const idle: Progress = {
-  phase: 'idle', passed: 0, due: 0, sent: 0, failed: 0, rate: 0, trouble: undefined, again: undefined,
+  phase: 'idle', passed: 0, planned: 0, due: 0, sent: 0, unconfirmed: 0, refused: [], failed: 0, rate: 0,
+  trouble: undefined, again: undefined,
 }
 
-/** Returns the minute of the plan whose likes are being sent. Earlier minutes can no longer be edited. */
+/** Returns the minute of the plan whose likes are being sent. */
 export function minuteOf({ phase, passed }: Progress): number {
   return phase === 'running' || phase === 'stopped' ? Math.min(Math.floor(passed), minutes) : 0
 }
 
-/** A like that was posted, but that the API has not confirmed yet. `at` is the time of its first attempt. */
-export type Pending = { id: string; key: string; at: number }
+/** A like that the API has not confirmed yet. `at` is the time of the first attempt that may have arrived. */
+export type Pending = { id: string; key: string; at?: number | undefined }
 
 /** A run in the form that survives a reload. */
 export type Kept = {
   id: string
   progress: Omit<Progress, 'phase'>
   sent: [string, number][]
+  unconfirmed?: [string, number][]
   pending: Pending[]
   ledger: unknown
 }

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react'
 import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
-import { likes, number, part, rate } from '../format'
+import { likes, number, part, quoted, rate } from '../format'
 import { useGenerator } from './generator'
-import { minutes, sum } from './plan'
+import { minutes, total } from './plan'
 import { minuteOf, type Progress } from './progress'
 
 /** Starts, stops and continues the plan, and shows its progress. */
@@ -12,7 +12,8 @@ export function RunControls() {
   const generator = useGenerator()
   const { run, plan } = generator
   const progress = useStore(run.progress)
-  const all = useSelected(plan.rows, (rows) => [...rows.values()].reduce((n, row) => n + sum(row), 0))
+  const planned = useSelected(plan.rows, total)
+  const all = progress.phase === 'finished' ? progress.planned : planned
   const [asked, setAsked] = useState(false)
   const name = part(useStore(address.config).windows[0]!.ms)
   const runs = progress.phase === 'running'
@@ -30,7 +31,7 @@ export function RunControls() {
   return (
     <div className="run">
       <div className="run-buttons">
-        <button type="button" className="send" onClick={send} disabled={waiting || all === 0} title={other ? waitsForOther : runs ? waits : undefined}>
+        <button type="button" className="send" onClick={send} disabled={waiting || planned === 0} title={other ? waitsForOther : runs ? waits : undefined}>
           {waiting ? 'Wait' : 'Send likes'}
         </button>
         {runs && (
@@ -41,6 +42,11 @@ export function RunControls() {
         {progress.phase === 'stopped' && (
           <button type="button" onClick={() => void generator.resume()} disabled={other !== undefined}>
             Continue
+          </button>
+        )}
+        {!runs && (
+          <button type="button" onClick={() => generator.clear()} disabled={asked || planned === 0}>
+            Clear
           </button>
         )}
       </div>
@@ -59,6 +65,7 @@ export function RunControls() {
         </div>
         <div className="run-notes">
           <Failures progress={progress} />
+          <Losses progress={progress} />
           <p className="plan-note">{useStore(generator.note)}</p>
         </div>
       </div>
@@ -73,7 +80,7 @@ const phases = {
   idle: '',
   running: 'The plan is being sent.',
   stopped: 'The plan is stopped.',
-  finished: 'The whole plan has been sent.',
+  finished: 'The run is over.',
 }
 
 function sentence(p: Progress, all: number, name: 'minute' | 'window'): string {
@@ -89,7 +96,7 @@ function sentence(p: Progress, all: number, name: 'minute' | 'window'): string {
     case 'stopped':
       return `Stopped in ${name} ${Math.min(minuteOf(p) + 1, minutes)} · ${done}`
     case 'finished':
-      return `Finished · ${done}`
+      return p.passed < minutes ? `Ended in ${name} ${Math.floor(p.passed) + 1} · ${done}` : `Finished · ${done}`
   }
 }
 
@@ -98,12 +105,12 @@ function Failures({ progress: p }: { progress: Progress }) {
   const { clock } = useServices()
   const { run } = useGenerator()
   useStore(clock.tick)
-  if (p.failed === 0) return <p className="failures">{p.sent > 0 && 'No failures.'}</p>
+  if (p.failed === 0) return <p className="failures">{p.sent > 0 && p.unconfirmed + p.refused.length === 0 && 'No failures.'}</p>
   const wait = p.again === undefined ? 0 : Math.ceil((p.again - Date.now()) / 1000)
   return (
     <p className="failures" data-trouble={p.trouble !== undefined}>
       {number(p.failed)} failed {p.failed === 1 ? 'try' : 'tries'}
-      {p.trouble === undefined ? '; the likes were sent again, and each counts once.' : `: ${p.trouble}.`}
+      {p.trouble === undefined ? '. A like that is sent again counts once.' : `: ${p.trouble}.`}
       {p.trouble !== undefined && p.phase === 'running' && wait > 0 && (
         <>
           {' '}
@@ -114,5 +121,26 @@ function Failures({ progress: p }: { progress: Progress }) {
         </>
       )}
     </p>
+  )
+}
+
+/** Names the likes that the run does not send again. */
+function Losses({ progress: { unconfirmed, refused } }: { progress: Progress }) {
+  const services = useServices()
+  const [first, ...others] = refused
+  const more = others.length > 0 ? ` and of ${number(others.length)} more ${others.length === 1 ? 'video' : 'videos'}` : ''
+  return (
+    <>
+      {unconfirmed > 0 && (
+        <p className="losses">
+          Unconfirmed: {likes(unconfirmed)} got no answer, and may not have arrived. Another try could count twice.
+        </p>
+      )}
+      {first && (
+        <p className="losses">
+          Refused: the likes of {quoted(services.titleOf(first.id))}{more}. The reason: {first.why}.
+        </p>
+      )}
+    </>
   )
 }

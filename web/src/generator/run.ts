@@ -1,6 +1,6 @@
 import type { Outcome } from '../api'
 import type { Ledger } from './ledger'
-import { due, minutes, sum, type Plan } from './plan'
+import { due, minutes, sum, total, type Plan } from './plan'
 import { newName, remembered } from '../hearts'
 import { idle, readKept, type Kept, type Pending, type Progress } from './progress'
 import { recall, remember } from '../storage'
@@ -42,9 +42,9 @@ export class Run {
   #p = { ...idle }
   #id = newName()
   #sent = new Map<string, number>()
+  #unconfirmed = new Map<string, number>() // likes that were given up, by video
   #flying = new Set<Pending>() // likes under way
   #waiting: Pending[] = [] // likes without a confirmation: they are sent again before any new likes
-  #refused = new Set<string>()
   #beatAt = 0
   #publishedAt = 0
   #keptAt = 0
@@ -64,6 +64,7 @@ export class Run {
     this.#p = { ...idle, ...kept.progress, phase: 'stopped', rate: 0, trouble: undefined, again: undefined }
     this.#id = kept.id
     this.#sent = new Map(kept.sent)
+    this.#unconfirmed = new Map(kept.unconfirmed)
     this.#waiting = kept.pending
     config.ledger.restore(kept.ledger)
     this.#publish()
@@ -78,6 +79,7 @@ export class Run {
   forget(): void {
     if (this.#p.phase === 'running') return
     this.#sent = new Map()
+    this.#unconfirmed = new Map()
     this.#flying = new Set()
     this.#waiting = []
     this.#p = { ...idle }
@@ -92,16 +94,16 @@ export class Run {
    */
   start(): void {
     if (this.#p.phase === 'running') return
-    this.#refused.clear()
     this.forget()
     this.resume()
   }
 
-  /** Continues where the run was stopped. */
+  /** Continues where the run was stopped. It also tries the refused videos again. */
   resume(): void {
     if (this.#p.phase === 'running') return
     this.#enter('running')
     this.#p.again = undefined
+    this.#p.refused = []
     this.#beatAt = Date.now()
     this.#failures = 0
     this.#recent = []
@@ -115,6 +117,23 @@ export class Run {
     this.#enter('stopped')
     this.#p.again = undefined
     this.#publish()
+  }
+
+  /** Ends a stopped run for good. Its figures stay. */
+  end(): void {
+    if (this.#p.phase !== 'stopped') return
+    for (const like of [...this.#flying, ...this.#waiting]) this.#giveUp(like)
+    this.#flying = new Set()
+    this.#waiting = []
+    this.#finish()
+  }
+
+  /** Returns how many likes of each video are sent, unconfirmed or under way. */
+  begun(): Map<string, number> {
+    const begun = new Map(this.#sent)
+    for (const [id, likes] of this.#unconfirmed) add(begun, id, likes)
+    for (const { id } of [...this.#flying, ...this.#waiting]) add(begun, id)
+    return begun
   }
 
   /** Repeats failed attempts now. */
@@ -138,7 +157,7 @@ export class Run {
     this.#beatAt = now
     this.#reckon()
     this.#dispatch()
-    this.#finish()
+    if (this.#isComplete()) this.#finish()
     if (now - this.#publishedAt >= publishEvery || now < this.#publishedAt) this.#publish()
   }
 
@@ -172,15 +191,17 @@ export class Run {
     if (phase === 'idle' || phase === 'finished') return remember('session', 'run', undefined)
     const pending = [...this.#flying, ...this.#waiting]
     const ledger = this.#c.ledger.kept()
-    remember('session', 'run', { id: this.#id, progress, sent: [...this.#sent], pending, ledger } satisfies Kept)
+    const kept: Kept = { id: this.#id, progress, sent: [...this.#sent], unconfirmed: [...this.#unconfirmed], pending, ledger }
+    remember('session', 'run', kept)
   }
 
   #reckon(): void {
     const before = this.#p.due
+    const begun = this.begun() // these were due, even if the running minute has been lowered since
     let all = 0
     let row = 0
     for (const [id, likes] of this.#c.plan.rows.get()) {
-      const now = due(likes, this.#p.passed, phase(row++))
+      const now = Math.max(due(likes, this.#p.passed, phase(row++)), begun.get(id) ?? 0)
       if (now > 0) this.#c.ledger.follow(id)
       all += now
     }
@@ -193,10 +214,13 @@ export class Run {
     if (this.#left || (this.#p.again !== undefined && Date.now() < this.#p.again)) return false
     while (this.#flying.size < atOnce && this.#waiting.length > 0) {
       const like = this.#waiting.shift()!
-      // Do not repeat an old like: the processors may have forgotten its key, and would count it twice. Treat it as
-      // confirmed, because it probably arrived and only the answer was lost.
-      if (Date.now() - like.at > remembered) this.#confirmed(like.id)
-      else void this.#send(like)
+      // Do not repeat an old like: the processors may have forgotten its key, and would count it twice.
+      if (like.at !== undefined && Date.now() - like.at > remembered) {
+        this.#giveUp(like)
+        this.#publish()
+      } else {
+        void this.#send(like)
+      }
     }
     return true
   }
@@ -204,26 +228,28 @@ export class Run {
   /** Sends due likes while connections are free. The videos take turns. */
   #dispatch(): void {
     if (!this.#resend()) return
-    const begun = new Map(this.#sent)
-    for (const { id } of [...this.#flying, ...this.#waiting]) begun.set(id, (begun.get(id) ?? 0) + 1)
+    const begun = this.begun()
     const rows = [...this.#c.plan.rows.get()]
     let idleRows = 0
     while (this.#flying.size < atOnce && idleRows < rows.length) {
       const turn = this.#turn++ % rows.length
       const [id, likes] = rows[turn]!
-      if (due(likes, this.#p.passed, phase(turn)) <= (begun.get(id) ?? 0) || this.#refused.has(id)) {
+      if (due(likes, this.#p.passed, phase(turn)) <= (begun.get(id) ?? 0) || this.#isRefused(id)) {
         idleRows++
         continue
       }
       idleRows = 0
-      begun.set(id, (begun.get(id) ?? 0) + 1)
-      void this.#send({ id, key: newName(), at: Date.now() })
+      add(begun, id)
+      void this.#send({ id, key: newName() })
     }
   }
 
   async #send(like: Pending): Promise<void> {
     this.#flying.add(like)
+    const { at } = like
+    like.at ??= Date.now()
     const outcome = await this.#c.send(like.id, like.key)
+    if (outcome.is === 'refused') like.at = at // this attempt has not counted, but an earlier one may have
     if (outcome.is === 'unanswered') await new Promise((done) => setTimeout(done, stillHere))
     this.#landed(like, outcome)
   }
@@ -246,19 +272,32 @@ export class Run {
   }
 
   #confirmed(id: string): void {
-    this.#sent.set(id, (this.#sent.get(id) ?? 0) + 1)
+    add(this.#sent, id)
     this.#p.sent++
     this.#recent.push(Date.now())
     this.#c.ledger.sent(this.#c.now())
   }
 
+  /** Counts a like that is not repeated as unconfirmed, unless it is certain that it has not arrived. */
+  #giveUp({ id, at }: Pending): void {
+    if (at === undefined) return
+    add(this.#unconfirmed, id)
+    this.#p.unconfirmed++
+  }
+
+  #isRefused(id: string): boolean {
+    return this.#p.refused.some((video) => video.id === id)
+  }
+
   #failed(like: Pending, outcome: Exclude<Outcome, { is: 'counted' }>): void {
-    this.#p.failed++
-    this.#p.trouble = outcome.why
     if (outcome.again === undefined) {
-      this.#refused.add(like.id) // the run sends no more likes for this video
+      this.#giveUp(like)
+      // The run sends no more likes for this video.
+      if (!this.#isRefused(like.id)) this.#p.refused = [...this.#p.refused, { id: like.id, why: outcome.why }]
       return
     }
+    this.#p.failed++
+    this.#p.trouble = outcome.why
     this.#waiting.push(like)
     // Attempts that fail together count as one failure.
     if (this.#p.again !== undefined && this.#p.again > Date.now()) return
@@ -266,11 +305,14 @@ export class Run {
     this.#p.again = Date.now() + Math.max(wait, outcome.again)
   }
 
+  #isComplete(): boolean {
+    if (this.#p.passed < minutes || this.#flying.size + this.#waiting.length > 0) return false
+    const begun = this.begun()
+    return [...this.#c.plan.rows.get()].every(([id, likes]) => this.#isRefused(id) || (begun.get(id) ?? 0) >= sum(likes))
+  }
+
   #finish(): void {
-    const left = [...this.#c.plan.rows.get()].some(
-      ([id, likes]) => !this.#refused.has(id) && (this.#sent.get(id) ?? 0) < sum(likes),
-    )
-    if (this.#p.passed < minutes || left || this.#flying.size > 0) return
+    this.#p.planned = total(this.#c.plan.rows.get())
     this.#enter('finished')
     remember('local', 'finished', this.#id)
     this.#publish()
@@ -282,12 +324,16 @@ export class Run {
     this.#recent = this.#recent.filter((at) => at > now - rateOver)
     const since = Math.max(1000, Math.min(rateOver, now - (this.#recent[0] ?? now)))
     this.#p.rate = this.#p.phase === 'running' ? (this.#recent.length * 1000) / since : 0
+    if (this.#p.phase !== 'finished') this.#p.planned = total(this.#c.plan.rows.get())
     this.progress.set({ ...this.#p })
     this.sent.set(new Map(this.#sent))
     this.#keep()
   }
 }
 
+function add(likes: Map<string, number>, id: string, more = 1): void {
+  likes.set(id, (likes.get(id) ?? 0) + more)
+}
 
 /**
  * Returns the argument `phase` of the function `due` for a row. Multiples of the golden ratio, modulo 1, are spread

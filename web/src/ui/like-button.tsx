@@ -1,6 +1,7 @@
 import { useRef, useState } from 'react'
 import '../../client/src/button'
 import { heart } from '../../client/src/heart'
+import { isSaved } from '../hearts'
 import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
 
@@ -19,6 +20,7 @@ export function LikeButton({ id, title }: Props) {
 function AnonymousButton({ id, title }: Props) {
   const { hearts, address } = useServices()
   const liked = useSelected(hearts.all, (all) => all.get(id)?.liked ?? false)
+  const saved = useSelected(hearts.all, (all) => all.has(id) && isSaved(all.get(id)!))
   const final = useStore(address.config).anonymous === 'single' && liked
   const waiting = useSelected(hearts.all, (all) => all.get(id)?.since !== undefined)
   const trouble = useSelected(hearts.troubles, (all) => all.get(id))
@@ -40,14 +42,14 @@ function AnonymousButton({ id, title }: Props) {
         aria-label={`Like ${title}`}
         aria-pressed={liked}
         aria-disabled={final || undefined}
-        title={final ? 'You like this.' : liked ? 'You like this. Press again to take it back.' : undefined}
-        data-waiting={waiting}
+        aria-busy={waiting}
+        title={waiting ? 'Not confirmed yet.' : final ? 'You like this.' : liked ? 'You like this. Press again to take it back.' : undefined}
       >
         <svg viewBox="0 0 24 24" aria-hidden="true">
           <path d={heart} />
         </svg>
-        <span className="like-word" data-other={liked ? 'Like' : 'Liked'}>
-          {liked ? 'Liked' : 'Like'}
+        <span className="like-word" data-other={saved ? 'Like' : 'Liked'}>
+          {saved ? 'Liked' : 'Like'}
         </span>
         {flying.map((n) => (
           <svg key={n} className="flying" viewBox="0 0 24 24" aria-hidden="true" onAnimationEnd={() => setFlying((all) => all.filter((h) => h !== n))}>
