@@ -18,6 +18,12 @@ import (
 // thousands of likes, so the policy forbids other sites to show the page in a frame. With a frame, such a site could
 // trick a visitor into clicking the page's buttons.
 func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
+	if to := g.page.Redirect(sentPath(r)); to != "" {
+		// http.Redirect would make the address absolute.
+		w.Header().Set("Location", strings.TrimSuffix(to+"?"+r.URL.RawQuery, "?"))
+		w.WriteHeader(http.StatusFound)
+		return nil
+	}
 	if id, is := page.VideoOf(sentPath(r)); is {
 		if _, err := query.PathID(id); err != nil {
 			return err

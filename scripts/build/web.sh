@@ -7,7 +7,7 @@
 #   scripts/build/web.sh check    fails if the types are wrong, or web/dist differs from a fresh build
 #   scripts/build/web.sh unit     runs the unit tests
 #   scripts/build/web.sh test     runs the unit tests, then tests the page in browsers against the programs in dist/
-#   scripts/build/web.sh browsers runs every test of the elements in all three browsers; it needs the git history
+#   scripts/build/web.sh browsers tests the elements and the page's views in all three browsers; it needs the git history
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -70,7 +70,7 @@ case ${1:-} in
   browsers)
     export BROWSERS=all
     need_browsers
-    tool vitest run --config vitest.browser.config.ts browser/elements
+    tool vitest run --config vitest.browser.config.ts browser/elements browser/views.test.ts
     ;;
   *) die "usage: scripts/build/web.sh start | build | check | unit | test | browsers" ;;
 esac

@@ -83,6 +83,8 @@ test.sequential('the demo has six videos that count, and a year that adds up to 
     }).toBe(0)
     expect(await total(demo, id)).toBeGreaterThan(1_000_000)
   }
+  await eventually(demo.output).toContain('backfilled the history')
+  expect(demo.output()).not.toContain('more likes than the totals')
 
   for (const path of [`v/${examples[0]}`, 'overview']) {
     await page.goto(`${demo.origin}/${path}`)

@@ -49,3 +49,33 @@ test('a long plan scrolls inside its box, and the ledger shows no counted total 
   expect(await page.locator('[data-sum="counted"]').innerText()).toBe('–')
   expect(await page.locator('.ledger').innerText()).toContain('the counts of only 10 videos at a time, but the plan has 30. So the counted likes are not added up')
 })
+
+test('the last page may be shorter, so that Previous returns to the page before it', async ({ here }) => {
+  const page = await here.visit()
+  await ready(page)
+  await page.getByRole('button', { name: 'Show one video less' }).click()
+  for (const [name, range] of [['Next', '10–18'], ['Next', '19–27'], ['Next', '28–30'], ['Previous', '19–27']] as const) {
+    await page.getByRole('button', { name }).click()
+    await eventually(() => page.locator('.pager b').innerText()).toBe(range)
+  }
+})
+
+test('a search finds a liked id that the list lacks, and its link keeps the chosen period', async ({ here }) => {
+  await here.like('unlisted', 3)
+  await eventually(async () => (await fetch(`${here.origin}/videos/unlisted/likes`)).text()).toContain('"total":3')
+  const page = await here.visit({ timezoneId: 'Europe/Berlin' })
+  await page.getByRole('searchbox').fill('unlisted')
+  await eventually(() => total(page, 'unlisted')).toBe(3)
+  await page.locator('#videos').getByRole('link', { name: 'unlisted' }).click()
+  const link = () => page.getByRole('textbox', { name: 'Link' }).inputValue()
+  await page.getByRole('button', { name: /^Period/ }).click()
+  expect(await link()).toBe(`${here.origin}/v/unlisted`)
+  await page.locator('.period-panel').getByRole('button', { name: 'All time' }).click()
+  await eventually(link).toBe(`${here.origin}/v/unlisted?period=all&tz=Europe/Berlin`)
+})
+
+test.for(['overview', 'generate', 'docs'])('/%s opens with a final slash too, also behind a proxy', async (path, { here }) => {
+  const root = await here.proxy('/likes')
+  const answer = await fetch(`${root}/${path}/?period=1d`)
+  expect([answer.status, answer.url]).toEqual([200, `${root}/${path}?period=1d`])
+})

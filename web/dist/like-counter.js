@@ -1,18 +1,18 @@
 // client/src/attempt.ts
-function g(e) {
+function h(e) {
 	try {
 		return e();
 	} catch {}
 }
 // client/src/log.ts
-var ls = /* @__PURE__ */ new Set();
+var us = /* @__PURE__ */ new Set();
 function $(e, t, ...n) {
-	ls.has(String(t)) || (ls.add(String(t)), console[e](t, ...n));
+	us.has(String(t)) || (us.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
 var r = globalThis.HTMLElement ?? Object;
 function i(e, t, ...n) {
-	let r = g(() => {
+	let r = h(() => {
 		let e = new CSSStyleSheet();
 		return e.replaceSync(t), e;
 	});
@@ -33,7 +33,7 @@ function s(e, t, n) {
 var ee = (e) => e !== null && e !== "false", te = (e, t) => /^(off|false)$/i.test(e.getAttribute(t) ?? "");
 function ne(e) {
 	let t = e && (e.closest("[lang]")?.getAttribute("lang") ?? ne(e.getRootNode().host));
-	return g(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
+	return h(() => Intl.getCanonicalLocales(t?.replaceAll("_", "-"))[0]);
 }
 var re = /* @__PURE__ */ new WeakMap(), ie;
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
@@ -107,62 +107,66 @@ function at(e) {
 	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 }
 // client/src/page.ts
-var h = globalThis.document, 
+var ot = globalThis.document;
+async function st(e) {
+	let t = await e.json();
+	return t?.as_of && (t.as_of = e.headers.get("counts-as-of") ?? t.as_of), t;
+}
 // client/src/connections.ts
-ot = 4, st = 2, e = globalThis, ct = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), lt = /* @__PURE__ */ new Map(), ut = /* @__PURE__ */ new Set(), dt, en = (e) => g(() => new URL(e, h?.baseURI).origin) ?? "";
-function tn({ url: e, lowPriority: t }, n) {
+var ct = 4, lt = 2, e = globalThis, ut = e[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), dt = /* @__PURE__ */ new Map(), en = /* @__PURE__ */ new Set(), tn, nn = (e) => h(() => new URL(e, ot?.baseURI).origin) ?? "";
+function rn({ url: e, lowPriority: t }, n) {
 	let r = globalThis.window?.top;
 	if (!r) return !0;
 	if (r !== window && !(r.length > 0 && r[0] === window)) return !1;
-	let i = r === window ? ot : st, a = en(e), o = [...ct.values()].filter((e) => en(e.url) === a), s = t && o.every((e) => e.lowPriority) ? 1 : 0;
+	let i = r === window ? ct : lt, a = nn(e), o = [...ut.values()].filter((e) => nn(e.url) === a), s = t && o.every((e) => e.lowPriority) ? 1 : 0;
 	if (o.length + s < i) return !0;
 	if (a.startsWith("http:")) return !1;
-	let ee = lt.get(a);
-	return ee === void 0 ? (dt ??= g(nn), ut.add(n), !1) : !ee.startsWith("http/1");
+	let ee = dt.get(a);
+	return ee === void 0 ? (tn ??= h(an), en.add(n), !1) : !ee.startsWith("http/1");
 }
-function nn() {
+function an() {
 	let e = new PerformanceObserver((e) => {
 		for (let { name: t, initiatorType: n, nextHopProtocol: r } of e.getEntries()) {
-			let e = en(t);
-			n === "fetch" && lt.set(e, r || lt.get(e) || "");
+			let e = nn(t);
+			n === "fetch" && dt.set(e, r || dt.get(e) || "");
 		}
-		let t = [...ut];
-		ut.clear();
+		let t = [...en];
+		en.clear();
 		for (let e of t) e();
 	});
 	return e.observe({ entryTypes: ["resource"] }), e;
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/classPrivateMethodInitSpec.js
-function _(e, t) {
+function g(e, t) {
 	ae(e, t), t.add(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
-function v(e) {
+function _(e) {
 	"@babel/helpers - typeof";
-	return v = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
+	return _ = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
 		return typeof e;
 	} : function(e) {
 		return e && typeof Symbol == "function" && e.constructor === Symbol && e !== Symbol.prototype ? "symbol" : typeof e;
-	}, v(e);
+	}, _(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
-function y(e, t, n) {
+function v(e, t, n) {
 	return (t = (
 	// \0@oxc-project+runtime@0.164.0/helpers/esm/toPropertyKey.js
 	function(e) {
 		var t = (
 		// \0@oxc-project+runtime@0.164.0/helpers/esm/toPrimitive.js
 		function(e, t) {
-			if (v(e) != "object" || !e) return e;
+			if (_(e) != "object" || !e) return e;
 			var n;
 			if (typeof Symbol < "u" && (n = e[Symbol.toPrimitive]) !== void 0) {
 				var r = n.call(e, t);
-				if (v(r) != "object") return r;
+				if (_(r) != "object") return r;
 				throw TypeError("@@toPrimitive must return a primitive value.");
 			}
 			return String(e);
 		})(e, "string");
-		return v(t) == "symbol" ? t : t + "";
+		return _(t) == "symbol" ? t : t + "";
 	})(t)) in e ? Object.defineProperty(e, t, {
 		value: n,
 		enumerable: !0,
@@ -170,23 +174,23 @@ function y(e, t, n) {
 		writable: !0
 	}) : e[t] = n, e;
 }
-var rn = /* @__PURE__ */ new WeakMap(), an = /* @__PURE__ */ new WeakSet(), on = class extends EventTarget {
+var on = /* @__PURE__ */ new WeakMap(), sn = /* @__PURE__ */ new WeakSet(), cn = class extends EventTarget {
 	constructor(e) {
-		super(), _(this, an), y(this, "readyState", 0), y(this, "onerror", void 0), c(this, rn, new AbortController());
+		super(), g(this, sn), v(this, "readyState", 0), v(this, "onerror", void 0), c(this, on, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
-		l(an, this, sn).call(this, e).then(t, t);
+		l(sn, this, ln).call(this, e).then(t, t);
 	}
 	close() {
-		this.readyState = 2, u(rn, this).abort();
+		this.readyState = 2, u(on, this).abort();
 	}
 };
-async function sn(e) {
+async function ln(e) {
 	let t = await fetch(e, {
 		method: "POST",
 		headers: { accept: "text/event-stream" },
-		signal: u(rn, this).signal
+		signal: u(on, this).signal
 	});
 	if (!t.ok) return;
 	let n = t.body.getReader(), r = new TextDecoder(), i = "";
@@ -195,77 +199,77 @@ async function sn(e) {
 		if (e) return;
 		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
 		i = a.pop();
-		for (let e of a) l(an, this, cn).call(this, e);
+		for (let e of a) l(sn, this, un).call(this, e);
 	}
 }
-function cn(e) {
+function un(e) {
 	let [, t, n = ""] = /^event: (.*)\ndata: (.*)$/s.exec(e) ?? [];
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var ln = 20, un = 5e3, dn = 3e4, er = 2, tr = () => !!g(() => navigator.serviceWorker.controller), nr = (e) => JSON.parse(e.data), b = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakSet(), ar = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), or = class {
+var dn = 20, er = 5e3, tr = 3e4, nr = 2, rr = () => !!h(() => navigator.serviceWorker.controller), ir = (e) => JSON.parse(e.data), y = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakMap(), C = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakSet(), sr = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), cr = class {
 	constructor(e, t = 5e3) {
-		_(this, ir), y(this, "works", !1), c(this, b, void 0), c(this, rr, void 0), c(this, x, new le()), c(this, S, !1), c(this, C, void 0), c(this, w, 1e400), c(this, T, void 0), c(this, E, void 0), c(this, ar, () => {
-			u(S, this) && this.open();
-		}), c(this, D, () => {
-			d(T, this, void 0);
-			let e = u(b, this).wanted();
-			if (h?.removeEventListener("visibilitychange", u(D, this)), e && h?.addEventListener("visibilitychange", u(D, this)), e && !h?.hidden) return u(b, this).begin();
-			l(ir, this, sr).call(this), clearTimeout(u(E, this)), d(E, this, void 0), u(b, this).end?.();
-		}), d(b, this, e), d(rr, this, t);
+		g(this, or), v(this, "works", !1), c(this, y, void 0), c(this, ar, void 0), c(this, b, new le()), c(this, x, !1), c(this, S, void 0), c(this, C, 1e400), c(this, w, void 0), c(this, T, void 0), c(this, sr, () => {
+			u(x, this) && this.open();
+		}), c(this, E, () => {
+			d(w, this, void 0);
+			let e = u(y, this).wanted();
+			if (ot?.removeEventListener("visibilitychange", u(E, this)), e && ot?.addEventListener("visibilitychange", u(E, this)), e && !ot?.hidden) return u(y, this).begin();
+			l(or, this, lr).call(this), clearTimeout(u(T, this)), d(T, this, void 0), u(y, this).end?.();
+		}), d(y, this, e), d(ar, this, t);
 	}
 	get opened() {
-		return u(E, this) !== void 0;
+		return u(T, this) !== void 0;
 	}
 	update() {
-		u(T, this) ?? d(T, this, setTimeout(u(D, this), ln));
+		u(w, this) ?? d(w, this, setTimeout(u(E, this), dn));
 	}
 	open() {
-		l(ir, this, sr).call(this), this.opened || this.pollLater();
-		let e = u(b, this).url();
+		l(or, this, lr).call(this), this.opened || this.pollLater();
+		let e = u(y, this).url();
 		if (!e) return !1;
 		let t = {
 			url: e,
-			lowPriority: u(b, this).lowPriority
+			lowPriority: u(y, this).lowPriority
 		};
-		d(S, this, u(x, this).waits || !tn(t, u(ar, this)));
-		let n = !u(S, this) && g(() => ((e) => tr() ? new on(e) : new EventSource(e))(e));
+		d(x, this, u(b, this).waits || !rn(t, u(sr, this)));
+		let n = !u(x, this) && h(() => ((e) => rr() ? new cn(e) : new EventSource(e))(e));
 		if (!n) return !1;
-		d(C, this, n), ct.set(this, t), d(w, this, Date.now() + dn);
-		let r = 1e400, i = () => d(w, this, Date.now() + er * r);
+		d(S, this, n), ut.set(this, t), d(C, this, Date.now() + tr);
+		let r = 1e400, i = () => d(C, this, Date.now() + nr * r);
 		n.addEventListener("heartbeat", (e) => {
-			r = nr(e).every, i();
+			r = ir(e).every, i();
 		});
-		for (let [e, t] of Object.entries(u(b, this).events)) n.addEventListener(e, (e) => {
-			this.works = !0, u(x, this).worked(), i(), t(nr(e));
+		for (let [e, t] of Object.entries(u(y, this).events)) n.addEventListener(e, (e) => {
+			this.works = !0, u(b, this).worked(), i(), t(ir(e));
 		});
 		return n.onerror = () => {
-			tr() && n.close(), n.readyState === 2 && u(x, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, d(w, this, Date.now() + dn);
+			rr() && n.close(), n.readyState === 2 && u(b, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, d(C, this, Date.now() + tr);
 		}, !0;
 	}
-	pollLater(e = u(rr, this) * (1 + Math.random() / 2)) {
+	pollLater(e = u(ar, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(u(E, this)), d(E, this, setTimeout(() => {
+		clearTimeout(u(T, this)), d(T, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > u(w, this);
-			e && this.works && u(b, this).silent?.(), (e || u(S, this) || u(C, this)?.readyState === 2 || Date.now() > t + un) && this.open(), u(b, this).poll();
+			let e = Date.now() > u(C, this);
+			e && this.works && u(y, this).silent?.(), (e || u(x, this) || u(S, this)?.readyState === 2 || Date.now() > t + er) && this.open(), u(y, this).poll();
 		}, e));
 	}
 };
-function sr() {
-	u(C, this)?.close(), d(C, this, void 0), ct.delete(this), d(S, this, !1), d(w, this, 1e400), this.works = !1;
+function lr() {
+	u(S, this)?.close(), d(S, this, void 0), ut.delete(this), d(x, this, !1), d(C, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var cr = 100, lr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), ur = class {
+var ur = 100, dr = 5e3, D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), ei = class {
 	constructor(e) {
-		_(this, z), c(this, O, void 0), c(this, k, /* @__PURE__ */ new Map()), c(this, A, void 0), c(this, j, new le()), c(this, M, /* @__PURE__ */ new Set()), c(this, N, /* @__PURE__ */ new Set()), c(this, P, /* @__PURE__ */ new Set()), c(this, F, 0), c(this, I, void 0), c(this, L, !1), c(this, R, 0), d(O, this, e), d(A, this, new or({
-			wanted: () => ni.call(l(z, this)),
-			begin: () => l(z, this, dr).call(this),
+		g(this, R), c(this, D, void 0), c(this, O, /* @__PURE__ */ new Map()), c(this, k, void 0), c(this, A, new le()), c(this, j, /* @__PURE__ */ new Set()), c(this, M, /* @__PURE__ */ new Set()), c(this, N, /* @__PURE__ */ new Set()), c(this, P, 0), c(this, F, void 0), c(this, I, !1), c(this, L, 0), d(D, this, e), d(k, this, new cr({
+			wanted: () => ii.call(l(R, this)),
+			begin: () => l(R, this, ti).call(this),
 			end: () => this.end(),
-			url: () => u(P, this).size > 0 ? e.url([...u(P, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(z, this, ai).call(this, t(e))])),
+			url: () => u(N, this).size > 0 ? e.url([...u(N, this)]) : void 0,
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => l(R, this, si).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => l(z, this, ii).call(this, (e) => !u(A, this).works || !u(P, this).has(e))
+			poll: () => l(R, this, oi).call(this, (e) => !u(k, this).works || !u(N, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -274,120 +278,120 @@ var cr = 100, lr = 5e3, O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ n
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => li(i, e, t)))));
+		}, a = [], o = new Set(m(e, (e, t) => a.push(setTimeout(() => di(i, e, t)))));
 		for (let e of o) {
-			let n = u(k, this).get(e) ?? {
+			let n = u(O, this).get(e) ?? {
 				likes: void 0,
 				followers: /* @__PURE__ */ new Set(),
 				heard: -1e400
 			};
-			u(k, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
+			u(O, this).set(e, n), n.likes && t(n.likes), n.followers.add(i);
 		}
-		return u(A, this).update(), () => {
+		return u(k, this).update(), () => {
 			for (let e of a) clearTimeout(e);
 			for (let e of o) {
-				let t = u(k, this).get(e);
-				t?.followers.delete(i) && t.followers.size === 0 && u(k, this).delete(e);
+				let t = u(O, this).get(e);
+				t?.followers.delete(i) && t.followers.size === 0 && u(O, this).delete(e);
 			}
-			u(A, this).update();
+			u(k, this).update();
 		};
 	}
 	prefer(e) {
 		let t = { id: e };
-		return u(N, this).add(t), l(z, this, ti).call(this, cr), () => void u(N, this).delete(t);
+		return u(M, this).add(t), l(R, this, ri).call(this, ur), () => void u(M, this).delete(t);
 	}
 	end() {
-		clearTimeout(u(I, this)), d(I, this, void 0), d(F, this, 0);
+		clearTimeout(u(F, this)), d(F, this, void 0), d(P, this, 0);
 	}
 	async read(e, t) {
-		if (e.length === 0 || u(j, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : u(O, this).cachedFor), r = u(R, this);
-		for (let t of e) u(M, this).add(t);
+		if (e.length === 0 || u(A, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : u(D, this).cachedFor), r = u(L, this);
+		for (let t of e) u(j, this).add(t);
 		try {
 			var i;
-			let r = await u(O, this).counts(e, (e, t) => l(z, this, oi).call(this, e, t), t);
-			return u(j, this).worked(), d(R, this, (i = u(R, this), ++i)), l(z, this, ai).call(this, r, n), ni.call(l(z, this)) || u(A, this).update(), !r.stale;
+			let r = await u(D, this).counts(e, (e, t) => l(R, this, ci).call(this, e, t), t);
+			return u(A, this).worked(), d(L, this, (i = u(L, this), ++i)), l(R, this, si).call(this, r, n), ii.call(l(R, this)) || u(k, this).update(), !r.stale;
 		} catch (t) {
-			u(j, this).failed(t), !u(A, this).works && r === u(R, this) && this.fresh(!0);
-			for (let n of e) l(z, this, oi).call(this, t, n);
+			u(A, this).failed(t), !u(k, this).works && r === u(L, this) && this.fresh(!0);
+			for (let n of e) l(R, this, ci).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) u(M, this).delete(t);
+			for (let t of e) u(j, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== u(L, this) && (d(L, this, e), this.showAll());
+		e !== u(I, this) && (d(I, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of u(k, this).values()) e.likes && l(z, this, si).call(this, e, e.likes);
+		for (let e of u(O, this).values()) e.likes && l(R, this, li).call(this, e, e.likes);
 	}
 };
-function dr() {
-	let e = !u(A, this).opened;
-	l(z, this, ei).call(this), l(z, this, ii).call(this, () => e);
+function ti() {
+	let e = !u(k, this).opened;
+	l(R, this, ni).call(this), l(R, this, oi).call(this, () => e);
 }
-function ei() {
-	let { opened: e } = u(A, this), t = new Set([...u(N, this)].map(({ id: e }) => e)), n = l(z, this, ri).call(this, ci), r = u(O, this).streamable(function(e, t) {
+function ni() {
+	let { opened: e } = u(k, this), t = new Set([...u(M, this)].map(({ id: e }) => e)), n = l(R, this, ai).call(this, ui), r = u(D, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => u(P, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => u(N, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !u(P, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < u(F, this)) return l(z, this, ti).call(this, Math.min(u(F, this) - Date.now(), lr));
-		d(F, this, Date.now() + lr);
+		if (!r.some((e) => !u(N, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < u(P, this)) return l(R, this, ri).call(this, Math.min(u(P, this) - Date.now(), dr));
+		d(P, this, Date.now() + dr);
 	}
-	d(P, this, new Set(r)), u(A, this).open();
-}
-function ti(e) {
-	u(A, this).opened && (u(I, this) ?? d(I, this, setTimeout(() => {
-		d(I, this, void 0), l(z, this, ei).call(this);
-	}, e)));
-}
-function ni() {
-	return [...u(k, this).values()].some((e) => ci(e) || !e.likes);
+	d(N, this, new Set(r)), u(k, this).open();
 }
 function ri(e) {
-	return [...u(k, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+	u(k, this).opened && (u(F, this) ?? d(F, this, setTimeout(() => {
+		d(F, this, void 0), l(R, this, ni).call(this);
+	}, e)));
 }
-function ii(e) {
-	let t = l(z, this, ri).call(this, (t, n) => !u(M, this).has(n) && (!t.likes || ci(t) && e(n)));
-	this.read(t, u(A, this).works && t.some((e) => u(P, this).has(e)));
+function ii() {
+	return [...u(O, this).values()].some((e) => ui(e) || !e.likes);
 }
-function ai({ videos: e, stale: t = u(L, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && u(A, this).works ? u(L, this) : t, n);
+function ai(e) {
+	return [...u(O, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+}
+function oi(e) {
+	let t = l(R, this, ai).call(this, (t, n) => !u(j, this).has(n) && (!t.likes || ui(t) && e(n)));
+	this.read(t, u(k, this).works && t.some((e) => u(N, this).has(e)));
+}
+function si({ videos: e, stale: t = u(I, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && u(k, this).works ? u(I, this) : t, n);
 	for (let t of e) {
-		let e = u(k, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(z, this, si).call(this, e, t));
+		let e = u(O, this).get(t.id);
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), l(R, this, li).call(this, e, t));
 	}
 }
-function oi(e, t) {
-	let n = u(k, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) li(r, e, t);
+function ci(e, t) {
+	let n = u(O, this).get(t);
+	if (n && !n.likes) for (let r of [...n.followers]) di(r, e, t);
 }
-function si(e, t) {
+function li(e, t) {
 	let n = this.shown({
 		...t,
-		stale: u(L, this)
+		stale: u(I, this)
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var ci = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function li({ failed: e, told: t }, n, r) {
+var ui = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function di({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ui = ({ from: e, to: t }) => e || t ? "now" : "both", di = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function ea(e, t) {
-	if (!di(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
+var ea = ({ from: e, to: t }) => e || t ? "now" : "both", ta = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
+function na(e, t) {
+	if (!ta(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
 	if (!("videos" in t)) return t;
 	let { as_of: n, stale: r, ...i } = t;
 	return {
@@ -402,29 +406,29 @@ function ea(e, t) {
 	};
 }
 // client/src/requests.ts
-var ta = 1e4, na = (e) => String(e).replace(/\/+$/, ""), 
+var ra = 1e4, ia = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-ra = (e) => ({
+aa = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), ia = (e) => e.toISOString?.() ?? String(e), aa = /* @__PURE__ */ new WeakMap(), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakSet(), ca = class {
+}), oa = (e) => e.toISOString?.() ?? String(e), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), la = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), ua = class {
 	constructor(e = "", t = 200, n) {
-		_(this, B), c(this, aa, void 0), c(this, oa, void 0), c(this, sa, void 0), d(aa, this, na(e)), d(oa, this, t), d(sa, this, n);
+		g(this, z), c(this, sa, void 0), c(this, ca, void 0), c(this, la, void 0), d(sa, this, ia(e)), d(ca, this, t), d(la, this, n);
 	}
 	async counts(e, t = nt) {
 		let n = m(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await l(B, this, V).call(this, `videos/likes?${at(e)}`));
+		for (let e of this.groups(n)) r.push(await l(z, this, B).call(this, `videos/likes?${at(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(et(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ra(r)
+			...aa(r)
 		};
 	}
 	async history(e, t = {}) {
 		m([e], nt);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return l(B, this, V).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return l(z, this, B).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
@@ -432,39 +436,39 @@ ra = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return m([e], nt), l(B, this, V).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return m([e], nt), l(z, this, B).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r
 		});
 	}
 	async trending(e = {}) {
-		return ea(e, await l(B, this, V).call(this, "videos/trending", {
+		return na(e, await l(z, this, B).call(this, "videos/trending", {
 			...e,
-			of: ui(e)
-		}, u(sa, this)));
+			of: ea(e)
+		}, u(la, this)));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await l(B, this, V).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await l(z, this, B).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ra(n)
+			...aa(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(B, this, la).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
+		return l(z, this, da).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { window: t, limit: n, tz: r, from: i, to: a, prefix: o } = e;
-		return l(B, this, la).call(this, "videos/trending/stream", {
+		return l(z, this, da).call(this, "videos/trending/stream", {
 			window: t,
 			limit: n,
 			tz: r,
 			from: i,
 			to: a,
 			prefix: o,
-			of: ui(e),
+			of: ea(e),
 			heartbeat: 1
 		});
 	}
@@ -476,75 +480,75 @@ ra = (e) => ({
 				(r + e > rt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(oa, this));
+		}(e, u(ca, this));
 	}
 };
-async function V(e, t, n) {
+async function B(e, t, n) {
 	let r = {
-		...g(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
+		...h(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ta)
-	}, i = await fetch(l(B, this, la).call(this, e, t), r);
-	if (i.ok) return i.json();
+		signal: AbortSignal.timeout?.(ra)
+	}, i = await fetch(l(z, this, da).call(this, e, t), r);
+	if (i.ok) return st(i);
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function la(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, ia(t)]]);
-	return `${u(aa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function da(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, oa(t)]]);
+	return `${u(sa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var ua = 1e3, H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), da = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), eo = class {
+var eo = 1e3, V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), to = class {
 	constructor(e) {
-		_(this, K), c(this, H, void 0), c(this, U, /* @__PURE__ */ new Set()), c(this, W, new or({
-			wanted: () => u(U, this).size > 0,
-			begin: () => l(K, this, to).call(this),
-			end: () => l(K, this, no).call(this),
-			url: () => u(H, this).url,
+		g(this, K), c(this, V, void 0), c(this, H, /* @__PURE__ */ new Set()), c(this, U, new cr({
+			wanted: () => u(H, this).size > 0,
+			begin: () => l(K, this, no).call(this),
+			end: () => l(K, this, ro).call(this),
+			url: () => u(V, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(K, this, ao).call(this, e),
-				trending: (e) => l(K, this, io).call(this, e)
+				feed_state: ({ stale: e }) => l(K, this, oo).call(this, e),
+				trending: (e) => l(K, this, ao).call(this, e)
 			},
-			silent: () => l(K, this, ao).call(this, !0),
-			poll: () => void l(K, this, ro).call(this),
+			silent: () => l(K, this, oo).call(this, !0),
+			poll: () => void l(K, this, io).call(this),
 			lowPriority: !0
-		})), c(this, da, new le()), c(this, G, void 0), d(H, this, e);
+		})), c(this, W, new le()), c(this, G, void 0), d(V, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return u(G, this) && t(u(G, this)), u(U, this).add(t), u(W, this).update(), () => {
-			u(U, this).delete(t), u(W, this).update();
+		return u(G, this) && t(u(G, this)), u(H, this).add(t), u(U, this).update(), () => {
+			u(H, this).delete(t), u(U, this).update();
 		};
 	}
 };
-function to() {
-	u(W, this).opened || u(W, this).pollLater(u(W, this).open() ? ua : 0);
-}
 function no() {
-	u(U, this).size === 0 && d(G, this, void 0);
+	u(U, this).opened || u(U, this).pollLater(u(U, this).open() ? eo : 0);
 }
-async function ro() {
-	if (u(W, this).works && u(G, this) || u(da, this).waits) return;
+function ro() {
+	u(H, this).size === 0 && d(G, this, void 0);
+}
+async function io() {
+	if (u(U, this).works && u(G, this) || u(W, this).waits) return;
 	let e = u(G, this);
 	try {
-		let t = await u(H, this).request();
-		u(da, this).worked(), u(W, this).opened && (!u(W, this).works || u(G, this) === e) && l(K, this, oo).call(this, t);
+		let t = await u(V, this).request();
+		u(W, this).worked(), u(U, this).opened && (!u(U, this).works || u(G, this) === e) && l(K, this, so).call(this, t);
 	} catch (e) {
-		u(da, this).failed(e);
+		u(W, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || t?.status === 400) && $("error", n), u(W, this).works || l(K, this, ao).call(this, !0);
+		(e instanceof RangeError || t?.status === 400) && $("error", n), u(U, this).works || l(K, this, oo).call(this, !0);
 	}
 }
-function io(e) {
-	di(u(H, this).query, e) && l(K, this, oo).call(this, ea(u(H, this).query, e));
-}
 function ao(e) {
-	u(G, this) && l(K, this, oo).call(this, {
+	ta(u(V, this).query, e) && l(K, this, so).call(this, na(u(V, this).query, e));
+}
+function oo(e) {
+	u(G, this) && l(K, this, so).call(this, {
 		...u(G, this),
 		stale: e
 	});
 }
-function oo({ now: e, last: t, stale: n }) {
+function so({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
@@ -552,11 +556,11 @@ function oo({ now: e, last: t, stale: n }) {
 	};
 	if (JSON.stringify(r) !== JSON.stringify(u(G, this))) {
 		d(G, this, r);
-		for (let e of [...u(U, this)]) e(r);
+		for (let e of [...u(H, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var so = {
+var co = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -569,7 +573,7 @@ var so = {
 			windows: n
 		}]
 	})
-}, co = ({ id: e, total: t, windows: n }) => ({
+}, lo = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -577,16 +581,16 @@ var so = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), lo = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), uo = class extends ur {
+}), uo = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), es = class extends ei {
 	constructor(...e) {
-		super(...e), c(this, lo, -1e400), c(this, q, void 0);
+		super(...e), c(this, uo, -1e400), c(this, q, void 0);
 	}
 	fresh(e, t) {
-		!e && t && d(lo, this, Math.max(u(lo, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && d(uo, this, Math.max(u(uo, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + u(lo, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + u(uo, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -608,42 +612,42 @@ var so = {
 	}
 }, 
 // client/src/index.ts
-es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
+ts = (e) => console.error(e), ns = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), ns = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakSet(), os = class extends ca {
+}), rs = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakSet(), ss = class extends ua {
 	constructor(...e) {
-		super(...e), _(this, as), c(this, ns, new uo({
-			counts: (e, t) => l(as, this, ss).call(this, e, t),
+		super(...e), g(this, os), c(this, rs, new es({
+			counts: (e, t) => l(os, this, cs).call(this, e, t),
 			cachedFor: 0,
-			events: so,
+			events: co,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, J, new ur({
-			counts: (e, t, n) => l(as, this, cs).call(this, e, t, n),
+		})), c(this, J, new ei({
+			counts: (e, t, n) => l(os, this, ls).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...so,
-				totals: ts
+				...co,
+				totals: ns
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => u(rs, this) ? this.stream(e, "totals") : this.stream(e)
-		})), c(this, rs, !0), c(this, is, /* @__PURE__ */ new Map());
+			url: (e) => u(is, this) ? this.stream(e, "totals") : this.stream(e)
+		})), c(this, is, !0), c(this, as, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = es) {
-		return u(ns, this).follow(e, t, n);
+	follow(e, t, n = ts) {
+		return u(rs, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = es, { live: r = !0 } = {}) {
+	followTotals(e, t, n = ts, { live: r = !0 } = {}) {
 		return u(J, this).follow(e, t, n, r);
 	}
 	refresh(e) {
 		return u(J, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(ns, this), u(J, this)].map((t) => t.prefer(String(e)));
+		let t = [u(rs, this), u(J, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -651,49 +655,49 @@ es = (e) => console.error(e), ts = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = u(is, this).get(n) ?? new eo(i);
-		return u(is, this).set(n, a), a.follow(t);
+		}, a = u(as, this).get(n) ?? new to(i);
+		return u(as, this).set(n, a), a.follow(t);
 	}
 };
-async function ss(e, t) {
+async function cs(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(co)
+		videos: n.videos.map(lo)
 	};
 }
-async function cs(e, t, n) {
+async function ls(e, t, n) {
 	try {
-		if (u(rs, this)) return ts(await this.totals(e, n));
+		if (u(is, this)) return ns(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await l(as, this, ss).call(this, e, t);
-	return d(rs, this, !1), r;
+	let r = await l(os, this, cs).call(this, e, t);
+	return d(is, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, us = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function ds(e) {
-	let t = na(e), n = us.get(t) ?? new os(t);
-	return us.set(t, n), n;
+var t = globalThis, ds = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function ec(e) {
+	let t = ia(e), n = ds.get(t) ?? new ss(t);
+	return ds.set(t, n), n;
 }
-var ec = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+var tc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/like-counter-element.ts
-tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", rc = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
+nc, rc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ic = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e))(e.status) : t !== "Error", Y = /* @__PURE__ */ new WeakMap(), ic = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), n = class extends r {
+].includes(e))(e.status) : t !== "Error", Y = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), oc = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), n = class extends r {
 	constructor(...e) {
-		super(...e), _(this, Q), c(this, Y, void 0), c(this, ic, {}), c(this, X, {}), c(this, Z, void 0), c(this, ac, void 0);
+		super(...e), g(this, Q), c(this, Y, void 0), c(this, ac, {}), c(this, X, {}), c(this, Z, void 0), c(this, oc, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(ac, this, e), s(this, "video", e);
+		d(oc, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -707,7 +711,7 @@ tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || i(this, nc, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, rc, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -723,27 +727,27 @@ tc, nc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l(Q, this, oc).call(this);
+		}("span", "count"), document.createElement("i")), l(Q, this, sc).call(this);
 	}
 	disconnectedCallback() {
 		u(Y, this)?.call(this), d(Y, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, oc).call(this) : n !== t && l(Q, this, sc).call(this, u(X, this)));
+		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, sc).call(this) : n !== t && l(Q, this, cc).call(this, u(X, this)));
 	}
 };
-function oc() {
+function sc() {
 	u(Y, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(ac, this)), t = na(this.gateway ?? tc.gatewayOf(this)), n = ds(t), r = u(ic, this);
-	d(ic, this, {
+	}(this, u(oc, this)), t = ia(this.gateway ?? nc.gatewayOf(this)), n = ec(t), r = u(ac, this);
+	d(ac, this, {
 		id: e,
 		counter: n
-	}), r.id !== void 0 && e !== r.id && d(Z, this, void 0), l(Q, this, sc).call(this, e === r.id && n === r.counter ? u(X, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, sc).call(this, e), (e) => {
-		l(Q, this, sc).call(this, {
+	}), r.id !== void 0 && e !== r.id && d(Z, this, void 0), l(Q, this, cc).call(this, e === r.id && n === r.counter ? u(X, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, cc).call(this, e), (e) => {
+		l(Q, this, cc).call(this, {
 			...u(X, this),
 			stale: (u(X, this).total ?? u(Z, this)) !== void 0,
 			error: e
@@ -754,7 +758,7 @@ function oc() {
 				message: r,
 				cancelable: !0
 			})) && ($("error", t), n && $("warn", n));
-		}(this, e, rc(e) ? ec(t) : void 0);
+		}(this, e, ic(e) ? tc(t) : void 0);
 	}, { live: !te(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
@@ -770,17 +774,17 @@ function oc() {
 		i(), a?.();
 	});
 }
-function sc(e) {
+function cc(e) {
 	let { total: t = u(Z, this), stale: n, error: r } = d(X, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
 	i.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Q, this, cc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Q, this, lc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function cc(e) {
+function lc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-tc = n, y(n, "observedAttributes", [
+nc = n, v(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -795,8 +799,8 @@ tc = n, y(n, "observedAttributes", [
 	"label-two",
 	"label-few",
 	"label-many"
-]), y(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
+]), v(n, "gatewayOf", () => ""), n.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), function(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { os as LikeCounter, ds as counterOf };
+export { ss as LikeCounter, ec as counterOf };

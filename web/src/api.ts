@@ -1,3 +1,4 @@
+import { unexpired } from '../client/src/page'
 import type { Address } from './address'
 import { addressable } from './ids'
 import { recall, remember } from './storage'
@@ -137,11 +138,14 @@ export class Api {
 
   #read(url: string): Promise<Response> {
     const key = this.#key?.get()
-    return fetch(url, { ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout(listTimeout) })
+    return fetch(url, { ...unexpired(), ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout(listTimeout) })
   }
 
   async #list(): Promise<void> {
-    if (this.#address.config.get().needsKey && !this.#key?.get()) return // `retry` is called when the key comes
+    if (this.#address.config.get().needsKey) {
+      remember('local', 'videos', undefined) // it may be from a time when the list was public
+      if (!this.#key?.get()) return // `retry` is called when the key comes
+    }
     let wait = listEvery
     const trouble = await this.#ask()
     if (trouble) {
@@ -165,6 +169,7 @@ export class Api {
       const trouble = await this.#whyNoAnswer()
       return trouble.is === 'refusing' ? { is: 'away', why: 'the list of videos did not come in time' } : trouble
     }
+    if (answer.status === 401) remember('local', 'videos', undefined) // the list has become private
     // SAM and API Gateway answer 403 for a path that they do not know, such as one with the wrong stage.
     const ours = answer.headers.get('content-type') === 'application/problem+json'
     if (answer.status === 404 || (answer.status === 403 && !ours)) {

@@ -41,6 +41,7 @@ export class Listing {
   #request: ReturnType<typeof setTimeout> | undefined
   #ordered: Order | undefined // the order for which #likes were requested
   #likes: ReadonlyMap<string, number> = new Map()
+  #liked: Video | undefined // the last search that was the id of a liked video
   #timer: ReturnType<typeof setTimeout> | undefined
 
   /**
@@ -60,7 +61,12 @@ export class Listing {
         void this.#renew()
       })
     }
-    this.search.subscribe(() => this.#arrange(typingPause))
+    let typing: ReturnType<typeof setTimeout> | undefined
+    this.search.subscribe(() => {
+      this.#arrange(typingPause)
+      clearTimeout(typing)
+      typing = setTimeout(() => void this.#lookForId(), typingPause)
+    })
     this.order.subscribe(() => {
       remember('local', 'order', this.order.get())
       void this.#renew()
@@ -107,6 +113,16 @@ export class Listing {
     }
   }
 
+  /** Asks the gateway whether the search is the id of a liked video, which the list may lack. */
+  async #lookForId(): Promise<void> {
+    const id = this.search.get().trim()
+    if (!addressable(id)) return
+    const counts = await this.#gateway().counts([id]).catch(() => undefined)
+    if (!counts?.videos[0]?.total || id !== this.search.get().trim()) return
+    this.#liked = { id, title: id }
+    this.#arrange()
+  }
+
   /** Updates `found`. A request to the API, if one is needed, is sent after `wait` milliseconds. */
   #arrange(wait = 0): void {
     clearTimeout(this.#request)
@@ -145,6 +161,10 @@ export class Listing {
 
   #set(found: Found): void {
     this.#outdated = false
+    const liked = this.#liked
+    if (liked?.id === found.search && found.videos.length === found.total && !found.videos.some(({ id }) => id === liked.id)) {
+      found = { ...found, videos: [liked, ...found.videos], total: found.total + 1 }
+    }
     const { videos, total, offset, search } = this.found.get()
     const same = found.total === total && found.offset === offset && found.search === search && found.videos.length === videos.length
     if (!same || found.videos.some((video, i) => video !== videos[i])) this.found.set(found)
@@ -162,8 +182,20 @@ function likesOf({ total, windows }: VideoCounts, order: Exclude<Order, 'list' |
   return order === 'total' ? total : net(windows[order].running)
 }
 
-/** Returns a text without accents, in small letters. */
-const folded = (text: string): string => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase()
+const english = new Intl.Collator('en', { sensitivity: 'base' })
+const plainForms = ['', ...'abcdefghijklmnopqrstuvwxyz', 'ae', 'oe']
+const plainFormOf = new Map([...'‘’ʼ'].map((apostrophe) => [apostrophe, "'"]))
+
+/**
+ * Returns a text without accents, in small letters. The collator knows that ł is an l, and which marks are accents
+ * rather than vowels.
+ */
+function folded(text: string): string {
+  return text.normalize('NFKD').toUpperCase().toLowerCase().replace(/[^ -~\s]/gu, (sign) => {
+    if (!plainFormOf.has(sign)) plainFormOf.set(sign, plainForms.find((form) => english.compare(form, sign) === 0) ?? sign.replace('ς', 'σ'))
+    return plainFormOf.get(sign)!
+  })
+}
 
 /** Returns the videos whose title or id has every word of a search, in whatever order. */
 export function matching(videos: readonly Video[], search: string): Video[] {

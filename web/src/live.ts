@@ -37,8 +37,8 @@ function reported(feed: FeedState | undefined, requested: boolean): Connection {
  */
 type Watched = { counts: Store<Counts>; history: History; next: Counts; leftAt?: number | undefined }
 
-/** Receives every count as it arrives, not only the newest. */
-export type Listener = { running?: (live: Live) => void; final?: (final: Final) => void }
+/** Receives every count as it arrives, not only the newest. `emptied` gets a video that has lost all its counts. */
+export type Listener = { running?: (live: Live) => void; final?: (final: Final) => void; emptied?: (id: string) => void }
 
 const drawEvery = 100 // milliseconds; nobody could read numbers that change faster
 const unseenAtOnce = 20 // how many off-screen videos are updated at a time; on-screen videos have no limit
@@ -64,6 +64,7 @@ export class LiveCounts {
   readonly #listeners = new Set<Listener>()
   readonly #looked = new Set<string>()
   readonly #changed = new Set<string>() // the videos with unpublished changes; the longest waiting video is first
+  readonly #unconfirmed = new Set<string>() // the videos whose totals are from before the connection was lost
   #config: Config
   #socket: Socket | undefined
   #root = ''
@@ -192,9 +193,12 @@ export class LiveCounts {
     const watched = this.#watched
     const asked = socket.timeout(answerIn).emitWithAck('register_room', { rooms: watched })
     this.#registered = asked.then(
-      () => {
+      (answer?: { replaced?: boolean }) => {
         // The gateway sends the current counts of the rooms before it acknowledges register_room, so these counts have
         // arrived. Show them before the connection becomes 'live'.
+        // It sends nothing for a video that it does not know, as after a restart with an empty folder.
+        const complete = this.#feed?.stale === false && !answer?.replaced
+        for (const id of watched) if (complete && this.#unconfirmed.delete(id)) this.#empty(id)
         this.#markReceived(watched)
         this.pulse.heard()
         this.#lostAt = undefined
@@ -238,6 +242,7 @@ export class LiveCounts {
   }
 
   #away(): void {
+    if (this.#link.is === 'live') for (const [id, v] of this.#videos) if (v.next.total) this.#unconfirmed.add(id)
     if (!this.#fallback) this.#registered = Promise.resolve(false)
     if (this.#link.is === 'live' && !this.#fallback?.way.get()) this.#lostAt ??= this.#correctUntil(this.pulse.heardAt)
     this.#link = { is: 'away' }
@@ -258,7 +263,9 @@ export class LiveCounts {
   }
 
   #fed(feed: FeedState | undefined): void {
+    const caughtUp = this.#feed?.stale && feed?.stale === false
     this.#feed = feed
+    if (caughtUp && this.#watched.some((id) => this.#unconfirmed.has(id))) void this.#register()
     this.#reckon()
   }
 
@@ -327,11 +334,21 @@ export class LiveCounts {
   #running(live: Live): void {
     this.#clock.learnWritten(live.asOf)
     const v = this.#video(live.id)
+    // Unlikes would show in a window. Without them, the video was erased, or the counter has begun anew.
+    if (v.next.total && live.total === 0 && live.windows.every((w) => !w.count && !w.unlikes)) this.#empty(live.id)
+    this.#unconfirmed.delete(live.id)
     v.next = { ...runOn(v.next, live.windows), total: live.total }
     const lostAt = v.leftAt ?? this.#lostAt ?? this.#asOf()
     v.history.observe({ known: v.next, at: this.#clock.now(), lostAt })
     this.#change(live.id)
     for (const l of this.#listeners) l.running?.(live)
+  }
+
+  #empty(id: string): void {
+    const v = this.#video(id)
+    v.next = { ...nothingKnown, received: v.next.received }
+    v.history = new History(this.#chartSpan())
+    for (const l of this.#listeners) l.emptied?.(id)
   }
 
   #final(final: Final): void {

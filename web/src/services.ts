@@ -3,7 +3,7 @@ import { Gateway } from '../client/src/gateway'
 import { Viewer } from '../client/src/viewer'
 import { Address } from './address'
 import { Api } from './api'
-import { withLiked } from './cards'
+import { hasOnlyExamples, withLiked } from './cards'
 import { Catalog } from './catalog'
 import { Clock } from './clock'
 import { Hearts, keptName } from './hearts'
@@ -78,6 +78,7 @@ export class Services {
     this.live.pulse.start()
     this.clock.roll.subscribe(() => this.live.repeat())
     this.#connect()
+    this.#watchRestarts()
     this.route.start()
     this.route.view.subscribe(() => void this.watch())
     // This subscription precedes the listing's own, so that the listing's last step is to wait for more typing.
@@ -87,7 +88,7 @@ export class Services {
     this.listing.order.subscribe(() => this.first.set(0))
     for (const each of [this.listing.found, this.listing.view]) each.subscribe(() => void this.watch())
     this.api.videos.subscribe(() => this.#listed())
-    this.trending.list.subscribe(() => this.#listed())
+    for (const each of [this.trending.list, this.trending.ever]) each.subscribe(() => this.#listed())
     this.api.health.subscribe(() => this.#listed())
     this.wanted.subscribe(() => void this.watch())
     this.first.subscribe(() => void this.watch())
@@ -112,14 +113,15 @@ export class Services {
 
   /**
    * Returns which videos of the listing are shown. The field `from` is the index of the first shown video, and `n` is
-   * the number of shown videos. The field `most` is the largest number of videos that can be shown at a time.
+   * the number of videos on a page; the last page may have fewer. The field `most` is the largest possible `n`.
    */
   shown(): { from: number; n: number; most: number } {
     const all = this.listing.found.get().total
     const most = Math.min(all, this.address.config.get().maxRooms)
     const wanted = this.listing.view.get() === 'table' ? tableRows : this.wanted.get()
     const n = Math.max(Math.min(wanted, most), Math.min(1, most))
-    return { from: Math.max(0, Math.min(this.first.get(), all - n)), n, most }
+    const first = n < all ? this.first.get() : 0
+    return { from: Math.max(0, first < all ? first : all - n), n, most }
   }
 
   /**
@@ -181,10 +183,31 @@ export class Services {
     const videos = listed ?? (liked.length > 0 ? liked : this.videos.get())
     if (videos === undefined) return
     if (JSON.stringify(videos) !== JSON.stringify(this.videos.get())) this.videos.set(videos)
-    const cards = withLiked(videos, liked, this.cards.get() ?? [])
+    if (hasOnlyExamples(videos) && this.trending.list.get()) this.trending.askEver()
+    const ever = this.trending.ever.get().map((id) => ({ id, title: id }))
+    const cards = withLiked(videos, liked, this.cards.get() ?? [], ever)
     if (JSON.stringify(cards) === JSON.stringify(this.cards.get())) return
     this.cards.set(cards)
     void this.watch()
+  }
+
+  /** A lost connection may be a restart, which concerns the API too, and may bring other settings or an empty counter. */
+  #watchRestarts(): void {
+    let wasAway = false
+    this.live.connection.subscribe(() => {
+      const { is } = this.live.connection.get()
+      if ((is === 'away') === wasAway) return
+      wasAway = !wasAway
+      if (wasAway) this.api.retry()
+      else void this.address.load()
+    })
+    this.live.listen({
+      emptied: (id) => {
+        this.hearts.forget(id)
+        this.#viewerApi = undefined // a new Viewer asks again what it likes
+        this.#chooseViewer()
+      },
+    })
   }
 
   #connect(): void {

@@ -16,10 +16,13 @@ export class Trending {
    * time. The field `row` is the index of the chosen length. The list is undefined before the first answer.
    */
   readonly list = new Store<(Ranking & { row: number }) | undefined>(undefined)
+  /** The ids of the most liked videos of all time, once `askEver` has got them. */
+  readonly ever = new Store<readonly string[]>([])
   /** Why the last request failed, if it did. */
   readonly failure = new Store<Error | undefined>(undefined)
   readonly #gateway: () => Gateway
   #row = 0
+  #askedEver = false
   #turn = 0 // the number of the newest request; answers to older requests are ignored
   #timer: ReturnType<typeof setTimeout> | undefined
 
@@ -33,12 +36,24 @@ export class Trending {
     this.#next(0)
   }
 
+  /** Requests `ever`, unless that has succeeded or is under way. */
+  askEver(): void {
+    if (this.#askedEver) return
+    this.#askedEver = true
+    this.#gateway().trending({ window: 'all', limit: 2 * places }).then(
+      ({ now }) => this.ever.set(now.videos.map(({ id }) => id)),
+      () => (this.#askedEver = false),
+    )
+  }
+
   /** Ends the requests and forgets their result, for a visitor who may not see rankings. */
   stop(): void {
     this.#turn++
     clearTimeout(this.#timer)
     this.list.set(undefined)
     this.failure.set(undefined)
+    this.ever.set([])
+    this.#askedEver = false
   }
 
   #next(wait: number): void {

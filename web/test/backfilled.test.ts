@@ -52,7 +52,7 @@ test.for(['', 'blog/'])('no hour or minute of "%s" stands beside the count of a 
   const old = daily('2026-01-10', 'UTC')
   expect(await load('60min', 'UTC', old, prefix)).toMatchObject({ before: { likes: 240, coarse: true }, compared: [] })
   expect(await load('24h', 'UTC', old, prefix, 23)).toMatchObject({ before: { likes: 240 }, compared: [] })
-  expect(await load('24h', 'UTC', old, prefix)).toMatchObject({ before: { likes: 480, coarse: true }, compared: [] })
+  expect(await load('24h', 'UTC', old, prefix)).toMatchObject({ before: undefined, onlyDays: true })
   const finished = await load('2027-01-09', 'UTC', old, prefix)
   expect([percentage(finished), finished.compared]).toEqual(['±0%', []])
 })
@@ -65,6 +65,12 @@ test.for(zones)('in %s, likes with real times are cut at the same time of day', 
 test.for([['10:00', 2], ['10:30', 240], ['11:00', 240]] as const)('a day with likes only at %s, %i of them, is cut', async ([time, count]) => {
   const today = await load('1d', 'UTC', [like(Date.parse(`2026-01-10T${time}Z`), count)], '', 9)
   expect(today.before).toMatchObject({ likes: 0, coarse: false })
+})
+
+test('the last 24 hours are not compared with the two backfilled days before', async () => {
+  const now = Date.parse('2027-01-10T15:00Z')
+  const site = await loadSite(gatewayWith([first, ...daily('2027-01-09', 'UTC')], now), { period: parsePeriod('24h')! }, { now, tz: 'UTC', pane: 60_000 })
+  expect([site.before, siteCaption(site)]).toEqual([undefined, expect.stringContaining('no comparison')])
 })
 
 test('the earlier time is never widened into the later one', async () => {

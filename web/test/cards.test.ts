@@ -16,3 +16,8 @@ test('liked videos come before the examples, and keep their places', () => {
 test('a site’s own list gains no videos', () => {
   expect(withLiked(examples.slice(1), liked('x'), [])).toEqual(examples.slice(1))
 })
+
+test('videos that were liked earlier get the places that are left', () => {
+  const ids = (now: string) => withLiked(examples, liked(now), [], liked('xyb')).map(({ id }) => id[0]).join('')
+  expect([ids('y'), ids('defghijk')]).toEqual(['yx9bc', 'defghijkx9bc'])
+})

@@ -12,3 +12,10 @@ test('a search matches words in any order, ignores accents, and also matches ids
   expect(found('video-1')).toEqual(['video-1'])
   expect(found('tides moss')).toEqual([])
 })
+
+test.for([
+  ["grandma's", 'Grandma’s', true], ['grandma’s', "Grandma's", true], ['lodz', 'Łódź', true], ['strasse', 'Straße', true],
+  ['soren', 'Søren', true], ['οδοσ', 'Οδός', true], ['किताब', 'किताब', true], ['किताब', 'कुतुब', false], ['猫', '犬', false],
+] as const)('whether %s finds %s is %s', ([search, title, finds]) => {
+  expect(matching([{ id: '1', title }], search).length > 0).toBe(finds)
+})

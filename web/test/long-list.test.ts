@@ -34,7 +34,8 @@ async function listed(length: number, { counts = true } = {}) {
     return Response.json(part, { headers: counts ? { 'X-Total-Count': String(all.length) } : {} })
   })
   const api = new Api({ config: new Store({ api: 'http://api.example' } as Config) } as Address)
-  const listing = new Listing(api.videos, api, () => ({}) as Gateway)
+  const gateway = { counts: async ([id]: string[]) => ({ videos: [{ id, total: id === 'cat' ? 3 : 0 }] }) }
+  const listing = new Listing(api.videos, api, () => gateway as unknown as Gateway)
   listing.start()
   listing.need(0, 2)
   api.start()
@@ -50,6 +51,15 @@ test.for([true, false])('a list that fits one answer is searched at once, in the
   expect(titles(0)).toEqual(['Title 999'])
   await pass(1000)
   expect(server.queries).toEqual([])
+})
+
+test.for([10, 5000])('a search finds a liked id that a list of %i lacks', async (length) => {
+  const { listing, titles } = await listed(length)
+  for (const [search, found] of [['cat', ['cat']], ['dog', []]] as const) {
+    listing.search.set(search)
+    await pass(1000)
+    expect(titles(0)).toEqual(found)
+  }
 })
 
 test('a long list has its true length, and any page of it can be shown', async () => {

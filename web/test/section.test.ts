@@ -87,3 +87,10 @@ test('half a day stands beside the whole old day of its date, with neither a per
 test('a section’s file never has the name of the site’s', () => {
   expect(['', '/caf%C3%A9/2026/', '/'].map((prefix) => fileOfSection('likes', prefix))).toEqual(['likes', 'likes-café-2026', 'likes-section'])
 })
+
+test.for(['.', '|'])('a typed name finds a section that ends with %s', async (separator) => {
+  const now = Date.parse('2027-01-10T12:00Z')
+  const get = gatewayWith(['intro', 'setup'].map((page) => ({ id: `docs${separator}${page}`, at: now - 1, count: 1 })), now)
+  const ranked = await loadRanking(get, { period: parsePeriod('all')!, section: 'docs' }, { now, tz: 'UTC', pane: 60_000 })
+  expect([ranked.prefix, ranked.videos.length]).toEqual([`docs${separator}`, 2])
+})

@@ -13,6 +13,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/internal/http/content"
@@ -154,12 +156,30 @@ func search(entries []entry, q listQuery) (found []entry, total int) {
 	return found, total
 }
 
-// appendFolded appends a text in one letter case. The way through upper case also joins σ and ς.
+// plainForms has the characters that Unicode does not decompose, but that people type in a plain form.
+var plainForms = map[rune]string{
+	'‘': "'", '’': "'", 'ʼ': "'", 'ł': "l", 'ø': "o", 'đ': "d", 'ħ': "h", 'ß': "ss", 'æ': "ae", 'œ': "oe",
+}
+
+// appendFolded appends a text in one letter case, and without the accents of Latin, Greek and Cyrillic. The way through
+// upper case also joins σ and ς. Package x/text/search knows more rules, but collates, which a million titles would
+// make slow.
 func appendFolded(dst []byte, s string) []byte {
-	for _, c := range s {
+	isAccent := func(c rune) bool { return '\u0300' <= c && c <= '\u036f' }
+	for i, c := range s {
 		switch {
+		case isAccent(c):
 		case c >= utf8.RuneSelf:
-			dst = utf8.AppendRune(dst, unicode.ToLower(unicode.ToUpper(c)))
+			parts := norm.NFD.PropertiesString(s[i:]).Decomposition()
+			if last, _ := utf8.DecodeLastRune(parts); isAccent(last) {
+				c, _ = utf8.DecodeRune(parts)
+			}
+			c = unicode.ToLower(unicode.ToUpper(c))
+			if plain, ok := plainForms[c]; ok {
+				dst = append(dst, plain...)
+			} else {
+				dst = utf8.AppendRune(dst, c)
+			}
 		case 'A' <= c && c <= 'Z':
 			dst = append(dst, byte(c-'A'+'a'))
 		default:

@@ -111,7 +111,19 @@ func VideoOf(path string) (segment string, is bool) {
 
 // Has reports whether something is served at an escaped path. There always is something at /.
 func (p *Files) Has(path string) bool {
-	return path == "/" || p.files[fileOf(path)] != nil
+	return path == "/" || p.files[fileOf(path)] != nil || p.Redirect(path) != ""
+}
+
+// Redirect returns the address of a page whose escaped path was typed with a final slash, or "". The address is
+// relative, since a proxy may serve the gateway under a prefix.
+func (p *Files) Redirect(path string) string {
+	switch name := strings.TrimSuffix(path, "/"); {
+	case name == path:
+		return ""
+	case name == "/docs", (name == "/overview" || name == "/generate") && p.Has(name):
+		return ".." + name
+	}
+	return ""
 }
 
 // Serve answers with the file at an escaped path, or with a short text if there is no page.

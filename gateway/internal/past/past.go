@@ -177,7 +177,8 @@ func (j *job) finish(r *backfill.Report) {
 
 // warn logs the doubts that the command prints, for an operator who has copied the file into the folder by hand.
 func (j *job) warn(r *backfill.Report) {
-	if n := r.Excess(); n > 0 {
+	// With --ignore-totals, the operator has said that the totals may lack likes, as they do before an import.
+	if n := r.Excess(); n > 0 && !j.header.IgnoreTotals {
 		j.Log.Warn("after the backfill, the history has more likes than the totals: unless they were taken back, undo it, "+
 			"and check the file's columns, its time zone, and whether it needs --cumulative", "excess", n)
 	}

@@ -1,7 +1,7 @@
 // This module sends requests to a gateway.
 
 import { grouped, listed, raise, validIds, videoError, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
-import { unexpired } from './page.js'
+import { countsOf, unexpired } from './page.js'
 import { periodsOf, rankingsOf } from './rankings.js'
 import { timeout, trimmed } from './requests.js'
 import type { Freshness, History, HistoryWindow, Period, Ranking, Sum, Totals, TrendingQuery, VideoCounts, WindowName } from './types.js'
@@ -78,7 +78,7 @@ export class Gateway {
   async #get<T>(path: string, query?: Query, key?: string): Promise<T> {
     const init = { ...unexpired(), ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout?.(timeout) }
     const answer = await fetch(this.#at(path, query), init)
-    if (answer.ok) return answer.json() as Promise<T>
+    if (answer.ok) return countsOf<T>(answer)
     const problem = (await answer.json().catch(() => ({}))) as { detail?: string }
     throw new Error(`like counter: ${problem.detail ?? `the gateway answered ${answer.status}`}`, { cause: answer })
   }

@@ -12,3 +12,13 @@ export function unexpired(): RequestInit {
   const returned = attempt(() => (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming).type !== 'navigate')
   return returned ? { cache: 'no-cache' } : {}
 }
+
+/**
+ * Returns the JSON of an answer with counts. After a 304, a cache keeps the old body and renews only the headers, so
+ * `as_of` is taken from those.
+ */
+export async function countsOf<T>(answer: Response): Promise<T> {
+  const body = await answer.json()
+  if (body?.as_of) body.as_of = answer.headers.get('counts-as-of') ?? body.as_of
+  return body
+}

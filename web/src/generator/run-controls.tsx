@@ -13,6 +13,7 @@ export function RunControls() {
   const { run, plan } = generator
   const progress = useStore(run.progress)
   const planned = useSelected(plan.rows, total)
+  const typing = useSelected(plan.draft, (draft) => Boolean(draft?.value)) // a click on a button saves that number
   const all = progress.phase === 'finished' ? progress.planned : planned
   const [asked, setAsked] = useState(false)
   const name = part(useStore(address.config).windows[0]!.ms)
@@ -31,7 +32,7 @@ export function RunControls() {
   return (
     <div className="run">
       <div className="run-buttons">
-        <button type="button" className="send" onClick={send} disabled={waiting || planned === 0} title={other ? waitsForOther : runs ? waits : undefined}>
+        <button type="button" className="send" onClick={send} disabled={waiting || (planned === 0 && !typing)} title={other ? waitsForOther : runs ? waits : undefined}>
           {waiting ? 'Wait' : 'Send likes'}
         </button>
         {runs && (

@@ -32,6 +32,7 @@ export function siteCaption(site: Site): string {
   const earlier = `the ${site.compare ?? 'period'} before`
   if (before) sentences.push(compared?.some(Boolean) ? `Gray bars show ${earlier}.` : `Such short bars are not known for ${earlier}.`)
   sentences.push(...percentage(site))
+  if (site.onlyDays) sentences.push(`There is no comparison, since only whole days are known for ${earlier}.`)
   if (site.failure) sentences.push(`The comparison cannot be read for now: ${site.failure}.`)
   // A section's counts may come from the gateway's cache, which the page's "Counts as of" does not know.
   if (site.prefix && history.stale && history.as_of) sentences.push(`As of ${instantName(Date.parse(history.as_of), moment.tz)}.`)

@@ -4,7 +4,7 @@ import type { Sum } from '../../client/src/gateway'
 import { reason } from '../format'
 import { bars, sum, type Slot } from '../past'
 import { dayAround, isOneCount } from './backfilled'
-import { addDays, dayMs } from './dates'
+import { addDays, dayMs, hourMs } from './dates'
 import { earlierOf, type Compare, type Earlier } from './earlier'
 import type { Get } from './hooks'
 import { daysOf, isShort, rangeOf, type Range } from './period'
@@ -26,6 +26,8 @@ export type Comparison = {
   doubtUntil?: number
   /** Is set in place of `before` if the site's record begins too late for all or a part of the earlier period. */
   unrecorded?: 'all' | 'part' | undefined
+  /** Is set in place of `before` if the last hours would be compared with two whole days. */
+  onlyDays?: boolean
   /** Is set in place of `before` if a section's earlier likes could not be read, and says why. */
   failure?: string
 }
@@ -89,6 +91,7 @@ async function compareWith(get: Get, later: Later, earlier: Earlier, span: Span,
   const before = known ?? (await sumOfSection(get, series, read))
   if (before.since > before.from) return { ...none, doubtUntil: before.since }
   if (lengthOf(before) <= 0) return none
+  if (!daysOf(later.period, later.moment) && lengthOf(before) > Math.max(lengthOf(range), dayMs) + hourMs) return { ...none, onlyDays: true }
   const moved = Math.abs(lengthOf(before) / lengthOf(range) - 1)
   const unfinished = range.to < rangeOf(earlier.period, earlier.moment).to
   const scale = unfinished && moved > 0.005 ? lengthOf(range) / lengthOf(before) : 1 // less hardly shows in whole percent

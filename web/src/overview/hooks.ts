@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'react'
-import { unexpired } from '../../client/src/page'
+import { countsOf, unexpired } from '../../client/src/page'
 import { reason } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
@@ -43,7 +43,7 @@ export function useListing<C extends { tz: string }, T>(choice: C | undefined, l
       const late = AbortSignal.timeout(timeout)
       const signal = AbortSignal.any?.([left.signal, late]) ?? late // Safari has it since 17.4
       const answer = await fetch(url, { ...unexpired(), headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal })
-      if (answer.ok) return answer.json()
+      if (answer.ok) return countsOf(answer)
       if (answer.status === 401 && secret) void key.enter(secret) // a revoked key brings the form back
       throw new Error(`like counter: ${((await answer.json()) as { detail?: string }).detail ?? answer.status}`)
     }

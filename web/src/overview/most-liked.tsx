@@ -34,7 +34,7 @@ export function MostLiked({ answer, trouble, busy }: Props): ReactNode {
       <ol>
         {videos.map((video, i) => (
           <li key={video.id} value={places[i]} style={{ '--part': net(video) / net(videos[0]!) } as CSSProperties}>
-            <span className="trending-title" dir="auto" title={video.id}>
+            <span className="trending-title" dir="auto" title={video.id} data-id={services.titleOf(video.id) === video.id}>
               <VideoLink id={video.id} search={search}>
                 {readable(services.titleOf(video.id))}
               </VideoLink>

@@ -20,7 +20,7 @@ const closed = (name: string, separator = '/'): string => (/[/:.|]$/.test(name) 
 
 function spellings(name: string): string[] {
   if (name.startsWith('/')) return [closed(name), closed(name.slice(1))]
-  return [closed(name), closed(`/${name}`), closed(name, ':')]
+  return [closed(name), closed(`/${name}`), ...[':', '.', '|'].map((separator) => closed(name, separator))]
 }
 
 /** An id that is a page's path has é as %C3%A9, and one that is a file's name may have it as e and an accent. */

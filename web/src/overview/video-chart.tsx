@@ -1,4 +1,4 @@
-import { useMemo, type ReactNode } from 'react'
+import { useEffect, useMemo, type ReactNode } from 'react'
 import type { Rows } from '../csv'
 import { number } from '../format'
 import { useStore } from '../hooks'
@@ -11,16 +11,20 @@ import { Chart } from './chart'
 import { useListing } from './hooks'
 import { isShort, type Period } from './period'
 import { Opening, PeriodFrame } from './period-frame'
-import { selectionOfVideo, useSelection, type Select, type Selected, type Selection } from './selection'
+import { searchOf, selectionOfVideo, useSelection, type Select, type Selected, type Selection } from './selection'
 import { limitsOf, windowOf, type Series } from './series'
 import { finalUntil, loadVideo, openingOfVideo, videoBars } from './video'
 
 const read = (): Selection => selectionOfVideo(location.search)
 
-/** The likes of a video in the period of the address. A plain address stays plain until the visitor chooses one. */
-export function VideoChart({ id }: { id: string }): ReactNode {
+/**
+ * The likes of a video in the period of the address. A plain address stays plain until the visitor chooses one.
+ * `setSearch` gets the query that a link to this period needs.
+ */
+export function VideoChart({ id, setSearch }: { id: string; setSearch: (search: string) => void }): ReactNode {
   const { selection, select, open } = useSelection(read)
   const { tz } = selection
+  useEffect(() => setSearch(read().period ? searchOf(selection) : ''), [selection, setSearch])
   return (
     <PeriodFrame selection={selection} select={select} opening={<PlainAddress id={id} tz={tz} open={open} />}>
       {(period) => <Likes id={id} period={period} tz={tz} select={select} />}

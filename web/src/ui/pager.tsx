@@ -20,7 +20,7 @@ export function Pager() {
     list.focus({ preventScroll: true })
     list.scrollIntoView()
     const now = services.shown()
-    services.statusText.set(`Videos ${number(now.from + 1)} to ${number(now.from + now.n)} are shown.`)
+    services.statusText.set(`Videos ${number(now.from + 1)} to ${number(Math.min(now.from + now.n, total))} are shown.`)
   }
   return (
     <nav className="pager" aria-label="Pages">
@@ -29,7 +29,7 @@ export function Pager() {
       </button>
       <span>
         <b>
-          {number(from + 1)}–{number(from + n)}
+          {number(from + 1)}–{number(Math.min(from + n, total))}
         </b>{' '}
         of {number(total)}
       </span>

@@ -6,8 +6,8 @@ import { number } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
 
-/** Offers a link to a video's page, and ways to show the video's likes elsewhere. */
-export function Share({ id }: { id: string }) {
+/** Offers a link to a video's page with the query `search`, and ways to show the video's likes elsewhere. */
+export function Share({ id, search }: { id: string; search: string }) {
   const { route, address } = useServices()
   const { viewers } = useStore(address.config)
   // Escape parentheses as well: the badge's address is used in Markdown, where a parenthesis would end the address.
@@ -22,7 +22,7 @@ export function Share({ id }: { id: string }) {
   return (
     <section className="share" aria-labelledby="share-title">
       <h2 id="share-title">Share</h2>
-      <Copyable name="Link" text={route.of({ video: id })}>
+      <Copyable name="Link" text={route.of({ video: id }) + search}>
         to this video
       </Copyable>
       {viewers && (

@@ -16,6 +16,7 @@ import { WindowNumber } from './window-number'
 export function VideoPage({ id }: { id: string }) {
   const services = useServices()
   const sheet = useRef<HTMLDivElement>(null)
+  const [search, setSearch] = useState('')
   const listed = useStore(services.videos) !== undefined
   const long = useStore(services.api.more) > 0
   const lookedUp = useStore(services.catalog.videos).has(id)
@@ -52,10 +53,10 @@ export function VideoPage({ id }: { id: string }) {
       <section className="past video-past" aria-labelledby="past-title">
         <h2 id="past-title">Likes over time</h2>
         <Suspense>
-          <VideoChart id={id} />
+          <VideoChart id={id} setSearch={setSearch} />
         </Suspense>
       </section>
-      <Share id={id} />
+      <Share id={id} search={search} />
     </>
   )
 }
