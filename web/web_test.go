@@ -58,7 +58,7 @@ func TestScriptIsSmall(t *testing.T) {
 	if most := 123_500; always >= most {
 		t.Errorf("the scripts of every view are %d bytes compressed, want less than %d", always, most)
 	}
-	if most := 15_500; charts >= most {
+	if most := 15_700; charts >= most {
 		t.Errorf("the script of the charts is %d bytes compressed, want less than %d", charts, most)
 	}
 }

@@ -107,3 +107,22 @@ test('counts that change every millisecond are published ten times a second, and
   expect(published).toBe(10)
   expect(live.of('busy').get().total).toBe(1000)
 })
+
+test.for([[7, 7], [0, undefined]] as const)('if a restarted gateway has the total %i once it has caught up, the page has %s', async ([kept, total]) => {
+  vi.stubGlobal('navigator', { onLine: true })
+  const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: false }, new Clock())
+  const emptied = vi.fn()
+  live.listen({ emptied })
+  live.connect('http://gateway.example/')
+  socket.total = 7
+  await live.watch(['a'])
+  socket.on.get('disconnect')!()
+  socket.total = 0 // a gateway sends no counts while it catches up
+  socket.on.get('feed_state')!({ stale: true, reason: 'gateway' })
+  await socket.on.get('connect')!()
+  expect(live.newest('a').total).toBe(7)
+  socket.total = kept
+  socket.on.get('feed_state')!({ stale: false })
+  await vi.advanceTimersByTimeAsync(100)
+  expect([live.newest('a').total, emptied.mock.calls]).toEqual([total, kept ? [] : [['a']]])
+})
