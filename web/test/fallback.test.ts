@@ -35,7 +35,7 @@ async function following() {
   })
   vi.stubGlobal('fetch', async () => {
     const videos = [{ id: 'a', total: gateway.total, windows: each({ running: { start, end, count: 0 }, final: gateway.final }) }]
-    return { ok: true, json: async () => ({ ...state, videos }) }
+    return { ok: true, headers: new Headers(), json: async () => ({ ...state, videos }) }
   })
   const send = (event: string, data: object) => streams.at(-1)!.dispatchEvent(new MessageEvent(event, { data: JSON.stringify(data) }))
   const receiver = { running: vi.fn(), final: vi.fn(), received: vi.fn() }
