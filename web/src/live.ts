@@ -91,7 +91,7 @@ export class LiveCounts {
     const socket = io(origin, { path: pathname, ...transports, ...reconnect })
     this.#socket = socket
     this.#root = root
-    this.#probes ??= setInterval(() => this.#probe(), probeEvery)
+    if (this.#probes === undefined) this.#probes = setInterval(() => this.#probe(), probeEvery)
     socket.on('connect', () => this.#register())
     socket.on('disconnect', (why) => {
       this.#away()
