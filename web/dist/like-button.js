@@ -5,12 +5,12 @@ function i(e) {
 	} catch {}
 }
 // client/src/log.ts
-var dt = /* @__PURE__ */ new Set();
-function rs(e, t, ...n) {
-	dt.has(String(t)) || (dt.add(String(t)), console[e](t, ...n));
+var ft = /* @__PURE__ */ new Set();
+function is(e, t, ...n) {
+	ft.has(String(t)) || (ft.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
-var _s = globalThis.HTMLElement ?? Object;
+var ec = globalThis.HTMLElement ?? Object;
 function e(e, t) {
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
@@ -29,7 +29,7 @@ function a(e, t, ...n) {
 }
 var o = 30;
 function s(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > o) && rs("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > o) && is("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function c(e, t) {
 	let n = document.createElement(e);
@@ -88,7 +88,7 @@ function ue(e, t, n) {
 		error: t,
 		message: r,
 		cancelable: !0
-	})) && (rs("error", t), n && rs("warn", n));
+	})) && (is("error", t), n && is("warn", n));
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/checkPrivateRedeclaration.js
 function de(e, t) {
@@ -170,27 +170,31 @@ function ct(e) {
 	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
 }
 // client/src/page.ts
-var g = globalThis.document, 
+var g = globalThis.document;
+async function lt(e) {
+	let t = await e.json();
+	return t?.as_of && (t.as_of = e.headers.get("counts-as-of") ?? t.as_of), t;
+}
 // client/src/connections.ts
-lt = 4, ut = 2, t = globalThis, ft = t[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), pt = /* @__PURE__ */ new Map(), mt = /* @__PURE__ */ new Set(), ht, gt = (e) => i(() => new URL(e, g?.baseURI).origin) ?? "";
-function _t({ url: e, lowPriority: t }, n) {
+var ut = 4, dt = 2, t = globalThis, pt = t[Symbol.for("like-counter streams")] ??= /* @__PURE__ */ new Map(), mt = /* @__PURE__ */ new Map(), ht = /* @__PURE__ */ new Set(), gt, _t = (e) => i(() => new URL(e, g?.baseURI).origin) ?? "";
+function en({ url: e, lowPriority: t }, n) {
 	let r = globalThis.window?.top;
 	if (!r) return !0;
 	if (r !== window && !(r.length > 0 && r[0] === window)) return !1;
-	let a = r === window ? lt : ut, o = gt(e), s = [...ft.values()].filter((e) => gt(e.url) === o), c = t && s.every((e) => e.lowPriority) ? 1 : 0;
+	let a = r === window ? ut : dt, o = _t(e), s = [...pt.values()].filter((e) => _t(e.url) === o), c = t && s.every((e) => e.lowPriority) ? 1 : 0;
 	if (s.length + c < a) return !0;
 	if (o.startsWith("http:")) return !1;
-	let l = pt.get(o);
-	return l === void 0 ? (ht ??= i(en), mt.add(n), !1) : !l.startsWith("http/1");
+	let l = mt.get(o);
+	return l === void 0 ? (gt ??= i(tn), ht.add(n), !1) : !l.startsWith("http/1");
 }
-function en() {
+function tn() {
 	let e = new PerformanceObserver((e) => {
 		for (let { name: t, initiatorType: n, nextHopProtocol: r } of e.getEntries()) {
-			let e = gt(t);
-			n === "fetch" && pt.set(e, r || pt.get(e) || "");
+			let e = _t(t);
+			n === "fetch" && mt.set(e, r || mt.get(e) || "");
 		}
-		let t = [...mt];
-		mt.clear();
+		let t = [...ht];
+		ht.clear();
 		for (let e of t) e();
 	});
 	return e.observe({ entryTypes: ["resource"] }), e;
@@ -200,13 +204,13 @@ function _(e, t) {
 	de(e, t), t.add(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/typeof.js
-function tn(e) {
+function nn(e) {
 	"@babel/helpers - typeof";
-	return tn = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
+	return nn = typeof Symbol == "function" && typeof Symbol.iterator == "symbol" ? function(e) {
 		return typeof e;
 	} : function(e) {
 		return e && typeof Symbol == "function" && e.constructor === Symbol && e !== Symbol.prototype ? "symbol" : typeof e;
-	}, tn(e);
+	}, nn(e);
 }
 // \0@oxc-project+runtime@0.164.0/helpers/esm/defineProperty.js
 function v(e, t, n) {
@@ -216,16 +220,16 @@ function v(e, t, n) {
 		var t = (
 		// \0@oxc-project+runtime@0.164.0/helpers/esm/toPrimitive.js
 		function(e, t) {
-			if (tn(e) != "object" || !e) return e;
+			if (nn(e) != "object" || !e) return e;
 			var n;
 			if (typeof Symbol < "u" && (n = e[Symbol.toPrimitive]) !== void 0) {
 				var r = n.call(e, t);
-				if (tn(r) != "object") return r;
+				if (nn(r) != "object") return r;
 				throw TypeError("@@toPrimitive must return a primitive value.");
 			}
 			return String(e);
 		})(e, "string");
-		return tn(t) == "symbol" ? t : t + "";
+		return nn(t) == "symbol" ? t : t + "";
 	})(t)) in e ? Object.defineProperty(e, t, {
 		value: n,
 		enumerable: !0,
@@ -233,23 +237,23 @@ function v(e, t, n) {
 		writable: !0
 	}) : e[t] = n, e;
 }
-var nn = /* @__PURE__ */ new WeakMap(), rn = /* @__PURE__ */ new WeakSet(), an = class extends EventTarget {
+var rn = /* @__PURE__ */ new WeakMap(), an = /* @__PURE__ */ new WeakSet(), on = class extends EventTarget {
 	constructor(e) {
-		super(), _(this, rn), v(this, "readyState", 0), v(this, "onerror", void 0), d(this, nn, new AbortController());
+		super(), _(this, an), v(this, "readyState", 0), v(this, "onerror", void 0), d(this, rn, new AbortController());
 		let t = () => {
 			this.readyState !== 2 && (this.close(), this.onerror?.());
 		};
-		f(rn, this, on).call(this, e).then(t, t);
+		f(an, this, sn).call(this, e).then(t, t);
 	}
 	close() {
-		this.readyState = 2, p(nn, this).abort();
+		this.readyState = 2, p(rn, this).abort();
 	}
 };
-async function on(e) {
+async function sn(e) {
 	let t = await fetch(e, {
 		method: "POST",
 		headers: { accept: "text/event-stream" },
-		signal: p(nn, this).signal
+		signal: p(rn, this).signal
 	});
 	if (!t.ok) return;
 	let n = t.body.getReader(), r = new TextDecoder(), i = "";
@@ -258,77 +262,77 @@ async function on(e) {
 		if (e) return;
 		let a = (i + r.decode(t, { stream: !0 })).split("\n\n");
 		i = a.pop();
-		for (let e of a) f(rn, this, sn).call(this, e);
+		for (let e of a) f(an, this, cn).call(this, e);
 	}
 }
-function sn(e) {
+function cn(e) {
 	let [, t, n = ""] = /^event: (.*)\ndata: (.*)$/s.exec(e) ?? [];
 	t && this.readyState !== 2 && this.dispatchEvent(new MessageEvent(t, { data: n }));
 }
 // client/src/stream.ts
-var cn = 20, ln = 5e3, un = 3e4, dn = 2, fn = () => !!i(() => navigator.serviceWorker.controller), pn = (e) => JSON.parse(e.data), y = /* @__PURE__ */ new WeakMap(), mn = /* @__PURE__ */ new WeakMap(), hn = /* @__PURE__ */ new WeakMap(), gn = /* @__PURE__ */ new WeakMap(), _n = /* @__PURE__ */ new WeakMap(), er = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakSet(), ir = /* @__PURE__ */ new WeakMap(), ar = /* @__PURE__ */ new WeakMap(), or = class {
+var ln = 20, un = 5e3, dn = 3e4, fn = 2, pn = () => !!i(() => navigator.serviceWorker.controller), mn = (e) => JSON.parse(e.data), y = /* @__PURE__ */ new WeakMap(), hn = /* @__PURE__ */ new WeakMap(), gn = /* @__PURE__ */ new WeakMap(), _n = /* @__PURE__ */ new WeakMap(), er = /* @__PURE__ */ new WeakMap(), tr = /* @__PURE__ */ new WeakMap(), nr = /* @__PURE__ */ new WeakMap(), rr = /* @__PURE__ */ new WeakMap(), ir = /* @__PURE__ */ new WeakSet(), ar = /* @__PURE__ */ new WeakMap(), or = /* @__PURE__ */ new WeakMap(), sr = class {
 	constructor(e, t = 5e3) {
-		_(this, rr), v(this, "works", !1), d(this, y, void 0), d(this, mn, void 0), d(this, hn, new _e()), d(this, gn, !1), d(this, _n, void 0), d(this, er, 1e400), d(this, tr, void 0), d(this, nr, void 0), d(this, ir, () => {
-			p(gn, this) && this.open();
-		}), d(this, ar, () => {
-			m(tr, this, void 0);
+		_(this, ir), v(this, "works", !1), d(this, y, void 0), d(this, hn, void 0), d(this, gn, new _e()), d(this, _n, !1), d(this, er, void 0), d(this, tr, 1e400), d(this, nr, void 0), d(this, rr, void 0), d(this, ar, () => {
+			p(_n, this) && this.open();
+		}), d(this, or, () => {
+			m(nr, this, void 0);
 			let e = p(y, this).wanted();
-			if (g?.removeEventListener("visibilitychange", p(ar, this)), e && g?.addEventListener("visibilitychange", p(ar, this)), e && !g?.hidden) return p(y, this).begin();
-			f(rr, this, sr).call(this), clearTimeout(p(nr, this)), m(nr, this, void 0), p(y, this).end?.();
-		}), m(y, this, e), m(mn, this, t);
+			if (g?.removeEventListener("visibilitychange", p(or, this)), e && g?.addEventListener("visibilitychange", p(or, this)), e && !g?.hidden) return p(y, this).begin();
+			f(ir, this, cr).call(this), clearTimeout(p(rr, this)), m(rr, this, void 0), p(y, this).end?.();
+		}), m(y, this, e), m(hn, this, t);
 	}
 	get opened() {
-		return p(nr, this) !== void 0;
+		return p(rr, this) !== void 0;
 	}
 	update() {
-		p(tr, this) ?? m(tr, this, setTimeout(p(ar, this), cn));
+		p(nr, this) ?? m(nr, this, setTimeout(p(or, this), ln));
 	}
 	open() {
-		f(rr, this, sr).call(this), this.opened || this.pollLater();
+		f(ir, this, cr).call(this), this.opened || this.pollLater();
 		let e = p(y, this).url();
 		if (!e) return !1;
 		let t = {
 			url: e,
 			lowPriority: p(y, this).lowPriority
 		};
-		m(gn, this, p(hn, this).waits || !_t(t, p(ir, this)));
-		let n = !p(gn, this) && i(() => ((e) => fn() ? new an(e) : new EventSource(e))(e));
+		m(_n, this, p(gn, this).waits || !en(t, p(ar, this)));
+		let n = !p(_n, this) && i(() => ((e) => pn() ? new on(e) : new EventSource(e))(e));
 		if (!n) return !1;
-		m(_n, this, n), ft.set(this, t), m(er, this, Date.now() + un);
-		let r = 1e400, a = () => m(er, this, Date.now() + dn * r);
+		m(er, this, n), pt.set(this, t), m(tr, this, Date.now() + dn);
+		let r = 1e400, a = () => m(tr, this, Date.now() + fn * r);
 		n.addEventListener("heartbeat", (e) => {
-			r = pn(e).every, a();
+			r = mn(e).every, a();
 		});
 		for (let [e, t] of Object.entries(p(y, this).events)) n.addEventListener(e, (e) => {
-			this.works = !0, p(hn, this).worked(), a(), t(pn(e));
+			this.works = !0, p(gn, this).worked(), a(), t(mn(e));
 		});
 		return n.onerror = () => {
-			fn() && n.close(), n.readyState === 2 && p(hn, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, m(er, this, Date.now() + un);
+			pn() && n.close(), n.readyState === 2 && p(gn, this).failed(), this.works && this.pollLater(Math.random() * 1e3), this.works = !1, r = 1e400, m(tr, this, Date.now() + dn);
 		}, !0;
 	}
-	pollLater(e = p(mn, this) * (1 + Math.random() / 2)) {
+	pollLater(e = p(hn, this) * (1 + Math.random() / 2)) {
 		let t = Date.now() + e;
-		clearTimeout(p(nr, this)), m(nr, this, setTimeout(() => {
+		clearTimeout(p(rr, this)), m(rr, this, setTimeout(() => {
 			this.pollLater();
-			let e = Date.now() > p(er, this);
-			e && this.works && p(y, this).silent?.(), (e || p(gn, this) || p(_n, this)?.readyState === 2 || Date.now() > t + ln) && this.open(), p(y, this).poll();
+			let e = Date.now() > p(tr, this);
+			e && this.works && p(y, this).silent?.(), (e || p(_n, this) || p(er, this)?.readyState === 2 || Date.now() > t + un) && this.open(), p(y, this).poll();
 		}, e));
 	}
 };
-function sr() {
-	p(_n, this)?.close(), m(_n, this, void 0), ft.delete(this), m(gn, this, !1), m(er, this, 1e400), this.works = !1;
+function cr() {
+	p(er, this)?.close(), m(er, this, void 0), pt.delete(this), m(_n, this, !1), m(tr, this, 1e400), this.works = !1;
 }
 // client/src/follow.ts
-var cr = 100, lr = 5e3, ur = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), dr = /* @__PURE__ */ new WeakMap(), fr = /* @__PURE__ */ new WeakMap(), pr = /* @__PURE__ */ new WeakMap(), mr = /* @__PURE__ */ new WeakMap(), hr = /* @__PURE__ */ new WeakMap(), gr = /* @__PURE__ */ new WeakMap(), _r = /* @__PURE__ */ new WeakMap(), ei = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakSet(), ti = class {
+var lr = 100, ur = 5e3, dr = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ new WeakMap(), x = /* @__PURE__ */ new WeakMap(), fr = /* @__PURE__ */ new WeakMap(), pr = /* @__PURE__ */ new WeakMap(), mr = /* @__PURE__ */ new WeakMap(), hr = /* @__PURE__ */ new WeakMap(), gr = /* @__PURE__ */ new WeakMap(), _r = /* @__PURE__ */ new WeakMap(), ei = /* @__PURE__ */ new WeakMap(), ti = /* @__PURE__ */ new WeakMap(), S = /* @__PURE__ */ new WeakSet(), ni = class {
 	constructor(e) {
-		_(this, S), d(this, ur, void 0), d(this, b, /* @__PURE__ */ new Map()), d(this, x, void 0), d(this, dr, new _e()), d(this, fr, /* @__PURE__ */ new Set()), d(this, pr, /* @__PURE__ */ new Set()), d(this, mr, /* @__PURE__ */ new Set()), d(this, hr, 0), d(this, gr, void 0), d(this, _r, !1), d(this, ei, 0), m(ur, this, e), m(x, this, new or({
-			wanted: () => ai.call(f(S, this)),
-			begin: () => f(S, this, ni).call(this),
+		_(this, S), d(this, dr, void 0), d(this, b, /* @__PURE__ */ new Map()), d(this, x, void 0), d(this, fr, new _e()), d(this, pr, /* @__PURE__ */ new Set()), d(this, mr, /* @__PURE__ */ new Set()), d(this, hr, /* @__PURE__ */ new Set()), d(this, gr, 0), d(this, _r, void 0), d(this, ei, !1), d(this, ti, 0), m(dr, this, e), m(x, this, new sr({
+			wanted: () => oi.call(f(S, this)),
+			begin: () => f(S, this, ri).call(this),
 			end: () => this.end(),
-			url: () => p(mr, this).size > 0 ? e.url([...p(mr, this)]) : void 0,
-			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => f(S, this, ci).call(this, t(e))])),
+			url: () => p(hr, this).size > 0 ? e.url([...p(hr, this)]) : void 0,
+			events: Object.fromEntries(Object.entries(e.events).map(([e, t]) => [e, (e) => f(S, this, li).call(this, t(e))])),
 			silent: () => this.fresh(!0),
-			poll: () => f(S, this, si).call(this, (e) => !p(x, this).works || !p(mr, this).has(e))
+			poll: () => f(S, this, ci).call(this, (e) => !p(x, this).works || !p(hr, this).has(e))
 		}));
 	}
 	follow(e, t, n, r = !0) {
@@ -337,7 +341,7 @@ var cr = 100, lr = 5e3, ur = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ 
 			failed: n,
 			told: /* @__PURE__ */ new Set(),
 			live: r
-		}, a = [], o = new Set(rt(e, (e, t) => a.push(setTimeout(() => fi(i, e, t)))));
+		}, a = [], o = new Set(rt(e, (e, t) => a.push(setTimeout(() => pi(i, e, t)))));
 		for (let e of o) {
 			let n = p(b, this).get(e) ?? {
 				likes: void 0,
@@ -357,100 +361,100 @@ var cr = 100, lr = 5e3, ur = /* @__PURE__ */ new WeakMap(), b = /* @__PURE__ */ 
 	}
 	prefer(e) {
 		let t = { id: e };
-		return p(pr, this).add(t), f(S, this, ii).call(this, cr), () => void p(pr, this).delete(t);
+		return p(mr, this).add(t), f(S, this, ai).call(this, lr), () => void p(mr, this).delete(t);
 	}
 	end() {
-		clearTimeout(p(gr, this)), m(gr, this, void 0), m(hr, this, 0);
+		clearTimeout(p(_r, this)), m(_r, this, void 0), m(gr, this, 0);
 	}
 	async read(e, t) {
-		if (e.length === 0 || p(dr, this).waits) return !1;
-		let n = Date.now() - (t ? 0 : p(ur, this).cachedFor), r = p(ei, this);
-		for (let t of e) p(fr, this).add(t);
+		if (e.length === 0 || p(fr, this).waits) return !1;
+		let n = Date.now() - (t ? 0 : p(dr, this).cachedFor), r = p(ti, this);
+		for (let t of e) p(pr, this).add(t);
 		try {
 			var i;
-			let r = await p(ur, this).counts(e, (e, t) => f(S, this, li).call(this, e, t), t);
-			return p(dr, this).worked(), m(ei, this, (i = p(ei, this), ++i)), f(S, this, ci).call(this, r, n), ai.call(f(S, this)) || p(x, this).update(), !r.stale;
+			let r = await p(dr, this).counts(e, (e, t) => f(S, this, ui).call(this, e, t), t);
+			return p(fr, this).worked(), m(ti, this, (i = p(ti, this), ++i)), f(S, this, li).call(this, r, n), oi.call(f(S, this)) || p(x, this).update(), !r.stale;
 		} catch (t) {
-			p(dr, this).failed(t), !p(x, this).works && r === p(ei, this) && this.fresh(!0);
-			for (let n of e) f(S, this, li).call(this, t, n);
+			p(fr, this).failed(t), !p(x, this).works && r === p(ti, this) && this.fresh(!0);
+			for (let n of e) f(S, this, ui).call(this, t, n);
 			return !1;
 		} finally {
-			for (let t of e) p(fr, this).delete(t);
+			for (let t of e) p(pr, this).delete(t);
 		}
 	}
 	fresh(e, t) {
-		e !== p(_r, this) && (m(_r, this, e), this.showAll());
+		e !== p(ei, this) && (m(ei, this, e), this.showAll());
 	}
 	shown(e) {
 		return e;
 	}
 	showAll() {
-		for (let e of p(b, this).values()) e.likes && f(S, this, ui).call(this, e, e.likes);
+		for (let e of p(b, this).values()) e.likes && f(S, this, di).call(this, e, e.likes);
 	}
 };
-function ni() {
-	let e = !p(x, this).opened;
-	f(S, this, ri).call(this), f(S, this, si).call(this, () => e);
-}
 function ri() {
-	let { opened: e } = p(x, this), t = new Set([...p(pr, this)].map(({ id: e }) => e)), n = f(S, this, oi).call(this, di), r = p(ur, this).streamable(function(e, t) {
+	let e = !p(x, this).opened;
+	f(S, this, ii).call(this), f(S, this, ci).call(this, () => e);
+}
+function ii() {
+	let { opened: e } = p(x, this), t = new Set([...p(mr, this)].map(({ id: e }) => e)), n = f(S, this, si).call(this, fi), r = p(dr, this).streamable(function(e, t) {
 		let n = e.flatMap((e, n) => t.has(e) ? [n] : []), r = n[n.length >> 1] ?? 0;
 		return e.map((e, n) => ({
 			id: e,
 			distance: t.has(e) ? -1 : Math.abs(n - r)
 		})).sort((e, t) => e.distance - t.distance).map(({ id: e }) => e);
-	}(n, t)), i = n.filter((e) => p(mr, this).has(e)).length < r.length;
+	}(n, t)), i = n.filter((e) => p(hr, this).has(e)).length < r.length;
 	if (e) {
-		if (!r.some((e) => !p(mr, this).has(e) && (i || t.has(e)))) return;
-		if (Date.now() < p(hr, this)) return f(S, this, ii).call(this, Math.min(p(hr, this) - Date.now(), lr));
-		m(hr, this, Date.now() + lr);
+		if (!r.some((e) => !p(hr, this).has(e) && (i || t.has(e)))) return;
+		if (Date.now() < p(gr, this)) return f(S, this, ai).call(this, Math.min(p(gr, this) - Date.now(), ur));
+		m(gr, this, Date.now() + ur);
 	}
-	m(mr, this, new Set(r)), p(x, this).open();
+	m(hr, this, new Set(r)), p(x, this).open();
 }
-function ii(e) {
-	p(x, this).opened && (p(gr, this) ?? m(gr, this, setTimeout(() => {
-		m(gr, this, void 0), f(S, this, ri).call(this);
+function ai(e) {
+	p(x, this).opened && (p(_r, this) ?? m(_r, this, setTimeout(() => {
+		m(_r, this, void 0), f(S, this, ii).call(this);
 	}, e)));
 }
-function ai() {
-	return [...p(b, this).values()].some((e) => di(e) || !e.likes);
-}
-function oi(e) {
-	return [...p(b, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
+function oi() {
+	return [...p(b, this).values()].some((e) => fi(e) || !e.likes);
 }
 function si(e) {
-	let t = f(S, this, oi).call(this, (t, n) => !p(fr, this).has(n) && (!t.likes || di(t) && e(n)));
-	this.read(t, p(x, this).works && t.some((e) => p(mr, this).has(e)));
+	return [...p(b, this)].flatMap(([t, n]) => e(n, t) ? [t] : []);
 }
-function ci({ videos: e, stale: t = p(_r, this), as_of: n }, r) {
-	this.fresh(r !== void 0 && p(x, this).works ? p(_r, this) : t, n);
+function ci(e) {
+	let t = f(S, this, si).call(this, (t, n) => !p(pr, this).has(n) && (!t.likes || fi(t) && e(n)));
+	this.read(t, p(x, this).works && t.some((e) => p(hr, this).has(e)));
+}
+function li({ videos: e, stale: t = p(ei, this), as_of: n }, r) {
+	this.fresh(r !== void 0 && p(x, this).works ? p(ei, this) : t, n);
 	for (let t of e) {
 		let e = p(b, this).get(t.id);
-		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), f(S, this, ui).call(this, e, t));
+		!e || e.heard >= (r ?? 1e400) && e.heard <= Date.now() || (e.heard = r ?? Date.now(), f(S, this, di).call(this, e, t));
 	}
 }
-function li(e, t) {
-	let n = p(b, this).get(t);
-	if (n && !n.likes) for (let r of [...n.followers]) fi(r, e, t);
-}
 function ui(e, t) {
+	let n = p(b, this).get(t);
+	if (n && !n.likes) for (let r of [...n.followers]) pi(r, e, t);
+}
+function di(e, t) {
 	let n = this.shown({
 		...t,
-		stale: p(_r, this)
+		stale: p(ei, this)
 	});
 	if (JSON.stringify(n) !== JSON.stringify(e.likes)) {
 		e.likes = n;
 		for (let { changed: t } of [...e.followers]) t(n);
 	}
 }
-var di = ({ followers: e }) => [...e].some(({ live: e }) => e);
-function fi({ failed: e, told: t }, n, r) {
+var fi = ({ followers: e }) => [...e].some(({ live: e }) => e);
+function pi({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var pi = ({ from: e, to: t }) => e || t ? "now" : "both", mi = ({ window: e, from: t, to: n }) => t || n ? void 0 : e, hi = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function gi(e, t) {
-	if (!hi(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
+var mi = ({ from: e, to: t }) => e || t ? "now" : "both", hi = ({ window: e, from: t, to: n }) => t || n ? void 0 : e, gi = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
+function _i(e, t) {
+	if (!gi(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
 	if (!("videos" in t)) return t;
 	let { as_of: n, stale: r, ...i } = t;
 	return {
@@ -471,15 +475,15 @@ var C = class extends Error {
 	}
 }, 
 // client/src/requests.ts
-_i = 1e4, ea = 35e3;
-async function ta(e, t, n) {
+ea = 1e4, ta = 35e3;
+async function na(e, t, n) {
 	let r = (t.method ?? "GET") === "GET", i;
 	try {
 		let a = n ? { authorization: `Bearer ${n}` } : {};
 		i = await fetch(e, {
 			...t,
 			headers: a,
-			signal: AbortSignal.timeout?.(r ? _i : ea)
+			signal: AbortSignal.timeout?.(r ? ea : ta)
 		});
 	} catch {
 		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`, n = globalThis.location?.protocol === "file:" ? "a file: serve this page over HTTP" : `this page's origin (${t})`;
@@ -490,29 +494,29 @@ async function ta(e, t, n) {
 	let c = o >= 400 && o < 500 && o !== 408 && o !== 429;
 	throw new C("failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : me(i), o);
 }
-var na = (e) => String(e).replace(/\/+$/, ""), ra = (e) => `/likes/${encodeURIComponent(e)}`, 
+var ra = (e) => String(e).replace(/\/+$/, ""), ia = (e) => `/likes/${encodeURIComponent(e)}`, 
 // client/src/gateway.ts
-ia = (e) => ({
+aa = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), aa = (e) => e.toISOString?.() ?? String(e), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), la = class {
+}), oa = (e) => e.toISOString?.() ?? String(e), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), la = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), ua = class {
 	constructor(e = "", t = 200, n) {
-		_(this, w), d(this, oa, void 0), d(this, sa, void 0), d(this, ca, void 0), m(oa, this, na(e)), m(sa, this, t), m(ca, this, n);
+		_(this, w), d(this, sa, void 0), d(this, ca, void 0), d(this, la, void 0), m(sa, this, ra(e)), m(ca, this, t), m(la, this, n);
 	}
 	async counts(e, t = h) {
 		let n = rt(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await f(w, this, ua).call(this, `videos/likes?${ct(e)}`));
+		for (let e of this.groups(n)) r.push(await f(w, this, da).call(this, `videos/likes?${ct(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(nt(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...ia(r)
+			...aa(r)
 		};
 	}
 	async history(e, t = {}) {
 		rt([e], h);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return f(w, this, ua).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return f(w, this, da).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
@@ -520,117 +524,117 @@ ia = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return rt([e], h), f(w, this, ua).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return rt([e], h), f(w, this, da).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r
 		});
 	}
 	async trending(e = {}) {
-		return gi(e, await f(w, this, ua).call(this, "videos/trending", {
+		return _i(e, await f(w, this, da).call(this, "videos/trending", {
 			...e,
-			window: mi(e),
-			of: pi(e)
-		}, p(ca, this)));
+			window: hi(e),
+			of: mi(e)
+		}, p(la, this)));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await f(w, this, ua).call(this, `totals?${ct(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await f(w, this, da).call(this, `totals?${ct(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...ia(n)
+			...aa(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return f(w, this, da).call(this, `${t}/stream?${ct(e)}&heartbeat=1`);
+		return f(w, this, fa).call(this, `${t}/stream?${ct(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
-		return f(w, this, da).call(this, "videos/trending/stream", {
-			window: mi(e),
+		return f(w, this, fa).call(this, "videos/trending/stream", {
+			window: hi(e),
 			limit: t,
 			tz: n,
 			from: r,
 			to: i,
 			prefix: a,
-			of: pi(e),
+			of: mi(e),
 			heartbeat: 1
 		});
 	}
 	groups(e) {
-		return ot(e, p(sa, this));
+		return ot(e, p(ca, this));
 	}
 };
-async function ua(e, t, n) {
+async function da(e, t, n) {
 	let r = {
 		...i(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(_i)
-	}, a = await fetch(f(w, this, da).call(this, e, t), r);
-	if (a.ok) return a.json();
+		signal: AbortSignal.timeout?.(ea)
+	}, a = await fetch(f(w, this, fa).call(this, e, t), r);
+	if (a.ok) return lt(a);
 	let o = await a.json().catch(() => ({}));
 	throw Error(`like counter: ${o.detail ?? `the gateway answered ${a.status}`}`, { cause: a });
 }
-function da(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, aa(t)]]);
-	return `${p(oa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function fa(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, oa(t)]]);
+	return `${p(sa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var fa = 1e3, pa = /* @__PURE__ */ new WeakMap(), ma = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), ha = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), ga = class {
+var pa = 1e3, ma = /* @__PURE__ */ new WeakMap(), ha = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), ga = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), _a = class {
 	constructor(e) {
-		_(this, D), d(this, pa, void 0), d(this, ma, /* @__PURE__ */ new Set()), d(this, T, new or({
-			wanted: () => p(ma, this).size > 0,
-			begin: () => f(D, this, _a).call(this),
-			end: () => f(D, this, eo).call(this),
-			url: () => p(pa, this).url,
+		_(this, D), d(this, ma, void 0), d(this, ha, /* @__PURE__ */ new Set()), d(this, T, new sr({
+			wanted: () => p(ha, this).size > 0,
+			begin: () => f(D, this, eo).call(this),
+			end: () => f(D, this, to).call(this),
+			url: () => p(ma, this).url,
 			events: {
-				feed_state: ({ stale: e }) => f(D, this, ro).call(this, e),
-				trending: (e) => f(D, this, no).call(this, e)
+				feed_state: ({ stale: e }) => f(D, this, io).call(this, e),
+				trending: (e) => f(D, this, ro).call(this, e)
 			},
-			silent: () => f(D, this, ro).call(this, !0),
-			poll: () => void f(D, this, to).call(this),
+			silent: () => f(D, this, io).call(this, !0),
+			poll: () => void f(D, this, no).call(this),
 			lowPriority: !0
-		})), d(this, ha, new _e()), d(this, E, void 0), m(pa, this, e);
+		})), d(this, ga, new _e()), d(this, E, void 0), m(ma, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return p(E, this) && t(p(E, this)), p(ma, this).add(t), p(T, this).update(), () => {
-			p(ma, this).delete(t), p(T, this).update();
+		return p(E, this) && t(p(E, this)), p(ha, this).add(t), p(T, this).update(), () => {
+			p(ha, this).delete(t), p(T, this).update();
 		};
 	}
 };
-function _a() {
-	p(T, this).opened || p(T, this).pollLater(p(T, this).open() ? fa : 0);
-}
 function eo() {
-	p(ma, this).size === 0 && m(E, this, void 0);
+	p(T, this).opened || p(T, this).pollLater(p(T, this).open() ? pa : 0);
 }
-async function to() {
-	if (p(T, this).works && p(E, this) || p(ha, this).waits) return;
+function to() {
+	p(ha, this).size === 0 && m(E, this, void 0);
+}
+async function no() {
+	if (p(T, this).works && p(E, this) || p(ga, this).waits) return;
 	let e = p(E, this);
 	try {
-		let t = await p(pa, this).request();
-		p(ha, this).worked(), p(T, this).opened && (!p(T, this).works || p(E, this) === e) && f(D, this, io).call(this, t);
+		let t = await p(ma, this).request();
+		p(ga, this).worked(), p(T, this).opened && (!p(T, this).works || p(E, this) === e) && f(D, this, ao).call(this, t);
 	} catch (e) {
-		p(ha, this).failed(e);
+		p(ga, this).failed(e);
 		let { cause: t, message: n } = e;
 		(e instanceof RangeError || [
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0)) && rs("error", n), p(T, this).works || f(D, this, ro).call(this, !0);
+		].includes(t?.status ?? 0)) && is("error", n), p(T, this).works || f(D, this, io).call(this, !0);
 	}
 }
-function no(e) {
-	hi(p(pa, this).query, e) && f(D, this, io).call(this, gi(p(pa, this).query, e));
-}
 function ro(e) {
-	p(E, this) && f(D, this, io).call(this, {
+	gi(p(ma, this).query, e) && f(D, this, ao).call(this, _i(p(ma, this).query, e));
+}
+function io(e) {
+	p(E, this) && f(D, this, ao).call(this, {
 		...p(E, this),
 		stale: e
 	});
 }
-function io({ now: e, last: t, stale: n }) {
+function ao({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
@@ -638,11 +642,11 @@ function io({ now: e, last: t, stale: n }) {
 	};
 	if (JSON.stringify(r) !== JSON.stringify(p(E, this))) {
 		m(E, this, r);
-		for (let e of [...p(ma, this)]) e(r);
+		for (let e of [...p(ha, this)]) e(r);
 	}
 }
 // client/src/windows.ts
-var ao = {
+var oo = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -655,7 +659,7 @@ var ao = {
 			windows: n
 		}]
 	})
-}, oo = ({ id: e, total: t, windows: n }) => ({
+}, so = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -663,16 +667,16 @@ var ao = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), so = /* @__PURE__ */ new WeakMap(), co = /* @__PURE__ */ new WeakMap(), lo = class extends ti {
+}), co = /* @__PURE__ */ new WeakMap(), lo = /* @__PURE__ */ new WeakMap(), uo = class extends ni {
 	constructor(...e) {
-		super(...e), d(this, so, -1e400), d(this, co, void 0);
+		super(...e), d(this, co, -1e400), d(this, lo, void 0);
 	}
 	fresh(e, t) {
-		!e && t && m(so, this, Math.max(p(so, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && m(co, this, Math.max(p(co, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + p(so, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + p(co, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -682,54 +686,54 @@ var ao = {
 				end: new Date(i + r - n).toISOString()
 			};
 		}(n, t)]), r = Math.min(...n.map(([, { end: e }]) => Date.parse(e))) - t;
-		return Number.isFinite(r) && (p(co, this) ?? m(co, this, setTimeout(() => {
-			m(co, this, void 0), this.showAll();
+		return Number.isFinite(r) && (p(lo, this) ?? m(lo, this, setTimeout(() => {
+			m(lo, this, void 0), this.showAll();
 		}, r + 1))), {
 			...e,
 			windows: Object.fromEntries(n)
 		};
 	}
 	end() {
-		super.end(), clearTimeout(p(co, this)), m(co, this, void 0);
+		super.end(), clearTimeout(p(lo, this)), m(lo, this, void 0);
 	}
 }, 
 // client/src/index.ts
-uo = (e) => console.error(e), fo = ({ totals: e, ...t }) => ({
+fo = (e) => console.error(e), po = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), po = /* @__PURE__ */ new WeakMap(), mo = /* @__PURE__ */ new WeakMap(), ho = /* @__PURE__ */ new WeakMap(), go = /* @__PURE__ */ new WeakMap(), _o = /* @__PURE__ */ new WeakSet(), es = class extends la {
+}), mo = /* @__PURE__ */ new WeakMap(), ho = /* @__PURE__ */ new WeakMap(), go = /* @__PURE__ */ new WeakMap(), _o = /* @__PURE__ */ new WeakMap(), es = /* @__PURE__ */ new WeakSet(), ts = class extends ua {
 	constructor(...e) {
-		super(...e), _(this, _o), d(this, po, new lo({
-			counts: (e, t) => f(_o, this, ts).call(this, e, t),
+		super(...e), _(this, es), d(this, mo, new uo({
+			counts: (e, t) => f(es, this, ns).call(this, e, t),
 			cachedFor: 0,
-			events: ao,
+			events: oo,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), d(this, mo, new ti({
-			counts: (e, t, n) => f(_o, this, ns).call(this, e, t, n),
+		})), d(this, ho, new ni({
+			counts: (e, t, n) => f(es, this, rs).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...ao,
-				totals: fo
+				...oo,
+				totals: po
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
-			url: (e) => p(ho, this) ? this.stream(e, "totals") : this.stream(e)
-		})), d(this, ho, !0), d(this, go, /* @__PURE__ */ new Map());
+			url: (e) => p(go, this) ? this.stream(e, "totals") : this.stream(e)
+		})), d(this, go, !0), d(this, _o, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = uo) {
-		return p(po, this).follow(e, t, n);
+	follow(e, t, n = fo) {
+		return p(mo, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = uo, { live: r = !0 } = {}) {
-		return p(mo, this).follow(e, t, n, r);
+	followTotals(e, t, n = fo, { live: r = !0 } = {}) {
+		return p(ho, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return p(mo, this).read([String(e)], !0);
+		return p(ho, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [p(po, this), p(mo, this)].map((t) => t.prefer(String(e)));
+		let t = [p(mo, this), p(ho, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -737,50 +741,50 @@ uo = (e) => console.error(e), fo = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = p(go, this).get(n) ?? new ga(i);
-		return p(go, this).set(n, a), a.follow(t);
+		}, a = p(_o, this).get(n) ?? new _a(i);
+		return p(_o, this).set(n, a), a.follow(t);
 	}
 };
-async function ts(e, t) {
+async function ns(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(oo)
+		videos: n.videos.map(so)
 	};
 }
-async function ns(e, t, n) {
+async function rs(e, t, n) {
 	try {
-		if (p(ho, this)) return fo(await this.totals(e, n));
+		if (p(go, this)) return po(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
 	}
-	let r = await f(_o, this, ts).call(this, e, t);
-	return m(ho, this, !1), r;
+	let r = await f(es, this, ns).call(this, e, t);
+	return m(go, this, !1), r;
 }
 // client/src/counters.ts
-var n = globalThis, is = n[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function as(e) {
-	let t = na(e), n = is.get(t) ?? new es(t);
-	return is.set(t, n), n;
+var n = globalThis, as = n[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
+function os(e) {
+	let t = ra(e), n = as.get(t) ?? new ts(t);
+	return as.set(t, n), n;
 }
 // client/src/no-gateway.ts
-var os = (e) => [
+var ss = (e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e), ss = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+].includes(e), cs = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/like-counter-element.ts
-cs, ls = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", us = ({ cause: e, name: t }) => e instanceof Response ? os(e.status) : t !== "Error", ds = /* @__PURE__ */ new WeakMap(), fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakMap(), ms = /* @__PURE__ */ new WeakMap(), hs = /* @__PURE__ */ new WeakMap(), gs = /* @__PURE__ */ new WeakSet(), r = class extends _s {
+ls, us = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ds = ({ cause: e, name: t }) => e instanceof Response ? ss(e.status) : t !== "Error", fs = /* @__PURE__ */ new WeakMap(), ps = /* @__PURE__ */ new WeakMap(), ms = /* @__PURE__ */ new WeakMap(), hs = /* @__PURE__ */ new WeakMap(), gs = /* @__PURE__ */ new WeakMap(), _s = /* @__PURE__ */ new WeakSet(), r = class extends ec {
 	constructor(...e) {
-		super(...e), _(this, gs), d(this, ds, void 0), d(this, fs, {}), d(this, ps, {}), d(this, ms, void 0), d(this, hs, void 0);
+		super(...e), _(this, _s), d(this, fs, void 0), d(this, ps, {}), d(this, ms, {}), d(this, hs, void 0), d(this, gs, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		m(hs, this, e), u(this, "video", e);
+		m(gs, this, e), u(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -789,42 +793,42 @@ cs, ls = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 		u(this, "gateway", e);
 	}
 	connectedCallback() {
-		ee(this, ["video", "gateway"]), this.shadowRoot || a(this, ls, l(), c("span", "count"), document.createElement("i")), f(gs, this, ec).call(this);
+		ee(this, ["video", "gateway"]), this.shadowRoot || a(this, us, l(), c("span", "count"), document.createElement("i")), f(_s, this, tc).call(this);
 	}
 	disconnectedCallback() {
-		p(ds, this)?.call(this), m(ds, this, void 0);
+		p(fs, this)?.call(this), m(fs, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && m(ms, this, ie(n)), p(ds, this) && (e === "video" || e === "gateway" || e === "live" ? f(gs, this, ec).call(this) : n !== t && f(gs, this, tc).call(this, p(ps, this)));
+		e === "total" && m(hs, this, ie(n)), p(fs, this) && (e === "video" || e === "gateway" || e === "live" ? f(_s, this, tc).call(this) : n !== t && f(_s, this, nc).call(this, p(ms, this)));
 	}
 };
-function ec() {
-	p(ds, this)?.call(this);
-	let e = te(this, p(hs, this)), t = na(this.gateway ?? cs.gatewayOf(this)), n = as(t), r = p(fs, this);
-	m(fs, this, {
+function tc() {
+	p(fs, this)?.call(this);
+	let e = te(this, p(gs, this)), t = ra(this.gateway ?? ls.gatewayOf(this)), n = os(t), r = p(ps, this);
+	m(ps, this, {
 		id: e,
 		counter: n
-	}), r.id !== void 0 && e !== r.id && m(ms, this, void 0), f(gs, this, tc).call(this, e === r.id && n === r.counter ? p(ps, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => f(gs, this, tc).call(this, e), (e) => {
-		f(gs, this, tc).call(this, {
-			...p(ps, this),
-			stale: (p(ps, this).total ?? p(ms, this)) !== void 0,
+	}), r.id !== void 0 && e !== r.id && m(hs, this, void 0), f(_s, this, nc).call(this, e === r.id && n === r.counter ? p(ms, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => f(_s, this, nc).call(this, e), (e) => {
+		f(_s, this, nc).call(this, {
+			...p(ms, this),
+			stale: (p(ms, this).total ?? p(hs, this)) !== void 0,
 			error: e
-		}), ue(this, e, us(e) ? ss(t) : void 0);
+		}), ue(this, e, ds(e) ? cs(t) : void 0);
 	}, { live: !re(this, "live") }), a = e === void 0 ? void 0 : le(this, () => n.prefer(e));
-	m(ds, this, () => {
+	m(fs, this, () => {
 		i(), a?.();
 	});
 }
-function tc(e) {
-	let { total: t = p(ms, this), stale: n, error: r } = m(ps, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
-	i.textContent = oe(this, t), a.textContent = t === void 0 ? "" : ` ${f(gs, this, nc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), u(this, "error", r?.message);
-}
 function nc(e) {
+	let { total: t = p(hs, this), stale: n, error: r } = m(ms, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+	i.textContent = oe(this, t), a.textContent = t === void 0 ? "" : ` ${f(_s, this, rc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), u(this, "error", r?.message);
+}
+function rc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ae(this)).select(e)}`) ?? t;
 }
-cs = r, v(r, "observedAttributes", [
+ls = r, v(r, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -840,15 +844,15 @@ cs = r, v(r, "observedAttributes", [
 	"label-few",
 	"label-many"
 ]), v(r, "gatewayOf", () => ""), r.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), e("like-counter", r);
-var rc = 6e4, ic = 5e3, ac = {
+var ic = 6e4, ac = 5e3, oc = {
 	first: 500,
 	last: 3e4
-}, oc = 6e4, sc = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), cc = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), fc = /* @__PURE__ */ new WeakMap(), pc = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), mc = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), hc = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), gc = class e {
+}, sc = 6e4, cc = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), fc = /* @__PURE__ */ new WeakMap(), pc = /* @__PURE__ */ new WeakMap(), mc = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), hc = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), gc = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), _c = class e {
 	constructor(e) {
-		_(this, R), d(this, sc, void 0), d(this, O, void 0), d(this, k, void 0), d(this, A, 0), d(this, j, "idle"), d(this, cc, void 0), d(this, M, void 0), d(this, lc, void 0), d(this, uc, void 0), d(this, N, []), d(this, dc, 0), d(this, fc, 0), d(this, pc, !1), d(this, P, 0), d(this, F, 0), d(this, mc, 0), d(this, I, []), d(this, L, void 0), d(this, hc, void 0), m(sc, this, e);
+		_(this, R), d(this, cc, void 0), d(this, O, void 0), d(this, k, void 0), d(this, A, 0), d(this, j, "idle"), d(this, lc, void 0), d(this, M, void 0), d(this, uc, void 0), d(this, dc, void 0), d(this, N, []), d(this, fc, 0), d(this, pc, 0), d(this, mc, !1), d(this, P, 0), d(this, F, 0), d(this, hc, 0), d(this, I, []), d(this, L, void 0), d(this, gc, void 0), m(cc, this, e);
 	}
 	get liked() {
-		return p(j, this) === "await" ? p(cc, this).liked : p(j, this) === "write" ? p(k, this).liked : p(O, this);
+		return p(j, this) === "await" ? p(lc, this).liked : p(j, this) === "write" ? p(k, this).liked : p(O, this);
 	}
 	get pending() {
 		return p(j, this) !== "idle";
@@ -873,77 +877,77 @@ var rc = 6e4, ic = 5e3, ac = {
 		};
 	}
 	get delayed() {
-		return p(j, this) === "write" && p(pc, this);
+		return p(j, this) === "write" && p(mc, this);
 	}
 	get clickError() {
 		return p(L, this);
 	}
 	get readError() {
-		return p(hc, this);
+		return p(gc, this);
 	}
 	get due() {
-		return p(M, this) ? 1e400 : p(j, this) === "await" ? Math.max(p(P, this), p(cc, this).until) : p(j, this) === "write" ? p(dc, this) : p(P, this);
+		return p(M, this) ? 1e400 : p(j, this) === "await" ? Math.max(p(P, this), p(lc, this).until) : p(j, this) === "write" ? p(fc, this) : p(P, this);
 	}
 	busy(e) {
-		return this.pending || p(I, this).some(({ until: t }) => e < t + ic);
+		return this.pending || p(I, this).some(({ until: t }) => e < t + ac);
 	}
 	assume(e) {
 		p(O, this) ?? m(O, this, e);
 	}
 	press(e, t, n) {
-		f(R, this, el).call(this, {
+		f(R, this, tl).call(this, {
 			liked: e,
 			at: Math.max(t, p(A, this) + 1),
 			...n && { until: n }
 		});
 	}
 	resume(e, t, n = !0) {
-		f(R, this, _c).call(this, e.at) && (n && f(R, this, nl).call(this, {
+		f(R, this, el).call(this, e.at) && (n && f(R, this, rl).call(this, {
 			...e,
-			until: t + rc
-		}), f(R, this, el).call(this, e));
+			until: t + ic
+		}), f(R, this, tl).call(this, e));
 	}
 	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && p(j, this) !== "write" && f(R, this, _c).call(this, e)) {
+		if (t !== void 0 && p(j, this) !== "write" && f(R, this, el).call(this, e)) {
 			if (m(A, this, e), m(k, this, void 0), m(L, this, void 0), m(N, this, [.../* @__PURE__ */ new Set([...p(N, this), ...n])]), this.hear({}), r) {
 				let n = Math.min(e, i);
-				m(j, this, "await"), m(cc, this, {
+				m(j, this, "await"), m(lc, this, {
+					liked: t,
+					at: e,
+					until: n + ac
+				}), f(R, this, rl).call(this, {
 					liked: t,
 					at: e,
 					until: n + ic
-				}), f(R, this, nl).call(this, {
-					liked: t,
-					at: e,
-					until: n + rc
 				});
 			} else m(O, this, t), m(j, this, p(N, this).length > 0 ? "verify" : "idle");
 		}
 	}
 	join({ at: e, click: t, lost: n }) {
-		for (let e of n) f(R, this, nl).call(this, e);
+		for (let e of n) f(R, this, rl).call(this, e);
 		p(j, this) === "write" || e < p(A, this) || (e > p(A, this) && m(k, this, void 0), !t || e === p(A, this) && p(L, this) || (m(A, this, e), p(k, this) ?? m(k, this, t)));
 	}
 	leave(e, t = !1) {
 		if (p(j, this) !== "write") return;
 		let n = p(k, this);
 		if (t && p(M, this)?.click === n) return;
-		p(M, this) && f(R, this, nl).call(this, {
+		p(M, this) && f(R, this, rl).call(this, {
 			...p(M, this).click,
-			until: e + rc
+			until: e + ic
 		});
-		let r = p(I, this).some(({ liked: e }) => e !== n.liked), i = p(F, this) === 0 && e >= p(fc, this);
-		if (p(lc, this)?.liked !== n.liked && (r || i)) return f(R, this, nl).call(this, {
+		let r = p(I, this).some(({ liked: e }) => e !== n.liked), i = p(F, this) === 0 && e >= p(pc, this);
+		if (p(uc, this)?.liked !== n.liked && (r || i)) return f(R, this, rl).call(this, {
 			...n,
-			until: e + rc
-		}), m(lc, this, n), n;
+			until: e + ic
+		}), m(uc, this, n), n;
 	}
 	restored(t) {
 		if (p(j, this) === "write" && !t) return this;
-		let n = new e(p(sc, this));
+		let n = new e(p(cc, this));
 		return m(O, n, this.liked), m(N, n, p(N, this)), this.pending && m(j, n, "verify"), n;
 	}
 	hurry() {
-		m(dc, this, p(fc, this));
+		m(fc, this, p(pc, this));
 	}
 	letGo() {
 		p(k, this) && m(k, this, {
@@ -952,62 +956,62 @@ var rc = 6e4, ic = 5e3, ac = {
 		}), this.hurry();
 	}
 	hear({ click: e, receipt: t, lost: n }) {
-		m(uc, this, void 0), m(P, this, 0), t && p(N, this).push(t), n && f(R, this, nl).call(this, n), e && (p(M, this) && p(M, this).click.liked !== e.liked && (p(M, this).crossed = !0), e.at > p(A, this) || e.at === p(A, this) && (e.liked || !p(k, this)?.liked) ? (m(A, this, e.at), m(k, this, e), m(O, this, e.liked), m(L, this, void 0), m(F, this, 0), p(M, this) || m(j, this, "idle")) : p(k, this) && p(k, this).liked !== e.liked && f(R, this, il).call(this));
+		m(dc, this, void 0), m(P, this, 0), t && p(N, this).push(t), n && f(R, this, rl).call(this, n), e && (p(M, this) && p(M, this).click.liked !== e.liked && (p(M, this).crossed = !0), e.at > p(A, this) || e.at === p(A, this) && (e.liked || !p(k, this)?.liked) ? (m(A, this, e.at), m(k, this, e), m(O, this, e.liked), m(L, this, void 0), m(F, this, 0), p(M, this) || m(j, this, "idle")) : p(k, this) && p(k, this).liked !== e.liked && f(R, this, al).call(this));
 	}
 	next(e) {
 		var t;
-		if (!(e < this.due)) return p(j, this) === "write" ? (m(F, this, (t = p(F, this), ++t)), m(lc, this, p(k, this)), m(M, this, {
+		if (!(e < this.due)) return p(j, this) === "write" ? (m(F, this, (t = p(F, this), ++t)), m(uc, this, p(k, this)), m(M, this, {
 			click: p(k, this),
 			covers: p(N, this).length,
 			crossed: !1
-		}), { write: p(k, this) }) : (m(P, this, 1e400), m(uc, this, { after: p(N, this)[0] }));
+		}), { write: p(k, this) }) : (m(P, this, 1e400), m(dc, this, { after: p(N, this)[0] }));
 	}
 	wrote(e, t) {
 		let { click: n, covers: r, crossed: i } = p(M, this), a = n.liked === p(k, this).liked;
-		if (m(M, this, void 0), m(lc, this, void 0), m(P, this, m(mc, this, 0)), m(pc, this, typeof e != "string"), typeof e == "string") return p(N, this).splice(0, r, e), m(O, this, n.liked), a && !i && m(j, this, "verify"), {
+		if (m(M, this, void 0), m(uc, this, void 0), m(P, this, m(hc, this, 0)), m(mc, this, typeof e != "string"), typeof e == "string") return p(N, this).splice(0, r, e), m(O, this, n.liked), a && !i && m(j, this, "verify"), {
 			click: a ? p(k, this) : n,
 			receipt: e
 		};
-		let { retryAfter: o = 1e400 } = e, s = t + o < (p(k, this).until ?? 0), c = a && !s && (o > oc || p(F, this) >= 5);
-		return (s || o <= oc) && (m(fc, this, t + o), m(dc, this, t + (c ? o : f(R, this, al).call(this, p(F, this), o)))), c && (m(pc, this, !1), m(j, this, "idle"), m(k, this, void 0), m(L, this, e)), o < 1e400 && e.status !== 429 ? { lost: f(R, this, nl).call(this, {
+		let { retryAfter: o = 1e400 } = e, s = t + o < (p(k, this).until ?? 0), c = a && !s && (o > sc || p(F, this) >= 5);
+		return (s || o <= sc) && (m(pc, this, t + o), m(fc, this, t + (c ? o : f(R, this, ol).call(this, p(F, this), o)))), c && (m(mc, this, !1), m(j, this, "idle"), m(k, this, void 0), m(L, this, e)), o < 1e400 && e.status !== 429 ? { lost: f(R, this, rl).call(this, {
 			...n,
-			until: t + rc
+			until: t + ic
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		return e === p(uc, this) && (m(uc, this, void 0), m(hc, this, t instanceof C ? t : void 0), t instanceof C ? f(R, this, rl).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(O, this) ?? m(O, this, t.liked), f(R, this, rl).call(this, 0, r)) : (m(mc, this, 0), p(N, this).shift(), t.abandoned && p(N, this).length === 0 && t.liked !== p(O, this) && m(L, this, new C("failed", "the click could not be confirmed")), p(N, this).length === 0 ? f(R, this, tl).call(this, t.liked, n, r) : m(P, this, 0)), !0);
+		return e === p(dc, this) && (m(dc, this, void 0), m(gc, this, t instanceof C ? t : void 0), t instanceof C ? f(R, this, il).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(O, this) ?? m(O, this, t.liked), f(R, this, il).call(this, 0, r)) : (m(hc, this, 0), p(N, this).shift(), t.abandoned && p(N, this).length === 0 && t.liked !== p(O, this) && m(L, this, new C("failed", "the click could not be confirmed")), p(N, this).length === 0 ? f(R, this, nl).call(this, t.liked, n, r) : m(P, this, 0)), !0);
 	}
 };
-function _c(e) {
+function el(e) {
 	return e > p(A, this) || e === p(A, this) && p(j, this) === "await";
 }
-function el(e) {
-	m(A, this, e.at), m(k, this, e), m(F, this, 0), this.hurry(), f(R, this, il).call(this);
+function tl(e) {
+	m(A, this, e.at), m(k, this, e), m(F, this, 0), this.hurry(), f(R, this, al).call(this);
 }
-function tl(e, t, n) {
+function nl(e, t, n) {
 	let r = p(k, this)?.liked === !e;
 	m(O, this, e);
 	let i = p(I, this).some((n) => n.liked === e && n.at <= p(A, this) && t < n.until + 6e4);
-	if (m(I, this, p(I, this).filter(({ until: e }) => t < e)), r && i && (p(F, this) < 5 || n < (p(k, this).until ?? 0))) return m(dc, this, Math.max(p(dc, this), n + f(R, this, al).call(this, p(F, this), 0))), f(R, this, il).call(this);
-	r && !e && this.pending && m(L, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(F, this, 0), p(I, this).some((t) => t.liked !== e) && m(P, this, n + ic), m(j, this, "idle");
+	if (m(I, this, p(I, this).filter(({ until: e }) => t < e)), r && i && (p(F, this) < 5 || n < (p(k, this).until ?? 0))) return m(fc, this, Math.max(p(fc, this), n + f(R, this, ol).call(this, p(F, this), 0))), f(R, this, al).call(this);
+	r && !e && this.pending && m(L, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(F, this, 0), p(I, this).some((t) => t.liked !== e) && m(P, this, n + ac), m(j, this, "idle");
 }
-function nl(e) {
+function rl(e) {
 	return p(I, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || m(I, this, [...p(I, this).filter(({ liked: t }) => t !== e.liked), e]), e;
 }
-function rl(e, t) {
+function il(e, t) {
 	var n;
-	(m(mc, this, (n = p(mc, this), ++n)) >= 5 || e === void 0) && m(j, this, "idle"), e !== void 0 && m(P, this, t + f(R, this, al).call(this, p(mc, this), Math.min(e, oc)));
+	(m(hc, this, (n = p(hc, this), ++n)) >= 5 || e === void 0) && m(j, this, "idle"), e !== void 0 && m(P, this, t + f(R, this, ol).call(this, p(hc, this), Math.min(e, sc)));
 }
-function il() {
-	m(j, this, "write"), m(uc, this, m(L, this, void 0));
+function al() {
+	m(j, this, "write"), m(dc, this, m(L, this, void 0));
 }
-function al(e, t) {
-	return Math.max(t, Math.min(ac.first * 2 ** (e - 1), ac.last)) * (1 + p(sc, this).call(this) / 2);
+function ol(e, t) {
+	return Math.max(t, Math.min(oc.first * 2 ** (e - 1), oc.last)) * (1 + p(cc, this).call(this) / 2);
 }
 // client/src/count.ts
-var ol = 1e4, sl = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), cl = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakSet(), dl = class {
+var sl = 1e4, cl = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakMap(), dl = /* @__PURE__ */ new WeakSet(), fl = class {
 	constructor() {
-		_(this, ul), d(this, sl, void 0), d(this, z, void 0), d(this, B, void 0), d(this, cl, !1), d(this, ll, void 0);
+		_(this, dl), d(this, cl, void 0), d(this, z, void 0), d(this, B, void 0), d(this, ll, !1), d(this, ul, void 0);
 	}
 	get held() {
 		return p(B, this) === void 0 ? void 0 : {
@@ -1019,52 +1023,52 @@ var ol = 1e4, sl = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMa
 		return p(B, this) ?? 1e400;
 	}
 	hold(e) {
-		p(z, this) ?? m(z, this, f(ul, this, fl).call(this, e) ?? p(ll, this)?.others), m(B, this, 1e400);
+		p(z, this) ?? m(z, this, f(dl, this, pl).call(this, e) ?? p(ul, this)?.others), m(B, this, 1e400);
 	}
 	mark(e) {
-		p(ll, this) ?? m(ll, this, { others: p(z, this) ?? f(ul, this, fl).call(this, e) });
+		p(ul, this) ?? m(ul, this, { others: p(z, this) ?? f(dl, this, pl).call(this, e) });
 	}
 	checked(e) {
-		e && p(ll, this) && this.hold(void 0), m(ll, this, void 0);
+		e && p(ul, this) && this.hold(void 0), m(ul, this, void 0);
 	}
 	resume({ others: e, until: t }) {
-		p(z, this) ?? m(z, this, p(ll, this)?.others), m(B, this, Math.max(p(B, this) ?? 0, t)), e !== void 0 && (m(z, this, Math.max(p(z, this) ?? e, e)), m(cl, this, !0));
+		p(z, this) ?? m(z, this, p(ul, this)?.others), m(B, this, Math.max(p(B, this) ?? 0, t)), e !== void 0 && (m(z, this, Math.max(p(z, this) ?? e, e)), m(ll, this, !0));
 	}
 	release() {
-		m(z, this, m(B, this, void 0)), m(cl, this, !1);
+		m(z, this, m(B, this, void 0)), m(ll, this, !1);
 	}
 	update(e, t, n) {
-		m(sl, this, e), p(B, this) !== void 0 && m(B, this, t ? 1e400 : Math.min(p(B, this), n + ol)), p(z, this) !== void 0 && e !== void 0 && (m(z, this, Math.max(p(z, this), e - 1)), p(cl, this) || m(z, this, Math.min(p(z, this), e)));
+		m(cl, this, e), p(B, this) !== void 0 && m(B, this, t ? 1e400 : Math.min(p(B, this), n + sl)), p(z, this) !== void 0 && e !== void 0 && (m(z, this, Math.max(p(z, this), e - 1)), p(ll, this) || m(z, this, Math.min(p(z, this), e)));
 	}
 	agrees(e) {
-		return p(z, this) !== void 0 && e !== void 0 && this.shown(e) === p(sl, this);
+		return p(z, this) !== void 0 && e !== void 0 && this.shown(e) === p(cl, this);
 	}
 	shown(e) {
-		if (p(sl, this) === void 0) return;
+		if (p(cl, this) === void 0) return;
 		let t = +!!e;
-		return Math.max(t, p(z, this) === void 0 || e === void 0 ? p(sl, this) : p(z, this) + t);
+		return Math.max(t, p(z, this) === void 0 || e === void 0 ? p(cl, this) : p(z, this) + t);
 	}
 };
-function fl(e) {
-	return p(sl, this) === void 0 || e === void 0 ? void 0 : p(sl, this) - Number(e);
+function pl(e) {
+	return p(cl, this) === void 0 || e === void 0 ? void 0 : p(cl, this) - Number(e);
 }
 // client/src/json.ts
-function pl(e) {
+function ml(e) {
 	return JSON.stringify(e, function(e) {
 		return this[e];
 	});
 }
 // client/src/kept.ts
-var ml = /* @__PURE__ */ new WeakMap(), hl = class {
+var hl = /* @__PURE__ */ new WeakMap(), gl = class {
 	constructor(e, t) {
-		d(this, ml, void 0), m(ml, this, `like-button ${e} ${t} `);
+		d(this, hl, void 0), m(hl, this, `like-button ${e} ${t} `);
 	}
 	get(e) {
-		return gl((t) => JSON.parse(t.getItem(p(ml, this) + e) ?? "")) ?? void 0;
+		return _l((t) => JSON.parse(t.getItem(p(hl, this) + e) ?? "")) ?? void 0;
 	}
 	set(e, t) {
-		let n = p(ml, this) + e;
-		return !!gl((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, pl(t)), !0));
+		let n = p(hl, this) + e;
+		return !!_l((e) => (t === void 0 ? e.removeItem(n) : e.setItem(n, ml(t)), !0));
 	}
 	sift(e) {
 		return this.names().flatMap((t) => {
@@ -1073,21 +1077,21 @@ var ml = /* @__PURE__ */ new WeakMap(), hl = class {
 		});
 	}
 	names() {
-		return (gl((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(p(ml, this))).map((e) => e.slice(p(ml, this).length));
+		return (_l((e) => [...Array(e.length).keys()].map((t) => e.key(t) ?? "")) ?? []).filter((e) => e.startsWith(p(hl, this))).map((e) => e.slice(p(hl, this).length));
 	}
-}, gl = (e) => i(() => g && e(localStorage)), _l = 36e5, eu = /* @__PURE__ */ new WeakMap(), tu = class {
+}, _l = (e) => i(() => g && e(localStorage)), eu = 36e5, tu = /* @__PURE__ */ new WeakMap(), nu = class {
 	constructor(e, t) {
-		d(this, eu, void 0), m(eu, this, new hl(e, "count")), this.prune(t - _l);
+		d(this, tu, void 0), m(tu, this, new gl(e, "count")), this.prune(t - eu);
 	}
 	ids() {
-		return p(eu, this).names();
+		return p(tu, this).names();
 	}
 	get(e) {
-		return p(eu, this).get(e);
+		return p(tu, this).get(e);
 	}
 	set(e, t, n, r) {
 		let i = this.get(e), a = i && r < i.until;
-		a && t < (i.at ?? 0) || (n ? p(eu, this).set(e, n) : a && p(eu, this).set(e, {
+		a && t < (i.at ?? 0) || (n ? p(tu, this).set(e, n) : a && p(tu, this).set(e, {
 			...i,
 			until: r
 		}));
@@ -1097,76 +1101,76 @@ var ml = /* @__PURE__ */ new WeakMap(), hl = class {
 		return t.sort((e, t) => (e.at ?? 0) - (t.at ?? 0)), t.flatMap(({ receipts: e }) => e ?? []).pop();
 	}
 	prune(e) {
-		p(eu, this).sift(({ until: t }) => e < t);
+		p(tu, this).sift(({ until: t }) => e < t);
 	}
-}, nu = 1e4, ru = /* @__PURE__ */ new WeakMap(), iu = /* @__PURE__ */ new WeakSet(), au = class {
+}, ru = 1e4, iu = /* @__PURE__ */ new WeakMap(), au = /* @__PURE__ */ new WeakSet(), ou = class {
 	constructor(e) {
-		_(this, iu), d(this, ru, void 0), m(ru, this, new hl(e, "click"));
+		_(this, au), d(this, iu, void 0), m(iu, this, new gl(e, "click"));
 	}
 	put(e) {
-		return f(iu, this, ou).call(this, e) || p(ru, this).set(uu(e), e);
+		return f(au, this, su).call(this, e) || p(iu, this).set(du(e), e);
 	}
 	remove(e) {
-		f(iu, this, ou).call(this, e) || p(ru, this).set(uu(e));
+		f(au, this, su).call(this, e) || p(iu, this).set(du(e));
 	}
 	all(e) {
-		return p(ru, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + nu));
+		return p(iu, this).sift(({ who: t, click: n, left: r }) => n && e < (t ? n.until ?? 0 : (r ?? n.at) + ru));
 	}
 };
-function ou(e) {
-	return (p(ru, this).get(uu(e))?.click?.at ?? 0) > e.click.at;
+function su(e) {
+	return (p(iu, this).get(du(e))?.click?.at ?? 0) > e.click.at;
 }
-var su = /* @__PURE__ */ new WeakMap(), cu = class {
+var cu = /* @__PURE__ */ new WeakMap(), lu = class {
 	constructor(e) {
-		d(this, su, void 0), m(su, this, new hl(e, "watch"));
+		d(this, cu, void 0), m(cu, this, new gl(e, "watch"));
 	}
 	get(e, t) {
-		let n = p(su, this).get(uu(e));
-		return n && lu(n, t) ? {
+		let n = p(cu, this).get(du(e));
+		return n && uu(n, t) ? {
 			...n,
 			lost: n.lost.filter(({ until: e }) => t < e)
 		} : void 0;
 	}
 	set(e, t, n) {
-		p(su, this).set(uu(e), lu(t, n) ? {
+		p(cu, this).set(du(e), uu(t, n) ? {
 			...e,
 			...t
 		} : void 0);
 	}
 	forget(e) {
-		p(su, this).sift(({ who: t }) => t !== e);
+		p(cu, this).sift(({ who: t }) => t !== e);
 	}
 	contested(e) {
-		return p(su, this).sift((t) => lu(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
+		return p(cu, this).sift((t) => uu(t, e)).filter(({ click: e, lost: t }) => e && t.some(({ liked: t }) => t !== e.liked));
 	}
-}, lu = (e, t) => !!i(() => e.lost.some(({ until: e }) => t < e)), uu = ({ who: e, id: t }) => pl([e, t]);
+}, uu = (e, t) => !!i(() => e.lost.some(({ until: e }) => t < e)), du = ({ who: e, id: t }) => ml([e, t]);
 // client/src/token.ts
-function du(e) {
+function fu(e) {
 	try {
 		let t = JSON.parse(atob(e.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
 		return t instanceof Object ? t : void 0;
 	} catch {}
 }
-var fu = /* @__PURE__ */ new Set([
+var pu = /* @__PURE__ */ new Set([
 	"exp",
 	"iat",
 	"nbf",
 	"jti",
 	"nonce"
 ]);
-function pu(e) {
-	let t = du(e);
+function mu(e) {
+	let t = fu(e);
 	if (!t) throw new C("failed", "the function `token` returned something other than a JWT");
-	return String(t.sub ?? pl(Object.entries(t).filter(([e]) => !fu.has(e))));
+	return String(t.sub ?? ml(Object.entries(t).filter(([e]) => !pu.has(e))));
 }
-var mu = 864e5, 
+var hu = 864e5, 
 // client/src/guest.ts
-hu = "\0guest", gu = 864e5, _u = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), ed = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakSet(), nd = class {
+gu = "\0guest", _u = 864e5, ed = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakMap(), nd = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakSet(), rd = class {
 	constructor(e) {
-		_(this, H), d(this, _u, void 0), d(this, V, void 0), d(this, ed, void 0), d(this, td, !1), m(_u, this, e), m(V, this, new hl(e.gateway, "guest"));
+		_(this, H), d(this, ed, void 0), d(this, V, void 0), d(this, td, void 0), d(this, nd, !1), m(ed, this, e), m(V, this, new gl(e.gateway, "guest"));
 	}
 	get exists() {
-		return !!(od.call(f(H, this)) ?? f(H, this, U).call(this));
+		return !!(sd.call(f(H, this)) ?? f(H, this, U).call(this));
 	}
 	get possible() {
 		return this.exists || p(V, this).set("probe", "0".repeat(64)) && p(V, this).set("probe");
@@ -1174,32 +1178,32 @@ hu = "\0guest", gu = 864e5, _u = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__
 	async request(e, t, n) {
 		let r = f(H, this, U).call(this);
 		try {
-			if (r) return await f(H, this, ad).call(this, "pass", r.token, e, t);
+			if (r) return await f(H, this, od).call(this, "pass", r.token, e, t);
 		} catch (e) {
-			if (e.status !== 401 || !(od.call(f(H, this)) ?? n)) throw e;
+			if (e.status !== 401 || !(sd.call(f(H, this)) ?? n)) throw e;
 		}
-		if (!od.call(f(H, this)) && !p(V, this).set("secret", sd())) throw new C("failed", "the browser's storage is full");
-		(n || !p(ed, this)) && m(ed, this, f(H, this, id).call(this, n).finally(() => m(ed, this, void 0)));
-		let { token: i, receipt: a } = await p(ed, this);
-		return n && a ? { receipt: a } : f(H, this, ad).call(this, "pass", i, e, t);
+		if (!sd.call(f(H, this)) && !p(V, this).set("secret", cd())) throw new C("failed", "the browser's storage is full");
+		(n || !p(td, this)) && m(td, this, f(H, this, ad).call(this, n).finally(() => m(td, this, void 0)));
+		let { token: i, receipt: a } = await p(td, this);
+		return n && a ? { receipt: a } : f(H, this, od).call(this, "pass", i, e, t);
 	}
 	fetchToken() {
-		p(td, this) || !od.call(f(H, this)) || f(H, this, U).call(this) || (m(td, this, !0), f(H, this, id).call(this).catch(() => void 0));
+		p(nd, this) || !sd.call(f(H, this)) || f(H, this, U).call(this) || (m(nd, this, !0), f(H, this, ad).call(this).catch(() => void 0));
 	}
 	async renew() {
 		let e = f(H, this, U).call(this);
-		e && Date.now() >= e.since + gu && await f(H, this, id).call(this, void 0, e.token);
+		e && Date.now() >= e.since + _u && await f(H, this, ad).call(this, void 0, e.token);
 	}
 	async move(e, t) {
 		let n = [...t && this.exists ? ["pass"] : [], ...p(V, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await f(H, this, rd).call(this, t, e).catch((e) => e.status === 401 || h(e));
+		for (let t of n) await f(H, this, id).call(this, t, e).catch((e) => e.status === 401 || h(e));
 	}
 };
-async function rd(e, t) {
+async function id(e, t) {
 	let n = async (t, n) => {
 		if (e === "pass" && this.exists) return this.request(t, n);
 		let { token: r } = f(H, this, U).call(this, e) ?? h(new C("failed", "another tab has moved the guest", 0));
-		return f(H, this, ad).call(this, e, r, t, n);
+		return f(H, this, od).call(this, e, r, t, n);
 	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
 		...e && { after: e },
 		...r && { cursor: r }
@@ -1209,57 +1213,57 @@ async function rd(e, t) {
 		if (a.length === 0 && s) throw new C("failed", "the guest's likes may be out of date", 0);
 		if (a.length === 0) break;
 		let c = !1;
-		for (let { id: e } of a) await t(e) ? await n("DELETE", ra(e)) : c = !0;
+		for (let { id: e } of a) await t(e) ? await n("DELETE", ia(e)) : c = !0;
 		if (c && !o) return;
 		c && (r = o);
 	}
 	r || (await n("DELETE", ""), p(V, this).set(e), e === "pass" && p(V, this).set("secret"));
 }
-async function id(e, t) {
-	let [n, r] = [od.call(f(H, this)), f(H, this, U).call(this)], i = await p(_u, this).send("POST", "/guests", t, n ? {
+async function ad(e, t) {
+	let [n, r] = [sd.call(f(H, this)), f(H, this, U).call(this)], i = await p(ed, this).send("POST", "/guests", t, n ? {
 		secret: n,
 		like: e
-	} : void 0), [a, o] = [f(H, this, U).call(this), pu(i.token)];
+	} : void 0), [a, o] = [f(H, this, U).call(this), mu(i.token)];
 	if (a && a.token !== r?.token && !i.receipt) return { token: a.token };
-	let s = a && pu(a.token) === o;
-	return (!a || s || p(V, this).set(`former ${pu(a.token)}`, a)) && (p(V, this).set("pass", {
+	let s = a && mu(a.token) === o;
+	return (!a || s || p(V, this).set(`former ${mu(a.token)}`, a)) && (p(V, this).set("pass", {
 		...s && a,
 		...i,
 		since: Date.now()
 	}), p(V, this).set(`former ${o}`)), i;
 }
-async function ad(e, t, n, r) {
-	let i = await p(_u, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(H, this, U).call(this, e), i];
-	return o && a && pu(a.token) === pu(t) && p(V, this).set(e, {
+async function od(e, t, n, r) {
+	let i = await p(ed, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(H, this, U).call(this, e), i];
+	return o && a && mu(a.token) === mu(t) && p(V, this).set(e, {
 		...a,
 		receipt: o
 	}), i;
 }
-function od() {
+function sd() {
 	return p(V, this).get("secret");
 }
 function U(e = "pass") {
 	return p(V, this).get(e);
 }
-var sd = () => [...crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16))].map((e) => e.toString(16).padStart(2, "0")).join(""), 
+var cd = () => [...crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16))].map((e) => e.toString(16).padStart(2, "0")).join(""), 
 // client/src/pairs.ts
-cd = 36e5, ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(), dd = class {
+ld = 36e5, ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(), fd = class {
 	constructor(e) {
-		v(this, "receipt", void 0), d(this, ld, void 0), d(this, ud, /* @__PURE__ */ new Map()), m(ld, this, e);
+		v(this, "receipt", void 0), d(this, ud, void 0), d(this, dd, /* @__PURE__ */ new Map()), m(ud, this, e);
 	}
 	forget() {
-		this.receipt = void 0, p(ud, this).clear();
+		this.receipt = void 0, p(dd, this).clear();
 	}
 	abandoned(e, t) {
-		return t - (p(ud, this).get(e) ?? t) >= cd;
+		return t - (p(dd, this).get(e) ?? t) >= ld;
 	}
 	async write(e, t) {
-		let { receipt: n } = await p(ld, this).request(e, t ? ra(t) : "", e === "PUT" ? t : void 0);
+		let { receipt: n } = await p(ud, this).request(e, t ? ia(t) : "", e === "PUT" ? t : void 0);
 		if (typeof n != "string") throw new C("failed", "the answer of the API has no receipt");
 		return this.keep(n);
 	}
 	keep(e) {
-		return p(ud, this).set(e, Date.now()), this.receipt = e;
+		return p(dd, this).set(e, Date.now()), this.receipt = e;
 	}
 	async check(e, t) {
 		let { liked: n, stale: r } = await this.get(ct(e), t);
@@ -1270,165 +1274,165 @@ cd = 36e5, ld = /* @__PURE__ */ new WeakMap(), ud = /* @__PURE__ */ new WeakMap(
 		};
 	}
 	async get(e, t) {
-		if (!t) return p(ld, this).request("GET", `/likes?${e}`);
+		if (!t) return p(ud, this).request("GET", `/likes?${e}`);
 		let n = Date.now();
 		try {
-			let n = await p(ld, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
-			return p(ud, this).delete(t), n;
+			let n = await p(ud, this).request("GET", `/likes?${e}&after=${encodeURIComponent(t)}`);
+			return p(dd, this).delete(t), n;
 		} catch (r) {
 			let { status: i, message: a } = r;
 			if (i !== 400 && i !== 409) throw r;
-			if (i === 409 && n - (p(ud, this).get(t) ?? -1e400) < cd) throw new C("failed", a, 0, i);
+			if (i === 409 && n - (p(dd, this).get(t) ?? -1e400) < ld) throw new C("failed", a, 0, i);
 			return this.get(e, void 0);
 		}
 	}
 }, 
 // client/src/site.ts
-fd = /* @__PURE__ */ new WeakMap(), pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), gd = /* @__PURE__ */ new WeakSet(), _d = class {
+pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), gd = /* @__PURE__ */ new WeakMap(), _d = /* @__PURE__ */ new WeakSet(), ef = class {
 	constructor(e = "", t) {
-		_(this, gd), v(this, "gateway", void 0), d(this, fd, void 0), d(this, pd, void 0), d(this, md, void 0), d(this, hd, void 0), this.gateway = na(e), m(fd, this, t);
+		_(this, _d), v(this, "gateway", void 0), d(this, pd, void 0), d(this, md, void 0), d(this, hd, void 0), d(this, gd, void 0), this.gateway = ra(e), m(pd, this, t);
 	}
 	prepare() {
-		p(fd, this) === void 0 && f(gd, this, ef).call(this).catch(() => void 0);
+		p(pd, this) === void 0 && f(_d, this, tf).call(this).catch(() => void 0);
 	}
 	expire() {
-		m(md, this, void 0);
+		m(hd, this, void 0);
 	}
 	async guests(e) {
-		if (!e) return !!(await f(gd, this, ef).call(this).catch((e) => p(hd, this) ?? h(e))).guests;
-		p(pd, this) ?? m(pd, this, ta(`${this.gateway}/config.json`, { cache: "force-cache" }));
-		let t = await p(pd, this).catch(() => f(gd, this, ef).call(this));
-		return !!(p(hd, this) ?? m(hd, this, t)).guests;
+		if (!e) return !!(await f(_d, this, tf).call(this).catch((e) => p(gd, this) ?? h(e))).guests;
+		p(md, this) ?? m(md, this, na(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		let t = await p(md, this).catch(() => f(_d, this, tf).call(this));
+		return !!(p(gd, this) ?? m(gd, this, t)).guests;
 	}
 	async send(e, t, n, r) {
-		if (e === "GET") return ta(this.gateway + t, { method: e }, n);
+		if (e === "GET") return na(this.gateway + t, { method: e }, n);
 		this.prepare();
-		let i = p(fd, this) ?? (p(hd, this) ?? await f(gd, this, ef).call(this)).api;
-		return ta(na(i) + t, {
+		let i = p(pd, this) ?? (p(gd, this) ?? await f(_d, this, tf).call(this)).api;
+		return na(ra(i) + t, {
 			method: e,
 			keepalive: !0,
 			...r && { body: JSON.stringify(r) }
 		}, n).catch(async (e) => {
-			if (p(fd, this) !== void 0) throw e;
+			if (p(pd, this) !== void 0) throw e;
 			this.expire();
-			let t = f(gd, this, ef).call(this).then((e) => e.api !== i, () => !1);
+			let t = f(_d, this, tf).call(this).then((e) => e.api !== i, () => !1);
 			throw e.retryAfter === void 0 && await t ? new C("failed", "the API has moved", 0) : e;
 		});
 	}
 };
-function ef() {
-	return p(md, this) ?? m(md, this, ta(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(hd, this, e), (e) => (this.expire(), h(e))));
+function tf() {
+	return p(hd, this) ?? m(hd, this, na(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(gd, this, e), (e) => (this.expire(), h(e))));
 }
 // client/src/session.ts
-var tf = 1e4, nf = /* @__PURE__ */ new WeakMap(), rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakMap(), ff = /* @__PURE__ */ new WeakSet(), pf = class {
+var nf = 1e4, rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakMap(), ff = /* @__PURE__ */ new WeakMap(), pf = /* @__PURE__ */ new WeakSet(), mf = class {
 	constructor(e, t, n) {
-		_(this, ff), v(this, "gateway", void 0), v(this, "who", void 0), d(this, nf, void 0), d(this, rf, void 0), d(this, af, void 0), d(this, W, void 0), d(this, of, void 0), d(this, G, void 0), d(this, sf, void 0), d(this, cf, !1), d(this, lf, !0), d(this, uf, !1), d(this, df, 0), m(of, this, new _d(e.gateway, e.api)), this.gateway = p(of, this).gateway, m(nf, this, e), m(rf, this, t), m(af, this, n), m(W, this, new nd(p(of, this)));
+		_(this, pf), v(this, "gateway", void 0), v(this, "who", void 0), d(this, rf, void 0), d(this, af, void 0), d(this, of, void 0), d(this, W, void 0), d(this, sf, void 0), d(this, G, void 0), d(this, cf, void 0), d(this, lf, !1), d(this, uf, !0), d(this, df, !1), d(this, ff, 0), m(sf, this, new ef(e.gateway, e.api)), this.gateway = p(sf, this).gateway, m(rf, this, e), m(af, this, t), m(of, this, n), m(W, this, new rd(p(sf, this)));
 	}
 	async insist() {
-		if (m(lf, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
+		if (m(uf, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		p(of, this).expire(), m(G, this, void 0), clearTimeout(p(sf, this));
+		p(sf, this).expire(), m(G, this, void 0), clearTimeout(p(cf, this));
 	}
 	reset() {
-		this.expire(), f(ff, this, gf).call(this, void 0);
+		this.expire(), f(pf, this, _f).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = p(G, this) ?? m(G, this, f(ff, this, hf).call(this, f(ff, this, mf).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
+			let e = p(G, this) ?? m(G, this, f(pf, this, gf).call(this, f(pf, this, hf).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
 			if (e === p(G, this) || p(G, this) === void 0 && t instanceof C) {
 				if (t instanceof C) throw this.expire(), t;
-				return f(ff, this, gf).call(this, p(nf, this).name ?? (t === "\0guest" ? "\0guest" : t ? pu(t) : null)), t;
+				return f(pf, this, _f).call(this, p(rf, this).name ?? (t === "\0guest" ? "\0guest" : t ? mu(t) : null)), t;
 			}
 		}
 	}
 	async request(e, t, n) {
-		let r = p(df, this), i = () => {
-			if (this.who === null || r !== p(df, this)) throw this.gone();
+		let r = p(ff, this), i = () => {
+			if (this.who === null || r !== p(ff, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [p(G, this), this.who === hu];
+			let a = await this.identify(), [o, s] = [p(G, this), this.who === gu];
 			if (i(), s && !p(W, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
-			p(af, this).call(this) && p(of, this).prepare();
-			let c = `/viewers/${encodeURIComponent(p(nf, this).name ?? "me")}`, l = await (s ? p(W, this).request(e, t, n) : p(of, this).send(e, c + t, a)).catch((e) => e);
+			p(of, this).call(this) && p(sf, this).prepare();
+			let c = `/viewers/${encodeURIComponent(p(rf, this).name ?? "me")}`, l = await (s ? p(W, this).request(e, t, n) : p(sf, this).send(e, c + t, a)).catch((e) => e);
 			if (i(), !(l instanceof C)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === p(G, this) && (m(cf, this, !0), this.expire());
+			o === p(G, this) && (m(lf, this, !0), this.expire());
 		}
 	}
 	prepareUnlike() {
 		this.who === "\0guest" && p(W, this).fetchToken();
 	}
 	async adoptGuest(e) {
-		let t = this.who === hu;
+		let t = this.who === gu;
 		t && await p(W, this).renew().catch(() => void 0), await p(W, this).move(e, !t);
 	}
 	gone() {
 		if (this.who !== null) return new C("failed", "the viewer has changed");
 		let e = new C("signed-out", "nobody is signed in");
-		if (p(nf, this).token) return e;
+		if (p(rf, this).token) return e;
 		let t = p(W, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
-		return e.remedy = p(uf, this) ? ss(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
+		return e.remedy = p(df, this) ? cs(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
 	}
 };
-async function mf() {
-	let e = p(cf, this);
-	m(cf, this, !1);
+async function hf() {
+	let e = p(lf, this);
+	m(lf, this, !1);
 	let t = await new Promise((t, n) => {
-		let r = setTimeout(n, _i, "the function did not answer in time");
-		(async () => p(nf, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
+		let r = setTimeout(n, ea, "the function did not answer in time");
+		(async () => p(rf, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
 	});
-	if (t || p(nf, this).name !== void 0 || !p(W, this).possible) return t;
+	if (t || p(rf, this).name !== void 0 || !p(W, this).possible) return t;
 	let { exists: n } = p(W, this);
-	return m(uf, this, !1), await p(of, this).guests(p(lf, this) && !n).catch((e) => (m(uf, this, os(e.status)), p(uf, this) && !p(nf, this).token && rs("warn", ss(this.gateway)), n || e.status !== 404 && h(e))) ? hu : t;
-}
-function hf(e) {
-	let t = () => {
-		if (g?.hidden || !p(af, this).call(this)) return this.expire();
-		let t = f(ff, this, mf).call(this);
-		t.then(() => {
-			e === p(G, this) && (m(G, this, f(ff, this, hf).call(this, t)), this.identify().catch(() => void 0));
-		}, () => n(tf));
-	}, n = (n) => {
-		g && e === p(G, this) && m(sf, this, setTimeout(t, n));
-	};
-	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
-		let { exp: n, iat: r } = du(e) ?? {};
-		if (typeof n != "number") return mu;
-		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
-		return Math.min(mu, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
-	}(e, Date.now())), () => void 0), e;
+	return m(df, this, !1), await p(sf, this).guests(p(uf, this) && !n).catch((e) => (m(df, this, ss(e.status)), p(df, this) && !p(rf, this).token && is("warn", cs(this.gateway)), n || e.status !== 404 && h(e))) ? gu : t;
 }
 function gf(e) {
+	let t = () => {
+		if (g?.hidden || !p(of, this).call(this)) return this.expire();
+		let t = f(pf, this, hf).call(this);
+		t.then(() => {
+			e === p(G, this) && (m(G, this, f(pf, this, gf).call(this, t)), this.identify().catch(() => void 0));
+		}, () => n(nf));
+	}, n = (n) => {
+		g && e === p(G, this) && m(cf, this, setTimeout(t, n));
+	};
+	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
+		let { exp: n, iat: r } = fu(e) ?? {};
+		if (typeof n != "number") return hu;
+		let [i, a] = [n * 1e3 - t, typeof r == "number" ? (n - r) * 1e3 : void 0];
+		return Math.min(hu, Math.max(1e3, .75 * (i > 0 ? Math.min(i, a ?? i) : a ?? 6e4)));
+	}(e, Date.now())), () => void 0), e;
+}
+function _f(e) {
 	var t;
 	if (e === this.who && e !== void 0) return;
 	let n = this.who !== void 0 || !e;
-	n && m(df, this, (t = p(df, this), ++t)), this.who = e, p(rf, this).call(this, n);
+	n && m(ff, this, (t = p(ff, this), ++t)), this.who = e, p(af, this).call(this, n);
 }
 // client/src/video.ts
-var _f = 36e5, ep = (e) => ({
+var ep = 36e5, tp = (e) => ({
 	id: e,
-	choice: new gc(Math.random),
-	count: new dl(),
+	choice: new _c(Math.random),
+	count: new fl(),
 	since: Date.now(),
 	followers: /* @__PURE__ */ new Set(),
 	waiters: []
-}), tp = ({ count: e, followers: t }) => !g?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, np = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
-function rp(e, t, n) {
+}), np = ({ count: e, followers: t }) => !g?.hidden && [...t].some(({ counts: e }) => e) ? e.due : 1e400, rp = ({ followers: e }) => [...e].some(({ counts: e, live: t }) => e && t);
+function ip(e, t, n) {
 	let { choice: r, count: i } = e;
-	np(e) || i.hold(r.liked);
+	rp(e) || i.hold(r.liked);
 	let a = t.get(e.id);
 	a && n === a.who && e.since < a.until && i.resume(a), i.hold(r.liked);
 }
-function ip(e, t, n) {
-	e.count.release(), e.since = n, ap(e, t, void 0, n);
+function ap(e, t, n) {
+	e.count.release(), e.since = n, op(e, t, void 0, n);
 }
-function ap(e, t, n, r) {
+function op(e, t, n, r) {
 	let { held: i } = e.count, { trace: a } = e.choice, o = n && i ? {
 		who: n,
 		...i,
@@ -1439,14 +1443,14 @@ function ap(e, t, n, r) {
 		until: Math.min(o.until, r + 36e5)
 	}, r));
 }
-function op({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
+function sp({ id: e, choice: t, count: n, likes: r, since: i }, a, o) {
 	let s = a.get(e);
 	s?.liked === void 0 || i < s.until || n.held || !r || a.set(e, t.trace.at, {
 		...s,
 		others: r.total - Number(s.liked)
 	}, o);
 }
-function sp(e, t, n, r) {
+function cp(e, t, n, r) {
 	let { id: i, choice: a } = e;
 	if (e.watched === JSON.stringify(a.watch)) return;
 	let o = t.get({
@@ -1464,31 +1468,31 @@ function sp(e, t, n, r) {
 	}, r), e.watched = JSON.stringify(s);
 }
 // client/src/viewer.ts
-var cp = 20, lp = 200, up = 5e3, dp = 6e5, K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), fp = /* @__PURE__ */ new WeakMap(), pp = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), mp = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), hp = /* @__PURE__ */ new WeakMap(), gp = /* @__PURE__ */ new WeakMap(), _p = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), tm = class {
+var lp = 20, up = 200, dp = 5e3, fp = 6e5, K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), pp = /* @__PURE__ */ new WeakMap(), mp = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), hp = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), gp = /* @__PURE__ */ new WeakMap(), _p = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), nm = class {
 	constructor(e = {}) {
-		_(this, X), v(this, "counter", void 0), d(this, K, void 0), d(this, q, void 0), d(this, fp, void 0), d(this, pp, void 0), d(this, J, void 0), d(this, mp, void 0), d(this, Y, /* @__PURE__ */ new Map()), d(this, hp, !1), d(this, gp, void 0), d(this, _p, void 0), d(this, em, 1e400), m(K, this, new pf(e, (e) => f(X, this, um).call(this, e), () => p(Y, this).size > 0)), m(q, this, new dd(p(K, this))), m(fp, this, !!e.token || e.name !== void 0), m(pp, this, new au(p(K, this).gateway)), m(J, this, new tu(p(K, this).gateway, Date.now())), m(mp, this, new cu(p(K, this).gateway)), this.counter = e.counter ?? as(p(K, this).gateway), (p(pp, this).all(Date.now()).length !== 0 || p(mp, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
-			p(fp, this) && f(X, this, dm).call(this, void 0), f(X, this, lm).call(this);
+		_(this, X), v(this, "counter", void 0), d(this, K, void 0), d(this, q, void 0), d(this, pp, void 0), d(this, mp, void 0), d(this, J, void 0), d(this, hp, void 0), d(this, Y, /* @__PURE__ */ new Map()), d(this, gp, !1), d(this, _p, void 0), d(this, em, void 0), d(this, tm, 1e400), m(K, this, new mf(e, (e) => f(X, this, dm).call(this, e), () => p(Y, this).size > 0)), m(q, this, new fd(p(K, this))), m(pp, this, !!e.token || e.name !== void 0), m(mp, this, new ou(p(K, this).gateway)), m(J, this, new nu(p(K, this).gateway, Date.now())), m(hp, this, new lu(p(K, this).gateway)), this.counter = e.counter ?? os(p(K, this).gateway), (p(mp, this).all(Date.now()).length !== 0 || p(hp, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
+			p(pp, this) && f(X, this, fm).call(this, void 0), f(X, this, um).call(this);
 		});
 	}
 	like(e) {
-		return f(X, this, rm).call(this, e, !0);
+		return f(X, this, im).call(this, e, !0);
 	}
 	unlike(e) {
-		return f(X, this, rm).call(this, e, !1);
+		return f(X, this, im).call(this, e, !1);
 	}
 	toggle(e) {
-		return f(X, this, rm).call(this, e, !p(Y, this).get(String(e))?.choice.liked, Date.now() + _f);
+		return f(X, this, im).call(this, e, !p(Y, this).get(String(e))?.choice.liked, Date.now() + ep);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of ot(rt(e, h), lp)) t.push(...(await p(q, this).check(n, nm.call(f(X, this)))).liked);
+		for (let n of ot(rt(e, h), up)) t.push(...(await p(q, this).check(n, rm.call(f(X, this)))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
 		return p(q, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, nm.call(f(X, this)));
+		})}`, rm.call(f(X, this)));
 	}
 	async erase() {
 		let { who: e } = p(K, this);
@@ -1502,11 +1506,11 @@ var cp = 20, lp = 200, up = 5e3, dp = 6e5, K = /* @__PURE__ */ new WeakMap(), q 
 			receipt: await p(q, this).write("DELETE")
 		};
 		p(J, this).prune(Date.now());
-		for (let e of p(J, this).ids()) f(X, this, im).call(this, e);
-		f(X, this, fm).call(this), f(X, this, mm).call(this, void 0, t), f(X, this, hm).call(this, void 0, t);
+		for (let e of p(J, this).ids()) f(X, this, am).call(this, e);
+		f(X, this, pm).call(this), f(X, this, hm).call(this, void 0, t), f(X, this, gm).call(this, void 0, t);
 	}
 	reset() {
-		p(K, this).reset(), f(X, this, lm).call(this);
+		p(K, this).reset(), f(X, this, um).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
 		let [a] = rt([e], (e) => t({
@@ -1518,14 +1522,14 @@ var cp = 20, lp = 200, up = 5e3, dp = 6e5, K = /* @__PURE__ */ new WeakMap(), q 
 			error: e
 		}));
 		if (a === void 0) return () => void 0;
-		let [o, s] = [f(X, this, im).call(this, a), {
+		let [o, s] = [f(X, this, am).call(this, a), {
 			changed: t,
 			counts: n,
 			live: r
 		}], c = (e) => {
 			Object.assign(o, e), f(X, this, Z).call(this, o);
 		};
-		o.followers.add(s), p(fp, this) && p(K, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
+		o.followers.add(s), p(pp, this) && p(K, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
 			total: i.total,
 			stale: !1
 		});
@@ -1534,131 +1538,131 @@ var cp = 20, lp = 200, up = 5e3, dp = 6e5, K = /* @__PURE__ */ new WeakMap(), q 
 			countError: void 0
 		}), (e) => c({ countError: e }), { live: r });
 		return f(X, this, Z).call(this, o), () => {
-			l(), o.followers.delete(s), f(X, this, gm).call(this, Date.now() + cp);
+			l(), o.followers.delete(s), f(X, this, _m).call(this, Date.now() + lp);
 		};
 	}
 };
-function nm() {
+function rm() {
 	return p(q, this).receipt ?? p(J, this).receipt(Date.now());
 }
-async function rm(e, t, n) {
+async function im(e, t, n) {
 	let r = rt([e], h)[0];
 	p(K, this).who === null && await p(K, this).insist();
-	let { choice: i, count: a, waiters: o } = f(X, this, im).call(this, r);
+	let { choice: i, count: a, waiters: o } = f(X, this, am).call(this, r);
 	i.unsent && !t && p(K, this).prepareUnlike(), a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	f(X, this, eh).call(this);
+	f(X, this, th).call(this);
 	let c = await s;
 	return c instanceof C ? h(c) : c;
 }
-function im(e) {
-	g && !p(hp, this) && f(X, this, om).call(this, g);
-	let t = p(Y, this).get(e);
-	return t || (t = ep(e), p(Y, this).set(e, t), f(X, this, am).call(this, t)), t;
-}
 function am(e) {
-	let { who: t } = p(K, this), n = t === void 0 && !p(fp, this) && p(J, this).get(e.id)?.who === "\0guest";
+	g && !p(gp, this) && f(X, this, sm).call(this, g);
+	let t = p(Y, this).get(e);
+	return t || (t = tp(e), p(Y, this).set(e, t), f(X, this, om).call(this, t)), t;
+}
+function om(e) {
+	let { who: t } = p(K, this), n = t === void 0 && !p(pp, this) && p(J, this).get(e.id)?.who === "\0guest";
 	{
-		let r = p(J, this), i = n ? hu : t, { choice: a, count: o, presumed: s } = e;
+		let r = p(J, this), i = n ? gu : t, { choice: a, count: o, presumed: s } = e;
 		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
 		let c = r.get(e.id);
 		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
 	}
-	let r = t && p(mp, this).get({
+	let r = t && p(hp, this).get({
 		who: t,
 		id: e.id
 	}, Date.now());
 	r && e.choice.join(r);
 }
-function om(e) {
-	m(hp, this, !0);
+function sm(e) {
+	m(gp, this, !0);
 	let t = () => i(() => {
-		m(gp, this, new BroadcastChannel(`like-button ${p(K, this).gateway}`)), p(gp, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === p(K, this).who) return n && f(X, this, hm).call(this, t, n);
-			n || f(X, this, lm).call(this);
+		m(_p, this, new BroadcastChannel(`like-button ${p(K, this).gateway}`)), p(_p, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === p(K, this).who) return n && f(X, this, gm).call(this, t, n);
+			n || f(X, this, um).call(this);
 		};
 	}), n = () => {
 		for (let { choice: e, count: t } of p(Y, this).values()) t.mark(e.liked);
-		if (e.hidden) return f(X, this, sm).call(this, !0);
+		if (e.hidden) return f(X, this, cm).call(this, !0);
 		p(K, this).expire();
-		for (let e of p(Y, this).values()) e.choice.hurry(), f(X, this, am).call(this, e);
-		f(X, this, hm).call(this, void 0, {});
+		for (let e of p(Y, this).values()) e.choice.hurry(), f(X, this, om).call(this, e);
+		f(X, this, gm).call(this, void 0, {});
 	};
 	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		f(X, this, sm).call(this), p(gp, this)?.close(), m(gp, this, void 0), f(X, this, _m).call(this);
-		for (let e of p(Y, this).values()) op(e, p(J, this), Date.now());
-		for (let { unsent: e } of p(Y, this).values()) e && !e.who && p(pp, this).put({
+		f(X, this, cm).call(this), p(_p, this)?.close(), m(_p, this, void 0), f(X, this, eh).call(this);
+		for (let e of p(Y, this).values()) sp(e, p(J, this), Date.now());
+		for (let { unsent: e } of p(Y, this).values()) e && !e.who && p(mp, this).put({
 			...e,
 			left: Date.now()
 		});
 	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (p(gp, this) || t(), n(), f(X, this, cm).call(this));
+		e && (p(_p, this) || t(), n(), f(X, this, lm).call(this));
 	});
 }
-function sm(e = !1) {
+function cm(e = !1) {
 	let { who: t } = p(K, this);
 	if (t) for (let [n, r] of p(Y, this)) {
 		if (!r.choice.pending) continue;
 		let i = r.choice.leave(Date.now(), e);
-		i && p(q, this).write(i.liked ? "PUT" : "DELETE", n).catch(() => void 0), sp(r, p(mp, this), t, Date.now());
-		for (let e of r.choice.watch.lost) f(X, this, mm).call(this, n, { lost: e });
+		i && p(q, this).write(i.liked ? "PUT" : "DELETE", n).catch(() => void 0), cp(r, p(hp, this), t, Date.now());
+		for (let e of r.choice.watch.lost) f(X, this, hm).call(this, n, { lost: e });
 	}
 }
-function cm() {
-	for (let e of p(Y, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(X, this, am).call(this, e), f(X, this, Z).call(this, e);
-	let { who: e } = p(K, this);
-	e && f(X, this, dm).call(this, e), f(X, this, fm).call(this), p(K, this).identify().then(() => p(fp, this) && p(K, this).who && f(X, this, dm).call(this, void 0), () => void 0);
-}
 function lm() {
+	for (let e of p(Y, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(X, this, om).call(this, e), f(X, this, Z).call(this, e);
+	let { who: e } = p(K, this);
+	e && f(X, this, fm).call(this, e), f(X, this, pm).call(this), p(K, this).identify().then(() => p(pp, this) && p(K, this).who && f(X, this, fm).call(this, void 0), () => void 0);
+}
+function um() {
 	p(K, this).expire(), p(K, this).identify().catch(() => void 0);
 }
-function um(e) {
+function dm(e) {
 	let { who: t } = p(K, this);
-	if (t !== void 0 && f(X, this, mm).call(this), e) {
+	if (t !== void 0 && f(X, this, hm).call(this), e) {
 		p(q, this).forget();
 		for (let e of p(Y, this).values()) {
 			for (let t of e.waiters.splice(0)) t(p(K, this).gone());
 			let { liked: t, pending: n } = e.choice;
-			e.choice = new gc(Math.random), !p(fp, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new dl(), np(e) || e.count.mark(void 0);
+			e.choice = new _c(Math.random), !p(pp, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new fl(), rp(e) || e.count.mark(void 0);
 		}
 	}
-	for (let e of p(Y, this).values()) f(X, this, am).call(this, e), f(X, this, Z).call(this, e);
-	t && (p(fp, this) && f(X, this, dm).call(this, void 0), f(X, this, dm).call(this, t), f(X, this, fm).call(this), t !== "\0guest" && p(mp, this).forget(hu), f(X, this, pm).call(this, t));
+	for (let e of p(Y, this).values()) f(X, this, om).call(this, e), f(X, this, Z).call(this, e);
+	t && (p(pp, this) && f(X, this, fm).call(this, void 0), f(X, this, fm).call(this, t), f(X, this, pm).call(this), t !== "\0guest" && p(hp, this).forget(gu), f(X, this, mm).call(this, t));
 }
-function dm(e) {
+function fm(e) {
 	let t = Date.now();
-	for (let n of p(pp, this).all(t).filter(({ who: t }) => t === e)) {
-		let e = f(X, this, im).call(this, n.id);
-		n.who !== p(K, this).who && p(pp, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === p(K, this).who), f(X, this, Z).call(this, e);
+	for (let n of p(mp, this).all(t).filter(({ who: t }) => t === e)) {
+		let e = f(X, this, am).call(this, n.id);
+		n.who !== p(K, this).who && p(mp, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === p(K, this).who), f(X, this, Z).call(this, e);
 	}
 }
-function fm() {
-	for (let { who: e, id: t } of p(mp, this).contested(Date.now())) e === p(K, this).who && f(X, this, Z).call(this, f(X, this, im).call(this, t));
+function pm() {
+	for (let { who: e, id: t } of p(hp, this).contested(Date.now())) e === p(K, this).who && f(X, this, Z).call(this, f(X, this, am).call(this, t));
 }
-async function pm(e, t = up) {
+async function mm(e, t = dp) {
 	let n = await p(K, this).adoptGuest(async (t) => {
 		if (e !== p(K, this).who) throw p(K, this).gone();
 		let n = await p(q, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : h(e));
 		if (!n) return !1;
-		f(X, this, mm).call(this, t, { receipt: n }), f(X, this, hm).call(this, t, { receipt: n });
+		f(X, this, hm).call(this, t, { receipt: n }), f(X, this, gm).call(this, t, { receipt: n });
 		let { liked: r } = await p(q, this).check([t], n);
-		return r.includes(t) || h(new C("refused", "the viewer may be at a limit", dp));
+		return r.includes(t) || h(new C("refused", "the viewer may be at a limit", fp));
 	}).catch((e) => e);
-	e === p(K, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(X, this, dm).call(this, hu) : setTimeout(() => void f(X, this, pm).call(this, e, Math.min(2 * t, dp)), Math.max(n.retryAfter, t)));
+	e === p(K, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(X, this, fm).call(this, gu) : setTimeout(() => void f(X, this, mm).call(this, e, Math.min(2 * t, fp)), Math.max(n.retryAfter, t)));
 }
-function mm(e, t) {
-	p(gp, this)?.postMessage({
+function hm(e, t) {
+	p(_p, this)?.postMessage({
 		who: p(K, this).who,
 		id: e,
 		news: t
 	});
 }
-function hm(e, t) {
+function gm(e, t) {
 	t.receipt && p(q, this).keep(t.receipt);
 	for (let [n, r] of p(Y, this)) {
 		if (e !== void 0 && e !== n) continue;
 		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? rp(r, p(J, this), p(K, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(X, this, Z).call(this, r);
+		i && t.click ? ip(r, p(J, this), p(K, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(X, this, Z).call(this, r);
 	}
 }
 function Z(e) {
@@ -1667,14 +1671,14 @@ function Z(e) {
 		p(K, this),
 		Date.now()
 	];
-	n.update(e.likes?.total, t.pending, i), ap(e, p(J, this), r, i), r && sp(e, p(mp, this), r, i), function(e, t, n) {
+	n.update(e.likes?.total, t.pending, i), op(e, p(J, this), r, i), r && cp(e, p(hp, this), r, i), function(e, t, n) {
 		let r = e.choice.unsent;
 		(r !== e.unsent?.click || r && n !== e.unsent?.who) && (e.unsent && t.remove(e.unsent), e.unsent = r && {
 			who: n,
 			id: e.id,
 			click: r
 		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, p(pp, this), p(fp, this) ? r ?? void 0 : hu), f(X, this, gm).call(this, Math.max(i + cp, Math.min(t.due, tp(e)))), function(e, t) {
+	}(e, p(mp, this), p(pp, this) ? r ?? void 0 : gu), f(X, this, _m).call(this, Math.max(i + lp, Math.min(t.due, np(e)))), function(e, t) {
 		let { choice: n, count: r, likes: i, countError: a, followers: o, presumed: s } = e, { liked: c, pending: l, delayed: ee, clickError: te, readError: u } = n;
 		if (!l) for (let t of e.waiters.splice(0)) t(te ?? !!c);
 		let ne = r.shown(s && !l ? s.liked : c), re = te ?? (t ? void 0 : u) ?? a, ie = {
@@ -1689,14 +1693,14 @@ function Z(e) {
 		for (let e of [...o]) Object.entries(ie).every(([t, n]) => e.last?.[t] === n) || (e.last = ie, queueMicrotask(() => o.has(e) && e.changed(ie)));
 	}(e, r === null);
 }
-function gm(e) {
-	e >= p(em, this) || (f(X, this, _m).call(this), m(em, this, e), m(_p, this, setTimeout(() => f(X, this, eh).call(this), e - Date.now())));
-}
-function _m() {
-	clearTimeout(p(_p, this)), m(em, this, 1e400);
+function _m(e) {
+	e >= p(tm, this) || (f(X, this, eh).call(this), m(tm, this, e), m(em, this, setTimeout(() => f(X, this, th).call(this), e - Date.now())));
 }
 function eh() {
-	f(X, this, _m).call(this);
+	clearTimeout(p(em, this)), m(tm, this, 1e400);
+}
+function th() {
+	f(X, this, eh).call(this);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
 	for (let [n, r] of p(Y, this)) {
 		let { choice: i, followers: a } = r;
@@ -1704,24 +1708,24 @@ function eh() {
 			p(Y, this).delete(n);
 			continue;
 		}
-		e >= tp(r) && f(X, this, th).call(this, r);
+		e >= np(r) && f(X, this, nh).call(this, r);
 		let o = i.next(e);
 		o && "write" in o ? p(q, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && f(X, this, mm).call(this, n, t), g && i.delayed && i.unsent && rs("warn", e.message), f(X, this, Z).call(this, r);
+			t && f(X, this, hm).call(this, n, t), g && i.delayed && i.unsent && is("warn", e.message), f(X, this, Z).call(this, r);
 		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), f(X, this, Z).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of ot([...n.keys()], lp)) f(X, this, nh).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of ot([...n.keys()], up)) f(X, this, rh).call(this, t, n, e);
 }
-async function th(e) {
+async function nh(e) {
 	let { id: t, choice: n, count: r } = e;
-	if (np(e) && r.agrees(n.liked)) return ip(e, p(J, this), Date.now());
+	if (rp(e) && r.agrees(n.liked)) return ap(e, p(J, this), Date.now());
 	if (r.hold(void 0), n.readError) return;
 	let [{ receipt: i }, { liked: a }] = [p(q, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === p(q, this).receipt;
-	o && s && ip(e, p(J, this), Date.now()), f(X, this, Z).call(this, e);
+	o && s && ap(e, p(J, this), Date.now()), f(X, this, Z).call(this, e);
 }
-async function nh(e, t, n) {
+async function rh(e, t, n) {
 	let r = Date.now(), i = await p(q, this).check(e, n).catch((e) => e), a = !!n && p(q, this).abandoned(n, r);
 	for (let n of e) {
 		let e = i instanceof C ? i : {
@@ -1731,59 +1735,59 @@ async function nh(e, t, n) {
 		}, o = p(Y, this).get(n);
 		if (!o) continue;
 		let { choice: s, count: c, choice: { liked: l } } = o;
-		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), f(X, this, Z).call(this, o), c.held?.others === void 0 && tp(o) < 1e400 && this.counter.refresh?.(n);
+		s.read(t.get(n), e, r, Date.now()) && c.checked(!l != !s.liked), f(X, this, Z).call(this, o), c.held?.others === void 0 && np(o) < 1e400 && this.counter.refresh?.(n);
 	}
 }
 // client/src/default-viewers.ts
-var rh = globalThis, ih = rh[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
-function ah(e) {
-	let t = na(i(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = ih.get(t) ?? new tm({ gateway: t });
-	return ih.set(t, n), n;
+var ih = globalThis, ah = ih[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
+function oh(e) {
+	let t = ra(i(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = ah.get(t) ?? new nm({ gateway: t });
+	return ah.set(t, n), n;
 }
-var oh = 1e4, sh = 4, ch = /* @__PURE__ */ new WeakMap(), lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakMap(), fh = /* @__PURE__ */ new WeakSet(), ph = class {
+var sh = 1e4, ch = 4, lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakMap(), fh = /* @__PURE__ */ new WeakMap(), ph = /* @__PURE__ */ new WeakSet(), mh = class {
 	constructor(e) {
-		_(this, fh), v(this, "region", c("div", "status")), d(this, ch, c("span", "message")), d(this, lh, void 0), d(this, uh, void 0), d(this, dh, 0), m(lh, this, e), this.region.setAttribute("role", "status"), this.region.append(p(ch, this));
+		_(this, ph), v(this, "region", c("div", "status")), d(this, lh, c("span", "message")), d(this, uh, void 0), d(this, dh, void 0), d(this, fh, 0), m(uh, this, e), this.region.setAttribute("role", "status"), this.region.append(p(lh, this));
 	}
 	say(e) {
-		if (clearTimeout(p(uh, this)), p(dh, this) && cancelAnimationFrame(p(dh, this)), p(ch, this).textContent = "", !e) return p(ch, this).removeAttribute("popover");
-		m(uh, this, setTimeout(() => this.say(""), oh)), "showPopover" in p(ch, this) && getComputedStyle(p(ch, this)).position === "fixed" && f(fh, this, mh).call(this), p(ch, this).textContent = e;
+		if (clearTimeout(p(dh, this)), p(fh, this) && cancelAnimationFrame(p(fh, this)), p(lh, this).textContent = "", !e) return p(lh, this).removeAttribute("popover");
+		m(dh, this, setTimeout(() => this.say(""), sh)), "showPopover" in p(lh, this) && getComputedStyle(p(lh, this)).position === "fixed" && f(ph, this, hh).call(this), p(lh, this).textContent = e;
 	}
 };
-function mh() {
-	let e = p(ch, this);
-	if (m(dh, this, requestAnimationFrame(() => f(fh, this, mh).call(this))), !e.isConnected) return;
+function hh() {
+	let e = p(lh, this);
+	if (m(fh, this, requestAnimationFrame(() => f(ph, this, hh).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = p(lh, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - sh);
-	e.style.setProperty("--x", `${Math.max(sh, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = p(uh, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - ch);
+	e.style.setProperty("--x", `${Math.max(ch, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var hh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", gh = {
+var gh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", _h = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like."
-}, _h = /* @__PURE__ */ new Set(), eg, tg = /* @__PURE__ */ new WeakMap(), ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakMap(), dg = /* @__PURE__ */ new WeakMap(), fg = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), pg = class extends _s {
+}, eg = /* @__PURE__ */ new Set(), tg, ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakMap(), dg = /* @__PURE__ */ new WeakMap(), fg = /* @__PURE__ */ new WeakMap(), pg = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), mg = class extends ec {
 	constructor(...e) {
-		super(...e), _(this, $), d(this, tg, void 0), d(this, ng, void 0), d(this, rg, void 0), d(this, ig, {}), d(this, ag, {}), d(this, og, !1), d(this, sg, {}), d(this, Q, {}), d(this, cg, !1), d(this, lg, !1), d(this, ug, void 0), d(this, dg, void 0), d(this, fg, void 0);
+		super(...e), _(this, $), d(this, ng, void 0), d(this, rg, void 0), d(this, ig, void 0), d(this, ag, {}), d(this, og, {}), d(this, sg, !1), d(this, cg, {}), d(this, Q, {}), d(this, lg, !1), d(this, ug, !1), d(this, dg, void 0), d(this, fg, void 0), d(this, pg, void 0);
 	}
 	static get viewer() {
-		return eg;
+		return tg;
 	}
 	static set viewer(e) {
-		eg = e;
-		for (let e of _h) f($, e, _g).call(e);
+		tg = e;
+		for (let e of eg) f($, e, e_).call(e);
 	}
 	get viewer() {
-		return p(tg, this) ? p(tg, this) : eg && !((e) => [...ih.values()].includes(e))(eg) || this.gateway === null ? eg : ah(this.gateway);
+		return p(ng, this) ? p(ng, this) : tg && !((e) => [...ah.values()].includes(e))(tg) || this.gateway === null ? tg : oh(this.gateway);
 	}
 	set viewer(e) {
-		e !== p(tg, this) && (m(tg, this, e), f($, this, _g).call(this));
+		e !== p(ng, this) && (m(ng, this, e), f($, this, e_).call(this));
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		m(ng, this, e), u(this, "video", e);
+		m(rg, this, e), u(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -1813,79 +1817,79 @@ var hh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 			"gateway",
 			"viewer",
 			"disabled"
-		]), p(rg, this) ?? m(rg, this, f($, this, hg).call(this)), _h.add(this), f($, this, e_).call(this);
+		]), p(ig, this) ?? m(ig, this, f($, this, gg).call(this)), eg.add(this), f($, this, t_).call(this);
 	}
 	disconnectedCallback() {
-		_h.delete(this), f($, this, _g).call(this);
+		eg.delete(this), f($, this, e_).call(this);
 	}
 	formDisabledCallback() {
-		p(rg, this) && (p(rg, this).button.disabled = this.disabled || this.matches(":disabled"));
+		p(ig, this) && (p(ig, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		p(cg, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(ag, this).liked = m(og, this, ne(n))), e === "total" && (p(ag, this).total = ie(n)), f($, this, _g).call(this));
+		p(lg, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(og, this).liked = m(sg, this, ne(n))), e === "total" && (p(og, this).total = ie(n)), f($, this, e_).call(this));
 	}
 	focus(e) {
-		p(rg, this)?.button.focus(e);
+		p(ig, this)?.button.focus(e);
 	}
 };
-function mg() {
-	return te(this, p(ng, this));
-}
 function hg() {
+	return te(this, p(rg, this));
+}
+function gg() {
 	let e = c("button", "button"), t = {
 		button: e,
 		heart: l(),
 		label: c("span", "label"),
 		count: c("span", "count"),
-		message: new ph(e)
+		message: new mh(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => f($, this, r_).call(this, e), a(this, hh, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => f($, this, i_).call(this, e), a(this, gh, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
-		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f($, this, r_).call(this, t);
+		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f($, this, i_).call(this, t);
 	}), t;
 }
-function gg() {
-	let { button: e, label: t } = p(rg, this);
+function _g() {
+	let { button: e, label: t } = p(ig, this);
 	t.textContent = this.getAttribute("label") || "Like", u(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
-function _g() {
-	p(lg, this) || (m(lg, this, !0), queueMicrotask(() => {
-		m(lg, this, !1), f($, this, e_).call(this);
+function e_() {
+	p(ug, this) || (m(ug, this, !0), queueMicrotask(() => {
+		m(ug, this, !1), f($, this, t_).call(this);
 	}));
 }
-function e_() {
-	let e = p(dg, this);
-	if (p(fg, this)?.call(this), m(dg, this, m(fg, this, void 0)), !_h.has(this)) return e && m(sg, this, {
+function t_() {
+	let e = p(fg, this);
+	if (p(pg, this)?.call(this), m(fg, this, m(pg, this, void 0)), !eg.has(this)) return e && m(cg, this, {
 		liked: p(Q, this).liked,
 		total: p(Q, this).total
 	}), e?.();
 	let [t, n, r, i] = [
-		mg.call(f($, this)),
+		hg.call(f($, this)),
 		this.viewer,
-		p(ig, this),
-		t_.call(f($, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? p(ag, this) : {
-		...p(sg, this),
-		...p(ag, this)
+		p(ag, this),
+		n_.call(f($, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? p(og, this) : {
+		...p(cg, this),
+		...p(og, this)
 	};
-	p(ag, this).total !== void 0 && (o.liked ??= p(og, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(Q, this).total) ?? o.total);
+	p(og, this).total !== void 0 && (o.liked ??= p(sg, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(Q, this).total) ?? o.total);
 	let s = n && n === r.viewer && t === r.id;
-	s || f($, this, a_).call(this, ""), m(ig, this, {
+	s || f($, this, o_).call(this, ""), m(ag, this, {
 		id: t,
 		viewer: n
-	}), m(sg, this, o), m(ag, this, {}), f($, this, gg).call(this), this.formDisabledCallback(), f($, this, n_).call(this, s ? p(Q, this) : o), t !== void 0 && n && (m(dg, this, n.follow(t, (e) => f($, this, n_).call(this, e), {
+	}), m(cg, this, o), m(og, this, {}), f($, this, _g).call(this), this.formDisabledCallback(), f($, this, r_).call(this, s ? p(Q, this) : o), t !== void 0 && n && (m(fg, this, n.follow(t, (e) => f($, this, r_).call(this, e), {
 		count: i,
 		live: !re(this, "live"),
 		initial: o
-	})), i && m(fg, this, le(this, () => n.counter.prefer(t)))), e?.();
+	})), i && m(pg, this, le(this, () => n.counter.prefer(t)))), e?.();
 }
-function t_() {
+function n_() {
 	return !re(this, "count");
 }
-function n_(e) {
-	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(rg, this), te = p(Q, this);
-	m(Q, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = t_.call(f($, this)) ? oe(this, n) : "", m(cg, this, !0);
+function r_(e) {
+	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(ig, this), te = p(Q, this);
+	m(Q, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = n_.call(f($, this)) ? oe(this, n) : "", m(lg, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
 		pending: i,
@@ -1893,25 +1897,25 @@ function n_(e) {
 		stale: r,
 		"signed-out": o
 	})) u(this, e, n ? "" : null);
-	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(cg, this, !1);
+	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(lg, this, !1);
 	let ne = !t != !te.liked;
-	(ne || !a != !te.delayed) && f($, this, a_).call(this, a ? f($, this, i_).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f($, this, a_).call(this, f($, this, i_).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
+	(ne || !a != !te.delayed) && f($, this, o_).call(this, a ? f($, this, a_).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f($, this, o_).call(this, f($, this, a_).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
 }
-function r_(e) {
+function i_(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
-	})(e), p(lg, this) && f($, this, e_).call(this);
-	let { id: t, viewer: n } = p(ig, this);
-	if (f($, this, a_).call(this, p(Q, this).delayed ? f($, this, i_).call(this, "delayed") : ""), t === void 0 || !n) return f($, this, n_).call(this, {
+	})(e), p(ug, this) && f($, this, t_).call(this);
+	let { id: t, viewer: n } = p(ag, this);
+	if (f($, this, o_).call(this, p(Q, this).delayed ? f($, this, a_).call(this, "delayed") : ""), t === void 0 || !n) return f($, this, r_).call(this, {
 		...p(Q, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
-	(p(ug, this)?.id !== t || p(ug, this).ended) && m(ug, this, {
+	(p(dg, this)?.id !== t || p(dg, this).ended) && m(dg, this, {
 		id: t,
 		before: p(Q, this).liked
 	});
-	let r = p(ug, this);
-	m(sg, this, {}), n.toggle(t).then((e) => {
+	let r = p(dg, this);
+	m(cg, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -1923,20 +1927,20 @@ function r_(e) {
 		}));
 	}, (e) => {
 		let { kind: n = "failed", remedy: i } = e;
-		r.ended = !0, t === mg.call(f($, this)) && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
+		r.ended = !0, t === hg.call(f($, this)) && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && rs("warn", i), n === "failed" && p(Q, this).signedOut && ue(this, e), f($, this, a_).call(this, f($, this, i_).call(this, n)));
+		}))) && (i && is("warn", i), n === "failed" && p(Q, this).signedOut && ue(this, e), f($, this, o_).call(this, f($, this, a_).call(this, n)));
 	});
 }
-function i_(e) {
-	return this.getAttribute(`${e}-text`) ?? gh[e];
-}
 function a_(e) {
-	p(rg, this).message.say(e);
+	return this.getAttribute(`${e}-text`) ?? _h[e];
 }
-v(pg, "observedAttributes", [
+function o_(e) {
+	p(ig, this).message.say(e);
+}
+v(mg, "observedAttributes", [
 	"video",
 	"gateway",
 	"count",
@@ -1954,10 +1958,10 @@ v(pg, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), v(pg, "formAssociated", !0);
+]), v(mg, "formAssociated", !0);
 // client/src/button.ts
-var o_ = e("like-button", pg), 
+var s_ = e("like-button", mg), 
 // client/src/embed-button.ts
-s_ = import.meta.url;
-o_.viewer ??= ah(new URL(".", s_).href);
-export { o_ as LikeButtonElement, C as LikeError, tm as Viewer };
+c_ = import.meta.url;
+s_.viewer ??= oh(new URL(".", c_).href);
+export { s_ as LikeButtonElement, C as LikeError, nm as Viewer };
