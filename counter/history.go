@@ -80,8 +80,8 @@ docs/reference/history.md#copying-the-history has the rules.`,
 	}
 }
 
-// gatewayFolder returns the folder that follows the file in args, or else that of the settings. A data folder stands for
-// the gateway's folder in it.
+// gatewayFolder returns the folder that follows the file in args, or else that of the settings. A data folder stands
+// for the gateway's folder in it.
 func (c *console) gatewayFolder(args []string) (string, error) {
 	if len(args) > 1 && args[1] != "" {
 		inner := settings.Settings{DataDir: args[1]}.GatewayFolder()

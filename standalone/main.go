@@ -64,8 +64,8 @@ func run(ctx context.Context, p *process.Process) error {
 	return err
 }
 
-// runInMemory runs the stack without files, which the embedded broker cannot keep on Windows. It acknowledges likes that
-// it will lose, so the user must ask for that.
+// runInMemory runs the stack without files, which the embedded broker cannot keep on Windows. It acknowledges likes
+// that it will lose, so the user must ask for that.
 func runInMemory(ctx context.Context, cfg stack.Config) error {
 	if cfg.Process.Settings.Store != "memory" {
 		return errors.New("on Windows, this program loses all likes when it stops: to keep them, use WSL, or run the " +

@@ -34,11 +34,14 @@ var Routes = []Route{
 	{
 		Path: "/videos/{video_id}/likes", Methods: "POST, DELETE, OPTIONS",
 		name: "likes", traced: "/videos/{id}/likes", hint: countsHint, fields: []string{"count", "idempotencykey"},
-		serve: func(a *API, w http.ResponseWriter, r *http.Request, s []string) error { return a.serveLike(w, r, s[1]) },
+		serve: func(a *API, w http.ResponseWriter, r *http.Request, segments []string) error {
+			return a.serveLike(w, r, segments[1])
+		},
 	},
 	{
 		Path: "/likes", Methods: "POST, OPTIONS",
-		name: "batch", traced: "/likes", fields: []string{"count", "idempotencykey", "video"}, serve: plain((*API).serveBatch),
+		name: "batch", traced: "/likes", fields: []string{"count", "idempotencykey", "video"},
+		serve: plain((*API).serveBatch),
 	},
 	{
 		Path: "/viewers/{viewer}/likes/{video_id}", Methods: "PUT, DELETE, OPTIONS",
@@ -46,10 +49,13 @@ var Routes = []Route{
 	},
 	{
 		Path: "/viewers/{viewer}", Methods: "DELETE, OPTIONS",
-		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, fields: []string{"video", "videoid", "id", "ids"},
-		serve: (*API).serveIntent,
+		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint,
+		fields: []string{"video", "videoid", "id", "ids"}, serve: (*API).serveIntent,
 	},
-	{Path: "/guests", Methods: "POST, OPTIONS", name: "guests", fields: []string{"secret", "like"}, serve: plain((*API).serveGuest)},
+	{
+		Path: "/guests", Methods: "POST, OPTIONS",
+		name: "guests", fields: []string{"secret", "like"}, serve: plain((*API).serveGuest),
+	},
 	{Path: "/videos/metadata", Methods: readMethods, name: "metadata", serve: plain((*API).serveVideos)},
 	{Path: "/whoami", Methods: readMethods, name: "whoami", serve: plain((*API).serveCaller)},
 	{Path: "/healthz", Methods: readMethods, ServerOnly: true, name: "health", serve: plain((*API).serveHealth)},

@@ -264,7 +264,8 @@ func (r *route) parse(h http.Header, rawQuery string) (query.Args, error) {
 	if !r.strict {
 		problem.WarnOfUnknown(h, rawQuery, names...)
 	} else if name := problem.Unknown(rawQuery, names...); name != "" {
-		return nil, query.BadRequest("there is no parameter '%.40s': this route takes only %s", name, strings.Join(names, ", "))
+		return nil, query.BadRequest("there is no parameter '%.40s': this route takes only %s",
+			name, strings.Join(names, ", "))
 	}
 	return q, nil
 }

@@ -79,8 +79,8 @@ func (s *Store) takesFiles() error {
 // that refuses files is noticed within a minute.
 const probeEvery = 45 * time.Second
 
-// probe returns why the disk refuses a file, which a quiet store would learn only at its next flush. The file is deleted
-// without a sync, so its byte never reaches the disk.
+// probe returns why the disk refuses a file, which a quiet store would learn only at its next flush. The file is
+// deleted without a sync, so its byte never reaches the disk.
 func (s *Store) probe() error {
 	if time.Since(s.probed) < probeEvery {
 		return nil

@@ -131,7 +131,7 @@ func (b *Broker) Close() {
 		b.decision.file.Close()
 	}
 	if b.root != nil {
-		b.root.Close()
+		_ = b.root.Close() // a handle on the folder buffers nothing
 	}
 }
 

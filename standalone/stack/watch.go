@@ -20,7 +20,8 @@ type keeper struct {
 	watch  brokerdir.Watch
 	cancel context.CancelFunc // stops the parts
 
-	gone    context.Context // ends when the folder is known to be gone
+	// gone ends when the folder is known to be gone.
+	gone    context.Context //nolint:containedctx // it is a signal with a cause, not a request's scope
 	showing sync.Mutex      // held while Show runs
 }
 

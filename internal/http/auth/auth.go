@@ -40,7 +40,7 @@ type Config struct {
 	// Freezes says that the process runs only during requests, as a Lambda does. Keys are then never read in
 	// the background.
 	Freezes bool
-	// Anonymous decides who may act for a viewer while there are neither keys nor tokens: whoever it lets write anything.
+	// Without keys and tokens, whoever Anonymous lets write everything may also act for any viewer.
 	Anonymous Anonymous
 	// Trial makes callers Local if [remote.IsLocal] says so with TrialOrigins. It has no effect beside keys or tokens.
 	Trial        bool

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -47,7 +46,7 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 	}
 	if start > next {
 		r.Log.Error("likes were deleted before they were counted: "+
-			"unless somebody has deleted them, set the topic's retention.ms="+retention.Trimmed+" and retention.bytes=-1",
+			"unless somebody has deleted them, set the topic's retention.ms=631152000000 and retention.bytes=-1",
 			"topic", topic, "from", next, "to", start)
 		r.Metrics.Lost.Add(float64(start - next))
 		r.lose(ctx, offsetmeta.Expired, next, start)

@@ -91,7 +91,7 @@ func (t *Set) DeleteRecords(ctx context.Context, topic string, partition int32, 
 	return nil
 }
 
-// NoteRefusal notes whether Kafka keeps processors from deleting a topic's old records, and reports whether that is news.
+// NoteRefusal notes whether Kafka keeps processors from deleting a topic's old records, and reports a change.
 func (t *Set) NoteRefusal(topic string, refused bool) (changed bool) {
 	before, _ := t.refused.Swap(topic, refused)
 	return (before == true) != refused

@@ -13,7 +13,6 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -77,7 +76,7 @@ func (r *leader) work(ctx context.Context) error {
 		switch next := r.ledger.Mark().Next; {
 		case next < start:
 			r.Log.Error("intents were deleted before they were read: "+
-				"unless somebody has deleted them, set the topic's retention.ms="+retention.Trimmed+" and retention.bytes=-1",
+				"unless somebody has deleted them, set the topic's retention.ms=631152000000 and retention.bytes=-1",
 				"topic", r.intents, "records", start-next)
 			r.Metrics.Lost.Add(float64(start - next))
 			cause := offsetmeta.Expired
