@@ -111,10 +111,11 @@ func TestWaitingIsLoggedOncePerReason(t *testing.T) {
 	})
 }
 
-// Two topics have no retention, so they grow for as long as the brokers refuse to delete their records.
+// Processors delete the records of likes, batches and positions. Those three topics grow for as long as the brokers
+// refuse that.
 func TestDeletionThatKeepsFailing(t *testing.T) {
 	race.SkipSlow(t)
-	for failures, warnings := range map[int]int{3: 0, 1000: 2} {
+	for failures, warnings := range map[int]int{3: 0, 1000: 3} {
 		synctest.Test(t, func(t *testing.T) {
 			s := pipelinetest.NewStorage(t)
 			s.Cfg.IngestionPartitions, s.Cfg.RepartitionPartitions = 1, 1
