@@ -193,11 +193,11 @@ export class LiveCounts {
     const watched = this.#watched
     const asked = socket.timeout(answerIn).emitWithAck('register_room', { rooms: watched })
     this.#registered = asked.then(
-      (answer?: { replaced?: boolean }) => {
+      (answer?: { replaced?: boolean; error?: unknown }) => {
         // The gateway sends the current counts of the rooms before it acknowledges register_room, so these counts have
         // arrived. Show them before the connection becomes 'live'.
         // It sends nothing for a video that it does not know, as after a restart with an empty folder.
-        const complete = this.#feed?.stale === false && !answer?.replaced
+        const complete = this.#feed?.stale === false && !answer?.replaced && !answer?.error
         for (const id of watched) if (complete && this.#unconfirmed.delete(id)) this.#empty(id)
         this.#markReceived(watched)
         this.pulse.heard()

@@ -6,17 +6,19 @@ const minute = 60_000
 const windows = [1, 5, 10].map((n) => ({ event: `live_aggregations_${n}`, ms: n * minute }))
 
 /** A connected socket. The field `on` holds the page's listeners by event. `total` is the total of video `a`. */
-const socket = vi.hoisted(() => ({ on: new Map<string, (payload?: unknown) => void>(), total: 0 }))
+const socket = vi.hoisted(() => ({ on: new Map<string, (payload?: unknown) => void>(), total: 0, refuses: false }))
 vi.mock('socket.io-client', () => {
   const on = (event: string, call: () => void) => void socket.on.set(event, call)
   // Like the gateway, the mock sends a video's current counts before it acknowledges the request to watch that video.
-  const emitWithAck = async (_: string, { rooms }: { rooms: string[] }) => void (rooms.includes('a') && socket.total > 0 && push('a', socket.total))
+  const emitWithAck = async (_: string, { rooms }: { rooms: string[] }) =>
+    socket.refuses ? { error: 'too many rooms' } : void (rooms.includes('a') && socket.total > 0 && push('a', socket.total))
   return { io: () => ({ connected: true, on, onAny: () => undefined, io: { on: () => undefined }, timeout: () => ({ emitWithAck }) }) }
 })
 
 const pushed: Record<string, { at: number; n: number }[]> = {}
 
 beforeEach(() => {
+  socket.refuses = false
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 10) })
   vi.stubGlobal('addEventListener', () => undefined)
   vi.stubGlobal('document', { hidden: true }) // a hidden page does not probe the gateway with get_feed_state
@@ -125,4 +127,16 @@ test.for([[7, 7], [0, undefined]] as const)('if a restarted gateway has the tota
   socket.on.get('feed_state')!({ stale: false })
   await vi.advanceTimersByTimeAsync(100)
   expect([live.newest('a').total, emptied.mock.calls]).toEqual([total, kept ? [] : [['a']]])
+})
+
+test('a gateway that refuses the list of videos does not empty their counts', async () => {
+  const live = await connected()
+  socket.total = 7
+  await live.watch(['a'])
+  socket.on.get('disconnect')!()
+  socket.refuses = true
+  socket.on.get('feed_state')!({ stale: false })
+  await socket.on.get('connect')!()
+  await vi.advanceTimersByTimeAsync(100)
+  expect(live.newest('a').total).toBe(7)
 })

@@ -27,6 +27,7 @@ describe('pasting', () => {
     ['in a line with tabs, a comma separates thousands', '1,000\t2', [[1000, 2]]],
     ['a column with thousands', '1,000\r\n2,500\r\n30\r\n', [[1000], [2500], [30]]],
     ['a column with spaces in its thousands', '1 000\n2\u00a0500', [[1000], [2500]]],
+    ['two numbers that only look like one with thousands', '10 100', [[10, 100]]],
     ['thousands in a list', '1,500 2,500\n1,000, 20', [[1500, 2500], [1000, 20]]],
     ['semicolons', '1,000;2 000', [[1000, 2000]]],
     ['CSV', '10,200\n100,200,300', [[10, 200], [100, 200, 300]]],

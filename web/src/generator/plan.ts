@@ -52,7 +52,7 @@ export function readPaste(text: string): Pasted {
 function cellsOf(lines: readonly string[]): string[][] {
   const separator = ['\t', ';'].find((sign) => lines.some((line) => line.includes(sign)))
   if (separator) return lines.map((line) => line.split(separator))
-  const isColumn = lines.every((line) => /^(\d*|\d{1,3}[,\s]\d{3})$/.test(line.trim()))
+  const isColumn = lines.every((line) => /^(\d*|\d{1,3}[,\u00a0\u202f]\d{3})$/.test(line.trim()))
   return lines.map((line) => {
     const cells = line.trim().split(/\S +\S/.test(line) ? /,? +/ : ',')
     // A part such as 000 is the end of a larger number.
