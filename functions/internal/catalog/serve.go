@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -143,7 +144,7 @@ func search(entries []entry, q listQuery) (found []entry, total int) {
 	wanted, scratch := appendFolded(nil, q.search), []byte(nil)
 	contains := func(s string) bool {
 		scratch = appendFolded(scratch[:0], s)
-		return bytes.Contains(scratch, wanted)
+		return len(wanted) > 0 && bytes.Contains(scratch, wanted) // a lone accent folds to nothing
 	}
 	for _, e := range entries {
 		if v := e.video(); contains(v.Title) || contains(string(v.ID)) {
@@ -161,29 +162,41 @@ var plainForms = map[rune]string{
 	'‘': "'", '’': "'", 'ʼ': "'", 'ł': "l", 'ø': "o", 'đ': "d", 'ħ': "h", 'ß': "ss", 'æ': "ae", 'œ': "oe",
 }
 
-// appendFolded appends a text in one letter case, and without the accents of Latin, Greek and Cyrillic. The way through
-// upper case also joins σ and ς. Package x/text/search knows more rules, but collates, which a million titles would
-// make slow.
-func appendFolded(dst []byte, s string) []byte {
+// folded has the form in which a search compares each character up to the end of Latin, Greek, Cyrillic and
+// punctuation. Package x/text/search knows more rules, but collates, which a million titles would make slow.
+var folded = sync.OnceValue(func() []string {
 	isAccent := func(c rune) bool { return '\u0300' <= c && c <= '\u036f' }
-	for i, c := range s {
+	forms := make([]string, 0x2200)
+	for i := range rune(len(forms)) {
+		if isAccent(i) {
+			continue
+		}
+		c, parts := i, norm.NFD.PropertiesString(string(i)).Decomposition()
+		if last, _ := utf8.DecodeLastRune(parts); isAccent(last) {
+			c, _ = utf8.DecodeRune(parts)
+		}
+		c = oneCase(c)
+		forms[i] = cmp.Or(plainForms[c], string(c))
+	}
+	return forms
+})
+
+// oneCase returns a letter in lower case. The way through upper case also joins σ and ς.
+func oneCase(c rune) rune { return unicode.ToLower(unicode.ToUpper(c)) }
+
+// appendFolded appends a text in one letter case, and without the accents of Latin, Greek and Cyrillic.
+func appendFolded(dst []byte, s string) []byte {
+	forms := folded()
+	for _, c := range s {
 		switch {
-		case isAccent(c):
-		case c >= utf8.RuneSelf:
-			parts := norm.NFD.PropertiesString(s[i:]).Decomposition()
-			if last, _ := utf8.DecodeLastRune(parts); isAccent(last) {
-				c, _ = utf8.DecodeRune(parts)
-			}
-			c = unicode.ToLower(unicode.ToUpper(c))
-			if plain, ok := plainForms[c]; ok {
-				dst = append(dst, plain...)
-			} else {
-				dst = utf8.AppendRune(dst, c)
-			}
 		case 'A' <= c && c <= 'Z':
 			dst = append(dst, byte(c-'A'+'a'))
-		default:
+		case c < utf8.RuneSelf:
 			dst = append(dst, byte(c))
+		case int(c) < len(forms):
+			dst = append(dst, forms[c]...)
+		default:
+			dst = utf8.AppendRune(dst, oneCase(c))
 		}
 	}
 	return dst
