@@ -28,7 +28,7 @@ func handOverBackfill(p *process.Process) error {
 		return nil
 	}
 	// The report goes first. Without it, a file that was accepted long ago could be refused for today's totals.
-	for _, name := range []string{"backfill.json", backfill.FileName} {
+	for _, name := range []string{backfill.ReportName, backfill.FileName} {
 		err := move(filepath.Join(from, name), filepath.Join(to, name))
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("move a backfill into the gateway's folder: check COUNTER_GATEWAY_DIR and its disk: %w", err)

@@ -135,7 +135,8 @@ func (r *listReader) read() (*Catalog, error) {
 	if _, err := d.ReadToken(); err != nil {
 		return nil, r.explain(err)
 	}
-	if d.PeekKind(); len(bytes.Trim(d.UnreadBuffer(), rawjson.Space)) > 0 {
+	d.PeekKind() // reads on to the next token, if there is one
+	if len(bytes.Trim(d.UnreadBuffer(), rawjson.Space)) > 0 {
 		return nil, r.found("the list has ended, but more text follows")
 	}
 	if _, err := d.ReadToken(); !errors.Is(err, io.EOF) {

@@ -9,7 +9,8 @@ import (
 	"distributed-counter/likes"
 )
 
-const reportName = "backfill.json"
+// ReportName is the name of the report in a gateway's folder.
+const ReportName = "backfill.json"
 
 // Report is a gateway's progress with a file, or its result. While the gateway works, it rewrites the report every
 // second, which tells the command that it is alive.
@@ -74,7 +75,7 @@ type Outcome struct {
 // ReadReport returns the report in a folder, if it is about the file with this modification time. Otherwise it returns
 // an empty one, so that the report on an earlier file is not mistaken for this file's.
 func ReadReport(dir string, file time.Time) (r Report) {
-	text, err := os.ReadFile(filepath.Join(dir, reportName))
+	text, err := os.ReadFile(filepath.Join(dir, ReportName))
 	if err != nil || json.Unmarshal(text, &r) != nil || !r.File.Equal(file) {
 		return Report{}
 	}
@@ -88,7 +89,7 @@ func (r Report) Write(dir string) error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(dir, reportName)
+	path := filepath.Join(dir, ReportName)
 	if err := os.WriteFile(path+".part", append(text, '\n'), 0o644); err != nil {
 		return err
 	}
