@@ -29,9 +29,9 @@ what. Counting goes on, and nothing in Kafka changes. Windows and history are no
 
 The file has every like that was acknowledged before the command began. A backup is
 doubtful if processors are stopped or stuck, if an import is unfinished, or if pairs and
-totals disagree. So it is if FILE is a backup of another fleet, or from before a great
-drop: one with more than twice the pairs or likes, and at least ten more. A fleet with
-new topics is another fleet.
+totals disagree. It is also doubtful if FILE holds a backup of another fleet, or one from
+before a great drop: one with more than twice the pairs or likes, and at least ten more.
+A fleet with new topics is another fleet.
 
 A doubtful backup replaces and deletes nothing, and the command exits with 2. It saves
 what it got as FILE.incomplete, or as likes.incomplete in a FOLDER. If that file must be
