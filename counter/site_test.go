@@ -88,6 +88,8 @@ func inEmptySite(t *testing.T, test func(*site)) {
 }
 
 func newSite(t *testing.T) *site {
+	// A closed client does not wait for its last read or dial, which may be asleep. Fake time stops with the test.
+	t.Cleanup(func() { time.Sleep(time.Minute) })
 	return &site{Fleet: fleettest.Fleet{T: t}, topics: likes.DefaultTopics(), environ: []string{
 		"KAFKA_BROKERS=localhost:9092", "COUNTER_PANE=10s", "COUNTER_ADMIN_ADDR=127.0.0.1:0",
 		"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin",

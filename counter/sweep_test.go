@@ -127,7 +127,6 @@ func (c swept) inSite(t *testing.T, test func(*sweepSite)) {
 			return &siteConn{conn, s.site}, err
 		})
 		s.startBrokers()
-		defer time.Sleep(time.Minute) // for the last reads and dials to end
 		defer s.close()
 		s.fill()
 		if c.prepare != nil {

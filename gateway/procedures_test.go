@@ -66,6 +66,7 @@ func TestProceduresKeepTheCharts(t *testing.T) {
 	} {
 		t.Run(tc.heading, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
+				t.Cleanup(func() { time.Sleep(time.Second) }) // a closed client's last read may be asleep
 				s := newOldSite(t)
 				if tc.cause != nil {
 					tc.cause(s)
