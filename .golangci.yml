@@ -96,7 +96,7 @@ linters:
       - source: '"[^"]{60,}|`[^`]{60,}'
         linters: [lll]
       # A setting and its meaning stay on one line, which becomes a row of docs/reference/settings.md.
-      - path: ^settings/table
+      - path: ^internal/settings/table
         source: '^\s+row\('
         linters: [lll]
       # Attributes of spans have the names of OpenTelemetry's conventions.

@@ -22,8 +22,8 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
-	"distributed-counter/settings"
 )
 
 // pairSite is a site whose processor can run the stage VIEWER, in pairOwners partitions.

@@ -13,8 +13,8 @@ import (
 	gateway "distributed-counter/gateway/server"
 	gatewaysetup "distributed-counter/gateway/setup"
 	"distributed-counter/internal/format/backfill"
-	"distributed-counter/process"
-	"distributed-counter/settings"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 )
 
 // backfillSite is a site with a gateway that has a folder.

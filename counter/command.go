@@ -19,9 +19,9 @@ import (
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/terminal"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 )
 
 // Exit statuses, for scripts and alerts.

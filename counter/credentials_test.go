@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 func TestKeyAndTokenAreAccepted(t *testing.T) {

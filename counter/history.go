@@ -11,8 +11,8 @@ import (
 
 	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/terminal"
-	"distributed-counter/settings"
 )
 
 // historyFile is the result of "counter save-history" and "counter restore-history".

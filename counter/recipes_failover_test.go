@@ -28,12 +28,12 @@ import (
 	gateway "distributed-counter/gateway/server"
 	gatewaysetup "distributed-counter/gateway/setup"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 

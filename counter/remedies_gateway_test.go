@@ -14,10 +14,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/admin"
 	"distributed-counter/gateway/feed"
 	gateway "distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/admin"
 )
 
 // viewer is a client of a gateway that runs against the Kafka cluster of a [site].

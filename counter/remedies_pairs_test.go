@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // totalsAre checks all totals, which are given as the rows of an export.

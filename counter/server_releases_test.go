@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // Each folder in testdata/servers is /etc/likes of a release: its settings.env with the host and the secrets filled

@@ -17,7 +17,7 @@ import (
 	"distributed-counter/counter/internal/envfile"
 	"distributed-counter/functions/setup"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // scriptSettings are those that the scripts of deploy/one-server read.

@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/outage"
@@ -28,7 +29,6 @@ import (
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/window"
-	"distributed-counter/settings"
 )
 
 // site is a Kafka cluster with processors, all under fake time. Tests use it to try the remedies

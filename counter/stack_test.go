@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/process"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/kafkatest"
-	"distributed-counter/process"
 	"distributed-counter/standalone/stack"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/aws/aws-lambda-go/lambdacontext"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // lambdaLogger returns the logger of a Lambda. It writes the time, the message and the request id

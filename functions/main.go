@@ -16,7 +16,7 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/setup"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 func main() {

@@ -11,8 +11,8 @@ import (
 	"distributed-counter/functions/internal/contact"
 	"distributed-counter/functions/setup"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/process"
-	"distributed-counter/settings"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 )
 
 // serve runs the API as a plain server. It is called when the program does not run in Lambda.

@@ -10,8 +10,8 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
-	"distributed-counter/process"
-	"distributed-counter/settings"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/web"
 )
 

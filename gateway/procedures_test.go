@@ -25,12 +25,12 @@ import (
 	"distributed-counter/gateway/setup"
 	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/procedure"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 )
 
 func TestMain(m *testing.M) { faketime.Main(m) }

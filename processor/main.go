@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/setup"

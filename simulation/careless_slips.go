@@ -13,9 +13,9 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/settings"
 )
 
 // slip is an operator's mistake. The function makes it and corrects it, and may leave hosts halted.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 	"distributed-counter/standalone/stack"
 )
 

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/term"
 
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
 	"distributed-counter/standalone/show"
 	"distributed-counter/standalone/stack"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"distributed-counter/internal/process"
 	"distributed-counter/internal/testing/fleettest/stacktest"
-	"distributed-counter/process"
 	"distributed-counter/standalone/stack"
 )
 

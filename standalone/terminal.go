@@ -14,9 +14,9 @@ import (
 
 	"golang.org/x/term"
 
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/show"
 	"distributed-counter/standalone/stack"
 )

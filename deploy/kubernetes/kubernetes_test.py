@@ -18,7 +18,7 @@ import certifi
 from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods, with_components
 
 PROGRAMS = {"processor", "api", "gateway"}  # the programs that serve /livez, /readyz and /metrics
-ADMIN = (ROOT / "admin/server.go").read_text()
+ADMIN = (ROOT / "internal/admin/server.go").read_text()
 
 
 def size(text):

@@ -19,9 +19,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/wait"
-	"distributed-counter/settings"
 )
 
 // turnstile is a network whose broker admits four connections a second, in order. As in Kafka, a connection uses its

@@ -17,9 +17,9 @@ import (
 	"distributed-counter/functions/setup"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/trace/tracetest"
-	"distributed-counter/settings"
 )
 
 var viewersOn = pairs.Config{On: true, Intents: pairs.DefaultIntents}

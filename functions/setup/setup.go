@@ -14,7 +14,7 @@ import (
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // Config returns the API's Config for the settings. It reads the list of videos from

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
-	"distributed-counter/settings"
 )
 
 func TestPatience(t *testing.T) {

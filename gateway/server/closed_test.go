@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // Without keys and tokens, a gateway serves and offers viewers' likes only while COUNTER_ANONYMOUS is open.

@@ -3,8 +3,8 @@ package server
 import (
 	"testing"
 
-	"distributed-counter/admin"
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/admin"
 )
 
 // A gateway is not ready while it is still reading the counts, or while it is shutting down. A change of the feed's

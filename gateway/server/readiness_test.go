@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/admin"
 )
 
 // kafkaConns holds the connections of a gateway to Kafka.

@@ -26,7 +26,7 @@ import (
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 var viewersOn = pairs.Config{On: true, Intents: pairs.DefaultIntents, Group: "viewer", Secret: "shh"}

@@ -10,7 +10,7 @@ import (
 	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/store"
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
 )
 
 // UseFolder gives a gateway its folder, unless the settings turn that off. The caller must call closeFolder after the

@@ -11,8 +11,8 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/process"
-	"distributed-counter/settings"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 )
 
 // Check returns an error if a gateway with these settings would leave viewers' likes unprotected.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 	"distributed-counter/processor/state"
 )
 

@@ -3,13 +3,13 @@ package setup
 import (
 	"strings"
 
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
-	"distributed-counter/settings"
 )
 
 // Stores returns the configuration of a process's stores: whether they are in

@@ -3,7 +3,7 @@ package setup
 import (
 	"sync"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 )
 
 // health passes the pipeline's reports on to an admin.Health, with one check for each part of the pipeline.

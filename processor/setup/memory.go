@@ -4,10 +4,10 @@ import (
 	"math"
 	"runtime/debug"
 
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
-	"distributed-counter/settings"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/processor/window"
-	"distributed-counter/settings"
 )
 
 // Even if all buffers and caches of a processor are full at the same time, they fit

@@ -13,13 +13,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/admin"
-	"distributed-counter/process"
+	"distributed-counter/internal/admin"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
-	"distributed-counter/settings"
 )
 
 // config returns the Config of a process with the given environment, and the

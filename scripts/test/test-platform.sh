@@ -135,7 +135,7 @@ volumes >"$dir/volumes"
 scripts/test/check-platform.sh
 # These tests cover the Lambda's metrics, log, secret and ids. They also cover alerts, dashboards, traces, and reading
 # from a broker in the reader's own zone.
-CGO_ENABLED=0 go test ./functions ./settings ./internal/testing/manual ./deploy/grafana ./standalone/stack \
+CGO_ENABLED=0 go test ./functions ./internal/settings ./internal/testing/manual ./deploy/grafana ./standalone/stack \
   -run 'Lambda(Metrics|Log|With|Counts)|RecordedEvents|KafkaSecret|KafkaRack|Alerts|Dashboards|Monitoring|InATrace'
 command -v "${PROMTOOL:-promtool}" >/dev/null || untried "the tests of the alerts, and the dashboards' queries: promtool is missing"
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"distributed-counter/internal/format/backfill"
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
 )
 
 // handOverBackfill moves a backfill from the data folder into the gateway's. Releases up to 0.14.0 keep their only copy

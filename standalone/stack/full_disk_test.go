@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/state"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/remote"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // localGuests returns the field LocalGuests of the API and the gateway, or nil if the settings admit no such guests.

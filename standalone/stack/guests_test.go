@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 func TestWhoMayBeALocalGuest(t *testing.T) {

@@ -15,11 +15,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"distributed-counter/internal/process"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
-	"distributed-counter/process"
 )
 
 // deploy is the folder with the alerts and the dashboards.

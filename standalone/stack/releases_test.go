@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/process"
+	"distributed-counter/internal/process"
 )
 
 // recordShares takes the step that a folder of an earlier release needs, as the first "counter repair" would. A fleet

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/kafka/reach"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 	"distributed-counter/standalone/show"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // AuditedVideos is the default of [audit.Config.Videos].

@@ -24,9 +24,9 @@ import (
 	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/functions/setup"
 	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
-	"distributed-counter/settings"
 )
 
 func listFile(t *testing.T, text string) string {

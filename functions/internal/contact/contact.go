@@ -7,8 +7,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/admin"
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/kafka/reach"
 )

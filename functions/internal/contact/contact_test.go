@@ -12,9 +12,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/contact"
+	"distributed-counter/internal/admin"
 	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/fleettest/drill"
 	"distributed-counter/internal/testing/kafkatest"

@@ -17,14 +17,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
-	"distributed-counter/process"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
-	"distributed-counter/settings"
 )
 
 // Fleet is a Kafka, and the configuration of the next processor that starts on it.

@@ -12,7 +12,7 @@ var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
 
 // unpromised lists the other packages outside internal/ folders. They may change in any release.
 var unpromised = []string{
-	"admin", "process", "settings", "settings/iam", "web",
+	"admin", "process", "settings", "internal/settings/iam", "web",
 	"bench/gateway/hostile", "bench/program",
 	"chaos", "chaos/judge", "chaos/load", "chaos/proxy", "chaos/record",
 	"counter/reader", "counter/resize",

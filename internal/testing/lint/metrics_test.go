@@ -20,9 +20,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite docs/reference/metrics.md")

@@ -86,8 +86,8 @@ var rules = []rule{
 		tests:   true,
 	},
 	{
-		text:    "Only `settings/iam` imports the SDK of AWS.",
-		alone:   "settings/iam",
+		text:    "Only `internal/settings/iam` imports the SDK of AWS.",
+		alone:   "internal/settings/iam",
 		never:   []string{"github.com/aws/aws-sdk-go-v2"},
 		example: example{"functions", "github.com/aws/aws-sdk-go-v2/aws"},
 		tests:   true,

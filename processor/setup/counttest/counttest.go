@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/likes"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 )
 
 const (

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/wait"
-	"distributed-counter/settings"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 func main() {

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 	"distributed-counter/internal/testing/kafkatest"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/settings"
 )
 
 // No message has a secret that is part of a setting, whether the value is accepted or not. The test is in this package

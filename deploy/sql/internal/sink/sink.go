@@ -38,11 +38,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/process"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
-	"distributed-counter/process"
 )
 
 const (

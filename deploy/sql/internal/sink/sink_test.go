@@ -17,14 +17,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/likes"
-	"distributed-counter/process"
-	"distributed-counter/settings"
 )
 
 const allCounts = "SELECT video, size, likes, unlikes, total FROM likes ORDER BY window_start, video, size;"

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 )
 
 // status tells the operator whether a table is up to date: in the log, in /readyz, and as a lag.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 	"distributed-counter/internal/testing/outage"
 	"distributed-counter/internal/testing/race"
 )

@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 	"distributed-counter/standalone/stack"
 )
 

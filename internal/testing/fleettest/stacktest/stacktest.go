@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"distributed-counter/process"
-	"distributed-counter/settings"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
 	"distributed-counter/standalone/stack"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/plugin/kprom"
 	"github.com/twmb/franz-go/plugin/kslog"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 )
 
 // clientOptions returns the options that every Kafka client of a process gets:

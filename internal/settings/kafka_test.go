@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
-	"distributed-counter/settings"
 )
 
 const user, password = "counter", "correct horse"

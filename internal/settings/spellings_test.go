@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // In each row, all values mean the same as the first.

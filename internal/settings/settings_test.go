@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
-	"distributed-counter/settings"
 )
 
 func TestDefaults(t *testing.T) {
@@ -278,7 +278,7 @@ func TestShippedEnvironments(t *testing.T) {
 		{".env.dev", true, []string{"*"}},
 		{".env.prod", false, []string{"http://localhost:8000", "http://localhost:8001", "http://127.0.0.1:8000"}},
 	} {
-		got, notes, err := settings.Load(environment(t, filepath.Join("..", "config", tc.file)))
+		got, notes, err := settings.Load(environment(t, filepath.Join("..", "..", "config", tc.file)))
 		if err != nil || len(notes) > 0 {
 			t.Errorf("%s: notes %v, error %v; want neither", tc.file, notes, err)
 		}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 func TestOnlyATrialListensOnLoopback(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // readers returns the programs that make starts, and that read a setting.
@@ -27,11 +27,11 @@ func readers(s settings.Setting) []string {
 // The scripts need the names of the settings before any program is built.
 func TestListForScriptsIsUpToDate(t *testing.T) {
 	var list strings.Builder
-	list.WriteString("# Each setting, and the programs that read it. go test ./settings -rewrite writes this file.\n")
+	list.WriteString("# Each setting, and the programs that read it. go test ./internal/settings -rewrite writes this file.\n")
 	for _, s := range settings.Table() {
 		for _, name := range append([]string{s.Name}, s.Aliases...) {
 			fmt.Fprintln(&list, strings.Join(append([]string{name}, readers(s)...), " "))
 		}
 	}
-	checkGenerated(t, "../scripts/lib/settings.txt", list.String())
+	checkGenerated(t, "../../scripts/lib/settings.txt", list.String())
 }

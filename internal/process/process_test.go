@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // begin starts a process on a free port and runs the given function in that process. Calling stop has

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/trace/tracetest"
-	"distributed-counter/settings"
 )
 
 // The samplers behave as OpenTelemetry specifies. Without a collector, no trace is recorded.

@@ -26,11 +26,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/settings"
+	"distributed-counter/internal/settings/iam"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
-	"distributed-counter/settings"
-	"distributed-counter/settings/iam"
 )
 
 const region = "eu-central-1"

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"distributed-counter/settings/iam"
+	"distributed-counter/internal/settings/iam"
 )
 
 // KafkaOptions returns the options with which a Kafka client connects and

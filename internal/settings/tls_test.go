@@ -15,10 +15,10 @@ import (
 
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
-	"distributed-counter/settings"
 )
 
 func tlsEnviron(ca, cert, key string) []string {

@@ -9,19 +9,19 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the files that list the settings")
 
-const pageFile = "../docs/reference/settings.md"
+const pageFile = "../../docs/reference/settings.md"
 
 // introduction is the text above the tables, with ´ in place of a backtick.
 const introduction = `# Settings
 
 This page lists [all settings](#all-settings), by subject. Programs read them from the environment, once, at the start. An empty value counts as not set.
 A value that is not accepted, or an unknown ´COUNTER_…´, stops the start with an error. An ´OTEL_…´ value that is not accepted is ignored, with a warning.
-This page is written by ´go test ./settings -rewrite´.
+This page is written by ´go test ./internal/settings -rewrite´.
 
 ## Spellings
 
@@ -167,7 +167,7 @@ func page(t *testing.T) string {
 	return strings.ReplaceAll(introduction+contents.String()+sections.String()+oneServer, "´", "`")
 }
 
-// docs/reference/settings.md lists every setting; "go test ./settings -rewrite" writes it.
+// docs/reference/settings.md lists every setting; "go test ./internal/settings -rewrite" writes it.
 func TestSettingsPageIsUpToDate(t *testing.T) {
 	checkGenerated(t, pageFile, page(t))
 }
@@ -185,12 +185,12 @@ func checkGenerated(t *testing.T, file, want string) {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("%s is out of date: run go test ./settings -rewrite", file)
+		t.Errorf("%s is out of date: run go test ./internal/settings -rewrite", file)
 	}
 }
 
 func TestSettingsPageHasThoseOfOneServer(t *testing.T) {
-	file, err := os.ReadFile("../deploy/one-server/settings.env")
+	file, err := os.ReadFile("../../deploy/one-server/settings.env")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/admin"
-	"distributed-counter/settings"
+	"distributed-counter/internal/admin"
+	"distributed-counter/internal/settings"
 )
 
 // healthTimeout bounds how long a health check waits for the answer.

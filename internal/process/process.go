@@ -12,9 +12,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
-	"distributed-counter/settings"
 )
 
 // Process is what the parts of a program share.

@@ -9,7 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 // Program is what [Main] runs.

@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/setup/counttest"
-	"distributed-counter/settings"
 )
 
 // Two fleets like the same video on one broker. Each counts its own likes, and uses no name without its prefix.

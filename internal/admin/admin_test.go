@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/admin"
+	"distributed-counter/internal/admin"
 )
 
 func get(t *testing.T, h http.Handler, path string) (int, string) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/settings"
+	"distributed-counter/internal/settings"
 )
 
 func TestHelpHasEverySetting(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
-	"distributed-counter/settings"
 )
 
 const secretID = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:AmazonMSK_likes-Ab1Cd2"
