@@ -83,13 +83,13 @@ linters:
     rules:
       # A test may wait, send requests without a context, and write 200 instead of http.StatusOK.
       # The simulator is test code, too.
-      - path: _test\.go$|^simulation/
+      - path: _test\.go$|^test/simulation/
         linters: [noctx, lll, bodyclose, containedctx, forbidigo, errcheck, usestdlibvars]
       # Requests of benchmarks and of the judge may last until the process ends.
-      - path: ^(bench|chaos)/
+      - path: ^test/(bench|chaos)/
         linters: [noctx]
       # These share no code with the programs, or only serve tests.
-      - path: ^(bench|chaos|docs|internal/(format/record|kafka/base|testing))/
+      - path: ^(test/(bench|chaos)|docs|internal/(format/record|kafka/base|testing))/
         text: kgo\.NewClient
         linters: [forbidigo]
       # A message stays in one piece, so that a search for its text finds it.

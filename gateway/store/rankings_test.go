@@ -60,7 +60,7 @@ func (y *year) scan(days int, prefix string, videos int, halfway func()) time.Du
 	return time.Since(began)
 }
 
-// BenchmarkRankings measures the scans behind rankings, in a fuller history than bench/videos can send through Kafka.
+// BenchmarkRankings measures the scans behind rankings, in a fuller history than test/bench/videos can send through Kafka.
 func BenchmarkRankings(b *testing.B) {
 	for _, videos := range []int{100_000, 1_000_000} {
 		b.Run(fmt.Sprint("videos=", videos), func(b *testing.B) {

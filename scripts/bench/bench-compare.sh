@@ -19,9 +19,9 @@ shift 3 || die "usage: make bench-compare OLD=<commit> WHAT=throughput ROUNDS=5 
 commit=$(git rev-parse --verify --quiet "$old^{commit}") || die "OLD=$old: no such commit"
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || die "ROUNDS=$rounds: expected a whole number of at least 1"
 case $what in
-  throughput) program=bench source=./bench/throughput ;;
-  gateway) program=bench-gateway source=./bench/crowd ;;
-  pairs | latency | restore | takeover | videos | function) program=bench-$what source=./bench/$what ;;
+  throughput) program=bench source=./test/bench/throughput ;;
+  gateway) program=bench-gateway source=./test/bench/crowd ;;
+  pairs | latency | restore | takeover | videos | function) program=bench-$what source=./test/bench/$what ;;
   *) die "WHAT=$what: expected throughput, pairs, latency, restore, takeover, gateway, videos or function" ;;
 esac
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the gateway on a separate Kafka, which is stopped afterwards. The arguments go to bench/crowd; -h lists them.
+# Measures the gateway on a separate Kafka, which is stopped afterwards. The arguments go to test/bench/crowd; -h lists them.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export RUNNER=host KAFKA_PORT=${BENCH_KAFKA_PORT:-19194} KAFKA_DATA=$PWD/data/bench-gateway-kafka

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs a benchmark on a separate Kafka, which is stopped afterwards. The first argument is the benchmark's
-# program in dist/, such as bench (made from bench/throughput) or bench-latency. The other arguments go to that
+# program in dist/, such as bench (made from test/bench/throughput) or bench-latency. The other arguments go to that
 # program (-h lists them). With PEERS=1, bench also measures Kafka Streams and Hazelcast Jet, and bench-pairs
-# PostgreSQL and Redis. All these are in bench/peers.
+# PostgreSQL and Redis. All these are in test/bench/peers.
 # The broker is warmed up first, unless BENCH_WARM=0.
 # Needs Linux, for /proc.
 set -euo pipefail
@@ -35,7 +35,7 @@ peers=()
 if [ "${PEERS:-}" = 1 ] && [ "$program" = bench ] && [ -z "${PEERS_DIR:-}" ]; then
   peers=(-work "zipf,viral,flat" -who "${PEERS_WHO:-ours,jet,streams,walk,floor}")
 elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-takeover ] && [ -z "${PEERS_DIR:-}" ]; then
-  echo "bench/peers has no contestant for $program, so only the counter is measured" >&2
+  echo "test/bench/peers has no contestant for $program, so only the counter is measured" >&2
 elif [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
   echo "PEERS_DIR is deprecated: the benchmark cannot check the figures that its scripts report" >&2
   [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "$program with PEERS=1: PEERS_DIR must be a folder with a bench.sh" >&2; exit 1; }
@@ -47,7 +47,7 @@ elif [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover 
   peers=(-peers "$PEERS_DIR")
   [ "$program" != bench ] || peers+=(-who "${PEERS_WHO:-ceiling,ours,kstreams-eos-emit,kstreams-eos-emit-64m}")
 elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-pairs ]; then
-  peers=(-peers bench/peers/viewers/measure.sh)
+  peers=(-peers test/bench/peers/viewers/measure.sh)
 fi
 case ${BENCH_WARM:-1}:$program in
   0:* | *:bench | *:bench-takeover | *:bench-function) ;; # these three warm it up themselves
@@ -58,6 +58,6 @@ case ${BENCH_WARM:-1}:$program in
       dist/bench-pairs -broker "$broker" -broker-pid "$pid" -dir "$root/data" -work zipf -intents 1000000 -for 5s >/dev/null
     done
     ;;
-  *) scripts/build/go.sh go run ./bench/throughput -only-warm -broker "$broker" -broker-pid "$pid" -dir "$root/data" ;;
+  *) scripts/build/go.sh go run ./test/bench/throughput -only-warm -broker "$broker" -broker-pid "$pid" -dir "$root/data" ;;
 esac
 "dist/$program" -broker "$broker" -broker-pid "$pid" -dir "$root/data" "${peers[@]}" "$@"

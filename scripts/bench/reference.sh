@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Installs the reference server in dist/reference. bench/crowd runs this script before it measures that server.
+# Installs the reference server in dist/reference. test/bench/crowd runs this script before it measures that server.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 command -v npm >/dev/null || scripts/build/deps.sh clients
 mkdir -p dist/reference
-cp bench/gateway/reference/* dist/reference
+cp test/bench/gateway/reference/* dist/reference
 cd dist/reference
 npm ci --loglevel=error --no-audit --no-fund >/dev/null

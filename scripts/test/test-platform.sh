@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the whole deployment. Compose starts a fleet of containers with its own ports, network and volumes. Likes are
 # sent through all three entry points at once: the Lambda in SAM, the Lambda in serverless offline, and the API in a
-# container. Meanwhile, one processor is killed with -9. The judge (chaos/judge) reads all topics from their first
+# container. Meanwhile, one processor is killed with -9. The judge (test/chaos/judge) reads all topics from their first
 # record on, recounts the likes, and compares its counts with the likes that were acknowledged. The script also checks
 # the totals that the two gateways show.
 # platform/ has the other checks: the images of both architectures, recorded events, an outage, Prometheus,
@@ -142,7 +142,7 @@ command -v "${PROMTOOL:-promtool}" >/dev/null || untried "the tests of the alert
 say "building and starting the fleet, after $SECONDS s"
 scripts/build/lambda.sh "$(uname -m)" dist/sam-local/videos
 scripts/build/lambda.sh own dist/offline/videos
-go build -o dist/judge ./chaos/judge/cmd/judge
+go build -o dist/judge ./test/chaos/judge/cmd/judge
 build_images
 compose up --detach --wait kafka || die "Kafka did not come up"
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|plain|race|all] PACKAGE…
-#   quick  the tests that -short leaves in; ./... then leaves out bench/ and scripts/
+#   quick  the tests that -short leaves in; ./... then leaves out test/bench/ and scripts/
 #   plain  all tests, without the race detector
 #   race   the tests that are not too slow for the race detector, with the detector
 #   all    the tier "race", and then the tests that it has left out
@@ -59,13 +59,13 @@ explain_skips() {
 }
 
 # The packages that take longest start first, so that the others run beside them.
-longest='^distributed-counter/(simulation|counter|counter/fleet|standalone|standalone/stack|functions|processor/pipeline)$'
+longest='^distributed-counter/(test/simulation|counter|counter/fleet|standalone|standalone/stack|functions|processor/pipeline)$'
 listed=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@")
 [ -n "$listed" ] || { say "there are no tests in $*"; exit 0; }
 left_out=""
 if [[ $tier == quick && $* == ./... ]]; then
-  listed=$(grep -vE '^distributed-counter/(bench|scripts)/' <<<"$listed")
-  left_out=", and the tests of bench/ and scripts/"
+  listed=$(grep -vE '^distributed-counter/(test/bench|scripts)/' <<<"$listed")
+  left_out=", and the tests of test/bench/ and scripts/"
 fi
 # shellcheck disable=SC2207 # import paths have no spaces
 packages=($(grep -E "$longest" <<<"$listed" || true) $(grep -vE "$longest" <<<"$listed" || true))

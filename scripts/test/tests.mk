@@ -30,11 +30,11 @@ test-nightly: deps ## the checks that take too long for each change, with new se
 
 .PHONY: test-kafka-quick
 test-kafka-quick: deps ## the part of test-kafka that each change must pass, with the same faults in every run
-	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers|wide)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
+	$(GO) test ./test/chaos -run '^TestKafka$$/^(chaos|viewers|wide)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about 35 minutes
-	$(GO) test ./chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
+	$(GO) test ./test/chaos -count 1 -timeout 60m -v -args -kafka -kills 10 -seed $(SEED)
 	$(GO) test ./functions -run TestHerd -count 1 -timeout 20m -v -args -kafka
 
 .PHONY: test-network test-network-quick
@@ -45,18 +45,18 @@ test-network-quick: build ## the part of test-network that each change must pass
 
 .PHONY: test-kafka-kills
 test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
-	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
+	$(GO) test ./test/chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
 test-kafka-long: deps ## test-kafka in full, on each version of Kafka in KAFKAS; run it overnight
 	$(GO) test ./processor -count 1 -v -args -long
 	for kafka in $(KAFKAS); do \
-		KAFKA_VERSION=$${kafka#default} $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long || exit; \
+		KAFKA_VERSION=$${kafka#default} $(GO) test ./test/chaos -count 1 -timeout 0 -v -args -kafka -long || exit; \
 	done
 
 .PHONY: test-upgrade
 test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to KAFKA_VERSION
-	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 40m -v -args -kafka -long
+	$(GO) test ./test/chaos -run 'Upgrade$$' -count 1 -timeout 40m -v -args -kafka -long
 
 .PHONY: test-one-server
 test-one-server: ## run docs/one-server.md on fresh containers of Debian 13, with systemd; RUNNER=docker runs it with Compose, DEBIAN=bookworm on Debian 12; needs root
@@ -65,7 +65,7 @@ test-one-server: ## run docs/one-server.md on fresh containers of Debian 13, wit
 
 .PHONY: soak
 soak: deps ## count 1,000 likes/s, half of them viewers', on a real Kafka for DURATION: do memory, goroutines or disk use grow?
-	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
+	$(GO) test ./test/chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
 
 .PHONY: test-clients
 test-clients: deps ## third-party Socket.IO and Kafka clients, and generated HTTP clients, against the real programs
@@ -115,7 +115,7 @@ check-security: ## known vulnerabilities in what is shipped, by govulncheck and 
 
 .PHONY: simulate
 simulate: deps ## simulate SEEDS random runs with crashes, and check each run against a plain recount
-	$(GO) test -tags synctests,pebblegozstd,checkloans ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS) -first $(FIRST)
+	$(GO) test -tags synctests,pebblegozstd,checkloans ./test/simulation -count 1 -timeout 0 -args -seeds $(SEEDS) -first $(FIRST)
 
 .PHONY: fuzz
 fuzz: deps ## run each fuzz target of PKG for FUZZTIME

@@ -13,8 +13,8 @@ var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
 // unpromised lists the other packages outside internal/ folders. They may change in any release.
 var unpromised = []string{
 	"admin", "process", "settings", "internal/settings/iam", "web",
-	"bench/gateway/hostile", "bench/program",
-	"chaos", "chaos/judge", "chaos/load", "chaos/proxy", "chaos/record",
+	"test/bench/gateway/hostile", "test/bench/program",
+	"chaos", "test/chaos/judge", "test/chaos/load", "test/chaos/proxy", "test/chaos/record",
 	"counter/reader", "counter/resize",
 	"functions/api", "functions/setup",
 	"gateway/feed", "gateway/replicas", "gateway/server", "gateway/setup", "gateway/store",

@@ -94,7 +94,7 @@ func TestLambdaIsLinkedWithoutProcess(t *testing.T) {
 	if !slices.Contains(deps, module+"/functions/api") {
 		t.Fatalf("the Lambda's dependencies lack functions/api: %v", deps)
 	}
-	for _, p := range []string{"process", "admin"} {
+	for _, p := range []string{"internal/process", "internal/admin"} {
 		if slices.Contains(deps, module+"/"+p) {
 			t.Errorf("the Lambda is linked with %s\n%s", p, ruleLambda)
 		}

@@ -4,7 +4,7 @@
 # Needs Linux, for GNU's programs and a current bash.
 
 # invoke_events runs "sam local invoke" with each Lambda event in functions/events. Each event sends one like.
-# invoke_events logs that like as acknowledged, so that the judge (chaos/judge) expects the like in the counts.
+# invoke_events logs that like as acknowledged, so that the judge (test/chaos/judge) expects the like in the counts.
 invoke_events() {
   local event sam=sam
   command -v sam >/dev/null || sam=dist/sam/bin/sam
