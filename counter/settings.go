@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/status"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/terminal"
-	"distributed-counter/processor/schema"
 )
 
 func settingsCommand(c *console) *cobra.Command {

@@ -25,7 +25,7 @@ import (
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -16,9 +16,9 @@ import (
 	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/counttest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/processor/setup/counttest"
 )
 
 func tlsEnviron(ca, cert, key string) []string {

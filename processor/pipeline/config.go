@@ -11,13 +11,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
-	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/count"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/pairstore"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )

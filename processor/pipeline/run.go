@@ -16,10 +16,11 @@ import (
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/reach"
-	"distributed-counter/processor/group"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/count"
 	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/lz4"
 	"distributed-counter/processor/internal/member"
@@ -27,7 +28,6 @@ import (
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/internal/topics"
 	"distributed-counter/processor/internal/viewer"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

@@ -6,8 +6,8 @@ import (
 	"bytes"
 	"testing"
 
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/state/statetest"
 )
 
 func TestIDsOfRowsAreOverwrittenWhenTheirLoanEnds(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/state/statetest"
 	"distributed-counter/processor/window"
 )
 

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/state/statetest"
 )
 
 func init() {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/state/statetest"
 )
 
 func TestMemory(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/state/statetest"
 	"distributed-counter/processor/window"
 )
 

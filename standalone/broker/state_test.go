@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/recordbatch"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 	"distributed-counter/standalone/internal/brokerdir"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"distributed-counter/internal/kafka/recordbatch"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // judge compares what was observed with the oracle. It collects a description of

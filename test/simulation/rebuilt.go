@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // readUpTo returns a lookup function. Given the id of an ingestion topic and a partition, that function

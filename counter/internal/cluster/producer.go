@@ -12,7 +12,7 @@ import (
 
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/markers"
-	"distributed-counter/processor/transaction"
+	"distributed-counter/internal/kafka/transaction"
 )
 
 // MaxBatch is the maximum size of a batch of records, in bytes. Processors use the same limit.

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/wait"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // Run asks the processors to write the running counts of every video again.

@@ -6,9 +6,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // Misfits compares the existing topics with the topics that the settings describe.

@@ -5,7 +5,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/retention"
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // retentionProblems reports the topics of likes and intents that processors do not trim, as their notes say.

@@ -9,10 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/kafka/segments"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
 )
 
 // settingsIn returns the settings of a list such as that of --add-config.

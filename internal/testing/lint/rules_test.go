@@ -160,7 +160,7 @@ var rules = []rule{
 	},
 	{
 		text:    "Only tests and their harnesses import `internal/testing/fleettest`, since it links kfake.",
-		but:     []string{fleettest, harness, "processor/setup/counttest"},
+		but:     []string{fleettest, harness, "internal/testing/counttest"},
 		never:   []string{ours + "/" + fleettest},
 		example: example{"processor/setup", ours + "/" + fleettest},
 	},

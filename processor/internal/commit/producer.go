@@ -18,10 +18,10 @@ import (
 
 	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/markers"
+	"distributed-counter/internal/kafka/schema"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
-	"distributed-counter/processor/transaction"
 )
 
 // Producers opens the producers of a process. It is safe for concurrent use.

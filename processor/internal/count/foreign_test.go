@@ -8,11 +8,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
-	"distributed-counter/processor/schema"
 )
 
 // A record cannot be read, but a processor may have written it. The record holds up

@@ -13,11 +13,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/topics"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

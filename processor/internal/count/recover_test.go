@@ -9,11 +9,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/internal/task"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )

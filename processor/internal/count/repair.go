@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/task"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

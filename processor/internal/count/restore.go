@@ -14,12 +14,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/likes"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

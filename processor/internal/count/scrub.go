@@ -10,12 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -12,12 +12,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
 	"distributed-counter/processor/internal/schedule"
 	"distributed-counter/processor/internal/task"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )

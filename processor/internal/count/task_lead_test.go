@@ -12,11 +12,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
 	"distributed-counter/processor/internal/schedule"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/internal/pipelinetest"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

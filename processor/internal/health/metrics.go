@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"distributed-counter/internal/suspect"
-	"distributed-counter/processor/group"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/pace"
 )
 

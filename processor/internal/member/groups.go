@@ -18,8 +18,8 @@ import (
 
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/wait"
-	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 )

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/base"
-	"distributed-counter/processor/group"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 )

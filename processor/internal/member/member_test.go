@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafka/reach"
-	"distributed-counter/processor/group"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/processor/group"
+	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 )

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/processor/internal/pace"
-	"distributed-counter/processor/transaction"
 )
 
 // underWay is the last transaction that the task has begun.

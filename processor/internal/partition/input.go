@@ -8,11 +8,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/suspect"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

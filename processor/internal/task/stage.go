@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
@@ -22,7 +23,6 @@ import (
 	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/topics"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/retention"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
 )
 
 // optionalSettings are the topic settings that some managed clusters do not allow, and that a processor can do

@@ -18,10 +18,10 @@ import (
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/login"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/kafka/segments"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

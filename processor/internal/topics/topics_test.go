@@ -15,11 +15,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/retention"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/schema"
 )
 
 // protectInputs gives existing topics of likes and intents the settings that keep what was acknowledged, unless an

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/processor/schema"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // kfake reports no default of flush.messages, so the test describes the topic as Apache Kafka would.

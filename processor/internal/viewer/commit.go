@@ -8,11 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/viewer/ledger"
-	"distributed-counter/processor/transaction"
 )
 
 const (

@@ -13,11 +13,11 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/viewer/ledger"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 

@@ -15,12 +15,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
 	"distributed-counter/processor/internal/viewer/ledger"
-	"distributed-counter/processor/transaction"
 )
 
 func TestIntentsBecomeSums(t *testing.T) {

@@ -148,7 +148,7 @@ func (f *fleet) shared(ctx context.Context) (bool, error) {
 }
 
 // renew replaces all processors. A processor that has mistaken a frozen or cut-off peer for dead
-// needs stronger signs of death for the next minute (see processor/group). So without renew, one trial would
+// needs stronger signs of death for the next minute (see processor/internal/group). So without renew, one trial would
 // change the result of the next.
 func (f *fleet) renew(ctx context.Context) error {
 	for i := range f.running {

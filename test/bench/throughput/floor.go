@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/likes"
-	"distributed-counter/processor/transaction"
 	"distributed-counter/test/bench/internal/rig"
 )
 

@@ -20,6 +20,7 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
@@ -28,7 +29,6 @@ import (
 	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/internal/topics"
-	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
 

@@ -21,9 +21,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/processor/transaction"
 )
 
 const partitions = 3

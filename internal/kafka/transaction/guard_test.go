@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"distributed-counter/internal/kafka/markers"
+	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/testing/kafkatest"
-	"distributed-counter/processor/transaction"
 )
 
 // guarded is a world whose brokers can claim to lack a marker in counts/0. They never lose one: chaos has that test.

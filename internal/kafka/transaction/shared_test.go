@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"distributed-counter/processor/transaction"
+	"distributed-counter/internal/kafka/transaction"
 )
 
 func TestProducersShareRoutineLookUps(t *testing.T) {
