@@ -16,8 +16,8 @@ import (
 
 	"distributed-counter/gateway/feed"
 	gateway "distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/admin"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // viewer is a client of a gateway that runs against the Kafka cluster of a [site].

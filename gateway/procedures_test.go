@@ -23,7 +23,6 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/procedure"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
@@ -31,6 +30,7 @@ import (
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 func TestMain(m *testing.M) { faketime.Main(m) }

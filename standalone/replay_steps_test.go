@@ -22,7 +22,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // object is a JSON object. The result of a step is one, with a "status" or an "exit" code.

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 

@@ -11,11 +11,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/freshness"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/gateway/internal/tail"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/tail"
+	"distributed-counter/internal/kv"
 
 	"github.com/prometheus/client_golang/prometheus"
 )

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/internal/kv/kvtest"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"

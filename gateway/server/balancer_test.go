@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // balancer is a plain TCP balancer on loopback. It gives each new connection to the next backend. It

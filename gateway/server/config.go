@@ -16,7 +16,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/limits"
-	"distributed-counter/gateway/socketio/engineio"
+	"distributed-counter/gateway/internal/socketio/engineio"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/idrule"

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 func TestLateClientGetsTheCountsAtOnce(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/http/reference"
 	"distributed-counter/internal/http/reference/conform"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // Every event that a client receives has the form that /docs/events.json describes, and every described event

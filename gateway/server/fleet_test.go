@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
 )
 

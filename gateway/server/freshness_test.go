@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/http/reference"
 	"distributed-counter/internal/http/reference/conform"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // Each client gets feed_state when it connects, and again after each change.

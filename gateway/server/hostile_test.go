@@ -15,8 +15,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/testing/fleettest/drill"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 func TestOutagesOfKafka(t *testing.T) {

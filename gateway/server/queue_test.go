@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
 )
 

@@ -3,7 +3,7 @@ package server
 import (
 	"time"
 
-	"distributed-counter/gateway/socketio"
+	"distributed-counter/gateway/internal/socketio"
 )
 
 // Each event from a client has a cost, which is a duration: about a hundred times the time that the gateway needs

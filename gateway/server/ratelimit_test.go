@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // A client that registers too many rooms is slowed down. When it leaves, its session and rooms are removed at

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"distributed-counter/gateway/internal/followers"
-	"distributed-counter/gateway/socketio"
-	"distributed-counter/gateway/socketio/engineio"
+	"distributed-counter/gateway/internal/socketio"
+	"distributed-counter/gateway/internal/socketio/engineio"
 	"distributed-counter/likes"
 )
 

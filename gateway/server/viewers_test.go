@@ -22,11 +22,11 @@ import (
 	"distributed-counter/gateway/internal/owners"
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/setup"
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 var viewersOn = pairs.Config{On: true, Intents: pairs.DefaultIntents, Group: "viewer", Secret: "shh"}

@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"distributed-counter/gateway/internal/folder"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/gateway/internal/store"
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/store"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/process"
 )
 

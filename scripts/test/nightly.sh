@@ -47,7 +47,7 @@ run() {
       scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./counter -run '^TestOutages$' -v -count 1 -timeout 3h \
         -args -outages 0 -outageseed $((first / 86400))
       ;;
-    claims) scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./gateway/store -run '^TestClaims$' -timeout 1h -args -claims 500 ;;
+    claims) scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./gateway/internal/store -run '^TestClaims$' -timeout 1h -args -claims 500 ;;
     fuzz) make fuzz ;;
     kafka-long) make test-kafka-long ;;
     soak) make soak ;;

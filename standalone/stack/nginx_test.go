@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/standalone/stack"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // gatewayHost is a machine on which gateways run one after the other.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // viewer watches videos. It connects to any running gateway, as if the gateways were behind a

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

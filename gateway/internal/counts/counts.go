@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/bloom"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

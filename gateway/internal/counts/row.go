@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"distributed-counter/gateway/internal/bloom"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

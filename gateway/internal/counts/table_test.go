@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"testing"
 
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 

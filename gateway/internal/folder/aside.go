@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 )
 
 var _ kv.Rememberer = (*Folder)(nil)

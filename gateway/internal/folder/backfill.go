@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/past"
+	"distributed-counter/internal/kv"
 )
 
 var _ past.Folder = (*Folder)(nil)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 )
 
 func TestLastCopyLeavesOutThatOfTheRunningBackfill(t *testing.T) {

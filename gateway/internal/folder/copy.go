@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 )
 
 const bufferBytes = 256 << 10

@@ -24,8 +24,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/store"
+	"distributed-counter/gateway/internal/store"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"

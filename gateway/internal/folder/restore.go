@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 )

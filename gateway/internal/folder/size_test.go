@@ -20,10 +20,10 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/socketio/sockettest"
-	"distributed-counter/gateway/store"
+	"distributed-counter/gateway/internal/store"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 var historyRows = flag.Int("rows", 100_000, "the rows of the history in TestLargeCopy")

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

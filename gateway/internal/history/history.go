@@ -21,7 +21,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

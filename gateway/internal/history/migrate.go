@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

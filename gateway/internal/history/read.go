@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/calendar"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

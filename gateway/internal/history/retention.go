@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 )
 
 // retention decides which windows give way when a history grows. It does no I/O.

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

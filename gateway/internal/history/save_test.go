@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 )
 
 // The site's old hours stay trusted across a restart. Without that, each read of them would first add up their day.

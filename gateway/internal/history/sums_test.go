@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/internal/kv/kvtest"
+	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )

@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/testing/sockettest"
 )
 
 // echo is a processor whose viewers like only the video of their own name. It answers "slow" after a minute, and

@@ -11,9 +11,9 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
-	"distributed-counter/gateway/internal/kv/kvtest"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/internal/kv"
 )
 
 // diskError says why a disk cannot be used for now.

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/kv/kvtest"
 	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/freshness"
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 

@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kv"
 )
 
 const (

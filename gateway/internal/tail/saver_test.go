@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
-	"distributed-counter/gateway/internal/kv/kvtest"
 	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
 

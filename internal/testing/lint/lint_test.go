@@ -71,7 +71,7 @@ const ruleNoRocksDB = "With `CGO_ENABLED=0`, `processor` and `standalone` are li
 // when they are built with CGO_ENABLED=0.
 func TestNoRocksDB(t *testing.T) {
 	program.DependOnSources(t)
-	for name, uses := range map[string]string{"processor": "processor/state", "standalone": "processor/state", "gateway": "gateway/store"} {
+	for name, uses := range map[string]string{"processor": "processor/state", "standalone": "processor/state", "gateway": "gateway/internal/store"} {
 		cmd := exec.Command("go", "list", "-deps", "./"+name)
 		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
 		out, err := cmd.Output()

@@ -1,0 +1,14 @@
+// Package socketio is a server of the Socket.IO protocol, version 5. It is built on
+// [distributed-counter/gateway/internal/socketio/engineio].
+//
+// Callers need not care about the protocol: connections to namespaces, event names
+// and arguments, acknowledgements, binary attachments, and which clients are in
+// which room. The application has a [Socket] per client and namespace, receives
+// events through a [Handler], and sends a [Message] to a socket, a room or a whole
+// namespace. The package does not interpret the messages.
+//
+// A message for many clients is encoded, framed and compressed once. A newer message
+// replaces a queued one with the same key, so a slow client gets only the newest.
+//
+// This package is public only for compatibility, and is not meant for other modules.
+package socketio
