@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/internal/atomicfile"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
 )

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/term"
 
 	"distributed-counter/internal/process"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 	"distributed-counter/standalone/stack"
 )
 

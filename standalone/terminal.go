@@ -17,7 +17,7 @@ import (
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 	"distributed-counter/standalone/stack"
 )
 

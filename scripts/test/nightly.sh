@@ -39,7 +39,7 @@ run() {
       go=$(scripts/test/go-release.sh newest) && GOTOOLCHAIN=$go TEST_TAGS=untested_go_version make test-all
       ;;
     simulate) # After nine simulated days, the embedded broker's data must have stopped growing.
-      scripts/build/go.sh go test ./standalone/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
+      scripts/build/go.sh go test ./standalone/internal/broker -run '^TestFastForward$' -v -count 1 -timeout 1h -args -days 9 &&
         scripts/build/go.sh go test -tags checkloans ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
         make simulate FIRST="$first"
       ;;

@@ -26,7 +26,7 @@ import (
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
-	"distributed-counter/standalone/broker"
+	"distributed-counter/standalone/internal/broker"
 	"distributed-counter/web"
 )
 

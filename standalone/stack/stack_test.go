@@ -19,7 +19,7 @@ import (
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 	"distributed-counter/standalone/stack"
 )
 

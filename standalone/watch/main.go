@@ -12,7 +12,7 @@ import (
 	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/settings"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 )
 
 // recent is the number of existing records that are printed from each partition at the start.

@@ -17,7 +17,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/lineage"
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"

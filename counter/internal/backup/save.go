@@ -14,9 +14,9 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/counter/internal/atomicfile"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/internal/atomicfile"
 )
 
 // datedName is the time layout for the names of backups in a folder. These names sort by age.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/processor/window"
 )
 

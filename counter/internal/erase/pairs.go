@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/kafka/retention"

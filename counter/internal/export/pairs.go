@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/terminal"
 )

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/counter/internal/atomicfile"
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
 )
 

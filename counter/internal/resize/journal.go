@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 )
 
 // journal describes a resize. It is the first record of "the copy", the temporary topic that holds the

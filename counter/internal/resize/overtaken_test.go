@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/resize"
-	"distributed-counter/counter/reader"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
 )

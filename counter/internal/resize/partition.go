@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/kafka/lookup"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"

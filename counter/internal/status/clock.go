@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/transactions"
-	"distributed-counter/counter/reader"
 )
 
 const (

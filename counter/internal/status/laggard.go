@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 )
 
 const (

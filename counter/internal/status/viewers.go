@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/counter/reader"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/terminal"
 )

@@ -19,8 +19,8 @@ import (
 	"time"
 	"unicode"
 
-	"distributed-counter/counter/internal/atomicfile"
 	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/internal/atomicfile"
 )
 
 // A Writer writes CSV or JSON Lines. A file appears under its name only when it is complete.

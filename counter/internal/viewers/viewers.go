@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/reader"
+	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/format/record"

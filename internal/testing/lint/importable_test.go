@@ -15,7 +15,7 @@ var unpromised = []string{
 	"admin", "process", "settings", "internal/settings/iam", "web",
 	"test/bench/gateway/hostile", "test/bench/program",
 	"chaos", "test/chaos/judge", "test/chaos/load", "test/chaos/proxy", "test/chaos/record",
-	"counter/reader", "counter/resize",
+	"counter/internal/reader", "counter/resize",
 	"functions/api", "functions/setup",
 	"gateway/feed", "gateway/internal/replicas", "gateway/server", "gateway/setup", "gateway/internal/store",
 	"gateway/internal/socketio", "gateway/internal/socketio/engineio", "internal/testing/sockettest",
@@ -23,7 +23,7 @@ var unpromised = []string{
 	"internal/testing/counttest", "processor/state", "processor/internal/statetest", "internal/kafka/transaction",
 	"processor/window",
 	"scripts/release", "simulation",
-	"standalone/broker", "standalone/show", "standalone/stack",
+	"standalone/internal/broker", "standalone/internal/show", "standalone/stack",
 }
 
 func TestImportablePackagesAreListed(t *testing.T) {

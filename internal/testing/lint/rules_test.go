@@ -134,12 +134,12 @@ var rules = []rule{
 		example: example{"test/chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/kafka/base`, `internal/kafka/lookup`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/reader` only.",
+		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/kafka/base`, `internal/kafka/lookup`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/internal/reader` only.",
 		in:    []string{"counter/internal/audit"},
 		never: []string{ours},
 		may: []string{
 			ours + "/internal/format/record", ours + "/internal/spool", ours + "/internal/terminal", ours + "/internal/wait",
-			ours + "/internal/procedure", ours + "/internal/kafka/base", ours + "/internal/kafka/lookup", ours + "/counter/reader",
+			ours + "/internal/procedure", ours + "/internal/kafka/base", ours + "/internal/kafka/lookup", ours + "/counter/internal/reader",
 			ours + "/internal/testing/kafkatest", // a broker for tests, which knows none of our formats
 		},
 		tests:   true,
@@ -156,7 +156,7 @@ var rules = []rule{
 		text:    "`counter` imports neither `standalone` nor `test/simulation`; its tests may.",
 		in:      []string{"counter"},
 		never:   []string{ours + "/standalone", ours + "/test/simulation"},
-		example: example{"counter", ours + "/standalone/show"},
+		example: example{"counter", ours + "/standalone/internal/show"},
 	},
 	{
 		text:    "Only tests and their harnesses import `internal/testing/fleettest`, since it links kfake.",

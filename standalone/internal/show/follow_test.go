@@ -18,7 +18,7 @@ import (
 
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 )
 
 // A reader that starts before its topic exists gets all committed records in order,

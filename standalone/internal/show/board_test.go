@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 )
 
 // noon is the start of a window of every length.

@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 )
 
 // terminal is a pseudo terminal. It keeps what was written to it since the last

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 )
 
 func TestLine(t *testing.T) {

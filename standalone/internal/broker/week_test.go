@@ -39,7 +39,7 @@ const (
 // topics would have been deleted or compacted by the end of the day.
 func TestFastForward(t *testing.T) {
 	if *days == 0 {
-		t.Skip("takes minutes: go test ./standalone/broker -run FastForward -v -timeout 0 -days 9")
+		t.Skip("takes minutes: go test ./standalone/internal/broker -run FastForward -v -timeout 0 -days 9")
 	}
 	f := newForward(t)
 	var disk []int64

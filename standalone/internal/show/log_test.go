@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/standalone/show"
+	"distributed-counter/standalone/internal/show"
 )
 
 func TestLogHandler(t *testing.T) {
