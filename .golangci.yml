@@ -69,7 +69,7 @@ linters:
         - pattern: ^log\.(Print|Fatal|Panic).*$
           msg: logs go through log/slog
         - pattern: ^kgo\.NewClient$
-          msg: base.NewClient adds the options that all clients share
+          msg: kclient.New adds the options that all clients share
     lll:
       line-length: 120
       tab-width: 4
@@ -89,7 +89,7 @@ linters:
       - path: ^test/(bench|chaos)/
         linters: [noctx]
       # These share no code with the programs, or only serve tests.
-      - path: ^(test/(bench|chaos)|docs|internal/(format/record|kafka/base|testing))/
+      - path: ^(test/(bench|chaos)|docs|internal/(format/record|kafka/kclient|testing))/
         text: kgo\.NewClient
         linters: [forbidigo]
       # A message stays in one piece, so that a search for its text finds it.

@@ -16,8 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
@@ -81,7 +80,7 @@ func (c *console) explainOutage(ctx context.Context, err error) {
 		if cause, again := errors.AsType[*kgo.ErrFirstReadEOF](c.pingOnce(ctx)); again {
 			fmt.Fprintf(c.err, "counter: on another try, the %v\n", cause)
 		}
-		if remedy := login.Remedy(err); !strings.Contains(err.Error(), remedy) {
+		if remedy := kclient.LoginRemedy(err); !strings.Contains(err.Error(), remedy) {
 			fmt.Fprintf(c.err, "counter: if no broker is restarting, %s\n", remedy)
 		}
 	}
@@ -94,7 +93,7 @@ func (c *console) explainOutage(ctx context.Context, err error) {
 func (c *console) pingOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	cl, err := base.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.settings.Brokers...)}, c.kafka...)...)
+	cl, err := kclient.New(append([]kgo.Opt{kgo.SeedBrokers(c.settings.Brokers...)}, c.kafka...)...)
 	if err != nil {
 		return err
 	}

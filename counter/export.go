@@ -12,7 +12,7 @@ import (
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/totals"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
 )
 
@@ -152,7 +152,7 @@ func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool)
 		return nil
 	}
 	lacks, err := export.LacksImportedPairs(ctx, f)
-	if lookup.Away(err) { // the export itself explains what is wrong with the topics
+	if kclient.IsAway(err) { // the export itself explains what is wrong with the topics
 		return fmt.Errorf("export: %w", err)
 	}
 	if lacks {

@@ -11,7 +11,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/merge"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
 )
 
@@ -119,7 +119,7 @@ func earlierProcessors(effect string) string {
 // warnOfMerges names the unfinished merges. The caller's own work reports what is wrong with the topics.
 func (c *console) warnOfMerges(ctx context.Context, f *cluster.Cluster) {
 	positions, err := f.Positions(ctx)
-	if lookup.Away(err) {
+	if kclient.IsAway(err) {
 		f.Sayf("Warning: cannot check whether a merge is unfinished: %v.", err)
 	}
 	for _, half := range merge.Unfinished(positions, f.Place) {

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 )
@@ -149,7 +149,7 @@ func differ(path string, recorded, today any) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("result%s is %s, want %s", path, problem.Encode(today), problem.Encode(recorded))
+	return fmt.Sprintf("result%s is %s, want %s", path, respond.Encode(today), respond.Encode(recorded))
 }
 
 // merge applies a JSON merge patch (RFC 7396), in place if the value is an object.
@@ -263,10 +263,10 @@ func record(t *testing.T, c chapter) string {
 		n, _ := strconv.Atoi(code) // 0 if the step has neither
 		refused := n != 0 && n/100 != 2 && code != refusal
 		if !refused && result["error"] == nil && result["type"] != "text/html" {
-			text += fmt.Sprintf("%s\n\t%s\n", line, problem.Encode(result))
+			text += fmt.Sprintf("%s\n\t%s\n", line, respond.Encode(result))
 			continue
 		}
-		t.Logf("left out: %.100s: %.200s", line, problem.Encode(result))
+		t.Logf("left out: %.100s: %.200s", line, respond.Encode(result))
 		if strings.HasPrefix(line, "start") {
 			return ""
 		}

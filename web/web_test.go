@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/web"
 )
 
@@ -69,6 +69,6 @@ func compressed(script string) int {
 	request := httptest.NewRequest("GET", "/", nil)
 	request.Header.Set("Accept-Encoding", "gzip")
 	response := httptest.NewRecorder()
-	content.New("text/javascript", "", []byte(script)).ServeHTTP(response, request)
+	respond.NewContent("text/javascript", "", []byte(script)).ServeHTTP(response, request)
 	return response.Body.Len()
 }

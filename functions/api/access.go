@@ -6,9 +6,8 @@ import (
 	"time"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/problem"
-	"distributed-counter/internal/http/refusals"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/http/respond"
 )
 
 // access decides who may write, and how often.
@@ -22,7 +21,7 @@ type access struct {
 	newGuests *remote.Limiter                    // nil if there is no limit
 	local     func(*http.Request) *auth.Verifier // see [Config.LocalGuests]; never nil
 
-	manyWrites, manyGuests *refusals.Log
+	manyWrites, manyGuests *respond.RefusalLog
 }
 
 func newAccess(cfg Config) (access, error) {
@@ -34,16 +33,16 @@ func newAccess(cfg Config) (access, error) {
 		a.local = func(*http.Request) *auth.Verifier { return nil }
 	}
 	const orProxy = ", or set COUNTER_API_ADDRESS_HEADER if all requests come through a proxy"
-	a.manyWrites = refusals.New(cfg.Log, "writes are refused, because an address sends too many",
+	a.manyWrites = respond.NewRefusalLog(cfg.Log, "writes are refused, because an address sends too many",
 		"if visitors share an address, raise COUNTER_API_RATE"+orProxy)
-	a.manyGuests = refusals.New(cfg.Log, "new guests are refused, because an address has made too many",
+	a.manyGuests = respond.NewRefusalLog(cfg.Log, "new guests are refused, because an address has made too many",
 		"if visitors share an address, raise COUNTER_GUESTS_PER_HOUR"+orProxy)
 	if cfg.Auth.GuestsPerHour > 0 {
 		a.newGuests = remote.NewQuota(cfg.Auth.GuestsPerHour, time.Hour)
 	}
 	if cfg.Rate > 0 {
 		a.limiter = remote.NewLimiter(cfg.Rate)
-		a.tooFast = problem.New(http.StatusTooManyRequests, fmt.Sprintf(
+		a.tooFast = respond.NewError(http.StatusTooManyRequests, fmt.Sprintf(
 			"this address sends more than %d requests a second (COUNTER_API_RATE): send this again in a second", cfg.Rate))
 	}
 	return a, err
@@ -83,6 +82,6 @@ func (a *API) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	problem.WriteJSON(w, r, http.StatusOK, caller)
+	respond.WriteJSON(w, r, http.StatusOK, caller)
 	return nil
 }

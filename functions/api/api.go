@@ -15,9 +15,8 @@ import (
 	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/idrule"
-	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -77,7 +76,7 @@ type Config struct {
 	// VideosFile, if not nil, is the source of the list. [API.Serve] reads it again when it changes.
 	VideosFile *catalog.File
 	// VideoIDs refuses likes and anonymous unlikes of other ids. By default, it allows all.
-	VideoIDs idrule.Rule
+	VideoIDs likes.IDRule
 	// Listings, if it is private, serves the list of videos only to callers with a key.
 	Listings auth.Listings
 	// Log receives a line when likes begin to fail, another when the API begins to refuse
@@ -202,13 +201,13 @@ func (a *API) Close() {
 // ServeHTTP answers one request.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	begin := time.Now()
-	answer := &problem.Recorder{ResponseWriter: w, Code: http.StatusOK}
+	answer := &respond.Recorder{ResponseWriter: w, Code: http.StatusOK}
 	res, segments := a.route(r.Method, r.URL)
 	a.cors.allow(w.Header(), r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	r, span := a.traceRequest(r, res)
 	if err := a.dispatch(answer, r, res, segments); err != nil {
-		problem.Write(answer, r, err, "the API failed with an internal error")
+		respond.WriteError(answer, r, err, "the API failed with an internal error")
 	}
 	span.Set(slog.Int("http.response.status_code", answer.Code))
 	span.End()
@@ -227,13 +226,13 @@ func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res *Route, segme
 		return nil
 	case !allows(res.Methods, r.Method):
 		w.Header().Set("Allow", res.Methods)
-		return problem.New(http.StatusMethodNotAllowed, "this resource takes "+res.Methods+res.hint)
+		return respond.NewError(http.StatusMethodNotAllowed, "this resource takes "+res.Methods+res.hint)
 	}
 	if r.URL.RawQuery != "" && res.name != "metadata" { // only the list takes parameters
 		if err := res.checkParameters(r.URL.RawQuery); err != nil {
 			return err
 		}
-		problem.WarnOfUnknown(w.Header(), r.URL.RawQuery)
+		respond.WarnOfUnknown(w.Header(), r.URL.RawQuery)
 	}
 	return res.serve(a, w, r, segments)
 }
@@ -242,6 +241,6 @@ func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res *Route, segme
 // and their 503 tells a client more than a load balancer's.
 func (*API) serveHealth(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", "no-store")
-	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte("ok\n"))
+	respond.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte("ok\n"))
 	return nil
 }

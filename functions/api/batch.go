@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // Size limits of a batch, which is a request with several likes.
@@ -27,7 +27,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(r.Header["Idempotency-Key"]) > 0 {
-		return problem.New(http.StatusBadRequest,
+		return respond.NewError(http.StatusBadRequest,
 			"a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'")
 	}
 	body, err := a.readBatch(w, r)
@@ -40,7 +40,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if most := a.inFlight.most; len(batch) > most {
-		return problem.New(http.StatusRequestEntityTooLarge,
+		return respond.NewError(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most))
 	}
 	records := make([]*kgo.Record, len(batch))
@@ -55,14 +55,14 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return unconfirmed(failed, len(batch))
 	}
 	if warning := reusedKey(batch); warning != "" {
-		problem.Warn(w.Header(), warning)
+		respond.Warn(w.Header(), warning)
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	problem.WriteJSON(w, r, http.StatusOK, map[string]int{"stored": len(batch)})
+	respond.WriteJSON(w, r, http.StatusOK, map[string]int{"stored": len(batch)})
 	return nil
 }
 
-var errBatchTooLarge = problem.New(http.StatusRequestEntityTooLarge,
+var errBatchTooLarge = respond.NewError(http.StatusRequestEntityTooLarge,
 	fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody))
 
 // readBatch returns the body of a batch. It reserves cap(body) bytes in a.bodies,
@@ -80,7 +80,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 		if len(body) == cap(body) {
 			more := max(cap(body), firstRead)
 			if !a.bodies.take(more) {
-				return body, problem.New(http.StatusTooManyRequests,
+				return body, respond.NewError(http.StatusTooManyRequests,
 					"too many batches at once: send this one again in a second")
 			}
 			body = append(make([]byte, 0, cap(body)+more), body...)
@@ -94,7 +94,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 	case errors.As(err, &limit):
 		return body, errBatchTooLarge
 	case !errors.Is(err, io.EOF):
-		return body, problem.New(http.StatusBadRequest, "the body ended early: send all of it")
+		return body, respond.NewError(http.StatusBadRequest, "the body ended early: send all of it")
 	}
 	return body, nil
 }
@@ -103,7 +103,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 func unconfirmed(failed []failure, n int) error {
 	const which = "send again those likes whose indexes are in the member 'unconfirmed'"
 	cause, remedy := notStored(failed[0].err)
-	p := problem.Error{Status: http.StatusServiceUnavailable}
+	p := respond.Error{Status: http.StatusServiceUnavailable}
 	for _, f := range failed {
 		p.Unconfirmed = append(p.Unconfirmed, f.index)
 		if other, _ := notStored(f.err); other == "" {

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"testing"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -26,7 +26,7 @@ func FuzzParseBatch(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		got, err := parseBatch(body)
 		if err != nil {
-			if p := (problem.Error{}); !errors.As(err, &p) || p.Status != 400 || p.Detail == "" {
+			if p := (respond.Error{}); !errors.As(err, &p) || p.Status != 400 || p.Detail == "" {
 				t.Fatalf("%q: %v, want a 400 with a text", body, err)
 			}
 			return

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"distributed-counter/functions/internal/rawjson"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/jsonsplit"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
@@ -34,7 +34,7 @@ const batchForm = `: send {"likes":[{"video":"cat","key":"k1","count":1},…]} w
 // UTF-8. A client's mistake could then silently store a like that the client did not intend.
 func parseBatch(body []byte) ([]batchItem, error) {
 	items := make([]batchItem, 0, 16)
-	var faults []problem.Item
+	var faults []respond.Item
 	body, err := decodeJSON(body)
 	if err == nil {
 		err = rawjson.Members(body, func(name, value []byte) error {
@@ -47,7 +47,7 @@ func parseBatch(body []byte) ([]batchItem, error) {
 				}
 				item, err := parseItem(value)
 				if err != nil {
-					faults = append(faults, problem.Item{Index: i, Detail: lineOf(body, value) + err.Error()})
+					faults = append(faults, respond.Item{Index: i, Detail: lineOf(body, value) + err.Error()})
 				}
 				items = append(items, item)
 				return nil
@@ -56,11 +56,11 @@ func parseBatch(body []byte) ([]batchItem, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, problem.New(http.StatusBadRequest, err.Error()+batchForm)
+		return nil, respond.NewError(http.StatusBadRequest, err.Error()+batchForm)
 	case len(items) == 0:
-		return nil, problem.New(http.StatusBadRequest, "the batch has no likes"+batchForm)
+		return nil, respond.NewError(http.StatusBadRequest, "the batch has no likes"+batchForm)
 	case len(faults) > 0:
-		return nil, problem.Error{Status: http.StatusBadRequest, Items: faults,
+		return nil, respond.Error{Status: http.StatusBadRequest, Items: faults,
 			Detail: fmt.Sprintf("%d of %d likes are invalid, so no like of the batch is stored: "+
 				"the member 'errors' lists each invalid like with its index and the reason", len(faults), len(items))}
 	}

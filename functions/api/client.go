@@ -11,9 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"distributed-counter/functions/internal/queuedial"
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/dial"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // newClient returns a Kafka client for likes.
@@ -23,12 +21,12 @@ func (k *kafka) newClient() (*kgo.Client, error) {
 		versions := oneInFlight()
 		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), queuedial.GreetingVersion)
 		opts = append(opts, kgo.MaxVersions(versions))
-		opts = append(opts, dial.Options(k.dialer.Dial)...)
+		opts = append(opts, kclient.DialOptions(k.dialer.Dial)...)
 	}
 	if k.links != nil {
 		opts = append(opts, k.links.Options()...)
 	}
-	client, err := dial.NewClient(opts...)
+	client, err := kclient.NewDialing(opts...)
 	if err != nil {
 		return nil, fmt.Errorf("make Kafka client: %w", err)
 	}
@@ -38,13 +36,13 @@ func (k *kafka) newClient() (*kgo.Client, error) {
 // newDialer returns the dialer of a Lambda. Servers do without it: they are too few to fill a broker's queue, and
 // dialing anew gets them past a proxy that has swallowed a connection.
 func (k *kafka) newDialer() (*queuedial.Dialer, error) {
-	client, err := base.NewClient(k.options(queuedial.Patience)...) // only turns the options into a function that dials
+	client, err := kclient.New(k.options(queuedial.Patience)...) // only turns the options into a function that dials
 	if err != nil {
 		return nil, fmt.Errorf("make Kafka client: %w", err)
 	}
 	defer client.Close()
 	clientID := client.OptValue(kgo.ClientID).(string)
-	return queuedial.New(dial.Of(client), k.quarter(), clientID), nil
+	return queuedial.New(kclient.DialerOf(client), k.quarter(), clientID), nil
 }
 
 // quarter returns a quarter of the patience, which is the unit of the client's timeouts.
@@ -138,7 +136,7 @@ func (d *dialWatch) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net
 	defer d.mu.Unlock()
 	d.last = "established"
 	if err != nil {
-		d.last = login.Explain(err).Error()
+		d.last = kclient.ExplainLogin(err).Error()
 	}
 }
 

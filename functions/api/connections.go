@@ -7,8 +7,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"distributed-counter/internal/http/refusals"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/http/respond"
 )
 
 // connections bounds the open connections of a server, in total and per address.
@@ -19,7 +19,7 @@ type connections struct {
 	most       int // in total
 	perAddress int // 0 means that there is no bound per address
 	refused    *prometheus.CounterVec
-	logs       map[string]*refusals.Log // by bound
+	logs       map[string]*respond.RefusalLog // by bound
 
 	mu        sync.Mutex // guards what follows
 	open      map[net.Conn]string
@@ -30,10 +30,10 @@ func newConnections(cfg Config, refused *prometheus.CounterVec) *connections {
 	if cfg.AddressHeader != "" {
 		cfg.ConnectionsPerAddress = 0 // all connections come from a proxy
 	}
-	logs := map[string]*refusals.Log{
-		"all": refusals.New(cfg.Log, "the API refuses connections, because too many are open",
+	logs := map[string]*respond.RefusalLog{
+		"all": respond.NewRefusalLog(cfg.Log, "the API refuses connections, because too many are open",
 			"raise COUNTER_API_CONNECTIONS, or add servers"),
-		"address": refusals.New(cfg.Log, "the API refuses connections, because an address has too many",
+		"address": respond.NewRefusalLog(cfg.Log, "the API refuses connections, because an address has too many",
 			"if visitors share an address, raise COUNTER_API_CONNECTIONS_PER_ADDRESS, "+
 				"or set COUNTER_API_ADDRESS_HEADER if all requests come through a proxy"),
 	}

@@ -7,9 +7,8 @@ import (
 	"strings"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/http/respond"
 )
 
 // requestHeaders are the headers that a page on another origin may send with a request. The list
@@ -56,7 +55,7 @@ func refuseOrigin(origin string) error {
 	if origin == "null" {
 		remedy = "serve the page over HTTP, outside a sandbox, from an origin in COUNTER_API_ORIGINS"
 	}
-	return problem.New(http.StatusForbidden,
+	return respond.NewError(http.StatusForbidden,
 		fmt.Sprintf("pages of the origin %.200q may not send likes, and nothing is stored: %s", origin, remedy))
 }
 
@@ -81,7 +80,7 @@ func ownPageBehindProxy(origin string, r *http.Request) bool {
 // allow permits the page that sent the request to read the answer, if the page's origin
 // is allowed. The page may also read answers with an error status.
 func (c cors) allow(h http.Header, r *http.Request) {
-	content.Vary(h, "Origin") // caches must not reuse the answer for another origin
+	respond.Vary(h, "Origin") // caches must not reuse the answer for another origin
 	origin := r.Header.Get("Origin")
 	switch {
 	case origin != "" && c.admits(origin, r):

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/functions/internal/rawjson"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -31,7 +31,7 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 		verifier = a.access.local(r)
 	}
 	if verifier == nil {
-		return problem.New(http.StatusNotFound, "guests are off in this API: set COUNTER_GUESTS to on")
+		return respond.NewError(http.StatusNotFound, "guests are off in this API: set COUNTER_GUESTS to on")
 	}
 	if !a.access.guests && !a.access.verifier.Trusts(r) { // "*" admits no page to a trial
 		return refuseOrigin(r.Header.Get("Origin"))
@@ -47,7 +47,7 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	guest, video, err := parseGuest(body.Bytes())
 	switch {
 	case err != nil:
-		return problem.New(http.StatusBadRequest,
+		return respond.NewError(http.StatusBadRequest,
 			err.Error()+`: send {"secret":"…","like":"cat"}, where like may be left out, or no body`)
 	case guest == "":
 		guest = auth.GuestFor(caller)
@@ -67,7 +67,7 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 			a.access.manyGuests.Note()
 			seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 			w.Header().Set("Retry-After", seconds)
-			return problem.New(http.StatusTooManyRequests,
+			return respond.NewError(http.StatusTooManyRequests,
 				"this address has made too many guests (COUNTER_GUESTS_PER_HOUR): try again in "+seconds+" s")
 		}
 	}
@@ -77,7 +77,7 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	problem.WriteJSON(w, r, http.StatusOK, answer)
+	respond.WriteJSON(w, r, http.StatusOK, answer)
 	return nil
 }
 

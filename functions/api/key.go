@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -27,16 +27,16 @@ func requestKey(h http.Header) ([]byte, error) {
 		return nil, nil
 	case 1:
 	default:
-		return nil, problem.New(http.StatusBadRequest,
+		return nil, respond.NewError(http.StatusBadRequest,
 			fmt.Sprintf("%d Idempotency-Key headers: send one, since a request is one like", len(values)))
 	}
 	text, err := parseKey(strings.Trim(values[0], " \t"))
 	if err != nil {
-		return nil, problem.New(http.StatusBadRequest, "Idempotency-Key "+err.Error()+keyHint)
+		return nil, respond.NewError(http.StatusBadRequest, "Idempotency-Key "+err.Error()+keyHint)
 	}
 	key, err := storedKey([]byte(text))
 	if err != nil {
-		return nil, problem.New(http.StatusBadRequest, err.Error()+keyHint)
+		return nil, respond.NewError(http.StatusBadRequest, err.Error()+keyHint)
 	}
 	return key, nil
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -56,7 +56,7 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 		return unavailable(failed[0].err, key != nil)
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	problem.WriteJSON(w, r, http.StatusOK, likeAnswer{id})
+	respond.WriteJSON(w, r, http.StatusOK, likeAnswer{id})
 	return nil
 }
 
@@ -81,7 +81,7 @@ func (a *API) produce(r *http.Request, p *producer, inFlight *places, records []
 	n := len(records)
 	if !inFlight.take(n) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)
-		return nil, problem.New(http.StatusTooManyRequests,
+		return nil, respond.NewError(http.StatusTooManyRequests,
 			fmt.Sprintf("the API is busy; more than %d likes would wait for Kafka: send this again in a second",
 				inFlight.most))
 	}
@@ -150,20 +150,20 @@ func (p *places) give(n int) { p.taken.Add(-int64(n)) }
 func parseID(escaped string) (likes.VideoID, error) {
 	text, err := url.PathUnescape(escaped)
 	if err != nil {
-		return "", problem.New(http.StatusBadRequest, "the video id is not percent-encoded (RFC 3986)")
+		return "", respond.NewError(http.StatusBadRequest, "the video id is not percent-encoded (RFC 3986)")
 	}
 	id, err := likes.ParseAddressableID([]byte(text))
 	switch {
 	case errors.Is(err, likes.ErrDots):
-		return "", problem.New(http.StatusBadRequest, err.Error()+": give the video another id")
+		return "", respond.NewError(http.StatusBadRequest, err.Error()+": give the video another id")
 	case err != nil:
-		return "", problem.New(http.StatusBadRequest,
+		return "", respond.NewError(http.StatusBadRequest,
 			fmt.Sprintf("%s: send 1 to %d bytes of UTF-8 without control characters, percent-encoded", err, likes.MaxVideoID))
 	}
 	return id, nil
 }
 
-var errLikeTooLarge = problem.New(http.StatusRequestEntityTooLarge,
+var errLikeTooLarge = respond.NewError(http.StatusRequestEntityTooLarge,
 	fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
 		maxBody))
 
@@ -183,7 +183,7 @@ func readBody(to io.Writer, w http.ResponseWriter, r *http.Request) error {
 	case errors.As(err, &limit):
 		return errLikeTooLarge
 	case err != nil:
-		return problem.New(http.StatusBadRequest, "the body ended early: send all of it, or none")
+		return respond.NewError(http.StatusBadRequest, "the body ended early: send all of it, or none")
 	}
 	return nil
 }

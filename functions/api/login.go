@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -31,8 +31,8 @@ func (a *API) AwaitLogin(ctx context.Context, report func(failed error)) {
 			return
 		case errors.Is(err, kerr.TopicAuthorizationFailed):
 			report(fmt.Errorf("topic %s: %w: grant this user Write on the topic", a.producer.cfg.Topic, err))
-		case login.Remedy(err) != "":
-			report(fmt.Errorf("cannot log in to Kafka: %w: %s", err, login.Remedy(err)))
+		case kclient.LoginRemedy(err) != "":
+			report(fmt.Errorf("cannot log in to Kafka: %w: %s", err, kclient.LoginRemedy(err)))
 		default:
 			report(fmt.Errorf("cannot reach Kafka: %w: start the brokers, or correct KAFKA_BROKERS", err))
 		}
@@ -77,7 +77,7 @@ func (p *producer) askAny(ctx context.Context, brokers []*kgo.Broker) (*kmsg.Met
 		if failed == nil {
 			return resp, nil
 		}
-		if login.Remedy(err) == "" {
+		if kclient.LoginRemedy(err) == "" {
 			err = failed
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // Errors of [producer.send] that do not come from the Kafka client.
@@ -127,7 +127,7 @@ func unavailable(err error, keyed bool) error {
 	} else if errors.As(err, &refused) {
 		detail = "Kafka refused the like: " + unknown
 	}
-	return fmt.Errorf("%w: %w", problem.New(http.StatusServiceUnavailable, detail), err)
+	return fmt.Errorf("%w: %w", respond.NewError(http.StatusServiceUnavailable, detail), err)
 }
 
 // notStored returns two texts if err means that the like is certainly not stored: the cause, and

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // Route is a resource of the API. The router reads [Routes], and so does the test of the Lambda's templates.
@@ -122,7 +122,7 @@ func (r *Route) checkParameters(rawQuery string) error {
 		if !meant || !slices.Contains(r.fields, field) {
 			continue
 		}
-		return problem.New(http.StatusBadRequest, "the parameter '"+name+"' has no effect, so nothing was stored: "+
+		return respond.NewError(http.StatusBadRequest, "the parameter '"+name+"' has no effect, so nothing was stored: "+
 			cmp.Or(parameterRemedies[field], "name a video in the path, or in the body of POST /likes"))
 	}
 	return nil
@@ -138,10 +138,10 @@ var parameterRemedies = map[string]string{
 // notFound lists the resources, for clients that mistyped a path.
 func notFound(segments []string) error {
 	if len(segments) > 1 && segments[0] == "viewers" {
-		return problem.New(http.StatusNotFound, "no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, "+
+		return respond.NewError(http.StatusNotFound, "no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, "+
 			"and write a slash within an id as %2F"+viewersHint)
 	}
-	return problem.New(http.StatusNotFound,
+	return respond.NewError(http.StatusNotFound,
 		"no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, "+
 			"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; "+
 			"write a slash within an id as %2F")

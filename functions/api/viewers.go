@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // intents sends viewers' intents. They have their own Kafka client, circuit breaker and places, so that trouble
@@ -67,7 +67,7 @@ func (in *intents) close() {
 	}
 }
 
-var errViewersOff = problem.New(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
+var errViewersOff = respond.NewError(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
 
 // serveIntent stores the intent of a request, and answers 202 once it is durable.
 func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []string) error {
@@ -87,7 +87,7 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 		return err
 	}
 	answer := []byte(`{"receipt":"` + receipt + `"}`) // a receipt needs no escapes
-	problem.WriteBody(w, r, http.StatusAccepted, "application/json; charset=utf-8", answer)
+	respond.WriteBody(w, r, http.StatusAccepted, "application/json; charset=utf-8", answer)
 	return nil
 }
 
@@ -131,7 +131,7 @@ func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error)
 	}
 	named, err := url.PathUnescape(segments[0])
 	if err != nil {
-		return pairs.Intent{}, problem.New(http.StatusBadRequest,
+		return pairs.Intent{}, respond.NewError(http.StatusBadRequest,
 			"the viewer id is not percent-encoded (RFC 3986)")
 	}
 	viewer, err := verifier.Viewer(caller, named)
@@ -161,5 +161,5 @@ func intentUnavailable(err error) error {
 	case cause != "":
 		detail = cause + ": " + remedy + again
 	}
-	return fmt.Errorf("%w: %w", problem.New(http.StatusServiceUnavailable, detail), err)
+	return fmt.Errorf("%w: %w", respond.NewError(http.StatusServiceUnavailable, detail), err)
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Warm opens the connections to Kafka, those for viewers included, so that the first like need not wait for
@@ -17,7 +17,7 @@ func (a *API) Warm(ctx context.Context) error {
 		err = a.intents.warm(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("open connections to Kafka: %w", login.Explain(err))
+		return fmt.Errorf("open connections to Kafka: %w", kclient.ExplainLogin(err))
 	}
 	return nil
 }

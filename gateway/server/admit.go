@@ -10,10 +10,8 @@ import (
 
 	"distributed-counter/gateway/internal/clients"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
-	"distributed-counter/internal/http/refusals"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -42,7 +40,7 @@ func checkSize(r *http.Request) error {
 		}
 	}
 	if size > maxHeaders {
-		return problem.New(http.StatusRequestHeaderFieldsTooLarge, fmt.Sprintf(
+		return respond.NewError(http.StatusRequestHeaderFieldsTooLarge, fmt.Sprintf(
 			"the URL and the headers have %d bytes, not counting a list of videos: at most %d are allowed", size, maxHeaders))
 	}
 	return nil
@@ -50,10 +48,10 @@ func checkSize(r *http.Request) error {
 
 // logRefusals returns the function that reports the clients that a limit turns away.
 func logRefusals(log *slog.Logger) func(error) {
-	logs := map[error]*refusals.Log{
-		clients.ErrFull: refusals.New(log, "the gateway refuses clients, because it has too many",
+	logs := map[error]*respond.RefusalLog{
+		clients.ErrFull: respond.NewRefusalLog(log, "the gateway refuses clients, because it has too many",
 			"raise COUNTER_GATEWAY_CLIENTS and the limit on open files, or add gateways"),
-		clients.ErrAddress: refusals.New(log, "the gateway refuses clients, because an address has too many",
+		clients.ErrAddress: respond.NewRefusalLog(log, "the gateway refuses clients, because an address has too many",
 			"if visitors share an address, raise COUNTER_GATEWAY_CLIENTS_PER_ADDRESS, "+
 				"or set COUNTER_GATEWAY_ADDRESS_HEADER if all requests come through a proxy"),
 	}
@@ -70,13 +68,13 @@ func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
 	if origin == "" || c.origins.Has(origin) {
 		return true
 	}
-	content.Vary(w.Header(), "Origin")
+	respond.Vary(w.Header(), "Origin")
 	if u, err := url.Parse(origin); err == nil && u.Host != "" && u.Host == r.Host {
 		r.Header.Del("Origin") // the gateway's own page needs no headers of CORS
 		return true
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
-	problem.WriteBody(w, r, http.StatusForbidden, "application/json", []byte(`{"code":4,"message":"Forbidden"}`))
+	respond.WriteBody(w, r, http.StatusForbidden, "application/json", []byte(`{"code":4,"message":"Forbidden"}`))
 	return false
 }
 
@@ -85,7 +83,7 @@ func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
 // instead of "*", because browsers refuse "*" for requests with credentials. The gateway itself
 // reads no cookies, but a request may carry a balancer's cookie, and a cookie counts as a credential.
 func (c cors) allow(h http.Header, r *http.Request) {
-	content.Vary(h, "Origin") // a cache must not reuse the response for a different origin
+	respond.Vary(h, "Origin") // a cache must not reuse the response for a different origin
 	origin := r.Header.Get("Origin")
 	if origin == "" || !c.origins.Has(origin) {
 		return
@@ -101,7 +99,7 @@ func (c cors) allow(h http.Header, r *http.Request) {
 func (c cors) allowScript(h http.Header, r *http.Request) {
 	h.Set("Access-Control-Allow-Origin", "*")
 	if r.Header.Get("Sec-Fetch-Site") == "same-origin" {
-		content.Vary(h, "Origin")
+		respond.Vary(h, "Origin")
 		return
 	}
 	c.allow(h, r)
@@ -114,7 +112,7 @@ func (c cors) preflight(h http.Header, r *http.Request, methods string) {
 		return
 	}
 	h.Set("Access-Control-Allow-Methods", methods)
-	content.Vary(h, "Access-Control-Request-Headers")
+	respond.Vary(h, "Access-Control-Request-Headers")
 	if asked := r.Header.Get("Access-Control-Request-Headers"); asked != "" {
 		h.Set("Access-Control-Allow-Headers", asked) // allow all: no request header can do any harm here
 	}

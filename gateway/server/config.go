@@ -19,7 +19,6 @@ import (
 	"distributed-counter/gateway/internal/socketio/engineio"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/idrule"
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/openfiles"
 	"distributed-counter/internal/trace"
@@ -59,7 +58,7 @@ type Config struct {
 	// Anonymous, VideoIDs and ListedOnly repeat the API's rules, so that the page and the reference offer only what the
 	// API accepts.
 	Anonymous  auth.Anonymous
-	VideoIDs   idrule.Rule
+	VideoIDs   likes.IDRule
 	ListedOnly bool
 	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, whoever Auth.Anonymous lets
 	// write everything may name any viewer.

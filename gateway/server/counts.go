@@ -9,8 +9,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -45,7 +44,7 @@ func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
 }
 
 // unreadable is the error response that the gateway sends while it cannot read its disk. The store logs the cause.
-var unreadable = problem.New(http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again")
+var unreadable = respond.NewError(http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again")
 
 // serveLikes answers GET /videos/{id}/likes.
 func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
@@ -64,7 +63,7 @@ func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment str
 	fresh := response.FreshnessOf(state)
 	fresh.SetHeaders(w.Header())
 	answer := response.Likes{VideoCounts: counts, Counted: counted, Freshness: fresh}
-	return response.WriteCounts(w, r, problem.Encode(answer), fresh)
+	return response.WriteCounts(w, r, respond.Encode(answer), fresh)
 }
 
 // serveManyLikes answers GET /videos/likes?ids=…: the counts of several videos, in the order
@@ -162,7 +161,7 @@ func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, 
 	}
 	w.Header().Set("Cache-Control", caching)
 	fresh.SetHeaders(w.Header())
-	problem.WriteBody(w, r, http.StatusOK, response.JSONType, body.End(counted, fresh))
+	respond.WriteBody(w, r, http.StatusOK, response.JSONType, body.End(counted, fresh))
 	return nil
 }
 
@@ -192,6 +191,6 @@ func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment str
 		return err
 	}
 	fresh.SetHeaders(w.Header())
-	content.New("image/svg+xml", badgeCache, response.Badge(video.Total(), fresh)).ServeHTTP(w, r)
+	respond.NewContent("image/svg+xml", badgeCache, response.Badge(video.Total(), fresh)).ServeHTTP(w, r)
 	return nil
 }

@@ -15,8 +15,7 @@ import (
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/internal/status"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -131,19 +130,19 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	}
 	fresh := response.FreshnessOf(state)
 	fresh.SetHeaders(w.Header())
-	content.Vary(w.Header(), "Accept")
+	respond.Vary(w.Header(), "Accept")
 	if asCSV {
 		w.Header().Set("Content-Disposition", attachment(id, prefix, window.Name))
 		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set its own value
-		content.New("text/csv; charset=utf-8", cache, csv(id, h.Counts)).ServeHTTP(w, r)
+		respond.NewContent("text/csv; charset=utf-8", cache, csv(id, h.Counts)).ServeHTTP(w, r)
 		return nil
 	}
 	if id == site {
 		answer := siteHistory{prefix, seriesOf(h, window.Name, fresh, siteCountOf)}
-		return response.WriteCounts(w, r, problem.Encode(answer), fresh)
+		return response.WriteCounts(w, r, respond.Encode(answer), fresh)
 	}
 	answer := history{id, seriesOf(h, window.Name, fresh, response.ClosedOf)}
-	return response.WriteCounts(w, r, problem.Encode(answer), fresh)
+	return response.WriteCounts(w, r, respond.Encode(answer), fresh)
 }
 
 // historyOf returns the state of the history, and its [moment].
@@ -154,10 +153,10 @@ func historyOf(s status.Status) (feed.State, time.Time) {
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.
 func (c *Config) keeps(sums bool) error {
 	if c.HistoryBytes == 0 {
-		return problem.New(http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB")
+		return respond.NewError(http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB")
 	}
 	if sums && !feed.HasSums(c.Pane) {
-		return problem.New(http.StatusNotFound, fmt.Sprintf("this gateway cannot sum hours and days: "+
+		return respond.NewError(http.StatusNotFound, fmt.Sprintf("this gateway cannot sum hours and days: "+
 			"COUNTER_PANE is %v, and must divide 6 minutes, so that no window spans two hours", c.Pane))
 	}
 	return nil
@@ -186,7 +185,7 @@ func (g *gateway) period(
 		return from, to, errBackward
 	}
 	if to.Sub(from) > feed.MaxHistory*length {
-		return from, to, problem.New(http.StatusBadRequest,
+		return from, to, respond.NewError(http.StatusBadRequest,
 			fmt.Sprintf("the parameters 'from' and 'to' are more than %d windows apart: "+
 				"request a shorter period, or longer windows", feed.MaxHistory))
 	}
@@ -327,7 +326,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	fresh.SetHeaders(w.Header())
 	sum := periodSum{s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
 	if id == site {
-		return response.WriteCounts(w, r, problem.Encode(siteSum{prefix, sum}), fresh)
+		return response.WriteCounts(w, r, respond.Encode(siteSum{prefix, sum}), fresh)
 	}
-	return response.WriteCounts(w, r, problem.Encode(sumAnswer{id, sum}), fresh)
+	return response.WriteCounts(w, r, respond.Encode(sumAnswer{id, sum}), fresh)
 }

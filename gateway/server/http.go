@@ -12,8 +12,7 @@ import (
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // answerTimeout limits how long the gateway may take to write a response to a slow client.
@@ -42,7 +41,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Connection", "close") // keeps net/http from reading the body, which no resource uses
 	}
 	begin := time.Now()
-	answer := &problem.Recorder{ResponseWriter: w, Code: http.StatusOK}
+	answer := &respond.Recorder{ResponseWriter: w, Code: http.StatusOK}
 	found := g.resource(r)
 	if found.script {
 		g.cors.allowScript(w.Header(), r)
@@ -51,7 +50,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if found.private {
 		w.Header().Set("Cache-Control", response.Private)
-		content.Vary(w.Header(), "Authorization")
+		respond.Vary(w.Header(), "Authorization")
 	}
 	if err == nil {
 		err = g.dispatch(answer, r, found)
@@ -147,7 +146,7 @@ func (g *gateway) serveNothing(_ http.ResponseWriter, r *http.Request) error {
 	for _, route := range routes {
 		paths = append(paths, "GET "+route.path)
 	}
-	return problem.New(http.StatusNotFound, "no such resource: there are "+strings.Join(paths, ", ")+
+	return respond.NewError(http.StatusNotFound, "no such resource: there are "+strings.Join(paths, ", ")+
 		", explained at "+baseURL(r)+"/docs; "+
 		"a slash within an id is written %2F; likes are sent to the API, POST "+api+"/videos/{id}/likes; "+
 		"the API also lists the videos, GET "+api+"/videos/metadata")
@@ -162,7 +161,7 @@ func isClientFile(path string) bool {
 
 // serveNoClient returns a 404 that states where to get the Socket.IO client.
 func serveNoClient(http.ResponseWriter, *http.Request) error {
-	return problem.New(http.StatusNotFound, "the gateway does not serve the Socket.IO client library: "+
+	return respond.NewError(http.StatusNotFound, "the gateway does not serve the Socket.IO client library: "+
 		"take dist/socket.io.min.js of the npm package socket.io-client, "+
 		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js")
 }
@@ -179,7 +178,7 @@ func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	problem.WriteJSON(w, r, http.StatusOK, caller)
+	respond.WriteJSON(w, r, http.StatusOK, caller)
 	return nil
 }
 
@@ -210,14 +209,14 @@ func (g *gateway) dispatch(w http.ResponseWriter, r *http.Request, found resourc
 		return found.serve(w, r)
 	}
 	w.Header().Set("Allow", found.methods())
-	return problem.New(http.StatusMethodNotAllowed, "this resource takes "+found.methods()+found.hint)
+	return respond.NewError(http.StatusMethodNotAllowed, "this resource takes "+found.methods()+found.hint)
 }
 
 // checkNoBody refuses a request with a body. It reads to find out, because a proxy may send an empty body in chunks,
 // and net/http notices a closed connection only after the end of the body.
 func checkNoBody(r *http.Request) error {
 	if _, err := io.CopyN(io.Discard, r.Body, 1); !errors.Is(err, io.EOF) {
-		return problem.New(http.StatusBadRequest, "a stream takes no body: put its parameters into the URL")
+		return respond.NewError(http.StatusBadRequest, "a stream takes no body: put its parameters into the URL")
 	}
 	return nil
 }
@@ -228,6 +227,6 @@ func caughtUp(f *feed.Feed) error {
 	case <-f.Ready():
 		return nil
 	default:
-		return problem.New(http.StatusServiceUnavailable, "the gateway has not read all counts yet: try again in a second")
+		return respond.NewError(http.StatusServiceUnavailable, "the gateway has not read all counts yet: try again in a second")
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/respond"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite docs/reference/routes.md")
@@ -180,7 +180,7 @@ func (m *markdown) example(label, text string) {
 		return
 	}
 	if json.Valid([]byte(text)) {
-		text = string(problem.Encode(json.RawMessage(text)))
+		text = string(respond.Encode(json.RawMessage(text)))
 	}
 	m.paragraph(label + ":\n\n    " + strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n    "))
 }
@@ -252,7 +252,7 @@ func routesPage(t *testing.T) string {
 	}
 
 	var gateway any
-	if err := json.Unmarshal(problem.Encode(object{"paths": gatewayPaths(), "components": api["components"]}),
+	if err := json.Unmarshal(respond.Encode(object{"paths": gatewayPaths(), "components": api["components"]}),
 		&gateway); err != nil {
 		t.Fatal(err)
 	}
@@ -260,7 +260,7 @@ func routesPage(t *testing.T) string {
 	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
 		r := reference.Request{Method: http.MethodGet, Path: route.path}
 		if route.example != nil {
-			r.Answer = string(problem.Encode(route.example))
+			r.Answer = string(respond.Encode(route.example))
 		} else if route.stream {
 			r.Answer = route.sample
 		}

@@ -8,9 +8,8 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
 	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/respond"
 )
 
 // freshnessHeaders describes the headers of responses with counts.
@@ -81,7 +80,7 @@ func apiPaths() object { return reference.API()["paths"].(object) }
 
 // gatewayPaths describes routes, viewerRoute and ownRoutes.
 func gatewayPaths() object {
-	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problem.Details]())}}
+	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[respond.Problem]())}}
 	paths := make(object)
 	for _, route := range routes {
 		parameters := []any{}
@@ -252,7 +251,7 @@ func eventsDocument(*http.Request) object { return reference.Events() }
 // documentResource returns the resource that answers with a document.
 func documentResource(document func(*http.Request) object) resource {
 	serve := func(w http.ResponseWriter, r *http.Request) error {
-		content.New("application/json; charset=utf-8", "no-cache", problem.Encode(document(r))).ServeHTTP(w, r)
+		respond.NewContent("application/json; charset=utf-8", "no-cache", respond.Encode(document(r))).ServeHTTP(w, r)
 		return nil
 	}
 	return resource{name: "docs", serve: serve}

@@ -10,7 +10,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -58,7 +58,7 @@ func (g *gateway) askForKey(w http.ResponseWriter, r *http.Request, refusal erro
 		return refusal
 	}
 	w.Header().Set("WWW-Authenticate", "Bearer")
-	problem.WriteBody(w, r, http.StatusUnauthorized, "text/html; charset=utf-8", body)
+	respond.WriteBody(w, r, http.StatusUnauthorized, "text/html; charset=utf-8", body)
 	return nil
 }
 
@@ -96,7 +96,7 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 		config.Windows = append(config.Windows,
 			pageWindow{l.Name, g.cfg.EventNames[i], int64(l.Panes) * g.cfg.Pane.Milliseconds()})
 	}
-	body := problem.Encode(config)
+	body := respond.Encode(config)
 	w.Header().Set("Cache-Control", briefly)
 	response.WriteTagged(w, r, body, body)
 	return nil

@@ -11,7 +11,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -150,7 +150,7 @@ var routes = []route{
 			"that have changed, at most three times a second. A change of 'stale' also causes one.",
 		query:  slices.Concat(listParameters, streamParameters),
 		other:  "text/event-stream",
-		sample: "event: totals\ndata: " + string(problem.Encode(exampleTotals)) + "\n\n",
+		sample: "event: totals\ndata: " + string(respond.Encode(exampleTotals)) + "\n\n",
 	},
 	{
 		path: "/videos/{id}/likes/history", name: "history", serve: ofVideo((*gateway).serveHistory), strict: true,
@@ -212,7 +212,7 @@ var routes = []route{
 			"The event 'trending' carries the response to GET /videos/trending.",
 		query:  slices.Concat(trendingParameters, streamParameters, selectionParameters),
 		other:  "text/event-stream",
-		sample: "event: trending\ndata: " + string(problem.Encode(exampleTrending)) + "\n\n",
+		sample: "event: trending\ndata: " + string(respond.Encode(exampleTrending)) + "\n\n",
 	},
 }
 
@@ -262,8 +262,8 @@ func (r *route) parse(h http.Header, rawQuery string) (query.Args, error) {
 		names = append(names, p.Name)
 	}
 	if !r.strict {
-		problem.WarnOfUnknown(h, rawQuery, names...)
-	} else if name := problem.Unknown(rawQuery, names...); name != "" {
+		respond.WarnOfUnknown(h, rawQuery, names...)
+	} else if name := respond.UnknownParameter(rawQuery, names...); name != "" {
 		return nil, query.BadRequest("there is no parameter '%.40s': this route takes only %s",
 			name, strings.Join(names, ", "))
 	}

@@ -6,11 +6,11 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // errNotSummed is the answer if the turn of a section has not come in time.
-var errNotSummed = problem.New(http.StatusServiceUnavailable,
+var errNotSummed = respond.NewError(http.StatusServiceUnavailable,
 	"the gateway has not added up this section yet: try again in a few seconds")
 
 // prefixOf returns the prefix of the section that a query asks for, or "".

@@ -10,7 +10,7 @@ import (
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/sse"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -22,7 +22,7 @@ const pingInterval = 25 * time.Second
 
 // heartbeatEvent is the event that a client can request in place of comments. EventSource hides comments, so without
 // the event, a page cannot tell a quiet stream from a dead one.
-var heartbeatEvent = sse.NewEvent("heartbeat", "heartbeat", problem.Encode(heartbeat{pingInterval.Milliseconds()}))
+var heartbeatEvent = sse.NewEvent("heartbeat", "heartbeat", respond.Encode(heartbeat{pingInterval.Milliseconds()}))
 
 // heartbeat is the payload of the heartbeatEvent.
 type heartbeat struct {
@@ -82,7 +82,7 @@ func (g *gateway) stream(
 		if errors.Is(err, clients.ErrAddress) {
 			status = http.StatusTooManyRequests
 		}
-		return problem.New(status, err.Error()+": try again later")
+		return respond.NewError(status, err.Error()+": try again later")
 	}
 	limits.WriteBuffer(r, streamBuffer)
 	f := g.hub.Join(func(e *followers.Event) { s.Send(followers.Encoded(e, followers.ServerSentEvents, sse.NewEvent)) })

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/internal/status"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -70,7 +70,7 @@ const rankingPatience = answerTimeout - 2*time.Second
 const renewalPatience = time.Second
 
 // errNotRanked is the answer while a ranking has never been computed.
-var errNotRanked = problem.New(http.StatusServiceUnavailable,
+var errNotRanked = respond.NewError(http.StatusServiceUnavailable,
 	"the gateway has not computed this ranking yet: try again in a few seconds")
 
 // trending returns at once the response to a query, from what is known. Rankings that need a scan and are
@@ -164,9 +164,9 @@ func dueOf(r ranker.Result) []<-chan struct{} {
 func failureOf(r ranker.Result, notYet error) error {
 	switch {
 	case errors.Is(r.Err, ranker.ErrClientBusy):
-		return problem.New(http.StatusTooManyRequests, r.Err.Error()+": try again in a few seconds")
+		return respond.NewError(http.StatusTooManyRequests, r.Err.Error()+": try again in a few seconds")
 	case errors.Is(r.Err, ranker.ErrBusy):
-		return problem.New(http.StatusServiceUnavailable, r.Err.Error()+": try again in a few seconds")
+		return respond.NewError(http.StatusServiceUnavailable, r.Err.Error()+": try again in a few seconds")
 	case r.Err != nil:
 		return unreadable
 	case !r.Known:
@@ -245,5 +245,5 @@ func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string
 		return err
 	}
 	answer.SetHeaders(w.Header())
-	return response.WriteCounts(w, r, problem.Encode(answer), answer.Freshness)
+	return response.WriteCounts(w, r, respond.Encode(answer), answer.Freshness)
 }

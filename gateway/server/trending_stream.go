@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/query"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // trendingEvent is the name of the event with rankings. Its payload is a trendingAnswer.
@@ -131,7 +131,7 @@ func (t *trends) renew(asked trendingQuery, ranking *followedRanking) {
 		return // the next update tries again; the store logs its errors
 	}
 	ranking.event = followers.NewEvent(trendingEvent, answer)
-	lasting := problem.Encode(answer.lasting())
+	lasting := respond.Encode(answer.lasting())
 	if bytes.Equal(lasting, ranking.lasting) {
 		return
 	}

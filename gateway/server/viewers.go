@@ -15,7 +15,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -79,7 +79,7 @@ func (g *gateway) viewerResource(r *http.Request) resource {
 		return resource{name: viewerRoute.name, private: true, serve: g.serveViewer, hint: hint}
 	}
 	return resource{name: "none", none: true, private: true, serve: func(http.ResponseWriter, *http.Request) error {
-		return problem.New(http.StatusNotFound, "no such resource: there is GET "+viewerRoute.path+
+		return respond.NewError(http.StatusNotFound, "no such resource: there is GET "+viewerRoute.path+
 			", in which a slash within an id is written %2F"+hint)
 	}}
 }
@@ -87,7 +87,7 @@ func (g *gateway) viewerResource(r *http.Request) resource {
 // serveViewer answers GET /viewers/{viewer}/likes.
 func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if g.owners == nil {
-		return problem.New(http.StatusNotFound, "viewers are off in this gateway: set COUNTER_VIEWERS to on")
+		return respond.NewError(http.StatusNotFound, "viewers are off in this gateway: set COUNTER_VIEWERS to on")
 	}
 	viewer, err := g.viewer(r)
 	if err != nil {
@@ -98,7 +98,7 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if _, err := query.Optional(q, "counts", query.ParseSwitch); err != nil {
-		problem.Warn(w.Header(), "counts is ignored: expected one value, 1 or 0")
+		respond.Warn(w.Header(), "counts is ignored: expected one value, 1 or 0")
 	}
 	after, err := query.Optional(q, "after", pairs.ParseReceipt)
 	if err != nil {
@@ -113,7 +113,7 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return readProblem(err)
 	}
-	problem.WriteJSON(w, r, http.StatusOK, answer)
+	respond.WriteJSON(w, r, http.StatusOK, answer)
 	return nil
 }
 
@@ -138,13 +138,13 @@ func (g *gateway) viewer(r *http.Request) (string, error) {
 // readProblem turns an error of [owners.Client.Read] into a problem, and returns other errors as they are.
 func readProblem(err error) error {
 	if u, is := errors.AsType[owners.Unavailable](err); is {
-		return problem.New(http.StatusServiceUnavailable, u.Reason+": try again in a second")
+		return respond.NewError(http.StatusServiceUnavailable, u.Reason+": try again in a second")
 	}
 	if errors.Is(err, owners.ErrReceipt) || errors.Is(err, owners.ErrLost) {
 		return query.BadRequest("after: %v", err)
 	}
 	if errors.Is(err, owners.ErrOtherTopic) { // not 400, after which clients take a read without the receipt as proof
-		return problem.New(http.StatusConflict, "after: "+err.Error())
+		return respond.NewError(http.StatusConflict, "after: "+err.Error())
 	}
 	return err
 }
@@ -238,7 +238,7 @@ func (g *gateway) listLikes(
 		answer.Likes[i], videos[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At))}, l.Video
 	}
 	if n := len(read.Likes); read.More && n > 0 {
-		answer.Cursor = base64.RawURLEncoding.EncodeToString(problem.Encode(read.Likes[n-1]))
+		answer.Cursor = base64.RawURLEncoding.EncodeToString(respond.Encode(read.Likes[n-1]))
 	}
 	answer.Counts, err = g.countsIfAsked(videos, q)
 	return answer, err

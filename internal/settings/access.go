@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/idrule"
+	"distributed-counter/likes"
 )
 
 // Auth returns how callers are identified. [Load] does not check that these settings are complete, since a
@@ -48,8 +48,8 @@ func (s Settings) ListenAddrs() (api, gateway string) {
 }
 
 // VideoRule returns which ids can be liked. It panics if VideoIDs is a value that [Load] refuses.
-func (s Settings) VideoRule() idrule.Rule {
-	rule, err := idrule.Parse(s.VideoIDs)
+func (s Settings) VideoRule() likes.IDRule {
+	rule, err := likes.ParseIDRule(s.VideoIDs)
 	if err != nil {
 		panic("settings: COUNTER_VIDEO_IDS: " + err.Error())
 	}
@@ -69,7 +69,7 @@ func accessRows() []setting {
 				"A gateway uses it for the examples at /docs",
 			kind{"a regular expression in RE2's syntax, such as [0-9]{1,9}", func(s *Settings, v string) error {
 				s.VideoIDs = v
-				_, err := idrule.Parse(v)
+				_, err := likes.ParseIDRule(v)
 				return err
 			}}),
 		row("COUNTER_LISTINGS", "auto", both,

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // onLoopback calls open with addr. If the host is localhost and that name does not
@@ -41,11 +41,11 @@ func LoopbackDialer(timeout time.Duration) kgo.Opt {
 	return kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
 		conn, err := onLoopback(addr, func(addr string) (net.Conn, error) {
 			if timeout == 0 { // no limit, as in net.Dialer
-				return dial.TCP(ctx, network, addr)
+				return kclient.DialTCP(ctx, network, addr)
 			}
 			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
-			return dial.TCP(ctx, network, addr)
+			return kclient.DialTCP(ctx, network, addr)
 		})
 		if err != nil {
 			pauseAfterFailure(ctx)

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 	decoded "distributed-counter/internal/text"
 )
 
@@ -38,7 +38,7 @@ func (s Settings) kafkaTLS() (*tls.Config, error) {
 		}
 		config.RootCAs = first
 		if !isPEM(s.KafkaTLSCA) {
-			dial.Renew(config, s.currentAuthorities(first))
+			kclient.RenewAuthorities(config, s.currentAuthorities(first))
 		}
 	}
 	if s.KafkaTLSCert == "" && s.KafkaTLSKey == "" {

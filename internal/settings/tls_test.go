@@ -13,8 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/dial"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/counttest"
 	"distributed-counter/internal/testing/kafkatest"
@@ -87,8 +86,8 @@ func TestRemedyForCertificates(t *testing.T) {
 		kafka = kafkatest.Start(t, kfake.TLS(config))
 		for name, wrong := range map[string]kafkatest.Certificate{"missing": {}, "refused": stranger} {
 			err := kafka.Client(tlsOptions(t, c.Cert, wrong.Cert, wrong.Key)...).Ping(t.Context())
-			if !strings.Contains(login.Remedy(err), "COUNTER_KAFKA_TLS_CERT") {
-				t.Errorf("%s, %s: %v has the remedy %q", tls.VersionName(version), name, err, login.Remedy(err))
+			if !strings.Contains(kclient.LoginRemedy(err), "COUNTER_KAFKA_TLS_CERT") {
+				t.Errorf("%s, %s: %v has the remedy %q", tls.VersionName(version), name, err, kclient.LoginRemedy(err))
 			}
 		}
 	}
@@ -114,7 +113,7 @@ func TestRenewedCertificate(t *testing.T) {
 func TestRenewedAuthority(t *testing.T) {
 	old, renewed := kafkatest.NewCertificate(t, time.Hour), kafkatest.NewCertificate(t, time.Hour)
 	file := pemFile(t, old.Cert)
-	connect := dial.Of(kafkatest.NewClient(t, tlsOptions(t, file, "", "")...))
+	connect := kclient.DialerOf(kafkatest.NewClient(t, tlsOptions(t, file, "", "")...))
 	for i, step := range []struct {
 		text    string
 		broker  kafkatest.Certificate
@@ -128,7 +127,7 @@ func TestRenewedAuthority(t *testing.T) {
 	} {
 		os.WriteFile(file, []byte(step.text), 0o600)
 		cluster := kafkatest.Start(t, kfake.TLS(&tls.Config{Certificates: step.broker.Config.Certificates}))
-		if err := cluster.Client(dial.Options(connect)...).Ping(t.Context()); (err == nil) != step.trusted {
+		if err := cluster.Client(kclient.DialOptions(connect)...).Ping(t.Context()); (err == nil) != step.trusted {
 			t.Errorf("step %d: %v, want trusted to be %v", i, err, step.trusted)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/kafka/transaction"
@@ -127,7 +127,7 @@ func (p *processor) run(ctx context.Context) error {
 		return append(p.clientOptions(part, kgo.WithHooks(quota), kgo.WithContext(clients)), links.Options()...)
 	}
 	var host group.Host // the host at which other processors reach this machine
-	cl, err := base.NewClient(append(options("admin"), kgo.WithHooks(&host))...)
+	cl, err := kclient.New(append(options("admin"), kgo.WithHooks(&host))...)
 	if err != nil {
 		return fmt.Errorf("create admin client: %w", err)
 	}

@@ -50,7 +50,7 @@ test_ci_runs_each_target_and_fails_with_any() {
   ci() { GOTOOLCHAIN=local PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
   want "no failure" "$(ci none)" '*made test-all <distributed-counter/likes distributed-counter/web>*all passed in * s'
   want "the versions of Go" "$(ci none)" '*made test <> with go1.*made check-web <> with local*'
-  for failing in $(words '^targets=\((.*)\)' .ci/run) PKG=./simulation; do
+  for failing in $(words '^targets=\((.*)\)' .ci/run) PKG=./test/simulation; do
     want "$failing" "$(ci "$failing")" "*made*$failing <*FAILED*refused"
   done
 }

@@ -18,7 +18,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/reader"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -114,7 +114,7 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	if have, want := c.partitions(t.Positions), c.partitions(t.Ingestion); have < want {
 		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
-	if c.starts, err = lookup.Checked(cl.List.Start(ctx, c.plan.topics...)); err != nil {
+	if c.starts, err = kclient.CheckedOffsets(cl.List.Start(ctx, c.plan.topics...)); err != nil {
 		return nil, err
 	}
 	if c.plan.ends, err = cl.SettledEnds(ctx, c.plan.topics...); err != nil {
@@ -200,7 +200,7 @@ func (c *copies) read(ctx context.Context, topic string, partition int32, from i
 
 // after returns, for each partition of a topic, the offset of the first record at or after a time.
 func (c *copies) after(ctx context.Context, topic string, at time.Time) (map[int32]kadm.ListedOffset, error) {
-	listed, err := lookup.Checked(c.List.Since(ctx, max(at.UnixMilli(), 0), topic))
+	listed, err := kclient.CheckedOffsets(c.List.Since(ctx, max(at.UnixMilli(), 0), topic))
 	return listed[topic], err
 }
 

@@ -11,8 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/record"
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Config describes what to audit.
@@ -93,17 +92,17 @@ type auditor struct {
 	cfg   Config
 	cl    *kgo.Client // the client that the field admin wraps
 	admin *kadm.Client
-	list  lookup.Lister
+	list  kclient.Lister
 }
 
 // newAuditor returns an auditor. The caller must close the auditor's admin client.
 func newAuditor(cfg Config) (*auditor, error) {
 	opts := []kgo.Opt{kgo.SeedBrokers(cfg.Brokers...), kgo.ClientID("distributed-counter-operator")}
-	cl, err := base.NewClient(append(opts, cfg.Kafka...)...)
+	cl, err := kclient.New(append(opts, cfg.Kafka...)...)
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
-	return &auditor{cfg, cl, kadm.NewClient(cl), lookup.ListerOf(cl)}, nil
+	return &auditor{cfg, cl, kadm.NewClient(cl), kclient.ListerOf(cl)}, nil
 }
 
 // planAttempts is how often an audit begins, if old records are deleted while it plans or reads.
@@ -155,7 +154,7 @@ func (a *auditor) whileSame(ctx context.Context, audit func() error, topics ...s
 
 // topicIDs returns the ids that topics have now, which are zero for those that do not exist.
 func (a *auditor) topicIDs(ctx context.Context, topics []string) (map[string][16]byte, error) {
-	listed, err := lookup.Topics(ctx, a.cl, topics)
+	listed, err := kclient.LookUpTopics(ctx, a.cl, topics)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/testing/kafkatest"
 )
 
@@ -41,7 +41,7 @@ func TestKeyLimitsSurviveADeletionInEachPartition(t *testing.T) {
 		return resp, nil, true
 	})
 	cfg := Config{Brokers: kafka.ListenAddrs(), Kafka: kafka.ClientOptions(), Topics: Topics{Positions: topic}}
-	a := &auditor{cfg, cl, kadm.NewClient(cl), lookup.ListerOf(cl)}
+	a := &auditor{cfg, cl, kadm.NewClient(cl), kclient.ListerOf(cl)}
 	if limits, err := a.keyLimits(t.Context()); err != nil || len(limits) != partitions {
 		t.Errorf("got the limits %v and the error %v, want a limit for each of %d partitions", limits, err, partitions)
 	}

@@ -18,9 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/features"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -31,7 +30,7 @@ type Cluster struct {
 	Config
 	Client *kgo.Client
 	Admin  *kadm.Client
-	List   lookup.Lister
+	List   kclient.Lister
 	Links  *reach.Links
 	// Hasty is the same way for questions that do not wait for a broker to come back. It has no Say and no Place.
 	Hasty *Cluster
@@ -70,9 +69,9 @@ func Open(cfg Config) (*Cluster, error) {
 func (c *Cluster) connect(r *retries, limit func() time.Duration) (err error) {
 	c.Links, c.retries = r.links, r
 	c.Kafka = slices.Concat(c.Kafka, []kgo.Opt{kgo.WithHooks(r)}, c.Links.Retrying(limit))
-	c.Client, err = base.NewClient(c.Options(kgo.MetadataMinAge(250 * time.Millisecond))...)
+	c.Client, err = kclient.New(c.Options(kgo.MetadataMinAge(250 * time.Millisecond))...)
 	c.Admin = kadm.NewClient(c.Client)
-	c.List = lookup.Lister{Admin: c.Admin, Patience: limit}
+	c.List = kclient.Lister{Admin: c.Admin, Patience: limit}
 	return err
 }
 

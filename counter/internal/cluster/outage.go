@@ -12,15 +12,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/login"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/reach"
 )
 
 // How long a failing request is repeated.
 const (
 	// RequestTimeout outlasts the restart of a broker.
-	RequestTimeout = lookup.Restart
+	RequestTimeout = kclient.BrokerRestart
 	// briefly outlasts the search for an address that answers.
 	briefly = 5 * time.Second
 	// barely is enough to go round the addresses that refuse at once.
@@ -73,7 +72,7 @@ func (c *Cluster) Ping(ctx context.Context) error {
 		return nil
 	}
 	brokers := strings.Join(c.Brokers, ", ")
-	if remedy := login.Remedy(err); remedy != "" {
+	if remedy := kclient.LoginRemedy(err); remedy != "" {
 		if _, hungUp := errors.AsType[*kgo.ErrFirstReadEOF](err); hungUp {
 			remedy += ". The brokers may also be down behind a proxy"
 		}
@@ -93,5 +92,5 @@ func (c *Cluster) Interrupted(err error) bool {
 	if err == nil {
 		return false
 	}
-	return lookup.Away(err) || len(c.Links.Lost()) > 0 || time.Since(c.Links.BackAt()) < Patience
+	return kclient.IsAway(err) || len(c.Links.Lost()) > 0 || time.Since(c.Links.BackAt()) < Patience
 }

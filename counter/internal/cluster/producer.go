@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/transaction"
 )
@@ -30,7 +30,7 @@ type Producer struct {
 // NewProducer takes a transactional id from its owner, and waits until Kafka has ended the owner's open
 // transaction. It halves the timeout of its own transactions until the brokers allow it.
 func NewProducer(ctx context.Context, client []kgo.Opt, id string, timeout time.Duration) (*Producer, error) {
-	cl, err := base.NewClient(client...)
+	cl, err := kclient.New(client...)
 	if err != nil {
 		return nil, fmt.Errorf("create producer: %w", err)
 	}

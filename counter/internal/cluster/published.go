@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"distributed-counter/internal/kafka/features"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -52,7 +52,7 @@ func (c *Cluster) newestTime(ctx context.Context, topic string) (time.Time, erro
 	if offered, err := c.Offer(ctx); err != nil || !offered.HasNewestTime() {
 		return time.Time{}, err
 	}
-	times, err := lookup.Checked(c.List.Newest(ctx, topic))
+	times, err := kclient.CheckedOffsets(c.List.Newest(ctx, topic))
 	if features.MayRefuse(err) {
 		return time.Time{}, nil
 	}

@@ -14,7 +14,7 @@ import (
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
@@ -200,7 +200,7 @@ func unchecked(err error) error {
 // forgottenUntil returns the time before which Kafka has deleted intents, in Unix milliseconds, or 0.
 func forgottenUntil(ctx context.Context, t *viewers.Topics) (int64, error) {
 	c, topic := t.Cluster, t.Pairs.Intents
-	firsts, err := lookup.Checked(c.List.Since(ctx, 0, topic))
+	firsts, err := kclient.CheckedOffsets(c.List.Since(ctx, 0, topic))
 	if err != nil {
 		return 0, err
 	}

@@ -24,7 +24,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/importid"
 	"distributed-counter/internal/format/joindata"
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -164,7 +164,7 @@ func Send(ctx context.Context, c *cluster.Cluster, plan *Plan, each Each, progre
 
 // ship calls do with a shipment to n partitions.
 func ship(ctx context.Context, c *cluster.Cluster, n int, do func(*shipment) error) error {
-	cl, err := base.NewClient(c.Options(
+	cl, err := kclient.New(c.Options(
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(2*parcelBytes))...)
 	if err != nil {
 		return fmt.Errorf("create producer: %w", err)

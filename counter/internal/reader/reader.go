@@ -18,10 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/backward"
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/lookup"
-	"distributed-counter/internal/kafka/unreadable"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Range is a range of offsets in a partition. It includes From, but not To. If To is
@@ -54,9 +51,9 @@ func (e *UnreadableError) Unwrap() error { return e.Err }
 
 // Bounds of what one reader holds in memory, and of how long it waits.
 const (
-	fetchBytes = 256 << 10      // compressed bytes per fetch; decoded likes take fifty times as much memory
-	batchBytes = 64 << 20       // bytes of one batch once it is decompressed
-	patience   = lookup.Restart // how long to wait for a record
+	fetchBytes = 256 << 10             // compressed bytes per fetch; decoded likes take fifty times as much memory
+	batchBytes = 64 << 20              // bytes of one batch once it is decompressed
+	patience   = kclient.BrokerRestart // how long to wait for a record
 )
 
 // Reader reads a range once. It is not safe for concurrent use.
@@ -124,7 +121,7 @@ func (r *Reader) poll(ctx context.Context) (records []*kgo.Record, err error) {
 	}
 	if r.cl == nil {
 		from := map[string]map[int32]kgo.Offset{r.r.Topic: {r.r.Partition: kgo.NewOffset().At(r.next)}}
-		if r.cl, err = base.NewClient(append(r.kafka[:len(r.kafka):len(r.kafka)],
+		if r.cl, err = kclient.New(append(r.kafka[:len(r.kafka):len(r.kafka)],
 			kgo.ConsumePartitions(from))...); err != nil {
 			return nil, fmt.Errorf("create client: %w", err)
 		}
@@ -156,7 +153,7 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 	var answer *kerr.Error
 	silent := errors.Is(err, context.DeadlineExceeded)
 	if !errors.As(err, &answer) && r.cl != nil && ctx.Err() == nil {
-		batch, findErr := unreadable.Find(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
+		batch, findErr := kclient.FindUnreadable(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
 		if batch != nil {
 			skipped := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: batch.First, To: batch.End}
 			r.jump(batch.End)
@@ -227,7 +224,7 @@ func Last(
 		r.From, r.To, rest = from, to, to
 		return All(ctx, kafka, brokers, r, see)
 	}
-	found, err := backward.Last(read, r.From, end, backward.Near, match)
+	found, err := kclient.LastRecord(read, r.From, end, kclient.NearEnd, match)
 	if found != nil && err == nil {
 		err = read(rest, end, func(rec *kgo.Record) error {
 			if match(rec) {

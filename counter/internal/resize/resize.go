@@ -13,9 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/dial"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 )
 
@@ -38,7 +36,7 @@ type Resizer struct {
 	cfg   Config
 	cl    *kgo.Client
 	admin *kadm.Client
-	list  lookup.Lister
+	list  kclient.Lister
 
 	mu        sync.Mutex // guards the fields below
 	done, all int64      // the number of records read so far, and the total number to read
@@ -47,12 +45,12 @@ type Resizer struct {
 // Open returns a Resizer. It does not wait for Kafka.
 func Open(cfg Config) (*Resizer, error) {
 	r := &Resizer{cfg: cfg}
-	cl, err := base.NewClient(r.options(kgo.RetryTimeout(requestTimeout), kgo.MetadataMinAge(100*time.Millisecond))...)
+	cl, err := kclient.New(r.options(kgo.RetryTimeout(requestTimeout), kgo.MetadataMinAge(100*time.Millisecond))...)
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
 	r.cl, r.admin = cl, kadm.NewClient(cl)
-	r.list = lookup.ListerOf(cl)
+	r.list = kclient.ListerOf(cl)
 	return r, nil
 }
 
@@ -178,7 +176,7 @@ func (r *Resizer) tryLook(ctx context.Context, l *lock) (*found, error) {
 
 // members returns the members of the processors' groups.
 func (r *Resizer) members(ctx context.Context) (all []string, err error) {
-	described, err := dial.Again(func() (kadm.DescribedGroups, error) {
+	described, err := kclient.AskAgain(func() (kadm.DescribedGroups, error) {
 		return r.admin.DescribeGroups(ctx, r.cfg.Group, r.cfg.Group+"-count")
 	})
 	if err != nil {

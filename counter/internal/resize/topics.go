@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/reader"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
@@ -124,7 +124,7 @@ func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...str
 
 // identify returns the identities of the given topics, without those that do not exist.
 func (r *Resizer) identify(ctx context.Context, names []string) (map[string]window.TopicID, error) {
-	listed, err := lookup.Topics(ctx, r.cl, names)
+	listed, err := kclient.LookUpTopics(ctx, r.cl, names)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/viewers"
-	"distributed-counter/internal/kafka/lookup"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/wait"
 )
@@ -127,7 +127,7 @@ func openParts(ctx context.Context, c *cluster.Cluster, in kadm.TopicsSet) ([]ka
 				}
 			}
 		}
-		passing := kerr.IsRetriable(err) || lookup.Away(err) && time.Since(began) < c.List.Patience()
+		passing := kerr.IsRetriable(err) || kclient.IsAway(err) && time.Since(began) < c.List.Patience()
 		if !passing || time.Since(began) >= describeWithin {
 			return open, err
 		}
@@ -183,7 +183,7 @@ func describe(
 		producers[i] = p.ProducerID
 	}
 	listed, err := listOf(ctx, c.Hasty, producers) // a broker that is away may not be needed
-	if lookup.Away(err) {
+	if kclient.IsAway(err) {
 		c.List.Repeat(ctx, func() error {
 			listed, err = listOf(ctx, c, producers)
 			return err

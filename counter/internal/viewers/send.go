@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // ErrStopped is the error if no processor runs VIEWER.
@@ -59,7 +59,7 @@ func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) 
 }
 
 func (t *Topics) send(ctx context.Context, records []*kgo.Record) error {
-	cl, err := base.NewClient(t.Cluster.Options(kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	cl, err := kclient.New(t.Cluster.Options(kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
 	if err != nil {
 		return fmt.Errorf("create producer: %w", err)
 	}

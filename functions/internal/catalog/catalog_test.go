@@ -23,7 +23,7 @@ import (
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/functions/setup"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
@@ -53,7 +53,7 @@ func server(t *testing.T, videos []catalog.Video) http.Handler {
 	s := catalog.NewServer(c)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := s.Serve(w, r); err != nil {
-			problem.Write(w, r, err, "")
+			respond.WriteError(w, r, err, "")
 		}
 	})
 }

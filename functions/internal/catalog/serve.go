@@ -17,8 +17,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/text/unicode/norm"
 
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // maxAnswer bounds a page as [lambdaSize] measures it. A Lambda may return 6 MiB, with headers.
@@ -47,7 +46,7 @@ type list struct {
 
 // page is one answer.
 type page struct {
-	body  *content.Content
+	body  *respond.Content
 	own   int64 // bytes that this answer shares with no other
 	total int   // matches on all pages
 	next  int   // offset of the next page; 0 if there is none
@@ -77,15 +76,15 @@ func (s *Server) Has(id []byte) bool {
 	return len(s.list.Load().catalog.find([]string{string(id)})) > 0
 }
 
-// Serve answers a request, or returns a [problem.Error] for the caller to answer with.
+// Serve answers a request, or returns a [respond.Error] for the caller to answer with.
 func (s *Server) Serve(w http.ResponseWriter, r *http.Request) error {
-	problem.WarnOfUnknown(w.Header(), r.URL.RawQuery, listParameters...)
+	respond.WarnOfUnknown(w.Header(), r.URL.RawQuery, listParameters...)
 	q := parseListQuery(r.URL.RawQuery, func(format string, args ...any) {
-		problem.Warn(w.Header(), fmt.Sprintf(format, args...))
+		respond.Warn(w.Header(), fmt.Sprintf(format, args...))
 	})
 	p, ok := s.await(r.Context().Done(), q)
 	if !ok || !s.unread.TryAcquire(p.own) {
-		return problem.New(http.StatusTooManyRequests, "too many searches at once: try again in a second")
+		return respond.NewError(http.StatusTooManyRequests, "too many searches at once: try again in a second")
 	}
 	defer s.unread.Release(p.own)
 	w.Header().Set("X-Total-Count", strconv.Itoa(p.total))
@@ -130,7 +129,7 @@ func (l *list) page(q listQuery) page {
 	}
 	body, n := encodeEntries(entries)
 	// no-cache: browsers keep the page, but revalidate it.
-	p := page{body: content.New("application/json; charset=utf-8", "no-cache", body), total: total}
+	p := page{body: respond.NewContent("application/json; charset=utf-8", "no-cache", body), total: total}
 	p.own = int64(cap(body))
 	if q.offset+n < total {
 		p.next = q.offset + n

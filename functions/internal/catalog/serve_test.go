@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
@@ -45,7 +45,7 @@ func TestUnreadPagesAreBounded(t *testing.T) {
 			t.Fatalf("slow clients hold %d bytes", held)
 		}
 		if err := get(slowClient{httptest.NewRecorder(), request}, "?offset=1"); err != nil {
-			if got, _ := errors.AsType[problem.Error](err); got.Status != http.StatusTooManyRequests {
+			if got, _ := errors.AsType[respond.Error](err); got.Status != http.StatusTooManyRequests {
 				t.Errorf("got %v, want status 429", err)
 			}
 			if err := get(httptest.NewRecorder(), ""); err != nil {

@@ -7,7 +7,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -49,7 +49,7 @@ func Encoded[M any](e *Event, p Protocol, encode func(key, name string, data []b
 
 // NewEvent returns an event that replaces older ones of its name. The payload must not change any more.
 func NewEvent(name string, payload any) *Event {
-	return &Event{name: name, key: name, data: func() []byte { return problem.Encode(payload) }}
+	return &Event{name: name, key: name, data: func() []byte { return respond.Encode(payload) }}
 }
 
 // Writer sends events to one client. It must not wait for the client, or call the hub.

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"distributed-counter/gateway/internal/offsets"
-	"distributed-counter/internal/kafka/dial"
 	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 const (
@@ -73,5 +73,5 @@ func haveMembers(ctx context.Context, kafka *kadm.Client, groups ...string) bool
 }
 
 func describe(ctx context.Context, kafka *kadm.Client, groups ...string) (kadm.DescribedGroups, error) {
-	return dial.Again(func() (kadm.DescribedGroups, error) { return kafka.DescribeGroups(ctx, groups...) })
+	return kclient.AskAgain(func() (kadm.DescribedGroups, error) { return kafka.DescribeGroups(ctx, groups...) })
 }

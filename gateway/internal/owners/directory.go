@@ -14,7 +14,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -54,7 +54,7 @@ func (d directory) check(viewer string, after *pairs.Receipt) error {
 // Run keeps track of the owners until ctx ends. It fails only if the options for Kafka are invalid.
 func (c *Client) Run(ctx context.Context) error {
 	defer c.transport.closeIdle()
-	client, err := base.NewClient(slices.Concat([]kgo.Opt{
+	client, err := kclient.New(slices.Concat([]kgo.Opt{
 		kgo.SeedBrokers(c.cfg.Brokers...),
 		kgo.ClientID("distributed-counter-gateway"),
 		kgo.DialTimeout(lookupTimeout / 2),

@@ -13,8 +13,7 @@ import (
 	"regexp"
 	"strings"
 
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // maxPage bounds the total size of the page's files, which are kept in memory.
@@ -22,7 +21,7 @@ const maxPage = 32 << 20
 
 // Files serves files that do not change while the process runs.
 type Files struct {
-	files map[string]*content.Content // by path, without the leading slash
+	files map[string]*respond.Content // by path, without the leading slash
 }
 
 // generatorFile is the page of the like generator.
@@ -30,7 +29,7 @@ const generatorFile = "generate.html"
 
 // New reads the files of a page, with or without the like generator.
 func New(from fs.FS, generator bool) (*Files, error) {
-	p := &Files{files: make(map[string]*content.Content)}
+	p := &Files{files: make(map[string]*respond.Content)}
 	if from == nil {
 		return p, nil
 	}
@@ -60,12 +59,12 @@ func New(from fs.FS, generator bool) (*Files, error) {
 	return p, nil
 }
 
-func newFile(name string, body []byte) *content.Content {
+func newFile(name string, body []byte) *respond.Content {
 	contentType := mime.TypeByExtension(path.Ext(name))
 	if contentType == "" {
 		contentType = http.DetectContentType(body)
 	}
-	return content.New(contentType, cacheControl(name, "public"), body)
+	return respond.NewContent(contentType, cacheControl(name, "public"), body)
 }
 
 // cacheControl returns the Cache-Control of a file. The scope is "public" or "private".
@@ -133,7 +132,7 @@ func (p *Files) Serve(w http.ResponseWriter, r *http.Request, path string) {
 		return
 	}
 	w.Header().Set("Cache-Control", "no-cache")
-	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte(noPage))
+	respond.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte(noPage))
 }
 
 // Body returns the content of the file at an escaped path, and reports whether there is such a file.

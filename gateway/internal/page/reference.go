@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"distributed-counter/gateway/internal/response"
-	"distributed-counter/internal/http/content"
 	"distributed-counter/internal/http/reference"
+	"distributed-counter/internal/http/respond"
 )
 
 // Request is a request as the reference page shows it.
@@ -30,7 +30,7 @@ func (p *Files) ServeReference(w http.ResponseWriter, r *http.Request, writing, 
 		"default-src 'none'; style-src 'sha256-"+base64.StdEncoding.EncodeToString(hash[:])+
 			"'; font-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'")
 	page := referencePage(p.referenceTop(style), writing, reading, reference.Channels())
-	content.New("text/html; charset=utf-8", "no-cache", page).ServeHTTP(w, r)
+	respond.NewContent("text/html; charset=utf-8", "no-cache", page).ServeHTTP(w, r)
 }
 
 // fontFile matches the files of the page's two fonts. Their names change with their content.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -159,11 +159,11 @@ func ParsePrefix(text string) (string, error) {
 func PathID(segment string) (likes.VideoID, error) {
 	text, err := url.PathUnescape(segment)
 	if err != nil {
-		return "", problem.New(http.StatusBadRequest, "the id in the path is not correctly percent-encoded")
+		return "", respond.NewError(http.StatusBadRequest, "the id in the path is not correctly percent-encoded")
 	}
 	id, err := likes.ParseAddressableID([]byte(text))
 	if err != nil {
-		return "", problem.New(http.StatusBadRequest, err.Error())
+		return "", respond.NewError(http.StatusBadRequest, err.Error())
 	}
 	return id, nil
 }

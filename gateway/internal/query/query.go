@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // Parameter is a parameter of a query.
@@ -71,7 +71,7 @@ func unescape(raw string) (string, error) {
 
 // BadRequest returns an error that is answered with 400.
 func BadRequest(format string, args ...any) error {
-	return problem.New(http.StatusBadRequest, fmt.Sprintf(format, args...))
+	return respond.NewError(http.StatusBadRequest, fmt.Sprintf(format, args...))
 }
 
 // fold returns a text in lower case, without the spaces around it.

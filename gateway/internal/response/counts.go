@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -65,7 +65,7 @@ type Totals struct {
 }
 
 // The answers that each page view needs are appended piece by piece, since reflection would take most of their time.
-// The bytes are those that problem.Encode gives for the answers' types.
+// The bytes are those that respond.Encode gives for the answers' types.
 
 // Encode returns the response as JSON.
 func (a Many) Encode() []byte {
@@ -116,7 +116,7 @@ func appendComma(b []byte, i int) []byte {
 func appendID(b []byte, id likes.VideoID) []byte {
 	for _, c := range id {
 		if c == '"' || c == '\\' || c == '\u2028' || c == '\u2029' {
-			return append(b, problem.Encode(id)...)
+			return append(b, respond.Encode(id)...)
 		}
 	}
 	return append(append(append(b, '"'), id...), '"')

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
@@ -39,7 +39,7 @@ func TestAppendedJSONIsThatOfTheTypes(t *testing.T) {
 			string(many.Encode()):                           many,
 			string(short.End(many.Counted, many.Freshness)): Totals{sums, many.Counted, many.Freshness},
 		} {
-			if want := string(problem.Encode(value)); got != want {
+			if want := string(respond.Encode(value)); got != want {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}
 		}

@@ -10,8 +10,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/http/content"
-	"distributed-counter/internal/http/problem"
+	"distributed-counter/internal/http/respond"
 )
 
 // JSONType is the Content-Type of JSON.
@@ -27,7 +26,7 @@ func WriteProblem(w http.ResponseWriter, r *http.Request, err error) {
 		caching = Private
 	}
 	w.Header().Set("Cache-Control", caching)
-	problem.Write(w, r, err, "internal error")
+	respond.WriteError(w, r, err, "internal error")
 }
 
 // WriteCounts answers with counts, or with 304 if the client already has them. The JSON in the body must end with
@@ -43,7 +42,7 @@ func WriteCounts(w http.ResponseWriter, r *http.Request, body []byte, fresh Fres
 // is computed from the pieces in 'tagged', which may differ from the body.
 func WriteTagged(w http.ResponseWriter, r *http.Request, body []byte, tagged ...[]byte) {
 	// no-cache: the client may store the response, but must revalidate it each time.
-	content.NewWeak(JSONType, "no-cache", body, tagged...).ServeHTTP(w, r)
+	respond.NewWeakContent(JSONType, "no-cache", body, tagged...).ServeHTTP(w, r)
 }
 
 // Freshness describes how fresh the counts in a response are. The comment of package server has the rules.

@@ -10,8 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/offsets"
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/unreadable"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 )
 
@@ -94,7 +93,7 @@ func (b *backfill) start() (err error) {
 	if len(lacking) == 0 || time.Since(b.failed) < backfillAgain {
 		return nil
 	}
-	if b.client, err = base.NewClient(b.cfg.options()...); err != nil {
+	if b.client, err = kclient.New(b.cfg.options()...); err != nil {
 		return err
 	}
 	from := make(offsets.Set)
@@ -121,7 +120,7 @@ func (b *backfill) collect(ctx context.Context) error {
 		}
 		at := offsets.In(e.Topic, e.Partition)
 		if s, is := b.reading[at]; is {
-			if bad, _ := unreadable.Find(ctx, b.client, at.Topic, at.N, s.next); bad != nil {
+			if bad, _ := kclient.FindUnreadable(ctx, b.client, at.Topic, at.N, s.next); bad != nil {
 				b.cursor.fill(b.reading, at, bad.End)
 			}
 			return fmt.Errorf("read %v: %w", at, e.Err)

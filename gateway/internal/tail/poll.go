@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/offsets"
-	"distributed-counter/internal/kafka/unreadable"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Running counts are due at once, and final counts may wait. A window's end brings a final count for each of its
@@ -230,7 +230,7 @@ func (s *session) passOver(ctx context.Context, at offsets.Partition) bool {
 	if !known {
 		return false
 	}
-	bad, err := unreadable.Find(ctx, s.client, at.Topic, at.N, next)
+	bad, err := kclient.FindUnreadable(ctx, s.client, at.Topic, at.N, next)
 	if err != nil || bad == nil {
 		return false
 	}

@@ -17,9 +17,8 @@ import (
 
 	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
-	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/features"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -49,7 +48,7 @@ type session struct {
 // session reads until ctx is done, the topics change, the disk cannot be read, or the client has an error from which it
 // does not recover.
 func (t *Tail) session(ctx context.Context) error {
-	client, err := base.NewClient(t.cfg.options()...)
+	client, err := kclient.New(t.cfg.options()...)
 	if err != nil {
 		return fmt.Errorf("make Kafka client: %w", err)
 	}
@@ -102,7 +101,7 @@ func (s *session) awaitKafka(ctx context.Context) (*resume.Facts, error) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		err = login.Explain(err)
+		err = kclient.ExplainLogin(err)
 		s.monitor.Failed(err)
 		s.saver.saveIfDue()
 		quiet := patience

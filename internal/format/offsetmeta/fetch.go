@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Fetch returns the offsets of a group, with their notes.
@@ -15,7 +15,7 @@ import (
 // topic may have been deleted.
 func Fetch(ctx context.Context, admin *kadm.Client, group string) (offsets kadm.OffsetResponses, err error) {
 	for range 3 {
-		offsets, err = dial.Again(func() (kadm.OffsetResponses, error) { return admin.FetchOffsets(ctx, group) })
+		offsets, err = kclient.AskAgain(func() (kadm.OffsetResponses, error) { return admin.FetchOffsets(ctx, group) })
 		if err != nil || offsets[""] == nil {
 			break
 		}

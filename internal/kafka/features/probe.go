@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Subjects names what [Offer.Probe] asks about. None of them has to exist.
@@ -67,7 +67,7 @@ type prober struct {
 }
 
 func (p prober) describeTransactions(ctx context.Context) error {
-	described, err := dial.Again(func() (kadm.DescribedTransactions, error) {
+	described, err := kclient.AskAgain(func() (kadm.DescribedTransactions, error) {
 		return p.admin.DescribeTransactions(ctx, p.TransactionalID)
 	})
 	return except(cmp.Or(err, described[p.TransactionalID].Err), kerr.TransactionalIDNotFound)
@@ -79,7 +79,7 @@ func (p prober) listTransactions(ctx context.Context) error {
 }
 
 func (p prober) describeGroups(ctx context.Context) error {
-	described, err := dial.Again(func() (kadm.DescribedGroups, error) {
+	described, err := kclient.AskAgain(func() (kadm.DescribedGroups, error) {
 		return p.admin.DescribeGroups(ctx, p.Group)
 	})
 	return except(cmp.Or(err, described.Error()), kerr.GroupIDNotFound)

@@ -10,8 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -22,7 +21,7 @@ const answersAgain = "Kafka answers"
 func Await(ctx context.Context, from Source, w io.Writer) bool {
 	brokers := strings.Join(from.Brokers, ", ")
 	fmt.Fprintf(w, "reading %s at %s; press Ctrl-C to stop\n", strings.Join(from.Topics, ", "), brokers)
-	cl, err := base.NewClient(append([]kgo.Opt{kgo.SeedBrokers(from.Brokers...)}, from.Client...)...)
+	cl, err := kclient.New(append([]kgo.Opt{kgo.SeedBrokers(from.Brokers...)}, from.Client...)...)
 	if err != nil {
 		return true // Follow will report the error
 	}
@@ -39,7 +38,7 @@ func Await(ctx context.Context, from Source, w io.Writer) bool {
 			return ctx.Err() == nil
 		}
 		if !printed {
-			remedy := cmp.Or(login.Remedy(err), "start it, or set KAFKA_BROKERS")
+			remedy := cmp.Or(kclient.LoginRemedy(err), "start it, or set KAFKA_BROKERS")
 			fmt.Fprintf(w, "waiting for Kafka at %s (%v): %s\n", brokers, err, remedy)
 		}
 		if !wait.Sleep(ctx, often) {

@@ -11,9 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/recordbatch"
-	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/likes"
 )
 
@@ -42,7 +41,7 @@ type Event struct {
 // permission to read a topic. It skips a batch that nobody can read, and reports that as an event.
 // The function handle runs on the caller's goroutine.
 func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(Event)) error {
-	cl, err := base.NewClient(append([]kgo.Opt{
+	cl, err := kclient.New(append([]kgo.Opt{
 		kgo.SeedBrokers(from.Brokers...),
 		kgo.ClientID("distributed-counter-show"),
 		kgo.ConsumeTopics(from.Topics...),
@@ -101,7 +100,7 @@ func passOver(ctx context.Context, cl *kgo.Client, p *kgo.FetchTopicPartition, n
 	// The client does not tell at which offset it began. If it fails at its first batch, only the end is known.
 	to := kgo.EpochOffset{Offset: p.LastStableOffset, Epoch: recordbatch.NoEpoch}
 	if from, known := next[at]; known {
-		batch, _ := unreadable.Find(ctx, cl, p.Topic, p.Partition, from) // the client's next failure repeats this
+		batch, _ := kclient.FindUnreadable(ctx, cl, p.Topic, p.Partition, from) // the client's next failure repeats this
 		if batch == nil {
 			return nil
 		}

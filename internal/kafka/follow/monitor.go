@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -25,7 +25,7 @@ const (
 // A client that only polls, or has nothing to send, cannot tell an outage from a quiet hour.
 func Monitor(ctx context.Context, from Source, report func(error)) {
 	opts := []kgo.Opt{kgo.SeedBrokers(from.Brokers...), kgo.MetadataMinAge(time.Second)}
-	cl, err := base.NewClient(append(opts, from.Client...)...)
+	cl, err := kclient.New(append(opts, from.Client...)...)
 	if err != nil {
 		report(err)
 		return

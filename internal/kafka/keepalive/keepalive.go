@@ -24,7 +24,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // interval is the time between two heartbeats for a member. A session may last that much longer than in Kafka.
@@ -45,7 +45,7 @@ type Keeper struct {
 func New(cluster *kfake.Cluster, dial func(ctx context.Context, network, address string) (net.Conn, error)) (
 	*Keeper, error,
 ) {
-	client, err := base.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(dial),
+	client, err := kclient.New(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(dial),
 		kgo.ClientID("keepalive"))
 	if err != nil {
 		return nil, fmt.Errorf("create a client for heartbeats: %w", err)

@@ -22,8 +22,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 )
 
@@ -195,7 +195,7 @@ func (g *Guard) scan(ctx context.Context, topic string, partition int32, from in
 		return err
 	}
 	from = max(from, start)
-	cl, err := base.NewClient(append(slices.Clip(g.Options), kgo.KeepControlRecords(),
+	cl, err := kclient.New(append(slices.Clip(g.Options), kgo.KeepControlRecords(),
 		kgo.FetchIsolationLevel(kgo.ReadUncommitted()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: {partition: kgo.NewOffset().At(from)}}))...)
 	if err != nil {

@@ -3,14 +3,14 @@ package reach
 import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
 // Options returns the options of a client that does not wait for a silent broker, and follows brokers that move. They
 // come after all other options.
 func (l *Links) Options() []kgo.Opt {
-	return append(dial.Options(l.connect), kgo.WithHooks(registry{l}))
+	return append(kclient.DialOptions(l.connect), kgo.WithHooks(registry{l}))
 }
 
 // WatchFor is [Watch] for the clients of a program that keeps its seeds apart from its other options.

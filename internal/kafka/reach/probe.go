@@ -13,8 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -167,7 +166,7 @@ func (l *Links) serve(ctx context.Context, k *link) {
 	// Each link has a client of its own, which need not ask another broker to find this one.
 	// A new client writes to the list of codecs in its options, so the links must not share one.
 	own := []kgo.Opt{kgo.SeedBrokers(k.Addr), kgo.ProducerBatchCompression(kgo.NoCompression())}
-	cl, err := base.NewClient(slices.Concat(l.opts, dial.Options(connect), own)...)
+	cl, err := kclient.New(slices.Concat(l.opts, kclient.DialOptions(connect), own)...)
 	if err != nil {
 		l.update(func() { k.err = err }) // the broker advertises something that is no address
 		return

@@ -25,8 +25,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -57,7 +56,7 @@ const Remedy = "if the broker runs, check the network and the firewall on the wa
 // Links watches this process's links to the brokers. It is safe for concurrent use.
 type Links struct {
 	opts    []kgo.Opt // of the clients that probe
-	dial    dial.Func
+	dial    kclient.DialFunc
 	rack    string
 	running sync.WaitGroup
 	stop    context.CancelFunc
@@ -76,14 +75,14 @@ type Links struct {
 // Watch begins to watch the brokers that a client with these options would use. The options must not make that client
 // consume. The caller must call [Links.Close].
 func Watch(opts ...kgo.Opt) (*Links, error) {
-	cl, err := base.NewClient(opts...) // checks the options, and turns them into one function that dials
+	cl, err := kclient.New(opts...) // checks the options, and turns them into one function that dials
 	if err != nil {
 		return nil, err
 	}
 	defer cl.Close()
 	ctx, stop := context.WithCancel(context.Background())
 	l := &Links{
-		dial: dial.Of(cl), rack: cl.OptValue(kgo.Rack).(string), stop: stop,
+		dial: kclient.DialerOf(cl), rack: cl.OptValue(kgo.Rack).(string), stop: stop,
 		links: make(map[string]*link), clients: make(map[*kgo.Client]bool), changed: make(chan struct{}),
 	}
 	l.opts = slices.Concat(opts, []kgo.Opt{kgo.WithLogger(nil)})

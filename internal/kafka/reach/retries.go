@@ -9,13 +9,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Retrying is like [Links.Options], for a client that repeats a request after any failure of a connection, for as long
 // as limit says when the request begins. By itself, a client gives up if no address takes connections.
 func (l *Links) Retrying(limit func() time.Duration) []kgo.Opt {
-	return append(dial.Options(l.connectOrRetry),
+	return append(kclient.DialOptions(l.connectOrRetry),
 		kgo.WithHooks(registry{l}),
 		kgo.AlwaysRetryEOF(),
 		kgo.RequestRetries(math.MaxInt32),

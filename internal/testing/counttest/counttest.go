@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/fleettest"
@@ -51,7 +51,7 @@ func Recount(t *testing.T, s settings.Settings, brokers []string) {
 
 // like sends the likes. It waits until the processor has created the ingestion topic.
 func like(ctx context.Context, p *process.Process) error {
-	client, err := base.NewClient(slices.Concat(p.Kafka, []kgo.Opt{
+	client, err := kclient.New(slices.Concat(p.Kafka, []kgo.Opt{
 		kgo.SeedBrokers(p.Settings.Brokers...), kgo.UnknownTopicRetries(-1), kgo.MetadataMinAge(100 * time.Millisecond),
 	})...)
 	if err != nil {
@@ -69,7 +69,7 @@ func like(ctx context.Context, p *process.Process) error {
 
 // finals reads the final counts of the shortest window until they include all likes, or ctx is done.
 func finals(ctx context.Context, p *process.Process) (sum uint64, total int64, err error) {
-	client, err := base.NewClient(slices.Concat(p.Kafka, []kgo.Opt{
+	client, err := kclient.New(slices.Concat(p.Kafka, []kgo.Opt{
 		kgo.SeedBrokers(p.Settings.Brokers...), kgo.MetadataMinAge(100 * time.Millisecond),
 		kgo.ConsumeTopics(p.Settings.Topics.Aggregations[0]), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 	})...)

@@ -10,26 +10,22 @@ import (
 // goAPI lists the packages that docs/reference/go.md offers to other modules.
 var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
 
-// unpromised lists the other packages outside internal/ folders. They may change in any release.
+// unpromised lists the other packages that other modules could import, besides the harnesses. Another of our programs
+// or the simulation needs them, and they may change in any release.
 var unpromised = []string{
-	"admin", "process", "settings", "internal/settings/iam", "web",
-	"test/bench/gateway/hostile", "test/bench/program",
-	"chaos", "test/chaos/judge", "test/chaos/load", "test/chaos/proxy", "test/chaos/record",
-	"counter/internal/reader", "counter/resize",
+	"counter/resize",
 	"functions/api", "functions/setup",
-	"gateway/feed", "gateway/internal/replicas", "gateway/server", "gateway/setup", "gateway/internal/store",
-	"gateway/internal/socketio", "gateway/internal/socketio/engineio", "internal/testing/sockettest",
-	"processor/disk", "processor/internal/group", "processor/pipeline", "internal/kafka/schema", "processor/setup",
-	"internal/testing/counttest", "processor/state", "processor/internal/statetest", "internal/kafka/transaction",
-	"processor/window",
-	"scripts/release", "simulation",
-	"standalone/internal/broker", "standalone/internal/show", "standalone/stack",
+	"gateway/feed", "gateway/server", "gateway/setup",
+	"processor/disk", "processor/pipeline", "processor/setup", "processor/state", "processor/window",
+	"standalone/stack",
+	"web",
 }
 
 func TestImportablePackagesAreListed(t *testing.T) {
 	unseen := slices.Concat(goAPI, unpromised)
 	for _, p := range packages(t) {
-		if p.Name == "main" || !p.HasCode || slices.Contains(strings.Split(p.Dir, "/"), "internal") {
+		if p.Name == "main" || !p.HasCode || slices.Contains(strings.Split(p.Dir, "/"), "internal") ||
+			under(p.Dir, []string{"test", "scripts"}) {
 			continue
 		}
 		i := slices.Index(unseen, p.Dir)

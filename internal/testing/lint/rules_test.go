@@ -106,8 +106,8 @@ var rules = []rule{
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
-		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `counter/internal/wiring`, `standalone`, `test/simulation` and `internal/testing/fleettest`; every other package gets a Config.",
-		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/setup", "processor/setup", "gateway/setup", "counter/internal/wiring", fleettest},
+		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `counter/internal/wiring`, `standalone`, `test/simulation` and `internal/testing`; every other package gets a Config.",
+		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/setup", "processor/setup", "gateway/setup", "counter/internal/wiring", "internal/testing"},
 		mains:   true,
 		never:   []string{ours + "/internal/settings"},
 		example: example{"functions/api", ours + "/internal/settings"},
@@ -134,12 +134,12 @@ var rules = []rule{
 		example: example{"test/chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/kafka/base`, `internal/kafka/lookup`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/internal/reader` only.",
+		text:  "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/kafka/kclient`, `internal/procedure`, `internal/format/record`, `internal/spool`, `internal/terminal`, `internal/wait` and `counter/internal/reader` only.",
 		in:    []string{"counter/internal/audit"},
 		never: []string{ours},
 		may: []string{
 			ours + "/internal/format/record", ours + "/internal/spool", ours + "/internal/terminal", ours + "/internal/wait",
-			ours + "/internal/procedure", ours + "/internal/kafka/base", ours + "/internal/kafka/lookup", ours + "/counter/internal/reader",
+			ours + "/internal/procedure", ours + "/internal/kafka/kclient", ours + "/counter/internal/reader",
 			ours + "/internal/testing/kafkatest", // a broker for tests, which knows none of our formats
 		},
 		tests:   true,
@@ -174,7 +174,7 @@ var rules = []rule{
 		text:    "No shipped program imports `test/chaos`.",
 		but:     []string{"test/chaos", "test/bench", "test/simulation"},
 		never:   []string{ours + "/test/chaos"},
-		example: example{"counter/internal/audit", ours + "/chaos/record"},
+		example: example{"counter/internal/audit", ours + "/test/chaos/judge"},
 	},
 }
 

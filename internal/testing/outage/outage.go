@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"distributed-counter/internal/kafka/dial"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -41,7 +41,7 @@ const (
 
 // Network is a way to Kafka that can fail. It is safe for concurrent use.
 type Network struct {
-	open dial.Func
+	open kclient.DialFunc
 
 	mu    sync.Mutex // guards the rest
 	kind  Kind       // empty while all is well
@@ -50,7 +50,7 @@ type Network struct {
 }
 
 // New returns a network without an outage, which connects with open.
-func New(open dial.Func) *Network {
+func New(open kclient.DialFunc) *Network {
 	return &Network{open: open, conns: make(map[*conn]bool)}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/kafka/transaction"
@@ -79,7 +79,7 @@ func (s *Producers) Open(ctx context.Context, stage, id string) (*Producer, erro
 		}
 		return limits.of(topic, maxBatch)
 	}
-	cl, err := base.NewClient(s.ClientOptions(stage)...)
+	cl, err := kclient.New(s.ClientOptions(stage)...)
 	if err != nil {
 		return nil, fmt.Errorf("create producer %s: %w", id, err)
 	}

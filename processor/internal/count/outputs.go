@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
@@ -146,7 +146,7 @@ func (s *stage) lastMark(ctx context.Context, at health.TopicPartition) (last ma
 	start, err := fetch.ListOffset(ctx, s.Kafka.Client, fetch.AtStart, at, window.NoEpoch)
 	if err == nil {
 		read := s.Kafka.Ranges(ctx, at.Topic, at.Partition)
-		_, err = backward.Last(read, max(start, end-markReach), end, backward.Near, func(r *kgo.Record) bool {
+		_, err = kclient.LastRecord(read, max(start, end-markReach), end, kclient.NearEnd, func(r *kgo.Record) bool {
 			m, found := markIn(r)
 			if found {
 				last = m

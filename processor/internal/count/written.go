@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
@@ -71,7 +71,7 @@ func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, se
 	if err != nil {
 		return err
 	}
-	_, err = backward.Last(t.Kafka.Ranges(ctx, topic, partition), start, end, firstLook, func(r *kgo.Record) bool {
+	_, err = kclient.LastRecord(t.Kafka.Ranges(ctx, topic, partition), start, end, firstLook, func(r *kgo.Record) bool {
 		if likes.Partition(r.Key, t.RepartitionPartitions) != int(t.Partition) {
 			return false
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // A broker accepts a batch of a few kilobytes even if it grows to gigabytes when it is decompressed. So a limit on the
@@ -47,7 +47,7 @@ type Memory struct {
 
 func newReaderMemory(most int64) (*Memory, error) {
 	// Package kgo has a decompressor with a size limit, but the only way to get one is to create a client.
-	cl, err := base.NewClient(kgo.MaxDecompressBatchBytes(maxBatchInflated))
+	cl, err := kclient.New(kgo.MaxDecompressBatchBytes(maxBatchInflated))
 	if err != nil {
 		return nil, fmt.Errorf("create decompressor: %w", err)
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/features"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
@@ -70,7 +70,7 @@ func newReader(single *kgo.Client, memory *Memory, cfg *Config, topics []string)
 		none[topic] = nil
 	}
 	m, opts := cfg.Sizes, append(cfg.ClientOptions("reader"), recordbatch.StopAtReserved(single)...)
-	cl, err := base.NewClient(append(opts,
+	cl, err := kclient.New(append(opts,
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.KeepControlRecords(),

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
@@ -182,7 +182,7 @@ func (c *Cluster) ReadRange(
 }
 
 // Ranges returns [Cluster.ReadRange] for one partition, for a backward search.
-func (c *Cluster) Ranges(ctx context.Context, topic string, partition int32) backward.Read {
+func (c *Cluster) Ranges(ctx context.Context, topic string, partition int32) kclient.ReadRange {
 	return func(from, to int64, see func(*kgo.Record) error) error {
 		return c.ReadRange(ctx, health.TopicPartition{Topic: topic, Partition: partition}, from, to, see)
 	}

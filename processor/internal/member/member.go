@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -129,7 +129,7 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 	m.mu.Lock() // callbacks wait until m.cl is set
 	defer m.mu.Unlock()
 	session := g.sessionTimeout()
-	cl, err := base.NewClient(append(g.ClientOptions(s.Name),
+	cl, err := kclient.New(append(g.ClientOptions(s.Name),
 		kgo.ConsumerGroup(s.ConsumerGroup),
 		kgo.ConsumeTopics(s.Topic),
 		kgo.Balancers(m.group.Balancers()...),

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
@@ -184,7 +184,7 @@ var devVideos = [...]string{
 // likes go through the ingestion topic, just as real likes do.
 func (t *partitionTask) createLikes(ctx context.Context) {
 	opts := append(t.stage.ClientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))
-	cl, err := base.NewClient(opts...)
+	cl, err := kclient.New(opts...)
 	if err != nil {
 		t.Log.Warn("cannot create likes for development", "err", err)
 		return

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
@@ -174,7 +174,7 @@ func (e *Env) LastPosition(ctx context.Context, partition int32) (pos window.Pos
 	if err != nil {
 		return pos, false, err
 	}
-	_, err = backward.Last(e.Kafka.Ranges(ctx, topic, partition), start, end, backward.Near, func(r *kgo.Record) bool {
+	_, err = kclient.LastRecord(e.Kafka.Ranges(ctx, topic, partition), start, end, kclient.NearEnd, func(r *kgo.Record) bool {
 		if string(r.Key) == string(PositionKey) {
 			if p, err := window.ParsePosition(r.Value); err == nil { // the COUNT task reports an unreadable position
 				pos, found = p, true

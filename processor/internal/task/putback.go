@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -43,7 +43,7 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 		return false, err
 	}
 	// The copy was made after its last position.
-	last, err := backward.Last(t.Kafka.Ranges(ctx, barrier.Topic, t.Partition), start, barrier.Offset, backward.Near,
+	last, err := kclient.LastRecord(t.Kafka.Ranges(ctx, barrier.Topic, t.Partition), start, barrier.Offset, kclient.NearEnd,
 		func(r *kgo.Record) bool { return bytes.Equal(r.Key, PositionKey) })
 	if err != nil {
 		return false, err

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/offsetmeta"
-	"distributed-counter/internal/kafka/login"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/kafka/segments"
@@ -81,7 +81,7 @@ func (t *Set) Open(ctx context.Context) error {
 	t.autoCopies = t.Replication == 0
 	began, logged := time.Now(), make(map[string]bool)
 	for backoff := health.MinBackoff; ; backoff = min(2*backoff, health.MaxBackoff) {
-		err := login.Explain(t.tryTopics(ctx))
+		err := kclient.ExplainLogin(t.tryTopics(ctx))
 		if stop := (*health.StopError)(nil); err == nil || ctx.Err() != nil || errors.As(err, &stop) {
 			return err
 		}

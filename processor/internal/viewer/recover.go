@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/tombstones"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pairstore"
@@ -99,7 +99,7 @@ func (s *restorer) gather(ctx context.Context, fact recovery.Fact) (isTrue bool,
 	case recovery.TooOld:
 		s.oldest, err = s.Offset(ctx, fetch.AtStart, s.likes)
 		head := s.store.Head()
-		reliable := tombstones.Reliable(s.TopicSet.Configs(), s.likes, oldestStore)
+		reliable := kclient.TombstonesReliable(s.TopicSet.Configs(), s.likes, oldestStore)
 		return head.Next > 0 && time.Since(time.UnixMilli(head.Current)) > reliable, err
 	case recovery.PutBack:
 		return s.PutBack(ctx, s.barrier, s.head.Epoch, task.Input{

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/backward"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -42,14 +42,14 @@ func (s *stage) last(
 		return nil, err
 	}
 	logged := time.Now()
-	return backward.Last(func(from, to int64, see func(*kgo.Record) error) error {
+	return kclient.LastRecord(func(from, to int64, see func(*kgo.Record) error) error {
 		if time.Since(logged) >= progressEvery {
 			logged = time.Now()
 			s.Log.Info("searching for the last transaction of a task", "stage", s.Name, "topic", in.Topic,
 				"partition", in.Partition, "offsets_left", to-start)
 		}
 		return s.Readers.ReadRange(ctx, in, from, to, see)
-	}, start, end, backward.Near, match)
+	}, start, end, kclient.NearEnd, match)
 }
 
 // lastPosition returns the record of the last position before an offset of the changelog, or nil.

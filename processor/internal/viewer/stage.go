@@ -22,7 +22,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/base"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/pairstore"
@@ -161,7 +161,7 @@ func (t *viewerTask) Ended() {
 
 // Roll writes a parcel without pairs, so that the id of an erased viewer leaves the disks of a quiet site too.
 func (t *viewerTask) Roll(ctx context.Context, end int64) error {
-	cl, err := base.NewClient(append(t.Producers.ClientOptions("roll"), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	cl, err := kclient.New(append(t.Producers.ClientOptions("roll"), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.DisableIdempotentWrite())...)
 	if err != nil {
 		return err

@@ -11,9 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/follow"
-	"distributed-counter/internal/kafka/tombstones"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 )
 
@@ -64,7 +63,7 @@ type copier struct {
 
 // copyMirror copies a mirror's topic until this instance no longer leads, or until something fails.
 func (s *sink) copyMirror(ctx context.Context, m mirror, st *status) error {
-	client, err := base.NewClient(append(slices.Clip(s.kafka),
+	client, err := kclient.New(append(slices.Clip(s.kafka),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.KeepControlRecords(), // a partition ends with one
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
@@ -308,5 +307,5 @@ func (c *copier) reliableFor(ctx context.Context, admin *kadm.Client) (_ time.Du
 	} else if err != nil {
 		return 0, fmt.Errorf("read the topic's settings: %w", err)
 	}
-	return tombstones.Reliable(configs, c.topic, c.tombstones), nil
+	return kclient.TombstonesReliable(configs, c.topic, c.tombstones), nil
 }

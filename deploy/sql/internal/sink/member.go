@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/base"
 	"distributed-counter/internal/kafka/follow"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // member copies this instance's share of the final counts, as a member of the consumer group. After an error it is
@@ -40,7 +40,7 @@ type offsets = map[string]map[int32]kgo.Offset
 
 // copyFinals joins the group, and copies final counts until ctx ends or something fails.
 func (s *sink) copyFinals(ctx context.Context) error {
-	requests, err := base.NewClient(s.kafka...)
+	requests, err := kclient.New(s.kafka...)
 	if err != nil {
 		return fmt.Errorf("connect to Kafka: %w", err)
 	}
@@ -49,7 +49,7 @@ func (s *sink) copyFinals(ctx context.Context) error {
 		sink: s, requests: requests, admin: kadm.NewClient(requests), checked: time.Now(),
 		stored: make(map[partition]int64), next: make(map[partition]int64),
 	}
-	client, err := base.NewClient(append(slices.Clip(s.kafka),
+	client, err := kclient.New(append(slices.Clip(s.kafka),
 		kgo.ConsumeTopics(s.topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.KeepControlRecords(), // a partition ends with one

@@ -1,4 +1,4 @@
-package content
+package respond
 
 var (
 	AcceptsGzip = acceptsGzip

@@ -1,8 +1,4 @@
-// Package content serves bytes that rarely change, such as a list or the files of
-// a page. It handles entity tags, with which clients avoid fetching the same bytes
-// again (RFC 9110, section 8.8.3). It also compresses the bytes for clients that
-// accept compression (section 12.5.3). Callers need not care about either.
-package content
+package respond
 
 import (
 	"bytes"
@@ -17,7 +13,8 @@ import (
 )
 
 // Content is a body that does not change, with its headers. It is an
-// [http.Handler] for GET and HEAD, and safe for concurrent use.
+// [http.Handler] for GET and HEAD, and safe for concurrent use. It handles entity tags, with which clients avoid
+// fetching the same bytes again (RFC 9110, section 8.8.3), and compression (section 12.5.3).
 type Content struct {
 	contentType, cacheControl string
 
@@ -30,17 +27,17 @@ type Content struct {
 // fits into one packet anyway.
 const shortest = 1024
 
-// New returns the content for a body, which must not change afterwards. The tag
+// NewContent returns the content for a body, which must not change afterwards. The tag
 // is a hash of the body, so every process that serves the body sends the same tag.
-func New(contentType, cacheControl string, body []byte) *Content {
+func NewContent(contentType, cacheControl string, body []byte) *Content {
 	return &Content{contentType: contentType, cacheControl: cacheControl, body: body, tag: entityTag(body),
 		gzipped: sync.OnceValue(func() []byte { return compress(thorough, body) })}
 }
 
-// NewWeak is like New, for a body that is served only once, and so is compressed in haste. Its weak tag is a hash of
+// NewWeakContent is like NewContent, for a body that is served only once, and so is compressed in haste. Its weak tag is a hash of
 // the last arguments, in which the caller passes the parts of the body that matter to clients. Bodies with the
 // same weak tag are equivalent, but may differ in their bytes.
-func NewWeak(contentType, cacheControl string, body []byte, tagged ...[]byte) *Content {
+func NewWeakContent(contentType, cacheControl string, body []byte, tagged ...[]byte) *Content {
 	return &Content{contentType: contentType, cacheControl: cacheControl, body: body, tag: "W/" + entityTag(tagged...),
 		gzipped: sync.OnceValue(func() []byte { return compress(hasty, body) })}
 }

@@ -1,4 +1,4 @@
-package lookup
+package kclient
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 	"distributed-counter/internal/wait"
 )
 
-// Restart is how long operators' commands wait for a broker that has gone away.
-const Restart = time.Minute
+// BrokerRestart is how long operators' commands wait for a broker that has gone away.
+const BrokerRestart = time.Minute
 
 // Lister lists topics and offsets, and asks again while a broker is away. An admin client gives up on a partition
 // without a leader at once, and on metadata after four tries, whatever its options say.
@@ -76,13 +76,13 @@ func (l Lister) list(
 	return listed, err
 }
 
-// Repeat calls ask until it does not find a broker [Away], or the patience or ctx has ended.
+// Repeat calls ask until it gets no error for which [IsAway] holds, or the patience or ctx has ended.
 func (l Lister) Repeat(ctx context.Context, ask func() error) {
 	const pause, quiet = 250 * time.Millisecond, 10 * time.Second
 	began, tell := time.Now(), l.Waiting
 	for {
 		err := ask()
-		if !Away(err) || time.Since(began) >= l.Patience() || !wait.Sleep(ctx, pause) {
+		if !IsAway(err) || time.Since(began) >= l.Patience() || !wait.Sleep(ctx, pause) {
 			return
 		}
 		if tell != nil && time.Since(began) >= quiet {
@@ -92,8 +92,8 @@ func (l Lister) Repeat(ctx context.Context, ask func() error) {
 	}
 }
 
-// Away reports whether a request has failed because no broker is ready to serve it, as during a restart.
-func Away(err error) bool {
+// IsAway reports whether a request has failed because no broker is ready to serve it, as during a restart.
+func IsAway(err error) bool {
 	return kgo.IsRetryableBrokerErr(err) || slices.ContainsFunc([]error{
 		kerr.LeaderNotAvailable, kerr.NotLeaderForPartition, kerr.OffsetNotAvailable, kerr.ListenerNotFound,
 		kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress, kerr.NotCoordinator,

@@ -1,5 +1,4 @@
-// Package tombstones knows how long a copy of a compacted topic may be out of date before it can miss a removal.
-package tombstones
+package kclient
 
 import (
 	"strconv"
@@ -8,10 +7,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// Reliable returns half of a topic's delete.retention.ms, which leaves the other half for catching up. If configs
+// TombstonesReliable returns how long a copy of a compacted topic may be out of date before it can miss a removal.
+// That is half of the topic's delete.retention.ms, which leaves the other half for catching up. If configs
 // lack the setting, Kafka's default of a day is assumed. The result does not exceed most, because a retention that
 // was raised lately brings no tombstone back.
-func Reliable(configs kadm.ResourceConfigs, topic string, most time.Duration) time.Duration {
+func TombstonesReliable(configs kadm.ResourceConfigs, topic string, most time.Duration) time.Duration {
 	kept := (24 * time.Hour).Milliseconds()
 	described, _ := configs.On(topic, nil)
 	for _, c := range described.Configs {

@@ -1,9 +1,4 @@
-// Package unreadable helps a reader to skip batches of records that nobody can read. Such a batch is damaged,
-// or is not compressed in the way that its header states, or is too large once it is decompressed.
-//
-// A Kafka client stops forever at such a batch, and does not report where the batch
-// ends. Callers of this package need not know how to find that out.
-package unreadable
+package kclient
 
 import (
 	"context"
@@ -25,13 +20,16 @@ const patience = 10 * time.Second
 // fetchBytes is the size of the fetch. It leaves room for the following batch, which shows where a damaged one ends.
 const fetchBytes = 2 << 20
 
-// Find checks the batch that a reader of a partition would get next; the argument next is the offset after the
-// reader's last record. Find returns that batch if nobody can read it, and nil otherwise. For this check,
-// Find fetches the batch again, and tries to decode it with the client's decompressor.
+// A Kafka client stops forever at a batch that nobody can read, and does not report where the batch ends. Such a
+// batch is damaged, is not compressed as its header states, or is too large once it is decompressed.
+
+// FindUnreadable checks the batch that a reader of a partition would get next; the argument next is the offset after the
+// reader's last record. FindUnreadable returns that batch if nobody can read it, and nil otherwise. For this check,
+// FindUnreadable fetches the batch again, and tries to decode it with the client's decompressor.
 //
-// The reader must read committed records and keep control records. It never gets aborted records, so Find looks past
+// The reader must read committed records and keep control records. It never gets aborted records, so FindUnreadable looks past
 // them: the batch may begin after next.
-func Find(
+func FindUnreadable(
 	ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64,
 ) (*recordbatch.Unreadable, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)

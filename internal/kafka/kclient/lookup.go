@@ -1,6 +1,4 @@
-// Package lookup asks brokers for the ids and the ends of topics. It knows nothing of the counter, so the audit may
-// use it.
-package lookup
+package kclient
 
 import (
 	"context"
@@ -15,9 +13,9 @@ import (
 	"distributed-counter/internal/wait"
 )
 
-// Topics returns what the brokers say now about each topic: its id, or an error code. An admin client would answer
+// LookUpTopics returns what the brokers say now about each topic: its id, or an error code. An admin client would answer
 // from its cache, which may be some seconds old.
-func Topics(ctx context.Context, cl *kgo.Client, names []string) ([]kmsg.MetadataResponseTopic, error) {
+func LookUpTopics(ctx context.Context, cl *kgo.Client, names []string) ([]kmsg.MetadataResponseTopic, error) {
 	req := kmsg.NewPtrMetadataRequest()
 	for _, name := range names {
 		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
@@ -29,8 +27,8 @@ func Topics(ctx context.Context, cl *kgo.Client, names []string) ([]kmsg.Metadat
 	return resp.Topics, nil
 }
 
-// Checked fails unless every partition has answered: a missing offset would look like 0.
-func Checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
+// CheckedOffsets fails unless every partition has answered: a missing offset would look like 0.
+func CheckedOffsets(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
 	if err == nil {
 		err = listed.Error()
 	}
@@ -45,12 +43,12 @@ func Checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
 func (l Lister) SettledEnds(
 	ctx context.Context, patience time.Duration, topics ...string,
 ) (ends kadm.ListedOffsets, open string, err error) {
-	ends, err = Checked(l.End(ctx, topics...))
+	ends, err = CheckedOffsets(l.End(ctx, topics...))
 	if err != nil {
 		return nil, "", err
 	}
 	err = wait.Until(ctx, 50*time.Millisecond, patience, func() (bool, error) {
-		stable, err := Checked(l.Stable(ctx, topics...))
+		stable, err := CheckedOffsets(l.Stable(ctx, topics...))
 		open = ""
 		stable.Each(func(at kadm.ListedOffset) {
 			if at.Offset < ends[at.Topic][at.Partition].Offset {

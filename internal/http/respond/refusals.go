@@ -1,5 +1,4 @@
-// Package refusals tells the operator that a limit turns clients away, without letting those clients fill the log.
-package refusals
+package respond
 
 import (
 	"log/slog"
@@ -10,8 +9,9 @@ import (
 // pause is the least time between two lines about one limit.
 const pause = 10 * time.Minute
 
-// Log reports the refusals of one limit. It is safe for concurrent use.
-type Log struct {
+// RefusalLog tells the operator that a limit turns clients away, without letting those clients fill the log.
+// It is safe for concurrent use.
+type RefusalLog struct {
 	log           *slog.Logger
 	cause, remedy string
 
@@ -20,16 +20,16 @@ type Log struct {
 	refused int // since the last line
 }
 
-// New returns a Log that warns with the given cause and remedy. If log is nil, nothing is logged.
-func New(log *slog.Logger, cause, remedy string) *Log {
+// NewRefusalLog returns a RefusalLog that warns with the given cause and remedy. If log is nil, nothing is logged.
+func NewRefusalLog(log *slog.Logger, cause, remedy string) *RefusalLog {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	return &Log{log: log, cause: cause, remedy: remedy}
+	return &RefusalLog{log: log, cause: cause, remedy: remedy}
 }
 
 // Note counts a refusal. It logs the first one, and the first after each pause, with the number since the last line.
-func (l *Log) Note() {
+func (l *RefusalLog) Note() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.refused++

@@ -1,4 +1,4 @@
-package unreadable_test
+package kclient_test
 
 import (
 	"testing"

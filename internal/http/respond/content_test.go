@@ -1,4 +1,4 @@
-package content_test
+package respond_test
 
 import (
 	"bytes"
@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/http/content"
+	"distributed-counter/internal/http/respond"
 )
 
 func TestAcceptsGzip(t *testing.T) {
@@ -44,7 +44,7 @@ func TestAcceptsGzip(t *testing.T) {
 		{[]string{"gzip;q=2"}, false},
 		{[]string{"gzip;level=9"}, false},
 	} {
-		if got := content.AcceptsGzip(http.Header{"Accept-Encoding": tc.header}); got != tc.want {
+		if got := respond.AcceptsGzip(http.Header{"Accept-Encoding": tc.header}); got != tc.want {
 			t.Errorf("Accept-Encoding %q: gzip %t, want %t", tc.header, got, tc.want)
 		}
 	}
@@ -62,10 +62,10 @@ func serve(c http.Handler, method string, headers ...string) *http.Response {
 
 func TestContent(t *testing.T) {
 	text := strings.Repeat("likes ", 1000)
-	c := content.New("text/plain", "no-cache", []byte(text))
+	c := respond.NewContent("text/plain", "no-cache", []byte(text))
 	plain, small := serve(c, "GET"), serve(c, "GET", "Accept-Encoding", "gzip")
 	tag, tagSmall := plain.Header.Get("ETag"), small.Header.Get("ETag")
-	if tag == "" || tag == tagSmall || tag != content.EntityTag([]byte(text)) {
+	if tag == "" || tag == tagSmall || tag != respond.EntityTag([]byte(text)) {
 		t.Errorf("the plain body has the tag %s and the compressed body has %s; "+
 			"want different tags, of which the first is the hash of the text", tag, tagSmall)
 	}
@@ -133,7 +133,7 @@ func TestContentThatIsNotCompressed(t *testing.T) {
 	noise := make([]byte, 10_000)
 	rand.NewChaCha8([32]byte{}).Read(noise)
 	for _, body := range [][]byte{nil, []byte(strings.Repeat("x", 1023)), noise} {
-		resp := serve(content.New("text/plain", "no-cache", body), "GET", "Accept-Encoding", "gzip")
+		resp := serve(respond.NewContent("text/plain", "no-cache", body), "GET", "Accept-Encoding", "gzip")
 		got, err := io.ReadAll(resp.Body)
 		if h := resp.Header; err != nil || h.Get("Content-Encoding") != "" || !bytes.Equal(got, body) {
 			t.Errorf("a body of %d bytes: got %d bytes, headers %v, error %v; want the body itself", len(body), len(got), h, err)

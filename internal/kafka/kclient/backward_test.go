@@ -1,4 +1,4 @@
-package backward
+package kclient
 
 import (
 	"errors"
@@ -9,7 +9,7 @@ import (
 
 func TestLast(t *testing.T) {
 	const start, end = 5, 700_000
-	for _, newest := range []int64{end - 1, end - Near, end - Near - 1, end / 2, start, start - 1} {
+	for _, newest := range []int64{end - 1, end - NearEnd, end - NearEnd - 1, end / 2, start, start - 1} {
 		var rec kgo.Record
 		next := int64(end) // where the next stretch has to end
 		read := func(from, to int64, see func(*kgo.Record) error) error {
@@ -23,7 +23,7 @@ func TestLast(t *testing.T) {
 			return nil
 		}
 		matched := int64(start - 1)
-		found, err := Last(read, start, end, Near, func(r *kgo.Record) bool {
+		found, err := LastRecord(read, start, end, NearEnd, func(r *kgo.Record) bool {
 			if r.Offset <= newest {
 				matched = r.Offset
 			}
@@ -37,10 +37,10 @@ func TestLast(t *testing.T) {
 
 func TestLastStopsAtAnError(t *testing.T) {
 	broken, reads := errors.New("broken"), 0
-	_, err := Last(func(_, _ int64, _ func(*kgo.Record) error) error {
+	_, err := LastRecord(func(_, _ int64, _ func(*kgo.Record) error) error {
 		reads++
 		return broken
-	}, 0, 1000, Near, nil)
+	}, 0, 1000, NearEnd, nil)
 	if !errors.Is(err, broken) || reads != 1 {
 		t.Errorf("got %v after %d reads", err, reads)
 	}

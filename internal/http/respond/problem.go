@@ -1,6 +1,6 @@
-// Package problem writes the answers of the API and the gateway: errors as problem details (RFC 9457), and the
-// bodies of other answers.
-package problem
+// Package respond writes the answers of the API and the gateway: errors as problem details (RFC 9457), and the
+// bodies of other answers. It also logs the refusals of a limit.
+package respond
 
 import (
 	"bytes"
@@ -30,22 +30,22 @@ type Item struct {
 	Detail string `json:"detail"`
 }
 
-// New returns an [Error].
-func New(status int, detail string) error { return Error{Status: status, Detail: detail} }
+// NewError returns an [Error].
+func NewError(status int, detail string) error { return Error{Status: status, Detail: detail} }
 
 func (e Error) Error() string { return strconv.Itoa(e.Status) + ": " + e.Detail }
 
-// Details holds the members that the body of every error has.
-type Details struct {
+// Problem holds the members that the body of every error has.
+type Problem struct {
 	Type   string `json:"type"`
 	Title  string `json:"title"`
 	Status int    `json:"status"`
 	Detail string `json:"detail"`
 }
 
-// Write answers with the [Error] or [auth.Refusal] that err wraps. The text of any other error is not for clients:
+// WriteError answers with the [Error] or [auth.Refusal] that err wraps. The text of any other error is not for clients:
 // they get status 500 with the text 'otherwise'.
-func Write(w http.ResponseWriter, r *http.Request, err error, otherwise string) {
+func WriteError(w http.ResponseWriter, r *http.Request, err error, otherwise string) {
 	e := Error{Status: http.StatusInternalServerError, Detail: otherwise}
 	if wrapped, is := errors.AsType[Error](err); is {
 		e = wrapped
@@ -59,10 +59,10 @@ func Write(w http.ResponseWriter, r *http.Request, err error, otherwise string) 
 		w.Header().Set("Retry-After", cmp.Or(w.Header().Get("Retry-After"), "1"))
 	}
 	WriteBody(w, r, e.Status, "application/problem+json", Encode(struct {
-		Details
+		Problem
 		Errors      []Item `json:"errors,omitempty"`
 		Unconfirmed []int  `json:"unconfirmed,omitempty"`
-	}{Details{"about:blank", http.StatusText(e.Status), e.Status, e.Detail}, e.Items, e.Unconfirmed}))
+	}{Problem{"about:blank", http.StatusText(e.Status), e.Status, e.Detail}, e.Items, e.Unconfirmed}))
 }
 
 // Warn adds the header Warning to the answer to a request that is accepted, although a part of it has no effect.

@@ -1,36 +1,34 @@
-// Package idrule holds the rule of COUNTER_VIDEO_IDS: a regular expression that a liked id must match in full.
-package idrule
+package likes
 
 import (
 	"regexp"
 	"regexp/syntax"
 	"strings"
-
-	"distributed-counter/likes"
 )
 
-// Rule says which ids can be liked. The zero Rule allows all.
-type Rule struct{ whole *regexp.Regexp }
+// IDRule says which ids can be liked: those that match the regular expression of COUNTER_VIDEO_IDS in full.
+// The zero IDRule allows all.
+type IDRule struct{ whole *regexp.Regexp }
 
-// Parse returns the rule of an expression in the syntax of package regexp. The empty expression allows all ids.
-func Parse(expression string) (Rule, error) {
+// ParseIDRule returns the rule of an expression in the syntax of package regexp. The empty expression allows all ids.
+func ParseIDRule(expression string) (IDRule, error) {
 	if expression == "" {
-		return Rule{}, nil
+		return IDRule{}, nil
 	}
 	// Parsed alone first, so that a text such as "a)|(b" cannot escape the anchors.
 	parsed, err := syntax.Parse(expression, syntax.Perl)
 	if err != nil {
-		return Rule{}, err
+		return IDRule{}, err
 	}
 	whole, err := regexp.Compile(`\A(?:` + parsed.String() + `)\z`)
-	return Rule{whole}, err
+	return IDRule{whole}, err
 }
 
 // Allows reports whether an id matches in full.
-func (r Rule) Allows(id []byte) bool { return r.whole == nil || r.whole.Match(id) }
+func (r IDRule) Allows(id []byte) bool { return r.whole == nil || r.whole.Match(id) }
 
 // Example returns an id that the rule allows, preferably "cat". It returns "" if it finds none.
-func (r Rule) Example() string {
+func (r IDRule) Example() string {
 	if r.Allows([]byte("cat")) {
 		return "cat"
 	}
@@ -38,7 +36,7 @@ func (r Rule) Example() string {
 	if err != nil {
 		return ""
 	}
-	if id := []byte(sample(parsed)); r.Allows(id) && likes.CheckAddressableID(id) == nil {
+	if id := []byte(sample(parsed)); r.Allows(id) && CheckAddressableID(id) == nil {
 		return string(id)
 	}
 	return ""

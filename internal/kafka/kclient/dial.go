@@ -1,6 +1,4 @@
-// Package dial opens the connections to Kafka's brokers. A name may lead to addresses that are gone, and the
-// certificate authorities may change while a program runs.
-package dial
+package kclient
 
 import (
 	"cmp"
@@ -13,19 +11,17 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/internal/kafka/base"
 )
 
-// Func opens a connection, as [kgo.Dialer] expects.
-type Func = func(ctx context.Context, network, addr string) (net.Conn, error)
+// DialFunc opens a connection, as [kgo.Dialer] expects.
+type DialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
 
 // headStart is how long one address is tried before the next one joins in (RFC 8305).
 const headStart = 250 * time.Millisecond
 
-// TCP connects to whichever address of a name answers first. [net.Dialer] tries them one after the other, so a gone
+// DialTCP connects to whichever address of a name answers first. [net.Dialer] tries them one after the other, so a gone
 // address can use up the whole timeout.
-func TCP(ctx context.Context, network, addr string) (net.Conn, error) {
+func DialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || host == "" {
 		return new(net.Dialer).DialContext(ctx, network, addr)
@@ -60,7 +56,7 @@ type attempt struct {
 }
 
 // first returns the first connection that opens. If none does, it returns the first error.
-func first(ctx context.Context, open Func, network string, addrs []string) (net.Conn, error) {
+func first(ctx context.Context, open DialFunc, network string, addrs []string) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	pause := headStart
@@ -104,25 +100,25 @@ func discard(ended <-chan attempt, n int) {
 	}
 }
 
-// Renew makes [Of] ask for the certificate authorities before each connection. The function travels in a field that
+// RenewAuthorities makes [DialerOf] ask for the certificate authorities before each connection. The function travels in a field that
 // only servers use, so the configuration still suits [kgo.DialTLSConfig].
-func Renew(config *tls.Config, authorities func() *x509.CertPool) {
+func RenewAuthorities(config *tls.Config, authorities func() *x509.CertPool) {
 	config.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		return &tls.Config{RootCAs: authorities()}, nil
 	}
 }
 
-// Of returns a function that connects as a client's options say. With TLS, it uses [TCP], and follows [Renew].
-func Of(cl *kgo.Client) Func {
+// DialerOf returns a function that connects as a client's options say. With TLS, it uses [DialTCP], and follows [RenewAuthorities].
+func DialerOf(cl *kgo.Client) DialFunc {
 	config := tlsOf(cl)
 	if config == nil {
-		return cl.OptValue(kgo.Dialer).(Func)
+		return cl.OptValue(kgo.Dialer).(DialFunc)
 	}
 	timeout := cl.OptValue(kgo.DialTimeout).(time.Duration)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		conn, err := TCP(ctx, network, addr)
+		conn, err := DialTCP(ctx, network, addr)
 		if err != nil {
 			return nil, err
 		}
@@ -150,20 +146,20 @@ func configFor(config *tls.Config, addr string) *tls.Config {
 	return config
 }
 
-// Options returns the options of a client that connects with a function that does TLS by itself, if any. They come
+// DialOptions returns the options of a client that connects with a function that does TLS by itself, if any. They come
 // after all other options.
-func Options(open Func) []kgo.Opt {
+func DialOptions(open DialFunc) []kgo.Opt {
 	return []kgo.Opt{kgo.DialTLSConfig(nil), kgo.Dialer(open)} // kgo refuses to get both
 }
 
-// NewClient is like [kgo.NewClient], for a client that connects as [Of] does. It must not be a consumer.
-func NewClient(opts ...kgo.Opt) (*kgo.Client, error) {
-	cl, err := base.NewClient(opts...)
+// NewDialing is like [kgo.NewClient], for a client that connects as [DialerOf] does. It must not be a consumer.
+func NewDialing(opts ...kgo.Opt) (*kgo.Client, error) {
+	cl, err := New(opts...)
 	if err != nil || tlsOf(cl) == nil {
 		return cl, err
 	}
 	defer cl.Close() // only a client can read its options
-	return base.NewClient(slices.Concat(opts, Options(Of(cl)))...)
+	return New(slices.Concat(opts, DialOptions(DialerOf(cl)))...)
 }
 
 func tlsOf(cl *kgo.Client) *tls.Config {

@@ -1,9 +1,9 @@
-package idrule_test
+package likes_test
 
 import (
 	"testing"
 
-	"distributed-counter/internal/http/idrule"
+	"distributed-counter/likes"
 )
 
 func TestRule(t *testing.T) {
@@ -17,13 +17,13 @@ func TestRule(t *testing.T) {
 		{`\Qa.b`, "a.b", "axb", "a.b"},
 		{`a\bb|cd`, "cd", "ab", ""},
 	} {
-		rule, err := idrule.Parse(c.expression)
+		rule, err := likes.ParseIDRule(c.expression)
 		if err != nil || !rule.Allows([]byte(c.allowed)) || rule.Allows([]byte(c.refused)) || rule.Example() != c.example {
 			t.Errorf("%+v: error %v, example %q", c, err, rule.Example())
 		}
 	}
 	for _, wrong := range []string{`a)|(b`, `[0-9`, `(?=a)b`} {
-		if _, err := idrule.Parse(wrong); err == nil {
+		if _, err := likes.ParseIDRule(wrong); err == nil {
 			t.Errorf("%s is accepted", wrong)
 		}
 	}

@@ -1,5 +1,4 @@
-// Package login tells a broker that refuses a client from one that is away, and knows what to do about a refusal.
-package login
+package kclient
 
 import (
 	"crypto/tls"
@@ -12,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// Remedy returns what to do if a client's first request has reached a broker, but failed with err. It returns "" if
+// LoginRemedy returns what to do if a client's first request has reached a broker, but failed with err. It returns "" if
 // no broker was reached.
-func Remedy(err error) string {
+func LoginRemedy(err error) string {
 	if remedy := certificateRemedy(err); remedy != "" {
 		return remedy
 	}
@@ -28,8 +27,8 @@ func Remedy(err error) string {
 	return ""
 }
 
-// Explain adds the remedy to the error of any request, if a broker has missed or refused the client's certificate.
-func Explain(err error) error {
+// ExplainLogin adds the remedy to the error of any request, if a broker has missed or refused the client's certificate.
+func ExplainLogin(err error) error {
 	if remedy := certificateRemedy(err); remedy != "" {
 		return fmt.Errorf("%w: %s", err, remedy)
 	}

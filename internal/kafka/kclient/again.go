@@ -1,4 +1,4 @@
-package dial
+package kclient
 
 import (
 	"errors"
@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// Again repeats a question to a coordinator for a few seconds, while it fails for lack of a connection.
+// AskAgain repeats a question to a coordinator for a few seconds, while it fails for lack of a connection.
 //
 // For DescribeGroups, OffsetFetch and DescribeTransactions, a client asks only one address where the coordinator is.
 // That may be a gone seed, or a broker that nobody needs. Each further try goes to the next address.
-func Again[T any](ask func() (T, error)) (T, error) {
+func AskAgain[T any](ask func() (T, error)) (T, error) {
 	const mostTries, within = 8, 5 * time.Second
 	began := time.Now()
 	for tries := 1; ; tries++ {

@@ -1,4 +1,4 @@
-package problem
+package respond
 
 import (
 	"fmt"
@@ -14,9 +14,9 @@ const unknownWarning = "this route ignores the parameter "
 // labels are names that clients add on purpose, to bypass caches or to track links.
 var labels = []string{"", "t", "ts", "v", "cb", "nocache", "fbclid", "gclid"}
 
-// Unknown returns the first parameter in a query that has a value, and none of the known names in any letter case. It
+// UnknownParameter returns the first parameter in a query that has a value, and none of the known names in any letter case. It
 // returns "" if there is none.
-func Unknown(rawQuery string, known ...string) string {
+func UnknownParameter(rawQuery string, known ...string) string {
 	for pair := range strings.SplitSeq(rawQuery, "&") {
 		name, value, _ := strings.Cut(pair, "=")
 		name, _ = url.QueryUnescape(name) // empty if it is malformed
@@ -28,9 +28,9 @@ func Unknown(rawQuery string, known ...string) string {
 	return ""
 }
 
-// WarnOfUnknown warns of the result of [Unknown]. A later call of [Warn] replaces this warning, since it knows more.
+// WarnOfUnknown warns of the result of [UnknownParameter]. A later call of [Warn] replaces this warning, since it knows more.
 func WarnOfUnknown(h http.Header, rawQuery string, known ...string) {
-	name := Unknown(rawQuery, known...)
+	name := UnknownParameter(rawQuery, known...)
 	if name == "" {
 		return
 	}

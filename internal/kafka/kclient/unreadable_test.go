@@ -1,4 +1,4 @@
-package unreadable_test
+package kclient_test
 
 import (
 	"encoding/binary"
@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/recordbatch"
-	"distributed-counter/internal/kafka/unreadable"
 	"distributed-counter/internal/testing/kafkatest"
 )
 
@@ -65,7 +65,7 @@ func TestFindSkipsNoIntactBatch(t *testing.T) {
 					return resp, nil, true
 				})
 				cl := cluster.Client()
-				got, err := unreadable.Find(t.Context(), cl, "counts", 0, 0)
+				got, err := kclient.FindUnreadable(t.Context(), cl, "counts", 0, 0)
 				if err != nil || (got == nil) != (tt.end == 0) || got != nil && (got.End != tt.end || got.Intact) {
 					t.Errorf("got %+v, %v; want a damaged batch that ends at %d", got, err, tt.end)
 				}
@@ -87,7 +87,7 @@ func TestFindLooksPastAbortedRecords(t *testing.T) {
 				write(cluster.Client(), 1<<16), writer.EndTransaction(t.Context(), end)); err != nil {
 				t.Fatal(err)
 			}
-			got, err := unreadable.Find(t.Context(), cl, "counts", 0, 0)
+			got, err := kclient.FindUnreadable(t.Context(), cl, "counts", 0, 0)
 			if err != nil || (got == nil) != (end == kgo.TryCommit) || got != nil && (got.First != 2 || got.End != 3) {
 				t.Errorf("commit %v: got %+v, %v; want the batch at 2 only after an abort", end, got, err)
 			}
