@@ -8,7 +8,7 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/journal"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
 )
@@ -51,7 +51,7 @@ func (c *console) auditViewers(ctx context.Context, f *cluster.Cluster, cfg audi
 }
 
 func findRestore(ctx context.Context, f *cluster.Cluster, r *audit.ViewersReport, topic string) error {
-	last, err := journal.Read(ctx, f)
+	last, err := parcels.ReadJournal(ctx, f)
 	last.AddFinding(r, topic)
 	return err
 }
@@ -103,7 +103,7 @@ func viewersAdvice(r *audit.ViewersReport) string {
 	case audit.ContradictionOf(r) != nil:
 		return audit.ContradictionOf(r).Error()
 	case found(audit.Restoring):
-		return "Pairs are missing: " + journal.Remedy + "."
+		return "Pairs are missing: " + parcels.RestoreRemedy + "."
 	case balance.Lost():
 		return "The " + balance.Loss() + ". A repair would give them up. Instead, " + audit.BringPairsBack + "."
 	case audit.MisplacementOf(r) != nil:

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	gateway "distributed-counter/gateway/server"
-	gatewaysetup "distributed-counter/gateway/setup"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
@@ -57,7 +56,7 @@ func (b *backfillSite) startGateway() {
 		c.Pane, c.HistoryBytes = time.Second, 16<<20
 		s := settings.Settings{GatewayDir: b.dir, GatewayCacheMiB: 8, GatewayKeepsDays: true}
 		var err error
-		closeFolder, err = gatewaysetup.UseFolder(&process.Process{Settings: s, Log: c.Log}, c)
+		closeFolder, err = gateway.UseFolder(&process.Process{Settings: s, Log: c.Log}, c)
 		b.Must(err)
 	})
 	end := b.gateway.end

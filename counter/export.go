@@ -10,7 +10,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
-	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/totals"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
@@ -123,7 +123,7 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 	if !flags.partialImport {
 		c.warnOfMerges(ctx, f)
 	}
-	names, err := lineage.Of(ctx, f)
+	names, err := parcels.FleetNames(ctx, f)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
@@ -165,7 +165,7 @@ func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool)
 }
 
 func writeTotals(
-	ctx context.Context, w *totals.Writer, all *export.Totals, fleet []lineage.Name, say func(string),
+	ctx context.Context, w *totals.Writer, all *export.Totals, fleet []parcels.FleetName, say func(string),
 ) (totals.Manifest, error) {
 	const checkEvery = 10_000
 	var rows int64

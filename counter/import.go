@@ -13,7 +13,6 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/importid"
 	"distributed-counter/counter/internal/imports"
-	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/totals"
@@ -162,11 +161,11 @@ func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *total
 	if plan.Finished {
 		return c.printImport(result, "repeated", "these totals were imported before, so nothing was changed")
 	}
-	var source []lineage.Name
+	var source []parcels.FleetName
 	if file.Manifest != nil {
 		source = file.Manifest.Fleet
 	}
-	if err := lineage.Check(ctx, f, source, file.Digest); errors.Is(err, lineage.ErrKnown) {
+	if err := parcels.CheckLineage(ctx, f, source, file.Digest); errors.Is(err, parcels.ErrKnownLikes) {
 		return fmt.Errorf("%w; to make the totals equal to the file's, add --set", err)
 	} else if err != nil {
 		return err
@@ -181,7 +180,7 @@ func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *total
 		return err
 	}
 	show, end := c.progressOrLines("sent", "totals")
-	if err = lineage.Claim(ctx, f, source, file.Digest); err == nil {
+	if err = parcels.ClaimLineage(ctx, f, source, file.Digest); err == nil {
 		err = parcels.Send(ctx, f, plan, parcels.Totals(file.Each), func(done int64) { show(done, file.Videos) })
 	}
 	if end(); err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/processor/disk"
+	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -117,7 +117,7 @@ func TestFullDiskStopsNoCounting(t *testing.T) {
 		for i := range free {
 			free[i].Store(2 << 20)
 			cfg := s.processor()
-			guard, err := disk.New(disk.Config{Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: cfg.Log,
+			guard, err := state.NewGuard(state.GuardConfig{Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: cfg.Log,
 				Free: func(string) (uint64, error) { return free[i].Load(), nil }})
 			s.Must(err)
 			cfg.Stores, cfg.Standbys, cfg.Member = guard.Stores(cfg.Stores), 1, strconv.Itoa(i)

@@ -24,9 +24,7 @@ import (
 
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/functions/api"
-	apisetup "distributed-counter/functions/setup"
 	gateway "distributed-counter/gateway/server"
-	gatewaysetup "distributed-counter/gateway/setup"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
@@ -229,7 +227,7 @@ func (r *running) startPrograms() {
 	}
 	onAPI, onPage := listen(&r.at.API), listen(&r.at.Page)
 	serve := func(ctx context.Context, p *process.Process) error {
-		cfg, err := apisetup.Config(p.Settings, p.Log)
+		cfg, err := api.ConfigFrom(p.Settings, p.Log)
 		if err != nil {
 			return err
 		}
@@ -239,7 +237,7 @@ func (r *running) startPrograms() {
 			return err
 		}
 		defer writes.Close()
-		reads := gatewaysetup.Config(p)
+		reads := gateway.ConfigFrom(p)
 		reads.Listener = onPage
 		parts, ctx := errgroup.WithContext(ctx)
 		parts.Go(func() error { return writes.Serve(ctx, onAPI) })

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/internal/republish"
+	"distributed-counter/counter/internal/cluster"
 )
 
 func republishCommand(c *console) *cobra.Command {
@@ -35,7 +35,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 			if err := c.confirm(cmd.Context(), question, yes); err != nil {
 				return err
 			}
-			partitions, err := republish.Run(cmd.Context(), f)
+			partitions, err := cluster.Republish(cmd.Context(), f)
 			if partitions > 0 {
 				c.done("running counts are being written again", "topic", topic, "partitions", partitions)
 			}

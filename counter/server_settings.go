@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/envfile"
-	"distributed-counter/functions/setup"
+	"distributed-counter/functions/api"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/settings"
 )
@@ -143,7 +143,7 @@ func checkForPrograms(file *envfile.File) error {
 	quiet := slog.New(slog.DiscardHandler)
 	_, kafkaErr := s.KafkaOptions()
 	_, authErr := auth.New(s.Auth(quiet))
-	_, apiErr := setup.Config(s, quiet)
+	_, apiErr := api.ConfigFrom(s, quiet)
 	return errors.Join(kafkaErr, authErr, apiErr)
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/aws/aws-lambda-go/lambda"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/functions/setup"
 	"distributed-counter/internal/settings"
 )
 
@@ -39,7 +38,7 @@ func runLambda() error {
 	}
 	log := lambdaLogger(s)
 	settings.Log(log, notes)
-	cfg, err := setup.Config(s, log)
+	cfg, err := api.ConfigFrom(s, log)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/contact"
-	"distributed-counter/functions/setup"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
@@ -25,7 +24,7 @@ func run(ctx context.Context, p *process.Process) error {
 	// memory is never touched, but counts as live, and so lets as much garbage collect first.
 	ballast := make([]byte, 16<<20)
 	defer runtime.KeepAlive(ballast)
-	cfg, err := setup.Config(p.Settings, p.Log)
+	cfg, err := api.ConfigFrom(p.Settings, p.Log)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"context"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/setup"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
 	"distributed-counter/web"
@@ -19,17 +18,17 @@ func main() { process.Main(process.Program{Name: "gateway", Run: run}) }
 
 func run(ctx context.Context, p *process.Process) (err error) {
 	process.LimitMemory()
-	if err := setup.Check(p.Settings); err != nil {
+	if err := server.CheckSettings(p.Settings); err != nil {
 		return err
 	}
-	cfg := setup.Config(p)
+	cfg := server.ConfigFrom(p)
 	cfg.Auth.WarnIfClosed(cfg.Viewers)
 	cfg.Page = web.Page()
 	_, addr := p.Settings.ListenAddrs()
 	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", addr); err != nil {
 		return err
 	}
-	closeFolder, err := setup.UseFolder(p, &cfg)
+	closeFolder, err := server.UseFolder(p, &cfg)
 	if err != nil {
 		return err
 	}

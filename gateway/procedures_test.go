@@ -22,7 +22,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/setup"
 	"distributed-counter/internal/procedure"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
@@ -230,7 +229,7 @@ func (s *site) restartGateway() {
 	cfg := server.Config{Listener: listener, Brokers: s.Cfg.Brokers, Kafka: s.Cfg.Client, Topics: s.Cfg.Topics,
 		Pane: pane, Group: s.Cfg.Group, Metrics: s.metrics, Log: log}
 	cfg.HistoryBytes = 1 << 20
-	closeFolder, err := setup.UseFolder(&process.Process{Log: log,
+	closeFolder, err := server.UseFolder(&process.Process{Log: log,
 		Settings: settings.Settings{GatewayDir: s.dir, GatewayCacheMiB: 8, GatewayKeepsDays: true}}, &cfg)
 	s.Must(err)
 	ctx, cancel := context.WithCancel(context.Background())

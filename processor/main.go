@@ -13,30 +13,28 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/internal/process"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
 )
 
 func main() { process.Main(process.Program{Name: "processor", Run: run}) }
 
 func run(ctx context.Context, p *process.Process) (err error) {
-	dir, err := state.OpenDir(p.Settings.DataDir, setup.Stores(p.Settings))
+	dir, err := state.OpenDir(p.Settings.DataDir, pipeline.StoreConfig(p.Settings))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, dir.Close()) }()
 	p.Settings.DataDir = dir.Path()
 	defer context.AfterFunc(ctx, dir.Interrupt)()
-	setup.LimitMemory(p.Settings, dir)
-	var guard *disk.Guard
+	pipeline.LimitMemory(p.Settings, dir)
+	var guard *state.Guard
 	if dir.Kind() != state.InMemory {
-		if guard, err = setup.Disk(p, nil); err != nil {
+		if guard, err = pipeline.DiskGuard(p, nil); err != nil {
 			return err
 		}
 	}
-	cfg := setup.Config(p, dir, guard)
+	cfg := pipeline.ConfigFrom(p, dir, guard)
 	p.Opened()
 	p.Log.Info("processor starts", "member", cfg.Member, "brokers", cfg.Brokers, "group", cfg.Group, "data",
 		p.Settings.DataDir)

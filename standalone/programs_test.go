@@ -15,7 +15,6 @@ import (
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )
 
@@ -90,7 +89,7 @@ func TestAPIWithViewersNeedsAChoice(t *testing.T) {
 func TestStartOnFullDisk(t *testing.T) {
 	race.SkipShort(t)
 	const reserve = 1 << 20 // MiB that must stay free; the disk has less, so it counts as full
-	if free, err := disk.Free(t.TempDir()); err != nil {
+	if free, err := state.FreeSpace(t.TempDir()); err != nil {
 		t.Skip("the disk of temporary files cannot be measured:", err)
 	} else if free >= reserve<<20 {
 		t.Skip("the disk of temporary files has more free space than the reserve, so it cannot count as full")

@@ -10,7 +10,7 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/journal"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -96,20 +96,20 @@ func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) {
 	return r, nil
 }
 
-// readJournal is like [journal.Read], but needs only the changelog: a caller need not name all topics.
-func readJournal(ctx context.Context, c *cluster.Cluster) (journal.Entry, error) {
+// readJournal is like [parcels.ReadJournal], but needs only the changelog: a caller need not name all topics.
+func readJournal(ctx context.Context, c *cluster.Cluster) (parcels.JournalEntry, error) {
 	topic := c.Topics.Changelog
 	listed, err := c.List.Topics(ctx, topic)
 	if err := cmp.Or(err, listed.Error()); err != nil {
-		return journal.Entry{}, fmt.Errorf("list topic %s: %w", topic, err)
+		return parcels.JournalEntry{}, fmt.Errorf("list topic %s: %w", topic, err)
 	}
 	positions := make([]*window.Position, len(listed[topic].Partitions))
 	for p := range positions {
 		if positions[p], err = c.Position(ctx, int32(p)); err != nil {
-			return journal.Entry{}, err
+			return parcels.JournalEntry{}, err
 		}
 	}
-	return journal.Last(positions), nil
+	return parcels.LastEntry(positions), nil
 }
 
 // Inspect shows what each stage has of one video.

@@ -19,7 +19,6 @@ import (
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
-	"distributed-counter/counter/internal/republish"
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
@@ -145,7 +144,7 @@ func (f *Fleet) Fence(ctx context.Context, id string) error { return f.c.Fence(c
 
 // Republish asks the processors to write the running counts of every video again.
 func (f *Fleet) Republish(ctx context.Context) (partitions int, err error) {
-	return republish.Run(ctx, f.c)
+	return cluster.Republish(ctx, f.c)
 }
 
 // Erase removes the pairs and the counts of videos, and calls done after each partition.

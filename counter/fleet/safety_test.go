@@ -13,7 +13,7 @@ import (
 
 	"distributed-counter/counter/audit"
 	"distributed-counter/counter/fleet"
-	"distributed-counter/counter/internal/journal"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/internal/format/pairs"
 )
 
@@ -115,7 +115,7 @@ func TestAuditOfViewersNeedsAllPairs(t *testing.T) {
 		finds("without the topic of pairs", 1)
 		cfg.Topics.Intents, cfg.Topics.Pairs = s.Cfg.Viewers.Intents, s.Cfg.Viewers.Likes
 		finds("with it", 0)
-		s.Must(journal.Write(s.Context(), s.topics().Cluster, journal.Keeping))
+		s.Must(parcels.WriteJournal(s.Context(), s.topics().Cluster, parcels.Keeping))
 		finds("during a restore", 1)
 	})
 }

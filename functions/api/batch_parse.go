@@ -10,9 +10,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"distributed-counter/functions/internal/rawjson"
 	"distributed-counter/internal/http/respond"
-	"distributed-counter/internal/jsonsplit"
+	"distributed-counter/internal/rawjson"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -69,7 +68,7 @@ func parseBatch(body []byte) ([]batchItem, error) {
 
 // decodeJSON returns a body as valid JSON in UTF-8. It copies only a body with a byte order mark or a fault.
 func decodeJSON(body []byte) ([]byte, error) {
-	if utf8.Valid(body) && jsonsplit.Valid(body) {
+	if utf8.Valid(body) && rawjson.Valid(body) {
 		return body, nil
 	}
 	body, err := io.ReadAll(text.NewReader(bytes.NewReader(body)))

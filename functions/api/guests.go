@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"time"
 
-	"distributed-counter/functions/internal/rawjson"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
+	"distributed-counter/internal/rawjson"
 	"distributed-counter/likes"
 )
 

@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/functions/setup"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/settings"
@@ -225,7 +224,7 @@ func TestUnprotectedViewersAreRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if cfg, err := setup.Config(s, nil); (err != nil) != refused || err == nil && cfg.Viewers.On != (environ != "") {
+		if cfg, err := api.ConfigFrom(s, nil); (err != nil) != refused || err == nil && cfg.Viewers.On != (environ != "") {
 			t.Errorf("%q: %+v, error %v; want refused: %t", environ, cfg.Viewers, err, refused)
 		}
 	}

@@ -21,7 +21,6 @@ import (
 
 	"distributed-counter/gateway/internal/owners"
 	"distributed-counter/gateway/server"
-	"distributed-counter/gateway/setup"
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
@@ -405,7 +404,7 @@ func TestUnprotectedViewersAreRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprint(setup.Check(s)); !strings.Contains(got, want) {
+		if got := fmt.Sprint(server.CheckSettings(s)); !strings.Contains(got, want) {
 			t.Errorf("%q: %s, want %s", environ, got, want)
 		}
 	}

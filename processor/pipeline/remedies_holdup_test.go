@@ -26,9 +26,9 @@ import (
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
-	"distributed-counter/processor/disk"
 	holdups "distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pipelinetest"
+	"distributed-counter/processor/state"
 )
 
 // holdUps has the cases of TestRemediesForHoldUps.
@@ -201,7 +201,7 @@ func overQuota(r kmsg.Request) kmsg.Response {
 func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	bytes := new(atomic.Uint64)
 	bytes.Store(free << 20)
-	guard, err := disk.New(disk.Config{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
+	guard, err := state.NewGuard(state.GuardConfig{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
 		Check: new(admin.Health).Check("disk"), Metrics: prometheus.NewRegistry(), Log: r.Cfg.Log})
 	if err != nil {
 		r.T.Fatal(err)
@@ -225,7 +225,7 @@ func damaged(topic string) func(*repair) func() {
 // tooManyKeys sends more keys than fit into memory, each twice. It returns the folder for keys, which is missing.
 func (r *repair) tooManyKeys() string {
 	dir := filepath.Join(r.T.TempDir(), "missing")
-	r.Cfg.Keys.Most, r.Cfg.Keys.Disk = 2, disk.Keys(dir, nil)
+	r.Cfg.Keys.Most, r.Cfg.Keys.Disk = 2, state.KeyDisk(dir, nil)
 	r.restart()
 	r.ManyKeys()
 	for range r.ManyKeys() {

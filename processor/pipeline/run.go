@@ -22,7 +22,6 @@ import (
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/internal/lz4"
 	"distributed-counter/processor/internal/member"
 	"distributed-counter/processor/internal/partition"
 	"distributed-counter/processor/internal/task"
@@ -198,7 +197,7 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 		}
 	}
 	if p.PublicLZ4 {
-		e.PublicCompressor = new(lz4.Compressor)
+		e.PublicCompressor = new(lz4Compressor)
 	}
 	e.Producers = &commit.Producers{
 		Topics: p.Topics, AllTopics: topics.NamesOf(p.schema().All()), ClientOptions: options, Admin: admin,

@@ -16,15 +16,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/functions/api"
-	apisetup "distributed-counter/functions/setup"
 	"distributed-counter/gateway/server"
-	gatewaysetup "distributed-counter/gateway/setup"
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/internal/broker"
 	"distributed-counter/web"
@@ -73,7 +69,7 @@ func Run(ctx context.Context, cfg Config) error {
 		// Files would keep their counts after the broker has lost its topics.
 		s.Store, s.GatewayDir = "memory", "off"
 	}
-	dir, err := state.OpenDir(s.DataDir, setup.Stores(*s))
+	dir, err := state.OpenDir(s.DataDir, pipeline.StoreConfig(*s))
 	if err != nil {
 		return err
 	}
@@ -96,7 +92,7 @@ func (c *Config) runBroker(ctx context.Context, k *keeper, dir *state.Dir) error
 	p := c.Process
 	s := &p.Settings
 	defer context.AfterFunc(ctx, dir.Interrupt)()
-	guard, err := setup.Disk(p, k.hold(c.Free))
+	guard, err := pipeline.DiskGuard(p, k.hold(c.Free))
 	if err != nil {
 		return err
 	}
@@ -146,10 +142,10 @@ func useEmbedded(p *process.Process, b *broker.Broker) {
 // run runs the parts and returns when all have stopped. The broker is closed after
 // run returns, so that the parts can finish open transactions.
 func (c *Config) run(
-	ctx context.Context, k *keeper, on *ports, kafka *broker.Broker, dir *state.Dir, guard *disk.Guard,
+	ctx context.Context, k *keeper, on *ports, kafka *broker.Broker, dir *state.Dir, guard *state.Guard,
 ) error {
 	p := c.Process
-	apiConfig, err := apisetup.Config(p.Settings, p.Log)
+	apiConfig, err := api.ConfigFrom(p.Settings, p.Log)
 	if err != nil {
 		return err
 	}
@@ -157,16 +153,16 @@ func (c *Config) run(
 	if apiConfig.LocalGuests, err = localGuests(p.Settings); err != nil {
 		return err
 	}
-	counter := setup.Config(p, dir, guard)
+	counter := pipeline.ConfigFrom(p, dir, guard)
 	// Counting must wait while the disk is full, even with stores in memory, because the embedded broker
 	// writes to that disk.
 	counter.Hold = guard.Err
-	gateway := gatewaysetup.Config(p)
+	gateway := server.ConfigFrom(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
 	if k.watch.Gone() { // the broker may have loaded for long
 		return nil // the keeper reports it
 	}
-	closeFolder, err := gatewaysetup.UseFolder(p, &gateway)
+	closeFolder, err := server.UseFolder(p, &gateway)
 	if err != nil {
 		return err
 	}

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"distributed-counter/processor/disk"
-	"distributed-counter/standalone/internal/brokerdir"
+	"distributed-counter/processor/state"
+	"distributed-counter/standalone/internal/broker"
 )
 
 // watchEvery is how often the stack looks whether its data folder is still there.
@@ -17,7 +17,7 @@ const watchEvery = 100 * time.Millisecond
 // delete files by their paths, in what may by now be a restored backup. So nothing stops once the folder is gone, and
 // the program must exit. A folder that was moved is then as after kill -9, and keeps every like.
 type keeper struct {
-	watch  brokerdir.Watch
+	watch  broker.FolderWatch
 	cancel context.CancelFunc // stops the parts
 
 	// gone ends when the folder is known to be gone.
@@ -79,7 +79,7 @@ func (k *keeper) show(ctx context.Context, show func(context.Context) error) err
 // asks for space before it opens, writes or closes a store, also when it fails before the next look at the folder.
 func (k *keeper) hold(free func(dir string) (uint64, error)) func(dir string) (uint64, error) {
 	if free == nil {
-		free = disk.Free
+		free = state.FreeSpace
 	}
 	return func(dir string) (uint64, error) {
 		if k.watch.Gone() {

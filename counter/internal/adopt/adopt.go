@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
@@ -160,10 +160,10 @@ func (c *copies) copied(ctx context.Context, owners int) (bool, error) {
 			return false, fmt.Errorf("%s/%d: %w; if the topic is a copy, let the copying catch up, or restore another backup", topic, q, cluster.ErrIncomplete)
 		}
 		c.owners = append(c.owners, &copiedOwner{pos: *pos})
-		c.origins = append(c.origins, lineage.Adopted(pos.To))
+		c.origins = append(c.origins, parcels.AdoptedReceipt(pos.To))
 		for _, at := range pos.At.Ingestion {
 			if at.Origin.Topic != (window.TopicID{}) {
-				c.origins = append(c.origins, lineage.Adopted(at.Origin.Topic))
+				c.origins = append(c.origins, parcels.AdoptedReceipt(at.Origin.Topic))
 			}
 		}
 		c.pane, copied = pos.Pane, copied || pos.To != c.id(topic)

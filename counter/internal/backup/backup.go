@@ -25,8 +25,6 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/journal"
-	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
@@ -40,8 +38,8 @@ const magic, version = "counter-backup", 1
 
 // Header is what a file says of itself.
 type Header struct {
-	AsOf  time.Time      `json:"as_of"` // it has the likes from before then
-	Fleet []lineage.Name `json:"fleet"`
+	AsOf  time.Time           `json:"as_of"` // it has the likes from before then
+	Fleet []parcels.FleetName `json:"fleet"`
 }
 
 // Summary describes a file.
@@ -72,7 +70,7 @@ func (s *Summary) warnf(format string, args ...any) {
 // Write writes a backup while counting goes on. It changes nothing in Kafka, and works without processors.
 func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, err error) {
 	s := &Summary{Header: Header{AsOf: time.Now().UTC().Truncate(time.Second)}, Other: new(big.Int)}
-	if s.Fleet, err = lineage.Of(ctx, c); err != nil {
+	if s.Fleet, err = parcels.FleetNames(ctx, c); err != nil {
 		return nil, err
 	}
 	t, err := viewers.Find(ctx, c)
@@ -103,9 +101,9 @@ func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, e
 	for _, half := range merge.Between(before, after, c.Place) {
 		s.warnf("%v", half)
 	}
-	if last := journal.Last(after); last.Restoring() {
-		s.warnf("%s: %s", journal.Unfinished, journal.Remedy)
-	} else if last.ID() != journal.Last(before).ID() {
+	if last := parcels.LastEntry(after); last.Restoring() {
+		s.warnf("%s: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
+	} else if last.ID() != parcels.LastEntry(before).ID() {
 		s.warnf("a restore or a forced repair has run meanwhile, so pairs may be missing: try again")
 	}
 	if err := s.writeOthers(ctx, c, t, b, w); err != nil {

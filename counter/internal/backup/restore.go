@@ -8,8 +8,6 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/importid"
 	"distributed-counter/counter/internal/imports"
-	"distributed-counter/counter/internal/journal"
-	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 )
@@ -25,7 +23,7 @@ func (f *File) prepare(ctx context.Context, c *cluster.Cluster) (*parcels.Plan, 
 	if err != nil || plan.Finished {
 		return plan, err
 	}
-	if err := lineage.Check(ctx, c, f.Fleet, f.digest); errors.Is(err, lineage.ErrKnown) {
+	if err := parcels.CheckLineage(ctx, c, f.Fleet, f.digest); errors.Is(err, parcels.ErrKnownLikes) {
 		return nil, fmt.Errorf("%w; restore into a new fleet, with new topics and empty folders", err)
 	} else if err != nil {
 		return nil, err
@@ -54,7 +52,7 @@ func (f *File) Restore(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil || plan.Finished {
 		return err
 	}
-	if err := lineage.Claim(ctx, c, f.Fleet, f.digest); err != nil {
+	if err := parcels.ClaimLineage(ctx, c, f.Fleet, f.digest); err != nil {
 		return err
 	}
 	if _, err := f.RestorePairs(ctx, c, false); err != nil {
@@ -72,14 +70,14 @@ func (f *File) RestorePairs(ctx context.Context, c *cluster.Cluster, keepTotals 
 	if f.Pairs == 0 {
 		return 0, nil
 	}
-	state := journal.Adding
+	state := parcels.Adding
 	if keepTotals {
-		state = journal.Keeping
+		state = parcels.Keeping
 	}
 	if err := checkViewers(ctx, c); err != nil {
 		return 0, err
 	}
-	if err := journal.Write(ctx, c, state); err != nil {
+	if err := parcels.WriteJournal(ctx, c, state); err != nil {
 		return 0, err
 	}
 	added, err = imports.Pairs(ctx, c, keepTotals, f.eachPair, func(done int64) {
@@ -88,5 +86,5 @@ func (f *File) RestorePairs(ctx context.Context, c *cluster.Cluster, keepTotals 
 	if err != nil {
 		return 0, err
 	}
-	return added, journal.EndRestore(ctx, c)
+	return added, parcels.EndRestore(ctx, c)
 }

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/internal/atomicfile"
 )
 
@@ -177,7 +177,7 @@ func sizeOf(path string) (n size) {
 // the new and empty fleet has flawless backups, which must not push out those that have the likes.
 func (s *Summary) supersedes(path string) (same bool) {
 	peek(path, func(old Header, _ *scanner) {
-		same = slices.ContainsFunc(old.Fleet, func(n lineage.Name) bool { return slices.Contains(s.Fleet, n) })
+		same = slices.ContainsFunc(old.Fleet, func(n parcels.FleetName) bool { return slices.Contains(s.Fleet, n) })
 	})
 	return same
 }

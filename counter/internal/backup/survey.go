@@ -7,8 +7,8 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
-	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -25,7 +25,7 @@ type Survey struct {
 	// TooFew is set if the fleet's pairs would look lost even if all of the backup's were new to it.
 	TooFew bool
 
-	last journal.Entry
+	last parcels.JournalEntry
 	lost bool // pairs look lost, so the viewers' shares still have their likes
 }
 
@@ -36,11 +36,11 @@ func (s *Survey) LikesRemoved() (removed, certain bool) {
 	case s.lost:
 		return false, true
 	case s.last.Restoring():
-		return s.last.State == journal.Adding, true
+		return s.last.State == parcels.Adding, true
 	case s.Lacking == 0:
 		return false, true
 	case s.last.Current:
-		return s.last.State == journal.Removed, true
+		return s.last.State == parcels.Removed, true
 	}
 	return false, false
 }
@@ -70,7 +70,7 @@ func (f *File) Survey(ctx context.Context, c *cluster.Cluster) (*Survey, error) 
 	s := &Survey{lost: balance.Lost()}
 	balance.Unpaired -= f.Pairs
 	s.TooFew = balance.Lost()
-	if s.last, err = journal.Read(ctx, c); err != nil {
+	if s.last, err = parcels.ReadJournal(ctx, c); err != nil {
 		return nil, err
 	}
 	return s, f.compare(ctx, b, s)

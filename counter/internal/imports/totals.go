@@ -8,7 +8,6 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
@@ -34,7 +33,7 @@ func Set(
 type Unfinished struct {
 	Totals  []window.ImportID
 	pairs   []string // of release bbed283f
-	restore journal.Entry
+	restore parcels.JournalEntry
 	topics  *viewers.Topics
 }
 
@@ -44,7 +43,7 @@ func FindUnfinished(ctx context.Context, c *cluster.Cluster) (*Unfinished, error
 	if err != nil {
 		return nil, err
 	}
-	u := &Unfinished{Totals: parcels.Unfinished(positions), restore: journal.Last(positions)}
+	u := &Unfinished{Totals: parcels.Unfinished(positions), restore: parcels.LastEntry(positions)}
 	if u.topics, err = viewers.Find(ctx, c); u.topics == nil {
 		return u, err
 	}
@@ -78,7 +77,7 @@ func (u *Unfinished) Abandon(ctx context.Context, c *cluster.Cluster) error {
 		}
 	}
 	if u.restore.Restoring() {
-		if err := journal.EndRestore(ctx, c); err != nil {
+		if err := parcels.EndRestore(ctx, c); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,8 @@
 // was applied. Say a file has ant, cat and dog, and the command is killed after cat. The second run has the same hash,
 // so COUNT skips everything up to cat, and adds only dog. A resize gives every partition the receipts of all
 // partitions. An erasure adds its videos to those of each unfinished import, which then leaves them out.
+//
+// A parcel without videos leaves only a receipt, a tag. Tags hold the journal of restores, and the names of a fleet.
 package parcels
 
 import (

@@ -19,7 +19,6 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/journal"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -124,18 +123,18 @@ func Run(ctx context.Context, c *cluster.Cluster, o Options, confirm func(*Plan)
 		err = begin(plan)
 	}
 	if err == nil && o.Force && plan.Removed.Sign() > 0 {
-		err = journal.Write(ctx, c, journal.Removed)
+		err = parcels.WriteJournal(ctx, c, parcels.Removed)
 	}
 	return plan, err
 }
 
 // checkNoRestore refuses a plan that removes likes while a restore is unfinished, since their pairs may yet come.
 func checkNoRestore(ctx context.Context, c *cluster.Cluster, p *Plan) error {
-	last, err := journal.Read(ctx, c)
-	if err != nil || last.State != journal.Keeping || p.Removed.Sign() == 0 {
+	last, err := parcels.ReadJournal(ctx, c)
+	if err != nil || last.State != parcels.Keeping || p.Removed.Sign() == 0 {
 		return err
 	}
-	return fmt.Errorf("%s, so nothing was changed: %s", journal.Unfinished, journal.Remedy)
+	return fmt.Errorf("%s, so nothing was changed: %s", parcels.RestoreUnfinished, parcels.RestoreRemedy)
 }
 
 // look returns the topics of viewers, and whether the shares are recorded.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/counter/internal/journal"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/record"
@@ -84,8 +84,8 @@ func (l *lostPairs) report(add, warn adder) {
 
 // restoreProblem reports an unfinished restore, during which missing pairs do not look lost.
 func (s *sight) restoreProblem(add adder) {
-	if !s.partial && journal.Last(s.counts()).Restoring() {
-		add(journal.Remedy, journal.Unfinished)
+	if !s.partial && parcels.LastEntry(s.counts()).Restoring() {
+		add(parcels.RestoreRemedy, parcels.RestoreUnfinished)
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/internal/jsonsplit"
+	"distributed-counter/internal/rawjson"
 )
 
 // flattenHint says what to do about a value that is nested in a member.
@@ -137,14 +137,14 @@ func unwrap(c Cell) Cell {
 
 // eachMember calls see for the members of an object, also for one that occurs twice.
 func eachMember(line []byte, see func(name []byte, value Cell) error) error {
-	if !jsonsplit.Valid(line) || line[0] != '{' {
+	if !rawjson.Valid(line) || line[0] != '{' {
 		return errors.New("the line is not one whole JSON object: write one per line, as jq -c does")
 	}
-	return jsonsplit.Each(line, func(name, value []byte) error {
+	return rawjson.Each(line, func(name, value []byte) error {
 		if value[0] != '"' {
 			return see(name, Cell{value, jsonOther})
 		}
-		text, err := jsonsplit.Unquote(value)
+		text, err := rawjson.Unquote(value)
 		if err != nil { // keep half of a character invalid, so that it passes for no id
 			text = bytes.ReplaceAll(text, []byte("\ufffd"), []byte{0xff})
 		}

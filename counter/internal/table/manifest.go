@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
 )
 
 // version is that of the format of exports.
@@ -25,7 +25,7 @@ type Manifest struct {
 	Rows     int64     `json:"rows"`
 	Checksum string    `json:"checksum"` // "sha256:" and the hash of the file's bytes
 	// Fleet has the names of the fleet that wrote an export of totals.
-	Fleet []lineage.Name `json:"fleet,omitempty"`
+	Fleet []parcels.FleetName `json:"fleet,omitempty"`
 }
 
 // ManifestPath returns the path of a file's manifest.

@@ -19,13 +19,13 @@ import (
 	"time"
 	"unicode"
 
-	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/internal/atomicfile"
 )
 
 // A Writer writes CSV or JSON Lines. A file appears under its name only when it is complete.
 type Writer struct {
-	Fleet []lineage.Name // for the manifest
+	Fleet []parcels.FleetName // for the manifest
 
 	names []string
 	json  bool

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/likes"
 )
@@ -43,7 +43,7 @@ func (w *Writer) Write(video []byte, total int64) error {
 }
 
 // Finish completes the export. A file gets its name and its manifest, and is on disk afterwards.
-func (w *Writer) Finish(asOf time.Time, fleet ...lineage.Name) (Manifest, error) {
+func (w *Writer) Finish(asOf time.Time, fleet ...parcels.FleetName) (Manifest, error) {
 	w.table.Fleet = fleet
 	return w.table.Finish(asOf)
 }

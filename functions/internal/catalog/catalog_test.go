@@ -22,7 +22,6 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
-	"distributed-counter/functions/setup"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
@@ -292,7 +291,7 @@ func TestAMillionVideos(t *testing.T) {
 		return int(m.HeapAlloc)
 	}
 	before := heap()
-	cfg, err := setup.Config(settings.Settings{VideosFile: path, Brokers: []string{"127.0.0.1:1"}}, nil)
+	cfg, err := api.ConfigFrom(settings.Settings{VideosFile: path, Brokers: []string{"127.0.0.1:1"}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,8 +14,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"distributed-counter/functions/internal/rawjson"
-	"distributed-counter/internal/jsonsplit"
+	"distributed-counter/internal/rawjson"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -38,7 +37,7 @@ func Read(path string, log *slog.Logger) (*Catalog, error) {
 	defer f.Close()
 	var r listReader
 	r.source.Reader = text.NewLenientReader(f, r.flaws.add)
-	r.decoder = jsontext.NewDecoder(&r.source, jsonsplit.Options()...)
+	r.decoder = jsontext.NewDecoder(&r.source, rawjson.Options()...)
 	c, err := r.read()
 	if err != nil {
 		return nil, fmt.Errorf("list of videos %s: %w", path, err)
@@ -192,7 +191,7 @@ func (r *listReader) parse(m listMember, parser func([]byte) ([]byte, error)) (s
 		return "", nil
 	}
 	value, err := parser(m.value)
-	if errors.Is(err, jsonsplit.ErrHalf) {
+	if errors.Is(err, rawjson.ErrHalf) {
 		r.flaws.add(r.here(errors.New("a text has half of a character, as if it was cut within an emoji: remove it")))
 	} else if err != nil {
 		return "", fmt.Errorf("%q: %w", m.name, err)

@@ -1,4 +1,4 @@
-package folder
+package folder_test
 
 import (
 	"archive/zip"

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Instants are seconds after noon. Each step has the end of a topic of final counts, and how much of it the history has.
@@ -35,7 +35,7 @@ func TestHistoryIsCompleteUpToAPane(t *testing.T) {
 		for _, step := range steps {
 			s := *blindLook(0, 0)
 			s.at, s.published = instant(step.at), instant(step.published)
-			s.finals, s.kept = offsets.Set{{}: step.end}, offsets.Set{{}: step.kept}
+			s.finals, s.kept = kclient.Offsets{{}: step.end}, kclient.Offsets{{}: step.kept}
 			counts.add(s)
 			history.add(s, &counts)
 			got := history.state(counts.state(s.at))

@@ -3,8 +3,8 @@ package freshness
 import (
 	"time"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // watermarkWithin is the longest time between two watermarks of a processor without likes: a minute, and a margin.
@@ -39,12 +39,12 @@ type judge struct {
 	answered    time.Time // the time of the last sample
 	failing     bool      // a request has failed since the last sample
 	trackers    [stages]tracker
-	behind      bool        // the feed has not read all that it can read
-	runningWait bool        // COUNT has read sums a while ago, and has not sent their running counts
-	last        offsets.Set // the ends of the repartition topic, nil while they are not visible
-	grown       time.Time   // when the repartition topic was first seen, or last found longer than before
-	alive       time.Time   // the last sign of life from the processors
-	confirmed   time.Time   // the counts include every like that came before confirmed.Add(-settle)
+	behind      bool            // the feed has not read all that it can read
+	runningWait bool            // COUNT has read sums a while ago, and has not sent their running counts
+	last        kclient.Offsets // the ends of the repartition topic, nil while they are not visible
+	grown       time.Time       // when the repartition topic was first seen, or last found longer than before
+	alive       time.Time       // the last sign of life from the processors
+	confirmed   time.Time       // the counts include every like that came before confirmed.Add(-settle)
 }
 
 // add evaluates a sample.
@@ -53,7 +53,7 @@ func (j *judge) add(s sample) {
 	j.behind = !s.read.Cover(s.readable)
 	confirmed := s.at
 	arrived := s.at // the instant that the ends of the next stage's input stand for
-	for i, c := range [stages]struct{ ends, done offsets.Set }{
+	for i, c := range [stages]struct{ ends, done kclient.Offsets }{
 		stageViewer:    {s.intents, s.applied},
 		stagePartition: {s.ingestion, s.partitioned},
 		stageCount:     {s.repartition, s.shown()},

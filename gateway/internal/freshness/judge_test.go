@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // step describes what happens at an instant (a sample, or an error), and the state that
@@ -25,7 +25,7 @@ const unknown = -1 // no instant
 // pairs, for the ingestion topic, the repartition topic and a result topic. Each pair is the
 // topic's end offset and the offset that its reader (PARTITION, COUNT or the feed) has reached.
 func whole(ingestion, partitioned, repartition, counted, results, read int64) *sample {
-	one := func(n int64) offsets.Set { return offsets.Set{offsets.In("t", 0): n} }
+	one := func(n int64) kclient.Offsets { return kclient.Offsets{kclient.PartitionIn("t", 0): n} }
 	return &sample{results: one(results), readable: one(results), read: one(read),
 		ingestion: one(ingestion), partitioned: one(partitioned), repartition: one(repartition), counted: one(counted)}
 }
@@ -45,7 +45,7 @@ func blindLook(results, read int64) *sample {
 
 func TestFreshness(t *testing.T) {
 	open := blindLook(9, 5)
-	open.readable = offsets.Set{offsets.In("t", 0): 5} // a transaction has not ended
+	open.readable = kclient.Offsets{kclient.PartitionIn("t", 0): 5} // a transaction has not ended
 	for _, tc := range []struct {
 		name  string
 		steps []step
@@ -183,20 +183,20 @@ func TestFreshness(t *testing.T) {
 func TestTrackerIsBounded(t *testing.T) {
 	var c tracker
 	base := time.Unix(0, 0)
-	at := offsets.In("t", 0)
+	at := kclient.PartitionIn("t", 0)
 	const looks = 10_000
 	for i := range int64(looks) {
-		c.add(base.Add(time.Duration(i)*time.Second), offsets.Set{at: i + 1}, offsets.Set{at: 0})
+		c.add(base.Add(time.Duration(i)*time.Second), kclient.Offsets{at: i + 1}, kclient.Offsets{at: 0})
 	}
 	if len(c.points) > maxPoints {
 		t.Errorf("%d points, want at most %d", len(c.points), maxPoints)
 	}
-	c.add(base.Add(looks*time.Second), offsets.Set{at: looks + 1}, offsets.Set{at: looks / 2})
+	c.add(base.Add(looks*time.Second), kclient.Offsets{at: looks + 1}, kclient.Offsets{at: looks / 2})
 	if got := c.reached.Sub(base); got > looks/2*time.Second || got < (looks/2-looks/20)*time.Second {
 		t.Errorf("after half of the input, the tracker has reached %v; want 45 to 50 percent of %v",
 			got, looks*time.Second)
 	}
-	c.add(base.Add((looks+1)*time.Second), offsets.Set{at: looks + 1}, offsets.Set{at: looks + 1})
+	c.add(base.Add((looks+1)*time.Second), kclient.Offsets{at: looks + 1}, kclient.Offsets{at: looks + 1})
 	if got := c.reached.Sub(base); got != (looks+1)*time.Second || len(c.points) > 0 {
 		t.Errorf("after all input, the tracker has reached %v and holds %d points; want the last instant and 0 points",
 			got, len(c.points))

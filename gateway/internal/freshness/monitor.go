@@ -16,10 +16,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
@@ -37,8 +37,8 @@ var errSlow = errors.New("no answer for seconds")
 
 // Progress is how far the feed has come. Its maps are not changed afterwards.
 type Progress struct {
-	Read     offsets.Set // clients have been told all counts before these offsets
-	History  offsets.Set // the history has all final counts before these
+	Read     kclient.Offsets // clients have been told all counts before these offsets
+	History  kclient.Offsets // the history has all final counts before these
 	CaughtUp bool
 }
 
@@ -118,7 +118,7 @@ func (m *Monitor) SetFileDue(due bool) {
 
 // Includes reports whether the counts are known to include a viewer's write.
 func (m *Monitor) Includes(r pairs.Receipt) bool {
-	return m.counted.Load().has(offsets.In(m.cfg.Viewers.Intents, r.Partition), r)
+	return m.counted.Load().has(kclient.PartitionIn(m.cfg.Viewers.Intents, r.Partition), r)
 }
 
 // Failed notes why a request has failed. If a topic is missing, Kafka still counts as reachable.

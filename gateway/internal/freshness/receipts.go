@@ -5,18 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // handled holds the offsets before which VIEWER has committed the intents of a topic.
 type handled struct {
 	topic string // its id, in hex
-	next  offsets.Set
+	next  kclient.Offsets
 	notes offsetNotes // of these offsets
 }
 
-func (h handled) has(at offsets.Partition, r pairs.Receipt) bool {
+func (h handled) has(at kclient.Partition, r pairs.Receipt) bool {
 	return r.Offset < h.next[at] && strings.HasPrefix(h.topic, r.Topic) &&
 		!h.notes[at].Losses.Skipped(r.Offset)
 }
@@ -34,14 +34,14 @@ type receipts struct {
 // convoy stands for the likes of some intents on their way.
 type convoy struct {
 	handled
-	stage int         // how many stages after VIEWER they have passed
-	ends  offsets.Set // they lie before these offsets in the input of the next stage; nil until the next sample
+	stage int             // how many stages after VIEWER they have passed
+	ends  kclient.Offsets // they lie before these offsets in the input of the next stage; nil until the next sample
 }
 
 // add moves each convoy on by at most one stage. The requests of a sample run at the same time, so only a later
 // sample has ends that are sure to include what a stage has written.
 func (r *receipts) add(s sample) {
-	later := [...]struct{ ends, done offsets.Set }{
+	later := [...]struct{ ends, done kclient.Offsets }{
 		{s.ingestion, s.partitioned}, {s.repartition, s.sent}, {s.results, s.read},
 	}
 	arrived := 0

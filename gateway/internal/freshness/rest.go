@@ -7,7 +7,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/kclient"
 )
@@ -51,11 +50,11 @@ func (p *sampler) sameEnds(ctx context.Context, s *sample) bool {
 	if p.Viewers.On {
 		topics = append(topics, p.Viewers.Intents)
 	}
-	before := make(offsets.Set)
-	for _, ends := range []offsets.Set{s.results, s.finals, s.ingestion, s.repartition, s.intents} {
+	before := make(kclient.Offsets)
+	for _, ends := range []kclient.Offsets{s.results, s.finals, s.ingestion, s.repartition, s.intents} {
 		maps.Copy(before, ends)
 	}
-	now, err := offsets.List(ctx, p.kafka.ListEndOffsets, topics...)
+	now, err := kclient.ListOffsets(ctx, p.kafka.ListEndOffsets, topics...)
 	return err == nil && maps.Equal(now, before)
 }
 

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 )
 
@@ -15,22 +15,22 @@ type sample struct {
 	// These three fields are about the topics that the feed reads. The field 'results' holds
 	// the end offsets. The field 'readable' holds the last stable offsets, up to which the feed
 	// can read. The field 'read' holds the offset of the next record to read in each partition.
-	results, readable, read offsets.Set
+	results, readable, read kclient.Offsets
 	// finals holds the end offsets of the topics of final counts. Once the feed has caught up, these topics are in
 	// neither 'results' nor 'readable', since only the history waits for them.
-	finals offsets.Set
-	kept   offsets.Set // the offsets before which the history has all final counts
+	finals kclient.Offsets
+	kept   kclient.Offsets // the offsets before which the history has all final counts
 	// The fields below are about the processors. A field is nil if its topic or group
 	// does not exist yet, if the gateway has no permission to see it, or if Config.Group
 	// is empty.
-	ingestion   offsets.Set // ends of the ingestion topic, including records of open transactions
-	partitioned offsets.Set // the offsets that PARTITION has reached in the ingestion topic
-	repartition offsets.Set // ends of the repartition topic
-	counted     offsets.Set // the offsets that COUNT has reached in the repartition topic
-	intents     offsets.Set // last stable offsets of the topic of intents; also nil if viewers are off
-	applied     offsets.Set // the offsets that VIEWER has reached in that topic
-	intentsID   string      // the id of the topic to which all of these offsets belong, in hex, or ""
-	sent        offsets.Set // the offsets in the repartition topic up to which COUNT has sent running counts
+	ingestion   kclient.Offsets // ends of the ingestion topic, including records of open transactions
+	partitioned kclient.Offsets // the offsets that PARTITION has reached in the ingestion topic
+	repartition kclient.Offsets // ends of the repartition topic
+	counted     kclient.Offsets // the offsets that COUNT has reached in the repartition topic
+	intents     kclient.Offsets // last stable offsets of the topic of intents; also nil if viewers are off
+	applied     kclient.Offsets // the offsets that VIEWER has reached in that topic
+	intentsID   string          // the id of the topic to which all of these offsets belong, in hex, or ""
+	sent        kclient.Offsets // the offsets in the repartition topic up to which COUNT has sent running counts
 
 	appliedNotes offsetNotes   // the metadata of VIEWER's offsets
 	staffed      bool          // the groups of PARTITION and COUNT are known to have members
@@ -40,7 +40,7 @@ type sample struct {
 
 // shown returns the offsets up to which the running counts include the repartition topic. For a processor that does
 // not note them, they are those that it has read.
-func (s *sample) shown() offsets.Set {
+func (s *sample) shown() kclient.Offsets {
 	shown := maps.Clone(s.counted)
 	for at, sent := range s.sent {
 		if counted, ok := shown[at]; ok {
@@ -59,7 +59,7 @@ func (s *sample) atRest() bool {
 
 // addProgress adds how far the feed has read. It sets the topics of final counts apart from the topic live.
 func (s *sample) addProgress(p Progress, live string) {
-	s.read, s.finals = p.Read, make(offsets.Set)
+	s.read, s.finals = p.Read, make(kclient.Offsets)
 	for at, end := range s.results {
 		if at.Topic == live {
 			continue

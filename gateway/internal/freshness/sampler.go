@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // sampler asks Kafka for the offsets of a sample.
@@ -44,11 +44,11 @@ func (p *sampler) takeSample(ctx context.Context) (observation, error) {
 	s := observation{sample: sample{at: time.Now()}}
 	var results errgroup.Group
 	results.Go(func() (err error) {
-		s.results, err = offsets.List(ctx, p.kafka.ListEndOffsets, p.topics()...)
+		s.results, err = kclient.ListOffsets(ctx, p.kafka.ListEndOffsets, p.topics()...)
 		return err
 	})
 	results.Go(func() (err error) {
-		s.readable, err = offsets.List(ctx, p.kafka.ListCommittedOffsets, p.topics()...)
+		s.readable, err = kclient.ListOffsets(ctx, p.kafka.ListCommittedOffsets, p.topics()...)
 		return err
 	})
 	if p.Group == "" {
@@ -59,11 +59,11 @@ func (p *sampler) takeSample(ctx context.Context) (observation, error) {
 	var processors errgroup.Group
 	var partitionNotes, countNotes offsetNotes
 	processors.Go(func() (err error) {
-		s.ingestion, err = offsets.List(ctx, p.kafka.ListEndOffsets, p.Topics.Ingestion)
+		s.ingestion, err = kclient.ListOffsets(ctx, p.kafka.ListEndOffsets, p.Topics.Ingestion)
 		return err
 	})
 	processors.Go(func() (err error) {
-		s.repartition, err = offsets.List(ctx, p.kafka.ListEndOffsets, p.Topics.Repartition)
+		s.repartition, err = kclient.ListOffsets(ctx, p.kafka.ListEndOffsets, p.Topics.Repartition)
 		return err
 	})
 	processors.Go(func() (err error) {
@@ -102,7 +102,7 @@ func (p *sampler) takeSample(ctx context.Context) (observation, error) {
 // addNewGroups gives empty offsets to the groups of a fleet that has members, but has not committed yet. All likes then
 // wait for them. Without any members, or with those of another fleet, the gateway may just have the wrong names.
 func (p *sampler) addNewGroups(ctx context.Context, s *sample) {
-	groups := map[string]*offsets.Set{p.Group: &s.partitioned, p.Group + "-count": &s.counted}
+	groups := map[string]*kclient.Offsets{p.Group: &s.partitioned, p.Group + "-count": &s.counted}
 	if p.Viewers.On {
 		groups[p.Viewers.Group] = &s.applied
 	}
@@ -117,7 +117,7 @@ func (p *sampler) addNewGroups(ctx context.Context, s *sample) {
 	for group, committed := range groups {
 		expected := running && committed != &s.applied // the processors may run without VIEWER
 		if *committed == nil && (expected || len(described[group].Members) > 0) {
-			*committed = make(offsets.Set)
+			*committed = make(kclient.Offsets)
 		}
 	}
 }
@@ -146,7 +146,7 @@ func (p *sampler) sampleViewers(ctx context.Context, s *sample) error {
 	var requests errgroup.Group
 	requests.Go(func() (err error) {
 		// VIEWER forwards intents in transactions.
-		s.intents, err = offsets.List(ctx, p.kafka.ListCommittedOffsets, v.Intents)
+		s.intents, err = kclient.ListOffsets(ctx, p.kafka.ListCommittedOffsets, v.Intents)
 		return err
 	})
 	requests.Go(func() (err error) {
@@ -162,7 +162,7 @@ func (p *sampler) sampleViewers(ctx context.Context, s *sample) error {
 }
 
 // offsetNotes holds the notes of a group's offsets.
-type offsetNotes map[offsets.Partition]offsetmeta.Offset
+type offsetNotes map[kclient.Partition]offsetmeta.Offset
 
 // grace returns the longest grace that PARTITION notes, or 0.
 func (n offsetNotes) grace() (longest time.Duration) {
@@ -178,8 +178,8 @@ func (n offsetNotes) grace() (longest time.Duration) {
 }
 
 // sent returns the offsets up to which COUNT has sent running counts.
-func (n offsetNotes) sent() offsets.Set {
-	sent := make(offsets.Set)
+func (n offsetNotes) sent() kclient.Offsets {
+	sent := make(kclient.Offsets)
 	for at, noted := range n {
 		if noted.Sent != nil {
 			sent[at] = *noted.Sent
@@ -189,7 +189,7 @@ func (n offsetNotes) sent() offsets.Set {
 }
 
 // published returns up to when COUNT has published in all of these partitions. It is zero if one does not say.
-func (n offsetNotes) published(partitions offsets.Set) (all time.Time) {
+func (n offsetNotes) published(partitions kclient.Offsets) (all time.Time) {
 	for at := range partitions {
 		final := n[at].Final
 		if final.IsZero() {
@@ -220,7 +220,7 @@ func isHidden(err error) bool {
 }
 
 // committed returns the offsets that a group has committed in a topic, or nil if it has none, and their metadata.
-func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (offsets.Set, offsetNotes, error) {
+func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (kclient.Offsets, offsetNotes, error) {
 	fetched, err := offsetmeta.Fetch(ctx, kafka, group)
 	if err == nil { // the group may have offsets in other topics, whose errors do not matter here
 		err = kadm.OffsetResponses{topic: fetched[topic]}.Error()
@@ -231,14 +231,14 @@ func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (of
 	if err != nil {
 		return nil, nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
 	}
-	var all offsets.Set
+	var all kclient.Offsets
 	metadata := make(offsetNotes)
 	for n, o := range fetched[topic] {
 		if all == nil {
-			all = make(offsets.Set)
+			all = make(kclient.Offsets)
 		}
-		all[offsets.In(topic, n)] = o.At
-		metadata[offsets.In(topic, n)] = offsetmeta.Parse(o.Metadata)
+		all[kclient.PartitionIn(topic, n)] = o.At
+		metadata[kclient.PartitionIn(topic, n)] = offsetmeta.Parse(o.Metadata)
 	}
 	return all, metadata, nil
 }

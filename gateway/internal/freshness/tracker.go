@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 const (
@@ -26,12 +26,12 @@ type tracker struct {
 
 type point struct {
 	at   time.Time
-	ends offsets.Set
+	ends kclient.Offsets
 }
 
 // add records the end offsets that the partitions had at an instant. The argument
 // 'done' holds the offsets that the reader has reached.
-func (c *tracker) add(at time.Time, ends, done offsets.Set) {
+func (c *tracker) add(at time.Time, ends, done kclient.Offsets) {
 	c.points = append(c.points, point{at, ends})
 	for len(c.points) > 0 && done.Cover(c.points[0].ends) {
 		c.reached, c.points = c.points[0].at, c.points[1:]

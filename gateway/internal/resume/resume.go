@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
@@ -43,10 +43,10 @@ type Facts struct {
 	CanScan   bool // the store can list its rows
 
 	Layout       Layout
-	Starts, Ends offsets.Set
+	Starts, Ends kclient.Offsets
 	// Recent has the first final counts of the last Recall panes, and Unread those of the Recall panes before
 	// [State.Latest].
-	Recent, Unread map[offsets.Partition]Mark
+	Recent, Unread map[kclient.Partition]Mark
 	Rewritten      bool // Kafka has other records at offsets that the saved state has passed
 }
 
@@ -64,9 +64,9 @@ const (
 // Decision says how a feed begins.
 type Decision struct {
 	Verdict Verdict
-	Reason  error         // for KeepHistory and SetAside
-	From    offsets.Set   // the first records to read
-	History history.State // is true once those records and all later ones are read
+	Reason  error           // for KeepHistory and SetAside
+	From    kclient.Offsets // the first records to read
+	History history.State   // is true once those records and all later ones are read
 	// Backfilled is as in State, if the history goes on.
 	Backfilled Position
 	// MayLackErasures is set if tombstones may have expired unread. The history must be compared with the counts.
@@ -114,7 +114,7 @@ func Decide(s *State, f *Facts) Decision {
 
 // empty returns the Decision for a feed that has nothing.
 func (f *Facts) empty() Decision {
-	d := Decision{From: make(offsets.Set)}
+	d := Decision{From: make(kclient.Offsets)}
 	for at, end := range f.Ends {
 		d.From[at] = f.Starts[at]
 		window := f.window(at)
@@ -132,12 +132,12 @@ func (f *Facts) empty() Decision {
 }
 
 // window returns the index in likes.Windows of a partition's final counts, or -1 for running counts.
-func (f *Facts) window(at offsets.Partition) int {
+func (f *Facts) window(at kclient.Partition) int {
 	return slices.Index(f.Topics.Aggregations[:], at.Topic)
 }
 
 // followsDeleted reports whether Kafka has deleted the record before a mark, which may have been wanted too.
-func (f *Facts) followsDeleted(at offsets.Partition, m Mark) bool {
+func (f *Facts) followsDeleted(at kclient.Partition, m Mark) bool {
 	return f.Starts[at] > 0 && m.Offset <= f.Starts[at]
 }
 
@@ -186,11 +186,11 @@ func (s *State) checkFormat(f *Facts) error {
 }
 
 // next returns the saved offsets.
-func (s *State) next(f *Facts) offsets.Set {
-	all := make(offsets.Set)
+func (s *State) next(f *Facts) kclient.Offsets {
+	all := make(kclient.Offsets)
 	for name := range f.Layout {
 		for n, next := range s.Topics[name].Next {
-			all[offsets.In(name, n)] = next
+			all[kclient.PartitionIn(name, n)] = next
 		}
 	}
 	return all

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 )
 
@@ -23,12 +23,12 @@ type story struct {
 
 func newStory() *story {
 	s := &story{Parse([]byte(`{"format":2,"topics":{},"history":{"done":true,"periods":[{}]}}`)), Facts{
-		Now: now, Topics: topics, Pane: time.Minute, Layout: Layout{}, Starts: offsets.Set{}, Ends: offsets.Set{},
-		Recent: map[offsets.Partition]Mark{}, Unread: map[offsets.Partition]Mark{},
+		Now: now, Topics: topics, Pane: time.Minute, Layout: Layout{}, Starts: kclient.Offsets{}, Ends: kclient.Offsets{},
+		Recent: map[kclient.Partition]Mark{}, Unread: map[kclient.Partition]Mark{},
 	}}
 	s.Pane, s.At = time.Minute, savedAt
 	for _, name := range append(finals, topics.Live) {
-		at := offsets.In(name, 0)
+		at := kclient.PartitionIn(name, 0)
 		s.Topics[name] = Topic{ID: "old", Next: map[int32]int64{0: 50}}
 		s.f.Layout[name], s.f.Starts[at], s.f.Ends[at] = Shape{"old", 1}, 0, 100
 		s.f.Recent[at], s.f.Unread[at] = Mark{Offset: 90}, Mark{Offset: 40}
@@ -38,7 +38,7 @@ func newStory() *story {
 
 func (s *story) replace(names ...string) *story {
 	for _, name := range names {
-		s.f.Layout[name], s.f.Unread[offsets.In(name, 0)] = Shape{"new", 1}, Mark{}
+		s.f.Layout[name], s.f.Unread[kclient.PartitionIn(name, 0)] = Shape{"new", 1}, Mark{}
 	}
 	return s
 }
@@ -46,7 +46,7 @@ func (s *story) replace(names ...string) *story {
 // expire deletes the records before an offset. The next is from ten minutes ago.
 func (s *story) expire(start int64, names ...string) *story {
 	for _, name := range names {
-		at, first := offsets.In(name, 0), Mark{start, now.Add(-10 * time.Minute)}
+		at, first := kclient.PartitionIn(name, 0), Mark{start, now.Add(-10 * time.Minute)}
 		s.f.Starts[at], s.f.Unread[at] = start, first
 		if start >= 90 {
 			s.f.Recent[at] = first
@@ -79,7 +79,7 @@ func TestDecide(t *testing.T) {
 
 		"resize":             {event: func(s *story) { s.replace(topics.Live) }, verdict: KeepHistory, from: 40},
 		"missed erasure":     {event: func(s *story) { s.DisownCounts(topics.Live) }, verdict: KeepHistory, from: 40},
-		"lost end":           {event: func(s *story) { s.f.Ends[offsets.In(topics.Live, 0)] = 49 }, verdict: KeepHistory, from: 40},
+		"lost end":           {event: func(s *story) { s.f.Ends[kclient.PartitionIn(topics.Live, 0)] = 49 }, verdict: KeepHistory, from: 40},
 		"lost while running": {event: func(s *story) { s.Rewound = true }, verdict: KeepHistory, from: 40},
 		"Kafka put back":     {event: func(s *story) { s.f.Rewritten = true }, verdict: KeepHistory, from: 40},
 		"two expired":        {event: func(s *story) { s.expire(51, finals[:2]...) }, verdict: KeepHistory, from: 51, minutes: 10, seam: true},
@@ -111,11 +111,11 @@ func TestDecide(t *testing.T) {
 		if tc.minutes > 0 {
 			since = now.Add(-time.Duration(tc.minutes) * time.Minute).UnixMilli()
 		}
-		if h := d.History; d.Verdict != tc.verdict || d.From[offsets.In(finals[0], 0)] != tc.from ||
+		if h := d.History; d.Verdict != tc.verdict || d.From[kclient.PartitionIn(finals[0], 0)] != tc.from ||
 			h.FilledByTopic[0] != since || h.Done == tc.open || h.Seam.Open != tc.seam {
 			t.Errorf("%s: got %+v, want %+v", name, d, tc)
 		}
-		if live := d.From[offsets.In(topics.Live, 0)]; (live == 50) != (tc.verdict == Continue) {
+		if live := d.From[kclient.PartitionIn(topics.Live, 0)]; (live == 50) != (tc.verdict == Continue) {
 			t.Errorf("%s: running counts are read from %d", name, live)
 		}
 		if d.MayLackErasures != (name == "all expired") {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/likes"
 )
@@ -41,7 +40,7 @@ type backfill struct {
 
 // plan returns the older records to read for a history that gets all records from the given offsets on. It goes back
 // only about as far as the history has room, since anything older would be dropped at once.
-func (b *backfill) plan(o *opening, from offsets.Set) spans {
+func (b *backfill) plan(o *opening, from kclient.Offsets) spans {
 	b.stop()
 	b.since = [len(likes.Windows)]int64{}
 	if o.History.Done || b.cfg.HistoryBytes == 0 {
@@ -96,7 +95,7 @@ func (b *backfill) start() (err error) {
 	if b.client, err = kclient.New(b.cfg.options()...); err != nil {
 		return err
 	}
-	from := make(offsets.Set)
+	from := make(kclient.Offsets)
 	for at, s := range lacking {
 		from[at] = s.next
 	}
@@ -118,7 +117,7 @@ func (b *backfill) collect(ctx context.Context) error {
 				return err
 			}
 		}
-		at := offsets.In(e.Topic, e.Partition)
+		at := kclient.PartitionIn(e.Topic, e.Partition)
 		if s, is := b.reading[at]; is {
 			if bad, _ := kclient.FindUnreadable(ctx, b.client, at.Topic, at.N, s.next); bad != nil {
 				b.cursor.fill(b.reading, at, bad.End)
@@ -160,7 +159,7 @@ func (b *backfill) takeNext() error {
 }
 
 // expired notes that the history will never get some final counts that a partition had before an instant.
-func (b *backfill) expired(at offsets.Partition, before time.Time) {
+func (b *backfill) expired(at kclient.Partition, before time.Time) {
 	if b.cfg.HistoryBytes > 0 {
 		b.cfg.Log.Warn("Kafka has deleted final counts before the history could take them: earlier sums may be too low",
 			"topic", at.Topic, "partition", at.N, "complete_since", before.UTC())
@@ -169,7 +168,7 @@ func (b *backfill) expired(at offsets.Partition, before time.Time) {
 	}
 }
 
-func (b *backfill) lacksBefore(at offsets.Partition, before time.Time) {
+func (b *backfill) lacksBefore(at kclient.Partition, before time.Time) {
 	window := b.cfg.window(at)
 	b.since[window] = max(b.since[window], before.UnixMilli())
 	b.intake.history.Load().LacksBefore(window, before)

@@ -5,18 +5,18 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // batch is one or more records of a partition, in order.
 type batch struct {
-	at      offsets.Partition
+	at      kclient.Partition
 	records []*kgo.Record
 	start   int64 // the first offset that the partition had when they were fetched
 }
 
 func batchOf(p kgo.FetchTopicPartition) batch {
-	return batch{offsets.In(p.Topic, p.Partition), p.Records, p.LogStartOffset}
+	return batch{kclient.PartitionIn(p.Topic, p.Partition), p.Records, p.LogStartOffset}
 }
 
 // followsExpired reports whether Kafka has deleted records between an offset and the batch. The client skips those

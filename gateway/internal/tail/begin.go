@@ -8,8 +8,8 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv"
 )
 
@@ -24,7 +24,7 @@ type opening struct {
 	resume.Decision
 	saved   *resume.State // nil if the disk is empty, or was emptied
 	history *history.History
-	starts  offsets.Set
+	starts  kclient.Offsets
 }
 
 // adopt prepares to read the topics of the facts. Reading continues where it stopped, unless a topic has been replaced.
@@ -131,9 +131,9 @@ func (t *Tail) replaceHistory(o *opening) {
 }
 
 // finalsOf returns the offsets in the topics of final counts.
-func (t *Tail) finalsOf(all offsets.Set) offsets.Set {
+func (t *Tail) finalsOf(all kclient.Offsets) kclient.Offsets {
 	finals := maps.Clone(all)
-	maps.DeleteFunc(finals, func(at offsets.Partition, _ int64) bool { return t.cfg.window(at) < 0 })
+	maps.DeleteFunc(finals, func(at kclient.Partition, _ int64) bool { return t.cfg.window(at) < 0 })
 	return finals
 }
 

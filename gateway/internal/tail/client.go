@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 const (
@@ -53,7 +53,7 @@ func (c *Config) options() []kgo.Opt {
 
 // consume makes a client read from some offsets. With the leader epoch of the record before one, Kafka can detect that
 // the partition has lost that record, even if it has grown again since (KIP-320).
-func consume(client *kgo.Client, from offsets.Set, epochs map[offsets.Partition]int32) {
+func consume(client *kgo.Client, from kclient.Offsets, epochs map[kclient.Partition]int32) {
 	all := make(map[string]map[int32]kgo.Offset)
 	for at, next := range from {
 		offset := kgo.NewOffset().At(next)
@@ -68,6 +68,6 @@ func consume(client *kgo.Client, from offsets.Set, epochs map[offsets.Partition]
 	client.AddConsumePartitions(all)
 }
 
-func stopConsuming(client *kgo.Client, at offsets.Partition) {
+func stopConsuming(client *kgo.Client, at kclient.Partition) {
 	client.RemoveConsumePartitions(map[string][]int32{at.Topic: {at.N}})
 }

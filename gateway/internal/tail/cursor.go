@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/freshness"
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // phase is the state of a cursor. Each can be followed by waiting.
@@ -31,15 +31,15 @@ type span struct {
 }
 
 // spans holds at most one span for each partition. None is empty.
-type spans map[offsets.Partition]span
+type spans map[kclient.Partition]span
 
 // cursor owns all offsets of the feed. It does no I/O. Only its method progress may be called by other goroutines.
 type cursor struct {
 	phase  phase
 	layout resume.Layout
-	next   offsets.Set                 // the counts include all records before these offsets
-	until  offsets.Set                 // the ends at which the phase becomes live
-	epochs map[offsets.Partition]int32 // the leader epoch of the record before next, if known
+	next   kclient.Offsets             // the counts include all records before these offsets
+	until  kclient.Offsets             // the ends at which the phase becomes live
+	epochs map[kclient.Partition]int32 // the leader epoch of the record before next, if known
 
 	newest  int64 // as in resume.State
 	rewound bool  // likewise
@@ -72,12 +72,12 @@ func (c *cursor) hasAll() bool {
 
 func (c *cursor) becomeWaiting() { c.phase = waiting }
 
-func (c *cursor) becomeFilling(from offsets.Set, since time.Time) {
-	c.phase, c.next, c.epochs = filling, maps.Clone(from), make(map[offsets.Partition]int32)
+func (c *cursor) becomeFilling(from kclient.Offsets, since time.Time) {
+	c.phase, c.next, c.epochs = filling, maps.Clone(from), make(map[kclient.Partition]int32)
 	c.newest, c.rewound = since.UnixMilli(), false
 }
 
-func (c *cursor) becomeResuming(from offsets.Set, s *resume.State) {
+func (c *cursor) becomeResuming(from kclient.Offsets, s *resume.State) {
 	c.becomeFilling(from, time.UnixMilli(s.Latest()))
 	c.phase = resuming
 	for at := range from {
@@ -90,7 +90,7 @@ func (c *cursor) becomeResuming(from offsets.Set, s *resume.State) {
 func (c *cursor) becomeLive() { c.phase, c.moved = live, true }
 
 // aim sets the topics and their ends. New partitions are read from their start.
-func (c *cursor) aim(layout resume.Layout, ends offsets.Set) {
+func (c *cursor) aim(layout resume.Layout, ends kclient.Offsets) {
 	c.layout, c.until, c.moved = layout, ends, true
 	for at := range ends {
 		if _, is := c.next[at]; !is {
@@ -122,18 +122,18 @@ func (c *cursor) advance(b batch, inHistory bool) {
 	c.seek(b.at, last.Offset+1, last.LeaderEpoch)
 }
 
-func (c *cursor) seek(at offsets.Partition, next int64, epoch int32) {
+func (c *cursor) seek(at kclient.Partition, next int64, epoch int32) {
 	c.next[at], c.epochs[at], c.moved = next, epoch, true
 }
 
 // skip moves past records that cannot be read, or are gone. The epoch is -1 if it is not known.
-func (c *cursor) skip(at offsets.Partition, next int64, epoch int32, now time.Time) {
+func (c *cursor) skip(at kclient.Partition, next int64, epoch int32, now time.Time) {
 	c.newest = max(c.newest, now.UnixMilli())
 	c.seek(at, next, epoch)
 }
 
 // rewind moves back to the first record that Kafka has lost.
-func (c *cursor) rewind(at offsets.Partition, next int64, epoch int32) {
+func (c *cursor) rewind(at kclient.Partition, next int64, epoch int32) {
 	c.rewound = true
 	c.seek(at, next, epoch)
 	for _, all := range []spans{c.missed, c.older} {
@@ -143,10 +143,10 @@ func (c *cursor) rewind(at offsets.Partition, next int64, epoch int32) {
 	}
 }
 
-func (c *cursor) forgetEpoch(at offsets.Partition) { delete(c.epochs, at) }
+func (c *cursor) forgetEpoch(at kclient.Partition) { delete(c.epochs, at) }
 
 // miss adds records to those that the history has missed. Any between the two are read again, which does no harm.
-func (c *cursor) miss(at offsets.Partition, next, end int64) {
+func (c *cursor) miss(at kclient.Partition, next, end int64) {
 	s, is := c.missed[at]
 	if !is {
 		s = span{next: next, erased: true}
@@ -155,7 +155,7 @@ func (c *cursor) miss(at offsets.Partition, next, end int64) {
 	c.missed.set(at, s)
 }
 
-func (all spans) set(at offsets.Partition, s span) {
+func (all spans) set(at kclient.Partition, s span) {
 	if s.next < s.end {
 		all[at] = s
 	} else {
@@ -164,7 +164,7 @@ func (all spans) set(at offsets.Partition, s span) {
 }
 
 // setHistory describes another history, which needs the final counts from the given offsets on, and the older ones.
-func (c *cursor) setHistory(from offsets.Set, older spans) {
+func (c *cursor) setHistory(from kclient.Offsets, older spans) {
 	c.missed, c.older, c.moved = make(spans), older, true
 	for at, next := range from {
 		c.missed.set(at, span{next: next, end: c.next[at]})
@@ -193,7 +193,7 @@ func (c *cursor) closeGap() {
 }
 
 // fill notes that the history needs nothing more before an offset of one of the cursor's spans.
-func (c *cursor) fill(all spans, at offsets.Partition, next int64) {
+func (c *cursor) fill(all spans, at kclient.Partition, next int64) {
 	s := all[at]
 	s.next = max(s.next, next)
 	all.set(at, s)
@@ -201,7 +201,7 @@ func (c *cursor) fill(all spans, at offsets.Partition, next int64) {
 }
 
 // date notes that the time of a span's first record is known.
-func (c *cursor) date(all spans, at offsets.Partition) {
+func (c *cursor) date(all spans, at kclient.Partition) {
 	all[at] = span{next: all[at].next, end: all[at].end}
 }
 
@@ -215,7 +215,7 @@ func (c *cursor) finishOlder() bool {
 }
 
 // kept returns the offsets before which both the counts and the history have everything.
-func (c *cursor) kept() offsets.Set {
+func (c *cursor) kept() kclient.Offsets {
 	kept := maps.Clone(c.next)
 	for at, s := range c.missed {
 		kept[at] = s.next

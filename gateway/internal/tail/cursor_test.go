@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Sparing the history a new tombstone would leave an erased video in it.
@@ -23,7 +23,7 @@ func TestOnlyRecordsFromBeforeABackfillSpareTheHistory(t *testing.T) {
 		"one in the place of a lost record":  {"first", 4, newest + 1, false},
 		"one in a topic that has been reset": {"second", 4, newest, false},
 	} {
-		c := cursor{layout: resume.Layout{"t": {ID: "first"}}, next: offsets.Set{offsets.In("t", 0): 5}, newest: newest}
+		c := cursor{layout: resume.Layout{"t": {ID: "first"}}, next: kclient.Offsets{kclient.PartitionIn("t", 0): 5}, newest: newest}
 		c.markBackfill()
 		c.layout = resume.Layout{"t": {ID: tc.topicID}}
 		r := &kgo.Record{Topic: "t", Offset: tc.offset, Timestamp: time.UnixMilli(tc.ms)}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/internal/kafka/kclient"
 )
 
@@ -43,7 +42,7 @@ func (s *session) poll(ctx context.Context) error {
 			return err
 		}
 		for _, e := range fetches.Errors() {
-			at := offsets.In(e.Topic, e.Partition)
+			at := kclient.PartitionIn(e.Topic, e.Partition)
 			if !isLoss(e.Err) && !s.passOver(ctx, at) {
 				return fmt.Errorf("read %v: %w", at, e.Err)
 			}
@@ -182,7 +181,7 @@ func (s *session) takeNews() {
 }
 
 // skipExpired stops waiting for the records before the ends of partitions that have none.
-func (t *Tail) skipExpired(ends offsets.Set) {
+func (t *Tail) skipExpired(ends kclient.Offsets) {
 	kept, now := t.cursor.kept(), time.Now()
 	for at, end := range ends {
 		if next, is := kept[at]; !is || next >= end {
@@ -219,13 +218,13 @@ func (s *session) rewindAfterLoss(topic string, n int32, err error) {
 	if lost, is := errors.AsType[*kgo.ErrDataLoss](err); is {
 		s.cfg.Log.Warn("Kafka has lost counts at the end of a partition: reading again from the first lost offset",
 			"err", err)
-		s.cursor.rewind(offsets.In(topic, n), lost.ResetTo, lost.ResetToEpoch)
+		s.cursor.rewind(kclient.PartitionIn(topic, n), lost.ResetTo, lost.ResetToEpoch)
 	}
 }
 
 // passOver skips a partition's next batch of records if nobody can read it, and reports whether it did. Processors
 // never write such a batch, but another program might, and the client would stop there forever.
-func (s *session) passOver(ctx context.Context, at offsets.Partition) bool {
+func (s *session) passOver(ctx context.Context, at kclient.Partition) bool {
 	next, known := s.cursor.next[at]
 	if !known {
 		return false
@@ -240,6 +239,6 @@ func (s *session) passOver(ctx context.Context, at offsets.Partition) bool {
 	s.cursor.skip(at, bad.End, bad.Epoch, time.Now())
 	s.cursor.publish()
 	stopConsuming(s.client, at)
-	consume(s.client, offsets.Set{at: bad.End}, s.cursor.epochs)
+	consume(s.client, kclient.Offsets{at: bad.End}, s.cursor.epochs)
 	return true
 }

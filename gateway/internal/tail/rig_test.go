@@ -11,9 +11,9 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/freshness"
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
@@ -34,7 +34,7 @@ type rig struct {
 }
 
 // newRig begins as a session does. The store and the ends may be nil.
-func newRig(t interface{ Fatal(...any) }, store kv.Store, historyBytes int, ends offsets.Set) rig {
+func newRig(t interface{ Fatal(...any) }, store kv.Store, historyBytes int, ends kclient.Offsets) rig {
 	r := rig{New(Config{
 		Config: freshness.Config{Topics: likes.DefaultTopics(), Pane: pane, Log: slog.New(slog.DiscardHandler),
 			Status: status.NewPublisher(func(_, _ *status.Status) {})},
@@ -55,12 +55,12 @@ func (r rig) must(err error) {
 	}
 }
 
-func (r rig) newSession(ends offsets.Set) {
+func (r rig) newSession(ends kclient.Offsets) {
 	f := &resume.Facts{Now: time.Now(), Topics: r.cfg.Topics, Pane: pane, NoHistory: r.cfg.HistoryBytes == 0,
-		Layout: make(resume.Layout), Ends: make(offsets.Set)}
+		Layout: make(resume.Layout), Ends: make(kclient.Offsets)}
 	for _, topic := range r.cfg.topics() {
 		f.Layout[topic] = resume.Shape{ID: kadm.TopicID{1}.String(), Partitions: 1}
-		f.Ends[offsets.In(topic, 0)] = ends[offsets.In(topic, 0)]
+		f.Ends[kclient.PartitionIn(topic, 0)] = ends[kclient.PartitionIn(topic, 0)]
 	}
 	r.must(r.adopt(context.Background(), f, func(context.Context, *resume.State, *resume.Facts) error { return nil }))
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
-	"distributed-counter/gateway/internal/offsets"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
@@ -29,7 +29,7 @@ type model struct {
 	*rapid.T
 	disk    *kvtest.Store
 	logs    map[string][]*kgo.Record // the records that compaction has not deleted
-	ends    offsets.Set
+	ends    kclient.Offsets
 	memory  rig
 	stored  rig
 	history int // Config.HistoryBytes
@@ -39,13 +39,13 @@ type model struct {
 }
 
 func newModel(t *rapid.T) *model {
-	m := &model{T: t, disk: kvtest.New(), logs: make(map[string][]*kgo.Record), ends: make(offsets.Set),
+	m := &model{T: t, disk: kvtest.New(), logs: make(map[string][]*kgo.Record), ends: make(kclient.Offsets),
 		running: make(map[likes.VideoID]*likes.RunningCounts), history: rapid.SampledFrom([]int{1 << 20, 2_000}).Draw(t, "history"),
 		videos: []string{"cat", "dog", "cow", "ant"}[:rapid.SampledFrom([]int{1, 4}).Draw(t, "videos")]}
 	m.memory = newRig(t, nil, m.history, nil)
 	m.memory.backfill.finishOlder()
 	for _, topic := range m.memory.cfg.topics() {
-		m.ends[offsets.In(topic, 0)] = 0
+		m.ends[kclient.PartitionIn(topic, 0)] = 0
 	}
 	m.stored = newRig(m.T, m.disk, m.history, m.ends)
 	return m
@@ -56,7 +56,7 @@ func (m *model) at(minutes int) time.Time {
 }
 
 func (m *model) produce(r *kgo.Record) {
-	end := offsets.In(r.Topic, 0)
+	end := kclient.PartitionIn(r.Topic, 0)
 	r.Offset = m.ends[end]
 	m.ends[end]++
 	m.logs[r.Topic] = append(m.logs[r.Topic], r)
@@ -119,7 +119,7 @@ func (m *model) erase() {
 // read lets the feed m.stored read the next records of a topic. The argument 'most' limits
 // their number; if it is negative, there is no limit.
 func (m *model) read(topic string, most int) {
-	at := offsets.In(topic, 0)
+	at := kclient.PartitionIn(topic, 0)
 	var next []*kgo.Record
 	for _, r := range m.logs[topic] {
 		if r.Offset >= m.stored.cursor.next[at] && most != 0 {
@@ -161,7 +161,7 @@ func (m *model) catchUp() {
 	for range 3 {
 		for _, topic := range m.stored.cfg.topics() {
 			m.read(topic, -1)
-			m.stored.cursor.next[offsets.In(topic, 0)] = m.ends[offsets.In(topic, 0)]
+			m.stored.cursor.next[kclient.PartitionIn(topic, 0)] = m.ends[kclient.PartitionIn(topic, 0)]
 		}
 		err := m.stored.updateProgress()
 		if err == nil {

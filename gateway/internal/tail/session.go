@@ -15,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/kclient"
@@ -41,8 +40,8 @@ type session struct {
 	restUntil time.Time // after a turn, the CPU is left to others for as long as the turn has taken
 	pastTurn  time.Time // when package past last had a turn
 
-	emptied chan offsets.Set // from watchTopics
-	opened  chan *opening    // from awaitDisk
+	emptied chan kclient.Offsets // from watchTopics
+	opened  chan *opening        // from awaitDisk
 }
 
 // session reads until ctx is done, the topics change, the disk cannot be read, or the client has an error from which it
@@ -55,7 +54,7 @@ func (t *Tail) session(ctx context.Context) error {
 	defer client.Close()
 	defer t.backfill.close()
 	s := &session{Tail: t, client: client, survey: survey{&t.cfg, kadm.NewClient(client)},
-		emptied: make(chan offsets.Set, 1), opened: make(chan *opening, 1)}
+		emptied: make(chan kclient.Offsets, 1), opened: make(chan *opening, 1)}
 	facts, err := s.awaitKafka(ctx)
 	if err != nil {
 		return err

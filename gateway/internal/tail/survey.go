@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/internal/kafka/follow"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // survey asks Kafka for the facts from which a feed begins.
@@ -64,10 +64,10 @@ func (s survey) facts(ctx context.Context) (_ *resume.Facts, err error) {
 	defer cancel()
 	f.Now = time.Now()
 	// The ends come first. A record that is published between the requests then lies beyond them, and is a new change.
-	if f.Ends, err = offsets.List(ctx, s.kafka.ListCommittedOffsets, s.cfg.topics()...); err != nil {
+	if f.Ends, err = kclient.ListOffsets(ctx, s.kafka.ListCommittedOffsets, s.cfg.topics()...); err != nil {
 		return nil, err
 	}
-	if f.Starts, err = offsets.List(ctx, s.kafka.ListStartOffsets, s.cfg.topics()...); err != nil {
+	if f.Starts, err = kclient.ListOffsets(ctx, s.kafka.ListStartOffsets, s.cfg.topics()...); err != nil {
 		return nil, err
 	}
 	recent, err := s.recalled(ctx, f.Now.UnixMilli())
@@ -104,27 +104,27 @@ func (s survey) recalled(ctx context.Context, ms int64) (kadm.ListedOffsets, err
 	return s.kafka.ListOffsetsAfterMilli(ctx, since, s.cfg.Topics.Aggregations[:]...)
 }
 
-func marks(listed kadm.ListedOffsets) map[offsets.Partition]resume.Mark {
-	all := make(map[offsets.Partition]resume.Mark)
+func marks(listed kadm.ListedOffsets) map[kclient.Partition]resume.Mark {
+	all := make(map[kclient.Partition]resume.Mark)
 	listed.Each(func(o kadm.ListedOffset) {
 		m := resume.Mark{Offset: o.Offset}
 		if o.Timestamp > 0 {
 			m.At = time.UnixMilli(o.Timestamp)
 		}
-		all[offsets.In(o.Topic, o.Partition)] = m
+		all[kclient.PartitionIn(o.Topic, o.Partition)] = m
 	})
 	return all
 }
 
 // emptied returns the ends of the partitions of final counts that have no records. It is empty if Kafka fails.
-func (s survey) emptied(ctx context.Context) offsets.Set {
+func (s survey) emptied(ctx context.Context) kclient.Offsets {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	starts, errStarts := offsets.List(ctx, s.kafka.ListStartOffsets, s.cfg.Topics.Aggregations[:]...)
-	ends, errEnds := offsets.List(ctx, s.kafka.ListEndOffsets, s.cfg.Topics.Aggregations[:]...)
+	starts, errStarts := kclient.ListOffsets(ctx, s.kafka.ListStartOffsets, s.cfg.Topics.Aggregations[:]...)
+	ends, errEnds := kclient.ListOffsets(ctx, s.kafka.ListEndOffsets, s.cfg.Topics.Aggregations[:]...)
 	if errStarts != nil || errEnds != nil {
 		return nil // the caller asks again in a few seconds, and the monitor reports what is wrong with Kafka
 	}
-	maps.DeleteFunc(ends, func(at offsets.Partition, end int64) bool { return starts[at] != end })
+	maps.DeleteFunc(ends, func(at kclient.Partition, end int64) bool { return starts[at] != end })
 	return ends
 }

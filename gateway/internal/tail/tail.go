@@ -25,9 +25,9 @@ import (
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/freshness"
 	"distributed-counter/gateway/internal/history"
-	"distributed-counter/gateway/internal/offsets"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/wait"
@@ -67,7 +67,7 @@ func (c *Config) topics() []string {
 }
 
 // window returns the index in likes.Windows of a partition's final counts, or -1 for running counts.
-func (c *Config) window(at offsets.Partition) int {
+func (c *Config) window(at kclient.Partition) int {
 	return slices.Index(c.Topics.Aggregations[:], at.Topic)
 }
 

@@ -22,7 +22,6 @@ import (
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -109,12 +108,12 @@ func RunProcessor(ctx context.Context, s settings.Settings, log *slog.Logger,
 		return err
 	}
 	return p.Run(ctx, func(ctx context.Context) error {
-		dir, err := state.OpenDir(s.DataDir, setup.Stores(s))
+		dir, err := state.OpenDir(s.DataDir, pipeline.StoreConfig(s))
 		if err != nil {
 			return err
 		}
 		defer func() { _ = dir.Close() }() // the stores are in memory
-		cfg := setup.Config(p, dir, nil)
+		cfg := pipeline.ConfigFrom(p, dir, nil)
 		p.Opened()
 		parts, ctx := errgroup.WithContext(ctx)
 		parts.Go(func() error { return pipeline.Run(ctx, cfg) })

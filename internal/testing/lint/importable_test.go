@@ -13,12 +13,9 @@ var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
 // unpromised lists the other packages that other modules could import, besides the harnesses. Another of our programs
 // or the simulation needs them, and they may change in any release.
 var unpromised = []string{
-	"counter/resize",
-	"functions/api", "functions/setup",
-	"gateway/feed", "gateway/server", "gateway/setup",
-	"processor/disk", "processor/pipeline", "processor/setup", "processor/state", "processor/window",
-	"standalone/stack",
-	"web",
+	"counter/resize", "gateway/feed",
+	"functions/api", "gateway/server", "processor/pipeline", "processor/state", "processor/window",
+	"standalone/stack", "web",
 }
 
 func TestImportablePackagesAreListed(t *testing.T) {

@@ -73,8 +73,8 @@ var rules = []rule{
 		tests:   true,
 	},
 	{
-		text:    "Only `gateway/setup` imports `gateway/internal/store`.",
-		alone:   "gateway/setup",
+		text:    "Only `gateway/server` imports `gateway/internal/store`.",
+		alone:   "gateway/server",
 		never:   []string{ours + "/gateway/internal/store"},
 		example: example{"standalone/stack", ours + "/gateway/internal/store"},
 	},
@@ -107,7 +107,7 @@ var rules = []rule{
 	},
 	{
 		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `counter/internal/wiring`, `standalone`, `test/simulation` and `internal/testing`; every other package gets a Config.",
-		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/setup", "processor/setup", "gateway/setup", "counter/internal/wiring", "internal/testing"},
+		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/wiring", "internal/testing"},
 		mains:   true,
 		never:   []string{ours + "/internal/settings"},
 		example: example{"functions/api", ours + "/internal/settings"},
@@ -162,7 +162,7 @@ var rules = []rule{
 		text:    "Only tests and their harnesses import `internal/testing/fleettest`, since it links kfake.",
 		but:     []string{fleettest, harness, "internal/testing/counttest"},
 		never:   []string{ours + "/" + fleettest},
-		example: example{"processor/setup", ours + "/" + fleettest},
+		example: example{"processor/pipeline", ours + "/" + fleettest},
 	},
 	{
 		text:    "`internal/testing/program` imports only the standard library, so that `test/chaos` and the benchmarks get no logic of the programs through it.",

@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"distributed-counter/internal/aside"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )
 
@@ -18,7 +17,7 @@ type Config struct {
 	// buffers. The default is 128 MiB.
 	Memory int
 	// Guard keeps stores from being opened or written while the disk is full. It may be nil.
-	Guard *disk.Guard
+	Guard *state.Guard
 }
 
 const defaultMemory = 128 << 20

@@ -14,7 +14,6 @@ import (
 	"github.com/linxGnu/grocksdb"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )
 
@@ -22,7 +21,7 @@ import (
 type rocksStore struct {
 	*shared
 	folder *folder
-	gate   disk.Gate
+	gate   state.Gate
 	head   atomic.Pointer[Head]
 
 	closing    chan struct{} // tells maintain to end

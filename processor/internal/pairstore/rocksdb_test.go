@@ -20,7 +20,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )
 
@@ -269,7 +268,7 @@ func TestDeletedRowsLeaveTheDiskWithinADay(t *testing.T) {
 
 func TestFullDisk(t *testing.T) {
 	free := uint64(1 << 30)
-	guard, err := disk.New(disk.Config{
+	guard, err := state.NewGuard(state.GuardConfig{
 		Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 		Free: func(string) (uint64, error) { return free, nil },
 	})

@@ -15,8 +15,8 @@ import (
 
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
-	"distributed-counter/processor/disk"
 	"distributed-counter/processor/internal/pipelinetest"
+	"distributed-counter/processor/state"
 )
 
 // A like is counted once if it is sent again within COUNTER_DEDUPE_WINDOW, even if the processor was restarted in
@@ -242,11 +242,11 @@ func TestKeysOnAFullDiskMoveToAnotherProcessor(t *testing.T) {
 func fillKeyDisk(t *testing.T, s *pipelinetest.Storage) *atomic.Uint64 {
 	t.Helper()
 	dir, free := t.TempDir(), new(atomic.Uint64)
-	guard, err := disk.New(disk.Config{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
+	guard, err := state.NewGuard(state.GuardConfig{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler), Free: func(string) (uint64, error) { return free.Load(), nil }})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Cfg.Keys.Most, s.Cfg.Keys.Disk = 2, disk.Keys(dir, guard)
+	s.Cfg.Keys.Most, s.Cfg.Keys.Disk = 2, state.KeyDisk(dir, guard)
 	return free
 }

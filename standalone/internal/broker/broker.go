@@ -18,7 +18,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/keepalive"
-	"distributed-counter/standalone/internal/brokerdir"
 )
 
 // Config configures a [Broker]. Dir, Watch, Space and Log must be set.
@@ -26,7 +25,7 @@ type Config struct {
 	// Dir is the folder that holds the data. Only one broker at a time may use it.
 	Dir string
 	// Watch gets a file of Dir. Once it reports that a folder is gone, the broker refuses all requests.
-	Watch *brokerdir.Watch
+	Watch *FolderWatch
 	// Space returns an error while the disk is full. As long as Space returns an error, the
 	// broker refuses new records.
 	Space func() error

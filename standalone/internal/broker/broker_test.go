@@ -12,8 +12,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/standalone/internal/brokerdir"
 )
 
 // testBroker is a broker with small segments, together with an admin client.
@@ -45,7 +43,7 @@ func openConfig(t *testing.T, cfg Config) *testBroker {
 	must(t, err)
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	cfg.Space, cfg.Log = func() error { return nil }, log
-	cfg.Watch = new(brokerdir.Watch)
+	cfg.Watch = new(FolderWatch)
 	t.Cleanup(cfg.Watch.Close)
 	inner, err := Open(l, cfg)
 	must(t, err)

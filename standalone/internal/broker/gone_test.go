@@ -13,8 +13,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/standalone/internal/brokerdir"
 )
 
 // A broker whose folder has been moved away takes no record, and leaves alone whatever is at the path now. The moved
@@ -74,7 +72,7 @@ func TestFolderIsReplacedDuringTheStart(t *testing.T) {
 
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	cfg := Config{Dir: dir, Watch: new(brokerdir.Watch), Log: slog.New(slog.DiscardHandler),
+	cfg := Config{Dir: dir, Watch: new(FolderWatch), Log: slog.New(slog.DiscardHandler),
 		fsync: func(*os.File) error { return replace() }}
 	defer cfg.Watch.Close()
 	if b, err := Open(l, cfg); err == nil {

@@ -16,7 +16,6 @@ import (
 	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/internal/brokerdir"
 )
 
 func (b *testBroker) clusterID() string {
@@ -67,7 +66,7 @@ func TestClusterIDWithoutAFolder(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	inner, err := Open(l, Config{Watch: new(brokerdir.Watch), Log: slog.New(slog.DiscardHandler), MemoryBytes: 1 << 20})
+	inner, err := Open(l, Config{Watch: new(FolderWatch), Log: slog.New(slog.DiscardHandler), MemoryBytes: 1 << 20})
 	must(t, err)
 	t.Cleanup(inner.Close)
 	if id := (&testBroker{Broker: inner, t: t}).clusterID(); id != "embedded" {

@@ -1,0 +1,104 @@
+package parcels
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/importid"
+	"distributed-counter/processor/window"
+)
+
+// FleetName says whose likes a fleet has, so that no backup or export is added to a fleet that has its likes. It is
+// the beginning of the id of a topic.
+//
+// A fleet has a name for its ingestion topic and one for its changelog, since each may be replaced alone. A fleet that
+// takes over another's likes, from a file or a copy, notes all of that fleet's names as tags in its positions.
+type FleetName [6]byte
+
+// MarshalText returns the name in hex.
+func (n FleetName) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, n[:]), nil }
+
+// UnmarshalText parses what MarshalText returns.
+func (n *FleetName) UnmarshalText(text []byte) error {
+	b, err := hex.AppendDecode(nil, text)
+	if copy(n[:], b); err != nil || len(b) != len(n) {
+		return fmt.Errorf("%.20q is not the name of a fleet", text)
+	}
+	return nil
+}
+
+// source is the beginning of the hash of the file from which a fleet has a name. It is zero if there was no file.
+type source [5]byte
+
+func lineageTag(n FleetName, from source) window.ImportID {
+	return importid.ID{Kind: importid.Fleet, Name: n, Source: from}.Encode()
+}
+
+// AdoptedReceipt returns the receipt with which a position remembers a topic that its fleet was copied from.
+func AdoptedReceipt(topic window.TopicID) window.Receipt {
+	return window.Receipt{Import: lineageTag(FleetName(topic[:]), source{}), Partitions: 1, Through: window.AllVideos}
+}
+
+// sources returns the names of a fleet, and where it has each from.
+func sources(ctx context.Context, c *cluster.Cluster) (map[FleetName][]source, error) {
+	positions, err := c.Positions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	listed, err := c.List.Topics(ctx, c.Topics.Ingestion, c.Topics.Changelog)
+	if err != nil {
+		return nil, fmt.Errorf("list topics: %w", err)
+	}
+	all := make(map[FleetName][]source)
+	for _, topic := range listed {
+		all[FleetName(topic.ID[:])] = []source{{}}
+	}
+	for _, pos := range slices.DeleteFunc(positions, func(pos *window.Position) bool { return pos == nil }) {
+		for _, r := range pos.Imports.Receipts {
+			if id := importid.Parse(r.Import); id.Kind == importid.Fleet {
+				all[id.Name] = append(all[id.Name], id.Source)
+			}
+		}
+	}
+	return all, nil
+}
+
+// FleetNames returns the names of a fleet.
+func FleetNames(ctx context.Context, c *cluster.Cluster) ([]FleetName, error) {
+	all, err := sources(ctx, c)
+	return slices.SortedFunc(maps.Keys(all), func(a, b FleetName) int { return bytes.Compare(a[:], b[:]) }), err
+}
+
+// ErrKnownLikes is the error for a file whose likes a fleet has.
+var ErrKnownLikes = errors.New("this fleet has the file's likes already, so they would count twice: it has written the " +
+	"file, goes on from the fleet that has, or has got another file of that fleet")
+
+// CheckLineage returns [ErrKnownLikes] if the fleet has one of a file's names, unless it has them from this very file.
+func CheckLineage(ctx context.Context, c *cluster.Cluster, names []FleetName, digest [32]byte) error {
+	all, err := sources(ctx, c)
+	for _, n := range names {
+		if slices.ContainsFunc(all[n], func(s source) bool { return s != source(digest[:]) }) {
+			return ErrKnownLikes
+		}
+	}
+	return err
+}
+
+// ClaimLineage gives the fleet the names of a file, before that file's likes are added.
+func ClaimLineage(ctx context.Context, c *cluster.Cluster, names []FleetName, digest [32]byte) error {
+	if err := CheckLineage(ctx, c, names, digest); err != nil {
+		return err
+	}
+	for _, n := range names {
+		if err := Seal(ctx, c, lineageTag(n, source(digest[:]))); err != nil {
+			return err
+		}
+	}
+	return CheckLineage(ctx, c, names, digest) // another file may have come at the same time
+}

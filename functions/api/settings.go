@@ -1,0 +1,53 @@
+package api
+
+import (
+	"fmt"
+	"log/slog"
+	"time"
+
+	"distributed-counter/functions/internal/catalog"
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/settings"
+)
+
+// ConfigFrom returns the API's Config for the settings. It reads the list of videos from
+// COUNTER_VIDEOS_FILE. If the list is longer than a page, Videos has the first page, and Catalog
+// has all. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
+func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
+	cfg := Config{
+		Brokers: s.Brokers, Topic: s.Topics.Ingestion, InFlight: s.APIInFlight,
+		Deadline: s.APIDeadline, Patience: patience(s),
+		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
+		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: DefaultVideos(), Log: log,
+		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
+		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
+		TrustedProxies: s.TrustedProxies,
+	}
+	if err := cfg.Auth.Protects(cfg.Viewers); err != nil {
+		return Config{}, err
+	}
+	if s.VideosFile != "" {
+		file, list, err := catalog.Open(s.VideosFile, log)
+		if err != nil {
+			return Config{}, fmt.Errorf("COUNTER_VIDEOS_FILE: %w", err)
+		}
+		cfg.VideosFile = file
+		if cfg.Videos = list.First(MaxPage); len(cfg.Videos) < list.Len() {
+			cfg.Catalog = list
+		}
+	}
+	if !s.KafkaTLS {
+		cfg.Dialer = settings.LoopbackDialer
+	}
+	return cfg, nil
+}
+
+// patience returns how long a like waits while no broker answers. Whoever has raised the grace beyond a long deadline
+// expects a slow Kafka, whose answers may take seconds. A deadline beyond the grace only bridges a broker's failure.
+func patience(s settings.Settings) time.Duration {
+	const usual = 4 * time.Second
+	if s.APIDeadline < s.Grace {
+		return s.APIDeadline
+	}
+	return min(s.APIDeadline, usual)
+}

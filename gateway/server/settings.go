@@ -1,0 +1,60 @@
+package server
+
+import (
+	"errors"
+
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/process"
+	"distributed-counter/internal/settings"
+)
+
+// CheckSettings returns an error if a gateway with these settings would leave viewers' likes unprotected.
+func CheckSettings(s settings.Settings) error {
+	viewers := s.Pairs()
+	err := s.Auth(nil).Protects(viewers)
+	if viewers.On && !viewers.Trial && viewers.Secret == "" {
+		err = errors.Join(err, errors.New("COUNTER_VIEWERS is on, but COUNTER_VIEWERS_SECRET is not set: give processors and gateways the same random text, such as that of `openssl rand -hex 32`"))
+	}
+	return err
+}
+
+// ConfigFrom returns the gateway's configuration. The caller must add the listener, and may add
+// the page and call [UseFolder].
+func ConfigFrom(p *process.Process) Config {
+	s := p.Settings
+	return Config{
+		Brokers:    s.Brokers,
+		Topics:     s.Topics,
+		Group:      s.Group,
+		Pane:       s.Pane,
+		EventNames: s.EventNames,
+		Origins:    s.GatewayOrigins,
+		Auth:       s.Auth(p.Log),
+		Viewers:    s.Pairs(),
+		APIURL:     s.PageAPI,
+		Generator:  s.Dev || s.Trial(),
+		Demo:       s.Dev,
+
+		CommitInterval: s.CommitInterval,
+		Listings:       auth.Listings(s.Listings),
+		Anonymous:      auth.Anonymous(s.Anonymous),
+		VideoIDs:       s.VideoRule(),
+		ListedOnly:     s.ListedOnly,
+
+		MaxRooms:      s.GatewayRooms,
+		MaxClients:    s.GatewayClients,
+		MaxPerAddress: s.GatewayPerAddress,
+		MaxPayload:    s.GatewayMaxPayload,
+		HistoryBytes:  s.GatewayHistoryMiB << 20,
+		AddressHeader: s.GatewayAddressHeader,
+		Peers:         s.GatewayPeers,
+
+		TrustedProxies: s.TrustedProxies,
+
+		Kafka:   p.Kafka,
+		Health:  p.Health.Check("gateway"),
+		Metrics: p.Registry,
+		Tracer:  p.Tracer,
+		Log:     p.Log,
+	}
+}
