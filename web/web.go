@@ -3,8 +3,6 @@
 // The built page, dist/, is committed, so that a program that serves it can be built
 // without Node. `make build-web` rebuilds the page, and CI fails if the committed page
 // differs from a fresh build.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package web
 
 import (

@@ -1,7 +1,5 @@
 // Package resize changes the number of repartition partitions while all processors are stopped. It only forwards to
 // counter/internal/resize, whose comments have the details.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package resize
 
 import "distributed-counter/counter/internal/resize"

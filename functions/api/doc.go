@@ -49,6 +49,4 @@
 //
 // Without Kafka, the API still starts and serves the list of videos. It recovers from
 // outages without a restart. The same handler runs in a Lambda and in a server.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package api

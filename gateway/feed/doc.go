@@ -45,6 +45,4 @@
 // only if the topics may be those of another fleet, or if an erasure may have expired before it was read.
 // Both are ruled out if one topic of final counts goes on where the feed stopped reading. Otherwise the old history is
 // set aside, because mixing two fleets could not be undone.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package feed

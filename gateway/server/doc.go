@@ -67,6 +67,4 @@
 //
 // Package followers has the order of locks up to a transport. Those of Socket.IO follow in this order: a socket in
 // socketio, a session in engineio, the session's wire.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package server

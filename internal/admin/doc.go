@@ -9,6 +9,4 @@
 // all parts are combined into one answer. No part is polled: each part has a [Check],
 // which the part updates whenever its state changes. The package
 // does not depend on likes or Kafka.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package admin

@@ -15,6 +15,4 @@
 // A second signal ends the process at once.
 //
 // The Lambda does not use this package, so that its cold start stays short.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package process

@@ -11,6 +11,4 @@
 //
 // An empty value counts as not set, since "${NAME:-}" in a
 // compose file passes a missing variable as an empty one.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package settings

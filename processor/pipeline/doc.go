@@ -68,6 +68,4 @@
 //
 // StoreUse.mu is held while a store is deleted, so that no task can open the store meanwhile. Any other lock is
 // described where it is declared.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package pipeline

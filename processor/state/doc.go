@@ -59,6 +59,4 @@
 //
 // The version under the key 'c' covers the whole layout. Every batch writes the version
 // again, so every store that is not empty has a version.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package state

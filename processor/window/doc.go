@@ -49,6 +49,4 @@
 // A standby task also calls Fold. Instead of publishing, it calls Follow with the positions
 // that the active task has committed. A counter reads what has been published from the store,
 // through the interface [Table]. The package example runs the second loop on three batches.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package window

@@ -6,6 +6,4 @@
 // parts start and stop. The API, the processor and the gateway have the same code and
 // settings as when they run as separate programs. This package itself counts nothing,
 // and the parts exchange data only through Kafka's protocol, over a socket.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package stack

@@ -214,6 +214,4 @@
 // be edited and run again:
 //
 //	go test ./test/simulation -run TestPlan -v -plan /tmp/simulation-seed-42.plan
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package simulation

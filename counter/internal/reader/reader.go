@@ -4,8 +4,6 @@
 // A plain Kafka consumer can hang in two cases. First, the last offsets of a range may
 // hold only transaction markers and aborted records, which the consumer never gets. Second,
 // the consumer stops forever at a batch that it cannot read. This package handles both cases.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package reader
 
 import (

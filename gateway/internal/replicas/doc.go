@@ -19,6 +19,4 @@
 // WebSocket would shut out clients that begin with polling.
 //
 // A request is forwarded only once, and in plain HTTP.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package replicas

@@ -9,6 +9,4 @@
 //
 // A message for many clients is encoded, framed and compressed once. A newer message
 // replaces a queued one with the same key, so a slow client gets only the newest.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package socketio

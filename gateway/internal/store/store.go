@@ -4,8 +4,6 @@
 // its newest changes can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
 // them again. The database is set aside if it is damaged, or if another version wrote it in an unreadable format.
 // A failed operation of the disk is no damage.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package store
 
 import (

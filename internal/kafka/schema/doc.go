@@ -3,6 +3,4 @@
 //
 // The package also decides whether an existing topic differs from this description in a way that matters. Processors
 // check their topics with this package, and so does the command for operators, which is linked without RocksDB.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package schema

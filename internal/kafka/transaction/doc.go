@@ -36,6 +36,4 @@
 //   - https://kafka.apache.org/documentation/#recordbatch
 //   - KIP-98, Exactly Once Delivery and Transactional Messaging
 //   - KIP-890, Transactions Server-Side Defense
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package transaction

@@ -1,7 +1,5 @@
 // Package iam authenticates a process to the brokers of Amazon MSK with the process's AWS role. Callers need not know
 // where the credentials of that role come from and when they expire. Only package settings uses this package.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package iam
 
 import (

@@ -1,8 +1,6 @@
 // Package counttest checks that a processor with the given settings counts likes correctly. Tests of other packages
 // first apply the remedy that an error message suggests, and then use this package to check that counting works. Those
 // tests need not know how a processor is started, or how its counts are read.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package counttest
 
 import (

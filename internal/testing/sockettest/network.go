@@ -1,8 +1,6 @@
 // Package sockettest helps to test and measure Socket.IO servers. It has a network in memory that
 // works under testing/synctest, and a simple client. With these, tests need not deal with pipes,
 // handshakes and heartbeats. The package shares no code with the server.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package sockettest
 
 import (

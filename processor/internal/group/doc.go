@@ -29,6 +29,4 @@
 //
 // The type detector decides which process is dead. It has no clock and no I/O: its
 // caller reports what happened to the connections.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package group

@@ -1,8 +1,6 @@
 // Package statetest has the tests that every [state.Store] must pass. They open
 // stores on a [Disk], which the caller provides, and compare what the stores
 // return with what was written.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package statetest
 
 import (

@@ -40,6 +40,4 @@
 //
 // Callers need not care about any of this. The package depends on the layout of kfake's files;
 // only files.go and state.go know that layout.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package broker

@@ -4,6 +4,4 @@
 //
 // Callers need not care about Kafka, the width of terminals, or characters in
 // video ids that a terminal would interpret.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package show

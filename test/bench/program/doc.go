@@ -5,6 +5,4 @@
 //
 // Callers need not care about ports, signals and /proc. The package imports
 // no code from the programs that it runs.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package program

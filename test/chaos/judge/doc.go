@@ -22,8 +22,6 @@
 //	pairs  if viewers are on: at each position of VIEWER, its sums of a video equal the video's
 //	    pairs; the pairs, and the sums of each pane, are those that the intents call for;
 //	    at the end, the viewers' share of each total equals the video's pairs
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package judge
 
 import (

@@ -5,8 +5,6 @@
 // idempotency key of its own. After a 503, a 429 or a lost connection, the like is sent again
 // with that key, until it is acknowledged. So the counter must count exactly one like per key.
 // judge.ReadAnswers reads the log.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package load
 
 import (

@@ -8,6 +8,4 @@
 // Kafka's framing.
 //
 // The broker must advertise the proxy's address as its own.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package proxy

@@ -1,7 +1,5 @@
 // Package record decodes what the counter writes to Kafka, for programs that check the counts.
 // Its names stand for those of [record], which documents them.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package record
 
 import (

@@ -31,6 +31,4 @@
 // The WebSocket is gorilla/websocket, which frames and deflates a message once for many clients, holds little memory
 // for an idle client, and runs under fake time. coder/websocket has no such prepared messages, and lxzan/gws cannot
 // refuse a message while it grows.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package engineio

@@ -10,6 +10,4 @@
 // for the gateway. Each kind has one goroutine, which serves the kind's sockets twenty
 // times a second. All messages are prepared beforehand. The Go runtime does
 // not watch the sockets, so data from the gateway wakes no thread.
-//
-// This package is public only for compatibility, and is not meant for other modules.
 package hostile
