@@ -23,9 +23,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
+)
+
+var (
+	firstDay = folder.FirstDay
+	must     = folder.Must
+	topics   = folder.Topics
 )
 
 const recordedHistoryBytes = 16 << 20
@@ -42,8 +49,8 @@ var (
 // folder after a clean stop, and the Kafka that it belongs to. That Kafka has deleted all final counts but the last
 // of each topic, so the history comes from the folder. The text file of the same name has the release's answers.
 func TestFoldersOfReleases(t *testing.T) {
-	if *record != "" {
-		recordFolder(t, "testdata/"+*record+".folder")
+	if *folder.Record != "" {
+		recordFolder(t, "testdata/"+*folder.Record+".folder")
 	}
 	files, err := filepath.Glob("testdata/*.folder.zip")
 	if err != nil || len(files) == 0 {
@@ -229,7 +236,7 @@ var freshness = regexp.MustCompile(`,"as_of":[^,]*,"stale":\w+`)
 // body of an answer.
 func withGateway(t *testing.T, dir string, kafka *kafkatest.Cluster, use func(get func(path string) string)) {
 	t.Helper()
-	s := open(t, dir, t.Output())
+	s := folder.OpenDir(t, dir, t.Output())
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
@@ -272,8 +279,8 @@ func withGateway(t *testing.T, dir string, kafka *kafkatest.Cluster, use func(ge
 // withFeed runs a feed on a folder, and calls use once it has caught up.
 func withFeed(t *testing.T, dir string, kafka *kafkatest.Cluster, use func(*feed.Feed)) {
 	t.Helper()
-	s := open(t, dir, t.Output())
-	f, err := feed.New(feed.Config{Brokers: kafka.ListenAddrs(), Topics: topics, Pane: time.Minute, Audience: nobody{},
+	s := folder.OpenDir(t, dir, t.Output())
+	f, err := feed.New(feed.Config{Brokers: kafka.ListenAddrs(), Topics: topics, Pane: time.Minute, Audience: folder.Nobody{},
 		Store: s, HistoryBytes: recordedHistoryBytes})
 	must(t, err)
 	ctx, stop := context.WithCancel(t.Context())

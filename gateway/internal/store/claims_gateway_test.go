@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"distributed-counter/gateway/internal/folder"
+	"distributed-counter/gateway/internal/store"
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/sockettest"
@@ -36,7 +37,7 @@ type faultyDisk struct {
 
 func (d *faultyDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
 	if d.full.Load() {
-		return vfs.DiskUsage{AvailBytes: testReserve - 1}, nil
+		return vfs.DiskUsage{AvailBytes: store.TestReserve - 1}, nil
 	}
 	return vfs.DiskUsage{AvailBytes: 1 << 40}, nil
 }
@@ -63,7 +64,7 @@ func (d *faultyDisk) Lock(name string) (io.Closer, error) {
 
 func newFaultyDisk(t *testing.T) *faultyDisk {
 	d := &faultyDisk{MemFS: vfs.NewCrashableMem()}
-	syncRoot(t, d)
+	store.SyncRoot(t, d)
 	return d
 }
 
@@ -83,7 +84,7 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	g := &gateway{T: f.T, http: listener.HTTP(), metrics: prometheus.NewRegistry()}
 	log := slog.New(slog.NewTextHandler(f.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	open := func() (folder.Store, error) {
-		return Open(Config{Dir: "/gateway", MemoryBytes: 16 << 20, ReserveBytes: testReserve, Log: log, fs: disk})
+		return store.OpenOn(disk, store.Config{Dir: "/gateway", MemoryBytes: 16 << 20, ReserveBytes: store.TestReserve, Log: log})
 	}
 	cfg := server.Config{Listener: listener, Brokers: f.kafka.ListenAddrs(), Kafka: f.kafka.ClientOptions(), Pane: pane,
 		Group: testGroup, HistoryBytes: 64 << 20, Metrics: g.metrics, Log: log}

@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/testing/race"
 )
 
 // manifestOf returns a folder's manifest, and a function that checks other bytes in its place.
@@ -58,4 +60,38 @@ func TestTornManifestIsNoDamage(t *testing.T) {
 		}
 	}
 	restart(t, Config{Dir: dir}, modelAfter(1), 0)
+}
+
+// A start reads the whole manifest into memory, so that must not grow with the number of flushes.
+func TestManifestStaysSmall(t *testing.T) {
+	race.SkipDetector(t)
+	const bound, flushes = 400 << 10, 200
+	disk := vfs.NewMem()
+	s, err := Open(Config{Dir: "/gateway", MemoryBytes: 1 << 20, fs: disk})
+	must(t, err)
+	// The manifest names the first and the last key of each table, so a long key stands in for many flushes.
+	rows := []feed.Row{{Key: []byte(strings.Repeat("k", 2<<10)), Value: []byte("v")}}
+	for range flushes {
+		must(t, errors.Join(s.Write(rows), s.Flush()))
+		// A manifest must name all live tables, and on a busy machine those would pile up.
+		must(t, s.db.Compact(t.Context(), []byte("a"), []byte("z"), false))
+	}
+	must(t, s.Close())
+	names, err := disk.List(s.database())
+	must(t, err)
+	manifests := 0
+	for _, name := range names {
+		if !strings.HasPrefix(name, "MANIFEST") {
+			continue
+		}
+		manifests++
+		info, err := disk.Stat(filepath.Join(s.database(), name))
+		must(t, err)
+		if info.Size() > bound {
+			t.Errorf("%s has %d bytes, want at most %d", name, info.Size(), bound)
+		}
+	}
+	if manifests == 0 {
+		t.Errorf("no manifest is among %v", names)
+	}
 }

@@ -1,19 +1,17 @@
-package store
+package store_test
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/resume"
+	"distributed-counter/gateway/internal/store"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 )
@@ -25,7 +23,7 @@ const oldPeriods = 9000
 // are empty, as after an erasure, so no count changes.
 func (w *world) age() {
 	w.g.stop()
-	s, err := Open(Config{Dir: "/gateway", MemoryBytes: 16 << 20, fs: w.disk})
+	s, err := store.OpenOn(w.disk, store.Config{Dir: "/gateway", MemoryBytes: 16 << 20})
 	must(w.T, err)
 	row, err := s.Get([]byte{kv.StateKey})
 	must(w.T, err)
@@ -56,7 +54,7 @@ func inOldWorld(t *testing.T, test func(*world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 0)
 		w.age()
-		w.idle(flushEvery + 15*time.Second)
+		w.idle(store.FlushEvery + 15*time.Second)
 		test(w)
 	})
 }
@@ -99,11 +97,11 @@ func TestOldGatewayFlushesAnErasure(t *testing.T) {
 		w.erase(fox) // its save starts a flush, so the next one cannot
 		w.idle(5 * time.Second)
 		w.erase(dog)
-		w.idle(flushEvery + 15*time.Second)
+		w.idle(store.FlushEvery + 15*time.Second)
 		w.powerOff()
-		s, err := Open(Config{Dir: "/gateway", MemoryBytes: 16 << 20, fs: w.disk})
+		s, err := store.OpenOn(w.disk, store.Config{Dir: "/gateway", MemoryBytes: 16 << 20})
 		must(w.T, err)
-		rows, err := allRows(s)
+		rows, err := store.AllRows(s)
 		must(w.T, errors.Join(err, s.Close()))
 		owls := 0
 		for key := range rows {
@@ -145,38 +143,4 @@ func TestOldGatewayNoticesADiskThatRefusesFiles(t *testing.T) {
 			}
 		}
 	})
-}
-
-// A start reads the whole manifest into memory, so that must not grow with the number of flushes.
-func TestManifestStaysSmall(t *testing.T) {
-	race.SkipDetector(t)
-	const bound, flushes = 400 << 10, 200
-	disk := vfs.NewMem()
-	s, err := Open(Config{Dir: "/gateway", MemoryBytes: 1 << 20, fs: disk})
-	must(t, err)
-	// The manifest names the first and the last key of each table, so a long key stands in for many flushes.
-	rows := []feed.Row{{Key: []byte(strings.Repeat("k", 2<<10)), Value: []byte("v")}}
-	for range flushes {
-		must(t, errors.Join(s.Write(rows), s.Flush()))
-		// A manifest must name all live tables, and on a busy machine those would pile up.
-		must(t, s.db.Compact(t.Context(), []byte("a"), []byte("z"), false))
-	}
-	must(t, s.Close())
-	names, err := disk.List(s.database())
-	must(t, err)
-	manifests := 0
-	for _, name := range names {
-		if !strings.HasPrefix(name, "MANIFEST") {
-			continue
-		}
-		manifests++
-		info, err := disk.Stat(filepath.Join(s.database(), name))
-		must(t, err)
-		if info.Size() > bound {
-			t.Errorf("%s has %d bytes, want at most %d", name, info.Size(), bound)
-		}
-	}
-	if manifests == 0 {
-		t.Errorf("no manifest is among %v", names)
-	}
 }
