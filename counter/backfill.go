@@ -186,12 +186,12 @@ func (c *console) writeBackfill(
 		}
 		return cmp.Or(w.Write(r), ctx.Err())
 	})
-	if err := cmp.Or(err, w.Close(), out.Sync()); err != nil {
+	if err := cmp.Or(err, w.Close()); err != nil {
 		return modified, err
 	}
 	info, err := out.Stat()
 	if err != nil {
 		return modified, err
 	}
-	return info.ModTime(), out.Rename()
+	return info.ModTime(), out.Commit()
 }

@@ -3,6 +3,7 @@ package atomicfile
 
 import (
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,6 +16,19 @@ type File struct {
 	*os.File
 	Path   string
 	Target string // Path without links, or "" for a pipe or a device, which is written in place
+}
+
+// WriteJSON replaces a file by a value in JSON. The mode is as for [Create].
+func WriteJSON(path string, value any, mode fs.FileMode) error {
+	file, err := Create(path, mode)
+	if err != nil {
+		return err
+	}
+	defer file.Discard()
+	if err := json.NewEncoder(file).Encode(value); err != nil {
+		return err
+	}
+	return file.Commit()
 }
 
 // Create begins a file. A new file gets the given mode, and one that replaces another gets that one's permissions.
@@ -79,9 +93,12 @@ func (d *File) inherit(old fs.FileInfo) {
 	_ = d.Chmod(mode) // some file systems have no modes
 }
 
-// Rename closes the file, which must be synced, and gives it its name.
-func (d *File) Rename() error {
-	if err := d.Close(); err != nil || d.Target == "" {
+// Commit syncs and closes the file, and gives it its name.
+func (d *File) Commit() error {
+	if d.Target == "" { // a pipe cannot be synced
+		return d.Close()
+	}
+	if err := errors.Join(d.Sync(), d.Close()); err != nil {
 		return err
 	}
 	if err := os.Rename(d.Name(), d.Target); err != nil {

@@ -18,7 +18,7 @@ func TestAReplacedFileKeepsItsPermissions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := d.Rename(); err != nil {
+		if err := d.Commit(); err != nil {
 			t.Fatal(err)
 		}
 		info, _ := os.Stat(path)

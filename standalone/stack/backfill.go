@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/process"
 )
@@ -51,16 +52,16 @@ func move(from, to string) error {
 	if os.Rename(from, to) == nil {
 		return nil
 	}
-	part, err := os.Create(to + ".part")
+	part, err := atomicfile.Create(to, 0o666)
 	if err != nil {
 		return err
 	}
+	defer part.Discard()
 	_, err = io.Copy(part, source)
-	err = errors.Join(err, os.Chtimes(part.Name(), info.ModTime(), info.ModTime()), part.Sync(), part.Close())
-	if err == nil {
-		err = os.Rename(part.Name(), to)
+	if err := errors.Join(err, os.Chtimes(part.Name(), info.ModTime(), info.ModTime())); err != nil {
+		return err
 	}
-	if err != nil {
+	if err := part.Commit(); err != nil {
 		return err
 	}
 	return os.Remove(from)

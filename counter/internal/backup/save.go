@@ -54,7 +54,7 @@ func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*S
 			s.File, file.Target = aside, aside
 		}
 	}
-	if err := file.Rename(); err != nil {
+	if err := file.Commit(); err != nil {
 		return nil, err
 	}
 	if len(s.Warnings) == 0 && s.supersedes(aside) {
@@ -92,18 +92,13 @@ func IsFolder(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-func writeDraft(ctx context.Context, c *cluster.Cluster, file *atomicfile.File) (s *Summary, err error) {
-	if strings.HasSuffix(strings.ToLower(file.Path), ".gz") {
-		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
-		s, err = Write(ctx, c, packed)
-		err = cmp.Or(err, packed.Close())
-	} else {
-		s, err = Write(ctx, c, file)
+func writeDraft(ctx context.Context, c *cluster.Cluster, file *atomicfile.File) (*Summary, error) {
+	if !strings.HasSuffix(strings.ToLower(file.Path), ".gz") {
+		return Write(ctx, c, file)
 	}
-	if err == nil && file.Target != "" {
-		err = file.Sync()
-	}
-	return s, err
+	packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
+	s, err := Write(ctx, c, packed)
+	return s, cmp.Or(err, packed.Close())
 }
 
 // removeParts frees the space that killed commands have left in a folder. A recent file may still be written.

@@ -142,12 +142,7 @@ func write(file *atomicfile.File, fill func() error) error {
 	if err := fill(); err != nil {
 		return err
 	}
-	if file.Target != "" { // a pipe cannot be synced
-		if err := file.Sync(); err != nil {
-			return err
-		}
-	}
-	return file.Rename()
+	return file.Commit()
 }
 
 // check returns an error unless r has a whole copy of a history. It reads all of r, because gzip's checksum is at the

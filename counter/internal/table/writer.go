@@ -154,10 +154,10 @@ func (w *Writer) publish(m Manifest) error {
 	if err := os.Remove(beside.Target); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := w.file.Rename(); err != nil {
+	if err := w.file.Commit(); err != nil {
 		return err
 	}
-	return beside.Rename()
+	return beside.Commit()
 }
 
 // Abort discards an unfinished file, and leaves an older one of that name alone. After Finish it does nothing.

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/likes"
 )
 
@@ -82,16 +83,8 @@ func ReadReport(dir string, file time.Time) (r Report) {
 	return r
 }
 
-// Write replaces the report in a folder. It renames a temporary file, so that the command never reads half a report.
+// Write replaces the report in a folder, so that the command never reads half of one.
 func (r Report) Write(dir string) error {
 	r.At = time.Now()
-	text, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	path := filepath.Join(dir, ReportName)
-	if err := os.WriteFile(path+".part", append(text, '\n'), 0o644); err != nil {
-		return err
-	}
-	return os.Rename(path+".part", path)
+	return atomicfile.WriteJSON(filepath.Join(dir, ReportName), r, 0o644)
 }

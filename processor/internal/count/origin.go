@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -89,18 +90,7 @@ func (s *stage) recordOrigin() error {
 	if o, err := readOrigin(file); err == nil && o != nil && slices.Equal(o.Brokers, s.origin.Brokers) {
 		return nil
 	}
-	f, err := os.CreateTemp(s.DataDir, "unfinished-*")
-	if err != nil {
-		return err
-	}
-	err = errors.Join(json.NewEncoder(f).Encode(s.origin), f.Sync(), f.Close())
-	if err == nil {
-		err = os.Rename(f.Name(), file)
-	}
-	if err != nil {
-		_ = os.Remove(f.Name())
-	}
-	return err
+	return atomicfile.WriteJSON(file, s.origin, 0o600)
 }
 
 // CheckCluster learns the present origin. If the changelog is missing, it checks the data folder, so

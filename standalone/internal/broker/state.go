@@ -275,6 +275,7 @@ func restartTimeouts(root *os.Root) error {
 }
 
 // replaceFile replaces the contents of a file, so that a kill or a power cut leaves either the old or the new ones.
+// Package atomicfile goes by paths, so it would write into a backup that has taken the place of the open folder.
 func replaceFile(root *os.Root, path string, data []byte) error {
 	if err := root.WriteFile(path+".new", data, 0o644); err != nil {
 		return err
