@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/term"
 
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/process"
 	"distributed-counter/standalone/internal/show"
 	"distributed-counter/standalone/stack"
@@ -43,7 +44,7 @@ func run(ctx context.Context, p *process.Process) error {
 		// Save the current time, and later show all counts that were written since then. The processor
 		// may publish counts before the other parts are ready, for example for a window that ended
 		// while the program was not running. These counts must be shown, too.
-		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
+		from := follow.Source{Brokers: at.Kafka, From: follow.Since(time.Now())}
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {
 		case <-at.Ready:

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/term"
 
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
@@ -48,7 +49,7 @@ func (t *terminal) run(ctx context.Context, p *process.Process) error {
 			titles[v.ID] = v.Title
 		}
 		table := &show.Table{
-			Terminal: os.Stdout, Source: show.Source{Brokers: at.Kafka}, Topics: p.Settings.Topics,
+			Terminal: os.Stdout, Source: follow.Source{Brokers: at.Kafka}, Topics: p.Settings.Topics,
 			Titles: titles, Log: t.tail,
 			Head: func() []string { return head(p.Settings, at) },
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/functions/internal/catalog"
 )
 
 func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
@@ -108,9 +109,13 @@ func TestListFromAFile(t *testing.T) {
 		}
 		return path
 	}
-	videos, err := api.ReadVideos(write(`[{"unique_identifier":"a/b","title":"Cats & <dogs>","more":1}]`))
-	if diff := cmp.Diff([]api.Video{{ID: "a/b", Title: "Cats & <dogs>"}}, videos); err != nil || diff != "" {
-		t.Fatalf("ReadVideos: error %v (-want +got):\n%s", err, diff)
+	list, err := catalog.Read(write(`[{"unique_identifier":"a/b","title":"Cats & <dogs>","more":1}]`), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	videos := list.First(list.Len())
+	if diff := cmp.Diff([]api.Video{{ID: "a/b", Title: "Cats & <dogs>"}}, videos); diff != "" {
+		t.Fatalf("videos (-want +got):\n%s", diff)
 	}
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Videos: videos})
 	if got := body(t, serve(a, request("GET", "/videos/metadata", ""))); got != `[{"unique_identifier":"a/b","title":"Cats & <dogs>"}]` {
@@ -133,11 +138,11 @@ func TestListFromAFile(t *testing.T) {
 		{"repeated id", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":"a","title":"B"}]`,
 			"video 2 (line 1) has the id of video 1"},
 	} {
-		if _, err := api.ReadVideos(write(tc.text)); err == nil || !strings.Contains(err.Error(), tc.want) {
+		if _, err := catalog.Read(write(tc.text), nil); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want an error with %q", tc.name, err, tc.want)
 		}
 	}
-	if _, err := api.ReadVideos(filepath.Join(t.TempDir(), "none.json")); err == nil || !strings.Contains(err.Error(), "none.json") {
+	if _, err := catalog.Read(filepath.Join(t.TempDir(), "none.json"), nil); err == nil || !strings.Contains(err.Error(), "none.json") {
 		t.Errorf("a missing file: %v, want an error that names the file", err)
 	}
 }

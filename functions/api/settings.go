@@ -32,7 +32,7 @@ func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 			return Config{}, fmt.Errorf("COUNTER_VIDEOS_FILE: %w", err)
 		}
 		cfg.VideosFile = file
-		if cfg.Videos = list.First(MaxPage); len(cfg.Videos) < list.Len() {
+		if cfg.Videos = list.First(catalog.MaxPage); len(cfg.Videos) < list.Len() {
 			cfg.Catalog = list
 		}
 	}

@@ -2,7 +2,6 @@ package api
 
 import (
 	"fmt"
-	"log/slog"
 	"net/http"
 
 	"distributed-counter/functions/internal/catalog"
@@ -17,11 +16,7 @@ type Video = catalog.Video
 // Catalog is a checked list of 1 to 1,000,000 videos with unique ids. It never changes.
 type Catalog = catalog.Catalog
 
-// MaxPage is the greatest number of videos in one answer.
-const MaxPage = catalog.MaxPage
-
-// DefaultVideos returns the built-in list of videos. The list comes from an older program,
-// which this counter replaces. The ids are fixed.
+// DefaultVideos returns the built-in list of videos. The ids are fixed.
 func DefaultVideos() []Video {
 	return []Video{
 		{ID: "93f98662-8907-4f43-bb4c-280501481046", Title: "Stream processing made simple"},
@@ -29,25 +24,6 @@ func DefaultVideos() []Video {
 		{ID: "00000000-0000-4000-8000-000000000001", Title: "How to create distributed counter"},
 	}
 }
-
-// ReadVideos returns the videos that [ReadCatalog] reads. It logs to [slog.Default].
-//
-// Deprecated: use [ReadCatalog].
-func ReadVideos(path string) ([]Video, error) {
-	c, err := ReadCatalog(path, slog.Default())
-	if err != nil {
-		return nil, err
-	}
-	return c.First(c.Len()), nil
-}
-
-// ReadCatalog reads a list of videos from a JSON file in UTF-8 or UTF-16, one entry at a time:
-// [{"unique_identifier":"…","title":"…"}]. An id may be an integer, and may be named "id". Names may have any letter
-// case, and unknown members are ignored. An error names its line.
-//
-// A list that is exported from elsewhere may use "thumbnail" and "link" for other things. So a value that is
-// not allowed there is left out, with a warning in log, which may be nil.
-func ReadCatalog(path string, log *slog.Logger) (*Catalog, error) { return catalog.Read(path, log) }
 
 // serveVideos answers GET /videos/metadata.
 func (a *API) serveVideos(w http.ResponseWriter, r *http.Request) error {

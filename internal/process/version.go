@@ -9,7 +9,7 @@ import (
 
 // version and commit are set by the linker in releases:
 //
-//	go build -ldflags "-X distributed-counter/process.version=v1.2.3 -X distributed-counter/process.commit=0123abc"
+//	go build -ldflags "-X distributed-counter/internal/process.version=v1.2.3 -X distributed-counter/internal/process.commit=0123abc"
 var version, commit string
 
 // Version returns what --version prints after the program's name: version, commit

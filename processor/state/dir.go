@@ -98,7 +98,7 @@ func openDir(path string, c Config) (*Dir, error) {
 		_ = lock.Close()
 		return nil, unusable(path, err)
 	}
-	// These have viewers' ids, and earlier releases made them readable by all. Some file systems know no modes.
+	// These have viewers' ids, and may have been created readable by all. Some file systems know no modes.
 	for _, private := range []string{"viewers", aside.Folder} {
 		_ = os.Chmod(filepath.Join(path, private), 0o700)
 	}

@@ -68,7 +68,6 @@ func SkipRows(key, value []byte, after string) (int, error) {
 
 var (
 	NewWriteBack  = newWriteBack
-	NewMemory     = newMemory
 	AppendRow     = appendRow
 	AppendNextRow = appendNextRow
 	AppendRowKey  = appendRowKey
@@ -85,4 +84,13 @@ func Capacity(b *WriteBatch) int {
 		n += cap(run)
 	}
 	return n
+}
+
+// NewMemory returns an empty store on a disk of its own.
+func NewMemory() *memoryStore {
+	m, err := new(Disk).Open()
+	if err != nil {
+		panic("state: a new disk does not open: " + err.Error())
+	}
+	return m
 }

@@ -17,15 +17,6 @@ type memoryStore struct {
 	key    []byte
 }
 
-// newMemory returns an empty store on a disk of its own.
-func newMemory() *memoryStore {
-	m, err := new(Disk).Open()
-	if err != nil {
-		panic("state: a new disk does not open: " + err.Error())
-	}
-	return m
-}
-
 // use locks the store's disk and calls f with that disk. It fails if the store is closed.
 func (m *memoryStore) use(f func(d *Disk) error) error {
 	d := m.disk

@@ -35,7 +35,7 @@ func (r *rocksStore) StopCompactions() error {
 	return r.db.SetOptions([]string{"disable_auto_compactions"}, []string{"true"})
 }
 
-// WriteWholeFilters makes new tables like those of releases up to 0.12.0, with one index and one filter each.
+// WriteWholeFilters makes new tables with one index and one filter each.
 func (s *rocksShared) WriteWholeFilters() {
 	s.table.SetIndexType(grocksdb.KBinarySearchIndexType)
 	s.table.SetPartitionFilters(false)

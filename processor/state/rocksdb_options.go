@@ -32,7 +32,7 @@ const (
 	memtableFilter     = 0.02 // share of a write buffer: about 16 bits per video
 	scanReadahead      = 256 << 10
 	// leastShard is the smallest size of a shard of the cache. A shard at once drops a block that does not fit into
-	// it, and the tables of releases up to 0.12.0 each have one filter of a megabyte or more.
+	// it, and a table whose filter is not partitioned has it in one block of a megabyte or more.
 	leastShard = 32 << 20
 )
 

@@ -15,6 +15,8 @@ import (
 type KeyDisk interface {
 	// Create returns an empty file. Several Combiners may call it at once.
 	Create() (KeyFile, error)
+	// Space returns an error while the disk is full.
+	Space() error
 }
 
 // A KeyFile is scratch space that is written once, from its start. Its methods behave as in package io.

@@ -35,6 +35,8 @@ func (d *fakeDisk) fails(at string) error {
 	return nil
 }
 
+func (*fakeDisk) Space() error { return nil }
+
 func (d *fakeDisk) Create() (window.KeyFile, error) {
 	if err := d.fails("create"); err != nil {
 		return nil, err

@@ -13,7 +13,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// version1 returns a golden value that release e56359cd has encoded.
+// version1 returns a golden value that is encoded in version 1.
 func version1(t *testing.T, name string) []byte {
 	t.Helper()
 	dump, err := os.ReadFile(filepath.Join("testdata", "e56359cd", name+".hex"))

@@ -7,8 +7,8 @@ import (
 	"distributed-counter/internal/process"
 )
 
-// recordShares takes the step that a folder of an earlier release needs, as the first "counter repair" would. A fleet
-// leaves it to its operator, who knows when all processors are upgraded.
+// recordShares records the viewers' shares in a folder that lacks them, as the first "counter repair" would.
+// A fleet leaves it to its operator, who knows when all processors are upgraded.
 func recordShares(ctx context.Context, p *process.Process, ready <-chan struct{}) {
 	select {
 	case <-ready:

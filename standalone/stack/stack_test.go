@@ -14,12 +14,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/internal/show"
 	"distributed-counter/standalone/stack"
 )
 
@@ -75,8 +75,8 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	topics := likes.DefaultTopics()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	from := show.Source{Brokers: at.Kafka, Topics: append([]string{topics.Live}, topics.Aggregations[:]...), From: kgo.NewOffset().AtStart()}
-	err := show.Follow(ctx, from, topics, func(e show.Event) {
+	from := follow.Source{Brokers: at.Kafka, Topics: append([]string{topics.Live}, topics.Aggregations[:]...), From: kgo.NewOffset().AtStart()}
+	err := follow.Follow(ctx, from, topics, func(e follow.Event) {
 		switch {
 		case e.Err != nil:
 			t.Error(e.Err)

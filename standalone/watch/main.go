@@ -12,7 +12,6 @@ import (
 	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/settings"
-	"distributed-counter/standalone/internal/show"
 )
 
 // recent is the number of existing records that are printed from each partition at the start.
@@ -33,7 +32,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	topics := append([]string{s.Topics.Live}, s.Topics.Aggregations[:]...)
-	from := show.Source{Brokers: s.Brokers, Topics: topics, From: show.Recent(recent)}
+	from := follow.Source{Brokers: s.Brokers, Topics: topics, From: follow.Recent(recent)}
 	opts, err := s.KafkaOptions()
 	if err != nil {
 		return err
@@ -48,5 +47,5 @@ func run(ctx context.Context) error {
 		return nil
 	}
 	go follow.ReportOutages(ctx, from, func(line string) { fmt.Fprintln(os.Stderr, line) })
-	return show.Follow(ctx, from, s.Topics, func(e show.Event) { fmt.Println(show.Line(e)) })
+	return follow.Follow(ctx, from, s.Topics, func(e follow.Event) { fmt.Println(follow.Line(e)) })
 }

@@ -28,6 +28,9 @@ type Source struct {
 // n existing records, and may get fewer because transaction markers take up offsets, too.
 func Recent(n int64) kgo.Offset { return kgo.NewOffset().AtEnd().Relative(-n) }
 
+// Since returns the offset of the first record written at t or later.
+func Since(t time.Time) kgo.Offset { return kgo.NewOffset().AfterMilli(t.UnixMilli()) }
+
 // Event is a record of a public topic. Exactly one of Live, Final and Err is set.
 type Event struct {
 	Time  time.Time // when the record was written

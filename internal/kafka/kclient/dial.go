@@ -100,8 +100,9 @@ func discard(ended <-chan attempt, n int) {
 	}
 }
 
-// RenewAuthorities makes [DialerOf] ask for the certificate authorities before each connection. The function travels in a field that
-// only servers use, so the configuration still suits [kgo.DialTLSConfig].
+// RenewAuthorities makes [DialerOf] ask for the certificate authorities before each connection. The function
+// travels in a field that only servers use, because a [kgo.Dialer] of its own would ignore each client's
+// [kgo.DialTimeout].
 func RenewAuthorities(config *tls.Config, authorities func() *x509.CertPool) {
 	config.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		return &tls.Config{RootCAs: authorities()}, nil

@@ -2,7 +2,7 @@
 //
 // Kafka joins segments only when it compacts, and by default it compacts only once enough of a partition is new. With
 // many videos and few likes, that takes months. Each segment keeps a file open, and a broker ends when it has no more.
-// Releases up to 0.13.0 create the topic of running counts with a segment for every minute.
+// An existing topic of running counts may be set to begin a segment every minute.
 package segments
 
 import (

@@ -133,7 +133,7 @@ func (s *stage) otherFleet(topic string, m mark) error {
 }
 
 // markReach is how many offsets lastMark searches, which is more than a transaction writes. It gives up there,
-// because earlier releases and other programs write no marks.
+// because a topic may have only records without marks.
 const markReach = 1 << 16
 
 // lastMark returns the newest mark in an output partition, or the zero mark.

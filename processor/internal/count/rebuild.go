@@ -187,8 +187,8 @@ func (t *countTask) noPosition(why string) error {
 
 // checkEpoch returns errStoreDiffers if the changelog has lost records that the store
 // has. The leader epoch of the store's last record reveals such a loss (KIP-320), even if
-// the changelog has since grown beyond its old end. A store that an earlier version of the
-// program wrote has no epoch, so only its position is checked: see [fits].
+// the changelog has since grown beyond its old end. A store whose head has the previous
+// version has no epoch, so only its position is checked: see [fits].
 func (t *countTask) checkEpoch(ctx context.Context, head *state.Head) error {
 	if head.Changelog == 0 || head.Epoch == window.NoEpoch {
 		return nil

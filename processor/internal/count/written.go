@@ -78,7 +78,7 @@ func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, se
 		f, err := likes.ParseFinal(r.Value)
 		if err != nil || f.Type != likes.Windows[win].Name || string(f.Video) != string(r.Key) ||
 			f.End.IsZero() || f.End.After(time.Now().Add(task.ClocksAgree)) {
-			return false // the record is not from a processor; it may be from an older program
+			return false // the record is not from a processor
 		}
 		see(likes.PaneOf(f.End.UnixMilli(), t.Pane)-1, string(f.Video))
 		return true

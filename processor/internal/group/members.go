@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
-
-	"distributed-counter/internal/format/joindata"
 )
 
 // ID identifies one run of a process. A process that restarts gets a new ID.
@@ -54,7 +52,7 @@ func neighbors(sorted []Member, of ID) []Member {
 	return near
 }
 
-// A member joins with a [joindata.Join], and gets an assignment in the user data of Kafka's consumer protocol.
+// A member joins with a joindata.Join, and gets an assignment in the user data of Kafka's consumer protocol.
 // Each text has its length in front, in two bytes. All numbers are big-endian.
 // Numbers in parentheses are lengths in bytes.
 //
@@ -69,16 +67,6 @@ const version = 1
 const longest = 1 << 10
 
 var errEncoding = errors.New("the user data from another group member is not in a known encoding")
-
-// ReadsImports reports whether the member that has joined with this data can read imported totals.
-func ReadsImports(userData []byte) bool {
-	return joindata.ParseJoin(userData).Has(joindata.ReadsImports)
-}
-
-// ReadsShares reports whether the member that has joined with this data knows the viewers' share of a total.
-func ReadsShares(userData []byte) bool {
-	return joindata.ParseJoin(userData).Has(joindata.ReadsShares)
-}
 
 func appendFollowed(b []byte, followed []Followed) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(followed)))

@@ -82,7 +82,7 @@ func TestLayout1(t *testing.T) {
 	}
 }
 
-// Release bbed283f gave its tables CRC-32C as the checksum.
+// Existing tables may have CRC-32C as their checksum.
 func TestTablesWithCRCOpen(t *testing.T) {
 	f, rows := inFolder(t, Config{}), generation("ann", 1)
 	shared := f.acquire()

@@ -72,8 +72,7 @@ func (s *stage) Tick(context.Context, bool) {
 }
 
 func (s *stage) hasSpace() bool {
-	disk, ok := s.Keys.Disk.(interface{ Space() error })
-	return !ok || disk.Space() == nil
+	return s.Keys.Disk == nil || s.Keys.Disk.Space() == nil
 }
 
 func (s *stage) NewWork(t *task.Task) task.Work {

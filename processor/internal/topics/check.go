@@ -87,12 +87,11 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 			if !t.logged.Changed(d.Topic.Name+" "+d.Key, d.Have) {
 				continue
 			}
-			remedy := d.Mend(t.Brokers) // also logged as "mend", which is its name in earlier releases
-			attrs := []any{"topic", d.Topic.Name, "setting", d.Key, "value", d.Have, "expected", d.Want, "mend", remedy}
+			attrs := []any{"topic", d.Topic.Name, "setting", d.Key, "value", d.Have, "expected", d.Want}
 			if ignored := d.Ignored(&t.Config); ignored != "" {
 				attrs = append(attrs, "ignored", ignored)
 			}
-			attrs = append(attrs, "remedy", remedy)
+			attrs = append(attrs, "remedy", d.Mend(t.Brokers))
 			t.Log.Warn("a setting of an existing topic is weaker than ours (the value for new topics); "+
 				"the processor does not change the setting", attrs...)
 		}
@@ -209,8 +208,7 @@ func (t *Set) checkBrokers(ctx context.Context) error {
 	}
 	for _, w := range offered.Weaknesses(t.Brokers[0]) {
 		if t.logged.Changed(w.What, w.Remedy) {
-			t.Log.Warn("the brokers lack something that the counter uses",
-				"what", w.What, "mend", w.Remedy, "remedy", w.Remedy)
+			t.Log.Warn("the brokers lack something that the counter uses", "what", w.What, "remedy", w.Remedy)
 		}
 	}
 	return nil

@@ -29,7 +29,7 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 		want   []string // each text must appear in exactly one log line
 	}{
 		{"weaker settings", likes.DefaultTopics().Ingestion, pipelinetest.TopicConfig("retention.ms", "900000"), []string{
-			`setting=retention.ms value=900000 expected=631152000000 mend="kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion --add-config retention.ms=631152000000" ignored=COUNTER_INGESTION_RETENTION remedy="kafka-configs.sh `,
+			`setting=retention.ms value=900000 expected=631152000000 ignored=COUNTER_INGESTION_RETENTION remedy="kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion --add-config retention.ms=631152000000"`,
 			"setting=message.timestamp.type value=CreateTime expected=LogAppendTime",
 		}},
 		{"the size limit of the dead-letter topic is too low", likes.DefaultTopics().Dead,

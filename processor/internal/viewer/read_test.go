@@ -18,7 +18,7 @@ func TestGatewayOfAnotherCluster(t *testing.T) {
 		for topic, want := range map[string]int{
 			pairs.ShortID(s.Kafka.TopicInfo(pairs.DefaultIntents).TopicID): 200,
 			pairs.ShortID(other.TopicInfo(pairs.DefaultIntents).TopicID):   409,
-			"": 200, // a gateway of release bbed283f
+			"": 200, // a query that names no topic
 		} {
 			if a, code := s.ask(pairs.Query{Topic: topic, Viewer: "ann", Limit: 1}); code != want {
 				t.Errorf("topic %q: status %d and %+v, want %d", topic, code, a, want)

@@ -9,12 +9,13 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/likes"
 )
 
 // Windows logs one line for each window whose final counts are published, until ctx ends.
 // The line shows how many videos and how many likes the window has. The field from.Topics is ignored.
-func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Logger) error {
+func Windows(ctx context.Context, from follow.Source, topics likes.Topics, log *slog.Logger) error {
 	from.Topics = topics.Aggregations[:]
 	s := newSums()
 	var mu sync.Mutex // guards s
@@ -44,7 +45,7 @@ func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Lo
 		}
 	})
 	defer stop()
-	return Follow(ctx, from, topics, func(e Event) {
+	return follow.Follow(ctx, from, topics, func(e follow.Event) {
 		if e.Final != nil {
 			mu.Lock()
 			defer mu.Unlock()

@@ -2,7 +2,6 @@ package show_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,34 +13,6 @@ import (
 	"distributed-counter/likes"
 	"distributed-counter/standalone/internal/show"
 )
-
-func TestLine(t *testing.T) {
-	at := time.Date(2026, 3, 1, 10, 5, 5, 112e6, time.Local)
-	final := func(id string, late uint64, length time.Duration) *likes.Final {
-		start := at.Truncate(time.Minute)
-		return &likes.Final{Type: "1min", Video: likes.VideoID(id), Count: 12, Start: start, End: start.Add(length), Late: late, Total: 3468}
-	}
-	for _, tc := range []struct {
-		name  string
-		event show.Event
-		want  string
-	}{
-		{"running", show.Event{Time: at, Live: live("cat", 3461, noon, 5, 17, 31)},
-			"10:05:05.112  live   cat                                   1min 5  5min 17  10min 31  total 3461"},
-		{"final", show.Event{Time: at, Final: final("93f98662-8907-4f43-bb4c-280501481046", 0, time.Minute)},
-			"10:05:05.112  1min   93f98662-8907-4f43-bb4c-280501481046  12 in [10:05:00,10:06:00)  total 3468"},
-		{"late likes, short window", show.Event{Time: at, Final: final("cat", 2, 300*time.Millisecond)},
-			"10:05:05.112  300ms  cat                                   12 in [10:05:00,10:05:00.3)  total 3468  late 2"},
-		{"an id that reverses the line's direction", show.Event{Time: at, Final: final("\u202ecat", 0, time.Minute)},
-			`10:05:05.112  1min   "\u202ecat"                           12 in [10:05:00,10:06:00)  total 3468`},
-		{"a record without counts", show.Event{Time: at, Err: errors.New("t/0 offset 7: what\x1b[2J")},
-			"10:05:05.112  ?      t/0 offset 7: what?[2J"},
-	} {
-		if got := show.Line(tc.event); got != tc.want {
-			t.Errorf("%s\n got %s\nwant %s", tc.name, got, tc.want)
-		}
-	}
-}
 
 // The method Quiet returns a window's sum once no count has been added to that window for a while.
 func TestSums(t *testing.T) {

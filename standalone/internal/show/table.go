@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/term"
 
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 )
@@ -19,7 +20,7 @@ import (
 // Table shows running counts on a terminal, as a table that is updated in place.
 type Table struct {
 	Terminal *os.File
-	Source   Source // where the running counts are read; its fields Topics and From are ignored
+	Source   follow.Source // where the running counts are read; its fields Topics and From are ignored
 	Topics   likes.Topics
 	Titles   map[likes.VideoID]string
 	// Head returns the lines above the table. It is called for each update.
@@ -62,8 +63,8 @@ func (t *Table) Run(ctx context.Context) error {
 	followed := make(chan error, 1)
 	go func() {
 		from := t.Source
-		from.Topics, from.From = []string{t.Topics.Live}, Recent(recentRunning)
-		followed <- Follow(ctx, from, t.Topics, func(e Event) {
+		from.Topics, from.From = []string{t.Topics.Live}, follow.Recent(recentRunning)
+		followed <- follow.Follow(ctx, from, t.Topics, func(e follow.Event) {
 			if e.Live != nil {
 				mu.Lock()
 				defer mu.Unlock()

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/internal/show"
@@ -106,7 +107,7 @@ func TestTable(t *testing.T) {
 	defer stop()
 	ended := make(chan error, 1)
 	go func() {
-		table := show.Table{Terminal: term.slave, Source: show.Source{Brokers: cluster.ListenAddrs()}, Topics: topics,
+		table := show.Table{Terminal: term.slave, Source: follow.Source{Brokers: cluster.ListenAddrs()}, Topics: topics,
 			Titles: map[likes.VideoID]string{"cat": "A cat, counted"}, Log: tail,
 			Head: func() []string { return []string{"type this: " + strings.Repeat("x", 40) + " and this"} }}
 		ended <- table.Run(ctx)

@@ -363,7 +363,7 @@ func (l *Ledger) tally(row int32, n int32) {
 
 func (l *Ledger) sum(video string, at, sign int64, kind likes.Kind) {
 	if l.pos.Shares == "" && kind == likes.Clicked {
-		kind = likes.Other // processors of an earlier release may still be counting
+		kind = likes.Other // until shares are recorded, a processor that knows none may be counting
 	}
 	if l.silent || l.pos.Shares == "" && kind == likes.Moved {
 		return

@@ -31,7 +31,7 @@ func (c Config) Sparing(randomBelow func(n int) int) Config {
 // review comes before each new pair. It may give the viewer a tally, or take a needless one away.
 func (l *Ledger) review(tally int32) error {
 	t := l.rows.rows[tally]
-	if l.cfg.Few == 0 || l.pos.Shares == "" { // processors of an earlier release may take over, and need all tallies
+	if l.cfg.Few == 0 || l.pos.Shares == "" { // until shares are recorded, a successor may need all tallies
 		return l.keepTally(tally)
 	}
 	if int(t.Pairs) >= l.cfg.Few || !l.cfg.Draw() {

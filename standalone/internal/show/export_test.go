@@ -1,0 +1,8 @@
+package show
+
+type Board = board
+
+var (
+	NewBoard = newBoard
+	NewSums  = newSums
+)
