@@ -59,8 +59,7 @@ one, time. Each pair that the fleet lacks is added with one like, unless its vie
 taken it back since. So the same, a longer or a corrected file adds no like twice.
 A file that "counter unlike" has saved also makes up for its unlikes in the history.
 
-Upgrade all processors first: the command refuses while one is too old. With --set or
---pairs, they must be running.
+With --set or --pairs, the processors must be running.
 
 The command stops if the file could mean two things, if likes may count twice, or if
 erased ones may return. It then names the option that settles the doubt, which --yes does

@@ -13,7 +13,6 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/pairfile"
-	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
 )
@@ -111,13 +110,6 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 			return err
 		}
 		plan = strings.Join(append([]string{plan}, notes...), "\n")
-	}
-	if file.Windowed > 0 && !keepTotals {
-		if old, err := parcels.Earlier(ctx, t.Cluster); err != nil {
-			return err
-		} else if old {
-			plan += "\n" + earlierProcessors("the likes may return only to the totals, and not to the history")
-		}
 	}
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())

@@ -29,8 +29,8 @@ videos refuses while one is running or interrupted. Starting the same merge twic
 harm. The command shows its plan and asks for a confirmation first, unless --yes is given.
 
 With --output json, it prints the planned "pairs" and "other" likes, the viewers of "both"
-videos, those who have "withdrawn" their like, the pairs that are "staying" because
-outdated processors cannot move them, and a "result" of merged, unchanged or planned.
+videos, those who have "withdrawn" their like, and a "result" of merged, unchanged or
+planned.
 
 docs/reference/chores.md#merge-a-renamed-page has an example.`,
 		Example: "  counter merge --dry-run /helo/ /hello/\n  counter merge /helo/ /hello/",
@@ -66,10 +66,6 @@ func (c *console) merge(ctx context.Context, f *cluster.Cluster, from, to string
 		began = err == nil
 		return err
 	})
-	if plan.Staying > 0 {
-		c.say("Warning: " + terminal.Count(plan.Staying, "like[s] stay[s|], since [its viewer is|their viewers are]") +
-			" at the limit of pairs. Upgrade all processors, and run the command again.")
-	}
 	switch {
 	case errors.Is(err, errDryRun):
 		return c.printLine(merged{plan, "planned"}, err.Error())
@@ -103,17 +99,7 @@ func describeMerge(p merge.Plan, from, to string) string {
 			"The total of %s goes from %s to %s. The likes cannot be told apart afterwards.",
 			to, thousands(p.Had), thousands(p.Total())))
 	}
-	if p.Earlier && p.Pairs > 0 {
-		lines = append(lines, earlierProcessors("each like of a viewer counts as an unlike of "+from+
-			" in the history, and a viewer who takes it back during the merge may still like "+to))
-	}
 	return strings.Join(lines, "\n")
-}
-
-// earlierProcessors returns the warning that a chore works as it does in an earlier release.
-func earlierProcessors(effect string) string {
-	return "Warning: a processor of an earlier release is running, so " + effect +
-		". Upgrade all processors to avoid that."
 }
 
 // warnOfMerges names the unfinished merges. The caller's own work reports what is wrong with the topics.

@@ -2,11 +2,9 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -17,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/status"
-	"distributed-counter/internal/format/joindata"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -209,44 +206,5 @@ func TestMergeFinishesThatOfAnEarlierRelease(t *testing.T) {
 		s.says(exitGood, "merge cat dog", "interrupted")
 		s.totalsAre("dog,9")
 		s.proven()
-	})
-}
-
-// modestConn hides from the group that its processor knows chores.
-type modestConn struct{ net.Conn }
-
-func (c modestConn) Write(b []byte) (int, error) {
-	return c.Conn.Write(bytes.ReplaceAll(b, []byte(joindata.KnowsChores), bytes.ToUpper([]byte(joindata.KnowsChores))))
-}
-
-func TestChoresBesideAnEarlierProcessor(t *testing.T) {
-	t.Chdir(t.TempDir())
-	inPairSite(t, func(s pairSite) {
-		cfg := s.processor()
-		cfg.Client = append(cfg.Client, kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
-			conn, err := s.dial(ctx, network, addr)
-			return modestConn{conn}, err
-		}))
-		s.launch(cfg)
-		time.Sleep(10 * time.Second)
-		const warning = "earlier release"
-		s.click(pairs.Like, "cat", "ann", "bob")
-		full := []byte("viewer,video\n")
-		for i := range pairs.MaxPairs - 1 {
-			full = fmt.Appendf(full, "ann,v%d\n", i)
-		}
-		s.ends(exitGood, "import --pairs "+writeFile(s.T, string(full)))
-		if printed := s.ends(exitGood, "merge cat dog"); !strings.Contains(printed, warning) || !strings.Contains(printed, "limit") {
-			s.Errorf("want warnings of the processor, and of ann's limit: %s", printed)
-		}
-		s.says(exitGood, "export --wait", " cat,1 dog,8 ")
-		s.says(exitGood, "unlike --file "+writeFile(s.T, "viewer,video\nbob,dog\n"), warning)
-		s.says(exitGood, "import --pairs --dry-run "+s.saved(), warning)
-
-		s.restartWithViewers(time.Second)
-		s.ends(exitGood, "merge cat dog")
-		s.ends(exitGood, "import --pairs "+s.saved())
-		s.says(exitGood, "export --wait", "total dog,9 ")
-		s.sumIs(7+2+1, 2)
 	})
 }

@@ -33,7 +33,7 @@ more; they are more than half of all viewers' likes; or they are both 10 or more
 least a tenth.
 
 If "counter status" says that the totals do not record which likes belong to viewers,
-the repair records that, and changes no total. Upgrade all processors before it.
+the repair records that, and changes no total.
 
 If the command is interrupted, run it again. It shows its plan and asks for a
 confirmation first, unless --yes is given.

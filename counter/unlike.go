@@ -242,16 +242,12 @@ func (u *unlikeFlags) describe(p *unlike.Plan, save string) string {
 	if p.Guests > 0 && !u.Guests {
 		lines = append(lines, terminal.Count(p.Guests, "of them [is|are] by [a guest|guests]."))
 	}
-	switch {
-	case p.Earlier:
-		lines = append(lines, earlierProcessors("even imported likes count as unlikes in the history, "+
-			"and a like that is given anew meanwhile is taken back too"))
-	case p.Windowed == 0:
+	if p.Windowed == 0 {
 		lines = append(lines, "No history changes.")
-	default:
+	} else {
 		lines = append(lines, "The history gets "+terminal.Count(p.Windowed, "unlike[s]")+" at the present time.")
 	}
-	if p.Windowed < p.Pairs && !p.Earlier {
+	if p.Windowed < p.Pairs {
 		lines = append(lines, "If a backfill has put the imported likes into the charts and rankings, they stay there. "+
 			"To remove them, undo that backfill, and backfill a file without them: see docs/reference/backfill.md.")
 	}

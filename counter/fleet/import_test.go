@@ -295,21 +295,6 @@ func (s *importSite) resize(n int) error {
 	return r.Run(s.Context(), plan)
 }
 
-// A member without the mark of this version would stop at the first imported total.
-func TestImportRefusesEarlierProcessors(t *testing.T) {
-	inImportSite(t, 0, func(s *importSite) {
-		s.start()()
-		old, err := kgo.NewClient(append(s.Cfg.Client, kgo.SeedBrokers(s.Cfg.Brokers...), kgo.ConsumerGroup("g-count"),
-			kgo.ConsumeTopics(s.Cfg.Topics.Repartition))...)
-		s.Must(err)
-		defer old.Close()
-		time.Sleep(10 * time.Second)
-		if err := s.send(s.Context(), 1, s.file()); err == nil || !strings.Contains(err.Error(), "upgrade") {
-			s.Errorf("got %v, want a refusal", err)
-		}
-	})
-}
-
 // A copy of the changelog may end anywhere in the transaction of an import. A rerun adds only what is missing.
 func TestImportIntoATornCopy(t *testing.T) {
 	for without := 1; without <= 3; without++ {

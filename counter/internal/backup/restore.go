@@ -29,14 +29,14 @@ func (f *File) prepare(ctx context.Context, c *cluster.Cluster) (*parcels.Plan, 
 		return nil, err
 	}
 	if f.Pairs == 0 {
-		return plan, parcels.CheckShares(ctx, c)
+		return plan, parcels.Running(ctx, c)
 	}
 	return plan, checkViewers(ctx, c)
 }
 
 // checkViewers returns an error unless a fleet can take pairs now.
 func checkViewers(ctx context.Context, c *cluster.Cluster) error {
-	if err := parcels.CheckShares(ctx, c); err != nil {
+	if err := parcels.Running(ctx, c); err != nil {
 		return err
 	}
 	t, err := viewers.Need(ctx, c)

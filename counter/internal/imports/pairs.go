@@ -35,7 +35,7 @@ func Pairs(
 	if err != nil {
 		return 0, err
 	}
-	if err := cmp.Or(t.Running(ctx), parcels.CheckShares(ctx, c)); err != nil {
+	if err := cmp.Or(t.Running(ctx), parcels.Running(ctx, c)); err != nil {
 		return 0, err
 	}
 	if keepTotals {

@@ -5,9 +5,9 @@
 //
 // Both pairs belong to one viewer, and so to one task, whose sums for the move count in no window.
 //
-// An older counter respects the lock, since it looks like an unfinished import. If two merges lock at once, the one
-// that partition 0 lists second withdraws. The lock admits every run of the same merge. If two such runs have both
-// moved the other likes, the later one notices, and moves the excess back.
+// The lock has the form of an unfinished import. If two merges lock at once, the one that partition 0 lists second
+// withdraws. The lock admits every run of the same merge. If two such runs have both moved the other likes, the later
+// one notices, and moves the excess back.
 package merge
 
 import (
@@ -19,7 +19,6 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
@@ -34,13 +33,11 @@ type Plan struct {
 	Pairs     int64 `json:"pairs"`     // that leave the old video
 	Both      int64 `json:"both"`      // those of them whose viewers like the new video already
 	Withdrawn int64 `json:"withdrawn"` // viewers who end up with no like, since they have taken it back under one id
-	Staying   int64 `json:"staying"`   // pairs whose viewers have no room for a copy; only if Earlier is set
+	Staying   int64 `json:"staying"`   // always 0; scripts may read it
 	Other     int64 `json:"other"`     // likes that belong to no pair
 
 	Had     int64 `json:"-"` // the total of the new video
 	Resumes bool  `json:"-"` // another run has begun this merge, and not finished it
-	// Earlier is set if a processor of an earlier release runs. Pairs are then copied, and removed with unlikes.
-	Earlier bool `json:"-"`
 }
 
 // Empty reports whether there is nothing to do.
@@ -53,7 +50,6 @@ type merger struct {
 	c        *cluster.Cluster
 	t        *viewers.Topics // nil in a fleet without viewers
 	from, to string
-	earlier  bool
 	unlikes  unlikes
 	locks    []transfer // those of earlier runs of this merge, and last its own
 }
@@ -70,17 +66,12 @@ func Run(ctx context.Context, c *cluster.Cluster, from, to string, confirm func(
 	if _, err := c.Owners(ctx); err != nil {
 		return Plan{}, err
 	}
-	if err := parcels.CheckShares(ctx, c); err != nil {
+	if err := parcels.Running(ctx, c); err != nil {
 		return Plan{}, err
 	}
 	m := &merger{c: c, from: from, to: to}
 	if m.t, err = viewers.FindInUse(ctx, c); err != nil {
 		return Plan{}, err
-	}
-	if m.t != nil {
-		if m.earlier, err = parcels.Earlier(ctx, c); err != nil {
-			return Plan{}, err
-		}
 	}
 	s, err := m.read(ctx, func(pairs.Row) error { return nil })
 	if err != nil || s.Empty() {
@@ -110,11 +101,7 @@ func (m *merger) move(ctx context.Context) error {
 	var rows viewers.Rows
 	defer rows.Close()
 	s, err := m.read(ctx, rows.Put)
-	switch {
-	case err != nil, s.Pairs == 0:
-	case m.earlier:
-		err = m.copyPairs(ctx, &rows, s.Pairs)
-	default:
+	if err == nil && s.Pairs > 0 {
 		err = m.movePairs(ctx, &rows, s.Pairs)
 	}
 	if err != nil {
@@ -128,33 +115,9 @@ func (m *merger) movePairs(ctx context.Context, rows *viewers.Rows, n int64) err
 		return err
 	}
 	move := pairs.Intent{Op: pairs.Move, Video: m.from, To: m.to, Chore: pairs.Chore{Kind: likes.Imported}}
-	if err := m.t.Perform(ctx, "moved", n, forViewers(rows, move)); err != nil {
-		return err
-	}
-	earlier, err := parcels.Earlier(ctx, m.c)
-	if earlier {
-		return errors.New("a processor of an earlier release has started, and may have passed over some pairs")
-	}
-	return err
-}
-
-// copyPairs stands in for movePairs while processors run that know no [pairs.Move].
-func (m *merger) copyPairs(ctx context.Context, rows *viewers.Rows, n int64) error {
-	renamed := func(see func(pairs.Row) error) error {
-		return rows.Live(func(row pairs.Row) error { row.Video = m.to; return see(row) })
-	}
-	progress := func(done int64) { m.c.Progress("copied", done, n, "pairs") }
-	if _, err := imports.Pairs(ctx, m.c, false, renamed, progress); err != nil {
-		return err
-	}
-	return m.t.Perform(ctx, "removed", n, forViewers(rows, pairs.Intent{Op: pairs.Unlike, Video: m.from}))
-}
-
-// forViewers yields an intent for the viewer of each row.
-func forViewers(rows *viewers.Rows, in pairs.Intent) func(func(pairs.Intent) error) error {
-	return func(send func(pairs.Intent) error) error {
-		return rows.Live(func(row pairs.Row) error { in.Viewer = row.Viewer; return send(in) })
-	}
+	return m.t.Perform(ctx, "moved", n, func(send func(pairs.Intent) error) error {
+		return rows.Live(func(row pairs.Row) error { move.Viewer = row.Viewer; return send(move) })
+	})
 }
 
 // snapshot is what the two videos have at one moment.
@@ -187,7 +150,6 @@ func (m *merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsh
 			err = m.add(&s.Plan, who, keep)
 			who = viewer{id: row.Viewer}
 		}
-		who.pairs++
 		switch pair := (pairs.Row{Viewer: row.Viewer, Video: row.Video, At: row.At, Exists: true}); row.Video {
 		case m.from:
 			who.from = pair
@@ -203,7 +165,7 @@ func (m *merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsh
 	from, errFrom := account(b, m.from)
 	to, errTo := account(b, m.to)
 	_, open, errOpen := m.look(ctx) // after the books, so that it sees a transfer of which they have a part
-	s.Other, s.Had, s.Earlier, s.steps = b.Other(from), to.Total, m.earlier, b.Steps
+	s.Other, s.Had, s.steps = b.Other(from), to.Total, b.Steps
 	s.Resumes, s.begun = len(open) > 0, slices.ContainsFunc(open, transfer.hasLikes)
 	err = errors.Join(errFrom, errTo, errOpen, m.add(&s.Plan, who, keep))
 	return s, err
@@ -212,7 +174,6 @@ func (m *merger) read(ctx context.Context, keep func(pairs.Row) error) (s snapsh
 // viewer is what a merge needs to know of one viewer's pairs.
 type viewer struct {
 	id       string
-	pairs    int
 	from, to pairs.Row
 }
 
@@ -223,9 +184,6 @@ func (m *merger) add(p *Plan, v viewer, keep func(pairs.Row) error) error {
 	case !v.from.Exists:
 	case v.to.Exists:
 		p.Both++
-	case m.earlier && v.pairs >= pairs.MaxPairs:
-		p.Staying++
-		return nil
 	default:
 		result = v.from
 	}

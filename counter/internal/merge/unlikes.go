@@ -54,14 +54,14 @@ func (m *merger) withdrawal(viewer string) (in pairs.Intent, asked bool) {
 	in = pairs.Intent{Op: pairs.Unlike, Viewer: viewer, Video: m.to}
 	in.Chore = pairs.Chore{Kind: likes.Imported, Until: u.at}
 	if u.ofOld { // before the merge, it has found its pair; since then, this intent counts in its place
-		in.Chore.Kind, asked = likes.Clicked, u.at >= m.unlikes.firstMove && !m.earlier
+		in.Chore.Kind, asked = likes.Clicked, u.at >= m.unlikes.firstMove
 	}
 	return in, asked
 }
 
 // sweep sends the withdrawals that it has not sent yet. Most of them find no pair.
 func (m *merger) sweep(ctx context.Context) error {
-	if m.t == nil || m.earlier { // an import leaves out the copies that viewers have taken back
+	if m.t == nil {
 		return nil
 	}
 	if err := m.readUnlikes(ctx); err != nil || len(m.unlikes.last) == 0 {

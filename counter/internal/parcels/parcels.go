@@ -17,15 +17,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/importid"
-	"distributed-counter/internal/format/joindata"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -77,52 +74,18 @@ func Prepare(ctx context.Context, c *cluster.Cluster, id window.ImportID) (*Plan
 			})
 		}
 	}
-	plan.Queued, err = checkProcessors(ctx, c, joindata.ReadsImports)
+	g, err := c.DescribeGroup(ctx, c.CountGroup())
+	plan.Queued = len(g.Members) == 0
 	return plan, err
 }
 
-var (
-	errRebalancing = errors.New(`the processors do not finish dividing their partitions: see "counter status"`)
-	errEarlier     = errors.New("is of a release that cannot do this: upgrade all processors first")
-)
-
-// Earlier reports whether a processor runs that lacks [joindata.KnowsChores].
-func Earlier(ctx context.Context, c *cluster.Cluster) (bool, error) {
-	_, err := checkProcessors(ctx, c, joindata.KnowsChores)
-	if errors.Is(err, errEarlier) {
-		return true, nil
-	}
-	return false, err
-}
-
-// CheckShares returns an error unless processors run, and all of them know the viewers' share.
-func CheckShares(ctx context.Context, c *cluster.Cluster) error {
-	none, err := checkProcessors(ctx, c, joindata.ReadsShares)
-	if none {
+// Running returns [cluster.ErrStopped] if no processor runs that could apply a parcel.
+func Running(ctx context.Context, c *cluster.Cluster) error {
+	g, err := c.DescribeGroup(ctx, c.CountGroup())
+	if err == nil && len(g.Members) == 0 {
 		return cluster.ErrStopped
 	}
 	return err
-}
-
-// checkProcessors reports whether no processor runs. It refuses processors that lack a capability.
-func checkProcessors(ctx context.Context, c *cluster.Cluster, needed joindata.Capability) (none bool, err error) {
-	// Brokers leave out the members' data during a rebalance.
-	rebalancing := func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 && g.State != "Stable" }
-	g, err := c.DescribeGroup(ctx, c.CountGroup())
-	for began := time.Now(); rebalancing(g); g, err = c.DescribeGroup(ctx, c.CountGroup()) {
-		if time.Since(began) > cluster.Patience || !wait.Sleep(ctx, time.Second) {
-			return false, errRebalancing
-		}
-	}
-	for _, m := range g.Members {
-		// The embedded broker forgets the data when it cleans its folder.
-		joined, ok := m.Join.AsConsumer()
-		if !ok || len(joined.Topics) > 0 && !joindata.ParseJoin(joined.UserData).Has(needed) {
-			return false, fmt.Errorf("the processor %s on %s %w",
-				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"), errEarlier)
-		}
-	}
-	return err == nil && len(g.Members) == 0, err
 }
 
 // Each yields changes of totals, in ascending order of their ids.

@@ -66,7 +66,7 @@ func ReadBooks(
 func Correct(
 	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, rule Rule, confirm func(*Plan) error,
 ) (first *Plan, err error) {
-	if err := parcels.CheckShares(ctx, c); err != nil {
+	if err := parcels.Running(ctx, c); err != nil {
 		return nil, err
 	}
 	err = Retry(ctx, c, func() error {

@@ -93,7 +93,7 @@ func Run(ctx context.Context, c *cluster.Cluster, o Options, confirm func(*Plan)
 	if err != nil {
 		return nil, err
 	}
-	if err := parcels.CheckShares(ctx, c); err != nil { // before any plan, so that a dry run refuses too
+	if err := parcels.Running(ctx, c); err != nil { // before any plan, so that a dry run refuses too
 		return nil, err
 	}
 	if !recorded && !o.Force && !o.OnlyViewers {
@@ -161,7 +161,7 @@ func recordShares(ctx context.Context, c *cluster.Cluster, despiteLoss bool) err
 	if err != nil || recorded {
 		return err
 	}
-	if err := cmp.Or(parcels.CheckShares(ctx, c), t.Running(ctx)); err != nil {
+	if err := cmp.Or(parcels.Running(ctx, c), t.Running(ctx)); err != nil {
 		return err
 	}
 	if !despiteLoss {

@@ -20,7 +20,6 @@ import (
 
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/pairfile"
-	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -63,8 +62,6 @@ type Plan struct {
 	OtherTime int64
 	Unmatched Unmatched
 	Assumed   map[Origin]int64 // the pairs whose origin is not certain, by what they are taken for
-	// Earlier is set if a processor of an earlier release runs, which counts each removal, and spares no newer pair.
-	Earlier bool
 
 	rows viewers.Rows
 	read []reader.Range // of the topic of likes; the plan includes at least these
@@ -93,9 +90,6 @@ func Choose(ctx context.Context, t *viewers.Topics, f Filter) (_ *Plan, err erro
 		return nil, err
 	}
 	p := &Plan{Minutes: make(map[int64]int64), Assumed: make(map[Origin]int64)}
-	if p.Earlier, err = parcels.Earlier(ctx, t.Cluster); err != nil {
-		return nil, err
-	}
 	if p.read, err = t.Committed(ctx); err != nil {
 		return nil, err
 	}
@@ -151,10 +145,10 @@ func (p *Plan) consider(f Filter, row, listed pairs.Row, arrived Origin) error {
 		return nil
 	}
 	origin, certain := f.origin(row, listed, arrived)
-	if !certain && !p.Earlier {
+	if !certain {
 		p.Assumed[origin]++
 	}
-	row.Windowed = p.Earlier || origin == Clicked
+	row.Windowed = origin == Clicked
 	return p.add(row)
 }
 
@@ -188,15 +182,11 @@ func (p *Plan) Run(ctx context.Context, t *viewers.Topics, path string) (newer i
 }
 
 func (p *Plan) intent(row pairs.Row) pairs.Intent {
-	in := pairs.Intent{Op: pairs.Unlike, Viewer: row.Viewer, Video: row.Video}
-	switch {
-	case p.Earlier: // all processors must decide alike, since one may replay another's intents
-	case row.Windowed:
-		in.Chore = pairs.Chore{Kind: likes.Clicked, Until: row.At}
-	default:
-		in.Chore = pairs.Chore{Kind: likes.Imported, Until: row.At}
+	chore := pairs.Chore{Kind: likes.Imported, Until: row.At}
+	if row.Windowed {
+		chore.Kind = likes.Clicked
 	}
-	return in
+	return pairs.Intent{Op: pairs.Unlike, Viewer: row.Viewer, Video: row.Video, Chore: chore}
 }
 
 // remaining counts the chosen pairs that exist. It reads only what has changed since the plan.
@@ -269,7 +259,7 @@ func readSaved(ctx context.Context, path string, see func(pairs.Row) error) erro
 	}
 	defer saved.Close()
 	return saved.Each(func(row pairs.Row) error {
-		row.Windowed = row.Windowed || !saved.Saved // release 82bfbe39 counts each removal
+		row.Windowed = row.Windowed || !saved.Saved // in a file without the column of the history, each removal has counted
 		return see(row)
 	})
 }

@@ -13,22 +13,16 @@ import (
 
 // Join is the user data with which a processor joins the group of a stage. Its numbers are big-endian:
 //
-//	part          bytes                                                  since
-//	version       1; it is always 1                                      5a45298a
-//	id            16                                                     5a45298a
-//	address       2 for its length, and the text                         5a45298a
-//	copies        2 for their number, and 4 + 1 for each; or none        5a45298a
-//	state         1: able is 0, unable 1, and wary 2                     bbed283f, wary since 7e253210
-//	notes         "standing: host=H admin=A missed=2,3 aside=F "         7e253210
-//	capabilities  words with spaces between them, up to the end          bbed283f
+//	part     bytes
+//	version  1; it is always 1
+//	id       16
+//	address  2 for its length, and the text
+//	copies   2 for their number, and 4 + 1 for each; or none
+//	state    1: able is 0, unable 1, and wary 2
+//	notes    "standing: host=H admin=A missed=2,3 aside=F "
+//	closing  "knows-chores shares imports"
 //
-// The folder F is escaped as in a URL's query. Readers ignore notes and capabilities that they do not know.
-//
-// Releases up to 7e253210 share groups with this one, and their parsers set two rules, which the tests check:
-//
-//   - The data must end with "shares imports".
-//   - The last three parts must not exceed 576 bytes. If the copies are left out, those parsers take the bytes 0 and
-//     's' for the number 115, and notice their mistake only because so many copies do not fit.
+// The folder F is escaped as in a URL's query. Readers ignore words that they do not know.
 type Join struct {
 	ID   [16]byte // of this run of the process
 	Addr string   // at which other processors watch it; empty if they cannot
@@ -37,38 +31,16 @@ type Join struct {
 	Copies  map[int32]byte // a group.Copy for each partition
 
 	Standing
-	Capabilities []Capability
 }
-
-// A Capability is something that the processors of earlier releases cannot do.
-type Capability string
-
-// The capabilities of this release, in the order of their encoding. A new one is a line at the top, with a word of
-// lowercase letters and dashes.
-var (
-	KnowsChores  = offer("knows-chores") // pairs.Move and pairs.Chore
-	ReadsShares  = offer("shares")       // the viewers' share of a total
-	ReadsImports = offer("imports")      // imported totals
-)
-
-var offered []Capability
-
-func offer(c Capability) Capability {
-	offered = append(offered, c)
-	return c
-}
-
-// Capabilities returns all capabilities of this release.
-func Capabilities() []Capability { return slices.Clone(offered) }
-
-// Has reports whether the member has a capability.
-func (j Join) Has(c Capability) bool { return slices.Contains(j.Capabilities, c) }
 
 const (
 	version      = 1
 	notesMark    = "standing:"
 	longestAddr  = 1 << 10
-	longestNotes = 400 // which leaves 175 bytes for the capabilities
+	longestNotes = 400
+
+	// closing is for the counter of 0.14.0, which refuses to change totals unless every member has these words.
+	closing = "knows-chores shares imports"
 )
 
 // The states of a member.
@@ -92,13 +64,7 @@ func (j Join) Append(b []byte) []byte {
 	}
 	b = append(b, j.state())
 	b = append(b, j.notes()...)
-	for i, c := range j.Capabilities {
-		if i > 0 {
-			b = append(b, ' ')
-		}
-		b = append(b, c...)
-	}
-	return b
+	return append(b, closing...)
 }
 
 func (s Standing) state() byte {
@@ -127,8 +93,8 @@ func (s Standing) notes() string {
 	return ""
 }
 
-// ParseJoin parses the data of a member. The parts that its release does not write stay zero. Data in any other
-// format gives the zero Join, which describes a member that has no address and can do nothing new.
+// ParseJoin parses the data of a member. Parts that are missing at the end stay zero. Data in any other format gives
+// the zero Join, which describes a member that has no address.
 func ParseJoin(userData []byte) Join {
 	var j Join
 	r := kbin.Reader{Src: userData}
@@ -150,11 +116,8 @@ func ParseJoin(userData []byte) Join {
 	j.Unable = r.Src[0] == unable
 	j.Wary = r.Src[0] == wary
 	for word := range strings.FieldsSeq(string(r.Src[1:])) {
-		key, value, isNote := strings.Cut(word, "=")
-		if isNote {
+		if key, value, isNote := strings.Cut(word, "="); isNote {
 			j.setNote(key, value)
-		} else if word != notesMark {
-			j.Capabilities = append(j.Capabilities, Capability(word))
 		}
 	}
 	return j

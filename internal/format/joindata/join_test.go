@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"os"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-// members returns the members of testdata/joins.txt by their names, with the given capabilities.
-func members(capabilities []Capability) map[string]Join {
+// members returns the members of testdata/joins.txt by their names.
+func members() map[string]Join {
 	const addr = "10.0.0.1:9200"
 	all := map[string]Join{
 		"alone":   {},
@@ -22,7 +21,6 @@ func members(capabilities []Capability) map[string]Join {
 	for name, j := range all {
 		j.ID = [16]byte([]byte("0123456789abcdef"))
 		j.Host, j.Admin = "10.0.0.1", "[::]:9100"
-		j.Capabilities = capabilities
 		all[name] = j
 	}
 	return all
@@ -50,20 +48,9 @@ func recordings(tb testing.TB) (all []recording) {
 }
 
 func TestJoinsOfReleases(t *testing.T) {
-	releases := map[string]struct {
-		capabilities []Capability
-		hasNotes     bool
-	}{
-		"5a45298a": {},
-		"bbed283f": {capabilities: []Capability{ReadsImports}},
-		"3b7bb7e1": {capabilities: []Capability{ReadsShares, ReadsImports}},
-		"82bfbe39": {capabilities: []Capability{ReadsShares, ReadsImports}},
-		"7e253210": {capabilities: []Capability{KnowsChores, ReadsShares, ReadsImports}, hasNotes: true},
-	}
 	for _, r := range recordings(t) {
-		release := releases[r.release]
-		want := members(release.capabilities)[r.member]
-		if !release.hasNotes {
+		want := members()[r.member]
+		if !bytes.Contains(r.data, []byte(notesMark)) {
 			want.Host, want.Admin = "", ""
 		} else if got := want.Append(nil); !bytes.Equal(got, r.data) {
 			t.Errorf("%s %s: encoded as %q, want %q", r.release, r.member, got, r.data)
@@ -74,9 +61,9 @@ func TestJoinsOfReleases(t *testing.T) {
 	}
 }
 
-// The parser does not depend on the shortness of the text, or on the number of copies.
+// The parser does not depend on the number of copies.
 func TestLongJoins(t *testing.T) {
-	for name, want := range members(slices.Repeat([]Capability{"more"}, 1000)) {
+	for name, want := range members() {
 		for p := int32(0); want.Follows && len(want.Copies) < 's'; p++ {
 			want.Copies[p] = 2
 		}
@@ -92,8 +79,8 @@ func TestLongNotesAreShortened(t *testing.T) {
 		"folder":  {Standing{Host: "h", Aside: long + "/set-aside"}, Standing{Host: "h", Aside: "set-aside"}},
 		"address": {Standing{Wary: true, Host: "h", Admin: long}, Standing{Wary: true}},
 	} {
-		got := ParseJoin(Join{Standing: tc.given, Capabilities: Capabilities()}.Append(nil))
-		if !reflect.DeepEqual(got.Standing, tc.want) || !got.Has(KnowsChores) {
+		got := ParseJoin(Join{Standing: tc.given}.Append(nil))
+		if !reflect.DeepEqual(got.Standing, tc.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
 		}
 	}

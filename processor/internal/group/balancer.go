@@ -39,7 +39,7 @@ func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, 
 	if err := meta.ReadFrom(raw); err != nil {
 		return raw // cannot happen: the client has just encoded it
 	}
-	join := joindata.Join{ID: b.m.peers.id, Addr: b.m.peers.addr, Standing: s, Capabilities: joindata.Capabilities()}
+	join := joindata.Join{ID: b.m.peers.id, Addr: b.m.peers.addr, Standing: s}
 	if b.m.copies != nil {
 		join.Follows = true
 		join.Copies = make(map[int32]byte)
