@@ -204,7 +204,7 @@ func (c *cache) scanInOrder(
 
 // resize sets the size of a period's rows.
 func (c *cache) resize(p period, r *videoRows, size int) {
-	// A size that another release has saved may not include the row of the Site, so subtracting that row can give less
+	// The size in an old state may not include the row of the Site, so subtracting that row can give less
 	// than zero.
 	size = max(size, 0)
 	c.sizes[p.level] += size - r.size

@@ -27,8 +27,7 @@ func (m *summer) sumOldRows() error {
 	return nil
 }
 
-// sumSite makes the rows of the [Site], if the store was last written by a release that does not keep them. That takes
-// a scan. With a store that cannot scan, the rows stay missing, and reads of the Site fail rather than give wrong sums.
+// sumSite makes the rows of the [Site], if the saved state says that they are missing or outdated. That takes a scan.
 func (m *summer) sumSite() error {
 	for p, r := range m.rows.periods {
 		var t tally

@@ -19,7 +19,7 @@ type period struct {
 	number int64
 }
 
-// siteLevel is added to the level in a key of the [Site], so that earlier releases do not take its row for a video's.
+// siteLevel is added to the level in a key of the [Site], which keeps its rows apart from the videos'.
 const siteLevel = 0x80
 
 // prefix returns what the keys of all videos in a period begin with, so that their rows can be deleted as one range.

@@ -18,14 +18,12 @@ type State struct {
 	Dropped       [levels]int64             `json:"dropped"`
 	Lost          [levels]int64             `json:"lost"`
 	Periods       []savedPeriod             `json:"periods"`
-	// Site says that the rows of the [Site] are current. A release that does not update those rows does not know this
-	// field either, and leaves it out when it saves. So after a downgrade and an upgrade, the rows are summed again.
+	// Site says that the rows of the [Site] are current. If a saved state lacks it, they are summed again.
 	Site bool `json:"site,omitempty"`
-	// SiteHours is the instant since which all hours of the [Site] are kept and right, in Unix milliseconds. A release
-	// that drops them with the hours of the videos leaves this field out. They are then trusted only as far back as
-	// those.
+	// SiteHours is the instant since which all hours of the [Site] are kept and right, in Unix milliseconds. If a
+	// saved state lacks it, they are trusted only as far back as the hours of the videos.
 	SiteHours *int64 `json:"site_hours,omitempty"`
-	// Seam is where the history has changed from one fleet's topics to another's. Earlier releases leave it out.
+	// Seam is where the history has changed from one fleet's topics to another's. An old state may lack it.
 	Seam Seam `json:"seam,omitzero"`
 	// Began is when this history was begun, in Unix milliseconds. It tells copies of different histories apart.
 	Began int64 `json:"began,omitempty"`

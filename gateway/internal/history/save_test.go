@@ -26,7 +26,7 @@ func TestRestartKeepsTheTrustInOldHours(t *testing.T) {
 		return f.reads
 	}
 	before, after := readsOfAnHour(h), readsOfAnHour(f.open(bound))
-	f.state.SiteHours = nil // as an earlier release saves it
+	f.state.SiteHours = nil // as in an old state
 	if untrusted := readsOfAnHour(f.open(bound)); after != before || after >= untrusted {
 		t.Errorf("%d reads before a restart, %d after it, and %d without trust", before, after, untrusted)
 	}

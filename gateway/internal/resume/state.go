@@ -27,13 +27,13 @@ type State struct {
 	// History describes the final counts of closed windows.
 	History history.State `json:"history"`
 	Away    Erasures      `json:"away,omitempty"`
-	// Newest is the latest timestamp before the offsets, in Unix milliseconds. Earlier releases leave it out.
+	// Newest is the latest timestamp before the offsets, in Unix milliseconds. An old state may lack it.
 	Newest int64 `json:"newest,omitempty"`
 	// Rewound is set if Kafka has lost records while the feed was running.
 	Rewound bool `json:"rewound,omitempty"`
 	// Restored takes the place of Topics in a history that an operator has put back from a copy, without counts.
 	Restored map[string]Topic `json:"restored,omitempty"`
-	// Backfilled is how far the history had read at its last backfill. Earlier releases drop it.
+	// Backfilled is how far the history had read at its last backfill. An old state may lack it.
 	Backfilled Position `json:"backfilled,omitzero"`
 }
 
@@ -81,7 +81,7 @@ func (s *State) Row() kv.Row {
 	return kv.Row{Key: []byte{kv.StateKey}, Value: text}
 }
 
-// DisownCounts makes every release keep only the history. It takes the name of the topic of running counts.
+// DisownCounts makes the next start keep only the history. It takes the name of the topic of running counts.
 func (s *State) DisownCounts(live string) { delete(s.Topics, live) }
 
 // Erasures holds the videos whose tombstones have been read lately. With this map, the feed detects an

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 
 	"distributed-counter/gateway/internal/socketio/engineio"
 )
@@ -28,8 +27,7 @@ type connection struct {
 	size        int   // bytes in attachments
 	held        int64 // the bytes that the unfinished packet has added to server.unfinished
 
-	mu      sync.Mutex // guards sockets; no other lock is taken while it is held
-	sockets []*Socket  // the last socket of each namespace that the client has entered
+	sockets []*Socket // the last socket of each namespace that the client has entered
 }
 
 // Receive implements engineio.Receiver.
@@ -125,7 +123,6 @@ func (c *connection) connect(p *packet) {
 		return
 	}
 	s := newSocket(ns, c)
-	ns.enter(s) // this precedes Connect, so that s gets the messages that are broadcast while Connect runs
 	if err := ns.handler.Connect(s, p.Data); err != nil {
 		s.drop()
 		c.refuse(p.Namespace, err.Error())
@@ -148,18 +145,13 @@ func (c *connection) refuse(namespace, message string) {
 // Closed implements engineio.Receiver.
 func (c *connection) Closed(reason engineio.Reason) {
 	c.release()
-	c.mu.Lock()
-	sockets := c.sockets
-	c.mu.Unlock()
-	for _, s := range sockets {
+	for _, s := range c.sockets {
 		s.leave(reason)
 	}
 }
 
 // socket returns the client's last socket in a namespace, or nil if there never was one.
 func (c *connection) socket(namespace string) *Socket {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	for _, s := range c.sockets {
 		if s.namespace.name == namespace {
 			return s
@@ -170,8 +162,6 @@ func (c *connection) socket(namespace string) *Socket {
 
 // add adds s to the connection. If the connection has an earlier socket in the same namespace, s replaces it.
 func (c *connection) add(s *Socket) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	for i, old := range c.sockets {
 		if old.namespace == s.namespace {
 			c.sockets[i] = s
@@ -183,8 +173,6 @@ func (c *connection) add(s *Socket) {
 
 // idle reports whether the client is in no namespace.
 func (c *connection) idle() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	for _, s := range c.sockets {
 		if !s.left() {
 			return false

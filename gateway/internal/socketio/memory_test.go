@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -19,22 +20,36 @@ import (
 // side of the connection, because the test runs the client and the server in one process.
 const idleBytes = 20 << 10
 
-// roomy is a handler that puts each client into the room "all".
-type roomy struct{}
+// crowd is a handler that keeps the sockets of all clients.
+type crowd struct {
+	mu      sync.Mutex
+	sockets []*socketio.Socket
+}
 
-func (roomy) Connect(s *socketio.Socket, _ json.RawMessage) error {
-	s.SetRooms([]string{"all"})
+func (c *crowd) Connect(s *socketio.Socket, _ json.RawMessage) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sockets = append(c.sockets, s)
 	return nil
 }
-func (roomy) Event(*socketio.Socket, socketio.Event)       {}
-func (roomy) Disconnect(*socketio.Socket, engineio.Reason) {}
+
+func (c *crowd) send(m socketio.Message) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, s := range c.sockets {
+		s.Send(m)
+	}
+}
+
+func (*crowd) Event(*socketio.Socket, socketio.Event)       {}
+func (*crowd) Disconnect(*socketio.Socket, engineio.Reason) {}
 
 // serve runs a server on a real TCP port until the test ends. It returns the server and its address.
-func serve(tb testing.TB) (*socketio.Server, string) {
+func serve(tb testing.TB, all *crowd) (*socketio.Server, string) {
 	tb.Helper()
 	server, err := socketio.New(socketio.Config{
 		Engine:     engineio.Config{PingInterval: time.Hour},
-		Namespaces: map[string]socketio.Handler{"/": roomy{}},
+		Namespaces: map[string]socketio.Handler{"/": all},
 	})
 	if err != nil {
 		tb.Fatal(err)
@@ -119,7 +134,8 @@ func inUse() int64 {
 // An idle client takes little memory, even after it has received large messages.
 func TestIdleClientsAreSmall(t *testing.T) {
 	const clients = 500
-	server, addr := serve(t)
+	all := new(crowd)
+	server, addr := serve(t, all)
 	before := inUse()
 	conns := make([]net.Conn, clients)
 	for i := range conns {
@@ -130,7 +146,7 @@ func TestIdleClientsAreSmall(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 3 {
-		server.Namespace("/").Send("all", m)
+		all.send(m)
 	}
 	for deadline := time.Now().Add(10 * time.Second); server.Stats().PacketsOut < 5*clients; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
@@ -148,7 +164,8 @@ func TestIdleClientsAreSmall(t *testing.T) {
 // BenchmarkFanOut sends each message to a thousand clients, all of which keep reading.
 func BenchmarkFanOut(b *testing.B) {
 	const clients = 1000
-	server, addr := serve(b)
+	all := new(crowd)
+	server, addr := serve(b, all)
 	for range clients {
 		conn := enterRaw(b, addr)
 		go io.Copy(io.Discard, conn)
@@ -161,7 +178,7 @@ func BenchmarkFanOut(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		n.Send("all", m)
+		all.send(m)
 		if i%100 == 99 { // let the clients catch up
 			for s := server.Stats(); s.PacketsOut+s.Coalesced-base < uint64(i+1)*clients; s = server.Stats() {
 				runtime.Gosched()

@@ -55,12 +55,11 @@ func TestConnect(t *testing.T) {
 func TestEmitWithinConnect(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		w.app.connect = func(s *socketio.Socket, auth json.RawMessage) error {
-			s.SetRooms([]string{"room"})
-			m, err := w.main.Prepare("to the room")
+			m, err := w.main.Prepare("prepared")
 			if err != nil {
 				return err
 			}
-			w.main.Send("room", m)
+			s.Send(m)
 			s.Emit("auth", auth)
 			if auth != nil {
 				return errors.New("no")
@@ -70,14 +69,11 @@ func TestEmitWithinConnect(t *testing.T) {
 		client := w.open()
 		w.send(client, `40{"a":1}`)
 		w.read(client, `44{"message":"no"}`)
-		if got := w.main.Size("room"); got != 0 {
-			w.Errorf("the room of a refused socket has %d members, want 0", got)
-		}
 		w.send(client, "40")
 		if got, _ := client.ReadText(); !strings.HasPrefix(got, "40{") {
 			w.Errorf("got %s, want the answer to CONNECT first", got)
 		}
-		w.read(client, `42["to the room"]`, `42["auth",null]`)
+		w.read(client, `42["prepared"]`, `42["auth",null]`)
 	})
 }
 
@@ -206,10 +202,6 @@ func TestCloseWithinAnEvent(t *testing.T) {
 		w.noted("connect / ", "event / close", "disconnect / forced close")
 		if err := w.socket(0).Emit("too late"); err != nil {
 			w.Errorf("emit to a socket that has left: got %v, want nil", err)
-		}
-		w.socket(0).SetRooms([]string{"room"})
-		if got := w.main.Size("room"); got != 0 {
-			w.Errorf("a socket entered a room after its client had left: the room has %d members, want 0", got)
 		}
 	})
 }

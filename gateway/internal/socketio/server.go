@@ -42,6 +42,13 @@ type Config struct {
 	Namespaces map[string]Handler
 }
 
+// Namespace is a Socket.IO namespace. A client enters each namespace separately. The methods may be
+// called at any time and from any goroutine.
+type Namespace struct {
+	name    string
+	handler Handler
+}
+
 // Server serves Socket.IO under any path; clients expect /socket.io/. Create a Server with New.
 type Server struct {
 	engine     *engineio.Server
@@ -57,7 +64,7 @@ func New(cfg Config) (*Server, error) {
 			return nil, fmt.Errorf("namespace %q: the name must begin with a slash and have at most %d bytes",
 				name, maxNamespace)
 		}
-		s.namespaces[name] = newNamespace(s, name, handler)
+		s.namespaces[name] = &Namespace{name: name, handler: handler}
 	}
 	cfg.Engine.Open = func(session *engineio.Session) engineio.Receiver {
 		return &connection{server: s, session: session}

@@ -32,9 +32,6 @@ type Socket struct {
 	id         string
 	state      atomic.Int32 // written with mu held
 
-	rooms    map[string]struct{} // guarded by namespace.mu
-	roomless bool                // guarded by namespace.mu; the socket has left its namespace and can enter no room
-
 	mu   sync.Mutex // guards the field held; Session.Send and Session.Close may be called while mu is locked
 	held []*engineio.Message
 }
@@ -105,30 +102,11 @@ func (s *Socket) enter() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.session.Send(p.message("", nil))
-	s.release()
-}
-
-// release sends the messages that were held. Later messages are sent at once. The caller
-// holds mu.
-func (s *Socket) release() {
 	for _, m := range s.held {
 		s.session.Send(m)
 	}
 	s.held = nil
 	s.state.Store(socketConnected)
-}
-
-// SetRooms moves the socket into exactly these rooms. Duplicates do not matter.
-//
-// Deprecated: rooms remain only for compatibility. Keep a set of sockets, and use [Socket.Send].
-func (s *Socket) SetRooms(rooms []string) {
-	wanted := make(map[string]struct{}, len(rooms))
-	for _, name := range rooms {
-		wanted[name] = struct{}{}
-	}
-	s.namespace.mu.Lock()
-	defer s.namespace.mu.Unlock()
-	s.namespace.setRooms(s, wanted)
 }
 
 // Go calls f on a new goroutine, at a time when no method of the Handler runs for this
@@ -149,7 +127,6 @@ func (s *Socket) drop() {
 	s.state.Store(socketLeft)
 	s.held = nil
 	s.mu.Unlock()
-	s.namespace.leave(s)
 }
 
 // leave ends the socket, unless it has already ended. The caller must ensure that no method of the

@@ -35,6 +35,7 @@ type app struct {
 	mu      sync.Mutex // guards what follows
 	notes   []string
 	sockets []*socketio.Socket
+	entered int // the sockets that were accepted, and have not left
 
 	connect func(*socketio.Socket, json.RawMessage) error // if not nil, replaces the default behavior
 	event   func(*socketio.Socket, socketio.Event)        // if not nil, replaces the default behavior
@@ -46,7 +47,12 @@ func (a *app) note(format string, args ...any) {
 	a.notes = append(a.notes, fmt.Sprintf(format, args...))
 }
 
-func (a *app) Connect(s *socketio.Socket, auth json.RawMessage) error {
+func (a *app) Connect(s *socketio.Socket, auth json.RawMessage) (err error) {
+	defer func() {
+		if err == nil {
+			a.count(1)
+		}
+	}()
 	a.note("connect %s %s", s.Namespace(), string(auth))
 	a.mu.Lock()
 	a.sockets = append(a.sockets, s)
@@ -76,6 +82,13 @@ func (a *app) Event(s *socketio.Socket, e socketio.Event) {
 
 func (a *app) Disconnect(s *socketio.Socket, reason engineio.Reason) {
 	a.note("disconnect %s %s", s.Namespace(), reason)
+	a.count(-1)
+}
+
+func (a *app) count(sockets int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.entered += sockets
 }
 
 // inWorld runs f with a new world, in a synctest bubble.
@@ -105,8 +118,8 @@ func inWorld(t *testing.T, cfg engineio.Config, f func(w *world)) {
 				t.Errorf("run: got %v, want nil after it was canceled", err)
 			}
 			serving.Close()
-			if got := w.main.Sockets(); got != 0 || len(w.main.Rooms()) != 0 {
-				t.Errorf("after the end: got %d sockets and rooms %q, want none", got, w.main.Rooms())
+			if got := w.app.entered; got != 0 {
+				t.Errorf("after the end: %d sockets have not left, want none", got)
 			}
 		}()
 		f(w)

@@ -50,7 +50,7 @@ func (s *Store) foundDamage(info pebble.DataCorruptionInfo) {
 }
 
 // checkMarked checks a marked database, and removes the mark if it is whole. The mark alone proves nothing: a read can
-// go wrong once, and releases up to 0.12.0 also leave it after a failed write. The check needs no space on the disk.
+// go wrong once, and an old mark may only record a failed write. The check needs no space on the disk.
 func (s *Store) checkMarked() error {
 	s.cfg.Log.Info("checking the database, which is marked as damaged", "dir", s.database())
 	tables, err := s.liveTables()

@@ -46,7 +46,7 @@ func restart(t *testing.T, cfg Config, want model, wantAside int) {
 	}
 }
 
-// Release 0.12.0 leaves a mark after a failed write, and the disk may still be full at the upgrade.
+// An old mark may only record a failed write, and the disk may still be full.
 func TestWholeDatabaseOutlastsAMark(t *testing.T) {
 	dir := savedFolder(t, allSteps)
 	must(t, os.WriteFile(filepath.Join(dir, "counts", "000099.sst"), []byte("half a table"), 0o600))
@@ -204,7 +204,7 @@ func truncateOpenTable(t *testing.T, dir string) {
 	must(t, s.Close())
 }
 
-// Every release since 0.12.0 must open the database after a rollback, whichever Pebble this one is built with.
+// The last release must open the database after a rollback, whichever Pebble this one is built with.
 func TestFormatStays(t *testing.T) {
 	if marker := first(t, savedFolder(t, 1), "marker.format-version.*"); !strings.HasSuffix(marker, ".024") {
 		t.Errorf("got %s, want the format 24", marker)

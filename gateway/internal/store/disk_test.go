@@ -122,16 +122,17 @@ func newSite(t *testing.T, scale int, tune func(*pebble.Options)) *site {
 		s.state = fmt.Appendf(s.state, `{"video":"%s","count":%d,"total":%d},`, s.anyVideo(), s.rng.IntN(9), s.rng.IntN(9999))
 	}
 	var err error
-	s.Store, err = openTuned(Config{Dir: "/gateway", MemoryBytes: 48 << 20, ReserveBytes: testReserve, fs: s.disk},
-		func(o *pebble.Options) {
-			tune(o)
-			o.CacheSize /= int64(scale)
-			o.MemTableSize /= uint64(scale)
-			o.LBaseMaxBytes /= int64(scale)
-			for i := range o.TargetFileSizes {
-				o.TargetFileSizes[i] /= int64(scale)
-			}
-		})
+	cfg := Config{Dir: "/gateway", MemoryBytes: 48 << 20, ReserveBytes: testReserve, fs: s.disk}
+	cfg.tune = func(o *pebble.Options) {
+		tune(o)
+		o.CacheSize /= int64(scale)
+		o.MemTableSize /= uint64(scale)
+		o.LBaseMaxBytes /= int64(scale)
+		for i := range o.TargetFileSizes {
+			o.TargetFileSizes[i] /= int64(scale)
+		}
+	}
+	s.Store, err = Open(cfg)
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })
 	return s
@@ -139,8 +140,8 @@ func newSite(t *testing.T, scale int, tune func(*pebble.Options)) *site {
 
 func asItIs(*pebble.Options) {}
 
-// asIn62d1c265 sets the options of that release, in which the level below the flushed files is the whole store.
-func asIn62d1c265(o *pebble.Options) {
+// withOneLevel sets options with which the level below the flushed files is the whole store.
+func withOneLevel(o *pebble.Options) {
 	o.CacheSize, o.MemTableSize, o.LBaseMaxBytes = 64<<20, 16<<20, 256<<20
 	o.TargetFileSizes[1] = 32 << 20
 	o.Experimental.CompactionScheduler = nil
@@ -242,7 +243,7 @@ func measureWear(t *testing.T, name string, scale, minutes int, tune func(*pebbl
 	return w
 }
 
-// With many videos and few likes, a store writes a tenth of what 62d1c265 writes. Reading costs about the same.
+// With many videos and few likes, a store writes a tenth of what one with a single level writes. Reading costs about the same.
 // Filling passes through more levels, and may write twice as much.
 func TestWear(t *testing.T) {
 	race.SkipSlow(t)
@@ -250,7 +251,7 @@ func TestWear(t *testing.T) {
 	if *fullSize {
 		scale = 1
 	}
-	old := measureWear(t, "62d1c265", scale, 32, asIn62d1c265)
+	old := measureWear(t, "one level", scale, 32, withOneLevel)
 	now := measureWear(t, "this store", scale, 480, asItIs) // long enough for compactions of all levels
 	if now.perMinute > old.perMinute/10 {
 		t.Errorf("%.3f MiB a minute, want at most a tenth of %.3f", now.perMinute, old.perMinute)

@@ -190,7 +190,9 @@ func (s *Store) openPebble(readOnly bool) error {
 	o.ReadOnly = readOnly
 	// If Pebble finds no manifest, it begins a new database, and deletes the tables.
 	o.ErrorIfNotExists = slices.ContainsFunc(names, func(name string) bool { return filepath.Ext(name) == tableSuffix })
-	(*s.tune)(o)
+	if s.cfg.tune != nil {
+		s.cfg.tune(o)
+	}
 	s.readOnly.Store(readOnly)
 	s.db, err = pebble.Open(s.database(), o)
 	if err != nil {

@@ -63,16 +63,16 @@ type Config struct {
 	ReserveBytes uint64
 	Log          *slog.Logger // nil: nothing is logged
 
-	fs vfs.FS // nil: the file system of the operating system
+	fs   vfs.FS                // nil: the file system of the operating system
+	tune func(*pebble.Options) // lets a test change Pebble's options; may be nil
 }
 
 // Store implements [feed.Store] in a folder. Its methods may be called from any goroutine.
 type Store struct {
 	cfg         Config
-	tune        *func(*pebble.Options) // a pointer, so that Store stays comparable
-	lock        *pebble.Lock           // nil once closed
-	readOnly    atomic.Bool            // the disk took no files when the database was opened
-	scanning    atomic.Int32           // the number of scans
+	lock        *pebble.Lock // nil once closed
+	readOnly    atomic.Bool  // the disk took no files when the database was opened
+	scanning    atomic.Int32 // the number of scans
 	compactions *scheduler
 	iterators   *iterators
 
@@ -93,17 +93,14 @@ var (
 )
 
 // Open opens the store in a folder, or creates it.
-func Open(cfg Config) (*Store, error) { return openTuned(cfg, func(*pebble.Options) {}) }
-
-// openTuned lets a test change Pebble's options. As a field, the function would make Config unfit for ==.
-func openTuned(cfg Config, tune func(*pebble.Options)) (*Store, error) {
+func Open(cfg Config) (*Store, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	if cfg.fs == nil {
 		cfg.fs = vfs.Default
 	}
-	s := &Store{cfg: cfg, tune: &tune, flushed: time.Now(), probed: time.Now()}
+	s := &Store{cfg: cfg, flushed: time.Now(), probed: time.Now()}
 	s.iterators = &iterators{open: make(map[byte]*pebble.Iterator)}
 	if err := cfg.fs.MkdirAll(cfg.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder of the store: %w", err)

@@ -198,7 +198,7 @@ func (t *Tail) dispose(o *opening, withCounts bool) error {
 	return nil
 }
 
-// migrate adds what earlier releases do not save.
+// migrate adds the rows that an old store lacks.
 func (t *Tail) migrate(o *opening) error {
 	if o.saved != nil && o.saved.Format == 1 {
 		t.cfg.Log.Info("adding hours, days and the all-time ranking to the counts on disk")

@@ -16,9 +16,6 @@
 //	                      │
 //	                   outbox          bounded; newest message per key
 //
-// A client that only receives may also use server-sent events: ServeStream writes the messages of
-// its session to the response of a single request.
-//
 // A client costs one goroutine (the reader of its WebSocket, or the handler of its
 // pending GET) and at most two timers. A second goroutine exists only while there is
 // something to write. Send never waits for a client: it writes what the kernel accepts at

@@ -1,7 +1,6 @@
 package engineio
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 )
@@ -13,12 +12,8 @@ func (s *Session) heartbeat() {
 		s.mu.Unlock()
 		return
 	}
-	late, ping := s.awaiting, cmp.Or(s.ping, s.server.ping)
-	switch {
-	case late:
-	case s.stream: // a stream's client sends no pong; the ping keeps proxies from closing the connection
-		s.beat.Reset(s.server.cfg.PingInterval)
-	default:
+	late := s.awaiting
+	if !late {
 		// The wait for the pong is measured from the scheduled time of the ping, so a ping that is sent late does not
 		// extend the deadline. But the client always gets at least half of PingTimeout to answer.
 		timeout := s.server.cfg.PingTimeout
@@ -34,8 +29,8 @@ func (s *Session) heartbeat() {
 		s.Close(PingTimeout)
 		return
 	}
-	if !s.pingFirst(ping) {
-		s.Send(ping)
+	if !s.pingFirst(s.server.ping) {
+		s.Send(s.server.ping)
 	}
 }
 
@@ -44,7 +39,7 @@ func (s *Session) heartbeat() {
 func (s *Session) pingFirst(ping *Message) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.stream || s.link != nil {
+	if s.closed || s.link != nil {
 		return false
 	}
 	s.out.PutFirst(s.server.roster, ping, ping.size)
@@ -72,7 +67,7 @@ func (s *Session) pong() {
 // goes on.
 func (s *Session) handle(p packet) Reason {
 	s.server.roster.PacketsIn.Add(1)
-	if !s.allow() {
+	if !s.packets.Allow() {
 		return TooManyPackets
 	}
 	switch p.Type {
@@ -106,28 +101,4 @@ func (s *Session) ended() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.closed
-}
-
-// allow reports whether one more packet from the client is within Config.PacketRate.
-func (s *Session) allow() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.bucket.take(s.server.cfg.PacketRate, s.server.cfg.PacketBurst)
-}
-
-// bucket is a token bucket. The arguments of [bucket.take] give its refill rate, in tokens per second, and its size.
-type bucket struct {
-	tokens float64
-	at     time.Time
-}
-
-func (b *bucket) take(rate, burst int) bool {
-	now := time.Now()
-	b.tokens = min(float64(burst), b.tokens+now.Sub(b.at).Seconds()*float64(rate))
-	b.at = now
-	if b.tokens < 1 {
-		return false
-	}
-	b.tokens--
-	return true
 }

@@ -53,7 +53,7 @@ func (s *Server) openWebSocket(w http.ResponseWriter, r *http.Request) {
 	s.running.Add(1)
 	// Queue the open packet first, so that it precedes anything that Config.Open sends.
 	session.queue(session.handshake())
-	session.start(l, s.cfg.Open)
+	session.start(l)
 	session.kick()
 	go func() { // read on a new goroutine to save memory: the request's goroutine has grown a larger stack
 		defer s.running.Done()
@@ -73,14 +73,14 @@ func (s *Session) kick() {
 // read handles packets until the session must end, and returns the reason.
 func (s *Session) read(l *link) Reason {
 	l.ws.SetPingHandler(func(data string) error {
-		if !s.allow() {
+		if !s.packets.Allow() {
 			return errTooManyPackets
 		}
 		s.Send(webSocketPong(data))
 		return nil
 	})
 	l.ws.SetPongHandler(func(string) error { // only applies the rate limit: the server sends no WebSocket pings
-		if !s.allow() {
+		if !s.packets.Allow() {
 			return errTooManyPackets
 		}
 		return nil

@@ -14,7 +14,7 @@ func (s *Server) openPolling(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, *refused)
 		return
 	}
-	session.start(nil, s.cfg.Open)
+	session.start(nil)
 	session.answer(w, []*Message{session.handshake("websocket")})
 }
 

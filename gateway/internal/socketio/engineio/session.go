@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"distributed-counter/gateway/internal/clients"
 )
 
@@ -13,7 +15,7 @@ import (
 //
 // The fields that [Session.direct] needs come first, on one cache line. The comment on [wire] explains why.
 type Session struct {
-	mu      sync.Mutex // guards s.link through s.out, and s.stream through s.bucket; never held while waiting
+	mu      sync.Mutex // guards s.link through s.out, and s.probe through s.connect; never held while waiting
 	server  *Server
 	link    *link // the WebSocket; nil while polling
 	writing bool  // a goroutine writes to the link
@@ -23,10 +25,10 @@ type Session struct {
 	id       string
 	address  string
 	receiver Receiver
+	packets  *rate.Limiter // of the client
 
 	receiving turn // held during calls of the Receiver; taken before mu, never after it
 
-	stream      bool          // ServeStream writes the session's messages; this field never changes
 	probe       *link         // a WebSocket during an upgrade
 	probing     bool          // an upgrade has begun
 	probed      bool          // the upgrade's ping has been answered; a GET now waits at most noopDelay
@@ -38,9 +40,7 @@ type Session struct {
 	awaiting    bool        // a ping has not been answered
 	due         time.Time   // when the next ping, or the pong, is due
 	beat        *time.Timer // fires at the time s.due
-	ping        *Message    // replaces the server's ping on a stream; usually nil
 	connect     *time.Timer // fires after ConnectTimeout; is stopped once the session is established
-	bucket      bucket
 }
 
 // turn is a mutex made of a channel. A sync.Mutex would not work, because the lock may be held while
@@ -52,21 +52,20 @@ func newTurn() turn  { return make(turn, 1) }
 func (t turn) take() { t <- struct{}{} }
 func (t turn) give() { <-t }
 
-// start starts the session on the WebSocket l, or without a WebSocket if l is nil. The function open
-// returns the session's Receiver. Even if the session ends while open runs, Receiver.Closed is
-// called only after open has returned.
-func (s *Session) start(l *link, open func(*Session) Receiver) {
+// start starts the session on the WebSocket l, or without a WebSocket if l is nil. Even if the session ends
+// while Config.Open runs, Receiver.Closed is called only after that has returned.
+func (s *Session) start(l *link) {
 	cfg := &s.server.cfg
 	s.receiving.take()
 	defer s.receiving.give()
+	s.packets = rate.NewLimiter(rate.Limit(cfg.PacketRate), cfg.PacketBurst)
 	s.mu.Lock()
 	s.link = l
-	s.bucket = bucket{tokens: float64(cfg.PacketBurst), at: time.Now()}
 	s.due = time.Now().Add(cfg.PingInterval)
 	s.beat = time.AfterFunc(cfg.PingInterval, s.heartbeat)
 	s.connect = time.AfterFunc(cfg.ConnectTimeout, s.connectLate)
 	s.mu.Unlock()
-	s.receiver = open(s)
+	s.receiver = cfg.Open(s)
 	s.server.roster.Opened.Add(1)
 	if !s.server.register(s) {
 		s.Close(ServerShutdown)
@@ -202,7 +201,7 @@ func (s *Session) Close(reason Reason) {
 		s.link.end(how.abort)
 	}
 	s.deliver()
-	lingers := s.link == nil && !s.stream && s.last != ""
+	lingers := s.link == nil && s.last != ""
 	s.mu.Unlock()
 
 	if !lingers {
