@@ -51,7 +51,7 @@ func (s pairSite) launchWithViewers(commitInterval time.Duration) {
 	s.Must(err)
 	cfg := s.processor()
 	cfg.Viewers, cfg.CommitInterval = v.Pairs(), commitInterval
-	cfg.PairStores, cfg.NewNames = s.pairStores, strings.Fields(v.NewNames)
+	cfg.PairStores = s.pairStores
 	cfg.Viewers.On, cfg.Viewers.Trial = true, true
 	s.launch(cfg)
 }

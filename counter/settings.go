@@ -75,9 +75,9 @@ func (c *console) checkSettings(ctx context.Context) error {
 func (c *console) schema() *schema.Config {
 	s := &c.settings
 	return &schema.Config{
-		Topics: s.Topics, IngestionPartitions: s.Partitions.Ingestion,
-		RepartitionPartitions: s.Partitions.Repartition, OutputPartitions: s.Partitions.Aggregations,
-		Replication: s.Replication, IngestionRetention: s.IngestionRetention, CreateTime: s.EventTime == "create",
+		Topics: s.Topics, IngestionPartitions: s.IngestionPartitions,
+		RepartitionPartitions: s.RepartitionPartitions, OutputPartitions: s.OutputPartitions,
+		Replication: s.Replication, IngestionRetention: s.IngestionRetention, CreateTime: s.CreateTime,
 	}
 }
 

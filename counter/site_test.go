@@ -201,13 +201,18 @@ func (s *site) processor() pipeline.Config {
 		stores = new(fleettest.Disks)
 	}
 	return pipeline.Config{
-		Brokers: []string{"localhost:9092"}, Client: s.kafka(), Group: v.Group, Topics: v.Topics, Replication: 1,
-		IngestionPartitions: v.Partitions.Ingestion, RepartitionPartitions: v.Partitions.Repartition, OutputPartitions: v.Partitions.Aggregations,
-		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
-		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // rare commits save CPU
-		TransactionTimeout: v.TransactionTimeout,
-		Keys:               window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
-		Stores:             stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
+		Shared: settings.Shared{
+			Brokers: []string{"localhost:9092"}, Group: v.Group, Topics: v.Topics, Pane: v.Pane,
+			CommitInterval: time.Second, // rare commits save CPU
+		},
+		Processor: settings.Processor{
+			IngestionPartitions: v.IngestionPartitions, RepartitionPartitions: v.RepartitionPartitions, OutputPartitions: v.OutputPartitions,
+			Replication: 1, IngestionRetention: v.IngestionRetention, Grace: v.Grace, IdleAfter: v.IdleAfter, NewNames: v.NewNames,
+			LiveInterval: time.Second, LiveBudget: v.LiveBudget, TransactionTimeout: v.TransactionTimeout,
+		},
+		TestOptions: pipeline.TestOptions{Uncompressed: true}, Client: s.kafka(),
+		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
+		Stores: stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 // Settings holds the checked values of all settings. [Load] returns it. Bounds and
 // defaults are in docs/reference/settings.md.
 type Settings struct {
-	Dev       bool       // true with MODE=dev, the mode for development
+	Shared
+	Processor
+
 	LogLevel  slog.Level // the lowest level that is logged
 	LogFormat string     // "auto" (text on a terminal, JSON elsewhere), "text" or "json"
-
-	Brokers []string // host:port each, at least one
 
 	KafkaTLS      bool   // KafkaOptions explains this field and the next eight
 	KafkaTLSCA    string // certificate authorities, as a PEM file or PEM text; if empty, the system's are used
@@ -27,21 +27,13 @@ type Settings struct {
 	KafkaSecret   string // the id of a secret in AWS Secrets Manager, used instead of KafkaUser and KafkaPassword
 	KafkaRack     string // the zone of this process, as in the brokers' broker.rack; empty: not known
 
-	Replication int    // replicas of each topic that a processor creates; with 0, the number of brokers decides
-	Group       string // the consumer group of the stage PARTITION; the group of COUNT has the suffix "-count"
-
-	NewNames   string       // with commas between them
-	Prefix     string       // Group and Topics already begin with it; a program puts it before any other name in Kafka
-	Topics     likes.Topics // the names of all topics, including the internal ones
-	Partitions Partitions
+	Prefix string // Group and Topics already begin with it; a program puts it before any other name in Kafka
 
 	// Listen addresses, host:port. With port 0, the system chooses a free one.
 	APIAddr     string // empty by default: see ListenAddrs
 	GatewayAddr string // likewise
 	AdminAddr   string
 	KafkaAddr   string // of the embedded broker
-	PeerAddr    string // where other processors connect to this one, or "off"
-	Standbys    int    // number of standby tasks for each partition
 
 	Drain time.Duration // how long the listeners stay open after SIGTERM
 
@@ -52,22 +44,8 @@ type Settings struct {
 	StoreWriteBufferMiB int    // RocksDB's write buffer, for each store; 0: a share of the memory
 	DiskReserveMiB      int    // nothing is written to DataDir or GatewayDir if its disk has less free space than this
 
-	Pane               time.Duration // length of the shortest window, whole milliseconds
-	Grace              time.Duration // how long after its end a window stays open
-	SessionTimeout     time.Duration // a processor that is silent for this long loses its partitions; 0: not set
-	TransactionTimeout time.Duration // a broker aborts a transaction that is open for this long; 0: not set
-	IdleAfter          time.Duration // how far the watermark of an idle partition stays behind the clock
-	CommitInterval     time.Duration // time between two transactions of the stage PARTITION
-	LiveInterval       time.Duration // time between two running counts of one video
-	ShortInterval      time.Duration // replaces the two intervals above while transactions are quick; 0 means never
-	LiveBudget         int           // upper limit on running counts per second for one partition
-	BacklogBudget      int           // caps LiveBudget for a partition that is behind; 0 means no cap
-	Compression        string        // the codec of the topics that processors publish: "none" or "lz4"
-	EventTime          string        // the ingestion topic's timestamp type: "append" or "create"
-	IngestionRetention time.Duration // how long counted likes and intents stay in Kafka
-	DedupeWindow       time.Duration // how long an idempotency key is remembered
-	DedupeMiB          int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
-	DevInterval        time.Duration // time between two likes that are generated with MODE=dev
+	DedupeWindow time.Duration // how long an idempotency key is remembered
+	DedupeMiB    int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 
 	APIDeadline    time.Duration // longest time from a request to its answer
 	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
@@ -118,14 +96,6 @@ type Settings struct {
 	Viewers Viewers // see Pairs
 
 	Traces Traces // see Tracer
-}
-
-// Partitions holds the numbers of partitions with which topics are created. For a topic
-// that has no field here, a processor derives the number from these fields.
-type Partitions struct {
-	Ingestion    int
-	Repartition  int
-	Aggregations [len(likes.Windows)]int
 }
 
 // Note is a remark about an environment variable. A note is not an error. [Log] logs notes.

@@ -20,17 +20,18 @@ func TestDefaults(t *testing.T) {
 		t.Fatalf("Load of an empty environment: notes %v, error %v; want neither", notes, err)
 	}
 	want := settings.Settings{
-		LogLevel: slog.LevelInfo, LogFormat: "auto",
-		Brokers: []string{"localhost:9094"}, KafkaSASL: "none", Group: "distirbuted-video-clicks-counter",
-		Topics:     likes.DefaultTopics(),
-		Partitions: settings.Partitions{Ingestion: 3, Repartition: 3, Aggregations: [3]int{1, 1, 1}},
-		AdminAddr:  "localhost:0", KafkaAddr: "localhost:9094", PeerAddr: ":0", Standbys: 1,
-		DataDir:        "data",
-		Store:          "auto",
-		DiskReserveMiB: 128, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond,
-		ShortInterval: 50 * time.Millisecond, LiveBudget: 20_000, BacklogBudget: 5000, Compression: "none",
-		EventTime: "append", IngestionRetention: 24 * time.Hour, DedupeWindow: 10 * time.Minute, DevInterval: 20 * time.Second,
+		Shared: settings.Shared{
+			Brokers: []string{"localhost:9094"}, Group: "distirbuted-video-clicks-counter", Topics: likes.DefaultTopics(),
+			Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
+		},
+		Processor: settings.Processor{
+			IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, PeerAddr: ":0", Standbys: 1,
+			Grace: 5 * time.Second, IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond,
+			ShortInterval: 50 * time.Millisecond, LiveBudget: 20_000, BacklogBudget: 5000,
+			IngestionRetention: 24 * time.Hour, DevInterval: 20 * time.Second,
+		},
+		LogLevel: slog.LevelInfo, LogFormat: "auto", KafkaSASL: "none", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094",
+		DataDir: "data", Store: "auto", DiskReserveMiB: 128, DedupeWindow: 10 * time.Minute,
 		APIDeadline: 4 * time.Second, APIOrigins: []string{"http://localhost:8000", "http://127.0.0.1:8000"},
 		APIStages: []string{"dev", "prod"}, APIInFlight: 4096, APIConnections: 20_000, APIPerAddress: 2000, Anonymous: "auto",
 		Listings:    "auto",

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"log/slog"
+	"strings"
 	"time"
 )
 
@@ -106,31 +107,31 @@ func topicRows() []setting {
 		row("COUNTER_PREFIX", "", all, "separates environments that share a Kafka cluster: a text such as staging. (with the dot) that goes before the names of all topics, consumer groups and transactional ids. It also goes before the names that other settings give, so write those without it. With another prefix, counting starts from zero, and needs data folders of its own",
 			namePrefix(func(s *Settings) *string { return &s.Prefix }, 64)),
 		row("COUNTER_NEW_NAMES", "", processor, "the names of topics that you have changed on purpose, in full and with commas between them. Without this setting, a processor refuses to start if one of its names differs from those that the fleet has used. Keep it for a week",
-			kind{accepts: "a list of names", set: func(s *Settings, v string) error { s.NewNames = v; return nil }}),
+			kind{"a list of names", setNewNames}),
 		row("COUNTER_COMPRESSION", "none", processor,
 			"how processors compress final counts, running counts and the likes of viewers; "+
 				"choose lz4 only if every program that reads these topics can decode it",
-			oneOf(func(s *Settings, v string) { s.Compression = v }, "none", "lz4")),
+			oneOf(func(s *Settings, v string) { s.PublicLZ4 = v == "lz4" }, "none", "lz4")),
 		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", servers, "the ingestion topic; each record stands for one like, or for several likes of the same video; the topic <name>-positions stores how far the processors have read",
 			topic(func(s *Settings) *string { return &s.Topics.Ingestion }, longestSuffixed)),
 		row("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the ingestion topic; before you raise this number for an existing topic, add the partitions with kafka-topics.sh --alter",
-			integer(func(s *Settings) *int { return &s.Partitions.Ingestion }, 1, 1000)),
+			integer(func(s *Settings) *int { return &s.IngestionPartitions }, 1, 1000)),
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME", "video_clicks_partitioned", processor, "the repartition topic, with sums of likes by video; the published state is kept in <name>-changelog",
 			topic(func(s *Settings) *string { return &s.Topics.Repartition }, longestSuffixed)),
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the repartition topic; once the topic has data, use `counter resize` to change this number",
-			integer(func(s *Settings) *int { return &s.Partitions.Repartition }, 1, 1000)),
+			integer(func(s *Settings) *int { return &s.RepartitionPartitions }, 1, 1000)),
 		row("LIKES_1_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_1", "processor, gateway", "the topic of final counts of windows of one pane",
 			topic(func(s *Settings) *string { return &s.Topics.Aggregations[0] }, longestTopic)),
 		row("LIKES_1_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of one pane",
-			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[0] }, 1, 1000)),
+			integer(func(s *Settings) *int { return &s.OutputPartitions[0] }, 1, 1000)),
 		row("LIKES_5_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_5", "processor, gateway", "the topic of final counts of windows of five panes",
 			topic(func(s *Settings) *string { return &s.Topics.Aggregations[1] }, longestTopic)),
 		row("LIKES_5_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of five panes",
-			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[1] }, 1, 1000)),
+			integer(func(s *Settings) *int { return &s.OutputPartitions[1] }, 1, 1000)),
 		row("LIKES_10_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_10", "processor, gateway", "the topic of final counts of windows of ten panes",
 			topic(func(s *Settings) *string { return &s.Topics.Aggregations[2] }, longestTopic)),
 		row("LIKES_10_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of ten panes",
-			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[2] }, 1, 1000)),
+			integer(func(s *Settings) *int { return &s.OutputPartitions[2] }, 1, 1000)),
 		row("VIDEO_LIKES_LIVE_TOPIC_NAME", "video_likes_live", "processor, gateway", "the topic of running counts; it has as many partitions as the repartition topic",
 			topic(func(s *Settings) *string { return &s.Topics.Live }, longestTopic)),
 		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic; it gets the records of the ingestion topic that are not likes, and as much of each unreadable record batch as could be fetched",
@@ -142,4 +143,9 @@ func topicRows() []setting {
 		row("TEN_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_10", gateway, "the Socket.IO event with final counts of windows of ten panes",
 			text(func(s *Settings) *string { return &s.EventNames[2] }, 100)),
 	}
+}
+
+func setNewNames(s *Settings, v string) error {
+	s.NewNames = strings.FieldsFunc(v, func(r rune) bool { return r == ',' || r == ' ' })
+	return nil
 }

@@ -11,7 +11,7 @@ import (
 func shortInterval(s *Settings) string {
 	const usual, mostPartitions = 100 * time.Millisecond, 24
 	chosen := s.CommitInterval != usual || s.LiveInterval != usual
-	if chosen || s.Partitions.Ingestion+s.Partitions.Repartition > mostPartitions {
+	if chosen || s.IngestionPartitions+s.RepartitionPartitions > mostPartitions {
 		return "0s"
 	}
 	return "50ms"
@@ -22,7 +22,7 @@ func shortInterval(s *Settings) string {
 func liveBudget(s *Settings) string {
 	const fleet, least = 60_000, 5000
 	s.BacklogBudget = least
-	return strconv.Itoa(max(fleet/max(s.Partitions.Repartition, 1), least))
+	return strconv.Itoa(max(fleet/max(s.RepartitionPartitions, 1), least))
 }
 
 func timeRows() []setting {
@@ -45,7 +45,7 @@ func timeRows() []setting {
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)).
 			follows("60000 divided by the number of repartition partitions, but at least 5000", liveBudget),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to 19 years in the past; this is for backfills by trusted producers",
-			oneOf(func(s *Settings, v string) { s.EventTime = v }, "append", "create")),
+			oneOf(func(s *Settings, v string) { s.CreateTime = v == "create" }, "append", "create")),
 		row("COUNTER_INGESTION_RETENTION", "24h", processor, "the age at which processors delete counted likes and viewers' requests from Kafka. Those that are not counted yet stay, however long that takes. Give all processors the same value",
 			duration(func(s *Settings) *time.Duration { return &s.IngestionRetention }, time.Minute, 366*24*time.Hour)),
 		row("COUNTER_SESSION_TIMEOUT", "", processor, "how long a processor may be silent before others take its partitions over; the value must be at least the brokers' group.min.session.timeout.ms",

@@ -79,7 +79,7 @@ func divide(s settings.Settings) memory {
 		pairs, viewer = total/4, total/16
 		total -= pairs + viewer
 	}
-	ingestion, repartition := s.Partitions.Ingestion, s.Partitions.Repartition
+	ingestion, repartition := s.IngestionPartitions, s.RepartitionPartitions
 	m := memory{
 		pairs:       pairs,
 		cache:       total / 8,

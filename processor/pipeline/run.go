@@ -91,20 +91,16 @@ func (p *processor) serveViewers() (err error) {
 func (p *processor) stages(e *task.Env) []task.Stage {
 	stages := []task.Stage{
 		partition.New(e, partition.Options{
-			CommitInterval: p.CommitInterval, CreateTime: p.CreateTime, Keys: p.Keys,
-			Sums: p.Memory.Sums, KeyFetch: p.Memory.KeyFetch,
-			Dev: p.Dev, DevInterval: p.DevInterval, ClientOptions: e.Producers.ClientOptions,
+			Keys: p.Keys, Sums: p.Memory.Sums, KeyFetch: p.Memory.KeyFetch, ClientOptions: e.Producers.ClientOptions,
 		}),
 		count.New(e, count.Options{
-			OutputPartitions: p.OutputPartitions, LiveInterval: p.LiveInterval,
-			LiveBudget: p.LiveBudget, BacklogBudget: p.BacklogBudget,
 			PartRecords: p.PartRecords, KeepSums: p.KeepSums, Videos: p.Memory.Videos, Restore: p.Memory.Restore,
 			DataDir: p.DataDir, SetAside: p.SetAside, Stores: p.Stores, Health: p.Health,
 		}),
 	}
 	if p.Viewers.On {
 		stages = append(stages, viewer.New(e, viewer.Options{
-			Viewers: p.Viewers, Stores: p.PairStores, Service: p.viewers, CommitInterval: p.CommitInterval,
+			Viewers: p.Viewers, Stores: p.PairStores, Service: p.viewers,
 			Transaction: p.Memory.ViewerTransaction, Fetches: p.Memory.ViewerFetches, DataDir: p.DataDir,
 		}))
 	}
@@ -183,15 +179,14 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	var err error
 	admin, ids, t := kadm.NewClient(cl), make(map[string]window.TopicID), &p.Topics
 	e := &task.Env{
-		Topics: p.Topics, Group: p.Group, Brokers: p.Brokers, RepartitionPartitions: p.RepartitionPartitions,
-		Pane: p.Pane, Grace: p.Grace, IdleAfter: p.IdleAfter, MaxTransaction: p.Memory.Transaction, Hold: p.Hold,
+		Shared: p.Shared, Processor: p.Processor, MaxTransaction: p.Memory.Transaction, Hold: p.Hold,
 		Clock: p.clock, Pacer: p.pacer(), Throttle: quota,
 		Log: p.Log, Metrics: p.metrics, Tracer: p.Tracer,
 	}
 	if disk, ok := p.Stores.(interface{ Space() error }); ok { // the stores of all stages are on this disk
 		e.Space = disk.Space
 	}
-	if p.Compress {
+	if !p.Uncompressed {
 		if e.Compressor, err = transaction.NewZstd(); err != nil {
 			return nil, fmt.Errorf("create compressor: %w", err)
 		}

@@ -1,8 +1,6 @@
 package pipeline
 
 import (
-	"strings"
-
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
 	"distributed-counter/processor/internal/pairstore"
@@ -51,44 +49,15 @@ func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
 		pairStores = pairstore.Open(dir, pairstore.Config{Memory: memory.pairs, Guard: guard})
 	}
 	return Config{
-		Brokers: s.Brokers,
-		Group:   s.Group,
-		Client:  p.Kafka,
-		Member:  dir.Member(),
+		Shared:    s.Shared,
+		Processor: s.Processor,
 
+		Client:    p.Kafka,
+		Member:    dir.Member(),
 		AdminAddr: p.AdminAddr(),
-		PeerAddr:  s.PeerAddr,
-		Standbys:  s.Standbys,
-		NewNames:  strings.FieldsFunc(s.NewNames, func(r rune) bool { return r == ',' || r == ' ' }),
-
-		Topics:                s.Topics,
-		IngestionPartitions:   s.Partitions.Ingestion,
-		RepartitionPartitions: s.Partitions.Repartition,
-		OutputPartitions:      s.Partitions.Aggregations,
-		Replication:           s.Replication,
-		IngestionRetention:    s.IngestionRetention,
-		CreateTime:            s.EventTime == "create",
-
-		Pane:           s.Pane,
-		Grace:          s.Grace,
-		IdleAfter:      s.IdleAfter,
-		CommitInterval: s.CommitInterval,
-		LiveInterval:   s.LiveInterval,
-		ShortInterval:  s.ShortInterval,
-		LiveBudget:     s.LiveBudget,
-		BacklogBudget:  s.BacklogBudget,
-		Keys:           keys,
-		Memory:         memory.pipeline,
-		Compress:       true,
-		PublicLZ4:      s.Compression == "lz4",
-
-		SessionTimeout:     s.SessionTimeout,
-		TransactionTimeout: s.TransactionTimeout,
-
-		Dev:         s.Dev,
-		DevInterval: s.DevInterval,
-
-		Tracer: p.Tracer,
+		Keys:      keys,
+		Memory:    memory.pipeline,
+		Tracer:    p.Tracer,
 
 		Viewers:    s.Pairs(),
 		PairStores: pairStores,

@@ -70,7 +70,7 @@ func TestConfigLeavesNothingOut(t *testing.T) {
 		// The following fields may be zero: they are set by the caller, are for tests only,
 		// or exist only in a started process. DataDir was checked above.
 		others := []string{
-			"Client", "Hold", "PartRecords", "KeepSums", "ClockWrong", "AdminAddr", "PeerNetwork", "Tracer", "DataDir",
+			"Client", "Hold", "TestOptions", "AdminAddr", "Tracer", "DataDir",
 		}
 		if v.Field(i).IsZero() && !slices.Contains(others, field.Name) {
 			t.Errorf("%s is not set", field.Name)

@@ -160,7 +160,7 @@ func TestStoresCanBeLost(t *testing.T) {
 	}
 	read(t, place, all("cat", 5))
 	stop()
-	for p := range s.Partitions.Repartition {
+	for p := range s.RepartitionPartitions {
 		if err := os.RemoveAll(filepath.Join(s.DataDir, fmt.Sprint("count-", p))); err != nil {
 			t.Fatal(err)
 		}

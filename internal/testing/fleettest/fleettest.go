@@ -66,10 +66,16 @@ func (f *Fleet) Next() pipeline.Config {
 // Config returns the configuration of a processor with three partitions and empty stores.
 func Config(kafka *kafkatest.Cluster, log *slog.Logger) pipeline.Config {
 	return pipeline.Config{
-		Brokers: kafka.ListenAddrs(), Client: kafka.ClientOptions(), Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1,
-		IngestionRetention: 24 * time.Hour, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
+		Shared: settings.Shared{
+			Brokers: kafka.ListenAddrs(), Group: "g", Topics: likes.DefaultTopics(),
+			Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
+		},
+		Processor: settings.Processor{
+			IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1,
+			IngestionRetention: 24 * time.Hour, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
+			LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
+		},
+		TestOptions: pipeline.TestOptions{Uncompressed: true}, Client: kafka.ClientOptions(),
 		Keys:   window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
 		Stores: new(Disks), Metrics: prometheus.NewRegistry(), Health: new(Health), Log: log,
 	}

@@ -23,7 +23,7 @@ func TestCodecOfEachTopic(t *testing.T) {
 func testCodecs(t *testing.T, lz4 bool) {
 	cfg, kafka := pipelinetest.New(t)
 	cfg.PublicLZ4 = lz4
-	cfg.Compress, cfg.Pane, cfg.Grace, cfg.IdleAfter = true, 200*time.Millisecond, 0, 100*time.Millisecond
+	cfg.Uncompressed, cfg.Pane, cfg.Grace, cfg.IdleAfter = false, 200*time.Millisecond, 0, 100*time.Millisecond
 	defer pipelinetest.Start(t, cfg)()
 	topics := cfg.Topics
 	cl := pipelinetest.Reader(kafka, topics.Positions, topics.Repartition, topics.Changelog, topics.Live, topics.Aggregations[0])

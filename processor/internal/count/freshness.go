@@ -32,7 +32,7 @@ func (c *countRun) reportProgress(end health.EndOffset) {
 	}
 	done := c.fresh.caughtUpTo
 	var waits *health.Upstream
-	if due := c.fresh.runningSentAt.Add(c.stage.LiveInterval); due.Before(done) {
+	if due := c.fresh.runningSentAt.Add(c.env.LiveInterval); due.Before(done) {
 		done = due
 	}
 	if p := c.counter.Position().Published; p != likes.Never {

@@ -45,7 +45,7 @@ func (c *countRun) lead(ctx context.Context) error {
 	c.limitVideos()
 	defer func() { c.in.batches.Close() }() // in a closure, because nextPart may replace the subscription
 	defer c.task.Progress.NoteWaiting(time.Time{})
-	tick := time.NewTicker(c.stage.LiveInterval)
+	tick := time.NewTicker(c.env.LiveInterval)
 	defer tick.Stop()
 	due := time.NewTimer(0) // fires when running counts are ready
 	defer due.Stop()
@@ -142,7 +142,7 @@ func (c *countRun) facts() schedule.Facts {
 
 // pace returns the pace of running counts. A backlog lowers their budget instead of lengthening their interval.
 func (c *countRun) pace() pace.Pace {
-	return c.env.Pacer.Choose(time.Now(), c.stage.LiveInterval, false)
+	return c.env.Pacer.Choose(time.Now(), c.env.LiveInterval, false)
 }
 
 func (c *countRun) state() schedule.State {

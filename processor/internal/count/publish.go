@@ -96,7 +96,7 @@ func (c *countRun) addFinals(records *transaction.Records, p *window.ChunkPane) 
 	end := (p.Pane + 1).Start(c.env.Pane)
 	for i, w := range likes.Windows {
 		spans[i] = likes.Final{Type: w.Name, Start: w.First(p.Pane).Start(c.env.Pane), End: end}
-		for n := range max(c.stage.OutputPartitions[i], 1) {
+		for n := range max(c.env.OutputPartitions[i], 1) {
 			to[i] = append(to[i], c.env.ToPublic(records, c.env.Topics.Aggregations[i], int32(n)))
 		}
 	}

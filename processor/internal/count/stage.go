@@ -24,7 +24,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -55,18 +54,14 @@ const (
 
 // Options are the settings of pipeline.Config that only COUNT needs.
 type Options struct {
-	OutputPartitions [len(likes.Windows)]int
-	LiveInterval     time.Duration
-	LiveBudget       int
-	BacklogBudget    int
-	PartRecords      int
-	KeepSums         time.Duration
-	Videos           int // bytes for the videos of all tasks; 0 means no limit
-	Restore          int // bytes that a restore applies at once
-	DataDir          string
-	SetAside         func(partition int) (folder string, err error)
-	Stores           Stores
-	Health           health.Reporter
+	PartRecords int
+	KeepSums    time.Duration
+	Videos      int // bytes for the videos of all tasks; 0 means no limit
+	Restore     int // bytes that a restore applies at once
+	DataDir     string
+	SetAside    func(partition int) (folder string, err error)
+	Stores      Stores
+	Health      health.Reporter
 }
 
 // Stores opens the stores, as pipeline.Stores describes.
@@ -191,7 +186,7 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 	c := &countRun{
 		env: t.Env, stage: t.stage, task: t, restored: r, producer: r.producer, store: r.store, repair: r.repair,
 		counter:  from.counter,
-		schedule: schedule.Schedule{Budget: t.stage.LiveBudget, BacklogBudget: t.stage.BacklogBudget},
+		schedule: schedule.Schedule{Budget: t.Env.LiveBudget, BacklogBudget: t.Env.BacklogBudget},
 		in:       input{folded: from.next, replayTo: replayTo, deleteTo: r.position.Replay, gaps: make(gaps)},
 		fresh:    freshness{runningSentAt: time.Now()},
 		traced:   task.TracedLikes{Tracer: t.Tracer},

@@ -366,7 +366,7 @@ func TestOnlyABusyTaskTicks(t *testing.T) {
 // In a backlog, a higher budget would not help, so waiting counts must not ask for one.
 func TestCappedBudgetIsNoWait(t *testing.T) {
 	withTask(t, func(s *site) {
-		s.stage.BacklogBudget = 1
+		s.Env.BacklogBudget = 1
 		s.lead()
 		s.send(s.sums(-60))
 		s.send(s.sums(-60, manyVideos(50)...))

@@ -74,7 +74,6 @@ func withTask(t *testing.T, test func(*site)) {
 	tasktest.Run(t, 1, func(base *tasktest.Site) {
 		s := &site{Site: base, disk: new(oneDisk), first: likes.PaneOf(time.Now().UnixMilli(), time.Minute)}
 		s.stage = New(s.Env, Options{
-			OutputPartitions: s.Env.TopicSet.OutputPartitions, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
 			Stores: s.disk, SetAside: s.disk.moveAway, Health: s.Env.TopicSet.Health,
 		}).(*stage)
 		s.newTask()

@@ -45,7 +45,7 @@ func (t *countTask) findWritten(ctx context.Context, producer *commit.Producer, 
 	}
 	ahead := false
 	for i, topic := range t.Topics.Aggregations {
-		for p := range max(1, t.stage.OutputPartitions[i]) {
+		for p := range max(1, t.Env.OutputPartitions[i]) {
 			err := t.lastFinals(ctx, i, int32(p), func(pane likes.Pane, video string) {
 				ahead = pos.SkipFinals(i, pane, video) || ahead
 			})

@@ -92,7 +92,7 @@ func (r *partitionRun) commitIfDue(ctx context.Context) (wait time.Duration, err
 
 func (r *partitionRun) pace() pace.Pace {
 	pos := r.combiner.Position()
-	return r.Pacer.Choose(time.Now(), r.stage.CommitInterval, pos.Known && r.InBacklog(time.UnixMilli(pos.Watermark)))
+	return r.Pacer.Choose(time.Now(), r.Env.CommitInterval, pos.Known && r.InBacklog(time.UnixMilli(pos.Watermark)))
 }
 
 // untilCommit returns how long a commit that is due has to wait.

@@ -116,7 +116,7 @@ func (t *partitionTask) checkSuccessor(ctx context.Context, old window.TopicID, 
 		return err
 	}
 	// With CreateTime, new likes may have old timestamps. A partition that was gone has no time.
-	if t.stage.CreateTime || until > time.Now().Add(task.ClocksAgree).UnixMilli() {
+	if t.Env.CreateTime || until > time.Now().Add(task.ClocksAgree).UnixMilli() {
 		return nil
 	}
 	first, err := t.firstLike(ctx)

@@ -26,14 +26,10 @@ import (
 
 // Options are the settings of pipeline.Config that only PARTITION needs.
 type Options struct {
-	CommitInterval time.Duration
-	CreateTime     bool
-	Keys           window.KeyConfig
-	Sums           int   // the most sums between two transactions
-	KeyFetch       int32 // bytes to request at a time when keys are read back
-	Dev            bool
-	DevInterval    time.Duration
-	ClientOptions  func(part string) []kgo.Opt
+	Keys          window.KeyConfig
+	Sums          int   // the most sums between two transactions
+	KeyFetch      int32 // bytes to request at a time when keys are read back
+	ClientOptions func(part string) []kgo.Opt
 }
 
 // stage is what the tasks of PARTITION share.
@@ -147,7 +143,7 @@ func (t *partitionTask) attempt(ctx context.Context) error {
 	r.known = knownKeys{}
 	defer r.combiner.CloseKeys(nil)
 	t.Resume("reading likes", begin.pos.Next)
-	if t.stage.Dev && t.Partition == 0 {
+	if t.Env.Dev && t.Partition == 0 {
 		creating, stop := context.WithCancel(ctx)
 		done := make(chan struct{})
 		go func() { defer close(done); t.createLikes(creating) }()
@@ -189,7 +185,7 @@ func (t *partitionTask) createLikes(ctx context.Context) {
 		return
 	}
 	defer cl.Close()
-	for wait.Sleep(ctx, t.stage.DevInterval) {
+	for wait.Sleep(ctx, t.Env.DevInterval) {
 		id := devVideos[rand.IntN(len(devVideos))]
 		record := &kgo.Record{Topic: t.Topics.Ingestion, Value: []byte(id)}
 		if err := cl.ProduceSync(ctx, record).FirstErr(); err != nil && ctx.Err() == nil {

@@ -54,7 +54,7 @@ func TestFetchTakesMemoryUntilItsLastRecordIsAdded(t *testing.T) {
 
 func TestCommitsFollowTheBeat(t *testing.T) {
 	withTask(t, 1, func(s *site) {
-		s.task.stage.CommitInterval = 10 * time.Second
+		s.Env.CommitInterval = 10 * time.Second
 		s.lead()
 		s.TellEnd(s.task.EndOffsets, s.Topics.Ingestion)
 		s.wantCommits(1)
@@ -72,18 +72,18 @@ func TestCommitsFollowTheBeat(t *testing.T) {
 func TestBacklogHasLongerIntervals(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		r := s.runAt(s.positionAt(0))
-		s.Want("without a watermark", r.pace().Interval, s.task.stage.CommitInterval)
+		s.Want("without a watermark", r.pace().Interval, s.Env.CommitInterval)
 		r.combiner.AdvanceWatermark(time.Now().Add(-time.Hour).UnixMilli())
 		s.Want("an hour behind", r.pace().Interval, time.Second)
 		r.combiner.AdvanceWatermark(time.Now().UnixMilli())
-		s.Want("up to date", r.pace().Interval, s.task.stage.CommitInterval)
+		s.Want("up to date", r.pace().Interval, s.Env.CommitInterval)
 	})
 }
 
 // The size of transactions adapts: the first has room for 81 sums, which turn out to be small.
 func TestFullTaskCommitsAtOnce(t *testing.T) {
 	withTask(t, 1, func(s *site) {
-		s.task.stage.CommitInterval = time.Hour
+		s.Env.CommitInterval = time.Hour
 		s.task.Size.Most = commit.LeastTransaction
 		first := s.task.Size.Records()
 		for i := range 3 * first {
@@ -93,7 +93,7 @@ func TestFullTaskCommitsAtOnce(t *testing.T) {
 		s.wantLikes(first)
 	})
 	withTask(t, 1, func(s *site) {
-		s.task.stage.CommitInterval = time.Hour
+		s.Env.CommitInterval = time.Hour
 		s.task.stage.Sums = 1
 		s.send(like("ant"), like("bee"), like("cat"))
 		s.Poison(s.Topics.Ingestion)
@@ -277,8 +277,8 @@ func TestWideFleetLevelsItsChains(t *testing.T) {
 
 func TestLikesForDevelopment(t *testing.T) {
 	withTask(t, 1, func(s *site) {
-		s.task.stage.Dev = true
-		s.task.stage.DevInterval = 5 * time.Second
+		s.Env.Dev = true
+		s.Env.DevInterval = 5 * time.Second
 		stop := s.lead()
 		s.Pass(12 * time.Second)
 		s.Must(stop())

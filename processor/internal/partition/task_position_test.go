@@ -74,7 +74,7 @@ func TestNewIngestionTopicMustNotBeACopy(t *testing.T) {
 		s.WantError("an old like", check(time.Now()), "seems to be a copy")
 		s.WantError("a recent like", check(first.Add(copyAge)), "")
 		s.WantError("a partition that was gone", check(time.Now().Add(time.Hour)), "")
-		s.task.stage.CreateTime = true
+		s.Env.CreateTime = true
 		pos := s.withKeys(9)
 		pos.From = window.TopicID{1}
 		s.write(pos)

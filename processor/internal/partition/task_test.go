@@ -21,7 +21,7 @@ func withTask(t *testing.T, partitions int, test func(*site)) {
 	tasktest.Run(t, partitions, func(base *tasktest.Site) {
 		s := &site{Site: base}
 		stage := New(s.Env, Options{
-			CommitInterval: 100 * time.Millisecond, Keys: window.KeyConfig{Window: time.Hour, Most: 1 << 12},
+			Keys:     window.KeyConfig{Window: time.Hour, Most: 1 << 12},
 			KeyFetch: 1 << 20, ClientOptions: s.Env.Producers.ClientOptions,
 		})
 		s.task = stage.NewWork(s.NewTask(stage)).(*partitionTask)

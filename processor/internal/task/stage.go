@@ -15,8 +15,8 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/transaction"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
-	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -106,14 +106,12 @@ func (*Info) Tick(context.Context, bool)                            {}
 
 // Env holds the options and services that the tasks of all stages need. The options are those of pipeline.Config.
 type Env struct {
-	Topics                 likes.Topics
-	Group                  string
-	Brokers                []string // for the commands in remedies
-	RepartitionPartitions  int
-	Pane, Grace, IdleAfter time.Duration
-	MaxTransaction         int          // bytes
-	Hold                   func() error // may be nil
-	Space                  func() error // fails while the disk of the stores is full; may be nil
+	settings.Shared
+	settings.Processor
+
+	MaxTransaction int          // bytes
+	Hold           func() error // may be nil
+	Space          func() error // fails while the disk of the stores is full; may be nil
 
 	Kafka      *fetch.Cluster
 	Producers  *commit.Producers

@@ -24,7 +24,7 @@ const (
 
 func (r *leader) limit() int { return min(r.Size.Records(), mostRecords) }
 
-func (r *leader) pace() pace.Pace { return r.Pacer.Choose(time.Now(), r.stage.CommitInterval, false) }
+func (r *leader) pace() pace.Pace { return r.Pacer.Choose(time.Now(), r.Env.CommitInterval, false) }
 
 // untilCommit returns how long the changes should wait. VIEWER commits between two beats of PARTITION, so that its
 // sums are in time for the next one.

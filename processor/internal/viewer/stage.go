@@ -16,7 +16,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -32,13 +31,12 @@ import (
 
 // Options are the settings of pipeline.Config that only VIEWER needs.
 type Options struct {
-	Viewers        pairs.Config
-	Stores         pairstore.Stores
-	DataDir        string // empty if the stores are in memory
-	Service        *Service
-	CommitInterval time.Duration
-	Transaction    int   // bytes of one task's transaction
-	Fetches        int64 // bytes of all fetched records that wait for their tasks
+	Viewers     pairs.Config
+	Stores      pairstore.Stores
+	DataDir     string // empty if the stores are in memory
+	Service     *Service
+	Transaction int   // bytes of one task's transaction
+	Fetches     int64 // bytes of all fetched records that wait for their tasks
 }
 
 // stage is what the tasks of VIEWER share.

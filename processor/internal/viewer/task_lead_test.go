@@ -56,7 +56,7 @@ func TestIntentsBecomeSums(t *testing.T) {
 
 func TestCommitsComeBetweenTwoBeats(t *testing.T) {
 	withTask(t, 1, func(s *site) {
-		s.stage.CommitInterval = 20 * time.Second
+		s.Env.CommitInterval = 20 * time.Second
 		beat := time.Now().Truncate(20 * time.Second)
 		s.lead()
 		for _, due := range []time.Duration{10 * time.Second, 30 * time.Second} {
@@ -71,7 +71,7 @@ func TestCommitsComeBetweenTwoBeats(t *testing.T) {
 func TestBacklogFillsItsTransactions(t *testing.T) {
 	for size, commits := range map[int]float64{commit.LeastTransaction: 3, commit.MostTransaction: 1} {
 		withTask(t, 1, func(s *site) {
-			s.stage.CommitInterval = time.Hour
+			s.Env.CommitInterval = time.Hour
 			s.stage.Transaction = size
 			s.newTask()
 			records := make([]*kgo.Record, 3*ledger.MaxEntries-1)
@@ -89,11 +89,11 @@ func TestBacklogFillsItsTransactions(t *testing.T) {
 func TestOpeningWaitsForThePurge(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		s.handled(intent("ann", "+cat"), intent("ann", "+dog"))
-		s.stage.CommitInterval = 10 * time.Second
+		s.Env.CommitInterval = 10 * time.Second
 		s.lead()
 		s.send(intent("bob", "-eel")) // so the closing has to wait for its commit
 		s.send(intent("", "ccat"), intent("", "ocat"), intent("bob", "+cat"))
-		s.Pass(3 * s.stage.CommitInterval)
+		s.Pass(3 * s.Env.CommitInterval)
 		s.wantLiked("ann", "dog")
 		s.wantLiked("bob", "cat")
 	})

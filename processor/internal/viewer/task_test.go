@@ -29,7 +29,7 @@ func withTask(t *testing.T, partitions int, test func(*site)) {
 		s.Must(err)
 		s.stage = New(s.Env, Options{
 			Viewers: s.Env.TopicSet.Viewers, Stores: pairstore.NewMemory(), Service: service,
-			CommitInterval: 100 * time.Millisecond, Transaction: 2 << 20, Fetches: 32 << 20,
+			Transaction: 2 << 20, Fetches: 32 << 20,
 		}).(*stage)
 		s.Must(s.stage.Start())
 		s.Go(func(ctx context.Context) error {
