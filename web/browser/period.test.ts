@@ -111,20 +111,16 @@ test('a section filters every figure in one spelling, and never gets those of th
     new MutationObserver(look).observe(document.body, { subtree: true, childList: true, characterData: true })
     return states
   })
-  let upgraded = false
-  await page.route(/\/likes\/.*prefix=/, (route) => {
-    const url = new URL(route.request().url())
-    if (!upgraded) url.searchParams.delete('prefix')
-    return route.fallback({ url: url.href })
-  })
+  let fails = true
+  await page.route(/\/likes\/.*prefix=/, (route) => (fails ? route.abort() : route.fallback()))
   await page.getByLabel('Section').fill('Café')
   await page.keyboard.press('Enter')
-  await page.getByRole('alert').getByText('upgrade the gateway').waitFor()
+  await page.getByRole('alert').waitFor()
   const ranking = ['most-liked-2020-12-café.csv', '/caf%C3%A9/menu,1']
   expect(await files(page)).toEqual([ranking])
   expect(await page.locator('.plot').count()).toBe(0)
 
-  upgraded = true
+  fails = false
   await shows(page, '1 0 1')
   expect(await files(page)).toEqual([['likes-per-day-café.csv', '"2020-12-31 00:00",1,0,1'], ranking])
   expect(await page.locator('.plot-read').innerText()).toContain('1 like on Thu, Dec 31')

@@ -452,20 +452,19 @@ function pi({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var mi = ({ from: e, to: t }) => e || t ? "now" : "both", hi = ({ window: e, from: t, to: n }) => t || n ? void 0 : e, gi = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function _i(e, t) {
-	if (!gi(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
-	if (!("videos" in t)) return t;
-	let { as_of: n, stale: r, ...i } = t;
+var mi = ({ from: e, to: t }) => e || t ? "now" : "both", hi = ({ window: e, from: t, to: n }) => t || n ? void 0 : e;
+function gi(e) {
+	if (!("videos" in e)) return e;
+	let { as_of: t, stale: n, ...r } = e;
 	return {
-		now: i,
+		now: r,
 		last: {
-			start: i.start,
-			end: i.start,
+			start: r.start,
+			end: r.start,
 			videos: []
 		},
-		as_of: n,
-		stale: r
+		as_of: t,
+		stale: n
 	};
 }
 // client/src/like-error.ts
@@ -475,15 +474,15 @@ var C = class extends Error {
 	}
 }, 
 // client/src/requests.ts
-ea = 1e4, ta = 35e3;
-async function na(e, t, n) {
+_i = 1e4, ea = 35e3;
+async function ta(e, t, n) {
 	let r = (t.method ?? "GET") === "GET", i;
 	try {
 		let a = n ? { authorization: `Bearer ${n}` } : {};
 		i = await fetch(e, {
 			...t,
 			headers: a,
-			signal: AbortSignal.timeout?.(r ? ea : ta)
+			signal: AbortSignal.timeout?.(r ? _i : ea)
 		});
 	} catch {
 		let t = `COUNTER_${r ? "GATEWAY" : "API"}_ORIGINS`, n = globalThis.location?.protocol === "file:" ? "a file: serve this page over HTTP" : `this page's origin (${t})`;
@@ -494,29 +493,29 @@ async function na(e, t, n) {
 	let c = o >= 400 && o < 500 && o !== 408 && o !== 429;
 	throw new C("failed", s?.detail ?? `unexpected answer with status ${o}`, c ? void 0 : me(i), o);
 }
-var ra = (e) => String(e).replace(/\/+$/, ""), ia = (e) => `/likes/${encodeURIComponent(e)}`, 
+var na = (e) => String(e).replace(/\/+$/, ""), ra = (e) => `/likes/${encodeURIComponent(e)}`, 
 // client/src/gateway.ts
-aa = (e) => ({
+ia = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), oa = (e) => e.toISOString?.() ?? String(e), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), la = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakSet(), ua = class {
+}), aa = (e) => e.toISOString?.() ?? String(e), oa = /* @__PURE__ */ new WeakMap(), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), la = /* @__PURE__ */ new WeakSet(), ua = class {
 	constructor(e = "", t = 200, n) {
-		_(this, w), d(this, sa, void 0), d(this, ca, void 0), d(this, la, void 0), m(sa, this, ra(e)), m(ca, this, t), m(la, this, n);
+		_(this, la), d(this, oa, void 0), d(this, sa, void 0), d(this, ca, void 0), m(oa, this, na(e)), m(sa, this, t), m(ca, this, n);
 	}
 	async counts(e, t = h) {
 		let n = rt(e, t), r = [];
-		for (let e of this.groups(n)) r.push(await f(w, this, da).call(this, `videos/likes?${ct(e)}`));
+		for (let e of this.groups(n)) r.push(await f(la, this, da).call(this, `videos/likes?${ct(e)}`));
 		let i = new Map(r.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
 		for (let e of n) i.has(e) || t(nt(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...aa(r)
+			...ia(r)
 		};
 	}
 	async history(e, t = {}) {
 		rt([e], h);
 		let { window: n, from: r, to: i, tz: a } = t;
-		return f(w, this, da).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
+		return f(la, this, da).call(this, `videos/${encodeURIComponent(e)}/likes/history`, {
 			window: n,
 			from: r,
 			to: i,
@@ -524,33 +523,33 @@ aa = (e) => ({
 		});
 	}
 	async sum(e, { from: t, to: n, tz: r } = {}) {
-		return rt([e], h), f(w, this, da).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
+		return rt([e], h), f(la, this, da).call(this, `videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t,
 			to: n,
 			tz: r
 		});
 	}
 	async trending(e = {}) {
-		return _i(e, await f(w, this, da).call(this, "videos/trending", {
+		return gi(await f(la, this, da).call(this, "videos/trending", {
 			...e,
 			window: hi(e),
 			of: mi(e)
-		}, p(la, this)));
+		}, p(ca, this)));
 	}
 	async totals(e, t) {
 		let n = [];
-		for (let r of this.groups([...e].sort())) n.push(await f(w, this, da).call(this, `totals?${ct(r)}${t ? "&after=now" : ""}`));
+		for (let r of this.groups([...e].sort())) n.push(await f(la, this, da).call(this, `totals?${ct(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...aa(n)
+			...ia(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return f(w, this, fa).call(this, `${t}/stream?${ct(e)}&heartbeat=1`);
+		return f(la, this, fa).call(this, `${t}/stream?${ct(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
-		return f(w, this, fa).call(this, "videos/trending/stream", {
+		return f(la, this, fa).call(this, "videos/trending/stream", {
 			window: hi(e),
 			limit: t,
 			tz: n,
@@ -562,75 +561,75 @@ aa = (e) => ({
 		});
 	}
 	groups(e) {
-		return ot(e, p(ca, this));
+		return ot(e, p(sa, this));
 	}
 };
 async function da(e, t, n) {
 	let r = {
 		...i(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ea)
-	}, a = await fetch(f(w, this, fa).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(_i)
+	}, a = await fetch(f(la, this, fa).call(this, e, t), r);
 	if (a.ok) return lt(a);
 	let o = await a.json().catch(() => ({}));
 	throw Error(`like counter: ${o.detail ?? `the gateway answered ${a.status}`}`, { cause: a });
 }
 function fa(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, oa(t)]]);
-	return `${p(sa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, aa(t)]]);
+	return `${p(oa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var pa = 1e3, ma = /* @__PURE__ */ new WeakMap(), ha = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), ga = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakSet(), _a = class {
+var pa = 1e3, ma = /* @__PURE__ */ new WeakMap(), ha = /* @__PURE__ */ new WeakMap(), w = /* @__PURE__ */ new WeakMap(), ga = /* @__PURE__ */ new WeakMap(), T = /* @__PURE__ */ new WeakMap(), E = /* @__PURE__ */ new WeakSet(), _a = class {
 	constructor(e) {
-		_(this, D), d(this, ma, void 0), d(this, ha, /* @__PURE__ */ new Set()), d(this, T, new sr({
+		_(this, E), d(this, ma, void 0), d(this, ha, /* @__PURE__ */ new Set()), d(this, w, new sr({
 			wanted: () => p(ha, this).size > 0,
-			begin: () => f(D, this, eo).call(this),
-			end: () => f(D, this, to).call(this),
+			begin: () => f(E, this, eo).call(this),
+			end: () => f(E, this, to).call(this),
 			url: () => p(ma, this).url,
 			events: {
-				feed_state: ({ stale: e }) => f(D, this, io).call(this, e),
-				trending: (e) => f(D, this, ro).call(this, e)
+				feed_state: ({ stale: e }) => f(E, this, io).call(this, e),
+				trending: (e) => f(E, this, ro).call(this, e)
 			},
-			silent: () => f(D, this, io).call(this, !0),
-			poll: () => void f(D, this, no).call(this),
+			silent: () => f(E, this, io).call(this, !0),
+			poll: () => void f(E, this, no).call(this),
 			lowPriority: !0
-		})), d(this, ga, new _e()), d(this, E, void 0), m(ma, this, e);
+		})), d(this, ga, new _e()), d(this, T, void 0), m(ma, this, e);
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return p(E, this) && t(p(E, this)), p(ha, this).add(t), p(T, this).update(), () => {
-			p(ha, this).delete(t), p(T, this).update();
+		return p(T, this) && t(p(T, this)), p(ha, this).add(t), p(w, this).update(), () => {
+			p(ha, this).delete(t), p(w, this).update();
 		};
 	}
 };
 function eo() {
-	p(T, this).opened || p(T, this).pollLater(p(T, this).open() ? pa : 0);
+	p(w, this).opened || p(w, this).pollLater(p(w, this).open() ? pa : 0);
 }
 function to() {
-	p(ha, this).size === 0 && m(E, this, void 0);
+	p(ha, this).size === 0 && m(T, this, void 0);
 }
 async function no() {
-	if (p(T, this).works && p(E, this) || p(ga, this).waits) return;
-	let e = p(E, this);
+	if (p(w, this).works && p(T, this) || p(ga, this).waits) return;
+	let e = p(T, this);
 	try {
 		let t = await p(ma, this).request();
-		p(ga, this).worked(), p(T, this).opened && (!p(T, this).works || p(E, this) === e) && f(D, this, ao).call(this, t);
+		p(ga, this).worked(), p(w, this).opened && (!p(w, this).works || p(T, this) === e) && f(E, this, ao).call(this, t);
 	} catch (e) {
 		p(ga, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || [
+		[
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0)) && is("error", n), p(T, this).works || f(D, this, io).call(this, !0);
+		].includes(t?.status ?? 0) && is("error", n), p(w, this).works || f(E, this, io).call(this, !0);
 	}
 }
 function ro(e) {
-	gi(p(ma, this).query, e) && f(D, this, ao).call(this, _i(p(ma, this).query, e));
+	f(E, this, ao).call(this, gi(e));
 }
 function io(e) {
-	p(E, this) && f(D, this, ao).call(this, {
-		...p(E, this),
+	p(T, this) && f(E, this, ao).call(this, {
+		...p(T, this),
 		stale: e
 	});
 }
@@ -640,8 +639,8 @@ function ao({ now: e, last: t, stale: n }) {
 		last: t,
 		stale: n
 	};
-	if (JSON.stringify(r) !== JSON.stringify(p(E, this))) {
-		m(E, this, r);
+	if (JSON.stringify(r) !== JSON.stringify(p(T, this))) {
+		m(T, this, r);
 		for (let e of [...p(ha, this)]) e(r);
 	}
 }
@@ -765,7 +764,7 @@ async function rs(e, t, n) {
 // client/src/counters.ts
 var n = globalThis, as = n[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
 function os(e) {
-	let t = ra(e), n = as.get(t) ?? new ts(t);
+	let t = na(e), n = as.get(t) ?? new ts(t);
 	return as.set(t, n), n;
 }
 // client/src/no-gateway.ts
@@ -804,7 +803,7 @@ ls, us = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 };
 function tc() {
 	p(fs, this)?.call(this);
-	let e = te(this, p(gs, this)), t = ra(this.gateway ?? ls.gatewayOf(this)), n = os(t), r = p(ps, this);
+	let e = te(this, p(gs, this)), t = na(this.gateway ?? ls.gatewayOf(this)), n = os(t), r = p(ps, this);
 	m(ps, this, {
 		id: e,
 		counter: n
@@ -847,206 +846,206 @@ ls = r, v(r, "observedAttributes", [
 var ic = 6e4, ac = 5e3, oc = {
 	first: 500,
 	last: 3e4
-}, sc = 6e4, cc = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), fc = /* @__PURE__ */ new WeakMap(), pc = /* @__PURE__ */ new WeakMap(), mc = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), hc = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakMap(), gc = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakSet(), _c = class e {
+}, sc = 6e4, cc = /* @__PURE__ */ new WeakMap(), D = /* @__PURE__ */ new WeakMap(), O = /* @__PURE__ */ new WeakMap(), k = /* @__PURE__ */ new WeakMap(), A = /* @__PURE__ */ new WeakMap(), lc = /* @__PURE__ */ new WeakMap(), j = /* @__PURE__ */ new WeakMap(), uc = /* @__PURE__ */ new WeakMap(), dc = /* @__PURE__ */ new WeakMap(), M = /* @__PURE__ */ new WeakMap(), fc = /* @__PURE__ */ new WeakMap(), pc = /* @__PURE__ */ new WeakMap(), mc = /* @__PURE__ */ new WeakMap(), N = /* @__PURE__ */ new WeakMap(), P = /* @__PURE__ */ new WeakMap(), hc = /* @__PURE__ */ new WeakMap(), F = /* @__PURE__ */ new WeakMap(), I = /* @__PURE__ */ new WeakMap(), gc = /* @__PURE__ */ new WeakMap(), L = /* @__PURE__ */ new WeakSet(), _c = class e {
 	constructor(e) {
-		_(this, R), d(this, cc, void 0), d(this, O, void 0), d(this, k, void 0), d(this, A, 0), d(this, j, "idle"), d(this, lc, void 0), d(this, M, void 0), d(this, uc, void 0), d(this, dc, void 0), d(this, N, []), d(this, fc, 0), d(this, pc, 0), d(this, mc, !1), d(this, P, 0), d(this, F, 0), d(this, hc, 0), d(this, I, []), d(this, L, void 0), d(this, gc, void 0), m(cc, this, e);
+		_(this, L), d(this, cc, void 0), d(this, D, void 0), d(this, O, void 0), d(this, k, 0), d(this, A, "idle"), d(this, lc, void 0), d(this, j, void 0), d(this, uc, void 0), d(this, dc, void 0), d(this, M, []), d(this, fc, 0), d(this, pc, 0), d(this, mc, !1), d(this, N, 0), d(this, P, 0), d(this, hc, 0), d(this, F, []), d(this, I, void 0), d(this, gc, void 0), m(cc, this, e);
 	}
 	get liked() {
-		return p(j, this) === "await" ? p(lc, this).liked : p(j, this) === "write" ? p(k, this).liked : p(O, this);
+		return p(A, this) === "await" ? p(lc, this).liked : p(A, this) === "write" ? p(O, this).liked : p(D, this);
 	}
 	get pending() {
-		return p(j, this) !== "idle";
+		return p(A, this) !== "idle";
 	}
 	get unsent() {
-		return p(j, this) === "write" && p(k, this).until ? p(k, this) : void 0;
+		return p(A, this) === "write" && p(O, this).until ? p(O, this) : void 0;
 	}
 	get trace() {
 		return {
-			at: p(A, this),
+			at: p(k, this),
 			liked: this.liked,
-			receipts: p(N, this),
-			unanswered: p(j, this) === "write" || p(j, this) === "await"
+			receipts: p(M, this),
+			unanswered: p(A, this) === "write" || p(A, this) === "await"
 		};
 	}
 	get watch() {
-		let e = p(j, this) !== "write" && p(k, this)?.until;
+		let e = p(A, this) !== "write" && p(O, this)?.until;
 		return {
-			at: p(A, this),
-			click: e ? p(k, this) : void 0,
-			lost: p(I, this)
+			at: p(k, this),
+			click: e ? p(O, this) : void 0,
+			lost: p(F, this)
 		};
 	}
 	get delayed() {
-		return p(j, this) === "write" && p(mc, this);
+		return p(A, this) === "write" && p(mc, this);
 	}
 	get clickError() {
-		return p(L, this);
+		return p(I, this);
 	}
 	get readError() {
 		return p(gc, this);
 	}
 	get due() {
-		return p(M, this) ? 1e400 : p(j, this) === "await" ? Math.max(p(P, this), p(lc, this).until) : p(j, this) === "write" ? p(fc, this) : p(P, this);
+		return p(j, this) ? 1e400 : p(A, this) === "await" ? Math.max(p(N, this), p(lc, this).until) : p(A, this) === "write" ? p(fc, this) : p(N, this);
 	}
 	busy(e) {
-		return this.pending || p(I, this).some(({ until: t }) => e < t + ac);
+		return this.pending || p(F, this).some(({ until: t }) => e < t + ac);
 	}
 	assume(e) {
-		p(O, this) ?? m(O, this, e);
+		p(D, this) ?? m(D, this, e);
 	}
 	press(e, t, n) {
-		f(R, this, tl).call(this, {
+		f(L, this, tl).call(this, {
 			liked: e,
-			at: Math.max(t, p(A, this) + 1),
+			at: Math.max(t, p(k, this) + 1),
 			...n && { until: n }
 		});
 	}
 	resume(e, t, n = !0) {
-		f(R, this, el).call(this, e.at) && (n && f(R, this, rl).call(this, {
+		f(L, this, el).call(this, e.at) && (n && f(L, this, rl).call(this, {
 			...e,
 			until: t + ic
-		}), f(R, this, tl).call(this, e));
+		}), f(L, this, tl).call(this, e));
 	}
 	recall({ at: e = 0, liked: t, receipts: n = [], unanswered: r }, i) {
-		if (t !== void 0 && p(j, this) !== "write" && f(R, this, el).call(this, e)) {
-			if (m(A, this, e), m(k, this, void 0), m(L, this, void 0), m(N, this, [.../* @__PURE__ */ new Set([...p(N, this), ...n])]), this.hear({}), r) {
+		if (t !== void 0 && p(A, this) !== "write" && f(L, this, el).call(this, e)) {
+			if (m(k, this, e), m(O, this, void 0), m(I, this, void 0), m(M, this, [.../* @__PURE__ */ new Set([...p(M, this), ...n])]), this.hear({}), r) {
 				let n = Math.min(e, i);
-				m(j, this, "await"), m(lc, this, {
+				m(A, this, "await"), m(lc, this, {
 					liked: t,
 					at: e,
 					until: n + ac
-				}), f(R, this, rl).call(this, {
+				}), f(L, this, rl).call(this, {
 					liked: t,
 					at: e,
 					until: n + ic
 				});
-			} else m(O, this, t), m(j, this, p(N, this).length > 0 ? "verify" : "idle");
+			} else m(D, this, t), m(A, this, p(M, this).length > 0 ? "verify" : "idle");
 		}
 	}
 	join({ at: e, click: t, lost: n }) {
-		for (let e of n) f(R, this, rl).call(this, e);
-		p(j, this) === "write" || e < p(A, this) || (e > p(A, this) && m(k, this, void 0), !t || e === p(A, this) && p(L, this) || (m(A, this, e), p(k, this) ?? m(k, this, t)));
+		for (let e of n) f(L, this, rl).call(this, e);
+		p(A, this) === "write" || e < p(k, this) || (e > p(k, this) && m(O, this, void 0), !t || e === p(k, this) && p(I, this) || (m(k, this, e), p(O, this) ?? m(O, this, t)));
 	}
 	leave(e, t = !1) {
-		if (p(j, this) !== "write") return;
-		let n = p(k, this);
-		if (t && p(M, this)?.click === n) return;
-		p(M, this) && f(R, this, rl).call(this, {
-			...p(M, this).click,
+		if (p(A, this) !== "write") return;
+		let n = p(O, this);
+		if (t && p(j, this)?.click === n) return;
+		p(j, this) && f(L, this, rl).call(this, {
+			...p(j, this).click,
 			until: e + ic
 		});
-		let r = p(I, this).some(({ liked: e }) => e !== n.liked), i = p(F, this) === 0 && e >= p(pc, this);
-		if (p(uc, this)?.liked !== n.liked && (r || i)) return f(R, this, rl).call(this, {
+		let r = p(F, this).some(({ liked: e }) => e !== n.liked), i = p(P, this) === 0 && e >= p(pc, this);
+		if (p(uc, this)?.liked !== n.liked && (r || i)) return f(L, this, rl).call(this, {
 			...n,
 			until: e + ic
 		}), m(uc, this, n), n;
 	}
 	restored(t) {
-		if (p(j, this) === "write" && !t) return this;
+		if (p(A, this) === "write" && !t) return this;
 		let n = new e(p(cc, this));
-		return m(O, n, this.liked), m(N, n, p(N, this)), this.pending && m(j, n, "verify"), n;
+		return m(D, n, this.liked), m(M, n, p(M, this)), this.pending && m(A, n, "verify"), n;
 	}
 	hurry() {
 		m(fc, this, p(pc, this));
 	}
 	letGo() {
-		p(k, this) && m(k, this, {
-			liked: p(k, this).liked,
-			at: p(k, this).at
+		p(O, this) && m(O, this, {
+			liked: p(O, this).liked,
+			at: p(O, this).at
 		}), this.hurry();
 	}
 	hear({ click: e, receipt: t, lost: n }) {
-		m(dc, this, void 0), m(P, this, 0), t && p(N, this).push(t), n && f(R, this, rl).call(this, n), e && (p(M, this) && p(M, this).click.liked !== e.liked && (p(M, this).crossed = !0), e.at > p(A, this) || e.at === p(A, this) && (e.liked || !p(k, this)?.liked) ? (m(A, this, e.at), m(k, this, e), m(O, this, e.liked), m(L, this, void 0), m(F, this, 0), p(M, this) || m(j, this, "idle")) : p(k, this) && p(k, this).liked !== e.liked && f(R, this, al).call(this));
+		m(dc, this, void 0), m(N, this, 0), t && p(M, this).push(t), n && f(L, this, rl).call(this, n), e && (p(j, this) && p(j, this).click.liked !== e.liked && (p(j, this).crossed = !0), e.at > p(k, this) || e.at === p(k, this) && (e.liked || !p(O, this)?.liked) ? (m(k, this, e.at), m(O, this, e), m(D, this, e.liked), m(I, this, void 0), m(P, this, 0), p(j, this) || m(A, this, "idle")) : p(O, this) && p(O, this).liked !== e.liked && f(L, this, al).call(this));
 	}
 	next(e) {
 		var t;
-		if (!(e < this.due)) return p(j, this) === "write" ? (m(F, this, (t = p(F, this), ++t)), m(uc, this, p(k, this)), m(M, this, {
-			click: p(k, this),
-			covers: p(N, this).length,
+		if (!(e < this.due)) return p(A, this) === "write" ? (m(P, this, (t = p(P, this), ++t)), m(uc, this, p(O, this)), m(j, this, {
+			click: p(O, this),
+			covers: p(M, this).length,
 			crossed: !1
-		}), { write: p(k, this) }) : (m(P, this, 1e400), m(dc, this, { after: p(N, this)[0] }));
+		}), { write: p(O, this) }) : (m(N, this, 1e400), m(dc, this, { after: p(M, this)[0] }));
 	}
 	wrote(e, t) {
-		let { click: n, covers: r, crossed: i } = p(M, this), a = n.liked === p(k, this).liked;
-		if (m(M, this, void 0), m(uc, this, void 0), m(P, this, m(hc, this, 0)), m(mc, this, typeof e != "string"), typeof e == "string") return p(N, this).splice(0, r, e), m(O, this, n.liked), a && !i && m(j, this, "verify"), {
-			click: a ? p(k, this) : n,
+		let { click: n, covers: r, crossed: i } = p(j, this), a = n.liked === p(O, this).liked;
+		if (m(j, this, void 0), m(uc, this, void 0), m(N, this, m(hc, this, 0)), m(mc, this, typeof e != "string"), typeof e == "string") return p(M, this).splice(0, r, e), m(D, this, n.liked), a && !i && m(A, this, "verify"), {
+			click: a ? p(O, this) : n,
 			receipt: e
 		};
-		let { retryAfter: o = 1e400 } = e, s = t + o < (p(k, this).until ?? 0), c = a && !s && (o > sc || p(F, this) >= 5);
-		return (s || o <= sc) && (m(pc, this, t + o), m(fc, this, t + (c ? o : f(R, this, ol).call(this, p(F, this), o)))), c && (m(mc, this, !1), m(j, this, "idle"), m(k, this, void 0), m(L, this, e)), o < 1e400 && e.status !== 429 ? { lost: f(R, this, rl).call(this, {
+		let { retryAfter: o = 1e400 } = e, s = t + o < (p(O, this).until ?? 0), c = a && !s && (o > sc || p(P, this) >= 5);
+		return (s || o <= sc) && (m(pc, this, t + o), m(fc, this, t + (c ? o : f(L, this, ol).call(this, p(P, this), o)))), c && (m(mc, this, !1), m(A, this, "idle"), m(O, this, void 0), m(I, this, e)), o < 1e400 && e.status !== 429 ? { lost: f(L, this, rl).call(this, {
 			...n,
 			until: t + ic
 		}) } : void 0;
 	}
 	read(e, t, n, r) {
-		return e === p(dc, this) && (m(dc, this, void 0), m(gc, this, t instanceof C ? t : void 0), t instanceof C ? f(R, this, il).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(O, this) ?? m(O, this, t.liked), f(R, this, il).call(this, 0, r)) : (m(hc, this, 0), p(N, this).shift(), t.abandoned && p(N, this).length === 0 && t.liked !== p(O, this) && m(L, this, new C("failed", "the click could not be confirmed")), p(N, this).length === 0 ? f(R, this, nl).call(this, t.liked, n, r) : m(P, this, 0)), !0);
+		return e === p(dc, this) && (m(dc, this, void 0), m(gc, this, t instanceof C ? t : void 0), t instanceof C ? f(L, this, il).call(this, t.retryAfter, r) : t.stale && !e.after ? (p(D, this) ?? m(D, this, t.liked), f(L, this, il).call(this, 0, r)) : (m(hc, this, 0), p(M, this).shift(), t.abandoned && p(M, this).length === 0 && t.liked !== p(D, this) && m(I, this, new C("failed", "the click could not be confirmed")), p(M, this).length === 0 ? f(L, this, nl).call(this, t.liked, n, r) : m(N, this, 0)), !0);
 	}
 };
 function el(e) {
-	return e > p(A, this) || e === p(A, this) && p(j, this) === "await";
+	return e > p(k, this) || e === p(k, this) && p(A, this) === "await";
 }
 function tl(e) {
-	m(A, this, e.at), m(k, this, e), m(F, this, 0), this.hurry(), f(R, this, al).call(this);
+	m(k, this, e.at), m(O, this, e), m(P, this, 0), this.hurry(), f(L, this, al).call(this);
 }
 function nl(e, t, n) {
-	let r = p(k, this)?.liked === !e;
-	m(O, this, e);
-	let i = p(I, this).some((n) => n.liked === e && n.at <= p(A, this) && t < n.until + 6e4);
-	if (m(I, this, p(I, this).filter(({ until: e }) => t < e)), r && i && (p(F, this) < 5 || n < (p(k, this).until ?? 0))) return m(fc, this, Math.max(p(fc, this), n + f(R, this, ol).call(this, p(F, this), 0))), f(R, this, al).call(this);
-	r && !e && this.pending && m(L, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(F, this, 0), p(I, this).some((t) => t.liked !== e) && m(P, this, n + ac), m(j, this, "idle");
+	let r = p(O, this)?.liked === !e;
+	m(D, this, e);
+	let i = p(F, this).some((n) => n.liked === e && n.at <= p(k, this) && t < n.until + 6e4);
+	if (m(F, this, p(F, this).filter(({ until: e }) => t < e)), r && i && (p(P, this) < 5 || n < (p(O, this).until ?? 0))) return m(fc, this, Math.max(p(fc, this), n + f(L, this, ol).call(this, p(P, this), 0))), f(L, this, al).call(this);
+	r && !e && this.pending && m(I, this, new C("refused", "the like was not counted; the viewer may be at a limit")), r || m(P, this, 0), p(F, this).some((t) => t.liked !== e) && m(N, this, n + ac), m(A, this, "idle");
 }
 function rl(e) {
-	return p(I, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || m(I, this, [...p(I, this).filter(({ liked: t }) => t !== e.liked), e]), e;
+	return p(F, this).some(({ liked: t, until: n }) => t === e.liked && n > e.until) || m(F, this, [...p(F, this).filter(({ liked: t }) => t !== e.liked), e]), e;
 }
 function il(e, t) {
 	var n;
-	(m(hc, this, (n = p(hc, this), ++n)) >= 5 || e === void 0) && m(j, this, "idle"), e !== void 0 && m(P, this, t + f(R, this, ol).call(this, p(hc, this), Math.min(e, sc)));
+	(m(hc, this, (n = p(hc, this), ++n)) >= 5 || e === void 0) && m(A, this, "idle"), e !== void 0 && m(N, this, t + f(L, this, ol).call(this, p(hc, this), Math.min(e, sc)));
 }
 function al() {
-	m(j, this, "write"), m(dc, this, m(L, this, void 0));
+	m(A, this, "write"), m(dc, this, m(I, this, void 0));
 }
 function ol(e, t) {
 	return Math.max(t, Math.min(oc.first * 2 ** (e - 1), oc.last)) * (1 + p(cc, this).call(this) / 2);
 }
 // client/src/count.ts
-var sl = 1e4, cl = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakMap(), dl = /* @__PURE__ */ new WeakSet(), fl = class {
+var sl = 1e4, cl = /* @__PURE__ */ new WeakMap(), R = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakMap(), ll = /* @__PURE__ */ new WeakMap(), ul = /* @__PURE__ */ new WeakMap(), dl = /* @__PURE__ */ new WeakSet(), fl = class {
 	constructor() {
-		_(this, dl), d(this, cl, void 0), d(this, z, void 0), d(this, B, void 0), d(this, ll, !1), d(this, ul, void 0);
+		_(this, dl), d(this, cl, void 0), d(this, R, void 0), d(this, z, void 0), d(this, ll, !1), d(this, ul, void 0);
 	}
 	get held() {
-		return p(B, this) === void 0 ? void 0 : {
-			others: p(z, this),
-			until: p(B, this)
+		return p(z, this) === void 0 ? void 0 : {
+			others: p(R, this),
+			until: p(z, this)
 		};
 	}
 	get due() {
-		return p(B, this) ?? 1e400;
+		return p(z, this) ?? 1e400;
 	}
 	hold(e) {
-		p(z, this) ?? m(z, this, f(dl, this, pl).call(this, e) ?? p(ul, this)?.others), m(B, this, 1e400);
+		p(R, this) ?? m(R, this, f(dl, this, pl).call(this, e) ?? p(ul, this)?.others), m(z, this, 1e400);
 	}
 	mark(e) {
-		p(ul, this) ?? m(ul, this, { others: p(z, this) ?? f(dl, this, pl).call(this, e) });
+		p(ul, this) ?? m(ul, this, { others: p(R, this) ?? f(dl, this, pl).call(this, e) });
 	}
 	checked(e) {
 		e && p(ul, this) && this.hold(void 0), m(ul, this, void 0);
 	}
 	resume({ others: e, until: t }) {
-		p(z, this) ?? m(z, this, p(ul, this)?.others), m(B, this, Math.max(p(B, this) ?? 0, t)), e !== void 0 && (m(z, this, Math.max(p(z, this) ?? e, e)), m(ll, this, !0));
+		p(R, this) ?? m(R, this, p(ul, this)?.others), m(z, this, Math.max(p(z, this) ?? 0, t)), e !== void 0 && (m(R, this, Math.max(p(R, this) ?? e, e)), m(ll, this, !0));
 	}
 	release() {
-		m(z, this, m(B, this, void 0)), m(ll, this, !1);
+		m(R, this, m(z, this, void 0)), m(ll, this, !1);
 	}
 	update(e, t, n) {
-		m(cl, this, e), p(B, this) !== void 0 && m(B, this, t ? 1e400 : Math.min(p(B, this), n + sl)), p(z, this) !== void 0 && e !== void 0 && (m(z, this, Math.max(p(z, this), e - 1)), p(ll, this) || m(z, this, Math.min(p(z, this), e)));
+		m(cl, this, e), p(z, this) !== void 0 && m(z, this, t ? 1e400 : Math.min(p(z, this), n + sl)), p(R, this) !== void 0 && e !== void 0 && (m(R, this, Math.max(p(R, this), e - 1)), p(ll, this) || m(R, this, Math.min(p(R, this), e)));
 	}
 	agrees(e) {
-		return p(z, this) !== void 0 && e !== void 0 && this.shown(e) === p(cl, this);
+		return p(R, this) !== void 0 && e !== void 0 && this.shown(e) === p(cl, this);
 	}
 	shown(e) {
 		if (p(cl, this) === void 0) return;
 		let t = +!!e;
-		return Math.max(t, p(z, this) === void 0 || e === void 0 ? p(cl, this) : p(z, this) + t);
+		return Math.max(t, p(R, this) === void 0 || e === void 0 ? p(cl, this) : p(R, this) + t);
 	}
 };
 function pl(e) {
@@ -1165,85 +1164,85 @@ function mu(e) {
 }
 var hu = 864e5, 
 // client/src/guest.ts
-gu = "\0guest", _u = 864e5, ed = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakMap(), nd = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakSet(), rd = class {
+gu = "\0guest", _u = 864e5, ed = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__ */ new WeakMap(), td = /* @__PURE__ */ new WeakMap(), nd = /* @__PURE__ */ new WeakMap(), V = /* @__PURE__ */ new WeakSet(), rd = class {
 	constructor(e) {
-		_(this, H), d(this, ed, void 0), d(this, V, void 0), d(this, td, void 0), d(this, nd, !1), m(ed, this, e), m(V, this, new gl(e.gateway, "guest"));
+		_(this, V), d(this, ed, void 0), d(this, B, void 0), d(this, td, void 0), d(this, nd, !1), m(ed, this, e), m(B, this, new gl(e.gateway, "guest"));
 	}
 	get exists() {
-		return !!(sd.call(f(H, this)) ?? f(H, this, U).call(this));
+		return !!(sd.call(f(V, this)) ?? f(V, this, H).call(this));
 	}
 	get possible() {
-		return this.exists || p(V, this).set("probe", "0".repeat(64)) && p(V, this).set("probe");
+		return this.exists || p(B, this).set("probe", "0".repeat(64)) && p(B, this).set("probe");
 	}
 	async request(e, t, n) {
-		let r = f(H, this, U).call(this);
+		let r = f(V, this, H).call(this);
 		try {
-			if (r) return await f(H, this, od).call(this, "pass", r.token, e, t);
+			if (r) return await f(V, this, od).call(this, "pass", r.token, e, t);
 		} catch (e) {
-			if (e.status !== 401 || !(sd.call(f(H, this)) ?? n)) throw e;
+			if (e.status !== 401 || !(sd.call(f(V, this)) ?? n)) throw e;
 		}
-		if (!sd.call(f(H, this)) && !p(V, this).set("secret", cd())) throw new C("failed", "the browser's storage is full");
-		(n || !p(td, this)) && m(td, this, f(H, this, ad).call(this, n).finally(() => m(td, this, void 0)));
+		if (!sd.call(f(V, this)) && !p(B, this).set("secret", cd())) throw new C("failed", "the browser's storage is full");
+		(n || !p(td, this)) && m(td, this, f(V, this, ad).call(this, n).finally(() => m(td, this, void 0)));
 		let { token: i, receipt: a } = await p(td, this);
-		return n && a ? { receipt: a } : f(H, this, od).call(this, "pass", i, e, t);
+		return n && a ? { receipt: a } : f(V, this, od).call(this, "pass", i, e, t);
 	}
 	fetchToken() {
-		p(nd, this) || !sd.call(f(H, this)) || f(H, this, U).call(this) || (m(nd, this, !0), f(H, this, ad).call(this).catch(() => void 0));
+		p(nd, this) || !sd.call(f(V, this)) || f(V, this, H).call(this) || (m(nd, this, !0), f(V, this, ad).call(this).catch(() => void 0));
 	}
 	async renew() {
-		let e = f(H, this, U).call(this);
-		e && Date.now() >= e.since + _u && await f(H, this, ad).call(this, void 0, e.token);
+		let e = f(V, this, H).call(this);
+		e && Date.now() >= e.since + _u && await f(V, this, ad).call(this, void 0, e.token);
 	}
 	async move(e, t) {
-		let n = [...t && this.exists ? ["pass"] : [], ...p(V, this).names().filter((e) => e.startsWith("former "))];
-		for (let t of n) await f(H, this, id).call(this, t, e).catch((e) => e.status === 401 || h(e));
+		let n = [...t && this.exists ? ["pass"] : [], ...p(B, this).names().filter((e) => e.startsWith("former "))];
+		for (let t of n) await f(V, this, id).call(this, t, e).catch((e) => e.status === 401 || h(e));
 	}
 };
 async function id(e, t) {
 	let n = async (t, n) => {
 		if (e === "pass" && this.exists) return this.request(t, n);
-		let { token: r } = f(H, this, U).call(this, e) ?? h(new C("failed", "another tab has moved the guest", 0));
-		return f(H, this, od).call(this, e, r, t, n);
+		let { token: r } = f(V, this, H).call(this, e) ?? h(new C("failed", "another tab has moved the guest", 0));
+		return f(V, this, od).call(this, e, r, t, n);
 	}, r, i = (e) => n("GET", `/likes?${new URLSearchParams({
 		...e && { after: e },
 		...r && { cursor: r }
 	})}`);
 	for (;;) {
-		let { likes: a, cursor: o, stale: s } = await i(f(H, this, U).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : h(e));
+		let { likes: a, cursor: o, stale: s } = await i(f(V, this, H).call(this, e)?.receipt).catch((e) => e.status === 400 || e.status === 409 ? i() : h(e));
 		if (a.length === 0 && s) throw new C("failed", "the guest's likes may be out of date", 0);
 		if (a.length === 0) break;
 		let c = !1;
-		for (let { id: e } of a) await t(e) ? await n("DELETE", ia(e)) : c = !0;
+		for (let { id: e } of a) await t(e) ? await n("DELETE", ra(e)) : c = !0;
 		if (c && !o) return;
 		c && (r = o);
 	}
-	r || (await n("DELETE", ""), p(V, this).set(e), e === "pass" && p(V, this).set("secret"));
+	r || (await n("DELETE", ""), p(B, this).set(e), e === "pass" && p(B, this).set("secret"));
 }
 async function ad(e, t) {
-	let [n, r] = [sd.call(f(H, this)), f(H, this, U).call(this)], i = await p(ed, this).send("POST", "/guests", t, n ? {
+	let [n, r] = [sd.call(f(V, this)), f(V, this, H).call(this)], i = await p(ed, this).send("POST", "/guests", t, n ? {
 		secret: n,
 		like: e
-	} : void 0), [a, o] = [f(H, this, U).call(this), mu(i.token)];
+	} : void 0), [a, o] = [f(V, this, H).call(this), mu(i.token)];
 	if (a && a.token !== r?.token && !i.receipt) return { token: a.token };
 	let s = a && mu(a.token) === o;
-	return (!a || s || p(V, this).set(`former ${mu(a.token)}`, a)) && (p(V, this).set("pass", {
+	return (!a || s || p(B, this).set(`former ${mu(a.token)}`, a)) && (p(B, this).set("pass", {
 		...s && a,
 		...i,
 		since: Date.now()
-	}), p(V, this).set(`former ${o}`)), i;
+	}), p(B, this).set(`former ${o}`)), i;
 }
 async function od(e, t, n, r) {
-	let i = await p(ed, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(H, this, U).call(this, e), i];
-	return o && a && mu(a.token) === mu(t) && p(V, this).set(e, {
+	let i = await p(ed, this).send(n, `/viewers/me${r}`, t), [a, { receipt: o }] = [f(V, this, H).call(this, e), i];
+	return o && a && mu(a.token) === mu(t) && p(B, this).set(e, {
 		...a,
 		receipt: o
 	}), i;
 }
 function sd() {
-	return p(V, this).get("secret");
+	return p(B, this).get("secret");
 }
-function U(e = "pass") {
-	return p(V, this).get(e);
+function H(e = "pass") {
+	return p(B, this).get(e);
 }
 var cd = () => [...crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16))].map((e) => e.toString(16).padStart(2, "0")).join(""), 
 // client/src/pairs.ts
@@ -1258,7 +1257,7 @@ ld = 36e5, ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(
 		return t - (p(dd, this).get(e) ?? t) >= ld;
 	}
 	async write(e, t) {
-		let { receipt: n } = await p(ud, this).request(e, t ? ia(t) : "", e === "PUT" ? t : void 0);
+		let { receipt: n } = await p(ud, this).request(e, t ? ra(t) : "", e === "PUT" ? t : void 0);
 		if (typeof n != "string") throw new C("failed", "the answer of the API has no receipt");
 		return this.keep(n);
 	}
@@ -1290,7 +1289,7 @@ ld = 36e5, ud = /* @__PURE__ */ new WeakMap(), dd = /* @__PURE__ */ new WeakMap(
 // client/src/site.ts
 pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* @__PURE__ */ new WeakMap(), gd = /* @__PURE__ */ new WeakMap(), _d = /* @__PURE__ */ new WeakSet(), ef = class {
 	constructor(e = "", t) {
-		_(this, _d), v(this, "gateway", void 0), d(this, pd, void 0), d(this, md, void 0), d(this, hd, void 0), d(this, gd, void 0), this.gateway = ra(e), m(pd, this, t);
+		_(this, _d), v(this, "gateway", void 0), d(this, pd, void 0), d(this, md, void 0), d(this, hd, void 0), d(this, gd, void 0), this.gateway = na(e), m(pd, this, t);
 	}
 	prepare() {
 		p(pd, this) === void 0 && f(_d, this, tf).call(this).catch(() => void 0);
@@ -1300,15 +1299,15 @@ pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* 
 	}
 	async guests(e) {
 		if (!e) return !!(await f(_d, this, tf).call(this).catch((e) => p(gd, this) ?? h(e))).guests;
-		p(md, this) ?? m(md, this, na(`${this.gateway}/config.json`, { cache: "force-cache" }));
+		p(md, this) ?? m(md, this, ta(`${this.gateway}/config.json`, { cache: "force-cache" }));
 		let t = await p(md, this).catch(() => f(_d, this, tf).call(this));
 		return !!(p(gd, this) ?? m(gd, this, t)).guests;
 	}
 	async send(e, t, n, r) {
-		if (e === "GET") return na(this.gateway + t, { method: e }, n);
+		if (e === "GET") return ta(this.gateway + t, { method: e }, n);
 		this.prepare();
 		let i = p(pd, this) ?? (p(gd, this) ?? await f(_d, this, tf).call(this)).api;
-		return na(ra(i) + t, {
+		return ta(na(i) + t, {
 			method: e,
 			keepalive: !0,
 			...r && { body: JSON.stringify(r) }
@@ -1321,26 +1320,26 @@ pd = /* @__PURE__ */ new WeakMap(), md = /* @__PURE__ */ new WeakMap(), hd = /* 
 	}
 };
 function tf() {
-	return p(hd, this) ?? m(hd, this, na(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(gd, this, e), (e) => (this.expire(), h(e))));
+	return p(hd, this) ?? m(hd, this, ta(`${this.gateway}/config.json`, { cache: "no-cache" }).then((e) => m(gd, this, e), (e) => (this.expire(), h(e))));
 }
 // client/src/session.ts
-var nf = 1e4, rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakMap(), ff = /* @__PURE__ */ new WeakMap(), pf = /* @__PURE__ */ new WeakSet(), mf = class {
+var nf = 1e4, rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakMap(), of = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), sf = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), cf = /* @__PURE__ */ new WeakMap(), lf = /* @__PURE__ */ new WeakMap(), uf = /* @__PURE__ */ new WeakMap(), df = /* @__PURE__ */ new WeakMap(), ff = /* @__PURE__ */ new WeakMap(), pf = /* @__PURE__ */ new WeakSet(), mf = class {
 	constructor(e, t, n) {
-		_(this, pf), v(this, "gateway", void 0), v(this, "who", void 0), d(this, rf, void 0), d(this, af, void 0), d(this, of, void 0), d(this, W, void 0), d(this, sf, void 0), d(this, G, void 0), d(this, cf, void 0), d(this, lf, !1), d(this, uf, !0), d(this, df, !1), d(this, ff, 0), m(sf, this, new ef(e.gateway, e.api)), this.gateway = p(sf, this).gateway, m(rf, this, e), m(af, this, t), m(of, this, n), m(W, this, new rd(p(sf, this)));
+		_(this, pf), v(this, "gateway", void 0), v(this, "who", void 0), d(this, rf, void 0), d(this, af, void 0), d(this, of, void 0), d(this, U, void 0), d(this, sf, void 0), d(this, W, void 0), d(this, cf, void 0), d(this, lf, !1), d(this, uf, !0), d(this, df, !1), d(this, ff, 0), m(sf, this, new ef(e.gateway, e.api)), this.gateway = p(sf, this).gateway, m(rf, this, e), m(af, this, t), m(of, this, n), m(U, this, new rd(p(sf, this)));
 	}
 	async insist() {
 		if (m(uf, this, !1), this.expire(), await this.identify(), this.who === null) throw this.gone();
 	}
 	expire() {
-		p(sf, this).expire(), m(G, this, void 0), clearTimeout(p(cf, this));
+		p(sf, this).expire(), m(W, this, void 0), clearTimeout(p(cf, this));
 	}
 	reset() {
 		this.expire(), f(pf, this, _f).call(this, void 0);
 	}
 	async identify() {
 		for (;;) {
-			let e = p(G, this) ?? m(G, this, f(pf, this, gf).call(this, f(pf, this, hf).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
-			if (e === p(G, this) || p(G, this) === void 0 && t instanceof C) {
+			let e = p(W, this) ?? m(W, this, f(pf, this, gf).call(this, f(pf, this, hf).call(this))), t = await e.catch((e) => new C("failed", `no token: ${String(e)}`, 0));
+			if (e === p(W, this) || p(W, this) === void 0 && t instanceof C) {
 				if (t instanceof C) throw this.expire(), t;
 				return f(pf, this, _f).call(this, p(rf, this).name ?? (t === "\0guest" ? "\0guest" : t ? mu(t) : null)), t;
 			}
@@ -1351,32 +1350,32 @@ var nf = 1e4, rf = /* @__PURE__ */ new WeakMap(), af = /* @__PURE__ */ new WeakM
 			if (this.who === null || r !== p(ff, this)) throw this.gone();
 		};
 		for (let r = !0;; r = !1) {
-			let a = await this.identify(), [o, s] = [p(G, this), this.who === gu];
-			if (i(), s && !p(W, this).exists && e === "GET") return {
+			let a = await this.identify(), [o, s] = [p(W, this), this.who === gu];
+			if (i(), s && !p(U, this).exists && e === "GET") return {
 				liked: [],
 				likes: [],
 				as_of: (/* @__PURE__ */ new Date()).toISOString(),
 				stale: !1
 			};
 			p(of, this).call(this) && p(sf, this).prepare();
-			let c = `/viewers/${encodeURIComponent(p(rf, this).name ?? "me")}`, l = await (s ? p(W, this).request(e, t, n) : p(sf, this).send(e, c + t, a)).catch((e) => e);
+			let c = `/viewers/${encodeURIComponent(p(rf, this).name ?? "me")}`, l = await (s ? p(U, this).request(e, t, n) : p(sf, this).send(e, c + t, a)).catch((e) => e);
 			if (i(), !(l instanceof C)) return l;
 			if (s && l.status === 404 && await this.insist(), l.status !== 401 || !r || !a || s) throw l;
-			o === p(G, this) && (m(lf, this, !0), this.expire());
+			o === p(W, this) && (m(lf, this, !0), this.expire());
 		}
 	}
 	prepareUnlike() {
-		this.who === "\0guest" && p(W, this).fetchToken();
+		this.who === "\0guest" && p(U, this).fetchToken();
 	}
 	async adoptGuest(e) {
 		let t = this.who === gu;
-		t && await p(W, this).renew().catch(() => void 0), await p(W, this).move(e, !t);
+		t && await p(U, this).renew().catch(() => void 0), await p(U, this).move(e, !t);
 	}
 	gone() {
 		if (this.who !== null) return new C("failed", "the viewer has changed");
 		let e = new C("signed-out", "nobody is signed in");
 		if (p(rf, this).token) return e;
-		let t = p(W, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
+		let t = p(U, this).possible ? `COUNTER_GUESTS=on at ${this.gateway || "the gateway"}` : "localStorage";
 		return e.remedy = p(df, this) ? cs(this.gateway) : `like counter: a like needs a Viewer with \`token\`, or a guest, who needs ${t}`, e;
 	}
 };
@@ -1384,11 +1383,11 @@ async function hf() {
 	let e = p(lf, this);
 	m(lf, this, !1);
 	let t = await new Promise((t, n) => {
-		let r = setTimeout(n, ea, "the function did not answer in time");
+		let r = setTimeout(n, _i, "the function did not answer in time");
 		(async () => p(rf, this).token?.(e))().then(t, n).finally(() => clearTimeout(r));
 	});
-	if (t || p(rf, this).name !== void 0 || !p(W, this).possible) return t;
-	let { exists: n } = p(W, this);
+	if (t || p(rf, this).name !== void 0 || !p(U, this).possible) return t;
+	let { exists: n } = p(U, this);
 	return m(df, this, !1), await p(sf, this).guests(p(uf, this) && !n).catch((e) => (m(df, this, ss(e.status)), p(df, this) && !p(rf, this).token && is("warn", cs(this.gateway)), n || e.status !== 404 && h(e))) ? gu : t;
 }
 function gf(e) {
@@ -1396,10 +1395,10 @@ function gf(e) {
 		if (g?.hidden || !p(of, this).call(this)) return this.expire();
 		let t = f(pf, this, hf).call(this);
 		t.then(() => {
-			e === p(G, this) && (m(G, this, f(pf, this, gf).call(this, t)), this.identify().catch(() => void 0));
+			e === p(W, this) && (m(W, this, f(pf, this, gf).call(this, t)), this.identify().catch(() => void 0));
 		}, () => n(nf));
 	}, n = (n) => {
-		g && e === p(G, this) && m(cf, this, setTimeout(t, n));
+		g && e === p(W, this) && m(cf, this, setTimeout(t, n));
 	};
 	return e.then((e) => e && e !== "\0guest" && n(function(e, t) {
 		let { exp: n, iat: r } = fu(e) ?? {};
@@ -1468,49 +1467,49 @@ function cp(e, t, n, r) {
 	}, r), e.watched = JSON.stringify(s);
 }
 // client/src/viewer.ts
-var lp = 20, up = 200, dp = 5e3, fp = 6e5, K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), pp = /* @__PURE__ */ new WeakMap(), mp = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), hp = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), gp = /* @__PURE__ */ new WeakMap(), _p = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), tm = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), nm = class {
+var lp = 20, up = 200, dp = 5e3, fp = 6e5, G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), pp = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), mp = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), hp = /* @__PURE__ */ new WeakMap(), gp = /* @__PURE__ */ new WeakMap(), _p = /* @__PURE__ */ new WeakMap(), em = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakSet(), tm = class {
 	constructor(e = {}) {
-		_(this, X), v(this, "counter", void 0), d(this, K, void 0), d(this, q, void 0), d(this, pp, void 0), d(this, mp, void 0), d(this, J, void 0), d(this, hp, void 0), d(this, Y, /* @__PURE__ */ new Map()), d(this, gp, !1), d(this, _p, void 0), d(this, em, void 0), d(this, tm, 1e400), m(K, this, new mf(e, (e) => f(X, this, dm).call(this, e), () => p(Y, this).size > 0)), m(q, this, new fd(p(K, this))), m(pp, this, !!e.token || e.name !== void 0), m(mp, this, new ou(p(K, this).gateway)), m(J, this, new nu(p(K, this).gateway, Date.now())), m(hp, this, new lu(p(K, this).gateway)), this.counter = e.counter ?? os(p(K, this).gateway), (p(mp, this).all(Date.now()).length !== 0 || p(hp, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
-			p(pp, this) && f(X, this, fm).call(this, void 0), f(X, this, um).call(this);
+		_(this, X), v(this, "counter", void 0), d(this, G, void 0), d(this, K, void 0), d(this, q, void 0), d(this, pp, void 0), d(this, J, void 0), d(this, mp, void 0), d(this, Y, /* @__PURE__ */ new Map()), d(this, hp, !1), d(this, gp, void 0), d(this, _p, void 0), d(this, em, 1e400), m(G, this, new mf(e, (e) => f(X, this, um).call(this, e), () => p(Y, this).size > 0)), m(K, this, new fd(p(G, this))), m(q, this, !!e.token || e.name !== void 0), m(pp, this, new ou(p(G, this).gateway)), m(J, this, new nu(p(G, this).gateway, Date.now())), m(mp, this, new lu(p(G, this).gateway)), this.counter = e.counter ?? os(p(G, this).gateway), (p(pp, this).all(Date.now()).length !== 0 || p(mp, this).contested(Date.now()).length !== 0) && queueMicrotask(() => {
+			p(q, this) && f(X, this, dm).call(this, void 0), f(X, this, lm).call(this);
 		});
 	}
 	like(e) {
-		return f(X, this, im).call(this, e, !0);
+		return f(X, this, rm).call(this, e, !0);
 	}
 	unlike(e) {
-		return f(X, this, im).call(this, e, !1);
+		return f(X, this, rm).call(this, e, !1);
 	}
 	toggle(e) {
-		return f(X, this, im).call(this, e, !p(Y, this).get(String(e))?.choice.liked, Date.now() + ep);
+		return f(X, this, rm).call(this, e, !p(Y, this).get(String(e))?.choice.liked, Date.now() + ep);
 	}
 	async check(e) {
 		let t = [];
-		for (let n of ot(rt(e, h), up)) t.push(...(await p(q, this).check(n, rm.call(f(X, this)))).liked);
+		for (let n of ot(rt(e, h), up)) t.push(...(await p(K, this).check(n, nm.call(f(X, this)))).liked);
 		return t;
 	}
 	list({ limit: e, cursor: t } = {}) {
-		return p(q, this).get(`${new URLSearchParams({
+		return p(K, this).get(`${new URLSearchParams({
 			...e && { limit: String(e) },
 			...t && { cursor: t }
-		})}`, rm.call(f(X, this)));
+		})}`, nm.call(f(X, this)));
 	}
 	async erase() {
-		let { who: e } = p(K, this);
+		let { who: e } = p(G, this);
 		for (let e of p(Y, this).values()) e.choice.letGo(), f(X, this, Z).call(this, e);
-		if (await Promise.all([...p(Y, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== p(K, this).who) throw p(K, this).gone();
+		if (await Promise.all([...p(Y, this).values()].map(({ choice: e, waiters: t }) => e.pending && new Promise((e) => t.push(e)))), e !== void 0 && e !== p(G, this).who) throw p(G, this).gone();
 		let t = {
 			click: {
 				liked: !1,
 				at: Date.now()
 			},
-			receipt: await p(q, this).write("DELETE")
+			receipt: await p(K, this).write("DELETE")
 		};
 		p(J, this).prune(Date.now());
-		for (let e of p(J, this).ids()) f(X, this, am).call(this, e);
-		f(X, this, pm).call(this), f(X, this, hm).call(this, void 0, t), f(X, this, gm).call(this, void 0, t);
+		for (let e of p(J, this).ids()) f(X, this, im).call(this, e);
+		f(X, this, fm).call(this), f(X, this, mm).call(this, void 0, t), f(X, this, hm).call(this, void 0, t);
 	}
 	reset() {
-		p(K, this).reset(), f(X, this, um).call(this);
+		p(G, this).reset(), f(X, this, lm).call(this);
 	}
 	follow(e, t, { count: n = !0, live: r = !0, initial: i = {} } = {}) {
 		let [a] = rt([e], (e) => t({
@@ -1522,163 +1521,163 @@ var lp = 20, up = 200, dp = 5e3, fp = 6e5, K = /* @__PURE__ */ new WeakMap(), q 
 			error: e
 		}));
 		if (a === void 0) return () => void 0;
-		let [o, s] = [f(X, this, am).call(this, a), {
+		let [o, s] = [f(X, this, im).call(this, a), {
 			changed: t,
 			counts: n,
 			live: r
 		}], c = (e) => {
 			Object.assign(o, e), f(X, this, Z).call(this, o);
 		};
-		o.followers.add(s), p(pp, this) && p(K, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
+		o.followers.add(s), p(q, this) && p(G, this).who === null || o.choice.assume(i.liked), i.total !== void 0 && (o.likes ??= {
 			total: i.total,
 			stale: !1
 		});
-		let l = (this.counter.followTotals ?? this.counter.follow).call(this.counter, n ? a : [], (e) => c({
+		let l = this.counter.followTotals(n ? a : [], (e) => c({
 			likes: e,
 			countError: void 0
 		}), (e) => c({ countError: e }), { live: r });
 		return f(X, this, Z).call(this, o), () => {
-			l(), o.followers.delete(s), f(X, this, _m).call(this, Date.now() + lp);
+			l(), o.followers.delete(s), f(X, this, gm).call(this, Date.now() + lp);
 		};
 	}
 };
-function rm() {
-	return p(q, this).receipt ?? p(J, this).receipt(Date.now());
+function nm() {
+	return p(K, this).receipt ?? p(J, this).receipt(Date.now());
 }
-async function im(e, t, n) {
+async function rm(e, t, n) {
 	let r = rt([e], h)[0];
-	p(K, this).who === null && await p(K, this).insist();
-	let { choice: i, count: a, waiters: o } = f(X, this, am).call(this, r);
-	i.unsent && !t && p(K, this).prepareUnlike(), a.hold(i.liked), i.press(t, Date.now(), n);
+	p(G, this).who === null && await p(G, this).insist();
+	let { choice: i, count: a, waiters: o } = f(X, this, im).call(this, r);
+	i.unsent && !t && p(G, this).prepareUnlike(), a.hold(i.liked), i.press(t, Date.now(), n);
 	let s = new Promise((e) => o.push(e));
-	f(X, this, th).call(this);
+	f(X, this, eh).call(this);
 	let c = await s;
 	return c instanceof C ? h(c) : c;
 }
-function am(e) {
-	g && !p(gp, this) && f(X, this, sm).call(this, g);
+function im(e) {
+	g && !p(hp, this) && f(X, this, om).call(this, g);
 	let t = p(Y, this).get(e);
-	return t || (t = tp(e), p(Y, this).set(e, t), f(X, this, om).call(this, t)), t;
+	return t || (t = tp(e), p(Y, this).set(e, t), f(X, this, am).call(this, t)), t;
 }
-function om(e) {
-	let { who: t } = p(K, this), n = t === void 0 && !p(pp, this) && p(J, this).get(e.id)?.who === "\0guest";
+function am(e) {
+	let { who: t } = p(G, this), n = t === void 0 && !p(q, this) && p(J, this).get(e.id)?.who === "\0guest";
 	{
 		let r = p(J, this), i = n ? gu : t, { choice: a, count: o, presumed: s } = e;
 		e.presumed = void 0, s && i && i !== s.who && !a.pending && o.release();
 		let c = r.get(e.id);
 		!c || e.since >= c.until || (i === c.who ? (o.resume(c), a.recall(c, Date.now())) : i === void 0 && c.liked !== void 0 && (o.resume(c), e.presumed = c));
 	}
-	let r = t && p(hp, this).get({
+	let r = t && p(mp, this).get({
 		who: t,
 		id: e.id
 	}, Date.now());
 	r && e.choice.join(r);
 }
-function sm(e) {
-	m(gp, this, !0);
+function om(e) {
+	m(hp, this, !0);
 	let t = () => i(() => {
-		m(_p, this, new BroadcastChannel(`like-button ${p(K, this).gateway}`)), p(_p, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
-			if (e === p(K, this).who) return n && f(X, this, gm).call(this, t, n);
-			n || f(X, this, um).call(this);
+		m(gp, this, new BroadcastChannel(`like-button ${p(G, this).gateway}`)), p(gp, this).onmessage = ({ data: { who: e, id: t, news: n } }) => {
+			if (e === p(G, this).who) return n && f(X, this, hm).call(this, t, n);
+			n || f(X, this, lm).call(this);
 		};
 	}), n = () => {
 		for (let { choice: e, count: t } of p(Y, this).values()) t.mark(e.liked);
-		if (e.hidden) return f(X, this, cm).call(this, !0);
-		p(K, this).expire();
-		for (let e of p(Y, this).values()) e.choice.hurry(), f(X, this, om).call(this, e);
-		f(X, this, gm).call(this, void 0, {});
+		if (e.hidden) return f(X, this, sm).call(this, !0);
+		p(G, this).expire();
+		for (let e of p(Y, this).values()) e.choice.hurry(), f(X, this, am).call(this, e);
+		f(X, this, hm).call(this, void 0, {});
 	};
 	t(), e.addEventListener("visibilitychange", n), addEventListener("online", n), addEventListener("pagehide", () => {
-		f(X, this, cm).call(this), p(_p, this)?.close(), m(_p, this, void 0), f(X, this, eh).call(this);
+		f(X, this, sm).call(this), p(gp, this)?.close(), m(gp, this, void 0), f(X, this, _m).call(this);
 		for (let e of p(Y, this).values()) sp(e, p(J, this), Date.now());
-		for (let { unsent: e } of p(Y, this).values()) e && !e.who && p(mp, this).put({
+		for (let { unsent: e } of p(Y, this).values()) e && !e.who && p(pp, this).put({
 			...e,
 			left: Date.now()
 		});
 	}), addEventListener("pageshow", ({ persisted: e }) => {
-		e && (p(_p, this) || t(), n(), f(X, this, lm).call(this));
+		e && (p(gp, this) || t(), n(), f(X, this, cm).call(this));
 	});
 }
-function cm(e = !1) {
-	let { who: t } = p(K, this);
+function sm(e = !1) {
+	let { who: t } = p(G, this);
 	if (t) for (let [n, r] of p(Y, this)) {
 		if (!r.choice.pending) continue;
 		let i = r.choice.leave(Date.now(), e);
-		i && p(q, this).write(i.liked ? "PUT" : "DELETE", n).catch(() => void 0), cp(r, p(hp, this), t, Date.now());
-		for (let e of r.choice.watch.lost) f(X, this, hm).call(this, n, { lost: e });
+		i && p(K, this).write(i.liked ? "PUT" : "DELETE", n).catch(() => void 0), cp(r, p(mp, this), t, Date.now());
+		for (let e of r.choice.watch.lost) f(X, this, mm).call(this, n, { lost: e });
 	}
+}
+function cm() {
+	for (let e of p(Y, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(X, this, am).call(this, e), f(X, this, Z).call(this, e);
+	let { who: e } = p(G, this);
+	e && f(X, this, dm).call(this, e), f(X, this, fm).call(this), p(G, this).identify().then(() => p(q, this) && p(G, this).who && f(X, this, dm).call(this, void 0), () => void 0);
 }
 function lm() {
-	for (let e of p(Y, this).values()) e.choice = e.choice.restored(e.handedOver), e.unsent = void 0, f(X, this, om).call(this, e), f(X, this, Z).call(this, e);
-	let { who: e } = p(K, this);
-	e && f(X, this, fm).call(this, e), f(X, this, pm).call(this), p(K, this).identify().then(() => p(pp, this) && p(K, this).who && f(X, this, fm).call(this, void 0), () => void 0);
+	p(G, this).expire(), p(G, this).identify().catch(() => void 0);
 }
-function um() {
-	p(K, this).expire(), p(K, this).identify().catch(() => void 0);
-}
-function dm(e) {
-	let { who: t } = p(K, this);
-	if (t !== void 0 && f(X, this, hm).call(this), e) {
-		p(q, this).forget();
+function um(e) {
+	let { who: t } = p(G, this);
+	if (t !== void 0 && f(X, this, mm).call(this), e) {
+		p(K, this).forget();
 		for (let e of p(Y, this).values()) {
-			for (let t of e.waiters.splice(0)) t(p(K, this).gone());
+			for (let t of e.waiters.splice(0)) t(p(G, this).gone());
 			let { liked: t, pending: n } = e.choice;
-			e.choice = new _c(Math.random), !p(pp, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new fl(), rp(e) || e.count.mark(void 0);
+			e.choice = new _c(Math.random), !p(q, this) && !n && e.choice.assume(t), e.unsent?.who && (e.unsent = void 0), e.count = new fl(), rp(e) || e.count.mark(void 0);
 		}
 	}
-	for (let e of p(Y, this).values()) f(X, this, om).call(this, e), f(X, this, Z).call(this, e);
-	t && (p(pp, this) && f(X, this, fm).call(this, void 0), f(X, this, fm).call(this, t), f(X, this, pm).call(this), t !== "\0guest" && p(hp, this).forget(gu), f(X, this, mm).call(this, t));
+	for (let e of p(Y, this).values()) f(X, this, am).call(this, e), f(X, this, Z).call(this, e);
+	t && (p(q, this) && f(X, this, dm).call(this, void 0), f(X, this, dm).call(this, t), f(X, this, fm).call(this), t !== "\0guest" && p(mp, this).forget(gu), f(X, this, pm).call(this, t));
 }
-function fm(e) {
+function dm(e) {
 	let t = Date.now();
-	for (let n of p(mp, this).all(t).filter(({ who: t }) => t === e)) {
-		let e = f(X, this, am).call(this, n.id);
-		n.who !== p(K, this).who && p(mp, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === p(K, this).who), f(X, this, Z).call(this, e);
+	for (let n of p(pp, this).all(t).filter(({ who: t }) => t === e)) {
+		let e = f(X, this, im).call(this, n.id);
+		n.who !== p(G, this).who && p(pp, this).remove(n), e.count.hold(void 0), e.choice.resume(n.click, t, n.who === p(G, this).who), f(X, this, Z).call(this, e);
 	}
 }
-function pm() {
-	for (let { who: e, id: t } of p(hp, this).contested(Date.now())) e === p(K, this).who && f(X, this, Z).call(this, f(X, this, am).call(this, t));
+function fm() {
+	for (let { who: e, id: t } of p(mp, this).contested(Date.now())) e === p(G, this).who && f(X, this, Z).call(this, f(X, this, im).call(this, t));
 }
-async function mm(e, t = dp) {
-	let n = await p(K, this).adoptGuest(async (t) => {
-		if (e !== p(K, this).who) throw p(K, this).gone();
-		let n = await p(q, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : h(e));
+async function pm(e, t = dp) {
+	let n = await p(G, this).adoptGuest(async (t) => {
+		if (e !== p(G, this).who) throw p(G, this).gone();
+		let n = await p(K, this).write("PUT", t).catch((e) => e.status === 404 ? void 0 : h(e));
 		if (!n) return !1;
-		f(X, this, hm).call(this, t, { receipt: n }), f(X, this, gm).call(this, t, { receipt: n });
-		let { liked: r } = await p(q, this).check([t], n);
+		f(X, this, mm).call(this, t, { receipt: n }), f(X, this, hm).call(this, t, { receipt: n });
+		let { liked: r } = await p(K, this).check([t], n);
 		return r.includes(t) || h(new C("refused", "the viewer may be at a limit", fp));
 	}).catch((e) => e);
-	e === p(K, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(X, this, fm).call(this, gu) : setTimeout(() => void f(X, this, mm).call(this, e, Math.min(2 * t, fp)), Math.max(n.retryAfter, t)));
+	e === p(G, this).who && (n?.retryAfter === void 0 ? e !== "\0guest" && f(X, this, dm).call(this, gu) : setTimeout(() => void f(X, this, pm).call(this, e, Math.min(2 * t, fp)), Math.max(n.retryAfter, t)));
 }
-function hm(e, t) {
-	p(_p, this)?.postMessage({
-		who: p(K, this).who,
+function mm(e, t) {
+	p(gp, this)?.postMessage({
+		who: p(G, this).who,
 		id: e,
 		news: t
 	});
 }
-function gm(e, t) {
-	t.receipt && p(q, this).keep(t.receipt);
+function hm(e, t) {
+	t.receipt && p(K, this).keep(t.receipt);
 	for (let [n, r] of p(Y, this)) {
 		if (e !== void 0 && e !== n) continue;
 		let i = t.receipt && (e !== void 0 || r.choice.liked);
-		i && t.click ? ip(r, p(J, this), p(K, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(X, this, Z).call(this, r);
+		i && t.click ? ip(r, p(J, this), p(G, this).who) : i && r.count.hold(void 0), r.choice.hear(t), f(X, this, Z).call(this, r);
 	}
 }
 function Z(e) {
 	let [{ choice: t, count: n }, { who: r }, i] = [
 		e,
-		p(K, this),
+		p(G, this),
 		Date.now()
 	];
-	n.update(e.likes?.total, t.pending, i), op(e, p(J, this), r, i), r && cp(e, p(hp, this), r, i), function(e, t, n) {
+	n.update(e.likes?.total, t.pending, i), op(e, p(J, this), r, i), r && cp(e, p(mp, this), r, i), function(e, t, n) {
 		let r = e.choice.unsent;
 		(r !== e.unsent?.click || r && n !== e.unsent?.who) && (e.unsent && t.remove(e.unsent), e.unsent = r && {
 			who: n,
 			id: e.id,
 			click: r
 		}, e.handedOver = e.unsent && t.put(e.unsent));
-	}(e, p(mp, this), p(pp, this) ? r ?? void 0 : gu), f(X, this, _m).call(this, Math.max(i + lp, Math.min(t.due, np(e)))), function(e, t) {
+	}(e, p(pp, this), p(q, this) ? r ?? void 0 : gu), f(X, this, gm).call(this, Math.max(i + lp, Math.min(t.due, np(e)))), function(e, t) {
 		let { choice: n, count: r, likes: i, countError: a, followers: o, presumed: s } = e, { liked: c, pending: l, delayed: ee, clickError: te, readError: u } = n;
 		if (!l) for (let t of e.waiters.splice(0)) t(te ?? !!c);
 		let ne = r.shown(s && !l ? s.liked : c), re = te ?? (t ? void 0 : u) ?? a, ie = {
@@ -1693,14 +1692,14 @@ function Z(e) {
 		for (let e of [...o]) Object.entries(ie).every(([t, n]) => e.last?.[t] === n) || (e.last = ie, queueMicrotask(() => o.has(e) && e.changed(ie)));
 	}(e, r === null);
 }
-function _m(e) {
-	e >= p(tm, this) || (f(X, this, eh).call(this), m(tm, this, e), m(em, this, setTimeout(() => f(X, this, th).call(this), e - Date.now())));
+function gm(e) {
+	e >= p(em, this) || (f(X, this, _m).call(this), m(em, this, e), m(_p, this, setTimeout(() => f(X, this, eh).call(this), e - Date.now())));
+}
+function _m() {
+	clearTimeout(p(_p, this)), m(em, this, 1e400);
 }
 function eh() {
-	clearTimeout(p(em, this)), m(tm, this, 1e400);
-}
-function th() {
-	f(X, this, eh).call(this);
+	f(X, this, _m).call(this);
 	let e = Date.now(), t = /* @__PURE__ */ new Map();
 	for (let [n, r] of p(Y, this)) {
 		let { choice: i, followers: a } = r;
@@ -1708,25 +1707,25 @@ function th() {
 			p(Y, this).delete(n);
 			continue;
 		}
-		e >= np(r) && f(X, this, nh).call(this, r);
+		e >= np(r) && f(X, this, th).call(this, r);
 		let o = i.next(e);
-		o && "write" in o ? p(q, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
+		o && "write" in o ? p(K, this).write(o.write.liked ? "PUT" : "DELETE", n).catch((e) => e).then((e) => {
 			if (r.choice !== i) return;
 			let t = i.wrote(e, Date.now());
-			t && f(X, this, hm).call(this, n, t), g && i.delayed && i.unsent && is("warn", e.message), f(X, this, Z).call(this, r);
+			t && f(X, this, mm).call(this, n, t), g && i.delayed && i.unsent && is("warn", e.message), f(X, this, Z).call(this, r);
 		}) : o && t.set(o.after, (t.get(o.after) ?? /* @__PURE__ */ new Map()).set(n, o)), f(X, this, Z).call(this, r);
 	}
-	for (let [e, n] of t) for (let t of ot([...n.keys()], up)) f(X, this, rh).call(this, t, n, e);
+	for (let [e, n] of t) for (let t of ot([...n.keys()], up)) f(X, this, nh).call(this, t, n, e);
 }
-async function nh(e) {
+async function th(e) {
 	let { id: t, choice: n, count: r } = e;
 	if (rp(e) && r.agrees(n.liked)) return ap(e, p(J, this), Date.now());
 	if (r.hold(void 0), n.readError) return;
-	let [{ receipt: i }, { liked: a }] = [p(q, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === p(q, this).receipt;
+	let [{ receipt: i }, { liked: a }] = [p(K, this), n], o = await (this.counter.refresh?.(t) ?? !0), s = r === e.count && !e.choice.pending && a === e.choice.liked && i === p(K, this).receipt;
 	o && s && ap(e, p(J, this), Date.now()), f(X, this, Z).call(this, e);
 }
-async function rh(e, t, n) {
-	let r = Date.now(), i = await p(q, this).check(e, n).catch((e) => e), a = !!n && p(q, this).abandoned(n, r);
+async function nh(e, t, n) {
+	let r = Date.now(), i = await p(K, this).check(e, n).catch((e) => e), a = !!n && p(K, this).abandoned(n, r);
 	for (let n of e) {
 		let e = i instanceof C ? i : {
 			liked: i.liked.includes(n),
@@ -1739,55 +1738,55 @@ async function rh(e, t, n) {
 	}
 }
 // client/src/default-viewers.ts
-var ih = globalThis, ah = ih[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
-function oh(e) {
-	let t = ra(i(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = ah.get(t) ?? new nm({ gateway: t });
-	return ah.set(t, n), n;
+var rh = globalThis, ih = rh[Symbol.for("like-button viewers 1")] ??= /* @__PURE__ */ new Map();
+function ah(e) {
+	let t = na(i(() => new URL(e || "/", globalThis.document?.baseURI)) ?? e), n = ih.get(t) ?? new tm({ gateway: t });
+	return ih.set(t, n), n;
 }
-var sh = 1e4, ch = 4, lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakMap(), fh = /* @__PURE__ */ new WeakMap(), ph = /* @__PURE__ */ new WeakSet(), mh = class {
+var oh = 1e4, sh = 4, ch = /* @__PURE__ */ new WeakMap(), lh = /* @__PURE__ */ new WeakMap(), uh = /* @__PURE__ */ new WeakMap(), dh = /* @__PURE__ */ new WeakMap(), fh = /* @__PURE__ */ new WeakSet(), ph = class {
 	constructor(e) {
-		_(this, ph), v(this, "region", c("div", "status")), d(this, lh, c("span", "message")), d(this, uh, void 0), d(this, dh, void 0), d(this, fh, 0), m(uh, this, e), this.region.setAttribute("role", "status"), this.region.append(p(lh, this));
+		_(this, fh), v(this, "region", c("div", "status")), d(this, ch, c("span", "message")), d(this, lh, void 0), d(this, uh, void 0), d(this, dh, 0), m(lh, this, e), this.region.setAttribute("role", "status"), this.region.append(p(ch, this));
 	}
 	say(e) {
-		if (clearTimeout(p(dh, this)), p(fh, this) && cancelAnimationFrame(p(fh, this)), p(lh, this).textContent = "", !e) return p(lh, this).removeAttribute("popover");
-		m(dh, this, setTimeout(() => this.say(""), sh)), "showPopover" in p(lh, this) && getComputedStyle(p(lh, this)).position === "fixed" && f(ph, this, hh).call(this), p(lh, this).textContent = e;
+		if (clearTimeout(p(uh, this)), p(dh, this) && cancelAnimationFrame(p(dh, this)), p(ch, this).textContent = "", !e) return p(ch, this).removeAttribute("popover");
+		m(uh, this, setTimeout(() => this.say(""), oh)), "showPopover" in p(ch, this) && getComputedStyle(p(ch, this)).position === "fixed" && f(fh, this, mh).call(this), p(ch, this).textContent = e;
 	}
 };
-function hh() {
-	let e = p(lh, this);
-	if (m(fh, this, requestAnimationFrame(() => f(ph, this, hh).call(this))), !e.isConnected) return;
+function mh() {
+	let e = p(ch, this);
+	if (m(dh, this, requestAnimationFrame(() => f(fh, this, mh).call(this))), !e.isConnected) return;
 	e.popover ??= "manual", e.matches(":popover-open") || e.showPopover();
-	let { left: t, right: n, top: r, bottom: i } = p(uh, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - ch);
-	e.style.setProperty("--x", `${Math.max(ch, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
+	let { left: t, right: n, top: r, bottom: i } = p(lh, this).getBoundingClientRect(), { direction: a, marginTop: o } = getComputedStyle(e), [s, c] = [e.offsetWidth, e.offsetHeight + 2 * parseFloat(o)], l = Math.min(a === "rtl" ? n - s : t, document.documentElement.clientWidth - s - sh);
+	e.style.setProperty("--x", `${Math.max(sh, l)}px`), e.style.setProperty("--y", `${i + c > innerHeight ? Math.max(0, r - c) : i}px`);
 }
 // client/src/like-button-element.ts
-var gh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", _h = {
+var hh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items:center;column-gap:.6em}:host([hidden]),span:empty{display:none!important}button{position:relative;display:flex;align-items:center;gap:.4em;min-height:2.5em;padding:0;padding-inline:.8em 1em;font:inherit;color:inherit;background:var(--like-background,none);border:1px solid;border-color:color-mix(in srgb,currentColor 50%,#0000);border-radius:var(--like-radius,2em);cursor:pointer;touch-action:manipulation}button:has(+:not(:empty)):after{content:\"\";position:absolute;inset:0;inset-inline-end:-.7em}button:hover:where(:enabled){border-color:currentColor}button:disabled{opacity:.5;cursor:default}:host([delayed]) button{border-style:dashed}button:focus-visible{outline:2px solid;outline-offset:2px}svg{width:1.15em;height:1.15em;fill:none;stroke:currentColor;stroke-width:2}[aria-pressed=true] svg{color:var(--like-color,#d6336c);fill:currentColor}[part=count]{font-variant-numeric:tabular-nums}:host([stale]) [part=count]{opacity:.6}[part=message]{position:absolute;z-index:1;inset:100% auto auto;inset-inline-start:0;width:max-content;max-width:min(18em,45vw);margin:.3em 0;padding:.3em .6em;font-size:.875em;white-space:normal;color:CanvasText;background:Canvas;border:1px solid GrayText;border-radius:.4em;pointer-events:none;unicode-bidi:plaintext}@supports selector(:popover-open){[part=message]{position:fixed}}[part=message][popover]{inset:var(--y,0) auto auto var(--x,0)}@media(prefers-reduced-motion:no-preference){svg{transition:scale .2s}button:enabled:active svg{scale:.75}}@media(forced-colors:active){[aria-pressed=true] svg{color:Highlight}}", gh = {
 	delayed: "Not sent yet. It will be sent later.",
 	failed: "Not saved. Try again.",
 	refused: "This like was not counted.",
 	"signed-out": "Sign in to like."
-}, eg = /* @__PURE__ */ new Set(), tg, ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakMap(), dg = /* @__PURE__ */ new WeakMap(), fg = /* @__PURE__ */ new WeakMap(), pg = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), mg = class extends ec {
+}, _h = /* @__PURE__ */ new Set(), eg, tg = /* @__PURE__ */ new WeakMap(), ng = /* @__PURE__ */ new WeakMap(), rg = /* @__PURE__ */ new WeakMap(), ig = /* @__PURE__ */ new WeakMap(), ag = /* @__PURE__ */ new WeakMap(), og = /* @__PURE__ */ new WeakMap(), sg = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakMap(), cg = /* @__PURE__ */ new WeakMap(), lg = /* @__PURE__ */ new WeakMap(), ug = /* @__PURE__ */ new WeakMap(), dg = /* @__PURE__ */ new WeakMap(), fg = /* @__PURE__ */ new WeakMap(), $ = /* @__PURE__ */ new WeakSet(), pg = class extends ec {
 	constructor(...e) {
-		super(...e), _(this, $), d(this, ng, void 0), d(this, rg, void 0), d(this, ig, void 0), d(this, ag, {}), d(this, og, {}), d(this, sg, !1), d(this, cg, {}), d(this, Q, {}), d(this, lg, !1), d(this, ug, !1), d(this, dg, void 0), d(this, fg, void 0), d(this, pg, void 0);
+		super(...e), _(this, $), d(this, tg, void 0), d(this, ng, void 0), d(this, rg, void 0), d(this, ig, {}), d(this, ag, {}), d(this, og, !1), d(this, sg, {}), d(this, Q, {}), d(this, cg, !1), d(this, lg, !1), d(this, ug, void 0), d(this, dg, void 0), d(this, fg, void 0);
 	}
 	static get viewer() {
-		return tg;
+		return eg;
 	}
 	static set viewer(e) {
-		tg = e;
-		for (let e of eg) f($, e, e_).call(e);
+		eg = e;
+		for (let e of _h) f($, e, _g).call(e);
 	}
 	get viewer() {
-		return p(ng, this) ? p(ng, this) : tg && !((e) => [...ah.values()].includes(e))(tg) || this.gateway === null ? tg : oh(this.gateway);
+		return p(tg, this) ? p(tg, this) : eg && !((e) => [...ih.values()].includes(e))(eg) || this.gateway === null ? eg : ah(this.gateway);
 	}
 	set viewer(e) {
-		e !== p(ng, this) && (m(ng, this, e), f($, this, e_).call(this));
+		e !== p(tg, this) && (m(tg, this, e), f($, this, _g).call(this));
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		m(rg, this, e), u(this, "video", e);
+		m(ng, this, e), u(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -1817,79 +1816,79 @@ var gh = ":host{position:relative;display:inline-flex;flex-wrap:wrap;align-items
 			"gateway",
 			"viewer",
 			"disabled"
-		]), p(ig, this) ?? m(ig, this, f($, this, gg).call(this)), eg.add(this), f($, this, t_).call(this);
+		]), p(rg, this) ?? m(rg, this, f($, this, hg).call(this)), _h.add(this), f($, this, e_).call(this);
 	}
 	disconnectedCallback() {
-		eg.delete(this), f($, this, e_).call(this);
+		_h.delete(this), f($, this, _g).call(this);
 	}
 	formDisabledCallback() {
-		p(ig, this) && (p(ig, this).button.disabled = this.disabled || this.matches(":disabled"));
+		p(rg, this) && (p(rg, this).button.disabled = this.disabled || this.matches(":disabled"));
 	}
 	attributeChangedCallback(e, t, n) {
-		p(lg, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(og, this).liked = m(sg, this, ne(n))), e === "total" && (p(og, this).total = ie(n)), f($, this, e_).call(this));
+		p(cg, this) || (e === "disabled" && !ne(n) && (this.disabled = !1), e === "pressed" && (p(ag, this).liked = m(og, this, ne(n))), e === "total" && (p(ag, this).total = ie(n)), f($, this, _g).call(this));
 	}
 	focus(e) {
-		p(ig, this)?.button.focus(e);
+		p(rg, this)?.button.focus(e);
 	}
 };
-function hg() {
-	return te(this, p(rg, this));
+function mg() {
+	return te(this, p(ng, this));
 }
-function gg() {
+function hg() {
 	let e = c("button", "button"), t = {
 		button: e,
 		heart: l(),
 		label: c("span", "label"),
 		count: c("span", "count"),
-		message: new mh(e)
+		message: new ph(e)
 	};
-	return e.append(t.heart, t.label), e.onclick = (e) => f($, this, i_).call(this, e), a(this, gh, e, t.count, t.message.region), this.addEventListener("click", (t) => {
+	return e.append(t.heart, t.label), e.onclick = (e) => f($, this, r_).call(this, e), a(this, hh, e, t.count, t.message.region), this.addEventListener("click", (t) => {
 		if (t.composedPath()[0] !== this || e.disabled) return;
 		let n = this.getRootNode();
-		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f($, this, i_).call(this, t);
+		t.isTrusted && t.detail && n.elementFromPoint(t.x, t.y) === this || f($, this, r_).call(this, t);
 	}), t;
 }
-function _g() {
-	let { button: e, label: t } = p(ig, this);
+function gg() {
+	let { button: e, label: t } = p(rg, this);
 	t.textContent = this.getAttribute("label") || "Like", u(e, "aria-label", `${t.textContent} ${this.getAttribute("subject") ?? ""}`.trim());
 }
-function e_() {
-	p(ug, this) || (m(ug, this, !0), queueMicrotask(() => {
-		m(ug, this, !1), f($, this, t_).call(this);
+function _g() {
+	p(lg, this) || (m(lg, this, !0), queueMicrotask(() => {
+		m(lg, this, !1), f($, this, e_).call(this);
 	}));
 }
-function t_() {
-	let e = p(fg, this);
-	if (p(pg, this)?.call(this), m(fg, this, m(pg, this, void 0)), !eg.has(this)) return e && m(cg, this, {
+function e_() {
+	let e = p(dg, this);
+	if (p(fg, this)?.call(this), m(dg, this, m(fg, this, void 0)), !_h.has(this)) return e && m(sg, this, {
 		liked: p(Q, this).liked,
 		total: p(Q, this).total
 	}), e?.();
 	let [t, n, r, i] = [
-		hg.call(f($, this)),
+		mg.call(f($, this)),
 		this.viewer,
-		p(ag, this),
-		n_.call(f($, this))
-	], a = r.id !== void 0 && t !== r.id, o = a ? p(og, this) : {
-		...p(cg, this),
-		...p(og, this)
+		p(ig, this),
+		t_.call(f($, this))
+	], a = r.id !== void 0 && t !== r.id, o = a ? p(ag, this) : {
+		...p(sg, this),
+		...p(ag, this)
 	};
-	p(og, this).total !== void 0 && (o.liked ??= p(sg, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(Q, this).total) ?? o.total);
+	p(ag, this).total !== void 0 && (o.liked ??= p(og, this) && this.hasAttribute("pressed")), a || (o.total = (r.viewer && p(Q, this).total) ?? o.total);
 	let s = n && n === r.viewer && t === r.id;
-	s || f($, this, o_).call(this, ""), m(ag, this, {
+	s || f($, this, a_).call(this, ""), m(ig, this, {
 		id: t,
 		viewer: n
-	}), m(cg, this, o), m(og, this, {}), f($, this, _g).call(this), this.formDisabledCallback(), f($, this, r_).call(this, s ? p(Q, this) : o), t !== void 0 && n && (m(fg, this, n.follow(t, (e) => f($, this, r_).call(this, e), {
+	}), m(sg, this, o), m(ag, this, {}), f($, this, gg).call(this), this.formDisabledCallback(), f($, this, n_).call(this, s ? p(Q, this) : o), t !== void 0 && n && (m(dg, this, n.follow(t, (e) => f($, this, n_).call(this, e), {
 		count: i,
 		live: !re(this, "live"),
 		initial: o
-	})), i && m(pg, this, le(this, () => n.counter.prefer(t)))), e?.();
+	})), i && m(fg, this, le(this, () => n.counter.prefer(t)))), e?.();
 }
-function n_() {
+function t_() {
 	return !re(this, "count");
 }
-function r_(e) {
-	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(ig, this), te = p(Q, this);
-	m(Q, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = n_.call(f($, this)) ? oe(this, n) : "", m(lg, this, !0);
+function n_(e) {
+	let { liked: t, total: n, stale: r, pending: i, delayed: a, signedOut: o, error: s } = e, { button: c, heart: l, count: ee } = p(rg, this), te = p(Q, this);
+	m(Q, this, e), u(c, "aria-pressed", !!t), u(l, "fill", t ? "currentColor" : "none"), ee.textContent = t_.call(f($, this)) ? oe(this, n) : "", m(cg, this, !0);
 	for (let [e, n] of Object.entries({
 		pressed: t,
 		pending: i,
@@ -1897,25 +1896,25 @@ function r_(e) {
 		stale: r,
 		"signed-out": o
 	})) u(this, e, n ? "" : null);
-	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(lg, this, !1);
+	u(this, "error", s?.message), this.hasAttribute("tabindex") || (this.tabIndex = 0), m(cg, this, !1);
 	let ne = !t != !te.liked;
-	(ne || !a != !te.delayed) && f($, this, o_).call(this, a ? f($, this, a_).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f($, this, o_).call(this, f($, this, a_).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
+	(ne || !a != !te.delayed) && f($, this, a_).call(this, a ? f($, this, i_).call(this, "delayed") : ""), ne && te.pending && !i && s && "kind" in s && f($, this, a_).call(this, f($, this, i_).call(this, s.kind)), s && s.message !== te.error?.message && ue(this, s);
 }
-function i_(e) {
+function r_(e) {
 	(function(e) {
 		e.preventDefault(), e.composedPath().some((e) => e.matches?.("a")) && Object.defineProperty(e, "ctrlKey", { value: !0 });
-	})(e), p(ug, this) && f($, this, t_).call(this);
-	let { id: t, viewer: n } = p(ag, this);
-	if (f($, this, o_).call(this, p(Q, this).delayed ? f($, this, a_).call(this, "delayed") : ""), t === void 0 || !n) return f($, this, r_).call(this, {
+	})(e), p(lg, this) && f($, this, e_).call(this);
+	let { id: t, viewer: n } = p(ig, this);
+	if (f($, this, a_).call(this, p(Q, this).delayed ? f($, this, i_).call(this, "delayed") : ""), t === void 0 || !n) return f($, this, n_).call(this, {
 		...p(Q, this),
 		error: /* @__PURE__ */ Error("like counter: <like-button> needs a video and a viewer")
 	});
-	(p(dg, this)?.id !== t || p(dg, this).ended) && m(dg, this, {
+	(p(ug, this)?.id !== t || p(ug, this).ended) && m(ug, this, {
 		id: t,
 		before: p(Q, this).liked
 	});
-	let r = p(dg, this);
-	m(cg, this, {}), n.toggle(t).then((e) => {
+	let r = p(ug, this);
+	m(sg, this, {}), n.toggle(t).then((e) => {
 		let n = !r.ended && e !== r.before;
 		r.ended = !0, n && this.dispatchEvent(new CustomEvent("likechange", {
 			bubbles: !0,
@@ -1927,20 +1926,20 @@ function i_(e) {
 		}));
 	}, (e) => {
 		let { kind: n = "failed", remedy: i } = e;
-		r.ended = !0, t === hg.call(f($, this)) && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
+		r.ended = !0, t === mg.call(f($, this)) && (n !== "signed-out" || this.dispatchEvent(new CustomEvent("signedout", {
 			bubbles: !0,
 			composed: !0,
 			cancelable: !0
-		}))) && (i && is("warn", i), n === "failed" && p(Q, this).signedOut && ue(this, e), f($, this, o_).call(this, f($, this, a_).call(this, n)));
+		}))) && (i && is("warn", i), n === "failed" && p(Q, this).signedOut && ue(this, e), f($, this, a_).call(this, f($, this, i_).call(this, n)));
 	});
 }
+function i_(e) {
+	return this.getAttribute(`${e}-text`) ?? gh[e];
+}
 function a_(e) {
-	return this.getAttribute(`${e}-text`) ?? _h[e];
+	p(rg, this).message.say(e);
 }
-function o_(e) {
-	p(ig, this).message.say(e);
-}
-v(mg, "observedAttributes", [
+v(pg, "observedAttributes", [
 	"video",
 	"gateway",
 	"count",
@@ -1958,10 +1957,10 @@ v(mg, "observedAttributes", [
 	"error",
 	"disabled",
 	"tabindex"
-]), v(mg, "formAssociated", !0);
+]), v(pg, "formAssociated", !0);
 // client/src/button.ts
-var s_ = e("like-button", mg), 
+var o_ = e("like-button", pg), 
 // client/src/embed-button.ts
-c_ = import.meta.url;
-s_.viewer ??= oh(new URL(".", c_).href);
-export { s_ as LikeButtonElement, C as LikeError, nm as Viewer };
+s_ = import.meta.url;
+o_.viewer ??= ah(new URL(".", s_).href);
+export { o_ as LikeButtonElement, C as LikeError, tm as Viewer };

@@ -6,7 +6,7 @@ function h(e) {
 }
 // client/src/log.ts
 var ds = /* @__PURE__ */ new Set();
-function $(e, t, ...n) {
+function Q(e, t, ...n) {
 	ds.has(String(t)) || (ds.add(String(t)), console[e](t, ...n));
 }
 // client/src/dom.ts
@@ -25,7 +25,7 @@ function i(e, t, ...n) {
 }
 var a = 30;
 function o(e) {
-	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && $("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
+	e.nextSibling || (e.querySelector("p,[video]") || e.textContent.replace(/\s/g, "").length > a) && Q("warn", `like counter: this element hides its content; end it with </${e.localName}>, not with />`, e);
 }
 function s(e, t, n) {
 	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
@@ -389,31 +389,30 @@ function di({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/rankings.ts
-var ea = ({ from: e, to: t }) => e || t ? "now" : "both", ta = ({ window: e, from: t, to: n }) => t || n ? void 0 : e, na = ({ from: e, to: t, prefix: n }, r) => (!(e || t) || "from" in r) && (!n || "prefix" in r);
-function ra(e, t) {
-	if (!na(e, t)) throw RangeError("like counter: upgrade the gateway to rank by dates or prefix");
-	if (!("videos" in t)) return t;
-	let { as_of: n, stale: r, ...i } = t;
+var ea = ({ from: e, to: t }) => e || t ? "now" : "both", ta = ({ window: e, from: t, to: n }) => t || n ? void 0 : e;
+function na(e) {
+	if (!("videos" in e)) return e;
+	let { as_of: t, stale: n, ...r } = e;
 	return {
-		now: i,
+		now: r,
 		last: {
-			start: i.start,
-			end: i.start,
+			start: r.start,
+			end: r.start,
 			videos: []
 		},
-		as_of: n,
-		stale: r
+		as_of: t,
+		stale: n
 	};
 }
 // client/src/requests.ts
-var ia = 1e4, aa = (e) => String(e).replace(/\/+$/, ""), 
+var ra = 1e4, ia = (e) => String(e).replace(/\/+$/, ""), 
 // client/src/gateway.ts
-oa = (e) => ({
+aa = (e) => ({
 	as_of: e.map(({ as_of: e }) => e ?? "").sort()[0] || null,
 	stale: e.some(({ stale: e }) => e)
-}), sa = (e) => e.toISOString?.() ?? String(e), ca = /* @__PURE__ */ new WeakMap(), la = /* @__PURE__ */ new WeakMap(), ua = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), da = class {
+}), oa = (e) => e.toISOString?.() ?? String(e), sa = /* @__PURE__ */ new WeakMap(), ca = /* @__PURE__ */ new WeakMap(), la = /* @__PURE__ */ new WeakMap(), z = /* @__PURE__ */ new WeakSet(), ua = class {
 	constructor(e = "", t = 200, n) {
-		g(this, z), c(this, ca, void 0), c(this, la, void 0), c(this, ua, void 0), d(ca, this, aa(e)), d(la, this, t), d(ua, this, n);
+		g(this, z), c(this, sa, void 0), c(this, ca, void 0), c(this, la, void 0), d(sa, this, ia(e)), d(ca, this, t), d(la, this, n);
 	}
 	async counts(e, t = nt) {
 		let n = m(e, t), r = [];
@@ -422,7 +421,7 @@ oa = (e) => ({
 		for (let e of n) i.has(e) || t(et(e, "the gateway left it out; it may be older than this client"), e);
 		return {
 			videos: n.flatMap((e) => i.get(e) ?? []),
-			...oa(r)
+			...aa(r)
 		};
 	}
 	async history(e, t = {}) {
@@ -443,26 +442,26 @@ oa = (e) => ({
 		});
 	}
 	async trending(e = {}) {
-		return ra(e, await l(z, this, B).call(this, "videos/trending", {
+		return na(await l(z, this, B).call(this, "videos/trending", {
 			...e,
 			window: ta(e),
 			of: ea(e)
-		}, u(ua, this)));
+		}, u(la, this)));
 	}
 	async totals(e, t) {
 		let n = [];
 		for (let r of this.groups([...e].sort())) n.push(await l(z, this, B).call(this, `totals?${at(r)}${t ? "&after=now" : ""}`));
 		return {
 			totals: Object.fromEntries(n.flatMap(({ totals: e }) => Object.entries(e))),
-			...oa(n)
+			...aa(n)
 		};
 	}
 	stream(e, t = "videos/likes") {
-		return l(z, this, eo).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
+		return l(z, this, da).call(this, `${t}/stream?${at(e)}&heartbeat=1`);
 	}
 	trendingStream(e) {
 		let { limit: t, tz: n, from: r, to: i, prefix: a } = e;
-		return l(z, this, eo).call(this, "videos/trending/stream", {
+		return l(z, this, da).call(this, "videos/trending/stream", {
 			window: ta(e),
 			limit: t,
 			tz: n,
@@ -481,37 +480,37 @@ oa = (e) => ({
 				(r + e > rt || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
 			}
 			return n;
-		}(e, u(la, this));
+		}(e, u(ca, this));
 	}
 };
 async function B(e, t, n) {
 	let r = {
 		...h(() => performance.getEntriesByType("navigation")[0].type !== "navigate") ? { cache: "no-cache" } : {},
 		...n && { headers: { Authorization: `Bearer ${n}` } },
-		signal: AbortSignal.timeout?.(ia)
-	}, i = await fetch(l(z, this, eo).call(this, e, t), r);
+		signal: AbortSignal.timeout?.(ra)
+	}, i = await fetch(l(z, this, da).call(this, e, t), r);
 	if (i.ok) return st(i);
 	let a = await i.json().catch(() => ({}));
 	throw Error(`like counter: ${a.detail ?? `the gateway answered ${i.status}`}`, { cause: i });
 }
-function eo(e, t = {}) {
-	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, sa(t)]]);
-	return `${u(ca, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
+function da(e, t = {}) {
+	let n = Object.entries(t).flatMap(([e, t]) => t == null ? [] : [[e, oa(t)]]);
+	return `${u(sa, this)}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 }
 // client/src/trending.ts
-var to = 1e3, V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), no = class {
+var eo = 1e3, V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap(), U = /* @__PURE__ */ new WeakMap(), W = /* @__PURE__ */ new WeakMap(), G = /* @__PURE__ */ new WeakMap(), K = /* @__PURE__ */ new WeakSet(), to = class {
 	constructor(e) {
 		g(this, K), c(this, V, void 0), c(this, H, /* @__PURE__ */ new Set()), c(this, U, new cr({
 			wanted: () => u(H, this).size > 0,
-			begin: () => l(K, this, ro).call(this),
-			end: () => l(K, this, io).call(this),
+			begin: () => l(K, this, no).call(this),
+			end: () => l(K, this, ro).call(this),
 			url: () => u(V, this).url,
 			events: {
-				feed_state: ({ stale: e }) => l(K, this, so).call(this, e),
-				trending: (e) => l(K, this, oo).call(this, e)
+				feed_state: ({ stale: e }) => l(K, this, oo).call(this, e),
+				trending: (e) => l(K, this, ao).call(this, e)
 			},
-			silent: () => l(K, this, so).call(this, !0),
-			poll: () => void l(K, this, ao).call(this),
+			silent: () => l(K, this, oo).call(this, !0),
+			poll: () => void l(K, this, io).call(this),
 			lowPriority: !0
 		})), c(this, W, new le()), c(this, G, void 0), d(V, this, e);
 	}
@@ -522,38 +521,38 @@ var to = 1e3, V = /* @__PURE__ */ new WeakMap(), H = /* @__PURE__ */ new WeakMap
 		};
 	}
 };
-function ro() {
-	u(U, this).opened || u(U, this).pollLater(u(U, this).open() ? to : 0);
+function no() {
+	u(U, this).opened || u(U, this).pollLater(u(U, this).open() ? eo : 0);
 }
-function io() {
+function ro() {
 	u(H, this).size === 0 && d(G, this, void 0);
 }
-async function ao() {
+async function io() {
 	if (u(U, this).works && u(G, this) || u(W, this).waits) return;
 	let e = u(G, this);
 	try {
 		let t = await u(V, this).request();
-		u(W, this).worked(), u(U, this).opened && (!u(U, this).works || u(G, this) === e) && l(K, this, co).call(this, t);
+		u(W, this).worked(), u(U, this).opened && (!u(U, this).works || u(G, this) === e) && l(K, this, so).call(this, t);
 	} catch (e) {
 		u(W, this).failed(e);
 		let { cause: t, message: n } = e;
-		(e instanceof RangeError || [
+		[
 			400,
 			401,
 			403
-		].includes(t?.status ?? 0)) && $("error", n), u(U, this).works || l(K, this, so).call(this, !0);
+		].includes(t?.status ?? 0) && Q("error", n), u(U, this).works || l(K, this, oo).call(this, !0);
 	}
 }
-function oo(e) {
-	na(u(V, this).query, e) && l(K, this, co).call(this, ra(u(V, this).query, e));
+function ao(e) {
+	l(K, this, so).call(this, na(e));
 }
-function so(e) {
-	u(G, this) && l(K, this, co).call(this, {
+function oo(e) {
+	u(G, this) && l(K, this, so).call(this, {
 		...u(G, this),
 		stale: e
 	});
 }
-function co({ now: e, last: t, stale: n }) {
+function so({ now: e, last: t, stale: n }) {
 	let r = {
 		now: e,
 		last: t,
@@ -565,7 +564,7 @@ function co({ now: e, last: t, stale: n }) {
 	}
 }
 // client/src/windows.ts
-var lo = {
+var co = {
 	feed_state: (e) => ({
 		...e,
 		videos: []
@@ -578,7 +577,7 @@ var lo = {
 			windows: n
 		}]
 	})
-}, uo = ({ id: e, total: t, windows: n }) => ({
+}, lo = ({ id: e, total: t, windows: n }) => ({
 	id: e,
 	total: t,
 	windows: {
@@ -586,16 +585,16 @@ var lo = {
 		"5min": n["5min"].running,
 		"10min": n["10min"].running
 	}
-}), es = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), ts = class extends ei {
+}), uo = /* @__PURE__ */ new WeakMap(), q = /* @__PURE__ */ new WeakMap(), es = class extends ei {
 	constructor(...e) {
-		super(...e), c(this, es, -1e400), c(this, q, void 0);
+		super(...e), c(this, uo, -1e400), c(this, q, void 0);
 	}
 	fresh(e, t) {
-		!e && t && d(es, this, Math.max(u(es, this), Date.parse(t) - Date.now())), super.fresh(e);
+		!e && t && d(uo, this, Math.max(u(uo, this), Date.parse(t) - Date.now())), super.fresh(e);
 	}
 	shown(e) {
 		if (e.stale) return e;
-		let t = Date.now() + u(es, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
+		let t = Date.now() + u(uo, this), n = Object.entries(e.windows).map(([e, n]) => [e, function(e, t) {
 			let [n, r] = [Date.parse(e.start), Date.parse(e.end)];
 			if (t < r) return e;
 			let i = n + Math.floor((t - n) / (r - n)) * (r - n);
@@ -617,42 +616,42 @@ var lo = {
 	}
 }, 
 // client/src/index.ts
-ns = (e) => console.error(e), rs = ({ totals: e, ...t }) => ({
+ts = (e) => console.error(e), ns = ({ totals: e, ...t }) => ({
 	...t,
 	videos: Object.entries(e).map(([e, t]) => ({
 		id: e,
 		total: t
 	}))
-}), is = /* @__PURE__ */ new WeakMap(), J = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), ss = /* @__PURE__ */ new WeakSet(), cs = class extends da {
+}), rs = /* @__PURE__ */ new WeakMap(), is = /* @__PURE__ */ new WeakMap(), as = /* @__PURE__ */ new WeakMap(), os = /* @__PURE__ */ new WeakMap(), ss = /* @__PURE__ */ new WeakSet(), cs = class extends ua {
 	constructor(...e) {
-		super(...e), g(this, ss), c(this, is, new ts({
+		super(...e), g(this, ss), c(this, rs, new es({
 			counts: (e, t) => l(ss, this, ls).call(this, e, t),
 			cachedFor: 0,
-			events: lo,
+			events: co,
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => this.stream(e)
-		})), c(this, J, new ei({
+		})), c(this, is, new ei({
 			counts: (e, t, n) => l(ss, this, us).call(this, e, t, n),
 			cachedFor: 5e3,
 			events: {
-				...lo,
-				totals: rs
+				...co,
+				totals: ns
 			},
 			streamable: (e) => this.groups(e)[0] ?? [],
 			url: (e) => u(as, this) ? this.stream(e, "totals") : this.stream(e)
 		})), c(this, as, !0), c(this, os, /* @__PURE__ */ new Map());
 	}
-	follow(e, t, n = ns) {
-		return u(is, this).follow(e, t, n);
+	follow(e, t, n = ts) {
+		return u(rs, this).follow(e, t, n);
 	}
-	followTotals(e, t, n = ns, { live: r = !0 } = {}) {
-		return u(J, this).follow(e, t, n, r);
+	followTotals(e, t, n = ts, { live: r = !0 } = {}) {
+		return u(is, this).follow(e, t, n, r);
 	}
 	refresh(e) {
-		return u(J, this).read([String(e)], !0);
+		return u(is, this).read([String(e)], !0);
 	}
 	prefer(e) {
-		let t = [u(is, this), u(J, this)].map((t) => t.prefer(String(e)));
+		let t = [u(rs, this), u(is, this)].map((t) => t.prefer(String(e)));
 		return () => t.forEach((e) => e());
 	}
 	followTrending(e, t) {
@@ -660,7 +659,7 @@ ns = (e) => console.error(e), rs = ({ totals: e, ...t }) => ({
 			request: () => this.trending(r),
 			url: n,
 			query: r
-		}, a = u(os, this).get(n) ?? new no(i);
+		}, a = u(os, this).get(n) ?? new to(i);
 		return u(os, this).set(n, a), a.follow(t);
 	}
 };
@@ -668,12 +667,12 @@ async function ls(e, t) {
 	let n = await this.counts(e, t);
 	return {
 		...n,
-		videos: n.videos.map(uo)
+		videos: n.videos.map(lo)
 	};
 }
 async function us(e, t, n) {
 	try {
-		if (u(as, this)) return rs(await this.totals(e, n));
+		if (u(as, this)) return ns(await this.totals(e, n));
 	} catch (e) {
 		let { cause: t, name: n } = e;
 		if (n === "TimeoutError" || t instanceof Response && (t.status === 429 || t.status >= 500)) throw e;
@@ -682,27 +681,22 @@ async function us(e, t, n) {
 	return d(as, this, !1), r;
 }
 // client/src/counters.ts
-var t = globalThis, ec = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map();
-function tc(e) {
-	let t = aa(e), n = ec.get(t) ?? new cs(t);
-	return ec.set(t, n), n;
-}
-var nc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
+var t = globalThis, ec = t[Symbol.for("like-counter 1")] ??= /* @__PURE__ */ new Map(), tc = (e) => `like counter: no gateway answers at ${e || "this page's origin"}; if yours is elsewhere, name it in the attribute \`gateway\` of each element, or in your Viewer`, 
 // client/src/like-counter-element.ts
-rc, ic = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ac = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
+nc, rc = ":host{position:relative;display:inline-flex;align-items:center;gap:.3em;font-variant-numeric:tabular-nums;white-space:nowrap}:host([hidden]){display:none!important}:host([stale]){opacity:.6}svg{width:1.1em;height:1.1em;fill:#d6336c;stroke:none}i{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}", ic = ({ cause: e, name: t }) => e instanceof Response ? ((e) => [
 	void 0,
 	200,
 	403,
 	404
-].includes(e))(e.status) : t !== "Error", Y = /* @__PURE__ */ new WeakMap(), oc = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakMap(), sc = /* @__PURE__ */ new WeakMap(), Q = /* @__PURE__ */ new WeakSet(), n = class extends r {
+].includes(e))(e.status) : t !== "Error", J = /* @__PURE__ */ new WeakMap(), ac = /* @__PURE__ */ new WeakMap(), Y = /* @__PURE__ */ new WeakMap(), X = /* @__PURE__ */ new WeakMap(), oc = /* @__PURE__ */ new WeakMap(), Z = /* @__PURE__ */ new WeakSet(), n = class extends r {
 	constructor(...e) {
-		super(...e), g(this, Q), c(this, Y, void 0), c(this, oc, {}), c(this, X, {}), c(this, Z, void 0), c(this, sc, void 0);
+		super(...e), g(this, Z), c(this, J, void 0), c(this, ac, {}), c(this, Y, {}), c(this, X, void 0), c(this, oc, void 0);
 	}
 	get video() {
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		d(sc, this, e), s(this, "video", e);
+		d(oc, this, e), s(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
@@ -716,7 +710,7 @@ rc, ic = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 				let t = Object.getOwnPropertyDescriptor(e, n);
 				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
 			}
-		})(this, ["video", "gateway"]), this.shadowRoot || i(this, ic, function() {
+		})(this, ["video", "gateway"]), this.shadowRoot || i(this, rc, function() {
 			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
@@ -732,29 +726,32 @@ rc, ic = ":host{position:relative;display:inline-flex;align-items:center;gap:.3e
 		}(), function(e, t) {
 			let n = document.createElement(e);
 			return n.setAttribute("part", t), n;
-		}("span", "count"), document.createElement("i")), l(Q, this, cc).call(this);
+		}("span", "count"), document.createElement("i")), l(Z, this, sc).call(this);
 	}
 	disconnectedCallback() {
-		u(Y, this)?.call(this), d(Y, this, void 0);
+		u(J, this)?.call(this), d(J, this, void 0);
 	}
 	attributeChangedCallback(e, t, n) {
-		e === "total" && d(Z, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(Y, this) && (e === "video" || e === "gateway" || e === "live" ? l(Q, this, cc).call(this) : n !== t && l(Q, this, lc).call(this, u(X, this)));
+		e === "total" && d(X, this, /^-?\d+$/.test(n ?? "") ? Number(n) : void 0), u(J, this) && (e === "video" || e === "gateway" || e === "live" ? l(Z, this, sc).call(this) : n !== t && l(Z, this, $).call(this, u(Y, this)));
 	}
 };
-function cc() {
-	u(Y, this)?.call(this);
+function sc() {
+	u(J, this)?.call(this);
 	let e = function(e, t) {
 		let n = e.getAttribute("video") || void 0;
 		return n === String(t) ? t ?? n : n;
-	}(this, u(sc, this)), t = aa(this.gateway ?? rc.gatewayOf(this)), n = tc(t), r = u(oc, this);
-	d(oc, this, {
+	}(this, u(oc, this)), t = ia(this.gateway ?? nc.gatewayOf(this)), n = function(e) {
+		let t = ia(e), n = ec.get(t) ?? new cs(t);
+		return ec.set(t, n), n;
+	}(t), r = u(ac, this);
+	d(ac, this, {
 		id: e,
 		counter: n
-	}), r.id !== void 0 && e !== r.id && d(Z, this, void 0), l(Q, this, lc).call(this, e === r.id && n === r.counter ? u(X, this) : {});
-	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Q, this, lc).call(this, e), (e) => {
-		l(Q, this, lc).call(this, {
-			...u(X, this),
-			stale: (u(X, this).total ?? u(Z, this)) !== void 0,
+	}), r.id !== void 0 && e !== r.id && d(X, this, void 0), l(Z, this, $).call(this, e === r.id && n === r.counter ? u(Y, this) : {});
+	let i = n.followTotals(e === void 0 ? [] : [e], (e) => l(Z, this, $).call(this, e), (e) => {
+		l(Z, this, $).call(this, {
+			...u(Y, this),
+			stale: (u(Y, this).total ?? u(X, this)) !== void 0,
 			error: e
 		}), function(e, t, n) {
 			let { message: r } = t;
@@ -762,8 +759,8 @@ function cc() {
 				error: t,
 				message: r,
 				cancelable: !0
-			})) && ($("error", t), n && $("warn", n));
-		}(this, e, ac(e) ? nc(t) : void 0);
+			})) && (Q("error", t), n && Q("warn", n));
+		}(this, e, ic(e) ? tc(t) : void 0);
 	}, { live: !te(this, "live") }), a = e === void 0 ? void 0 : function(e, t) {
 		if (typeof IntersectionObserver > "u") return () => void 0;
 		let n, r = (e) => {
@@ -775,21 +772,21 @@ function cc() {
 			ie.unobserve(e), re.delete(e), r(!1);
 		};
 	}(this, () => n.prefer(e));
-	d(Y, this, () => {
+	d(J, this, () => {
 		i(), a?.();
 	});
 }
-function lc(e) {
-	let { total: t = u(Z, this), stale: n, error: r } = d(X, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
+function $(e) {
+	let { total: t = u(X, this), stale: n, error: r } = d(Y, this, e), [i, a] = this.shadowRoot.querySelectorAll("span, i");
 	i.textContent = function(e, t) {
 		return t === void 0 ? "–" : Math.max(0, t).toLocaleString(ne(e), ee(e.getAttribute("compact")) ? { notation: "compact" } : {});
-	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Q, this, uc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
+	}(this, t), a.textContent = t === void 0 ? "" : ` ${l(Z, this, cc).call(this, Math.max(0, t))}`, this.toggleAttribute("stale", !!n), s(this, "error", r?.message);
 }
-function uc(e) {
+function cc(e) {
 	let t = this.getAttribute("label");
 	return t === null ? e === 1 ? "like" : "likes" : this.getAttribute(`label-${new Intl.PluralRules(ne(this)).select(e)}`) ?? t;
 }
-rc = n, v(n, "observedAttributes", [
+nc = n, v(n, "observedAttributes", [
 	"video",
 	"gateway",
 	"live",
@@ -808,4 +805,4 @@ rc = n, v(n, "observedAttributes", [
 	let n = globalThis.customElements?.get(e);
 	return n || globalThis.customElements?.define(e, t), n && "video" in n.prototype ? n : t;
 }("like-counter", n);
-export { cs as LikeCounter, tc as counterOf };
+export { cs as LikeCounter };

@@ -149,19 +149,3 @@ test('a ranking of dates and a section is requested and followed like any other'
     expect(Object.fromEntries(new URL(url).searchParams)).toMatchObject(sent)
   }
 })
-
-test('the ranking of a gateway that ignores dates or a prefix is not passed on', async () => {
-  const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
-  const counter = new LikeCounter('http://gateway.example/')
-  const changed = vi.fn()
-  for (const query of [{ to: '2026-01-01' }, { window: '7d', prefix: 'recipes/' }] as const) {
-    await expect(counter.trending(query)).rejects.toThrow('upgrade the gateway')
-    counter.followTrending(query, changed)
-    await vi.advanceTimersByTimeAsync(500)
-    FakeStream.all.at(-1)!.send('trending', answer(3))
-    await vi.advanceTimersByTimeAsync(10_000)
-  }
-  expect(changed).not.toHaveBeenCalled()
-  expect(logged).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('upgrade the gateway'))
-  logged.mockRestore()
-})

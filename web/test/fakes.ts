@@ -124,7 +124,7 @@ afterEach(() => {
 /** Returns a tab with a button for the video 'cat'. `count` sends the tab a live total. */
 export function open(options: ViewerOptions = { token: () => tokenOf('ann') }) {
   const listeners: Listener[] = []
-  const counter = { follow: (_: unknown, listener: Listener) => (listeners.push(listener), () => undefined) } as unknown as LikeCounter
+  const counter = { followTotals: (_: unknown, listener: Listener) => (listeners.push(listener), () => undefined) } as unknown as LikeCounter
   const viewer = new Viewer({ gateway: 'http://likes.example/', counter, ...options })
   const states: LikeState[] = []
   viewer.follow('cat', (state) => states.push(state))

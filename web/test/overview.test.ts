@@ -34,12 +34,11 @@ test.for([
   expect(textOf(parsePeriod(period)!)).toBe(period)
 })
 
-test('a wrong period or an old gateway gives a reason, and no other ranking', async () => {
+test('a wrong period gives a reason', () => {
   for (const period of ['2026-13', '2026-02-30', '01/02/2026', 'last year', '2026-01-01..', '26', '9999', '5d']) {
     expect(selectionOf(`?period=${period}`)?.fault, period).toContain('is not a period')
   }
   expect(selectionOf('?period=2026-12-24..2026-12-01')?.fault).toContain('the first day is after')
-  await expect(rank('2026', '', (async () => ({ videos: ids })) as Get)).rejects.toThrow('upgrade the gateway')
 })
 
 test.for(Object.entries({

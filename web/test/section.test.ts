@@ -23,23 +23,19 @@ test.for([
   { period: '2027-01', sum: 32, before: 4, faint: [12], scans: 3 },
   { period: '2020', sum: 1, before: undefined, faint: undefined, scans: 1 },
   { period: 'all', sum: 63, before: undefined, faint: undefined, scans: 4 },
-])('$period of a section takes $scans scans, and an older gateway may answer none of them', async ({ period, sum, before, faint, scans }) => {
-  const olderAt = (scan: number): Get => {
+])('$period of a section takes $scans scans, each of which may fail', async ({ period, sum, before, faint, scans }) => {
+  const failingAt = (scan: number): Get => {
     let n = 0
-    return (path, query) => {
-      const { prefix, ...rest } = query
-      if (prefix) n++
-      return gateway(path, n === scan ? rest : query)
-    }
+    return (path, query) => (query.prefix && ++n === scan ? Promise.reject(new Error('the scan has failed')) : gateway(path, query))
   }
   const ownScans = before === undefined ? scans : 1
-  for (let scan = 1; scan <= ownScans; scan++) await expect(load(period, olderAt(scan))).rejects.toThrow('upgrade the gateway')
+  for (let scan = 1; scan <= ownScans; scan++) await expect(load(period, failingAt(scan))).rejects.toThrow('the scan has failed')
   for (let scan = ownScans + 1; scan <= scans; scan++) {
-    const uncompared = await load(period, olderAt(scan))
+    const uncompared = await load(period, failingAt(scan))
     expect([uncompared.likes, uncompared.before, uncompared.compared]).toEqual([sum, undefined, undefined])
-    expect(siteCaption(uncompared)).toContain('upgrade the gateway')
+    expect(siteCaption(uncompared)).toContain('the scan has failed')
   }
-  const site = await load(period, olderAt(scans + 1))
+  const site = await load(period, failingAt(scans + 1))
   expect([site.likes, site.before?.likes, site.compared?.flatMap((bar) => bar?.likes || [])]).toEqual([sum, before, faint])
 })
 

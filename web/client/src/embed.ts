@@ -18,5 +18,4 @@ LikeCounterElement.gatewayOf = (element) => {
 }
 define('like-counter', LikeCounterElement)
 
-export { counterOf } from './counters.js' // the like-button.js of older releases imports it
 export { LikeCounter } from './index.js'

@@ -62,7 +62,7 @@ export class Gateway {
 
   /** Returns the most liked videos of a period and of the one before. For 'all' and for dates, `last` is empty. */
   async trending(query: TrendingQuery = {}): Promise<Freshness & { now: Ranking; last: Ranking }> {
-    return rankingsOf(query, await this.#get('videos/trending', { ...query, window: windowOf(query), of: periodsOf(query) }, this.#key))
+    return rankingsOf(await this.#get('videos/trending', { ...query, window: windowOf(query), of: periodsOf(query) }, this.#key))
   }
 
   /** Returns the totals of valid ids. No cache keeps an answer to a request with `after`, whatever its value. */

@@ -92,7 +92,7 @@ export class Stream {
     this.#source = source
     connections.set(this, connection)
     this.#deadAt = Date.now() + connectsIn
-    let beatEvery = Infinity // an older gateway sends no heartbeats, so its silence means nothing
+    let beatEvery = Infinity // until the first heartbeat states it
     const heard = () => (this.#deadAt = Date.now() + missedBeats * beatEvery)
     source.addEventListener('heartbeat', (event) => {
       beatEvery = (dataOf(event) as { every: number }).every

@@ -1,6 +1,6 @@
 import { Backoff } from './backoff.js'
 import { logOnce } from './log.js'
-import { matches, rankingsOf, type RankingResponse } from './rankings.js'
+import { rankingsOf, type RankingResponse } from './rankings.js'
 import { Stream } from './stream.js'
 import type { Freshness, Ranking, TrendingQuery } from './types.js'
 
@@ -80,13 +80,13 @@ export class FollowingTrending {
       this.#backoff.failed(error)
       // Asking again does not mend a wrong query or a missing key, so its author must hear of it.
       const { cause, message } = error as Error
-      if (error instanceof RangeError || [400, 401, 403].includes((cause as Response | undefined)?.status ?? 0)) logOnce('error', message)
+      if ([400, 401, 403].includes((cause as Response | undefined)?.status ?? 0)) logOnce('error', message)
       if (!this.#stream.works) this.#fresh(true)
     }
   }
 
   #pushed(event: RankingResponse): void {
-    if (matches(this.#gateway.query, event)) this.#change(rankingsOf(this.#gateway.query, event))
+    this.#change(rankingsOf(event))
   }
 
   #fresh(stale: boolean): void {

@@ -140,8 +140,7 @@ export class Viewer {
     video.followers.add(follower)
     if (!this.#signsIn || this.#session.who !== null) video.choice.assume(initial.liked)
     if (initial.total !== undefined) video.likes ??= { total: initial.total, stale: false }
-    const follow = this.counter.followTotals ?? this.counter.follow // a site may pass the counter of an older script
-    const stop = follow.call(this.counter, count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }), { live })
+    const stop = this.counter.followTotals(count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }), { live })
     this.#show(video)
     return () => {
       stop()

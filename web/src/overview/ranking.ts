@@ -1,5 +1,4 @@
 import type { Freshness, Ranking } from '../../client/src/gateway'
-import { rankingsOf } from '../../client/src/rankings'
 import { quoted } from '../format'
 import type { Get } from './hooks'
 import { daysOf, isPreset, queryOf, rangeOf, textOf, type Moment, type Period, type Range } from './period'
@@ -44,11 +43,8 @@ async function rankSection(get: Get, time: Record<string, string>, section: stri
   return empty[0]!
 }
 
-async function rank(get: Get, time: Record<string, string>, prefix: string): Promise<Response> {
-  const ranking = await ofSection(get, prefix)<Response>('videos/trending', { ...time, limit: '100' })
-  rankingsOf(time, ranking) // throws if an older gateway has ignored the dates
-  return ranking
-}
+const rank = (get: Get, time: Record<string, string>, prefix: string): Promise<Response> =>
+  ofSection(get, prefix)<Response>('videos/trending', { ...time, limit: '100' })
 
 /** Returns the places of counts that are in falling order. Equal counts share one: 1, 2, 2, 4. */
 export const placesOf = (counts: readonly number[]): number[] => counts.map((count) => counts.indexOf(count) + 1)

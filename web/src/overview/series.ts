@@ -30,18 +30,8 @@ export type Series = {
 export const windowOf = (unit: Unit): string =>
   ({ pane: '1min', tenPanes: '10min', hour: '1h', day: '1d', month: '1d', year: '1d' })[unit]
 
-/**
- * Restricts requests to the ids with a prefix, if there is one. An older gateway answers for the whole site instead,
- * and any single request may reach one, so each response must repeat the prefix.
- */
-export function ofSection(get: Get, prefix: string): Get {
-  if (!prefix) return get
-  return async <T>(path: string, query: Record<string, string>): Promise<T> => {
-    const response = await get<T & { prefix?: string }>(path, { ...query, prefix })
-    if (response.prefix !== prefix) throw new Error('like counter: upgrade the gateway to see the likes of a section')
-    return response
-  }
-}
+/** Restricts requests to the ids with a prefix, if there is one. */
+export const ofSection = (get: Get, prefix: string): Get => (prefix ? (path, query) => get(path, { ...query, prefix }) : get)
 
 export const sumOf = (get: Get, range: Range, tz: string): Promise<Sum> => get<Sum>('likes/sum', queryOf(range, tz))
 
