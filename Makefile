@@ -69,16 +69,14 @@ start-processor: ## processors 1 to N, and the bundled Kafka if they need it; th
 stop-processor: ## stop all processors
 	@scripts/run/stop.sh processor
 
-.PHONY: start-api start-producer
-start-api: ## the API on :3000, which writes likes to Kafka (the old name, start-producer, works too)
+.PHONY: start-api
+start-api: ## the API on :3000, which writes likes to Kafka
 	@$(ON_HOST) { $(BUILD_PLAIN) ./functions; }
 	@$(CODE) $(START) scripts/run/start.sh api
-start-producer: start-api
 
-.PHONY: stop-api stop-producer
-stop-api: ## stop the API (the old name, stop-producer, works too)
+.PHONY: stop-api
+stop-api: ## stop the API
 	@scripts/run/stop.sh api
-stop-producer: stop-api
 
 .PHONY: start-gateway
 start-gateway: ## the gateway and the page on :8000; ready once it has read all counts

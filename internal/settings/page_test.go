@@ -45,7 +45,7 @@ This page is written by ´go test ./internal/settings -rewrite´.
     COUNTER_KAFKA_USER="a \"b\""    # escapes: \" \\ \$ \n \r \t
     COUNTER_KAFKA_PASSWORD='pa$s'   # literal, except for \'
 
-A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. ´export NAME=value´, ´NAME = value´ and an indented line apply too, and the last value of a name wins; ´make´ warns of these as well.
+A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these. ´export NAME=value´, ´NAME = value´ and an indented line apply too, and the last value of a name wins.
 
 ## With make
 

@@ -35,9 +35,7 @@ build() {
   say "building $(git -C "$1" log -1 --format='%h %s')"
   (cd "$1" && CGO_ENABLED=0 go build -buildvcs=false -o "$2/" ./functions ./gateway && go build -buildvcs=false -o "$2/" ./processor)
   [ "$what" = function ] || return 0
-  local folder=$1/scripts/build
-  [ -e "$folder/lambda.sh" ] || folder=$1/deploy # where older commits have the script
-  "$folder/lambda.sh" own "$2/lambda"
+  "$1/scripts/build/lambda.sh" own "$2/lambda"
 }
 git worktree add --quiet --detach "$tree/old" "$commit"
 build "$tree/old" "$out/old"

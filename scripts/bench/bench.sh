@@ -32,20 +32,8 @@ export KAFKA_SETTINGS=${KAFKA_SETTINGS:-$root/scripts/bench/kafka.properties}
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
 peers=()
-if [ "${PEERS:-}" = 1 ] && [ "$program" = bench ] && [ -z "${PEERS_DIR:-}" ]; then
+if [ "${PEERS:-}" = 1 ] && [ "$program" = bench ]; then
   peers=(-work "zipf,viral,flat" -who "${PEERS_WHO:-ours,jet,streams,walk,floor}")
-elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-takeover ] && [ -z "${PEERS_DIR:-}" ]; then
-  echo "test/bench/peers has no contestant for $program, so only the counter is measured" >&2
-elif [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
-  echo "PEERS_DIR is deprecated: the benchmark cannot check the figures that its scripts report" >&2
-  [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "$program with PEERS=1: PEERS_DIR must be a folder with a bench.sh" >&2; exit 1; }
-  # The scripts in PEERS_DIR keep their builds in PEERS_TMP. They measure the broker's CPU time, and
-  # expect the broker's pid in the file that is written here.
-  export PEERS_TMP=${PEERS_TMP:-$root/dist/peers}
-  mkdir -p "$PEERS_TMP/kafka"
-  printf '%s' "$pid" >"$PEERS_TMP/kafka/pid"
-  peers=(-peers "$PEERS_DIR")
-  [ "$program" != bench ] || peers+=(-who "${PEERS_WHO:-ceiling,ours,kstreams-eos-emit,kstreams-eos-emit-64m}")
 elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-pairs ]; then
   peers=(-peers test/bench/peers/viewers/measure.sh)
 fi

@@ -62,7 +62,7 @@ bench-site: build ## an ordinary day: CPU and disk writes while idle, for page v
 .PHONY: bench-takeover
 bench-takeover: build ## how long running counts stand still when a processor is killed, stopped or frozen, or all are restarted
 	@$(GO) build -o dist/bench-takeover ./test/bench/takeover
-	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench-takeover $(BENCH)
+	@scripts/bench/bench.sh bench-takeover $(BENCH)
 
 .PHONY: bench-pane
 bench-pane: build ## how long it takes to publish a pane with 1,000,000 videos, and how much that delays running counts

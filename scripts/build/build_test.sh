@@ -300,13 +300,11 @@ test_help_lists_each_target_once() {
   listed=$(make --no-print-directory help)
   # shellcheck disable=SC2013 # the loop is meant to read words, not lines
   for target in $(sed -n 's/^\.PHONY: //p' Makefile scripts/*/*.mk); do
-    case $target in start-producer | stop-producer) continue ;; esac
     want "make help lists $target" "$(grep -c "^  make $target " <<<"$listed")" 1
   done
   want "targets without .PHONY" "$(grep -ho '^[a-z-]*:' Makefile scripts/*/*.mk | tr -d : | sort |
     comm -23 - <(sed -n 's/^\.PHONY: //p' Makefile scripts/*/*.mk | tr ' ' '\n' | sort) | tr '\n' ' ')" ""
   want "the first targets in make help" "$(sed -n 's/^  make \([a-z]*\) .*/\1/p' <<<"$listed" | sed -n 1,5p | tr '\n' ' ')" "run demo like test install "
-  want "start-producer is an alias of start-api" "$(make -n start-producer RUNNER=host)" "*start.sh api*"
 }
 
 # Two of a screen's 24 lines are for the prompts.

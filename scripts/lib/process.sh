@@ -34,16 +34,7 @@ process_pid() {
   local pid born
   { read -r pid born <"$RUN/$1.pid"; } 2>/dev/null || return 1
   [ -n "$born" ] || return 1
-  { [ "$(process_born "$pid")" = "$born" ] || born_in_local_time "$pid" "$born"; } && printf '%s\n' "$pid"
-}
-
-# born_in_local_time PID TIME reports whether a running process has the start time that releases up to 0.11.0 record
-# on a system without /proc.
-born_in_local_time() {
-  local line
-  [ ! -r /proc/self/stat ] && process_born "$1" >/dev/null || return 1
-  read -r line <<<"$(LC_ALL=C ps -o lstart= -p "$1")"
-  [ "$line" = "$2" ]
+  [ "$(process_born "$pid")" = "$born" ] && printf '%s\n' "$pid"
 }
 
 # process_start NAME COMMAND… starts a command in the background. The command keeps running after Ctrl-C,

@@ -80,7 +80,7 @@ test_a_process_with_other_code_is_named_until_it_is_restarted() {
   for program in processor api gateway; do
     name=${program/processor/processor-1}
     silent "$program: the first start" "make start-$program"
-    say "$program" | tee docs/page.md >shared/shared_test.go
+    say "$program" | tee docs/using.md >shared/shared_test.go
     touch shared/shared.go
     silent "$program: the same code" "make start-$program VERSION=v2 COMMIT=abc"
     say "new $program" >"shared/page/a file.txt"

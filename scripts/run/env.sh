@@ -74,7 +74,7 @@ unescape() {
 
 # read_settings FILE puts each NAME=value of FILE into the array _settings, the last one first.
 read_settings() {
-  local LC_ALL=C rest line written name names=" " value number=0
+  local LC_ALL=C rest line name value number=0
   local blank='^[[:space:]]*(#.*)?$' opening="^[[:space:]]*([\"'])(.*)\$"
   local setting='^[[:space:]]*(export[[:space:]]+)?([][A-Za-z0-9_.-]+)[[:space:]]*([=:](.*))?$'
   if IFS= read -r -d '' rest <"$1"; then # read has found a zero byte
@@ -83,7 +83,6 @@ read_settings() {
   fi
   while [ -n "$rest" ]; do
     next_line
-    written=$line
     [ "$number" != 1 ] || line=${line#$'\xef\xbb\xbf'}
     [[ ! $line =~ $blank ]] || continue
     if [[ ! $line =~ $setting ]]; then
@@ -95,10 +94,6 @@ read_settings() {
       warn "a name without a value sets nothing: write NAME=value"
       continue
     fi
-    [[ $written == "$name="* || $name == *[!A-Za-z0-9_]* ]] ||
-      warn "$name applies, but release 0.2.0 ignores this line: begin it with $name= to keep it, or with # to drop it"
-    [[ $names != *" $name "* ]] || warn "this value of $name wins over an earlier one, unlike in release 0.2.0: keep one"
-    names+="$name "
     if [[ $line =~ $opening ]]; then
       quoted "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
     else

@@ -29,13 +29,13 @@ test_the_usual_syntax_is_read() {
   done
 }
 
-test_a_line_that_a_release_ignores_applies_with_a_warning() {
+test_the_other_forms_of_compose_apply() {
   local file
   for file in 'export A=b c\n' '\xef\xbb\xbfA=b c\n' ' \tA=b c\n' 'A = b c \n' 'A: b c\n' "A = 'b c'"; do
-    want "$file" "$(load "$file")" 'config/.env, line 1: A applies*<b c>'
+    same "$file" "$(load "$file")" "<b c>"
   done
-  want "a repeated name" "$(load 'A=a\nA=b c\n')" 'config/.env, line 2: *wins*<b c>'
-  want "a repeated name, empty" "$(load 'A=b\nA=\n')" 'config/.env, line 2: *wins*<>'
+  same "a repeated name" "$(load 'A=a\nA=b c\n')" "<b c>"
+  same "a repeated name, empty" "$(load 'A=b\nA=\n')" "<>"
 }
 
 test_values_arrive_whole() {

@@ -41,10 +41,7 @@ test_without_kafka_the_api_names_the_cause() {
   machine lonely
   running api
   want "no Kafka" "$(script scripts/run/start.sh api)" "*no Kafka answers at 127.0.0.1:1 yet: likes are answered with 503 *"
-  want "the API's old name" "$(make -n stop-producer)" "scripts/run/stop.sh api"
   want "stop-api" "$(script scripts/run/stop.sh api)" "api stopped "
-  running producer
-  want "stop-api when the API was started under its old name" "$(script scripts/run/stop.sh api)" "producer stopped "
   want "stop-api, once more" "$(script scripts/run/stop.sh api)" "no api runs "
 }
 

@@ -10,9 +10,7 @@ bound=30 # seconds until SIGKILL; a clean stop takes about one second
 case ${1:-} in api | gateway | processor) ;; *) die "usage: scripts/run/stop.sh api | gateway | processor" ;; esac
 
 stops=""
-files=("$RUN/$1".pid "$RUN/$1"-*.pid)
-[ "$1" != api ] || files+=("$RUN/producer.pid") # the API's former name
-for file in "${files[@]}"; do
+for file in "$RUN/$1".pid "$RUN/$1"-*.pid; do
   [ -e "$file" ] || continue
   name=${file##*/}
   process_stop "${name%.pid}" $bound &

@@ -44,14 +44,6 @@ test_a_process_is_found_without_proc() {
   want "the process" "$(state)" ended
 }
 
-test_a_pid_file_of_an_earlier_release_is_understood() {
-  like_a_mac earlier
-  start_sleeper data/run api
-  say "$pid   $(LC_ALL=C TZ=EST5 ps -o lstart= -p "$pid")    " >"$dir/data/run/api.pid"
-  want "a stop" "$(script TZ=EST5 scripts/run/stop.sh api)" "api stopped status 0 "
-  want "the process" "$(state)" ended
-}
-
 test_a_reused_pid_is_left_alone() {
   like_a_mac reused
   start_sleeper data/run api

@@ -14,14 +14,6 @@ test_each_named_file_exists() {
     '\b(deploy|scripts)/[A-Za-z0-9_./-]+\.(sh|py|js|json|txt|ya?ml)\b' . | sort -u)
 }
 
-test_paths_of_released_manuals_work() {
-  machine released
-  printf 'store=memory\n' >"$dir/dist/.store"
-  want deploy/go.sh "$(cd "$dir/bin" && ../deploy/go.sh sh -c 'echo "$CGO_ENABLED $1 ${PWD##*/}"' - "a b")" "0 a b bin"
-  want deploy/env.sh "$("$dir/deploy/env.sh" printf '<%s>' "a b")" "<a b>"
-  want deploy/try-fresh.sh "$("$dir/deploy/try-fresh.sh" "a b" 2>&1 || say refused)" "a b: expected bookworm, *refused"
-}
-
 # In a path with a space, pip begins its programs with a line for the shell, and not with their Python.
 test_sam_finds_its_python_in_a_path_with_a_space() {
   local release

@@ -44,7 +44,7 @@ test_ci_runs_each_target_and_fails_with_any() {
   machine ci
   cp -r .ci "$dir"
   sed -i.old -E '/^step (unpack|packages|duckdb)/d' "$dir/.ci/run" # these install tools
-  printf '#!/bin/sh\nprintf "distributed-counter/%%s\\n" likes simulation web\n' >"$dir/scripts/build/go.sh"
+  printf '#!/bin/sh\nprintf "distributed-counter/%%s\\n" likes test/simulation web\n' >"$dir/scripts/build/go.sh"
   printf '#!/bin/sh\necho "made $* <$PKG> with $GOTOOLCHAIN"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
   chmod +x "$dir/bin/make"
   ci() { GOTOOLCHAIN=local PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }

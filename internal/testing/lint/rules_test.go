@@ -106,11 +106,11 @@ var rules = []rule{
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
-		text:    "`settings` is read where programs are wired: in mains, `process`, the three `setup` packages, `counter/internal/wiring`, `standalone`, `test/simulation` and `internal/testing`; every other package gets a Config.",
-		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/wiring", "internal/testing"},
+		text:    "`settings` is read where programs are wired: in mains, `internal/process`, `functions/api`, `processor/pipeline`, `gateway/server`, `standalone` and the harnesses. Stages get their settings from `task.Env`, and every other package gets a Config.",
+		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/wiring", "internal/testing", rooms + "task", harness},
 		mains:   true,
 		never:   []string{ours + "/internal/settings"},
-		example: example{"functions/api", ours + "/internal/settings"},
+		example: example{"functions/internal/catalog", ours + "/internal/settings"},
 	},
 	{
 		text:    "The Socket.IO server, `gateway/internal/socketio`, depends on neither likes nor Kafka.",

@@ -20,10 +20,7 @@ func TestIndexHasEveryPage(t *testing.T) {
 		if path.Ext(name) != ".md" || name == index || slices.Contains(listed, name) {
 			return err
 		}
-		text, err := fs.ReadFile(docs, name)
-		if err == nil && !isPointer(string(text)) {
-			t.Errorf("the index lacks %s: add a line to docs/README.md that says what the page answers", name)
-		}
+		t.Errorf("the index lacks %s: add a line to docs/README.md that says what the page answers", name)
 		return err
 	})
 	if err != nil {

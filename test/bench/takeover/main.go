@@ -48,8 +48,6 @@ func main() {
 	flag.DurationVar(&o.warm, "warm", time.Minute, "time before the first trial, in which a new broker's JVM warms up")
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
-	flag.StringVar(&o.peers, "peers", "", "deprecated: a folder with a probes.sh of your own, which measures other systems")
-	flag.IntVar(&o.peerTrials, "peer-trials", 1, "deprecated: how many times probes.sh runs")
 	o.Main("bench takeover", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -66,8 +64,6 @@ type options struct {
 	settle     time.Duration
 	warm       time.Duration
 	cost       time.Duration
-	peers      string
-	peerTrials int
 }
 
 func (o *options) check(events []string) error {
@@ -105,10 +101,7 @@ func run(ctx context.Context, o options) (err error) {
 		return measureCost(ctx, o, run)
 	}
 	f := &fleet{options: o, Run: run, running: make([]*program.Program, o.processors)}
-	if err := errors.Join(measure(ctx, f, events), f.stop()); err != nil || o.peers == "" {
-		return err
-	}
-	return measurePeers(ctx, o)
+	return errors.Join(measure(ctx, f, events), f.stop())
 }
 
 // measure runs all trials, and prints their results.

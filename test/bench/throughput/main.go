@@ -44,8 +44,6 @@ func main() {
 		"contestants, separated by commas: ours (our processor), streams (Kafka Streams), jet (Hazelcast Jet), "+
 			"walk (only reads the likes), floor (only writes the final counts), ceiling (reads, and counts in maps)")
 	flag.StringVar(&o.chart, "chart", "", "file for a chart of the results, as SVG")
-	flag.StringVar(&o.peers, "peers", "",
-		"deprecated: a folder with a bench.sh of your own, which runs contestants that are not built in")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")
@@ -72,7 +70,6 @@ type options struct {
 	work      string
 	who       string
 	chart     string
-	peers     string
 	profile   string
 	profiled  time.Duration
 	audit     string

@@ -91,9 +91,6 @@ func cmpBy(f func(result) int64) func(a, b result) int {
 // measure makes one run: it loads the topic, starts the contestant, waits for its
 // last row, and stops it.
 func measure(ctx context.Context, o options, w *workload, who, name string) (_ result, err error) {
-	if o.peers != "" && !isJava(who) && !slices.Contains([]string{"ceiling", "walk", "floor", "ours", "before"}, who) {
-		return measurePeer(ctx, o, w, who)
-	}
 	run, err := o.Begin(rig.Partitions(o.parts)...)
 	if err != nil {
 		return result{}, err
@@ -134,7 +131,7 @@ func measure(ctx context.Context, o options, w *workload, who, name string) (_ r
 		r.who = who
 		return r, err
 	}
-	return result{}, fmt.Errorf("contestant %q: -h lists those that are built in; others need -peers", who)
+	return result{}, fmt.Errorf("contestant %q: there is none of this name, and -h lists them", who)
 }
 
 // measureCeiling measures a plain franz-go consumer: it reads the likes and
