@@ -16,7 +16,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 target=$1
 shift
 system=${target%/*} architecture=${target#*/}
-link="-s -w -buildid= -X distributed-counter/process.version=${VERSION:-development} -X distributed-counter/process.commit=${COMMIT:-unknown}"
+link="-s -w -buildid= -X distributed-counter/internal/process.version=${VERSION:-development} -X distributed-counter/internal/process.commit=${COMMIT:-unknown}"
 
 # need_libraries downloads the static libraries of RocksDB and its dependencies for $architecture, and unpacks them
 # into the folder $static. The .deb files stay in that folder, because scripts/release/release.sh lists them.
