@@ -35,7 +35,7 @@ test: deps ## the quick tests, end to end on the embedded broker included; CONTR
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install
-install: build ## copy the programs, except watch, to PREFIX/bin; they need nothing from this folder
+install: build ## copy the programs to PREFIX/bin; they need nothing from this folder
 	@scripts/build/install.sh $(call arg,DESTDIR) $(call arg,PREFIX)
 
 ##@ On a real Kafka, in containers or as processes; programs run until they are stopped
@@ -131,8 +131,8 @@ deps: ## find or install RocksDB's library, or report why it is unavailable; say
 	@scripts/build/deps.sh $(if $(filter deps,$(MAKECMDGOALS)),anew)
 
 .PHONY: build
-build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), counter-sql, watch
-	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./deploy/sql/counter-sql ./standalone/watch ./standalone/internal/demo
+build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), counter-sql
+	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./deploy/sql/counter-sql ./standalone/internal/demo
 	@$(BUILD) ./processor ./standalone
 
 .PHONY: start-web
