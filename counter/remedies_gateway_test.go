@@ -7,16 +7,15 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"distributed-counter/gateway/feed"
 	gateway "distributed-counter/gateway/server"
 	"distributed-counter/internal/admin"
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/internal/testing/sockettest"
 )
 
@@ -133,7 +132,7 @@ func TestRemediesOfTheGateway(t *testing.T) {
 			return v
 		},
 		"a disk that cannot be read": func(s *site) *viewer {
-			disk := new(unreadableDisk)
+			disk := &unreadableDisk{Store: kvtest.New()}
 			v := s.view(func(c *gateway.Config) { c.Store = disk })
 			disk.broken.Store(true)
 			const notInMemory = "/videos/dog/likes"
@@ -178,7 +177,8 @@ func TestRemediesOfTheGateway(t *testing.T) {
 
 // unreadableDisk is a gateway's store in memory. It cannot be read while it is broken.
 type unreadableDisk struct {
-	rows   sync.Map
+	*kvtest.Store
+
 	broken atomic.Bool
 }
 
@@ -186,17 +186,5 @@ func (d *unreadableDisk) Get(key []byte) ([]byte, error) {
 	if d.broken.Load() {
 		return nil, errors.New("input/output error")
 	}
-	row, _ := d.rows.Load(string(key))
-	value, _ := row.([]byte)
-	return value, nil
+	return d.Store.Get(key)
 }
-
-func (d *unreadableDisk) Write(rows []feed.Row) error {
-	for _, r := range rows {
-		d.rows.Store(string(r.Key), r.Value)
-	}
-	return nil
-}
-
-// Clear does nothing: the gateway calls it only while the store is empty.
-func (d *unreadableDisk) Clear(_, _ []byte) error { return nil }

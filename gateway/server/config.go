@@ -14,12 +14,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/socketio/engineio"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/openfiles"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
@@ -55,9 +55,8 @@ type Config struct {
 	LocalGuests func(*http.Request) *auth.Verifier
 	// Listings says whether the page, the rankings and the site's history need a key. By default, none does.
 	Listings auth.Listings
-	// Anonymous, VideoIDs and ListedOnly repeat the API's rules, so that the page and the reference offer only what the
-	// API accepts.
-	Anonymous  auth.Anonymous
+	// VideoIDs and ListedOnly repeat the API's rules, as Auth.Anonymous does, so that the page and the reference offer
+	// only what the API accepts.
 	VideoIDs   likes.IDRule
 	ListedOnly bool
 	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, whoever Auth.Anonymous lets
@@ -90,7 +89,7 @@ type Config struct {
 	HistoryBytes  int // the space for past final counts, in memory or in Store; 0 turns the history off
 	// Store keeps the counts of videos that are not getting likes at the moment. If Store is nil, all counts stay
 	// in memory.
-	Store feed.Store
+	Store kv.Store
 	// BackfillDir is where the gateway looks for the file of "counter backfill". It is the Store's folder, or empty.
 	BackfillDir string
 	// AddressHeader names a header, such as X-Forwarded-For, that a proxy in front of the gateway must always

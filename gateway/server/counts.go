@@ -5,9 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
@@ -35,8 +36,8 @@ func (g *gateway) countsOf(id likes.VideoID, now time.Time) (response.VideoCount
 }
 
 // video returns the counts of a video from the feed.
-func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
-	v, err := g.feed.Video(id)
+func (g *gateway) video(id likes.VideoID) (counts.Video, error) {
+	v, err := g.feed.Counts().Video(id)
 	if err != nil {
 		return v, unreadable
 	}
@@ -119,14 +120,14 @@ func (g *gateway) counted(id likes.VideoID) bool {
 	if caughtUp(g.feed) != nil {
 		return false
 	}
-	v, err := g.feed.Video(id)
-	return err == nil && v != feed.Video{}
+	v, err := g.feed.Counts().Video(id)
+	return err == nil && v != counts.Video{}
 }
 
 // moment returns the instant that decides which windows are current. Normally that instant is the
 // present time, but while counts are stale it is AsOf. If a stale response used the present time,
 // it would show 0 likes for a new window whose likes the gateway has not seen yet.
-func moment(s feed.State) time.Time {
+func moment(s status.State) time.Time {
 	if s.Stale && !s.AsOf.IsZero() {
 		return s.AsOf
 	}
@@ -149,7 +150,7 @@ func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, 
 	fresh, counted := response.FreshnessOf(g.feed.State()), g.includes(q)
 	body := make(response.TotalsJSON, 0, len(r.URL.RawQuery)+8*len(ids)+80)
 	for _, id := range ids {
-		total, err := g.feed.Total(id)
+		total, err := g.feed.Counts().Total(id)
 		if err != nil {
 			return unreadable
 		}

@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/history"
 	stored "distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
@@ -19,11 +19,14 @@ import (
 	"distributed-counter/likes"
 )
 
+// maxHistory is the maximum number of windows in an answer: a day of minutes, and one hour more.
+const maxHistory = 1500
+
 // defaultHistory is the number of windows that a response covers if the query has no parameter "from".
 const defaultHistory = 60
 
-// history is the response to GET /videos/{id}/likes/history.
-type history struct {
+// historyAnswer is the response to GET /videos/{id}/likes/history.
+type historyAnswer struct {
 	ID likes.VideoID `json:"id"`
 	series[response.Closed]
 }
@@ -45,7 +48,7 @@ type series[C any] struct {
 	response.Freshness
 }
 
-func seriesOf[C any](h feed.History, window string, fresh response.Freshness, count func(likes.Final) C) series[C] {
+func seriesOf[C any](h history.Series, window string, fresh response.Freshness, count func(likes.Final) C) series[C] {
 	s := series[C]{window, h.From, h.To, h.CompleteSince, make([]C, 0, len(h.Counts)), fresh}
 	for _, f := range h.Counts {
 		s.Counts = append(s.Counts, count(f))
@@ -113,14 +116,14 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 		return err
 	}
 	chart := stored.Chart{From: from, To: to, Unit: window.Unit, Window: window.Index, Zone: zone}
-	var h feed.History
+	var h history.Series
 	if prefix != "" {
 		var section ranker.Ranking
 		if section, state, err = g.awaitSection(r, ranker.ChartOf(prefix, chart)); err != nil {
 			return err
 		}
 		h = section.Chart
-	} else if h, err = ranker.DataOf(g.feed).History().Chart(id, chart, now); err != nil {
+	} else if h, err = g.feed.History().Chart(id, chart, now); err != nil {
 		return unreadable
 	}
 	// The answer lacks the window that is still open, so it is current only up to that window's start.
@@ -141,13 +144,13 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 		answer := siteHistory{prefix, seriesOf(h, window.Name, fresh, siteCountOf)}
 		return response.WriteCounts(w, r, respond.Encode(answer), fresh)
 	}
-	answer := history{id, seriesOf(h, window.Name, fresh, response.ClosedOf)}
+	answer := historyAnswer{id, seriesOf(h, window.Name, fresh, response.ClosedOf)}
 	return response.WriteCounts(w, r, respond.Encode(answer), fresh)
 }
 
 // historyOf returns the state of the history, and its [moment].
-func historyOf(s status.Status) (feed.State, time.Time) {
-	return s.History, moment(feed.State{AsOf: s.HistoryRead, Stale: s.History.Stale})
+func historyOf(s status.Status) (status.State, time.Time) {
+	return s.History, moment(status.State{AsOf: s.HistoryRead, Stale: s.History.Stale})
 }
 
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.
@@ -155,7 +158,7 @@ func (c *Config) keeps(sums bool) error {
 	if c.HistoryBytes == 0 {
 		return respond.NewError(http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB")
 	}
-	if sums && !feed.HasSums(c.Pane) {
+	if sums && !history.HasSums(c.Pane) {
 		return respond.NewError(http.StatusNotFound, fmt.Sprintf("this gateway cannot sum hours and days: "+
 			"COUNTER_PANE is %v, and must divide 6 minutes, so that no window spans two hours", c.Pane))
 	}
@@ -184,10 +187,10 @@ func (g *gateway) period(
 	if !from.Before(to) {
 		return from, to, errBackward
 	}
-	if to.Sub(from) > feed.MaxHistory*length {
+	if to.Sub(from) > maxHistory*length {
 		return from, to, respond.NewError(http.StatusBadRequest,
 			fmt.Sprintf("the parameters 'from' and 'to' are more than %d windows apart: "+
-				"request a shorter period, or longer windows", feed.MaxHistory))
+				"request a shorter period, or longer windows", maxHistory))
 	}
 	return from, to, nil
 }
@@ -308,7 +311,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	var s feed.Sum
+	var s history.Sum
 	if prefix != "" {
 		if !q.Has("to") {
 			to = time.Time{} // the same query in every pane, so that its last result can serve
@@ -319,7 +322,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 			return err
 		}
 		s = section.Sum()
-	} else if s, err = ranker.DataOf(g.feed).History().SumIn(zone, id, from, to, now); err != nil {
+	} else if s, err = g.feed.History().SumIn(zone, id, from, to, now); err != nil {
 		return unreadable
 	}
 	fresh := response.FreshnessOf(state)

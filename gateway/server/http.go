@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/page"
 	"distributed-counter/gateway/internal/response"

@@ -86,7 +86,7 @@ type pageWindow struct {
 func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	config := pageConfig{API: g.apiURL(r), Live: followers.LiveEvent, MaxRooms: g.cfg.MaxRooms, Demo: g.cfg.Demo,
 		Generator: g.cfg.Generator, Viewers: g.viewersMode(r), Guests: g.cfg.Auth.Guests || g.cfg.LocalGuests(r) != nil}
-	if writes := g.cfg.Anonymous.For(g.anonymous(r)); writes != auth.Open {
+	if writes := g.cfg.Auth.Anonymous.For(g.anonymous(r)); writes != auth.Open {
 		config.Anonymous = string(writes)
 	}
 	if g.verifier.GuardsRankings(g.cfg.Listings, r) {

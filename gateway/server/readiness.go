@@ -3,7 +3,8 @@ package server
 import (
 	"sync"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/feed"
+	"distributed-counter/gateway/internal/status"
 )
 
 // Health receives the readiness of the gateway. *admin.Check implements it.
@@ -18,7 +19,7 @@ type Health interface {
 // and a restart would not help. readiness implements feed.Health.
 type readiness struct {
 	health Health
-	state  func() feed.State // may lock the feed: the feed never holds its lock while it calls a readiness method
+	state  func() status.State // may lock the feed: the feed never holds its lock while it calls a readiness method
 
 	mu    sync.Mutex // guards ready, and orders the calls to health
 	ready bool
@@ -59,8 +60,8 @@ func (r *readiness) report() {
 }
 
 // staleNotes explain why counts are stale.
-var staleNotes = map[feed.Reason]string{
-	feed.KafkaAway:      "Kafka does not answer",
-	feed.ProcessorsAway: "processors are stopped or have fallen behind; run counter status",
-	feed.GatewayBehind:  "this gateway has not yet read all counts",
+var staleNotes = map[status.Reason]string{
+	status.KafkaAway:      "Kafka does not answer",
+	status.ProcessorsAway: "processors are stopped or have fallen behind; run counter status",
+	status.GatewayBehind:  "this gateway has not yet read all counts",
 }

@@ -3,7 +3,7 @@ package server
 import (
 	"testing"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/admin"
 )
 
@@ -11,8 +11,8 @@ import (
 // state does not make such a gateway ready.
 func TestChangesMakeNothingReady(t *testing.T) {
 	health := new(admin.Health)
-	state := feed.State{}
-	r := &readiness{health: health.Check("gateway"), state: func() feed.State { return state }}
+	state := status.State{}
+	r := &readiness{health: health.Check("gateway"), state: func() status.State { return state }}
 	check := func(when, want string) {
 		t.Helper()
 		r.stateChanged()
@@ -25,6 +25,6 @@ func TestChangesMakeNothingReady(t *testing.T) {
 	check("once counts are read", "ready")
 	r.NotReady("shutting down")
 	check("during the shutdown", "not ready")
-	state = feed.State{Stale: true, Reason: feed.KafkaAway}
+	state = status.State{Stale: true, Reason: status.KafkaAway}
 	check("during the shutdown, with stale counts", "not ready")
 }

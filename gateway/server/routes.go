@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/followers"
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/http/auth"
@@ -159,7 +159,7 @@ var routes = []route{
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query:   historyParameters,
-		example: history{"cat", seriesOf(exampleHistory, "1min", exampleFreshness, response.ClosedOf)},
+		example: historyAnswer{"cat", seriesOf(exampleHistory, "1min", exampleFreshness, response.ClosedOf)},
 		other:   "text/csv", sample: string(csv("cat", exampleHistory.Counts)),
 	},
 	{
@@ -301,7 +301,7 @@ var (
 	exampleTotals  = response.Totals{Totals: map[string]int64{"cat": 3461, "dog": 0}, Freshness: exampleFreshness}
 	exampleRanking = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
 		[]rankedVideo{{ID: "cat", Count: 5, Total: 3461}}}
-	exampleHistory = feed.History{From: exampleTime.Add(-time.Hour), To: exampleTime,
+	exampleHistory = history.Series{From: exampleTime.Add(-time.Hour), To: exampleTime,
 		CompleteSince: time.Unix(0, 0).UTC(),
 		Counts:        []likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}}}
 	exampleSum = periodSum{From: exampleTime.Add(-12 * time.Hour), To: exampleTime,

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/limits"
 	"distributed-counter/gateway/internal/owners"
@@ -79,7 +79,10 @@ func Run(ctx context.Context, cfg Config) error {
 	parts, ctx := errgroup.WithContext(ctx)
 	g.stopping = ctx.Done()
 	g.rooms.stopping = ctx.Done()
-	parts.Go(func() error { return g.feed.Run(ctx) })
+	parts.Go(func() error {
+		g.feed.Run(ctx)
+		return nil
+	})
 	parts.Go(func() error { return g.trends.run(ctx) })
 	parts.Go(func() error { return g.hub.Run(ctx) })
 	parts.Go(func() error { return g.streams.Run(ctx) })
@@ -156,7 +159,7 @@ func newGateway(cfg Config) (*gateway, error) {
 		CommitInterval: cfg.CommitInterval, BackfillDir: cfg.BackfillDir,
 	}
 	if cfg.Health != nil {
-		g.ready = &readiness{health: cfg.Health, state: func() feed.State { return g.feed.State() }}
+		g.ready = &readiness{health: cfg.Health, state: func() status.State { return g.feed.State() }}
 		feedConfig.Health = g.ready
 	}
 	g.feed, err = feed.New(feedConfig)
@@ -164,7 +167,7 @@ func newGateway(cfg Config) (*gateway, error) {
 		return nil, err
 	}
 	g.hub.Source, g.rooms.all = g.feed, g.io.Namespace("/")
-	rankings := ranker.Config{Source: g.feed, Pane: cfg.Pane, Now: func() (time.Time, status.Status) {
+	rankings := ranker.Config{Data: g.feed, Pane: cfg.Pane, Now: func() (time.Time, status.Status) {
 		s := g.feed.Status()
 		_, now := historyOf(s)
 		return now, s

@@ -3,9 +3,9 @@ package server
 import (
 	"net/http"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/respond"
 )
 
@@ -20,9 +20,9 @@ func prefixOf(q query.Args) (string, error) {
 
 // awaitSection returns the sum or the chart of a section, and how fresh it is. It waits as [gateway.awaitTrending]
 // does.
-func (g *gateway) awaitSection(r *http.Request, q ranker.Query) (ranker.Ranking, feed.State, error) {
+func (g *gateway) awaitSection(r *http.Request, q ranker.Query) (ranker.Ranking, status.State, error) {
 	// Only erasures from before the request count. Otherwise a long series of them would outdate every result.
-	erased := ranker.DataOf(g.feed).History().LastErasure()
+	erased := g.feed.History().LastErasure()
 	result := g.sectionRanker.GetSince(erased, q, g.client(r))
 	patience := rankingPatience
 	if result.Known && result.Err == nil && !g.stateOf(result).Stale {
@@ -42,7 +42,7 @@ func (g *gateway) awaitSection(r *http.Request, q ranker.Query) (ranker.Ranking,
 }
 
 // stateOf returns how fresh the result for a section is by now.
-func (g *gateway) stateOf(r ranker.Result) feed.State {
+func (g *gateway) stateOf(r ranker.Result) status.State {
 	present := g.feed.Status()
 	state := r.Status.History
 	state.Stale = state.Stale || present.History.Stale || present.HistoryRead.Sub(r.Status.HistoryRead) > rankingLag

@@ -37,7 +37,6 @@ func ConfigFrom(p *process.Process) Config {
 
 		CommitInterval: s.CommitInterval,
 		Listings:       auth.Listings(s.Listings),
-		Anonymous:      auth.Anonymous(s.Anonymous),
 		VideoIDs:       s.VideoRule(),
 		ListedOnly:     s.ListedOnly,
 

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
@@ -51,7 +51,7 @@ type rankedVideo struct {
 	Unlikes uint64 `json:"unlikes,omitempty"`
 }
 
-func newRanking(r feed.Ranking, limit int) ranking {
+func newRanking(r counts.Ranking, limit int) ranking {
 	top := r.Videos[:min(limit, len(r.Videos))]
 	ranked := ranking{Start: r.Start, End: r.End, Videos: make([]rankedVideo, 0, len(top))}
 	for _, v := range top {
@@ -94,14 +94,14 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 	case q.window == query.AllTime:
 		epoch := time.Unix(0, 0).UTC()
 		_, end := calendar.Day.Around(at, q.zone) // an end that moved with the clock would change every answer
-		last = newRanking(feed.Ranking{Start: epoch, End: epoch}, q.limit)
-		var videos []feed.Ranked
+		last = newRanking(counts.Ranking{Start: epoch, End: epoch}, q.limit)
+		var videos []counts.Ranked
 		if q.prefix == "" {
-			videos = g.feed.AllTime()
+			videos = g.feed.Counts().AllTime()
 		} else {
 			videos, err = answer.includeTotals(rankings.Get(ranker.TotalsOf(q.prefix), clients), present)
 		}
-		now = newRanking(feed.Ranking{Start: epoch, End: end, Videos: videos}, q.limit)
+		now = newRanking(counts.Ranking{Start: epoch, End: end, Videos: videos}, q.limit)
 	case q.window.Unit == 0:
 		before, current := g.feed.Trending(q.window.Index, at)
 		last, now = newRanking(before, q.limit), newRanking(current, q.limit)
@@ -141,7 +141,7 @@ func (a *trendingAnswer) include(r ranker.Result, present status.Status, limit i
 }
 
 // includeTotals is like [trendingAnswer.include], for a ranking of totals.
-func (a *trendingAnswer) includeTotals(r ranker.Result, present status.Status) ([]feed.Ranked, error) {
+func (a *trendingAnswer) includeTotals(r ranker.Result, present status.Status) ([]counts.Ranked, error) {
 	a.age(r.Status.Counts, present.Counts.AsOf.Sub(r.Status.Counts.AsOf))
 	return r.Videos, a.check(r)
 }
@@ -176,7 +176,7 @@ func failureOf(r ranker.Result, notYet error) error {
 }
 
 // age makes the answer no fresher than a ranking that lags behind the counts.
-func (a *trendingAnswer) age(own feed.State, lag time.Duration) {
+func (a *trendingAnswer) age(own status.State, lag time.Duration) {
 	if a.AsOf != nil && own.AsOf.Before(time.Time(*a.AsOf)) {
 		a.AsOf = response.FreshnessOf(own).AsOf
 	}

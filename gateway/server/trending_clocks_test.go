@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/internal/testing/race"
 )
 
@@ -50,7 +51,7 @@ func TestVisitorsShareARanking(t *testing.T) {
 
 func TestPeriodsThatWidenAlikeShareAScan(t *testing.T) {
 	inWorld(t, func(w *world) {
-		store := &slowStore{rows: make(map[string][]byte)}
+		store := &slowStore{Store: kvtest.New()}
 		g := withOldDays(w, store)
 		defer g.stop()
 		const path = "/videos/trending?to=1999-12-11&from=1999-12-10"

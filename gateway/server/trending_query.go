@@ -3,13 +3,13 @@ package server
 import (
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 )
 
 // defaultLimit is the number of videos in a ranking if the query has no limit. The maximum is
-// feed.MaxTrending.
+// counts.MaxTrending.
 const defaultLimit = 10
 
 // trendingQuery describes which rankings a client requests.
@@ -112,6 +112,6 @@ func (q trendingQuery) covers(from, to, now time.Time) bool {
 
 // These parsers are made once, so that no request allocates them.
 var (
-	parseLimit = query.UpTo(feed.MaxTrending)
+	parseLimit = query.UpTo(counts.MaxTrending)
 	parseOf    = query.OneOf("last", "now", "both")
 )

@@ -2,61 +2,28 @@ package server_test
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/kv/kvtest"
 )
 
 // slowStore is a store in memory whose scans take fake time, as if it had many videos.
 type slowStore struct {
+	*kvtest.Store
+
 	cost  atomic.Int64 // of a scan, in nanoseconds
 	scans atomic.Int64
-	mu    sync.Mutex // guards rows
-	rows  map[string][]byte
-}
-
-func (s *slowStore) Get(key []byte) ([]byte, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.rows[string(key)], nil
-}
-
-func (s *slowStore) Write(rows []feed.Row) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, r := range rows {
-		s.rows[string(r.Key)] = slices.Clone(r.Value)
-	}
-	return nil
-}
-
-func (s *slowStore) Clear(begin, end []byte) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	maps.DeleteFunc(s.rows, func(key string, _ []byte) bool { return key >= string(begin) && key < string(end) })
-	return nil
 }
 
 func (s *slowStore) Scan(begin, end []byte, use func(key, value []byte)) error {
 	s.scans.Add(1)
 	time.Sleep(time.Duration(s.cost.Load()))
-	s.mu.Lock()
-	rows := maps.Clone(s.rows)
-	s.mu.Unlock()
-	for key, value := range rows {
-		if value != nil && key >= string(begin) && key < string(end) {
-			use([]byte(key), value)
-		}
-	}
-	return nil
+	return s.Store.Scan(begin, end, use)
 }
 
 // withSlowRankings starts a gateway whose history has the video cat, and which takes addresses from a header.
@@ -64,7 +31,7 @@ func withSlowRankings(w *world) (*replica, *slowStore) {
 	w.create()
 	time.Sleep(2 * pane)
 	w.final(0, "cat", 7, 7)
-	store := &slowStore{rows: make(map[string][]byte)}
+	store := &slowStore{Store: kvtest.New()}
 	g := w.gateway(func(c *server.Config) { c.HistoryBytes, c.Store, c.AddressHeader = 1<<20, store, "Client" })
 	store.cost.Store(int64(200 * time.Millisecond))
 	return g, store

@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 
 // withOldDays starts a gateway whose small history keeps only the UTC days of December 1999. On each, the cat got as
 // many likes as the date says.
-func withOldDays(w *world, store feed.Store) *replica {
+func withOldDays(w *world, store kv.Store) *replica {
 	w.create()
 	for date := 1; date <= 31; date++ {
 		for window := range likes.Windows {

@@ -4,34 +4,52 @@ package kv
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
 )
 
-// Store keeps rows outside of memory. All methods may be called from any goroutine, but Write and Clear are
-// called one at a time.
+// Store is a gateway's folder: its rows, and the copies of its history. Its counts are a copy of what is in Kafka, but
+// its history outlasts the retention of the topics. All methods may be called from any goroutine.
 type Store interface {
+	Rows
+	// Open does nothing if the store is open. Until it has succeeded, the rows can be neither read nor written.
+	Open() error
+	IsOpen() bool
+	Capacity() Capacity
+
+	// SetAside keeps a copy of the history, because the feed has to begin a new one, and logs where the copy is.
+	SetAside() error
+	// Unrestored returns the paths of the histories that were set aside unasked, and are neither restored nor deleted.
+	Unrestored() []string
+	// SaveCopy keeps a copy of a history that goes on. It returns where the copy is, or "" if the history is empty.
+	SaveCopy() (path string, err error)
+	// CopyOnce copies the history before a backfill, and names the copy after an instant. If that copy exists already,
+	// it is kept, and fresh is false. Before a new copy, it checks that the disk has room for so many bytes.
+	CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error)
+	// LastCopy returns the path of the newest copy that CopyOnce has made for any other instant, or "".
+	LastCopy(except time.Time) string
+	// BeforeCopy sets a function that is called before a copy is served, and returns once the newest rows are written.
+	BeforeCopy(save func())
+}
+
+// Rows is the database in a Store. Write and Clear are called one at a time.
+type Rows interface {
 	// Get returns the value of a key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
+	// Scan calls use with the rows of one moment whose keys lie in [begin, end), in the order of their keys. The
+	// arguments are valid only during the call. The function may call Get.
+	Scan(begin, end []byte, use func(key, value []byte)) error
 	// Write applies all rows at once. A crash may undo the most recent calls of Write. A call is never undone
 	// in part. If a call is undone, all later calls are undone, too.
+	//
+	// A call without rows probes the disk: it returns why a write would be refused, and starts a flush if one is due.
 	Write(rows []Row) error
 	// Clear deletes all rows whose keys lie in the range [begin, end). A crash may undo a Clear, like a Write.
 	Clear(begin, end []byte) error
-}
-
-// Scanner is a Store that can list its rows.
-type Scanner interface {
-	// Scan calls use with each row whose key lies in [begin, end). The arguments are valid only during the call.
-	// The function may call Get.
-	Scan(begin, end []byte, use func(key, value []byte)) error
-}
-
-// Folder is the Store in COUNTER_GATEWAY_DIR. Its Scan lists the rows in the order of their keys.
-type Folder interface {
-	Scanner
-	Capacity() Capacity
+	// Flush returns when all earlier changes would outlast a crash.
+	Flush() error
 }
 
 // Capacity says how much the users of a Store may keep.
@@ -42,34 +60,12 @@ type Capacity struct {
 	CacheBytes int    // memory for copies of rows
 }
 
-// Keeper is a Store that can keep a copy of its history when the feed has to begin a new one.
-type Keeper interface {
-	// SetAside makes the copy, and logs where it is.
-	SetAside() error
-}
-
-// Rememberer is a Store that knows which of its histories are missed.
-type Rememberer interface {
-	// Unrestored returns the paths of the histories that were set aside unasked, and are neither restored nor deleted.
-	Unrestored() []string
-}
-
-// Copier is a Store that can keep a copy of a history that goes on.
-type Copier interface {
-	// SaveCopy returns where the copy is, or "" if the history is empty.
-	SaveCopy() (path string, err error)
-}
-
-// Server is a Store that serves copies of its rows.
-type Server interface {
-	// BeforeCopy sets a function that is called before each copy, and returns once the newest rows are written.
-	BeforeCopy(save func())
-}
-
-// Opener is a Store whose other methods fail until Open has succeeded.
-type Opener interface {
-	// Open does nothing if the store is open.
-	Open() error
+// CapacityOf returns the Capacity of a store, which is zero if the store is nil.
+func CapacityOf(s Store) Capacity {
+	if s == nil {
+		return Capacity{}
+	}
+	return s.Capacity()
 }
 
 // ErrInUse says that a store cannot be opened, because it is open elsewhere.
@@ -94,9 +90,6 @@ func Reminder(aside string) string { return filepath.Join(Reminders, filepath.Ba
 // WayBack ends the messages about a history that was set aside.
 const WayBack = `follow "Bring back a history that was set aside" in docs/reference/history.md`
 
-// ErrNoScan is the error of [Disk.Scan] for a Store that is no Scanner.
-var ErrNoScan = errors.New("the store cannot list its rows")
-
 // Row is a row of a Store. Writing a Row whose Value is nil deletes the row.
 type Row struct{ Key, Value []byte }
 
@@ -114,11 +107,13 @@ func EndOfPrefix(prefix []byte) []byte { return append(slices.Clip(prefix), EndO
 // MaxUnsaved is the number of changed rows in memory at which they are written at once.
 const MaxUnsaved = 20_000
 
-// Error is the error of a Store.
-type Error struct{ Err error }
-
-func (e *Error) Error() string { return "read counts from disk: " + e.Err.Error() }
-func (e *Error) Unwrap() error { return e.Err }
+// ReadError says that an error comes from reading a Store. It returns nil for nil.
+func ReadError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("read counts from disk: %w", err)
+}
 
 // Reader reads the varints of a row. Once a number cannot be read, Bad is set and all further reads return 0.
 type Reader struct {

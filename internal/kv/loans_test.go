@@ -5,7 +5,6 @@ package kv_test
 import (
 	"testing"
 
-	"distributed-counter/internal/kv"
 	"distributed-counter/internal/kv/kvtest"
 )
 
@@ -14,7 +13,7 @@ func TestScannedRowsAreOverwrittenAfterTheCall(t *testing.T) {
 	store.Rows["cat"] = []byte("12")
 	var seen string
 	var kept []byte
-	err := kv.DiskOf(store).Scan([]byte("a"), []byte("z"), func(_, value []byte) {
+	err := store.Scan([]byte("a"), []byte("z"), func(_, value []byte) {
 		seen = string(value)
 		kept = value
 	})

@@ -12,13 +12,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
+	"distributed-counter/internal/loan"
+	"distributed-counter/likes"
 )
 
 const (
 	// gatewayHistory is more room than any world's history needs, so nothing is dropped.
 	gatewayHistory = 64 << 20
-	// mostLostWrites is how many writes to its folder a killed gateway may lose. It saves once a second.
+	// mostLostWrites is how many writes to its folder a killed gateway may lose.
 	mostLostWrites = 4
 	// historyKey is the first byte of the keys of the history.
 	historyKey = 1
@@ -27,8 +30,10 @@ const (
 	slowRead = 400 * time.Millisecond
 )
 
-// gatewayFolder is the store of a gateway. It implements [feed.Store] and [feed.Scanner].
+// gatewayFolder is the store of a gateway. It implements [kv.Store].
 type gatewayFolder struct {
+	kvtest.NoFolder
+
 	// slow delays reads of the history, so that final counts wait in the gateway's backlog. The gateway holds the
 	// history's mutex meanwhile, and fake time stops if another goroutine waits for that. So set slow only while the
 	// gateway has read its past, and nobody asks for its history.
@@ -36,7 +41,7 @@ type gatewayFolder struct {
 
 	mu     sync.Mutex // guards the rest
 	rows   map[string][]byte
-	undoes [][]feed.Row // for each of the last writes, the rows that it has replaced
+	undoes [][]kv.Row // for each of the last writes, the rows that it has replaced
 }
 
 func newGatewayFolder() *gatewayFolder { return &gatewayFolder{rows: make(map[string][]byte)} }
@@ -50,12 +55,15 @@ func (f *gatewayFolder) Get(key []byte) ([]byte, error) {
 	return slices.Clone(f.rows[string(key)]), nil
 }
 
-func (f *gatewayFolder) Write(rows []feed.Row) error {
+func (f *gatewayFolder) Write(rows []kv.Row) error {
+	if len(rows) == 0 {
+		return nil // a probe
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	var undo []feed.Row
+	var undo []kv.Row
 	for _, r := range rows {
-		undo = append(undo, feed.Row{Key: slices.Clone(r.Key), Value: f.rows[string(r.Key)]})
+		undo = append(undo, kv.Row{Key: slices.Clone(r.Key), Value: f.rows[string(r.Key)]})
 		f.set(r)
 	}
 	f.undoes = append(f.undoes, undo)
@@ -63,7 +71,7 @@ func (f *gatewayFolder) Write(rows []feed.Row) error {
 	return nil
 }
 
-func (f *gatewayFolder) set(r feed.Row) {
+func (f *gatewayFolder) set(r kv.Row) {
 	if r.Value == nil {
 		delete(f.rows, string(r.Key))
 	} else {
@@ -72,8 +80,8 @@ func (f *gatewayFolder) set(r feed.Row) {
 }
 
 func (f *gatewayFolder) Clear(begin, end []byte) error {
-	var deletions []feed.Row
-	_ = f.Scan(begin, end, func(key, _ []byte) { deletions = append(deletions, feed.Row{Key: key}) })
+	var deletions []kv.Row
+	_ = f.Scan(begin, end, func(key, _ []byte) { deletions = append(deletions, kv.Row{Key: key}) })
 	return f.Write(deletions)
 }
 
@@ -81,6 +89,7 @@ func (f *gatewayFolder) Scan(begin, end []byte, use func(key, value []byte)) err
 	f.mu.Lock()
 	rows := maps.Clone(f.rows)
 	f.mu.Unlock()
+	use = loan.During(use)
 	for _, key := range slices.Sorted(maps.Keys(rows)) {
 		if key >= string(begin) && key < string(end) {
 			use([]byte(key), rows[key])
@@ -124,7 +133,7 @@ func (w *world) compareGateways() {
 // comparedPaths returns the paths of the videos' totals, and of their history and the site's in all window lengths.
 func (w *world) comparedPaths() (paths []string) {
 	windows := []string{"1min", "5min", "10min"}
-	if feed.HasSums(w.plan.pane) {
+	if time.Hour%(likes.LongestWindow*w.plan.pane) == 0 { // no window spans two hours
 		windows = append(windows, "1h", "1d")
 	}
 	owners := []string{"/likes"}

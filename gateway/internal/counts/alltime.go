@@ -1,11 +1,9 @@
 package counts
 
 import (
-	"errors"
 	"slices"
 	"sync"
 
-	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -112,8 +110,6 @@ func (c *Counts) RefillAllTime() error {
 	best, err := c.RankTotals("")
 	if err == nil {
 		c.allTime.set(best)
-	} else if errors.Is(err, kv.ErrNoScan) {
-		return nil
 	}
 	return err
 }

@@ -23,13 +23,19 @@ type Counts struct {
 }
 
 // New returns empty Counts. The disk may be nil. Its rows are ignored until [Counts.Resume] or [Counts.Saved].
-func New(pane time.Duration, disk *kv.Disk) *Counts {
+func New(pane time.Duration, disk kv.Store) *Counts {
 	return &Counts{pane: pane, values: newTable(disk), erasures: erasures{seed: maphash.MakeSeed()}}
 }
 
 // View calls use with the counts of a video, which do not change until it returns.
 func (c *Counts) View(id likes.VideoID, use func(Video)) error {
 	return c.values.view(id, func(v *values) { use(v.video(id)) })
+}
+
+// Video returns the counts of a video, or the zero Video if it has none.
+func (c *Counts) Video(id likes.VideoID) (v Video, err error) {
+	err = c.View(id, func(current Video) { v = current })
+	return v, err
 }
 
 // Hold calls f while no View of a video runs.
@@ -45,6 +51,18 @@ func (c *Counts) Total(id likes.VideoID) (total int64, err error) {
 		}
 	})
 	return total, err
+}
+
+// SetTotals gives ranked videos their present totals. A video whose total cannot be read keeps the one that it has.
+func (c *Counts) SetTotals(videos []Ranked) (failed error) {
+	for i := range videos {
+		if total, err := c.Total(videos[i].Video); err != nil {
+			failed = err
+		} else {
+			videos[i].Total = total
+		}
+	}
+	return failed
 }
 
 // Videos returns the number of videos that have counts.

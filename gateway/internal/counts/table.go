@@ -28,7 +28,7 @@ const (
 type table struct {
 	seed       maphash.Seed
 	shards     *[shards]shard
-	disk       *kv.Disk // nil: everything stays in memory
+	disk       kv.Store // nil: everything stays in memory
 	mostCopies int      // of a shard
 	unsaved    []unsavedVideo
 	videos     atomic.Int64 // those that have counts
@@ -51,9 +51,9 @@ type shard struct {
 	copies int // how many of the videos equal their rows in the store
 }
 
-func newTable(disk *kv.Disk) *table {
+func newTable(disk kv.Store) *table {
 	t := &table{seed: maphash.MakeSeed(), shards: new([shards]shard), disk: disk}
-	t.mostCopies = (copiesBytes + disk.Capacity().CacheBytes) / bytesPerCopy / shards
+	t.mostCopies = (copiesBytes + kv.CapacityOf(disk).CacheBytes) / bytesPerCopy / shards
 	t.clear()
 	return t
 }
@@ -73,7 +73,7 @@ func (t *table) load(id likes.VideoID) (*values, error) {
 	}
 	v, err := parseRow(row)
 	if err != nil {
-		return nil, &kv.Error{Err: fmt.Errorf("counts of video %q: %w", id, err)}
+		return nil, kv.ReadError(fmt.Errorf("counts of video %q: %w", id, err))
 	}
 	return &v, nil
 }

@@ -21,7 +21,7 @@ func (d *countedDisk) Get(key []byte) ([]byte, error) {
 
 func TestCopiesFollowTheStore(t *testing.T) {
 	d := &countedDisk{Store: kvtest.New()}
-	f := New(pane, kv.DiskOf(d))
+	f := New(pane, d)
 	f.Resume(Summary{})
 	expect := func(id likes.VideoID, want int64) {
 		t.Helper()

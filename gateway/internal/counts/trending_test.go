@@ -89,7 +89,7 @@ func sorted(counts map[likes.VideoID]Ranked) []Ranked {
 // The all-time ranking equals the sorted totals, also when more videos fall or are erased than it has to spare.
 func TestAllTimeIsTheSortedList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		store := rapid.SampledFrom([]*kv.Disk{nil, kv.DiskOf(kvtest.New())}).Draw(t, "store")
+		store := rapid.SampledFrom([]kv.Store{nil, kvtest.New()}).Draw(t, "store")
 		f, totals := New(pane, store), make(map[likes.VideoID]int64)
 		for range rapid.IntRange(1, 6).Draw(t, "rounds") {
 			first, factor := rapid.IntRange(0, 150).Draw(t, "first"), rapid.Int64Range(-1, 40).Draw(t, "factor")

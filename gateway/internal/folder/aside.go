@@ -10,8 +10,6 @@ import (
 	"distributed-counter/internal/kv"
 )
 
-var _ kv.Rememberer = (*Folder)(nil)
-
 // setAside saves a history that the gateway gives up unasked, and tells the operator how to bring it back.
 func (f *Folder) setAside(s Store) error {
 	path := f.nextCopy()
@@ -37,7 +35,7 @@ func (f *Folder) remind(path string) {
 	f.cfg.Log.Warn(message, "file", path)
 }
 
-// Unrestored implements [kv.Rememberer]. It looks at the disk each time, so deleting a history needs no restart. The
+// Unrestored implements [kv.Store]. It looks at the disk each time, so deleting a history needs no restart. The
 // oldest comes first.
 func (f *Folder) Unrestored() (paths []string) {
 	reminders, _ := os.ReadDir(filepath.Join(f.cfg.Dir, kv.Reminders)) // most folders have none

@@ -28,7 +28,7 @@ var errEmpty = errors.New("the gateway has not saved anything yet")
 
 // write writes a copy of a store, and returns the number of its rows, the state included. After an error, the copy
 // lacks its checksum.
-func write(w writer, s kv.Scanner) (rows int, err error) {
+func write(w writer, s kv.Rows) (rows int, err error) {
 	buffered := bufio.NewWriterSize(w, bufferBytes)
 	text, _ := gzip.NewWriterLevel(buffered, gzip.BestSpeed) // the level is valid
 	var line []byte
@@ -69,7 +69,7 @@ func (f *Folder) saveReplaced(s Store) error {
 	return err
 }
 
-// SaveCopy implements [kv.Copier].
+// SaveCopy implements [kv.Store].
 func (f *Folder) SaveCopy() (path string, err error) { return f.saveCopy(f) }
 
 // saveCopy writes a copy to the folder set-aside, unless the history is empty.

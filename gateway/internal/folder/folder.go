@@ -37,11 +37,9 @@ const (
 	lockName   = "LOCK"
 )
 
-// Store is the database in a folder. Its Scan must list the rows of one moment, in the order of their keys, and its
-// Close must save them.
+// Store is the database in a folder. Its Close must save the rows.
 type Store interface {
-	kv.Store
-	kv.Scanner
+	kv.Rows
 	io.Closer
 }
 
@@ -56,8 +54,7 @@ type Config struct {
 	free func(dir string) uint64 // nil: that of the real disk
 }
 
-// Folder is a COUNTER_GATEWAY_DIR. It implements [kv.Store], [kv.Folder], [kv.Keeper], [kv.Rememberer],
-// [kv.Copier], [kv.Server] and [kv.Opener].
+// Folder is a COUNTER_GATEWAY_DIR. It implements [kv.Store].
 type Folder struct {
 	cfg       Config
 	started   time.Time
@@ -90,7 +87,7 @@ func New(cfg Config) *Folder {
 	return &Folder{cfg: cfg, started: time.Now(), closing: make(chan struct{})}
 }
 
-// Open implements [kv.Opener]. It first restores the copy that waits in the folder, if any.
+// Open implements [kv.Store]. It first restores the copy that waits in the folder, if any.
 func (f *Folder) Open() error {
 	if f.open.Load() != nil {
 		return nil
@@ -166,7 +163,7 @@ func (f *Folder) Get(key []byte) (value []byte, err error) {
 		value, err = s.Get(key)
 		return err
 	})
-	return value, err
+	return value, kv.ReadError(err)
 }
 
 // Write implements [kv.Store].
@@ -194,12 +191,12 @@ func (f *Folder) Clear(begin, end []byte) error {
 	return f.with(func(s Store) error { return s.Clear(begin, end) })
 }
 
-// Scan implements [kv.Scanner].
+// Scan implements [kv.Store].
 func (f *Folder) Scan(begin, end []byte, use func(key, value []byte)) error {
-	return f.with(func(s Store) error { return s.Scan(begin, end, use) })
+	return kv.ReadError(f.with(func(s Store) error { return s.Scan(begin, end, use) }))
 }
 
-// SetAside implements [kv.Keeper]. An empty history leaves no file. That of another gateway, which may only be
+// SetAside implements [kv.Store]. An empty history leaves no file. That of another gateway, which may only be
 // restarting, is left alone.
 func (f *Folder) SetAside() error {
 	if f.contended {
@@ -210,7 +207,7 @@ func (f *Folder) SetAside() error {
 	return f.with(f.setAside)
 }
 
-// Capacity implements [kv.Folder].
+// Capacity implements [kv.Store].
 func (f *Folder) Capacity() kv.Capacity { return f.cfg.Capacity }
 
 // fits returns an error unless so many bytes are free above the reserve.

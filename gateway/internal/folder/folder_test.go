@@ -23,7 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/store"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/kafkatest"
@@ -84,17 +84,20 @@ func run(t *testing.T, dir string, kafka *kafkatest.Cluster, want uint64) (copie
 		Store: s, HistoryBytes: 1 << 20})
 	must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- f.Run(ctx) }()
+	ended := make(chan struct{})
+	go func() {
+		f.Run(ctx)
+		close(ended)
+	}()
 	<-f.Ready()
 	for _, id := range []likes.VideoID{"cat", ""} {
-		if sum, err := f.Sum(id, firstDay, firstDay.AddDate(0, 0, 7), time.Now()); sum.Likes != want {
+		if sum, err := f.History().Sum(id, firstDay, firstDay.AddDate(0, 0, 7), time.Now()); sum.Likes != want {
 			t.Errorf("%q has %d likes, %v, want %d", id, sum.Likes, err, want)
 		}
 	}
 	copied = ask(s, "127.0.0.1:1").Body.Bytes()
 	stop()
-	must(t, <-ended)
+	<-ended
 	must(t, s.Close())
 	return copied, logged.String()
 }
@@ -272,7 +275,7 @@ func TestCopyIsOfOneMoment(t *testing.T) {
 			t.Errorf("the copy mixes writes: %v", values)
 		}
 	}
-	must(t, <-ended)
+	<-ended
 	must(t, f.Close())
 }
 
@@ -297,7 +300,7 @@ func TestQuietOwnerKeepsItsFolder(t *testing.T) {
 		t.Fatalf("got %v, want %v", err, kv.ErrInUse)
 	}
 	must(t, os.Chtimes(dir+"/LOCK", time.Time{}, time.Now().Add(-abandonedAfter)))
-	must(t, kv.DiskOf(owner).Probe())
+	must(t, owner.Write(nil))
 	must(t, owner.Close())
 	must(t, os.Chtimes(dir+"/counts", time.Time{}, time.Now().Add(-abandonedAfter)))
 	if err := other.Open(); !errors.Is(err, kv.ErrInUse) {

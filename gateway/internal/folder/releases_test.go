@@ -22,7 +22,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/testing/kafkatest"
@@ -134,20 +135,24 @@ func checkDays(t *testing.T, f *feed.Feed, finals []likes.Final) {
 			}
 		}
 		for _, id := range append([]likes.VideoID{"", "owl"}, recordedVideos...) {
-			got, err := f.Sum(id, from, to, time.Now())
+			got, err := f.History().Sum(id, from, to, time.Now())
 			want := sums[id]
 			if err != nil || got.Likes != want.Count || got.Late != want.Late || got.Unlikes != want.Unlikes {
 				t.Errorf("%q in the days %v: got %+v, %v, want %+v", id, days, got, err, want)
 			}
 		}
 		delete(sums, "")
-		ranking, err := f.MostLiked(from, to, time.Now())
+		var best counts.Top
+		_, err := f.History().SumAll(from, to, time.Now(), func() { best = counts.Top{} }, func(c likes.Final) {
+			best.Insert(counts.Ranked{Video: c.Video, Count: c.Count, Unlikes: c.Unlikes, Total: c.Total})
+		})
+		ranking := counts.Ranking{Videos: best.Shown()}
 		if err != nil || len(ranking.Videos) != len(sums) {
 			t.Errorf("the ranking of the days %v is %+v, %v, want %d videos", days, ranking, err, len(sums))
 		}
 		for i, got := range ranking.Videos {
 			s := sums[got.Video]
-			if want := (feed.Ranked{Video: got.Video, Count: s.Count, Unlikes: s.Unlikes, Total: s.Total}); got != want {
+			if want := (counts.Ranked{Video: got.Video, Count: s.Count, Unlikes: s.Unlikes, Total: s.Total}); got != want {
 				t.Errorf("the ranking of the days %v has %+v, want %+v", days, got, want)
 			}
 			if before := ranking.Videos[max(i-1, 0)]; before.Count-before.Unlikes < got.Count-got.Unlikes {
@@ -284,10 +289,14 @@ func withFeed(t *testing.T, dir string, kafka *kafkatest.Cluster, use func(*feed
 		Store: s, HistoryBytes: recordedHistoryBytes})
 	must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- f.Run(ctx) }()
+	ended := make(chan struct{})
+	go func() {
+		f.Run(ctx)
+		close(ended)
+	}()
 	<-f.Ready()
 	use(f)
 	stop()
-	must(t, errors.Join(<-ended, s.Close()))
+	<-ended
+	must(t, s.Close())
 }

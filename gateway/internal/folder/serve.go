@@ -15,7 +15,7 @@ import (
 // writeTimeout is how long a client may take for one buffer. Meanwhile, the store keeps the files of that moment.
 const writeTimeout = 2 * time.Minute
 
-// BeforeCopy implements [kv.Server].
+// BeforeCopy implements [kv.Store].
 func (f *Folder) BeforeCopy(save func()) { f.save.Store(&save) }
 
 // ServeHTTP responds with a copy. Only its length tells a client of HTTP/1.0, such as nginx, that it was cut off. So

@@ -5,8 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
@@ -59,11 +60,11 @@ type Writer func(*Event)
 type State struct {
 	Stale  bool              `json:"stale"`
 	AsOf   *response.Instant `json:"as_of"`
-	Reason feed.Reason       `json:"reason,omitempty"`
+	Reason status.Reason     `json:"reason,omitempty"`
 }
 
 // StateOf returns the state of a feed as clients get it.
-func StateOf(s feed.State) State { return State{s.Stale, response.FreshnessOf(s).AsOf, s.Reason} }
+func StateOf(s status.State) State { return State{s.Stale, response.FreshnessOf(s).AsOf, s.Reason} }
 
 // finalCount is the payload of an event with a final count. The first two members, id and count, are
 // the members that this project's predecessor sent.
@@ -94,7 +95,7 @@ func (h *Hub) finalEvent(window int, f likes.Final) *Event {
 }
 
 // snapshot returns events with all current counts of a video.
-func (h *Hub) snapshot(v *feed.Video) []*Event {
+func (h *Hub) snapshot(v *counts.Video) []*Event {
 	var all []*Event
 	for i, f := range v.Finals {
 		if f.Type != "" {

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
 )
 
 // Follower is one client. Its methods must be called one at a time. It follows one kind of thing: the counts of
@@ -55,12 +55,12 @@ func (f *Follower) FollowCounts(videos []string) {
 	h := f.hub
 	h.turn <- struct{}{}
 	defer func() { <-h.turn }()
-	seats := f.move(counts, videos) // before the check, so that a concurrent [Hub.CaughtUp] finds the follower
+	seats := f.move(videoCounts, videos) // before the check, so that a concurrent [Hub.CaughtUp] finds the follower
 	if !h.Ready() {
 		return
 	}
 	for _, s := range seats {
-		h.view(s.room, func(v *feed.Video) { f.sendCurrent(s, h.snapshot(v)...) })
+		h.view(s.room, func(v *counts.Video) { f.sendCurrent(s, h.snapshot(v)...) })
 	}
 }
 

@@ -9,16 +9,17 @@ import (
 	"sync/atomic"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/likes"
 )
 
 // Source has the counts. *feed.Feed implements it.
 type Source interface {
 	Ready() <-chan struct{}
-	State() feed.State
-	View(likes.VideoID, func(feed.Video)) error
+	State() status.State
+	View(likes.VideoID, func(counts.Video)) error
 	Recent(likes.Final) bool
 }
 
@@ -177,14 +178,14 @@ func (h *Hub) StateChanged() {
 func (h *Hub) Follows(id likes.VideoID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.rooms[roomKey{totals, string(id)}] != nil || h.rooms[roomKey{counts, string(id)}] != nil
+	return h.rooms[roomKey{totals, string(id)}] != nil || h.rooms[roomKey{videoCounts, string(id)}] != nil
 }
 
 // Running implements feed.Audience.
 func (h *Hub) Running(l likes.RunningCounts) (clients int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	clients = h.publish(roomKey{counts, string(l.Video)}, func() *Event { return runningEvent(l) })
+	clients = h.publish(roomKey{videoCounts, string(l.Video)}, func() *Event { return runningEvent(l) })
 	return clients + h.changeTotal(l.Video, l.Total, fromRunning)
 }
 
@@ -192,7 +193,7 @@ func (h *Hub) Running(l likes.RunningCounts) (clients int) {
 func (h *Hub) Final(window int, f likes.Final) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.publish(roomKey{counts, string(f.Video)}, func() *Event { return h.finalEvent(window, f) })
+	h.publish(roomKey{videoCounts, string(f.Video)}, func() *Event { return h.finalEvent(window, f) })
 	h.changeTotal(f.Video, f.Total, f.End.UnixMilli())
 }
 
@@ -206,8 +207,8 @@ func (h *Hub) CaughtUp() {
 		switch r.key.kind {
 		case totals:
 			h.loadTotal(r)
-		case counts:
-			h.view(r, func(v *feed.Video) {
+		case videoCounts:
+			h.view(r, func(v *counts.Video) {
 				h.mu.Lock()
 				defer h.mu.Unlock()
 				for _, e := range h.snapshot(v) {
@@ -225,8 +226,8 @@ func (h *Hub) CaughtUp() {
 
 // view calls use with the counts of a room's video, while they cannot change. It reports whether the disk could be
 // read; the store logs its errors.
-func (h *Hub) view(r *room, use func(*feed.Video)) bool {
-	return h.Source.View(likes.VideoID(r.key.name), func(v feed.Video) { use(&v) }) == nil
+func (h *Hub) view(r *room, use func(*counts.Video)) bool {
+	return h.Source.View(likes.VideoID(r.key.name), func(v counts.Video) { use(&v) }) == nil
 }
 
 // Ready reports whether the feed has caught up. Until then, followers get no counts: they may have seen newer ones at
@@ -246,7 +247,7 @@ func (h *Hub) Videos() int {
 	defer h.mu.Unlock()
 	n := 0
 	for key := range h.rooms {
-		if key.kind == counts || key.kind == totals && h.rooms[roomKey{counts, key.name}] == nil {
+		if key.kind == videoCounts || key.kind == totals && h.rooms[roomKey{videoCounts, key.name}] == nil {
 			n++
 		}
 	}

@@ -12,7 +12,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/likes"
 )
 
@@ -20,15 +21,15 @@ import (
 type world struct {
 	*Hub
 	ready  chan struct{}
-	state  feed.State
-	videos map[likes.VideoID]feed.Video
+	state  status.State
+	videos map[likes.VideoID]counts.Video
 	broken likes.VideoID       // the disk fails for this video
 	viewed func(likes.VideoID) // is called before each read, unless it is nil
 }
 
 func newWorld() *world {
 	w := &world{Hub: NewHub([3]string{"final", "final", "final"}), ready: make(chan struct{})}
-	w.videos, w.Source = make(map[likes.VideoID]feed.Video), source{w}
+	w.videos, w.Source = make(map[likes.VideoID]counts.Video), source{w}
 	return w
 }
 
@@ -41,10 +42,10 @@ func readyWorld() *world {
 type source struct{ w *world }
 
 func (s source) Ready() <-chan struct{}  { return s.w.ready }
-func (s source) State() feed.State       { return s.w.state }
+func (s source) State() status.State     { return s.w.state }
 func (s source) Recent(likes.Final) bool { return true }
 
-func (s source) View(id likes.VideoID, use func(feed.Video)) error {
+func (s source) View(id likes.VideoID, use func(counts.Video)) error {
 	if s.w.viewed != nil {
 		s.w.viewed(id)
 	}

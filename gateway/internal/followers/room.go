@@ -10,10 +10,10 @@ import (
 type kind uint8
 
 const (
-	counts  kind = iota // the running and the final counts of a video
-	totals              // the total of a video
-	ranking             // the events of [Hub.Publish]
-	state               // the state of the feed
+	videoCounts kind = iota // the running and the final counts of a video
+	totals                  // the total of a video
+	ranking                 // the events of [Hub.Publish]
+	state                   // the state of the feed
 )
 
 type roomKey struct {

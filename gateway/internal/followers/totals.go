@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/likes"
 )
 
@@ -57,7 +57,7 @@ func (f *Follower) FollowTotals(videos []string) {
 // loadTotal reads the total of a room from the feed, and reports whether it could. From then on, the feed's calls keep
 // it up to date.
 func (h *Hub) loadTotal(r *room) bool {
-	read := h.view(r, func(v *feed.Video) {
+	read := h.view(r, func(v *counts.Video) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		r.totalEnd = 0
@@ -77,7 +77,7 @@ func (h *Hub) loadTotal(r *room) bool {
 	return read
 }
 
-// changeTotal notes the total of running counts, or of a final count with the given end, as [feed.Video.Total] would.
+// changeTotal notes the total of running counts, or of a final count with the given end, as [counts.Video.Total] would.
 // It returns the number of the total's followers. The caller holds mu.
 func (h *Hub) changeTotal(id likes.VideoID, total, end int64) int {
 	r := h.rooms[roomKey{totals, string(id)}]

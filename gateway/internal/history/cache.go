@@ -17,7 +17,7 @@ import (
 type cache struct {
 	scale
 	usage
-	disk           *kv.Disk // nil: everything stays in memory
+	disk           kv.Store // nil: everything stays in memory
 	keepsSiteHours bool
 	version        *atomic.Uint64 // grows with each change
 
@@ -164,29 +164,17 @@ func (c *cache) scanSaved(p period, prefix string, use func(likes.VideoID, []byt
 }
 
 // scanInOrder is like [cache.scan], for the ids with a prefix, in their order. It may also pass empty rows, and it
-// changes 'unsaved'. If the store is sorted, it merges the store's rows with the unsaved ones as they come. Otherwise
-// it has to load them all, and sort them.
+// changes 'unsaved'. It merges the store's rows with the unsaved ones as they come.
 func (c *cache) scanInOrder(
 	p period, prefix string, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte),
 ) error {
 	if unsaved == nil {
 		return nil
 	}
-	sorted := c.disk != nil && c.disk.IsSorted()
-	if c.disk != nil && !sorted {
-		err := c.scanSaved(p, prefix, func(id likes.VideoID, row []byte) {
-			if _, newer := unsaved[id]; !newer {
-				unsaved[id] = slices.Clone(row)
-			}
-		})
-		if err != nil {
-			return err
-		}
-	}
 	delete(unsaved, Site)
 	ids := slices.Sorted(maps.Keys(unsaved))
 	var err error
-	if sorted {
+	if c.disk != nil {
 		err = c.scanSaved(p, prefix, func(id likes.VideoID, row []byte) {
 			for ; len(ids) > 0 && ids[0] <= id; ids = ids[1:] {
 				use(ids[0], unsaved[ids[0]])
@@ -270,8 +258,7 @@ func (c *cache) halve(p period) error {
 func (c *cache) dropOldest(level, mostHalved int) error {
 	all := c.periodsOf(level)
 	oldest := all[0]
-	canHalve := (c.disk == nil || c.disk.CanScan()) && c.periods[oldest].size <= mostHalved
-	if len(all) > 2 || !canHalve {
+	if len(all) > 2 || c.periods[oldest].size > mostHalved {
 		c.dropped[level] = max(c.dropped[level], c.end(oldest))
 	} else if err := c.halve(oldest); err != nil {
 		return err

@@ -13,11 +13,15 @@ import (
 
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/kv"
+	"distributed-counter/internal/kv/kvtest"
+	"distributed-counter/internal/loan"
 	"distributed-counter/likes"
 )
 
-// folder is a kv.Folder in memory.
+// folder is a kv.Store in memory.
 type folder struct {
+	kvtest.NoFolder
+
 	rows  map[string][]byte
 	room  kv.Capacity
 	state history.State
@@ -55,6 +59,7 @@ func (f *folder) Scan(begin, end []byte, use func(key, value []byte)) error {
 		}
 	}
 	slices.Sort(keys)
+	use = loan.During(use)
 	for _, key := range keys {
 		use([]byte(key), f.rows[key])
 	}
@@ -64,7 +69,7 @@ func (f *folder) Scan(begin, end []byte, use func(key, value []byte)) error {
 func newFolder(room kv.Capacity) *folder { return &folder{rows: make(map[string][]byte), room: room} }
 
 func (f *folder) open(bound int) *history.History {
-	return newHistory(bound).Successor(kv.DiskOf(f), &f.state)
+	return newHistory(bound).Successor(f, &f.state)
 }
 
 func (f *folder) save(h *history.History) {

@@ -49,7 +49,7 @@ type History struct {
 
 // New returns an empty History that takes up to 'bound' bytes, or what the capacity of its disk allows. Without a disk,
 // everything stays in memory.
-func New(bound int, pane time.Duration, disk *kv.Disk, log *slog.Logger) *History {
+func New(bound int, pane time.Duration, disk kv.Store, log *slog.Logger) *History {
 	first := &History{scale: scale{pane}, bound: bound, log: log,
 		version: new(atomic.Uint64), erased: new(atomic.Uint64)}
 	return first.Successor(disk, new(State))

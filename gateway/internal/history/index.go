@@ -27,9 +27,8 @@ func hashOf(id likes.VideoID) uint64 { return maphash.String(idSeed, string(id))
 func (c *cache) periodsWith(id likes.VideoID) (found []period, err error) {
 	hash := hashOf(id)
 	budget := indexedAtOnce
-	scansAreCheap := c.disk == nil || c.disk.IsSorted()
 	for p, r := range c.periods {
-		if r.ids == nil && scansAreCheap && r.size <= min(budget, largestIndexed) {
+		if r.ids == nil && r.size <= min(budget, largestIndexed) {
 			budget -= r.size
 			if r.ids, err = c.filterOf(p); err != nil {
 				return nil, err

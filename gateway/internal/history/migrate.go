@@ -2,9 +2,7 @@ package history
 
 import (
 	"cmp"
-	"errors"
 
-	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -36,9 +34,7 @@ func (m *summer) sumSite() error {
 			t.add(p.level, row, 1)
 			size += rowSize(id, row)
 		})
-		if errors.Is(err, kv.ErrNoScan) {
-			return nil
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		m.rows.resize(p, r, size)

@@ -3,8 +3,6 @@ package history_test
 import (
 	"errors"
 	"log/slog"
-	"maps"
-	"slices"
 	"testing"
 	"time"
 
@@ -32,15 +30,6 @@ func (f *flakyFolder) Get(key []byte) ([]byte, error) {
 	return f.Store.Get(key)
 }
 
-func (f *flakyFolder) Scan(begin, end []byte, use func(key, value []byte)) error {
-	for _, key := range slices.Sorted(maps.Keys(f.Rows)) {
-		if key >= string(begin) && key < string(end) {
-			use([]byte(key), f.Rows[key])
-		}
-	}
-	return nil
-}
-
 func pastOf(f likes.Final) *history.Past {
 	start := f.Start.Truncate(10 * time.Minute).UnixMilli()
 	p := &history.Past{Video: f.Video, Start: start, From: start, To: start + 600_000}
@@ -53,7 +42,7 @@ func pastOf(f likes.Final) *history.Past {
 func TestPastEqualsARecount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		folder := &flakyFolder{Store: kvtest.New()}
-		r := &reader{disk: kv.DiskOf(folder)}
+		r := &reader{disk: folder}
 		bound := rapid.SampledFrom([]int{500, 4000, 1 << 20}).Draw(t, "bound")
 		r.History = history.New(bound, time.Minute, r.disk, slog.New(slog.DiscardHandler))
 		instant := rapid.Custom(func(t *rapid.T) time.Time {

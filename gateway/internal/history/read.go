@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/calendar"
-	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -224,11 +223,7 @@ func at(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 func (h *History) lookUp(p period, id likes.VideoID) ([]byte, error) {
 	h.mu.Lock()
 	row, known := h.rows.known(p, id)
-	unsummed := h.sums.unsummed
 	h.mu.Unlock()
-	if id == Site && unsummed {
-		return nil, &kv.Error{Err: kv.ErrNoScan}
-	}
 	if known {
 		return row, nil
 	}

@@ -87,9 +87,9 @@ func (h *History) ClearDropped(before, now *State) error {
 
 // Successor returns a History with the settings of h, and the rows that a state describes on a disk. The disk may be
 // nil if there are none.
-func (h *History) Successor(disk *kv.Disk, s *State) *History {
+func (h *History) Successor(disk kv.Store, s *State) *History {
 	n := &History{scale: h.scale, bound: h.bound, log: h.log, version: h.version, erased: h.erased,
-		retention: retentionOf(h.bound, disk.Capacity()), done: s.Done, began: cmp.Or(s.Began, time.Now().UnixMilli())}
+		retention: retentionOf(h.bound, kv.CapacityOf(disk)), done: s.Done, began: cmp.Or(s.Began, time.Now().UnixMilli())}
 	for i := range n.filled {
 		n.filled[i] = max(s.Filled, s.FilledByTopic[i])
 	}
@@ -110,7 +110,7 @@ func (h *History) Successor(disk *kv.Disk, s *State) *History {
 
 // MoveTo gives a disk to a history that has been only in memory. It returns a History on that disk, which must be
 // empty. All rows of h count as unsaved there, so the next save writes them.
-func (h *History) MoveTo(disk *kv.Disk) *History {
+func (h *History) MoveTo(disk kv.Store) *History {
 	_, state := h.Changed()
 	n := h.Successor(disk, &state)
 	n.closed.Store(h.closed.Load())

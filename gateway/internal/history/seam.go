@@ -69,7 +69,7 @@ func (h *History) CloseSeam(save func()) error {
 	periods := slices.DeleteFunc(h.rows.periodsOf(0), func(p period) bool {
 		return p.number*perPeriod*h.length(0) >= seam.To
 	})
-	if len(periods) == 0 || h.rows.disk != nil && !h.rows.disk.CanScan() {
+	if len(periods) == 0 {
 		seam.Open = false
 		return nil
 	}

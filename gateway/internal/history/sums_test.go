@@ -17,7 +17,7 @@ import (
 // reader uses a history as the feed does.
 type reader struct {
 	*history.History
-	disk   *kv.Disk
+	disk   kv.Store
 	state  history.State
 	erased map[likes.VideoID]time.Time
 }
@@ -112,7 +112,7 @@ func sumOf(panes []likes.Final, id likes.VideoID, from, to time.Time) likes.Fina
 func (m *sumsModel) read(t *rapid.T, bound int, pane time.Duration) *reader {
 	f := &reader{History: history.New(bound, pane, nil, slog.New(slog.DiscardHandler))}
 	if rapid.Bool().Draw(t, "store") {
-		f.disk = kv.DiskOf(kvtest.New())
+		f.disk = kvtest.New()
 	}
 	f.restart()
 	var next, saved [2 * len(likes.Windows)]int

@@ -28,6 +28,7 @@ import (
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/wait"
 )
 
@@ -37,22 +38,10 @@ const (
 	logEvery  = 10 * time.Second
 )
 
-// Folder is where the history is saved.
-type Folder interface {
-	IsOpen() bool
-	// CopyOnce copies the saved history, and names the copy after an instant. If that copy exists already, it is kept,
-	// and fresh is false. Before a new copy, it checks that the disk has room for the given number of bytes.
-	CopyOnce(at time.Time, bytes int64) (path string, fresh bool, err error)
-	// LastCopy returns the path of the newest copy that CopyOnce has made for any other instant, or "".
-	LastCopy(except time.Time) string
-	// Flush makes all that was saved durable.
-	Flush() error
-}
-
 // Config configures [Watch].
 type Config struct {
 	Dir       string
-	Folder    Folder
+	Folder    kv.Store
 	Pane      time.Duration
 	NoHistory bool
 	Status    *status.Publisher

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/likes"
@@ -25,8 +24,8 @@ const (
 
 // Config configures a Ranker.
 type Config struct {
-	Source Source
-	Pane   time.Duration
+	Data Data
+	Pane time.Duration
 	// Now returns the instant that decides which windows are current, and how complete the counts are.
 	Now func() (time.Time, status.Status)
 	// Bounded limits the cache and the queue, for queries of which clients can make up any number.
@@ -47,7 +46,6 @@ type Result struct {
 // Ranker is safe for concurrent use. It computes only while [Ranker.Run] runs.
 type Ranker struct {
 	cfg  Config
-	data Data
 	wake chan struct{}
 
 	mu       sync.Mutex // guards the rest, and all entries; it is not held during a computation
@@ -69,14 +67,14 @@ type entry struct {
 // New returns a Ranker that knows no ranking.
 func New(cfg Config) *Ranker {
 	return &Ranker{
-		cfg: cfg, data: cfg.Source.data(), wake: make(chan struct{}, 1), rankings: make(map[Query]*entry),
+		cfg: cfg, wake: make(chan struct{}, 1), rankings: make(map[Query]*entry),
 		queue: queue{bounded: cfg.Bounded, wishes: make(map[string]map[*entry]bool)},
 	}
 }
 
 func (r *Ranker) present(q Query) (s stamp, now time.Time, st status.Status) {
 	now, st = r.cfg.Now() // first, so that the version has all counts that st promises
-	s = q.stamp(r.data, likes.PaneOf(now.UnixMilli(), r.cfg.Pane))
+	s = q.stamp(r.cfg.Data, likes.PaneOf(now.UnixMilli(), r.cfg.Pane))
 	if q.isChart() {
 		s.closed = st.History.AsOf.UnixMilli()
 	}
@@ -95,20 +93,10 @@ func (r *Ranker) GetSince(version uint64, q Query, clients iter.Seq[string]) Res
 	result := r.lookUp(version, q.key(r.cfg.Pane), clients, present, st)
 	result.Ranking = result.withBoundsOf(q, now, r.cfg.Pane)
 	if !q.Totals && result.Err == nil { // a total changes without a new ranking, as by an import
-		result.Videos, result.Err = withTotals(r.data, result.Videos)
+		result.Videos = slices.Clone(result.Videos)
+		result.Err = r.cfg.Data.Counts().SetTotals(result.Videos)
 	}
 	return result
-}
-
-// withTotals returns a copy of a ranking that has each video's present total.
-func withTotals(d Data, videos []counts.Ranked) (_ []counts.Ranked, err error) {
-	videos = slices.Clone(videos)
-	for i := range videos {
-		if videos[i].Total, err = d.Counts().Total(videos[i].Video); err != nil {
-			return nil, err
-		}
-	}
-	return videos, nil
 }
 
 func (r *Ranker) lookUp(since uint64, q Query, clients iter.Seq[string], present stamp, st status.Status) Result {
@@ -128,7 +116,7 @@ func (r *Ranker) lookUp(since uint64, q Query, clients iter.Seq[string], present
 		result = Result{} // the entry keeps it for the requests that came before the erasure
 	}
 	if e.stamp.erasures != present.erasures {
-		result.Videos = r.data.Counts().WithoutErased(result.Videos, e.stamp.erasures)
+		result.Videos = r.cfg.Data.Counts().WithoutErased(result.Videos, e.stamp.erasures)
 	}
 	if result.Known && e.used.Before(e.rest) {
 		return result
@@ -197,7 +185,7 @@ func (r *Ranker) endTurn() {
 func (r *Ranker) compute(ctx context.Context, e *entry) time.Duration {
 	began := time.Now()
 	present, now, st := r.present(e.query)
-	ranking, err := e.query.rank(ctx, r.data, now, r.find)
+	ranking, err := e.query.rank(ctx, r.cfg.Data, now, r.find)
 	if ctx.Err() != nil {
 		return 0 // the last result is better than this error
 	}

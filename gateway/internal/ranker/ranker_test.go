@@ -21,7 +21,7 @@ import (
 type rig struct {
 	*Ranker
 	t       *testing.T
-	disk    *kv.Disk
+	disk    kv.Store
 	counts  *counts.Counts
 	history *history.History
 }
@@ -30,10 +30,10 @@ func (r *rig) Counts() *counts.Counts    { return r.counts }
 func (r *rig) History() *history.History { return r.history }
 
 func newRig(t *testing.T) *rig {
-	r := &rig{t: t, disk: kv.DiskOf(kvtest.New())}
+	r := &rig{t: t, disk: kvtest.New()}
 	r.counts = counts.New(time.Minute, r.disk)
 	r.history = history.New(1<<20, time.Minute, nil, slog.New(slog.DiscardHandler))
-	r.Ranker = New(Config{Source: HandleOf(r), Pane: time.Minute, Bounded: true,
+	r.Ranker = New(Config{Data: r, Pane: time.Minute, Bounded: true,
 		Now: func() (time.Time, status.Status) { return time.Now(), status.Status{} }})
 	return r
 }

@@ -34,25 +34,11 @@ type Ranking struct {
 	sum   history.Sum
 }
 
-// Data holds what is ranked.
+// Data holds what is ranked. *feed.Feed implements it.
 type Data interface {
 	Counts() *counts.Counts
 	History() *history.History
 }
-
-// Source is a [Handle], or a type that embeds one.
-type Source interface{ data() Data }
-
-// Handle lets a public type pass its Data to a Ranker without exporting a method.
-type Handle struct{ of Data }
-
-// HandleOf returns the Handle of d.
-func HandleOf(d Data) Handle { return Handle{d} }
-
-func (h Handle) data() Data { return h.of }
-
-// DataOf returns the Data of s.
-func DataOf(s Source) Data { return s.data() }
 
 // stamp identifies all that a ranking depends on.
 type stamp struct {

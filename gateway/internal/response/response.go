@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 )
@@ -78,7 +78,7 @@ func (f Freshness) SetHeaders(h http.Header) {
 }
 
 // FreshnessOf returns the freshness of counts that are read in a state of the feed.
-func FreshnessOf(s feed.State) Freshness {
+func FreshnessOf(s status.State) Freshness {
 	f := Freshness{Stale: s.Stale}
 	if !s.AsOf.IsZero() {
 		f.AsOf = (*Instant)(&s.AsOf)

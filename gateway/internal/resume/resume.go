@@ -11,7 +11,6 @@ import (
 
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/kafka/kclient"
-	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -40,7 +39,6 @@ type Facts struct {
 	Topics    likes.Topics
 	Pane      time.Duration
 	NoHistory bool // it is switched off
-	CanScan   bool // the store can list its rows
 
 	Layout       Layout
 	Starts, Ends kclient.Offsets
@@ -85,7 +83,7 @@ func Decide(s *State, f *Facts) Decision {
 	}
 	d.Reason = s.fits(f)
 	if d.Reason != nil && s.Restored == nil && !s.continues(f) {
-		if !s.isOfFleet(f) || !f.CanScan {
+		if !s.isOfFleet(f) {
 			d.Verdict = SetAside
 			d.Reason = fmt.Errorf("the history may be of another fleet, or lack erasures: %w", d.Reason)
 			return d
@@ -178,9 +176,6 @@ func (s *State) checkFormat(f *Facts) error {
 	if s.Format < 1 || s.Format > Format || s.Pane != f.Pane {
 		return fmt.Errorf("the counts on disk have format %d and panes of %v, expected format %d and panes of %v",
 			s.Format, s.Pane, Format, f.Pane)
-	}
-	if s.Format == 1 && !f.CanScan {
-		return kv.ErrNoScan
 	}
 	return nil
 }

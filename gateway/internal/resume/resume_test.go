@@ -96,14 +96,12 @@ func TestDecide(t *testing.T) {
 			s.replace(finals...).restore()
 		}, verdict: KeepHistory, minutes: 90, seam: true},
 
-		"all expired": {event: func(s *story) { s.expire(51, finals...).f.CanScan = true }, verdict: KeepHistory, from: 51, minutes: 10, seam: true},
+		"all expired": {event: func(s *story) { s.expire(51, finals...) }, verdict: KeepHistory, from: 51, minutes: 10, seam: true},
 
-		"all expired, no scans":  {event: func(s *story) { s.expire(51, finals...) }, verdict: SetAside, from: 90, minutes: 30, open: true},
-		"other cluster":          {event: func(s *story) { s.replace(finals...) }, verdict: SetAside, from: 90, minutes: 30, open: true},
-		"other pane":             {event: func(s *story) { s.Pane = time.Second }, verdict: SetAside, from: 90, minutes: 30, open: true},
-		"newer format":           {event: func(s *story) { s.Format++ }, verdict: SetAside, from: 90, minutes: 30, open: true},
-		"format 1 without scans": {event: func(s *story) { s.Format = 1 }, verdict: SetAside, from: 90, minutes: 30, open: true},
-		"damaged state":          {event: func(s *story) { s.State = Parse([]byte("[")) }, verdict: SetAside, from: 90, minutes: 30, open: true},
+		"other cluster": {event: func(s *story) { s.replace(finals...) }, verdict: SetAside, from: 90, minutes: 30, open: true},
+		"other pane":    {event: func(s *story) { s.Pane = time.Second }, verdict: SetAside, from: 90, minutes: 30, open: true},
+		"newer format":  {event: func(s *story) { s.Format++ }, verdict: SetAside, from: 90, minutes: 30, open: true},
+		"damaged state": {event: func(s *story) { s.State = Parse([]byte("[")) }, verdict: SetAside, from: 90, minutes: 30, open: true},
 	} {
 		s := newStory()
 		tc.event(s)

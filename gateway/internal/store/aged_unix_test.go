@@ -144,14 +144,14 @@ func BenchmarkErasure(b *testing.B) {
 	const spam = 200
 	for b.Loop() {
 		y := defaultFolder(b)
-		y.history = history.New(64<<20, time.Minute, kv.DiskOf(y.folder), y.cfg.Log)
+		y.history = history.New(64<<20, time.Minute, y.folder, y.cfg.Log)
 		y.backfillTenYears(*oldLikes)
 		for n := range spam {
 			y.add(newcomer(0, n), 0, 1)
 		}
 		y.save()
 		must(b, y.folder.Flush())
-		y.history = y.history.Successor(kv.DiskOf(y.folder), &y.saved) // as after a restart
+		y.history = y.history.Successor(y.folder, &y.saved) // as after a restart
 
 		var longest time.Duration
 		erase := func(id likes.VideoID) {

@@ -13,7 +13,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/kv"
 )
 
@@ -189,9 +188,9 @@ func TestStartWithFewInodes(t *testing.T) {
 func truncateOpenTable(t *testing.T, dir string) {
 	s, err := Open(Config{Dir: dir, MemoryBytes: 1 << 20})
 	must(t, err)
-	var rows []feed.Row
+	var rows []kv.Row
 	for n := range 2000 {
-		rows = append(rows, feed.Row{Key: append([]byte{kv.HistoryKey, 2}, videoID(n)...), Value: videoID(n)})
+		rows = append(rows, kv.Row{Key: append([]byte{kv.HistoryKey, 2}, videoID(n)...), Value: videoID(n)})
 	}
 	must(t, errors.Join(s.Write(rows), s.Flush()))
 	_, err = s.Get(rows[0].Key)

@@ -67,13 +67,13 @@ func newYear(t testing.TB) *year {
 func (y *year) start() {
 	y.folder = folder.New(y.cfg)
 	must(y.t, y.folder.Open())
-	y.history = history.New(64**videosADay, time.Minute, kv.DiskOf(y.folder), y.cfg.Log)
+	y.history = history.New(64**videosADay, time.Minute, y.folder, y.cfg.Log)
 	y.saved = history.State{}
 	state, err := y.folder.Get([]byte{kv.StateKey})
 	must(y.t, err)
 	if state != nil {
 		must(y.t, json.Unmarshal(state, &y.saved))
-		y.history = y.history.Successor(kv.DiskOf(y.folder), &y.saved)
+		y.history = y.history.Successor(y.folder, &y.saved)
 	}
 }
 

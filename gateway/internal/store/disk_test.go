@@ -16,7 +16,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 )
@@ -155,24 +154,24 @@ func videoID(n int) []byte {
 
 func (s *site) anyVideo() []byte { return videoID(s.rng.IntN(s.videos)) }
 
-func (s *site) row(key []byte, size int) feed.Row {
+func (s *site) row(key []byte, size int) kv.Row {
 	value := make([]byte, size)
 	for i := range value {
 		value[i] = byte(s.rng.Uint32())
 	}
-	return feed.Row{Key: key, Value: value}
+	return kv.Row{Key: key, Value: value}
 }
 
 // save writes rows with the state, and lets Pebble do all that follows from them.
-func (s *site) save(rows []feed.Row) error {
-	err := s.Write(append(rows, feed.Row{Key: []byte{kv.StateKey}, Value: s.state}))
+func (s *site) save(rows []kv.Row) error {
+	err := s.Write(append(rows, kv.Row{Key: []byte{kv.StateKey}, Value: s.state}))
 	synctest.Wait()
 	return err
 }
 
 // fill writes a row for each video.
 func (s *site) fill() {
-	var rows []feed.Row
+	var rows []kv.Row
 	for n := range s.videos {
 		rows = append(rows, s.row(videoID(n), 52))
 		if len(rows) == s.videos/150 || n == s.videos-1 {
@@ -183,7 +182,7 @@ func (s *site) fill() {
 }
 
 // like writes the rows of one like: that of its video, and one for each level of the history.
-func (s *site) like(rows []feed.Row, minute int) []feed.Row {
+func (s *site) like(rows []kv.Row, minute int) []kv.Row {
 	id := s.anyVideo()
 	rows = append(rows, s.row(id, 52))
 	for level, length := range [...]int{1, 5, 10, 60, 1440} {
@@ -197,7 +196,7 @@ func (s *site) like(rows []feed.Row, minute int) []feed.Row {
 func (s *site) live(minutes int, eachMinute func()) {
 	likes := 0
 	for second := range 60 * minutes {
-		var rows []feed.Row
+		var rows []kv.Row
 		for ; likes < 5*second*s.videos/3_000_000; likes++ {
 			rows = s.like(rows, second/60)
 		}
@@ -270,11 +269,11 @@ func TestCompactionsRespectTheReserve(t *testing.T) {
 		const room = 1 << 20
 		s.disk.setFree(testReserve + room)
 		_, _, before := s.disk.counts()
-		var last []feed.Row
+		var last []kv.Row
 		minutes := 0
 		for ; ; minutes++ {
 			time.Sleep(time.Minute)
-			rows := []feed.Row{s.row(s.anyVideo(), 52), s.row([]byte("z"), 52)}
+			rows := []kv.Row{s.row(s.anyVideo(), 52), s.row([]byte("z"), 52)}
 			err := s.save(rows)
 			if errors.Is(err, errFull) {
 				break

@@ -22,7 +22,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 )
@@ -53,14 +52,14 @@ const (
 )
 
 // takeStep changes a store. All but one step write the state, and rows of the history that later steps leave alone.
-func takeStep(s kv.Store, step int) error {
+func takeStep(s changer, step int) error {
 	if step == clearStep {
 		return s.Clear([]byte("c"), []byte("d"))
 	}
 	value := fmt.Append(nil, "step ", step)
-	rows := []feed.Row{{Key: []byte{kv.StateKey}, Value: value}, {Key: []byte("cat"), Value: value}}
+	rows := []kv.Row{{Key: []byte{kv.StateKey}, Value: value}, {Key: []byte("cat"), Value: value}}
 	for video := range 3 {
-		rows = append(rows, feed.Row{Key: fmt.Append([]byte{kv.HistoryKey, 1}, video, step), Value: value})
+		rows = append(rows, kv.Row{Key: fmt.Append([]byte{kv.HistoryKey, 1}, video, step), Value: value})
 	}
 	return s.Write(rows)
 }
@@ -68,9 +67,7 @@ func takeStep(s kv.Store, step int) error {
 // model is the oracle of a store.
 type model map[string]string
 
-func (m model) Get(key []byte) ([]byte, error) { return []byte(m[string(key)]), nil }
-
-func (m model) Write(rows []feed.Row) error {
+func (m model) Write(rows []kv.Row) error {
 	for _, r := range rows {
 		m[string(r.Key)] = string(r.Value)
 	}
@@ -317,4 +314,10 @@ func (f *failingFile) Write(p []byte) (int, error) {
 
 func (f *failingFile) Close() error {
 	return errors.Join(f.File.Close(), f.disk.inject(errorfs.Op{Kind: errorfs.OpFileClose, Path: f.path}))
+}
+
+// changer is a store or its model.
+type changer interface {
+	Write([]kv.Row) error
+	Clear(begin, end []byte) error
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 )
 
@@ -44,7 +44,7 @@ func TestTornManifestIsNoDamage(t *testing.T) {
 	must(t, err)
 	must(t, errors.Join(takeStep(s, 0), s.Flush()))
 	before, _ := manifestOf(t, dir)
-	must(t, s.Write([]feed.Row{{Key: []byte(strings.Repeat("k", blockBytes)), Value: []byte("v")}}))
+	must(t, s.Write([]kv.Row{{Key: []byte(strings.Repeat("k", blockBytes)), Value: []byte("v")}}))
 	must(t, s.Close())
 	log, check := manifestOf(t, dir)
 	if len(log) < 2*blockBytes {
@@ -70,7 +70,7 @@ func TestManifestStaysSmall(t *testing.T) {
 	s, err := Open(Config{Dir: "/gateway", MemoryBytes: 1 << 20, fs: disk})
 	must(t, err)
 	// The manifest names the first and the last key of each table, so a long key stands in for many flushes.
-	rows := []feed.Row{{Key: []byte(strings.Repeat("k", 2<<10)), Value: []byte("v")}}
+	rows := []kv.Row{{Key: []byte(strings.Repeat("k", 2<<10)), Value: []byte("v")}}
 	for range flushes {
 		must(t, errors.Join(s.Write(rows), s.Flush()))
 		// A manifest must name all live tables, and on a busy machine those would pile up.

@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/gateway/internal/store"
 	"distributed-counter/internal/kv"
@@ -35,7 +34,7 @@ func (w *world) age() {
 	if len(state.History.Periods) < oldPeriods {
 		w.Fatalf("cannot add periods to the state %s", row)
 	}
-	must(w.T, errors.Join(s.Write([]feed.Row{state.Row()}), s.Close()))
+	must(w.T, errors.Join(s.Write([]kv.Row{state.Row()}), s.Close()))
 	w.start()
 }
 

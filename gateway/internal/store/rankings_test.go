@@ -93,7 +93,7 @@ func BenchmarkSections(b *testing.B) {
 		want += videos * likesOfRegular(0, day)
 	}
 	measure := func(count func(*history.History) uint64) float64 {
-		h := y.history.Successor(kv.DiskOf(y.folder), &y.saved) // has kept nothing of earlier scans
+		h := y.history.Successor(y.folder, &y.saved) // has kept nothing of earlier scans
 		began := time.Now()
 		if got := count(h); got != want {
 			b.Fatalf("got %d likes, want %d", got, want)

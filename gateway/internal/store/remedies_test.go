@@ -16,7 +16,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/feed"
+	"distributed-counter/gateway/internal/folder"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
@@ -57,7 +59,7 @@ func TestRemedies(t *testing.T) {
 		{"stop the gateway, and rename COUNTER_GATEWAY_DIR/counts", func(cfg *Config) error {
 			s, err := Open(*cfg)
 			must(t, err)
-			must(t, s.Write([]feed.Row{{Key: []byte("cat"), Value: []byte{0xff}}}))
+			must(t, s.Write([]kv.Row{{Key: []byte("cat"), Value: []byte{0xff}}}))
 			must(t, s.Close())
 			_, err = total(t, kafka, *cfg)
 			return err
@@ -90,15 +92,19 @@ func total(t *testing.T, kafka *kafkatest.Cluster, cfg Config) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	f, err := feed.New(feed.Config{Brokers: kafka.ListenAddrs(), Topics: likes.DefaultTopics(), Pane: time.Minute, Audience: nobody{}, Store: s})
+	inFolder := folder.New(folder.Config{Dir: cfg.Dir, Log: slog.Default(), Open: func() (folder.Store, error) { return s, nil }})
+	f, err := feed.New(feed.Config{Brokers: kafka.ListenAddrs(), Topics: likes.DefaultTopics(), Pane: time.Minute, Audience: nobody{}, Store: inFolder})
 	must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- f.Run(ctx) }()
+	ended := make(chan struct{})
+	go func() {
+		f.Run(ctx)
+		close(ended)
+	}()
 	<-f.Ready()
-	v, err := f.Video("cat")
+	v, err := f.Counts().Video("cat")
 	stop()
-	must(t, <-ended)
+	<-ended
 	must(t, s.Close())
 	return v.Total(), err
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/loan"
 )
@@ -67,7 +66,7 @@ type Config struct {
 	tune func(*pebble.Options) // lets a test change Pebble's options; may be nil
 }
 
-// Store implements [feed.Store] in a folder. Its methods may be called from any goroutine.
+// Store implements [kv.Rows] in a folder. Its methods may be called from any goroutine.
 type Store struct {
 	cfg         Config
 	lock        *pebble.Lock // nil once closed
@@ -86,11 +85,6 @@ type Store struct {
 	refused atomic.Int64   // when the disk last refused a file, in nanoseconds since the epoch
 	warned  atomic.Int64   // when Store.warn last logged, in nanoseconds since the epoch
 }
-
-var (
-	_ feed.Store   = (*Store)(nil)
-	_ feed.Scanner = (*Store)(nil)
-)
 
 // Open opens the store in a folder, or creates it.
 func Open(cfg Config) (*Store, error) {
@@ -130,7 +124,7 @@ func (s *Store) backgroundError(err error) {
 	logger{s}.Errorf("%v", err)
 }
 
-// Get implements feed.Store.
+// Get implements kv.Rows.
 func (s *Store) Get(key []byte) ([]byte, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -161,7 +155,7 @@ func (s *Store) get(key []byte) ([]byte, error) {
 	return append([]byte{}, value...), nil
 }
 
-// Scan implements feed.Scanner. It lists the rows as they were when it began, and does not delay writes.
+// Scan implements kv.Rows. It lists the rows as they were when it began, and does not delay writes.
 func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	s.mu.RLock()
 	db := s.db
@@ -189,8 +183,8 @@ func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return err
 }
 
-// Write implements feed.Store.
-func (s *Store) Write(rows []feed.Row) error {
+// Write implements kv.Rows.
+func (s *Store) Write(rows []kv.Row) error {
 	s.iterators.close()
 	if err := s.admit(); err != nil {
 		s.flushed = time.Time{} // Kafka may no longer have what piles up meanwhile, so flush that at once
@@ -247,7 +241,7 @@ func (s *Store) flushFits() bool {
 	return err == nil && usage.AvailBytes > s.db.Metrics().MemTable.Size
 }
 
-// Clear implements feed.Store.
+// Clear implements kv.Rows.
 func (s *Store) Clear(begin, end []byte) error {
 	if err := s.reopen(); err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/testing/race"
 )
 
@@ -33,9 +33,9 @@ func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {
 func TestScan(t *testing.T) {
 	s := open(t, vfs.NewMem(), new(bytes.Buffer))
 	defer s.Close()
-	var rows []feed.Row
+	var rows []kv.Row
 	for i := range 3000 {
-		rows = append(rows, feed.Row{Key: fmt.Appendf(nil, "%05d", i), Value: fmt.Append(nil, i)})
+		rows = append(rows, kv.Row{Key: fmt.Appendf(nil, "%05d", i), Value: fmt.Append(nil, i)})
 	}
 	if err := s.Write(rows); err != nil {
 		t.Fatal(err)
@@ -69,14 +69,14 @@ func TestCrashesAgainstAMap(t *testing.T) {
 				for range rng.IntN(20) {
 					before := states[len(states)-1]
 					now := maps.Clone(before)
-					var rows []feed.Row
+					var rows []kv.Row
 					longest := 5000
 					if rng.IntN(10) == 0 {
 						longest = 100_000 // a batch that is too large for the memtable
 					}
 					for range 1 + rng.IntN(10) {
 						key := fmt.Sprint(rng.IntN(keys))
-						row := feed.Row{Key: []byte(key)}
+						row := kv.Row{Key: []byte(key)}
 						if delete(now, key); rng.IntN(4) > 0 {
 							row.Value = bytes.Repeat([]byte{byte('a' + rng.IntN(26))}, rng.IntN(longest))
 							now[key] = string(row.Value)
@@ -162,7 +162,7 @@ func TestDamagedAndLockedFolders(t *testing.T) {
 	var log bytes.Buffer
 	fs := vfs.NewMem()
 	s := open(t, fs, &log)
-	if err := s.Write([]feed.Row{{Key: []byte("cat"), Value: []byte("1")}}); err != nil {
+	if err := s.Write([]kv.Row{{Key: []byte("cat"), Value: []byte("1")}}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(Config{Dir: "/gateway", MemoryBytes: 1 << 20, fs: fs}); err == nil || !strings.Contains(err.Error(), "another process") {
@@ -222,7 +222,7 @@ func TestDiskThatRefusesFiles(t *testing.T) {
 	refuse.Store(true)
 	done := make(chan error, 1)
 	go func() {
-		rows := []feed.Row{{Key: []byte("cat"), Value: make([]byte, 10_000)}}
+		rows := []kv.Row{{Key: []byte("cat"), Value: make([]byte, 10_000)}}
 		err := error(nil)
 		for err == nil {
 			err = s.Write(rows)
@@ -264,7 +264,7 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.cfg.ReserveBytes = 1 << 62
-	if err := s.Write([]feed.Row{{Key: []byte("cat"), Value: []byte("1")}}); !errors.Is(err, errFull) {
+	if err := s.Write([]kv.Row{{Key: []byte("cat"), Value: []byte("1")}}); !errors.Is(err, errFull) {
 		t.Errorf("Write: %v, want errFull", err)
 	}
 	if err := s.Close(); err != nil {

@@ -4,13 +4,18 @@ package kvtest
 import (
 	"errors"
 	"maps"
+	"slices"
 	"sync"
+	"time"
 
 	"distributed-counter/internal/kv"
+	"distributed-counter/internal/loan"
 )
 
 // Store is a kv.Store that can undo its last writes, as a crash does.
 type Store struct {
+	NoFolder
+
 	mu     sync.Mutex // guards the other fields; tests with only one goroutine do not lock it
 	Rows   map[string][]byte
 	Before []map[string][]byte // the rows before each write since the last flush
@@ -34,7 +39,9 @@ func (d *Store) Write(rows []kv.Row) error {
 	if d.Full {
 		return errors.New("full")
 	}
-	d.Before = append(d.Before, maps.Clone(d.Rows))
+	if len(rows) > 0 {
+		d.Before = append(d.Before, maps.Clone(d.Rows))
+	}
 	for _, r := range rows {
 		if r.Value == nil {
 			delete(d.Rows, string(r.Key))
@@ -54,15 +61,49 @@ func (d *Store) Clear(begin, end []byte) error {
 	return nil
 }
 
-// Scan implements kv.Scanner.
+// Scan implements kv.Store.
 func (d *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
 	d.mu.Lock()
 	rows := maps.Clone(d.Rows)
 	d.mu.Unlock()
-	for key, value := range rows {
+	use = loan.During(use)
+	for _, key := range slices.Sorted(maps.Keys(rows)) {
 		if key >= string(begin) && key < string(end) {
-			use([]byte(key), value)
+			use([]byte(key), rows[key])
 		}
 	}
 	return nil
 }
+
+// NoFolder has the methods of kv.Store that have nothing to do in memory. It is always open, and keeps no copies.
+type NoFolder struct{}
+
+// Open implements kv.Store.
+func (NoFolder) Open() error { return nil }
+
+// IsOpen implements kv.Store.
+func (NoFolder) IsOpen() bool { return true }
+
+// Capacity implements kv.Store.
+func (NoFolder) Capacity() kv.Capacity { return kv.Capacity{} }
+
+// Flush implements kv.Store.
+func (NoFolder) Flush() error { return nil }
+
+// SetAside implements kv.Store.
+func (NoFolder) SetAside() error { return nil }
+
+// Unrestored implements kv.Store.
+func (NoFolder) Unrestored() []string { return nil }
+
+// SaveCopy implements kv.Store.
+func (NoFolder) SaveCopy() (string, error) { return "", nil }
+
+// CopyOnce implements kv.Store.
+func (NoFolder) CopyOnce(time.Time, int64) (string, bool, error) { return "", true, nil }
+
+// LastCopy implements kv.Store.
+func (NoFolder) LastCopy(time.Time) string { return "" }
+
+// BeforeCopy implements kv.Store.
+func (NoFolder) BeforeCopy(func()) {}

@@ -1,0 +1,61 @@
+package feed
+
+import (
+	"time"
+
+	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/likes"
+)
+
+// inferErasures removes the videos whose tombstones have expired unread from the history, if that is still to do. The
+// counts must have caught up: they come from a compacted topic, which lacks just the erased videos.
+func (f *Feed) inferErasures() error {
+	saved := f.cursor.beforeGap
+	if saved == nil || len(f.cursor.missed) > 0 && !f.saver.blocksHistory() { // the later final counts are evidence too
+		return nil
+	}
+	f.cfg.Log.Warn("Kafka has deleted final counts that this gateway has not read: the history has a gap; "+
+		"looking for videos that were erased meanwhile", "since", saved.At)
+	history := f.History()
+	until := saved.Until()
+	err := history.EachVideo(until, func(last likes.Final) error {
+		erased, err := f.seemsErased(&last, until)
+		if err != nil || !erased {
+			return err
+		}
+		f.saver.wantCopy()
+		if err := history.Erase(last.Video, until); err != nil {
+			return err
+		}
+		f.saver.saveIfDue()
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	f.cursor.closeGap()
+	f.cursor.publish()
+	return nil
+}
+
+// seemsErased compares a video's last count before a gap, which begins at an instant, with what came after it.
+func (f *Feed) seemsErased(last *likes.Final, gap time.Time) (bool, error) {
+	var now likes.RunningCounts
+	if err := f.Counts().View(last.Video, func(v counts.Video) { now = v.Live }); err != nil {
+		return false, err
+	}
+	if now.Video == "" || f.Counts().Erased(last) {
+		return true, nil
+	}
+	newest := now.Windows[0]
+	merged := now.Total == 0 && newest.Count+newest.Unlikes == 0
+	if merged || newest.Start.Before(gap) {
+		return false, nil
+	}
+	// A video that is liked again after its erasure counts from zero. Unlikes seldom take more than half of a total.
+	total, known, err := f.History().FirstTotal(last.Video, gap)
+	if !known {
+		total = now.Total - int64(newest.Count) + int64(newest.Unlikes)
+	}
+	return last.Total > 0 && total < last.Total-total, err
+}
