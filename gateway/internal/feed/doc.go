@@ -42,7 +42,8 @@
 //
 // With a [kv.Store], the feed keeps only recent changes. Every second or two, or every five if they are many, they are
 // written to the store atomically, together with the offsets up to which the topics were read. In a gateway's folder
-// with a long history, a few changes wait for up to 15 minutes. After a restart, a feed goes on from these offsets.
+// with a long history, a few changes wait for up to 15 minutes. Without changes, nothing is written.
+// After a restart, a feed goes on from these offsets.
 // Even after a crash, the counts in the store match its offsets. If the store does not match the topics in Kafka, the
 // feed reads all counts again. Beside the changes, it keeps copies of the rows that were lately read or saved, in 8 MiB
 // and the memory that a gateway's folder grants.

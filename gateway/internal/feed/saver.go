@@ -2,34 +2,19 @@ package feed
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv"
 )
 
 const (
-	saveEvery = time.Second
-	saveAgain = 10 * time.Second // the wait after the disk has failed
-	warnAgain = 10 * time.Minute // about a failure that lasts, since its cause may change
-)
-
-// On a busy gateway, most changed videos soon change again. So if manyUnsaved have changed, they are saved less often.
-const (
-	manyUnsaved   = 5000
-	mostUnsaved   = 4 * kv.MaxUnsaved // at most 40 MiB
-	saveManyEvery = 5 * time.Second
-)
-
-// Each save writes the whole state, which lists all periods of the history, and so grows for years on a quiet site. So
-// a calm gateway rests between saves, for a time that is proportional to the size of the state.
-const (
-	stateBytesPerSecond = 1 << 10
-	longestRest         = 15 * time.Minute
-	probeEvery          = 10 * time.Second // during a rest
-	saveWithin          = 15 * time.Second // how long a copy of the history waits for a save
+	warnAgain  = 10 * time.Minute // about a failure that lasts, since its cause may change
+	saveWithin = 15 * time.Second // how long a copy of the history waits for a save
 )
 
 // keepErasures is how long a feed that has caught up remembers an erasure. It must
@@ -65,7 +50,11 @@ type saver struct {
 	saved resume.State // what the disk has
 	at    time.Time    // of the last attempt
 
-	rest   time.Duration // the pause after the last save, as long as the gateway stays calm
+	// These describe the last save.
+	complete   bool // it lacked no old record
+	offsets    kclient.Offsets
+	stateBytes int
+
 	probed time.Time
 	wanted chan chan struct{} // asks for a save, and is closed after it
 
@@ -76,6 +65,7 @@ type saver struct {
 func (s *saver) attach(o *opening) {
 	s.holds, s.saved, s.at = everything, resume.State{}, time.Time{}
 	s.copy = copyNeedless
+	s.complete = false
 	if o.saved != nil {
 		s.saved = *o.saved
 	}
@@ -130,30 +120,6 @@ func (s *saver) probe() {
 // blocksHistory reports whether the history has as many unsaved rows as it may, and the disk refuses them.
 func (s *saver) blocksHistory() bool { return s.failing() && s.intake.history.Load().IsFull() }
 
-// isCalm reports whether all unsaved changes are few, new counts, which Kafka will have for days. An erasure must
-// reach the disk soon, and so must old counts that are about to expire. Only a folder can be watched without saving.
-func (s *saver) isCalm() bool {
-	few := s.intake.counts.Unsaved()+s.intake.history.Load().Unsaved() < manyUnsaved
-	return few && s.holds == everything && s.cursor.hasAll() && !s.intake.erased
-}
-
-// pause returns the time between two saves.
-func (s *saver) pause() time.Duration {
-	pause, most, unsaved := saveEvery, kv.MaxUnsaved, s.intake.counts.Unsaved()
-	if s.cursor.phase == live && unsaved >= manyUnsaved {
-		pause, most = saveManyEvery, mostUnsaved
-	}
-	switch {
-	case s.failing():
-		return saveAgain
-	case unsaved >= most || s.intake.history.Load().IsFull():
-		return 0
-	case s.isCalm():
-		return max(pause, s.rest)
-	}
-	return pause
-}
-
 func (s *saver) saveIfDue() {
 	select {
 	case done := <-s.wanted:
@@ -161,15 +127,24 @@ func (s *saver) saveIfDue() {
 		close(done)
 	default:
 	}
-	switch {
-	case s.cursor.phase == waiting:
-		if time.Since(s.probed) >= s.pause() {
-			s.probe()
-		}
-	case time.Since(s.at) >= s.pause():
+	switch next, reason := decide(s.situation()); next {
+	case doSave:
+		s.cfg.Log.Debug("saving counts", "reason", reason)
 		s.save()
-	case min(time.Since(s.at), time.Since(s.probed)) >= probeEvery:
+	case doProbe:
 		s.probe()
+	case doWait:
+	}
+}
+
+func (s *saver) situation() situation {
+	return situation{
+		phase: s.cursor.phase, holds: s.holds, failing: s.failing(),
+		counts: s.intake.counts.Unsaved(), history: s.intake.history.Load().Unsaved(),
+		// The state names the videos that were erased lately, until a save forgets them.
+		moved:      len(s.intake.erasures) > 0 || !maps.Equal(s.offsets, s.cursor.next),
+		urgent:     s.holds != everything || !s.complete || !s.cursor.hasAll() || s.intake.erased,
+		stateBytes: s.stateBytes, sinceSave: time.Since(s.at), sinceProbe: time.Since(s.probed),
 	}
 }
 
@@ -260,10 +235,9 @@ func (s *saver) write() error {
 	if err := s.cfg.Store.Write(append(append(counts, closed...), row)); err != nil {
 		return err
 	}
-	s.rest = 0 // what completes the history must be saved too
-	if s.cursor.hasAll() {
-		s.rest = min(time.Duration(len(row.Value)/stateBytesPerSecond)*time.Second, longestRest)
-	}
+	s.complete = s.cursor.hasAll()
+	s.offsets = maps.Clone(s.cursor.next)
+	s.stateBytes = len(row.Value)
 	s.intake.erased = false
 	s.intake.counts.Saved()
 	h.Saved()

@@ -32,6 +32,7 @@ type faultyDisk struct {
 	full    atomic.Bool
 	frozen  atomic.Bool  // no file can be created
 	created atomic.Int64 // the number of files
+	tables  atomic.Int64 // those of them that are tables
 	refused atomic.Value // the end of the paths that are refused, or ""
 }
 
@@ -47,6 +48,9 @@ func (d *faultyDisk) Create(name string, category vfs.DiskWriteCategory) (vfs.Fi
 		return nil, &os.PathError{Op: "open", Path: name, Err: syscall.EPERM}
 	}
 	d.created.Add(1)
+	if strings.HasSuffix(name, ".sst") {
+		d.tables.Add(1)
+	}
 	return d.MemFS.Create(name, category)
 }
 

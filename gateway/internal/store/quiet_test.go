@@ -80,6 +80,37 @@ func TestOldGatewaySavesSeldom(t *testing.T) {
 	})
 }
 
+// A gateway without new counts writes no table, whatever its age. It does save the last counts, and forgets an erasure.
+func TestIdleGatewayWritesNothing(t *testing.T) {
+	race.SkipDetector(t)
+	for _, old := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, 0)
+			if old {
+				w.age()
+			}
+			w.like(false, "cat")
+			w.erase(dog)
+			w.publishAll()
+			w.idle(22 * time.Minute)
+			saved, tables := w.savedAt(), w.disk.tables.Load()
+			w.idle(12 * time.Minute)
+			if n := w.disk.tables.Load() - tables; n != 0 || !w.savedAt().Equal(saved) {
+				t.Errorf("old: %t: %d new tables, and a save at %v after that at %v", old, n, w.savedAt(), saved)
+			}
+			w.powerOff()
+			s, err := store.OpenOn(w.disk, store.Config{Dir: "/gateway", MemoryBytes: 16 << 20})
+			must(t, err)
+			row, err := s.Get([]byte{kv.StateKey})
+			must(t, errors.Join(err, s.Close()))
+			if state := resume.Parse(row); !state.At.Equal(saved) || len(state.Away) > 0 {
+				t.Errorf("old: %t: the disk has the state of %v with the erasures %v, want that of %v with none",
+					old, state.At, state.Away, saved)
+			}
+		})
+	}
+}
+
 func TestCopyOfAnOldGatewayHasTheNewestCounts(t *testing.T) {
 	inOldWorld(t, func(w *world) {
 		w.like(false, "cat", "cat")
