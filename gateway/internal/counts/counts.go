@@ -6,9 +6,9 @@ import (
 	"hash/maphash"
 	"time"
 
-	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
+	"github.com/bits-and-blooms/bloom/v3"
 )
 
 // Counts holds the newest counts of all videos. One goroutine, the writer, changes and saves them. Any other may call
@@ -139,10 +139,15 @@ func (c *Counts) reset(s Summary) {
 	}
 }
 
+// maxFilterBytes bounds the Bloom filter of [Counts.BeginFill].
+const maxFilterBytes = 64 << 20
+
 // BeginFill prepares empty Counts for up to so many records, which then need fewer reads of the disk.
 func (c *Counts) BeginFill(records int64) {
 	if c.values.disk != nil {
-		c.values.written = bloom.New(records)
+		// A byte a record gives one false positive in thirty. But a compacted topic can span billions of offsets while
+		// holding only a few videos.
+		c.values.written = bloom.New(8*uint(min(records, maxFilterBytes)), 3)
 	}
 }
 

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
+	"github.com/bits-and-blooms/bloom/v3"
 )
 
 // shards is the number of shards of a table. A shard is locked while a video is read from disk. With many shards, the
@@ -36,7 +36,7 @@ type table struct {
 	// written is a Bloom filter of all videos that the store may have. It is set only while
 	// the feed fills an empty store from Kafka. Without the filter, the feed would spend most of
 	// its time looking up videos that the store does not have.
-	written *bloom.Filter
+	written *bloom.BloomFilter
 }
 
 type unsavedVideo struct {
@@ -126,14 +126,13 @@ func (t *table) hold(id likes.VideoID, f func()) {
 
 // change applies a function to the values of a video, and keeps the result.
 func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
-	hash := t.hash(id)
-	s := t.shard(hash)
+	s := t.shard(t.hash(id))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	v, inMemory := s.videos[id]
 	switch {
 	case inMemory:
-	case t.written != nil && !t.written.Has(hash):
+	case t.written != nil && !t.written.TestString(string(id)):
 		v = new(values)
 	default:
 		if v, err = t.load(id); err != nil {
@@ -161,7 +160,7 @@ func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
 			s.copies--
 		}
 		if t.written != nil {
-			t.written.Add(hash)
+			t.written.AddString(string(id))
 		}
 	}
 	return nil

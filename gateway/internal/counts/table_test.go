@@ -65,3 +65,12 @@ func TestCopiesFollowTheStore(t *testing.T) {
 	f.Clear()
 	expect("0", 0)
 }
+
+// An old compacted topic has far more offsets than records, so without a limit its filter would be needlessly large.
+func TestManyOffsetsNeedLittleMemory(t *testing.T) {
+	c := New(pane, kvtest.New())
+	c.BeginFill(1 << 50)
+	if n := c.values.written.Cap() / 8; n > maxFilterBytes {
+		t.Errorf("the filter has %d bytes, want at most %d", n, maxFilterBytes)
+	}
+}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/internal/kv"
 	"distributed-counter/likes"
+	"github.com/bits-and-blooms/bloom/v3"
 )
 
 // cache holds the rows of a history, and knows their sizes. With a disk, only those that have changed since the last
@@ -34,7 +34,7 @@ type videoRows struct {
 	// lastID is an upper bound of the ids that have a row, so a greater id needs no lookup in the store. A backfill
 	// adds videos in ascending order, which spares it most reads.
 	lastID likes.VideoID
-	ids    *bloom.Filter // of the videos that have a row; nil until [cache.periodsWith] has made it
+	ids    *bloom.BloomFilter // of the videos that have a row; nil until [cache.periodsWith] has made it
 }
 
 // replace replaces the row 'before' of a video.

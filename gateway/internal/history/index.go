@@ -1,9 +1,8 @@
 package history
 
 import (
-	"hash/maphash"
+	"github.com/bits-and-blooms/bloom/v3"
 
-	"distributed-counter/gateway/internal/bloom"
 	"distributed-counter/likes"
 )
 
@@ -18,14 +17,9 @@ const (
 	largestIndexed = 1 << 20
 )
 
-var idSeed = maphash.MakeSeed()
-
-func hashOf(id likes.VideoID) uint64 { return maphash.String(idSeed, string(id)) }
-
 // periodsWith returns all periods in which a video has a row, in any order. It also returns those that have no filter
 // yet, and the filters' false positives.
 func (c *cache) periodsWith(id likes.VideoID) (found []period, err error) {
-	hash := hashOf(id)
 	budget := indexedAtOnce
 	for p, r := range c.periods {
 		if r.ids == nil && r.size <= min(budget, largestIndexed) {
@@ -34,7 +28,7 @@ func (c *cache) periodsWith(id likes.VideoID) (found []period, err error) {
 				return nil, err
 			}
 		}
-		if r.ids == nil || r.ids.Has(hash) {
+		if r.ids == nil || r.ids.TestString(string(id)) {
 			found = append(found, p)
 		}
 	}
@@ -42,15 +36,15 @@ func (c *cache) periodsWith(id likes.VideoID) (found []period, err error) {
 }
 
 // filterOf returns a filter of the videos that have a row in a period.
-func (c *cache) filterOf(p period) (*bloom.Filter, error) {
-	var hashes []uint64
-	err := c.scan(p, c.unsavedRows(p), func(id likes.VideoID, _ []byte) { hashes = append(hashes, hashOf(id)) })
+func (c *cache) filterOf(p period) (*bloom.BloomFilter, error) {
+	var all []likes.VideoID
+	err := c.scan(p, c.unsavedRows(p), func(id likes.VideoID, _ []byte) { all = append(all, id) })
 	if err != nil {
 		return nil, err
 	}
-	ids := bloom.New(2 * int64(len(hashes))) // with twice the room, one in 200 is a false positive
-	for _, hash := range hashes {
-		ids.Add(hash)
+	ids := bloom.New(16*uint(len(all)), 3) // one in 200 is a false positive
+	for _, id := range all {
+		ids.AddString(string(id))
 	}
 	return ids, nil
 }
