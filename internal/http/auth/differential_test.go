@@ -22,7 +22,7 @@ import (
 
 const secondSecret = "second " + secret
 
-// released returns the viewer of a token by the logic of release 3c626850, which uses only go-jose. It returns "" for
+// released returns the viewer of a token as go-jose alone finds it. It returns "" for
 // a token that is refused. The settings are those of [compare].
 func released(token, claim string) string {
 	token = strings.TrimSpace(token)

@@ -1,34 +1,42 @@
 package auth
 
 import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
 	"strings"
 	"sync"
 
 	"github.com/go-jose/go-jose/v4"
-	"github.com/golang-jwt/jwt/v5"
 )
 
 const maxHeaders = 100 // a site has one or two
 
-// shortcut verifies HS256 tokens with golang-jwt, which takes a fraction of go-jose's time, but overlooks crit and
-// repeated members in a header. So it takes only the headers that go-jose has accepted, byte for byte, and leaves
-// every refusal to go-jose. It is safe for concurrent use.
+// shortcut checks the signature of an HS256 token whose header go-jose has accepted before, byte for byte. It leaves
+// every refusal to go-jose. With go-jose alone, a like with a new token costs the API's handler over a quarter
+// more CPU time. It is safe for concurrent use.
 type shortcut struct {
 	mu      sync.RWMutex
 	headers map[string]bool // in base64
 }
 
-// Decoding is strict, because go-jose checks the signature against the canonical base64 of a token.
-var shortcutParser = jwt.NewParser(jwt.WithValidMethods([]string{string(jose.HS256)}), jwt.WithStrictDecoding(),
-	jwt.WithoutClaimsValidation())
+// decodeCanonical decodes a segment of a token, unless its base64 is spelled in an unusual way. go-jose checks a
+// signature against the canonical spelling.
+func decodeCanonical(segment string) ([]byte, bool) {
+	decoded, err := base64.RawURLEncoding.DecodeString(segment)
+	return decoded, err == nil && base64.RawURLEncoding.EncodeToString(decoded) == segment
+}
 
 // learn notes the header of a token that go-jose has verified.
 func (s *shortcut) learn(token string, header jose.Header) {
-	_, changesSignedText := header.ExtraHeaders["b64"] // RFC 7797, which golang-jwt does not know
+	_, changesSignedText := header.ExtraHeaders["b64"] // RFC 7797
 	if changesSignedText || header.Algorithm != string(jose.HS256) {
 		return
 	}
 	encoded, _, _ := strings.Cut(token, ".")
+	if _, canonical := decodeCanonical(encoded); !canonical {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.headers == nil || len(s.headers) >= maxHeaders {
@@ -48,27 +56,18 @@ func (s *shortcut) knows(token string) bool {
 // verify returns the payload of a token with a known header, if one of the secrets has signed it. Otherwise it
 // returns nil.
 func (*shortcut) verify(token string, secrets *keySet) []byte {
-	var raw rawClaims
-	_, err := shortcutParser.ParseWithClaims(token, &raw, func(*jwt.Token) (any, error) {
-		var set jwt.VerificationKeySet
-		for _, secret := range secrets.keys {
-			set.Keys = append(set.Keys, secret.Key)
-		}
-		return set, nil
-	})
-	if err != nil {
+	header, rest, _ := strings.Cut(token, ".")
+	claims, signature, _ := strings.Cut(rest, ".")
+	payload, canonical := decodeCanonical(claims)
+	if !canonical {
 		return nil
 	}
-	return raw.payload
-}
-
-// rawClaims keeps the payload for [parseClaims]. golang-jwt would accept repeated claims, and any letter case.
-type rawClaims struct {
-	jwt.MapClaims // only for its methods
-	payload       []byte
-}
-
-func (c *rawClaims) UnmarshalJSON(payload []byte) error {
-	c.payload = append(c.payload, payload...)
+	for _, secret := range secrets.keys {
+		mac := hmac.New(sha256.New, secret.Key.([]byte))
+		mac.Write([]byte(header + "." + claims))
+		if hmac.Equal([]byte(signature), base64.RawURLEncoding.AppendEncode(nil, mac.Sum(nil))) {
+			return payload
+		}
+	}
 	return nil
 }
