@@ -17,4 +17,7 @@
 // one goroutine sends them once a second. A Lambda may be frozen as soon as it has answered. Before it answers,
 // it must therefore call [Tracer.Flush], which does wait for the collector. Spans that do not fit into the
 // queue are dropped, and counted in likes_trace_spans_dropped_total.
+//
+// OpenTelemetry's SDK makes a traced like cost the API's handler a third more CPU time, and its batcher loses spans
+// while the collector is away, without counting them.
 package trace
