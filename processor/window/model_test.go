@@ -63,8 +63,19 @@ func TestModel(t *testing.T) {
 		}
 		return
 	}
+	sum := runSchedules(t, *firstSeed, *seeds)
+	t.Logf("%d schedules: %+v", *seeds, sum)
+	if *seeds >= 500 {
+		sum.mustHaveSeenAll(t)
+	}
+}
+
+func TestModelBriefly(t *testing.T) { runSchedules(t, 0, 100) }
+
+func runSchedules(t *testing.T, first int64, n int) tally {
+	t.Helper()
 	var sum tally
-	for s := *firstSeed; s < *firstSeed+int64(*seeds); s++ {
+	for s := first; s < first+int64(n); s++ {
 		w := runWorld(s, mutation{})
 		sum.add(&w.tally)
 		if len(w.errs) > 0 {
@@ -72,10 +83,7 @@ func TestModel(t *testing.T) {
 				s, strings.Join(w.errs[:min(5, len(w.errs))], "\n"), s)
 		}
 	}
-	t.Logf("%d schedules: %+v", *seeds, sum)
-	if *seeds >= 500 {
-		sum.mustHaveSeenAll(t)
-	}
+	return sum
 }
 
 // Each of these mistakes once appeared in a draft of the design. The model

@@ -19,8 +19,18 @@ import (
 // same numbers of late likes and the same totals. Totals and viewers' shares must also equal plain sums.
 func TestResizeChangesNoCount(t *testing.T) {
 	race.SkipSlow(t)
-	var resized, unsettled, late int
-	for seed := range uint64(300) {
+	resized, unsettled, late := compareResized(t, 300)
+	t.Logf("%d resizes, %d resizes refused with ErrUnsettled, %d late likes", resized, unsettled, late)
+	if resized < 300 || unsettled < 50 || late < 100 {
+		t.Error("the test covers too little: want at least 300 resizes, 50 refused resizes and 100 late likes")
+	}
+}
+
+func TestResizeChangesNoCountBriefly(t *testing.T) { compareResized(t, 60) }
+
+func compareResized(t *testing.T, seeds uint64) (resized, unsettled, late int) {
+	t.Helper()
+	for seed := range seeds {
 		r := &resizing{t: t, rng: rand.New(rand.NewPCG(seed, 0)), want: map[string]account{}, kinds: 1 + 3*int(seed%2)}
 		one, many := r.fleet(1), r.fleet(1+r.rng.IntN(4))
 		for range 40 {
@@ -61,10 +71,7 @@ func TestResizeChangesNoCount(t *testing.T) {
 			t.Fatalf("seed %d: final counts differ\nwith one partition  %v\nwith several        %v", seed, one.finals, many.finals)
 		}
 	}
-	t.Logf("%d resizes, %d resizes refused with ErrUnsettled, %d late likes", resized, unsettled, late)
-	if resized < 300 || unsettled < 50 || late < 100 {
-		t.Error("the test covers too little: want at least 300 resizes, 50 refused resizes and 100 late likes")
-	}
+	return resized, unsettled, late
 }
 
 // resizing holds the ingestion partitions that both fleets read.
