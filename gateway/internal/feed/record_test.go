@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"context"
 	"encoding/hex"
 	"encoding/json"
 	"flag"
@@ -72,10 +73,10 @@ func TestRecordedStores(t *testing.T) {
 		for range 2 {
 			f, midnight := newRig(t, d, 1<<20, nil), recordedStart.Add(2*time.Hour)
 			now := midnight.AddDate(0, 0, 5)
-			windows, _ := f.History().Windows(len(likes.Windows)-1, "dog", recordedStart, now)
+			windows, _ := f.History().Chart("dog", history.Chart{Window: len(likes.Windows) - 1, From: recordedStart, To: now}, time.Now())
 			day, _ := f.History().Sum("dog", midnight, now, now)
 			hour := ""
-			f.History().SumAll(midnight, midnight.Add(time.Hour), now, func() {}, func(c likes.Final) {
+			f.History().SumEach(context.Background(), history.Selection{From: midnight, To: midnight.Add(time.Hour)}, now, func() {}, func(c likes.Final) {
 				hour += fmt.Sprintf("%s %d %d %d,", c.Video, c.Count, c.Unlikes, c.Total)
 			})
 			if len(windows.Counts) != 24 || day.Likes != 24 || day.CompleteSince.Unix() != 0 ||

@@ -210,7 +210,7 @@ func TestDaysNeedOnlyTheLongestWindows(t *testing.T) {
 		for n := range days + 1 {
 			bounds = append(bounds, w.start.Add(time.Duration(n)*day))
 		}
-		got, err := f.History().Sums("cat", bounds, time.Now())
+		got, err := f.History().SumsIn(time.UTC, "cat", bounds, time.Now())
 		if err != nil || len(got.Counts) != days || got.CompleteSince.After(w.start) {
 			t.Fatalf("got %d days, complete since %v, %v, want all %d", len(got.Counts), got.CompleteSince, err, days)
 		}

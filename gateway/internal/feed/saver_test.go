@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
@@ -193,8 +194,8 @@ func (m *model) compare() {
 			since = until
 		}
 		for _, id := range []likes.VideoID{"cat", "dog"} {
-			want, _ := m.memory.History().Windows(i, id, since, m.at(m.minute+1))
-			if got, err := m.stored.History().Windows(i, id, since, m.at(m.minute+1)); err != nil || !slices.Equal(got.Counts, want.Counts) {
+			want, _ := m.memory.History().Chart(id, history.Chart{Window: i, From: since, To: m.at(m.minute + 1)}, time.Now())
+			if got, err := m.stored.History().Chart(id, history.Chart{Window: i, From: since, To: m.at(m.minute + 1)}, time.Now()); err != nil || !slices.Equal(got.Counts, want.Counts) {
 				m.Errorf("%s: history of %s: %v, %v, want %v", w.Name, id, err, got.Counts, want.Counts)
 			}
 		}

@@ -139,7 +139,7 @@ func video(f *feed.Feed, id likes.VideoID) counts.Video {
 
 // history returns the history of a video. The stores of these tests do not fail.
 func historyOf(f *feed.Feed, window int, id likes.VideoID, from, to time.Time) history.Series {
-	h, err := f.History().Windows(window, id, from, to)
+	h, err := f.History().Chart(id, history.Chart{Window: window, From: from, To: to}, time.Now())
 	if err != nil {
 		panic(err)
 	}

@@ -25,6 +25,7 @@ import (
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/feed"
 	"distributed-counter/gateway/internal/folder"
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
@@ -143,7 +144,7 @@ func checkDays(t *testing.T, f *feed.Feed, finals []likes.Final) {
 		}
 		delete(sums, "")
 		var best counts.Top
-		_, err := f.History().SumAll(from, to, time.Now(), func() { best = counts.Top{} }, func(c likes.Final) {
+		_, err := f.History().SumEach(context.Background(), history.Selection{From: from, To: to}, time.Now(), func() { best = counts.Top{} }, func(c likes.Final) {
 			best.Insert(counts.Ranked{Video: c.Video, Count: c.Count, Unlikes: c.Unlikes, Total: c.Total})
 		})
 		ranking := counts.Ranking{Videos: best.Shown()}

@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"bytes"
+	"context"
 	"log/slog"
 	"maps"
 	"slices"
@@ -143,7 +144,7 @@ func TestFolderKeepsDays(t *testing.T) {
 			return sum
 		}
 		now, ranked := end.Add(day), make(map[likes.VideoID]uint64)
-		if _, err := h.SumAll(firstDay, end, now, func() { clear(ranked) }, func(c likes.Final) {
+		if _, err := h.SumEach(context.Background(), history.Selection{From: firstDay, To: end}, now, func() { clear(ranked) }, func(c likes.Final) {
 			if _, twice := ranked[c.Video]; twice {
 				t.Errorf("%s is ranked twice", c.Video)
 			}

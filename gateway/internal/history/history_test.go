@@ -26,7 +26,7 @@ func add(h *history.History, window int, c likes.Final) {
 }
 
 func windows(h *history.History, window int, id likes.VideoID, from, to time.Time) history.Series {
-	s, err := h.Windows(window, id, from, to)
+	s, err := h.Chart(id, history.Chart{Window: window, From: from, To: to}, time.Now())
 	if err != nil {
 		panic(err)
 	}

@@ -50,11 +50,6 @@ func (s Selection) cover(stock *calendar.Stock) calendar.Cover {
 	return stock.Cover(stock.Snap(from), stock.Snap(to))
 }
 
-// SumAll is [History.SumEach] for all videos in [from, to).
-func (h *History) SumAll(from, to, now time.Time, restart func(), use func(likes.Final)) (Sum, error) {
-	return h.SumEach(context.Background(), Selection{From: from, To: to}, now, restart, use)
-}
-
 // SumEach adds up the selected counts of each video, and calls the function 'use' for each video that has any. If it
 // has to begin again, because some were dropped meanwhile, it first calls 'restart'. The result has only the instants.
 //

@@ -21,12 +21,8 @@ type Series struct {
 	Counts []likes.Final
 }
 
-// Windows returns the final counts of a video in the windows that overlap [from, to); window is an index of
+// windowsOf returns the final counts of a video in the windows that overlap [from, to); window is an index of
 // likes.Windows.
-func (h *History) Windows(window int, id likes.VideoID, from, to time.Time) (Series, error) {
-	return h.windowsOf(h.lookUp, window, id, from, to)
-}
-
 func (h *History) windowsOf(rows rowSource, window int, id likes.VideoID, from, to time.Time) (Series, error) {
 	w, length := likes.Windows[window], h.length(window)
 	begin, end := h.windowAt(window, from.UnixMilli()), h.windowAt(window, to.UnixMilli()-1)+1
@@ -80,13 +76,10 @@ func (h *History) sumOf(rows rowSource, id likes.VideoID, selected Selection, no
 	return s, err
 }
 
-// Sums returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
+// SumsIn returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
 // a window whose details are gone moves to the end of that window.
-func (h *History) Sums(id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
-	return h.SumsIn(time.UTC, id, bounds, now)
-}
-
-// SumsIn is like [History.Sums], for the days of a zone. See [Selection.In].
+//
+// The zone is as in [Selection.In].
 func (h *History) SumsIn(zone *time.Location, id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
 	return h.sumsOf(h.lookUp, zone, id, bounds, now)
 }

@@ -1,6 +1,7 @@
 package history_test
 
 import (
+	"context"
 	"log/slog"
 	"slices"
 	"testing"
@@ -213,7 +214,7 @@ func (m *sumsModel) checkSum(t *rapid.T, f *reader, id likes.VideoID, from, to, 
 }
 
 func (m *sumsModel) checkSums(t *rapid.T, f *reader, id likes.VideoID, bounds []time.Time, now time.Time, roomy bool) {
-	got, err := f.Sums(id, bounds, now)
+	got, err := f.SumsIn(time.UTC, id, bounds, now)
 	if err != nil || roomy && (!got.From.Equal(bounds[0]) || !got.To.Equal(bounds[len(bounds)-1]) || got.CompleteSince.Unix() != 0) {
 		t.Fatalf("sums between %v: got %+v, %v", bounds, got, err)
 	}
@@ -234,7 +235,7 @@ func (m *sumsModel) checkSums(t *rapid.T, f *reader, id likes.VideoID, bounds []
 
 func (m *sumsModel) checkRanking(t *rapid.T, f *reader, from, to, now time.Time, roomy bool) {
 	var all, want []likes.Final
-	got, err := f.SumAll(from, to, now, func() { all = nil }, func(c likes.Final) { all = append(all, c) })
+	got, err := f.SumEach(context.Background(), history.Selection{From: from, To: to}, now, func() { all = nil }, func(c likes.Final) { all = append(all, c) })
 	if err != nil || roomy && (!got.From.Equal(from) || !got.To.Equal(to) || got.CompleteSince.Unix() != 0) {
 		t.Fatalf("ranking from %v to %v: got %+v, %v", from, to, got, err)
 	}

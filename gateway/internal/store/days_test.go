@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -167,7 +168,7 @@ func (y *year) checkSums(id likes.VideoID, step time.Duration, want []uint64) {
 	for i := range len(want) + 1 {
 		bounds = append(bounds, firstDay.Add(time.Duration(i)*step))
 	}
-	series, err := y.history.Sums(id, bounds, dayAt(allDays+1))
+	series, err := y.history.SumsIn(time.UTC, id, bounds, dayAt(allDays+1))
 	must(y.t, err)
 	got := make([]uint64, len(want))
 	for _, c := range series.Counts {
@@ -206,7 +207,7 @@ func (y *year) checkRanking() (heap uint64) {
 	}
 	videos, wantVideos := 0, 7**videosADay+regulars
 	var last likes.VideoID
-	sum, err := y.history.SumAll(dayAt(quietDays), dayAt(allDays), dayAt(allDays+1), func() {}, func(c likes.Final) {
+	sum, err := y.history.SumEach(context.Background(), history.Selection{From: dayAt(quietDays), To: dayAt(allDays)}, dayAt(allDays+1), func() {}, func(c likes.Final) {
 		want, isRegular := ofRegulars[c.Video]
 		if !isRegular {
 			want = likesOfNewcomer(c.Video)
