@@ -11,7 +11,6 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
-	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 )
@@ -80,14 +79,14 @@ window. docs/reference/audit.md explains the verdicts and the rare cases.`,
 	cmd.Flags().StringVar(&since, "since", "", "audit the likes from this time on")
 	cmd.Flags().StringVar(&until, "until", "", "audit the likes before this time")
 	cmd.Flags().BoolVar(&viewers, "viewers", false, "check that each total equals the viewers who like the video")
-	cmd.Flags().IntVar(&cfg.Videos, "videos", wiring.AuditedVideos, "how many videos to hold in memory, at 400 bytes each. Up to twice that number of idempotency keys are also held. If there are more videos or keys, only some of the videos are audited")
+	cmd.Flags().IntVar(&cfg.Videos, "videos", audit.DefaultVideos, "how many videos to hold in memory, at 400 bytes each. Up to twice that number of idempotency keys are also held. If there are more videos or keys, only some of the videos are audited")
 	return cmd
 }
 
 // auditable fills in those fields of cfg whose values come from the fleet and the settings.
 func (c *console) auditable(f *cluster.Cluster, cfg *audit.Config) {
 	cfg.Brokers, cfg.Kafka, cfg.Keys = f.Brokers, f.Kafka, c.settings.DedupeWindow
-	cfg.Topics = wiring.AuditTopics(c.settings)
+	cfg.Topics = cluster.AuditTopics(c.settings)
 }
 
 // parseTime parses a time as people write it. An empty text is the zero time.

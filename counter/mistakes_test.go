@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/status"
 )
 
 // Suspect likes count as they are written. The status and the log report them, the status for ten minutes.
@@ -36,10 +36,10 @@ func TestMistakesOfProducers(t *testing.T) {
 			write(1, id)
 			write(1, id)
 		}
-		status, printed := s.execute("status")
+		exit, printed := s.execute("status")
 		for _, want := range []string{"OK, 4 warnings", `partition 1, offset 1: "\ufeffdog"`, `"dog\x20"`, "JSON", "in quotes", "2 of the newest"} {
-			if status != exitGood || !strings.Contains(printed, want) {
-				t.Errorf("status %d, want 0 and %s: %s", status, want, printed)
+			if exit != exitGood || !strings.Contains(printed, want) {
+				t.Errorf("status %d, want 0 and %s: %s", exit, want, printed)
 			}
 		}
 
@@ -75,7 +75,7 @@ func TestMistakesOfProducers(t *testing.T) {
 
 		s.stop()
 		time.Sleep(10 * time.Minute)
-		var st fleet.Status
+		var st status.Status
 		_, printed = s.execute("status -o json")
 		if s.Must(json.Unmarshal([]byte(printed), &st)); len(st.Problems) != 1 || len(st.Warnings) != 0 {
 			t.Errorf("after ten minutes, want only that no processor runs: %s", printed)

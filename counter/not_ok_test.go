@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -28,7 +28,7 @@ func (s *site) finds(command, text string) {
 // onlyProblem checks that "counter status" reports one problem, which contains a text.
 func (s *site) onlyProblem(text string) {
 	s.Helper()
-	var st fleet.Status
+	var st status.Status
 	status, printed := s.execute("status -o json")
 	s.Must(json.Unmarshal([]byte(printed), &st))
 	if status != exitFinding || len(st.Problems) != 1 || !strings.Contains(st.Problems[0].What, text) {
@@ -126,7 +126,7 @@ func TestFullDiskStopsNoCounting(t *testing.T) {
 		leads := func(want ...int) {
 			t.Helper()
 			time.Sleep(20 * time.Second)
-			var st fleet.Status
+			var st status.Status
 			s.Must(json.Unmarshal([]byte(s.works("status -o json")), &st))
 			var got []int
 			for _, p := range st.Processors {

@@ -12,8 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/resize"
+	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
@@ -67,10 +68,10 @@ func TestLifeCycleOfPairs(t *testing.T) {
 // A resize is killed after it has moved some rows, and finished with another number. No pair is lost or doubled.
 func TestKilledResizeOfViewers(t *testing.T) {
 	race.SkipShort(t)
-	cluster := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes),
+	kafka := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes),
 		kfake.SeedTopics(2, "video_clicks_ingestion"))
-	s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}}
-	cl := cluster.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes),
+	s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + kafka.ListenAddrs()[0]}}
+	cl := kafka.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes),
 		kgo.MetadataMinAge(10*time.Millisecond))
 	const n = 16_000 // two thirds of them move, which takes two transactions
 	var records []*kgo.Record
@@ -82,13 +83,13 @@ func TestKilledResizeOfViewers(t *testing.T) {
 	before := s.must(exitGood, "exported 16000 pairs", "export", "--pairs")
 	s.must(exitUnknown, "nothing was changed", "resize", "--viewers", "3")
 
-	f, err := fleet.Open(fleet.Config{Brokers: cluster.ListenAddrs(),
+	f, err := cluster.Open(cluster.Config{Brokers: kafka.ListenAddrs(),
 		Viewers: pairs.Config{Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	topics, err := f.ViewerTopics(t.Context())
+	topics, err := viewers.Find(t.Context(), f)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,9 +151,9 @@ func TestExportPassesOverEarlierPositions(t *testing.T) {
 		"at offset 1":             []byte("of another program"),
 	} {
 		t.Run(refusal, func(t *testing.T) {
-			cluster := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes))
-			s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}}
-			cl := cluster.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes))
+			kafka := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes))
+			s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + kafka.ListenAddrs()[0]}}
+			cl := kafka.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes))
 			key := []byte(pairs.PositionKey)
 			kafkatest.Produce(t, cl, kgo.KeyStringRecord("ann\tcat", "1000"), kgo.KeySliceRecord(key, earlier))
 			s.must(exitUnknown, refusal, "export", "--pairs")

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/tool"
@@ -59,7 +59,7 @@ func TestProducersOfTheManual(t *testing.T) {
 	}
 
 	sent := time.Now()
-	var status fleet.Status
+	var status status.Status
 	r.eventually("all likes are in final counts", func() bool {
 		r.decode(&status, "status")
 		return status.FinalUntil.After(sent)

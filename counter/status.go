@@ -9,7 +9,6 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/status"
-	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
@@ -60,7 +59,7 @@ answers. A warning, such as one about a past loss, does not change it.`,
 // fleet returns the fleet that the settings name. From now on, the command names the brokers that it misses.
 // Further clients must use the fleet's options, so that it watches their connections too.
 func (c *console) fleet() (*cluster.Cluster, error) {
-	f, err := cluster.Open(wiring.Cluster(c.settings, c.kafka))
+	f, err := cluster.Open(cluster.ConfigFrom(c.settings, c.kafka))
 	if err != nil {
 		return nil, err
 	}

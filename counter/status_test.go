@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/format/pairs"
 )
 
@@ -18,23 +18,23 @@ func TestStatusOfAStack(t *testing.T) {
 	t.Parallel()
 	s := startStack(t)
 	s.like("cat", 3)
-	var st fleet.Status
-	unknown := func(t fleet.Task) bool { return t.Until.IsZero() }
+	var st status.Status
+	unknown := func(t status.Task) bool { return t.Until.IsZero() }
 	s.eventually("a window is final in each partition, and the status is good", func() bool {
-		status, out, errOut := execute(t, s.environ, "status", "--output", "json")
-		st = fleet.Status{}
+		exit, out, errOut := execute(t, s.environ, "status", "--output", "json")
+		st = status.Status{}
 		if err := json.Unmarshal([]byte(out), &st); err != nil {
-			t.Fatalf("status %d, %v: %s %s", status, err, out, errOut)
+			t.Fatalf("status %d, %v: %s %s", exit, err, out, errOut)
 		}
-		if good := status == exitGood; good != (len(st.Problems) == 0) {
-			t.Fatalf("exit status %d with %d problems", status, len(st.Problems))
+		if good := exit == exitGood; good != (len(st.Problems) == 0) {
+			t.Fatalf("exit status %d with %d problems", exit, len(st.Problems))
 		}
-		return status == exitGood && !slices.ContainsFunc(st.Tasks, unknown) && st.Processors[0].Ready == fleet.IsReady
+		return exit == exitGood && !slices.ContainsFunc(st.Tasks, unknown) && st.Processors[0].Ready == status.IsReady
 	})
 	if len(st.Processors) != 1 || len(st.Processors[0].Partition) != 3 || len(st.Processors[0].Count) != 3 || len(st.Processors[0].Viewer) != 3 {
 		t.Errorf("processors %+v, want one processor that leads all tasks", st.Processors)
 	}
-	if len(st.Tasks) != 9 || st.Tasks[0].Stage != fleet.StagePartition || st.FinalUntil.IsZero() {
+	if len(st.Tasks) != 9 || st.Tasks[0].Stage != status.StagePartition || st.FinalUntil.IsZero() {
 		t.Errorf("got tasks %+v and FinalUntil %v; want nine tasks, PARTITION first, and a nonzero time",
 			st.Tasks, st.FinalUntil)
 	}

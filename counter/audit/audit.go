@@ -1,6 +1,6 @@
-// Package audit offers "counter audit" and "counter inspect" to Go programs. It recounts what Kafka still holds while
-// likes come in, and changes nothing. Begin with [ConfigFromEnv]. docs/reference/go.md says how to import the package,
-// and docs/reference/audit.md explains the findings.
+// Package audit offers "counter audit" to Go programs. It recounts what Kafka still holds while likes come in, and
+// changes nothing. Begin with [ConfigFromEnv]. docs/reference/go.md says how to import the package, and
+// docs/reference/audit.md explains the findings.
 package audit
 
 import (
@@ -11,7 +11,6 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/parcels"
-	"distributed-counter/counter/internal/wiring"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -25,7 +24,6 @@ type (
 	ViewersReport = audit.ViewersReport
 	Finding       = audit.Finding
 	Kind          = audit.Kind
-	Inspection    = audit.Inspection
 )
 
 // The values of [Kind].
@@ -50,11 +48,11 @@ const (
 // ConfigFromEnv returns the configuration for the fleet whose settings are in an environment, such as that of
 // [os.Environ]. Set Since and Until in it to audit only a period.
 func ConfigFromEnv(environ []string) (Config, error) {
-	s, kafka, err := wiring.Load(environ)
+	s, kafka, err := cluster.LoadSettings(environ)
 	if err != nil {
 		return Config{}, err
 	}
-	topics := wiring.AuditTopics(s)
+	topics := cluster.AuditTopics(s)
 	topics.Intents, topics.Pairs = s.Viewers.Intents, s.Viewers.Likes
 	return Config{Brokers: s.Brokers, Kafka: kafka, Topics: topics, Keys: s.DedupeWindow}, nil
 }
@@ -67,7 +65,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if cfg.Videos < 0 {
 		return nil, fmt.Errorf("audit: Config.Videos is %d: leave it 0 for the default", cfg.Videos)
 	}
-	cfg.Videos = cmp.Or(cfg.Videos, wiring.AuditedVideos)
+	cfg.Videos = cmp.Or(cfg.Videos, audit.DefaultVideos)
 	c, err := connect(&cfg)
 	if err != nil {
 		return nil, err
@@ -110,16 +108,6 @@ func readJournal(ctx context.Context, c *cluster.Cluster) (parcels.JournalEntry,
 		}
 	}
 	return parcels.LastEntry(positions), nil
-}
-
-// Inspect shows what each stage has of one video.
-func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error) {
-	c, err := connect(&cfg)
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close()
-	return audit.Inspect(ctx, cfg, video)
 }
 
 // connect makes the clients of an audit deal with unreachable brokers as those of the command do, until the returned

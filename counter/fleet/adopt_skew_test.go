@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/adopt"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
@@ -219,7 +220,7 @@ func (f *failover) mustBeExact(plan *fleet.Adoption) {
 	if got := f.totals(now); !maps.Equal(got, totals) {
 		f.Errorf("totals are %v, want %v", got, totals)
 	}
-	var missing []fleet.MissingFinals
+	var missing []adopt.MissingFinals
 	for i, topic := range f.Aggregations {
 		for _, r := range slices.Concat(now[topic]...) {
 			got, err := likes.ParseFinal(r.Value)
@@ -238,10 +239,10 @@ func (f *failover) mustBeExact(plan *fleet.Adoption) {
 		}
 		if ends != nil {
 			from := time.UnixMilli(slices.Min(ends)).Add(-time.Duration(likes.Windows[i].Panes) * skewPane)
-			missing = append(missing, fleet.MissingFinals{Topic: topic, From: from.UTC(), Until: time.UnixMilli(slices.Max(ends)).UTC()})
+			missing = append(missing, adopt.MissingFinals{Topic: topic, From: from.UTC(), Until: time.UnixMilli(slices.Max(ends)).UTC()})
 		}
 	}
-	same := func(a, b fleet.MissingFinals) bool {
+	same := func(a, b adopt.MissingFinals) bool {
 		return a.Topic == b.Topic && a.From.Equal(b.From) && a.Until.Equal(b.Until)
 	}
 	if !slices.EqualFunc(plan.Missing, missing, same) || len(plan.Risks) > 0 || plan.Repeated > 0 {

@@ -48,6 +48,15 @@ func (f *Fleet) Unlike(ctx context.Context, video, listed, save string) error {
 // ImportPairsFile adds the pairs of a file, such as one that [Fleet.Unlike] has saved. It refuses what
 // "counter import --pairs" refuses. [Fleet.Force] stands for the options --every-row, --add and --bring-back.
 func (f *Fleet) ImportPairsFile(ctx context.Context, path string) error {
+	return f.importPairs(ctx, path, false)
+}
+
+// ImportCountedPairsFile is like [Fleet.ImportPairsFile] with --keep-totals: the totals include the file's likes.
+func (f *Fleet) ImportCountedPairsFile(ctx context.Context, path string) error {
+	return f.importPairs(ctx, path, true)
+}
+
+func (f *Fleet) importPairs(ctx context.Context, path string, keepTotals bool) error {
 	file, err := f.readPairs(ctx, path)
 	if err != nil {
 		return err
@@ -58,13 +67,13 @@ func (f *Fleet) ImportPairsFile(ctx context.Context, path string) error {
 		if err != nil {
 			return err
 		}
-		notes, err := imports.CheckPairs(ctx, t, file, imports.Answers{})
+		notes, err := imports.CheckPairs(ctx, t, file, imports.Answers{KeepTotals: keepTotals})
 		if err != nil {
 			return fmt.Errorf("%w (in Go, Fleet.Force stands for --add and --bring-back)", err)
 		}
 		f.narrate(notes)
 	}
-	_, err = imports.Pairs(ctx, f.c, false, file.Each, func(int64) {})
+	_, err = imports.Pairs(ctx, f.c, keepTotals, file.Each, func(int64) {})
 	return err
 }
 

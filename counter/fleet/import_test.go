@@ -18,8 +18,10 @@ import (
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/resize"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
@@ -81,18 +83,18 @@ func (s *importSite) file() map[string]int64 {
 }
 
 func (s *importSite) send(ctx context.Context, id byte, file map[string]int64) error {
-	plan, err := s.fleet.PlanImport(ctx, window.ImportID{0, id})
+	plan, err := parcels.Prepare(ctx, s.fleet.Cluster(), window.ImportID{0, id})
 	if err != nil {
 		return err
 	}
-	return s.fleet.Import(ctx, plan, func(see func([]byte, int64) error) error {
+	return parcels.Send(ctx, s.fleet.Cluster(), plan, parcels.Totals(func(see func([]byte, int64) error) error {
 		for _, video := range slices.Sorted(maps.Keys(file)) {
 			if err := see([]byte(video), file[video]); err != nil {
 				return err
 			}
 		}
 		return nil
-	}, func(int64) {})
+	}), func(int64) {})
 }
 
 // sendPart leaves what a command leaves that is killed once one partition has got the totals up to a video.
@@ -223,10 +225,10 @@ func TestImportIsRemembered(t *testing.T) {
 		s.sendPart(2, begun, 0, window.AllVideos)
 		s.sendPart(2, begun, 1, "v15")
 		time.Sleep(time.Second)
-		status, err := s.fleet.Look(s.Context())
+		st, err := s.fleet.Look(s.Context())
 		s.Must(err)
-		if !slices.ContainsFunc(status.Warnings, func(p fleet.Problem) bool { return strings.Contains(p.What, "import") }) {
-			s.Errorf("warnings %v, want one of an unfinished import", status.Warnings)
+		if !slices.ContainsFunc(st.Warnings, func(p status.Problem) bool { return strings.Contains(p.What, "import") }) {
+			s.Errorf("warnings %v, want one of an unfinished import", st.Warnings)
 		}
 		erased := []string{"v01", "v02", "v04", "v05", "v25", "v26", "v28", "v29"}
 		s.Must(s.fleet.Erase(s.Context(), erased, func(fleet.Erasure) {}))
@@ -328,7 +330,7 @@ func TestImportIntoATornCopy(t *testing.T) {
 			s.Must(err)
 			s.Must(s.fleet.Adopt(s.Context(), plan))
 			defer s.startOn(new(fleettest.Disks))()
-			if again, err := s.fleet.PlanImport(s.Context(), window.ImportID{0, 1}); err != nil || again.Finished {
+			if again, err := parcels.Prepare(s.Context(), s.fleet.Cluster(), window.ImportID{0, 1}); err != nil || again.Finished {
 				s.Fatalf("got %+v, %v; want a copy that lacks a receipt", again, err)
 			}
 			s.Must(s.send(s.Context(), 1, file))

@@ -18,6 +18,7 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/erase"
 	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
@@ -54,7 +55,7 @@ func newPairSite(t *testing.T) *pairSite {
 func (s *pairSite) topics() *viewers.Topics {
 	s.Helper()
 	time.Sleep(time.Second) // the client caches metadata
-	t, err := s.fleet.NeedViewers(s.Context())
+	t, err := viewers.Need(s.Context(), s.fleet.Cluster())
 	s.Must(err)
 	return t
 }
@@ -120,17 +121,17 @@ func (s *pairSite) importPairs(ctx context.Context, video string, n, limit int, 
 		all = append(all, fmt.Sprint("u", i))
 	}
 	slices.Sort(all)
-	return s.fleet.ImportPairs(ctx, keepTotals, func(see func(string, string, int64) error) error {
+	return imports.Pairs(ctx, s.fleet.Cluster(), keepTotals, func(see func(pairs.Row) error) error {
 		for i, viewer := range all {
 			if i == limit {
 				return errKilled
 			}
-			if err := see(viewer, video, 0); err != nil {
+			if err := see(pairs.Row{Viewer: viewer, Video: video}); err != nil {
 				return err
 			}
 		}
 		return nil
-	})
+	}, func(int64) {})
 }
 
 // imports imports n viewers' likes of a video, of which so many must be new, and expects the pairs from then on.

@@ -76,10 +76,10 @@ func TestImportPairsIsRepeatable(t *testing.T) {
 func TestImportPairsRacesWithUnlikes(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		defer s.start()()
-		_, err := s.fleet.ImportPairs(s.Context(), false, func(see func(string, string, int64) error) error {
+		_, err := imports.Pairs(s.Context(), s.fleet.Cluster(), false, func(see func(pairs.Row) error) error {
 			s.click(pairs.Unlike, "cat", 1, 2) // the command has read the earlier intents
-			return errors.Join(see("u0", "cat", 0), see("u1", "cat", 0))
-		})
+			return errors.Join(see(pairs.Row{Viewer: "u0", Video: "cat"}), see(pairs.Row{Viewer: "u1", Video: "cat"}))
+		}, func(int64) {})
 		s.Must(err)
 		s.pairs[[2]string{"u1", "cat"}] = true
 

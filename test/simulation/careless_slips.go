@@ -214,7 +214,7 @@ func (o *careless) failOver() {
 		}
 		h.slip = nil
 	}
-	_ = o.operate(o.rng, "adopt", func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+	_ = o.operate(o.rng, "adopt", func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 		plan, err := f.PlanAdoption(ctx)
 		if err != nil || plan == nil {
 			return err

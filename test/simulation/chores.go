@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/csv"
+	"errors"
+	"os"
 	"slices"
 	"strconv"
 	"sync"
@@ -106,27 +109,60 @@ func (w *world) file(rows int) []pair {
 func (w *world) importing(file []pair, rng random) command {
 	// Keeping the totals moves a share's drift to the other likes. Only these worlds have none before their imports.
 	keepTotals := w.plan.has("failover") && rng.oneIn(3)
-	return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
-		_, err := f.ImportPairs(ctx, keepTotals, func(see func(viewer, video string, at int64) error) error {
-			for _, p := range file {
-				if rng.oneIn(8) {
-					in, after := pairs.Intent{Op: pairs.Unlike, Viewer: p.who, Video: p.video}, rng.N(20*w.plan.latency)
-					if rng.oneIn(10) {
-						in.Op, in.Video = pairs.Erase, ""
-					}
-					w.crowd.busy.Go(func() { time.Sleep(after); w.crowd.send(w.owner(p.who), in) })
-				}
-				if err := see(p.who, p.video, 1); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-		return err
+	return func(ctx context.Context, f *fleet.Fleet, line *wire) error {
+		path := writePairs(file)
+		defer os.Remove(path)
+		line.add(w.takingBack(file, rng))
+		if keepTotals {
+			return f.Force().ImportCountedPairsFile(ctx, path)
+		}
+		return f.Force().ImportPairsFile(ctx, path)
 	}
 }
 
-func repairing(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+// writePairs returns the path of a temporary file with the pairs.
+func writePairs(file []pair) string {
+	rows := [][]string{{"viewer", "video", "time"}}
+	for _, p := range file {
+		rows = append(rows, []string{p.who, p.video, "1999-07-01T10:00Z"})
+	}
+	out, err := os.CreateTemp("", "simulation-*.csv")
+	if err == nil {
+		err = errors.Join(csv.NewWriter(out).WriteAll(rows), out.Close())
+	}
+	if err != nil {
+		panic(err)
+	}
+	return out.Name()
+}
+
+// takingBack returns a trigger at which viewers take back some of a file's pairs. It holds a request of the import up,
+// so that some of their intents overtake that request.
+func (w *world) takingBack(file []pair, rng random) *trigger {
+	var sends []func()
+	for _, p := range file {
+		if !rng.oneIn(8) {
+			continue
+		}
+		in, after := pairs.Intent{Op: pairs.Unlike, Viewer: p.who, Video: p.video}, rng.N(20*w.plan.latency)
+		if rng.oneIn(10) {
+			in.Op, in.Video = pairs.Erase, ""
+		}
+		sends = append(sends, func() { time.Sleep(after); w.crowd.send(w.owner(p.who), in) })
+	}
+	match := anyWrite.nth(0)
+	if rng.oneIn(2) {
+		match = anyRequest.nth(rng.IntN(50))
+	}
+	return &trigger{match: match, stays: true, fire: func() {
+		for _, send := range sends {
+			w.crowd.busy.Go(send)
+		}
+		time.Sleep(10 * w.plan.latency)
+	}}
+}
+
+func repairing(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 	return f.Force().Repair(ctx)
 }
 
@@ -155,7 +191,7 @@ func (w *world) backUp(rng random) {
 	var file bytes.Buffer
 	var r restored
 	before := w.observer.snapshot()
-	w.finish(rng, "backup", func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+	w.finish(rng, "backup", func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 		file.Reset()
 		r.from = time.Now()
 		return f.Force().Backup(ctx, &file)
@@ -170,7 +206,7 @@ func (w *world) backUp(rng random) {
 	to.verbose = w.verbose
 	to.start(1)
 	for range 2 {
-		to.finish(rng, "restore", func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+		to.finish(rng, "restore", func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 			return f.Restore(ctx, bytes.NewReader(file.Bytes()))
 		})
 	}

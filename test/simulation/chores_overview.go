@@ -86,7 +86,7 @@ func (w *world) mergeWrites() int { return 4*w.plan.repartitionPartitions + 1 }
 
 // merging returns the command that merges two videos, once no other merge is in its way.
 func (w *world) merging(from, to string) command {
-	return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+	return func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 		for {
 			err := f.Merge(ctx, from, to)
 			if err == nil || !strings.Contains(err.Error(), "only one merge") || !w.healed.Load() {
@@ -109,7 +109,7 @@ func (w *world) merge(rng random) {
 	w.halfway(rng, w.mergeWrites(), forth)
 	click.Wait()
 	w.finish(rng, "merge", forth)
-	w.finish(rng, "status", func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+	w.finish(rng, "status", func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 		status, err := f.Look(ctx)
 		if err == nil && strings.Contains(fmt.Sprint(status.Warnings), "counter merge") {
 			w.addViolation("I16: all merges have succeeded, but the status says %v", status.Warnings)
@@ -131,12 +131,12 @@ func (w *world) unlike(rng random) {
 		panic(err)
 	}
 	importing := func(path string) command {
-		return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+		return func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 			return f.Force().ImportPairsFile(ctx, path) // a repeated run may find that intents were trimmed
 		}
 	}
 	unliking := func(video, listed, save string) command {
-		return func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error { return f.Unlike(ctx, video, listed, save) }
+		return func(ctx context.Context, f *fleet.Fleet, _ *wire) error { return f.Unlike(ctx, video, listed, save) }
 	}
 	bot := unliking(botted, "", saved)
 	w.atOnce(rng, "unlike", 1, bot, bot, importing(wrong))

@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/counter/resize"
 	"distributed-counter/processor/state"
 )
 
@@ -23,8 +22,8 @@ const maxTries = 30
 // start the processors and to try again.
 var errProcessorsFirst = errors.New("start the processors")
 
-// command is a command of counter. It must connect to Kafka with the option dial.
-type command func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error
+// command is a command of counter. All its requests pass the wire.
+type command func(ctx context.Context, f *fleet.Fleet, line *wire) error
 
 // operate runs a command as an operator would: again and again until it succeeds. Each
 // run may be killed or interrupted at any request. The only error that operate returns is
@@ -71,16 +70,15 @@ func (w *world) runUntil(end *trigger, killed bool, run command) error {
 		}
 		wire.add(end)
 	}
-	dial := kgo.Dialer(wire.dial)
 	f, err := fleet.Open(fleet.Config{
-		Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{dial}, Topics: w.topics, Group: w.cfg.Group,
+		Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{kgo.Dialer(wire.dial)}, Topics: w.topics, Group: w.cfg.Group,
 		Pane: w.plan.pane, Grace: w.plan.grace, IdleAfter: w.plan.idle, Viewers: w.cfg.Viewers,
 	})
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	return run(ctx, f, dial)
+	return run(ctx, f, wire)
 }
 
 // resize stops all processors, and runs "counter resize" with a random number of repartition
@@ -107,19 +105,8 @@ func (w *world) tryResize(rng random, to int) error {
 		ids[t] = w.cluster.TopicInfo(t).TopicID
 		w.observer.setAside(t, ids[t])
 	}
-	err := w.operate(rng, fmt.Sprintf("resize to %d partitions", to), func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error {
-		r, err := resize.Open(resize.Config{
-			Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{dial}, Topics: w.topics, Group: w.cfg.Group, Fence: f.Fence,
-		})
-		if err != nil {
-			return err
-		}
-		defer r.Close()
-		plan, err := r.Plan(ctx, to)
-		if err != nil {
-			return err
-		}
-		return r.Run(ctx, plan)
+	err := w.operate(rng, fmt.Sprintf("resize to %d partitions", to), func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
+		return f.Resize(ctx, to)
 	})
 	for _, t := range replaced {
 		if w.cluster.TopicInfo(t).TopicID == ids[t] {
@@ -158,7 +145,7 @@ func (w *world) erase(rng random) {
 	w.crowd.mu.Unlock()
 	slices.Sort(videos) // a seed must always pick the same videos, but the order of a map is random
 	videos = videos[:1+rng.IntN(len(videos))]
-	_ = w.operate(rng, fmt.Sprintf("erase %q", videos), func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+	_ = w.operate(rng, fmt.Sprintf("erase %q", videos), func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 		return f.Erase(ctx, videos, func(fleet.Erasure) {})
 	})
 }

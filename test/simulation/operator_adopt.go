@@ -65,7 +65,7 @@ func (w *world) adopt(rng random) {
 			w.hosts[0].stop()
 		}
 		w.copied = false
-		_ = w.operate(rng, "adopt", func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+		_ = w.operate(rng, "adopt", func(ctx context.Context, f *fleet.Fleet, _ *wire) error {
 			plan, err := f.PlanAdoption(ctx)
 			if err != nil || plan == nil {
 				return err

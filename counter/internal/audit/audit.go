@@ -14,6 +14,9 @@ import (
 	"distributed-counter/internal/kafka/kclient"
 )
 
+// DefaultVideos is the default of [Config.Videos].
+const DefaultVideos = 4_000_000
+
 // Config describes what to audit.
 type Config struct {
 	Brokers []string

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/internal/testing/race"
@@ -255,7 +255,7 @@ func (c *counter) command(ctx context.Context, n int, hooks ...kgo.Hook) <-chan 
 
 func (c *counter) open(opts ...kgo.Opt) *resize.Resizer {
 	kafka := append([]kgo.Opt{kgo.Dialer(c.Kafka.Net.DialContext)}, opts...)
-	f, err := fleet.Open(fleet.Config{Brokers: c.Cfg.Brokers, Kafka: c.Cfg.Client, Topics: c.Cfg.Topics, Group: c.Cfg.Group})
+	f, err := cluster.Open(cluster.Config{Brokers: c.Cfg.Brokers, Kafka: c.Cfg.Client, Topics: c.Cfg.Topics, Group: c.Cfg.Group})
 	c.Must(err)
 	c.Cleanup(f.Close)
 	r, err := resize.Open(resize.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group, Fence: f.Fence})

@@ -13,8 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
@@ -112,7 +112,7 @@ func (c *counter) try(n int, line *cable) error {
 	defer cancel()
 	line.cut = cancel
 	kafka := []kgo.Opt{kgo.Dialer(line.connect)}
-	f, err := fleet.Open(fleet.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group})
+	f, err := cluster.Open(cluster.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group})
 	c.Must(err)
 	defer f.Close()
 	r, err := resize.Open(resize.Config{Brokers: c.Cfg.Brokers, Kafka: kafka, Topics: c.Cfg.Topics, Group: c.Cfg.Group, Fence: f.Fence})

@@ -1,6 +1,4 @@
-// Package wiring turns settings into the configurations of the verbs, so that the command and the Go API see the same
-// fleet.
-package wiring
+package cluster
 
 import (
 	"cmp"
@@ -10,15 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/settings"
 )
 
-// AuditedVideos is the default of [audit.Config.Videos].
-const AuditedVideos = 4_000_000
-
-// Load returns the settings in an environment, and the options that reach their Kafka.
-func Load(environ []string) (settings.Settings, []kgo.Opt, error) {
+// LoadSettings returns the settings in an environment, and the options that reach their Kafka.
+func LoadSettings(environ []string) (settings.Settings, []kgo.Opt, error) {
 	s, _, err := settings.Load(environ)
 	if err != nil {
 		return s, nil, err
@@ -27,14 +21,14 @@ func Load(environ []string) (settings.Settings, []kgo.Opt, error) {
 	return s, kafka, err
 }
 
-// Cluster describes the fleet that runs with the settings.
-func Cluster(s settings.Settings, kafka []kgo.Opt) cluster.Config {
+// ConfigFrom describes the fleet that runs with the settings.
+func ConfigFrom(s settings.Settings, kafka []kgo.Opt) Config {
 	port := ""
 	if _, p, err := net.SplitHostPort(s.AdminAddr); err == nil && p != "0" {
 		port = p
 	}
 	const defaultTimeout = 10 * time.Second // by default, no processor has a longer transaction timeout
-	return cluster.Config{
+	return Config{
 		Brokers: s.Brokers, Kafka: kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
 		IngestionRetention: s.IngestionRetention,

@@ -1,4 +1,4 @@
-package fleet_test
+package transactions
 
 import (
 	"testing"
@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
@@ -18,25 +18,25 @@ import (
 // complete. Fencing does not end such a transaction, so Abort must write the end marker itself.
 func TestAbortHangingTransaction(t *testing.T) {
 	topics := likes.DefaultTopics()
-	cluster := kafkatest.Start(t, kfake.SeedTopics(2, topics.Ingestion))
-	cl := cluster.Client(kgo.TransactionalID("x"), kgo.DefaultProduceTopic(topics.Ingestion))
+	kafka := kafkatest.Start(t, kfake.SeedTopics(2, topics.Ingestion))
+	cl := kafka.Client(kgo.TransactionalID("x"), kgo.DefaultProduceTopic(topics.Ingestion))
 	if err := cl.BeginTransaction(); err != nil {
 		t.Fatal(err)
 	}
 	kafkatest.Produce(t, cl, &kgo.Record{Value: []byte("cat")})
-	cluster.ControlKey(int16(kmsg.InitProducerID), func(req kmsg.Request) (kmsg.Response, error, bool) {
+	kafka.ControlKey(int16(kmsg.InitProducerID), func(req kmsg.Request) (kmsg.Response, error, bool) {
 		return req.ResponseKind(), nil, true
 	})
-	f, err := fleet.Open(fleet.Config{Brokers: cluster.ListenAddrs(), Topics: topics, TransactionTimeout: time.Minute})
+	f, err := cluster.Open(cluster.Config{Brokers: kafka.ListenAddrs(), Topics: topics, TransactionTimeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	open, err := f.Transactions(t.Context())
-	if err != nil || len(open) != 1 || open[0].ID != "x" || f.TooLong(&open[0]) {
+	open, err := List(t.Context(), f)
+	if err != nil || len(open) != 1 || open[0].ID != "x" || TooLong(&open[0], time.Minute, time.Now()) {
 		t.Fatalf("got open transactions %+v, %v; want one with the ID x, for which TooLong is false", open, err)
 	}
-	if err := f.Abort(t.Context(), &open[0]); err != nil {
+	if err := Abort(t.Context(), f, &open[0]); err != nil {
 		t.Fatal(err)
 	}
 	// The end marker makes the records after the transaction readable.

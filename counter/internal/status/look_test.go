@@ -1,4 +1,4 @@
-package fleet_test
+package status
 
 import (
 	"crypto/tls"
@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/testing/kafkatest"
 )
 
@@ -33,12 +33,12 @@ func TestRefusedLogin(t *testing.T) {
 		{"no client certificate", []kfake.Opt{kfake.TLS(mutual)}, []kgo.Opt{kgo.DialTLSConfig(&tls.Config{RootCAs: mutual.RootCAs})}},
 		{"an unknown certificate authority", certificate, []kgo.Opt{kgo.DialTLS()}},
 	} {
-		cluster := kafkatest.Start(t, tc.broker...)
-		f, err := fleet.Open(fleet.Config{Brokers: cluster.ListenAddrs(), Kafka: tc.login})
+		kafka := kafkatest.Start(t, tc.broker...)
+		f, err := cluster.Open(cluster.Config{Brokers: kafka.ListenAddrs(), Kafka: tc.login})
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = f.Look(t.Context())
+		_, err = Look(t.Context(), f)
 		f.Close()
 		if err == nil || !strings.Contains(err.Error(), "COUNTER_KAFKA_TLS_CERT") || strings.Contains(err.Error(), "start the brokers") {
 			t.Errorf("%s: %v, want an error that names the settings for the login", tc.name, err)
