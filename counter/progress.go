@@ -41,6 +41,8 @@ func (c *console) say(line string) {
 // progressBar returns a line such as
 //
 //	[#####          ]  33 %  1.2M records/s, 40s left
+//
+// go-pretty's bar shows its rate and time in other forms, such as "3.00M in 100.267ms", and has a fixed length.
 func progressBar(done, all int64, took time.Duration, width int) string {
 	if all == 0 {
 		return ""

@@ -2,17 +2,12 @@ package terminal
 
 import (
 	"regexp"
-	"strconv"
+
+	"github.com/dustin/go-humanize"
 )
 
 // Thousands returns a number with commas: 1,234,567.
-func Thousands(n int64) string {
-	text := strconv.FormatInt(n, 10)
-	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
+func Thousands(n int64) string { return humanize.Comma(n) }
 
 var choice = regexp.MustCompile(`\[(?:([a-z ]*)\|)?([a-z ]*)\]`)
 

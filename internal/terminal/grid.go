@@ -24,6 +24,7 @@ type Cell struct {
 }
 
 // Grid is a table: rows of cells under a header row.
+// On a narrow screen, go-pretty's table cuts numbers instead of leaving columns out: 1234567 becomes "1234 ~".
 type Grid struct {
 	Columns []Column
 	Rows    [][]Cell

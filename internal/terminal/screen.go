@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/jedib0t/go-pretty/v6/text"
 	"golang.org/x/term"
 )
 
@@ -52,37 +53,25 @@ func ScreenOf(w io.Writer, getenv func(string) string) Screen {
 }
 
 // Paint returns the text in the color c. If the screen has no colors, it returns the text unchanged.
-func (s Screen) Paint(c Color, text string) string {
-	if !s.Colors || c == NoColor || text == "" {
-		return text
+func (s Screen) Paint(c Color, words string) string {
+	if !s.Colors || c == NoColor || words == "" {
+		return words
 	}
-	return string(c) + text + colorOff
+	return string(c) + words + colorOff
 }
 
 // Wrap returns a text as lines that fit on the screen. It breaks between words; only a word
 // that is longer than a line is cut. The argument indent is the number of spaces before each
 // line except the first. The first line is not indented, but leaves room for a prefix
 // of that many columns, which the caller may add.
-func (s Screen) Wrap(text string, indent int) []string {
+func (s Screen) Wrap(words string, indent int) []string {
 	width := max(s.Columns-1-indent, minColumns/2)
-	var lines []string
-	line := ""
-	for _, word := range strings.Fields(text) {
-		for _, part := range Cut(word, width) {
-			switch {
-			case line == "":
-				line = part
-			case Width(line)+1+Width(part) <= width:
-				line += " " + part
-			default:
-				lines = append(lines, line)
-				line = part
-			}
+	lines := strings.Split(text.WrapSoft(strings.Join(strings.Fields(words), " "), width), "\n")
+	for i := range lines {
+		lines[i] = strings.TrimRight(lines[i], " ") // the library pads them
+		if i > 0 {
+			lines[i] = strings.Repeat(" ", indent) + lines[i]
 		}
-	}
-	lines = append(lines, line)
-	for i := range lines[1:] {
-		lines[i+1] = strings.Repeat(" ", indent) + lines[i+1]
 	}
 	return lines
 }

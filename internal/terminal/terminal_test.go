@@ -67,3 +67,17 @@ func TestWrap(t *testing.T) {
 		}
 	}
 }
+
+func TestFit(t *testing.T) {
+	for _, tc := range []struct {
+		text  string
+		width int
+		want  string
+	}{
+		{"東京タワー", 6, "東京… "}, {"⚡", 3, "⚡ "}, {"Привет", 6, "Привет"}, {"cat", 1, "…"}, {"cat", 0, ""},
+	} {
+		if got := terminal.Fit(tc.text, tc.width); got != tc.want {
+			t.Errorf("%q in %d columns: got %q, want %q", tc.text, tc.width, got, tc.want)
+		}
+	}
+}

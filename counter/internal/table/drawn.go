@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"unicode"
+
+	"distributed-counter/internal/terminal"
 )
 
 var errBar = errors.New("a cell holds a bar, and the row is not aligned with the first: " +
@@ -46,15 +48,11 @@ func realign(raw []byte, widths []int, n int) ([]Cell, error) {
 	return cells, nil
 }
 
-// printed returns about how many places a text takes in a terminal.
-func printed(text []byte) (n int) {
-	for _, c := range string(text) {
-		switch {
-		case unicode.Is(unicode.Mn, c):
-		case c >= 0x2e80 && c <= 0xd7a3, c >= 0xff01 && c <= 0xff60, c >= 0x1f300 && c <= 0x1faff:
-			n += 2 // East Asian, and emoji
-		default:
-			n++
+// printed returns about how many places psql gives a text. It adds up characters, also where a terminal joins them.
+func printed(cell []byte) (n int) {
+	for _, c := range string(cell) {
+		if !unicode.Is(unicode.Mn, c) {
+			n += max(terminal.Width(string(c)), 1)
 		}
 	}
 	return n

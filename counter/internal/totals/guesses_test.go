@@ -22,6 +22,7 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{drawn, "", "goals=55 猫|犬=7"},
 		{"| video | likes | title |\n|---|---|---|\n| cat   |    55 | a | 7 |\n", "", "cat=55"},
 		{" title    | likes | video \n---+---+---\n a | 2024 |    55 | x|y\n", "", "x|y=55"},
+		{" video | total \n-------+-------\n ⚡|東 |     5\n", "", "⚡|東=5"},
 		{"id,title,url,user_id,likes\n1,A cat,/cat,17,12\n", "", "1=12"},
 		{"id,channel_id,likes\n1,17,12\n", "", "1=12"},
 		{"id,url,likes\ncat,/cat,12\n", "", "cat=12"},
