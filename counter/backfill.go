@@ -137,7 +137,7 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	} else if err != nil {
 		return err
 	}
-	// A gateway of 0.12.0 would refuse such a file even if it is told to ignore the totals.
+	// The gateway judges that by the totals, which --ignore-totals rules out.
 	flags.MayBeCumulative = file.MayBeCumulative && !flags.IgnoreTotals
 	modified, err := c.writeBackfill(ctx, path, file, flags.Header)
 	if err != nil {

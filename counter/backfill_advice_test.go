@@ -126,7 +126,7 @@ func TestBackfillAfterALoweredTotal(t *testing.T) {
 	})
 }
 
-// A standalone of 0.14.0 or earlier has left its file, whose totals were lowered until a new file with these counts is
+// A standalone without a folder for its history has left its file, whose totals were lowered until a new file with these counts is
 // refused as snapshots.
 func TestBackfillStaysAccepted(t *testing.T) {
 	const table = "video,date,count|cat,1999-03-01,100|cat,1999-03-02,101|dog,1999-03-01,7"
@@ -153,7 +153,7 @@ func TestBackfillStaysAccepted(t *testing.T) {
 				b.feeds("backfill", table, exitGood, "the likes wait")
 				file, err := os.Stat(filepath.Join(b.dir, backfill.FileName))
 				b.Must(err)
-				// The report of 0.11.0 has neither a balance nor the member accepted.
+				// A stored report may have neither a balance nor the member accepted.
 				report := fmt.Sprintf(`{"file":%q,"at":"2000-01-01T00:00:20Z","done":true,"likes":208,"added":208,"known":0,"open":0,"no_total":0}`,
 					file.ModTime().Format(time.RFC3339Nano))
 				b.Must(os.WriteFile(filepath.Join(b.dir, "backfill.json"), []byte(report), 0o600))
@@ -194,7 +194,7 @@ func TestBackfillAfterOtherChores(t *testing.T) {
 	})
 }
 
-// 0.11.0 has put a day's likes at its beginning, or at midnight in UTC if that is later.
+// A stored backfill may have put a day's likes at its beginning, or at midnight in UTC if that is later.
 func TestBackfillRepeatsAnEarlierRelease(t *testing.T) {
 	inBackfillSite(t, func(b *backfillSite) {
 		b.feeds("import", "video,total|berlin,5|newyork,5|utc,5", exitGood, "imported")

@@ -144,7 +144,7 @@ func (o *owner) judge(v verdict) (fate string) {
 		}
 		return "wrong, with the option in the plan"
 	}
-	// The usual reading is right, and no video has too many likes for its total, so 0.11.0 has read the table rightly.
+	// The usual reading is right, and no video has too many likes for its total, so nothing speaks against it.
 	wasRight := o.table.needs == nil && !slices.ContainsFunc(o.site.videos, func(v oldVideo) bool {
 		return 2*v.total() < o.table.likes[v.id]
 	})

@@ -17,8 +17,7 @@ import (
 // leaves time for a restart.
 const gatewayPatience = 20 * time.Second
 
-var errNoGateway = errors.New("no gateway is working on that file: start one with this folder, " +
-	"upgrade it if it is 0.10.0 or older, or see its log")
+var errNoGateway = errors.New("no gateway is working on that file: start one with this folder, or see its log")
 
 // followBackfill shows the gateway's progress with the file that has this modification time, and returns the final
 // report. It returns errNoGateway if the file is still there, but no new report comes.
@@ -65,7 +64,7 @@ func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
 	if err != nil {
 		return fmt.Errorf("an earlier backfill is unfinished (to give it up, delete %s): %w", path, err)
 	}
-	// A gateway deletes what it has added, so this is the file of a standalone of 0.14.0 or earlier.
+	// A gateway deletes what it has added, so this file is from a standalone whose history had no folder.
 	if _, err := os.Stat(path); err == nil && r.Refusal == "" {
 		return fmt.Errorf("%s has the only copy of an earlier backfill: start this release's standalone first, "+
 			"which takes it into the history", path)

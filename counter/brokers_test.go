@@ -52,7 +52,7 @@ func TestWeakerBrokers(t *testing.T) {
 	}
 }
 
-// A fleet of 0.13.0 is told how to bound its segments, and no check fails meanwhile.
+// A fleet whose segments are unbounded is told how to bound them, and no check fails meanwhile.
 func TestSegmentsThatPileUp(t *testing.T) {
 	inSite(t, func(plain *site) {
 		s := pairSite{plain}

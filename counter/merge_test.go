@@ -187,7 +187,7 @@ func TestMergeKeepsPairsWhole(t *testing.T) {
 	})
 }
 
-// Release 82bfbe39 takes no lock. One run was killed after it had copied a pair, and another between the halves of its
+// A merge without a lock: one run was killed after it had copied a pair, and another between the halves of its
 // transfer.
 func TestMergeFinishesThatOfAnEarlierRelease(t *testing.T) {
 	inPairSite(t, func(s pairSite) {

@@ -133,7 +133,7 @@ func (s pairSite) positions() (last [pairOwners]pairs.Position) {
 	return last
 }
 
-// forgetShares writes the positions of bbed283f, which are also those that 82bfbe39 writes after it has replayed pairs.
+// forgetShares writes positions that do not record the shares.
 func (s pairSite) forgetShares() {
 	s.stop()
 	for p, pos := range s.positions() {
@@ -194,7 +194,7 @@ func TestReplayHidesNoLostPairs(t *testing.T) {
 	}
 }
 
-// The likes of pairs from bbed283f are in no share. A replay must not claim that they are, or a repair would add them.
+// The likes of pairs may be in no share. A replay must not claim that they are, or a repair would add them.
 func TestReplayInventsNoShares(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		s.forgetShares()

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// serverFile returns a settings file as the set-up of release 3b7bb7e1 wrote it. Its secrets begin with "hush".
+// serverFile returns a settings file as an earlier set-up has stored it. Its secrets begin with "hush".
 func serverFile(t *testing.T) string {
 	text, err := os.ReadFile("testdata/settings-3b7bb7e1.env")
 	if err != nil {

@@ -216,7 +216,7 @@ func TestFirstRepairChangesNoTotal(t *testing.T) {
 	})
 }
 
-// Release bbed283f was killed after it had sent a part of the totals of a file of pairs.
+// An import of pairs that sends its totals first was killed after a part of them.
 func TestImportOfEarlierRelease(t *testing.T) {
 	for _, abandon := range []bool{false, true} {
 		inPairSite(t, func(s *pairSite) {

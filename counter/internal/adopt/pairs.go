@@ -33,7 +33,7 @@ func (c *copies) findPairs(ctx context.Context) error {
 	}
 	own := hex.EncodeToString(t.Likes.ID[:])
 	for p, pos := range positions {
-		// A position of release bbed283f names only the topic of intents.
+		// A position without Likes names only the topic of intents.
 		if pos != nil && pos.Likes != own && (pos.Likes != "" || pos.Topic != t.IntentsID()) {
 			c.pairs = &copiedPairs{t, positions, *pos}
 		} else if pos != nil && pos.Pairs == 0 {

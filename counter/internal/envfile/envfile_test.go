@@ -31,7 +31,7 @@ var spellings = []struct{ text, want, withCompose string }{
 	{text: "A='a\r\n\r\n# b'", want: "a\n\n# b"},
 	{text: "A=$(id)`id`$HOME", want: "$(id)`id`$HOME"},
 
-	// What systemd and Compose make of these themselves, as they do in release 3b7bb7e1.
+	// What systemd and Compose make of these themselves.
 	{`A=\\d+\ \$`, `\d+ $`, `\\d+\ \$`},
 	{`A="a\tb\0101"`, `a\tb\0101`, "a\tbA"},
 	{"A=\"a\\\nb\"", "ab", "a\\\nb"},

@@ -3,18 +3,18 @@
 //
 // An id has 16 bytes. The numbers in parentheses are lengths, and all numbers are big-endian:
 //
-//	kind         bytes                                                  since
-//	Totals       the beginning of the hash of a file's content (16)     bbed283f
-//	Correction   random (12) | "\xffcor"                                3b7bb7e1
-//	Merge        videos (3) | serial (3) | likes, signed (7) | "\xffmg" 82bfbe39
-//	SharesKnown  "shares known" | "\xfftag"                             3b7bb7e1
-//	Fleet        "f" | name (6) | source (5) | "\xfftag"                3b7bb7e1
-//	Journal      "jn1" | state (1) | serial (8) | "\xfftag"             62d1c265
+//	kind         bytes
+//	Totals       the beginning of the hash of a file's content (16)
+//	Correction   random (12) | "\xffcor"
+//	Merge        videos (3) | serial (3) | likes, signed (7) | "\xffmg"
+//	SharesKnown  "shares known" | "\xfftag"
+//	Fleet        "f" | name (6) | source (5) | "\xfftag"
+//	Journal      "jn1" | state (1) | serial (8) | "\xfftag"
 //
 // Processors know only the [window.Purpose], by which a Merge is an import of totals. A new fact is a tag that begins
 // like none of these, so not with "f". A hash can end like another kind, which one file in 16 million does.
 //
-// A Merge of no likes is a merge's lock, since 7e253210. Until the merge ends, the field Through of its receipt has the
+// A Merge of no likes is a merge's lock. Until the merge ends, the field Through of its receipt has the
 // two videos' ids with a tab between them. If they are too long for that, each has a lock of its own.
 package importid
 
@@ -34,9 +34,9 @@ const (
 	Totals      Kind = iota // adds the totals of a file, once
 	Correction              // changes totals that were read at one moment
 	Merge                   // moves likes from one video to another, or is the lock of a merge
-	SharesKnown             // states that the viewers' shares have the pairs of an earlier release
-	Fleet                   // states that the fleet has the likes of another: see package lineage
-	Journal                 // states what a restore or repair has done: see package journal
+	SharesKnown             // states that the viewers' shares include the pairs that are older than the shares
+	Fleet                   // states that the fleet has the likes of another: see package parcels
+	Journal                 // states what a restore or repair has done: see package parcels
 	UnknownTag              // states a fact of a later release
 )
 

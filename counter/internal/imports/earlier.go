@@ -16,8 +16,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Earlier is an import of pairs that release bbed283f has begun. That release adds all totals first, so the rest of
-// such an import must be sent in its way.
+// Earlier is an import of pairs that has left its id in the positions. Such an import adds all totals before its pairs,
+// so the rest must be sent in the same way.
 type Earlier struct {
 	Finished bool
 	id       viewers.ImportID

@@ -32,7 +32,7 @@ func Set(
 // Unfinished lists the imports and the restore that are running, or were killed. Those of merges are not among them.
 type Unfinished struct {
 	Totals  []window.ImportID
-	pairs   []string // of release bbed283f
+	pairs   []string // the imports that are [Earlier]
 	restore parcels.JournalEntry
 	topics  *viewers.Topics
 }

@@ -149,6 +149,6 @@ func describe(positions []*window.Position, t transfer, at cluster.Place) Half {
 			}
 		}
 	}
-	// Release 82bfbe39 takes no lock.
+	// Only a lock names the videos, and a transfer may have none.
 	return Half{"a merge" + state, "run " + at.Command("merge") + " again with the same videos" + unless}
 }

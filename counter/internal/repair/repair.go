@@ -55,7 +55,7 @@ func (o Options) rule(b *audit.Books, see func(audit.Account, int64, int64) erro
 		totals.Add(audit.Account{Share: a.Total, Pairs: a.Pairs, Erased: a.Erased})
 		return see(a, a.Pairs, a.Pairs)
 	})
-	// Totals of an earlier release have no shares, so a loss shows only in that no like would be left.
+	// If the totals have no shares yet, a loss shows only in that no like would be left.
 	if totals.Lost() && totals.Unpaired == totals.Shares {
 		shares = totals
 	}
@@ -150,8 +150,8 @@ func look(ctx context.Context, c *cluster.Cluster) (t *viewers.Topics, recorded 
 	return t, err == nil && state.Recorded(counts), err
 }
 
-// Record moves the likes of an earlier release's pairs from the other likes to the viewers' shares, unless that is
-// done. It changes no total, and can be repeated after any failure. It refuses if pairs look lost.
+// Record moves the likes of pairs that are older than the viewers' shares from the other likes to those shares, unless
+// that is done. It changes no total, and can be repeated after any failure. It refuses if pairs look lost.
 func Record(ctx context.Context, c *cluster.Cluster) error { return recordShares(ctx, c, false) }
 
 // recordShares first makes VIEWER's sums name their kind, then moves one like for each pair, and notes last in COUNT's

@@ -57,7 +57,7 @@ type Processor struct {
 	id     string
 	stated joindata.Standing // when it last joined a group
 	// admin lists the addresses at which the process may serve its health. A process states them when it joins.
-	// Those of earlier releases come from the metadata of committed offsets; if there are none,
+	// If Kafka lacks that data, they come from the metadata of committed offsets; if there are none,
 	// [cluster.Config.AdminPort] on the process's host is tried. They may be outdated: after a takeover, a partition's
 	// committed offset carries the previous owner's address until this process commits an offset of its own.
 	admin []adminPlace

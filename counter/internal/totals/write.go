@@ -13,9 +13,6 @@ import (
 // A Manifest describes an export.
 type Manifest = table.Manifest
 
-// ManifestPath returns the path of the manifest beside an export.
-func ManifestPath(path string) string { return table.ManifestPath(path) }
-
 // A Writer writes an export, which ends with Finish or Abort.
 type Writer struct{ table *table.Writer }
 

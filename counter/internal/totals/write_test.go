@@ -124,7 +124,7 @@ func TestAFileIsWholeOrRefused(t *testing.T) {
 	if _, err := totals.Read(t.Context(), path, nil, totals.Options{}); err == nil || !strings.Contains(err.Error(), "checksum") {
 		t.Errorf("cut off: %v", err)
 	}
-	os.WriteFile(totals.ManifestPath(path), []byte(`{"version":2}`), 0o600)
+	os.WriteFile(path+".manifest", []byte(`{"version":2}`), 0o600)
 	if _, err := totals.Read(t.Context(), path, nil, totals.Options{}); err == nil || !strings.Contains(err.Error(), "newer release") {
 		t.Errorf("version 2: %v", err)
 	}

@@ -71,7 +71,7 @@ func (s State) Added() (n int64) {
 	return n
 }
 
-// SharesKnown is the tag that COUNT's positions get once the viewers' shares have the pairs of an earlier release.
+// SharesKnown is the tag that COUNT's positions get once the viewers' shares include all older pairs.
 var SharesKnown = importid.ID{Kind: importid.SharesKnown}.Encode()
 
 // Recorded reports whether the viewers' shares of the totals stand for all pairs. It takes the positions of COUNT.
@@ -93,7 +93,7 @@ func (s State) Closed() (videos []string) {
 	return slices.Compact(videos)
 }
 
-// ImportID names an import of pairs that release bbed283f has begun. Later imports leave no trace in a position.
+// ImportID names an import of pairs that has added its totals first. Other imports leave no trace in a position.
 type ImportID [16]byte
 
 func (id ImportID) String() string { return hex.EncodeToString(id[:]) }

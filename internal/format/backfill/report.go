@@ -22,14 +22,14 @@ type Report struct {
 	Done    bool      `json:"done"`
 	Refusal string    `json:"refusal,omitempty"` // why the gateway has refused the file
 	Outcome
-	Balance *Balance `json:"balance,omitempty"` // nil before the comparison, and from a gateway of 0.11.0
+	Balance *Balance `json:"balance,omitempty"` // nil before the comparison, or without one
 	// Accepted says that the file has passed the comparison with the totals, now or at an earlier start of the gateway.
 	// Every later report repeats it, so that it outlasts a gateway that is killed while it adds the file again.
 	Accepted bool `json:"accepted,omitempty"`
 }
 
-// WasAccepted reports whether a gateway has accepted the file. Releases up to 0.12.0 do not write Accepted, but their
-// report shows that they have taken likes from the file.
+// WasAccepted reports whether a gateway has accepted the file. A stored report may lack Accepted, and show it only by
+// the likes that were taken from the file.
 func (r Report) WasAccepted() bool { return r.Accepted || r.Added+r.Known > 0 }
 
 // Excess returns by how many likes the history exceeds the totals after the backfill, or 0 if that is slight.
