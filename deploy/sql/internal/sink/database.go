@@ -20,7 +20,7 @@ const (
 // database is a SQL database. SQLite and DuckDB are used through their command-line clients, since their drivers need a
 // C compiler. PostgreSQL has both a driver and a client.
 type database struct {
-	driver *driver // nil for a file
+	driver *driver // nil for a file, and with --psql
 
 	// client is a command that runs a script from its standard input. It prints each row as values separated
 	// by |, and stops with an error at the first statement that fails. It reads no start-up file, which could change
@@ -44,21 +44,22 @@ type database struct {
 	one            sync.Mutex    // makes transactions take turns: there is one connection, and DuckDB locks its file
 }
 
-// open returns the database that a value of DATABASE_URL names. It does not connect.
-func open(url string) (*database, error) {
+// open returns the database that a value of DATABASE_URL names. It does not connect. With usePsql, PostgreSQL is
+// written through its client too.
+func open(url string, usePsql bool) (*database, error) {
 	db, err := parseURL(url)
 	if err != nil {
 		return nil, err
 	}
 	db.limit = firstLimit
-	if db.hasClient() {
-		return db, nil
+	if usePsql {
+		db.driver = nil
 	}
-	if db.driver == nil {
+	if db.driver != nil {
+		return db, db.driver.target.settings().check(db)
+	}
+	if !db.hasClient() {
 		return nil, fmt.Errorf("the database's client is not in PATH: %s", installRemedy(db.client[0]))
-	}
-	if need := db.driver.target.settings().unknownDemand(); need.cause != "" {
-		return nil, db.refuse(need)
 	}
 	return db, nil
 }
@@ -85,7 +86,7 @@ func (db *database) transact(ctx context.Context, st *status, work script) ([]ro
 	for limit := db.limit; ; limit = min(2*limit, longestLimit) {
 		rows, err := db.within(ctx, limit, func(ctx context.Context) ([]row, error) {
 			if db.driver != nil {
-				return db.driver.transact(ctx, st.log, limit, work)
+				return db.driver.transact(ctx, limit, work)
 			}
 			return db.transactInClient(ctx, limit, work)
 		})

@@ -25,7 +25,7 @@ func TestRoleWithPassword(t *testing.T) {
 	}
 	as := func(url string) *database {
 		t.Helper()
-		db, err := open(url)
+		db, err := openAsAdvised(url)
 		if err != nil {
 			t.Fatal(err)
 		}

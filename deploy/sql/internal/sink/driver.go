@@ -2,9 +2,7 @@ package sink
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -17,27 +15,21 @@ type driver struct {
 	target  connection
 	conn    *pgconn.PgConn // nil before the first transaction, and after a failure
 	expires time.Time      // when conn is due to be replaced
-	yielded bool           // psql runs the transactions, until one fails
 }
 
 // connectionLife bounds the use of a connection. Only a new one notices that a login or a certificate is revoked, or
 // that the host's name leads to another server while the old one still accepts writes.
 const connectionLife = time.Minute
 
-var errYielded = errors.New("the connection needs psql")
-
 // keepBytes makes the server store an id's bytes as they are, as [psqlSetup] does.
 const keepBytes = "SELECT set_config('client_encoding', current_setting('server_encoding'), true);"
 
 // transact runs one transaction. After any failure, the next one connects anew, and so finds a new primary.
-func (d *driver) transact(ctx context.Context, log *slog.Logger, limit time.Duration, work script) ([]row, error) {
+func (d *driver) transact(ctx context.Context, limit time.Duration, work script) ([]row, error) {
 	var rows []row
-	err := d.begin(ctx, log, limit)
-	switch {
-	case err == nil:
+	err := d.begin(ctx, limit)
+	if err == nil {
 		rows, err = d.commit(ctx, work)
-	case errors.Is(err, errYielded):
-		rows, err = d.db.transactInClient(ctx, limit, work)
 	}
 	if err == nil {
 		return rows, nil
@@ -49,11 +41,8 @@ func (d *driver) transact(ctx context.Context, log *slog.Logger, limit time.Dura
 	return nil, err
 }
 
-// begin begins a transaction, or returns errYielded.
-func (d *driver) begin(ctx context.Context, log *slog.Logger, limit time.Duration) error {
-	if d.yielded {
-		return errYielded
-	}
+// begin begins a transaction.
+func (d *driver) begin(ctx context.Context, limit time.Duration) error {
 	sql := fmt.Sprintf(postgresBegin, limit.Milliseconds()) + keepBytes
 	if d.conn != nil && time.Now().Before(d.expires) {
 		if err := d.conn.Exec(ctx, sql).Close(); err == nil || ctx.Err() != nil {
@@ -62,52 +51,19 @@ func (d *driver) begin(ctx context.Context, log *slog.Logger, limit time.Duratio
 	}
 	d.disconnect() // servers and proxies close idle connections, which is no outage
 	d.expires = time.Now().Add(connectionLife)
-	if err := d.connect(ctx, log); err != nil {
+	if err := d.connect(ctx); err != nil {
 		return err
 	}
 	return d.conn.Exec(ctx, sql).Close()
 }
 
-// connect opens the connection, or returns errYielded.
-func (d *driver) connect(ctx context.Context, log *slog.Logger) (err error) {
+func (d *driver) connect(ctx context.Context) (err error) {
 	s := d.target.settings()
-	installed := d.db.hasClient()
-	if need := s.needsPsql(installed); need != "" {
-		if !installed { // a file has changed since the start
-			return d.db.refuse(s.unknownDemand())
-		}
-		return d.yield(log, d.db.withoutSecrets(need))
-	}
-	if !installed {
-		d.conn, err = s.dial(ctx, "")
+	if err := s.check(d.db); err != nil { // a file may have changed since the start
 		return err
 	}
-	policy := restrictingFile(opensslFiles)
-	d.conn, err = s.dial(ctx, policy)
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, errRestricted):
-		return d.yield(log, "the rules for TLS in "+policy)
-	}
-	// No setting shows that a server asks for Kerberos, or has a certificate of a kind that Go does not accept.
-	if _, second := d.db.runClient(ctx, ""); second != nil {
-		_, answered := errors.AsType[*pgconn.PgError](err)
-		if !answered && isOutage(second) && !isOutage(d.db.driverError(err)) {
-			return second // psql has come further
-		}
-		return err
-	}
-	if d.conn, err = s.dial(ctx, policy); err == nil || ctx.Err() != nil { // the server may just have come back
-		return err
-	}
-	return d.yield(log, d.db.driverError(err).Error())
-}
-
-func (d *driver) yield(log *slog.Logger, cause string) error {
-	log.Info("writing through psql", "cause", cause)
-	d.yielded = true
-	return errYielded
+	d.conn, err = s.dial(ctx)
+	return err
 }
 
 // commit runs the rest of a transaction that has begun.
@@ -162,5 +118,4 @@ func (d *driver) disconnect() {
 		_ = d.conn.Close(ctx) // the socket is closed in any case
 	}
 	d.conn = nil
-	d.yielded = false
 }

@@ -1,7 +1,6 @@
 package sink
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -29,9 +28,6 @@ var (
 	libpqVariable  = regexp.MustCompile(`^PG[A-Z]+$`)
 	plainVariables = []string{"PGDATA", "PGTZ", "PGDATESTYLE"} // these do not concern a connection
 
-	// libraryVariable matches the variables of the libraries that libpq uses.
-	libraryVariable = regexp.MustCompile(`^(KRB5|OPENSSL_(CONF|FIPS|FORCE))`)
-
 	// homeFiles are the defaults of parameters.
 	homeFiles = map[string]string{
 		"passfile": ".pgpass", "sslrootcert": ".postgresql/root.crt", "sslcrl": ".postgresql/root.crl",
@@ -45,11 +41,10 @@ type libpqSettings struct {
 	values  map[string]string // by parameter; the URL's place overrides some variables, and is not in here
 	home    string
 	homeErr error
-	etc     string // the folder of the machine's settings
 }
 
 func (c *connection) settings() *libpqSettings {
-	s := &libpqSettings{connection: *c, values: make(map[string]string), etc: "/etc"}
+	s := &libpqSettings{connection: *c, values: make(map[string]string)}
 	for _, variable := range slices.Concat(os.Environ(), c.environ()) {
 		if name, value, _ := strings.Cut(variable, "="); obeyed[name] != "" {
 			s.values[obeyed[name]] = value
@@ -81,102 +76,37 @@ func (s *libpqSettings) driverURL() string {
 	return c.url()
 }
 
-// needsPsql names what keeps the driver from making the connection, or returns "".
-func (s *libpqSettings) needsPsql(installed bool) string {
-	if need := s.unknownDemand().cause; need != "" || !installed {
-		return need
+// check returns an error that names a setting which the driver is not known to obey, and what to do.
+func (s *libpqSettings) check(db *database) error {
+	refuse := func(cause, remedy string) error {
+		return &databaseError{message: fmt.Sprintf("cannot connect because of %s: %s", db.withoutSecrets(cause), remedy)}
 	}
-	return s.defaultOfPsql()
-}
-
-// unknownDemand returns a setting that the driver is not known to obey.
-func (s *libpqSettings) unknownDemand() demand {
-	const remove = "remove it if you can do without it"
+	remove := "remove it if you can do without it, or " + db.psqlRemedy()
 	known := slices.Collect(maps.Values(obeyed))
 	for _, name := range slices.Sorted(maps.Keys(s.values)) {
-		switch {
+		switch value := s.values[name]; {
 		case name == "sslcrl":
-			return demand{fmt.Sprintf("the revocation list %q", s.values[name]), remove}
-		case !slices.Contains(known, name), name == "gssencmode" && s.values[name] != "disable":
-			return demand{fmt.Sprintf("the parameter %q", name), remove}
+			return refuse(fmt.Sprintf("the revocation list %q", value), remove)
+		case !slices.Contains(known, name), name == "gssencmode" && value != "disable",
+			name == "client_encoding" && value == "auto":
+			return refuse(fmt.Sprintf("the parameter %q", name), remove)
 		}
 	}
 	switch {
 	case runtime.GOOS == "windows":
-		return demand{cause: "Windows"}
+		return refuse("Windows", db.psqlRemedy())
 	case s.homeErr != nil && !errors.Is(s.homeErr, os.ErrNotExist):
-		return demand{"an unknown home folder", "set HOME"}
+		return refuse("an unknown home folder", "set HOME, or "+db.psqlRemedy())
 	case s.values["sslcert"] != "" && !isPrivate(s.values["sslkey"]):
-		return demand{"a client's key that is missing, or open to others", keyRemedy}
+		return refuse("a client's key that is missing, or open to others", keyRemedy) // psql would refuse it too
 	}
-	if variable := unknownVariable(libpqVariable); variable != "" {
-		return demand{variable, remove}
-	}
-	return demand{}
-}
-
-// defaultOfPsql names something on this machine by which psql may reach another server than the driver, or protect the
-// connection better, although no setting asks for it.
-func (s *libpqSettings) defaultOfPsql() string {
-	hasKerberos := exists(filepath.Join(s.etc, "krb5.conf")) || exists(fmt.Sprint("/tmp/krb5cc_", os.Getuid()))
-	account, err := accountHome()
-	switch {
-	case !s.namesHosts():
-		return "the default socket, since no host is named"
-	case hasKerberos && s.values["gssencmode"] != "disable":
-		return "this machine's Kerberos, since gssencmode is not disable"
-	case err == nil && account != s.home && exists(filepath.Join(account, ".postgresql")):
-		return "the account's .postgresql outside HOME" // older versions of psql ignore HOME
-	case s.hasDefaultCluster():
-		return "Debian's default cluster, since no port or no database is named"
-	}
-	return unknownVariable(libraryVariable)
-}
-
-// address returns the hosts with their ports, and the database, as the URL has them before its parameters.
-func (c *connection) address() (hosts, database string) {
-	hosts, database, _ = strings.Cut(c.place, "/")
-	return hosts[strings.Index(hosts, "@")+1:], database
-}
-
-var (
-	portSuffix  = regexp.MustCompile(`:\d*(,|$)`)
-	usualPort   = regexp.MustCompile(`(?m)^port = 5432\b`)
-	clusterRule = regexp.MustCompile(`(?m)^\s*[^#\s]`)
-)
-
-func (s *libpqSettings) namesHosts() bool {
-	hosts, _ := s.address()
-	hosts = cmp.Or(portSuffix.ReplaceAllString(hosts, "$1"), s.values["host"])
-	return !slices.Contains(strings.Split(hosts, ","), "") && !slices.Contains(s.parameters, "host=")
-}
-
-// hasDefaultCluster reports whether Debian's psql may choose a port or a database. It follows the rules in two files,
-// or else takes the port of the machine's only cluster.
-func (s *libpqSettings) hasDefaultCluster() bool {
-	hosts, database := s.address()
-	hasPort := portSuffix.MatchString(hosts) || s.values["port"] != ""
-	if matches(clusterRule, s.home, ".postgresqlrc") || matches(clusterRule, s.etc, "postgresql-common/user_clusters") {
-		return !hasPort || cmp.Or(database, s.values["dbname"]) == ""
-	}
-	clusters, _ := filepath.Glob(filepath.Join(s.etc, "postgresql/*/*/postgresql.conf"))
-	return !hasPort && len(clusters) == 1 && !matches(usualPort, clusters[0])
-}
-
-// unknownVariable names a variable of the given kind that the driver is not known to obey.
-func unknownVariable(kind *regexp.Regexp) string {
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		if value != "" && kind.MatchString(name) && obeyed[name] == "" && !slices.Contains(plainVariables, name) {
-			return "the variable " + name
+		if value != "" && libpqVariable.MatchString(name) && obeyed[name] == "" && !slices.Contains(plainVariables, name) {
+			return refuse("the variable "+name, remove)
 		}
 	}
-	return ""
-}
-
-func matches(pattern *regexp.Regexp, path ...string) bool {
-	text, err := os.ReadFile(filepath.Join(path...))
-	return err == nil && pattern.Match(text)
+	return nil
 }
 
 // isPrivate applies libpq's rule for a key: only if it belongs to root may its group read it.

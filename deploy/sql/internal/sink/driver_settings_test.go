@@ -5,6 +5,7 @@ import (
 	"crypto/rsa"
 	"crypto/x509"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,7 @@ const (
 	byDriver = "by the driver"
 	byPsql   = "by psql"
 	refused  = "refused"
+	stricter = "refused, although psql passes over the authorities"
 )
 
 // comparison is a server with TLS. The test's working folder has the clients' files.
@@ -68,6 +70,7 @@ func (c *comparison) serve(own *certificate, options string) {
 }
 
 // compare checks that a transaction gets the session that psql gets, or that both fail, and returns which way it took.
+// It passes --psql if an error says so.
 // In the URL, ANN stands for a whole one with a login. The settings are parameters, variables and files in the home
 // folder, as in "sslmode=require PGUSER=ann .pgpass=passwords".
 func (c *comparison) compare(url, settings string) (way string) {
@@ -86,21 +89,34 @@ func (c *comparison) compare(url, settings string) (way string) {
 			}
 		}
 		url = strings.ReplaceAll(url, "$P", c.port)
-		db := mustOpen(t, url)
-		defer db.disconnect()
-		db.client = append(db.client, "--no-password") // or psql would ask at the terminal
+		psql, err := open(url, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		psql.client = append(psql.client, "--no-password") // or it would ask at the terminal
 		const session = `SELECT concat_ws(' ', user, current_database(), current_setting('work_mem'), ssl, client_dn)
 FROM pg_stat_ssl WHERE pid = pg_backend_pid();`
-		want, wantErr := db.run(t.Context(), session)
-		got, err := db.transact(t.Context(), unwatched(), verbatim(session))
+		want, wantErr := psql.run(t.Context(), session)
+		var got []row
+		db, err := open(url, false)
+		if err == nil {
+			defer db.disconnect()
+			got, err = db.transact(t.Context(), unwatched(), verbatim(session))
+		}
+		advised := err != nil && strings.Contains(err.Error(), "--psql")
+		if advised {
+			got, err = psql.transact(t.Context(), unwatched(), verbatim(session))
+		}
 		switch {
+		case err != nil && wantErr == nil && strings.Contains(err.Error(), "file in sslrootcert"):
+			way = stricter
 		case (err == nil) != (wantErr == nil) || err == nil && got[0][0] != want[0][0]:
 			t.Errorf("got %q and the error %v, but psql gets %q and %v", got, err, want, wantErr)
 		case isOutage(err) && !isOutage(wantErr):
 			t.Errorf("%v is taken for an outage", err)
 		case err != nil:
 			way = refused
-		case db.driver.yielded:
+		case advised:
 			way = byPsql
 		default:
 			way = byDriver
@@ -133,11 +149,12 @@ func TestFormsAsInPsql(t *testing.T) {
 	c.expect(byDriver, "postgres://", "PGHOST=localhost PGPORT=$P PGUSER=ann PGPASSWORD=p@ss/w+rd PGDATABASE=postgres")
 	c.expect(byDriver, "ANN", "pgbouncer=true connection_limit=1 schema=public", "PGPASSWORD=wrong", "user=unencrypted",
 		"options=-c%20work_mem%3D1MB", "PGOPTIONS=-cwork_mem=1MB", "channel_binding=require", "dbname=template1",
-		"application_name=a connect_timeout=30", "PGDATA=data PGBOUNCER_PORT=1 PGTZ=UTC",
+		"application_name=a connect_timeout=30", "PGDATA=data PGBOUNCER_PORT=1 PGTZ=UTC", "OPENSSL_CONF=empty", "KRB5CCNAME=missing",
+
 		"user=holder sslcert=cert sslkey=key", "user=holder PGSSLCERT=cert PGSSLKEY=key",
 		"user=holder .postgresql/postgresql.crt=cert .postgresql/postgresql.key=key")
 	c.expect(byPsql, "ANN", "service=lax PGSERVICEFILE=services", "PGSERVICE=lax .pg_service.conf=services",
-		"PGREQUIRESSL=1", "hostaddr=127.0.0.1", "client_encoding=auto", "OPENSSL_CONF=empty", "KRB5CCNAME=missing",
+		"PGREQUIRESSL=1", "hostaddr=127.0.0.1", "client_encoding=auto",
 		"ssl=true sslrootcert=right sslcrl=unrevoked", "ssl=true sslrootcert=right .postgresql/root.crl=unrevoked")
 	c.expect(refused, "ANN", "password=wrong", "unknown=1", "sslmode=verify_full", "gssencmode=require",
 		"target_session_attrs=standby", "user=trusted channel_binding=require", "sslmode=disable PGCHANNELBINDING=require",
@@ -153,6 +170,10 @@ func TestFormsAsInPsql(t *testing.T) {
 
 func TestAuthoritiesAsInPsql(t *testing.T) {
 	c := newComparison(t)
+	lax := []string{ // psql connects without a check of the certificate
+		"sslrootcert=wrong", "sslrootcert=missing", "sslrootcert=junk", "sslmode=require sslrootcert=missing",
+		"sslmode=prefer sslrootcert=wrong", "sslmode=prefer sslrootcert=missing", "sslmode=prefer sslrootcert=junk",
+	}
 	modes := []string{"", "ssl=true", "PGSSLMODE=verify-full"}
 	for _, mode := range levels["sslmode"] {
 		modes = append(modes, "sslmode="+mode)
@@ -164,7 +185,10 @@ func TestAuthoritiesAsInPsql(t *testing.T) {
 		}
 		for _, other := range []string{"", "sslrootcert=wrong", "sslrootcert=missing", "sslrootcert=junk",
 			"SSL_CERT_FILE=right", "sslrootcert=right host=127.0.0.1", "sslrootcert= PGSSLROOTCERT=right"} {
-			c.compare("ANN", mode+" "+other)
+			settings := strings.TrimSpace(mode + " " + other)
+			if got := c.compare("ANN", settings); (got == stricter) != slices.Contains(lax, settings) {
+				t.Errorf("%s: %s", settings, got)
+			}
 		}
 	}
 	c.expect(byDriver, "ANN", "ssl=true SSL_CERT_FILE=right")
@@ -221,40 +245,33 @@ func TestDriverAlone(t *testing.T) {
 		}
 	}
 	writeFile(t, home, ".postgresql/root.crl", c.files["revoked"])
-	if _, err := open(url); err == nil || !strings.Contains(err.Error(), "install psql") {
+	if _, err := open(url, false); err == nil || !strings.Contains(err.Error(), "install psql") {
 		t.Errorf("with a revocation list: got %v, want a refusal", err)
 	}
 }
 
-// Nothing connects in this test.
-func TestDefaultsOfPsql(t *testing.T) {
-	t.Setenv("PGGSSENCMODE", "")
-	os.Unsetenv("PGGSSENCMODE")
-	const cluster, rules = "postgresql/15/main/postgresql.conf", "postgresql-common/user_clusters"
-	for _, tc := range []struct{ url, file, text, want string }{
-		{"db/likes", rules, "# none\n", ""},
-		{"ann@/likes", rules, "", "socket"},
-		{"db,:5432/likes", rules, "", "socket"},
-		{"db/likes", cluster, "port = 5432\n", ""},
-		{"db/likes", cluster, "port = 5433\n", "cluster"},
-		{"[::1]/likes", cluster, "port = 5433\n", "cluster"},
-		{"db:5432/likes", cluster, "port = 5433\n", ""},
-		{"db:5432", rules, "* * 15 main likes\n", "cluster"},
-		{"db/likes", "krb5.conf", "", "Kerberos"},
-		{"db/likes?gssencmode=disable", "krb5.conf", "", ""},
-	} {
-		db, err := parsePostgresURL(tc.url)
-		if err != nil {
-			t.Fatal(err)
+// Without --psql, the program never starts psql, and names each setting that it would ignore.
+func TestRefusalsNameTheSetting(t *testing.T) {
+	bin, home := t.TempDir(), t.TempDir()
+	os.Chmod(writeFile(t, bin, "psql", "#!/bin/sh\n"), 0o700)
+	t.Setenv("PATH", bin)
+	t.Setenv("HOME", home)
+	refuses := func(parameter, name string) {
+		t.Helper()
+		url := "postgres://localhost/likes?" + parameter // nothing connects
+		if _, err := open(url, false); err == nil || !strings.Contains(err.Error(), name) || !strings.Contains(err.Error(), "--psql") {
+			t.Errorf("%s: got %v, want a refusal that names it and --psql", name, err)
 		}
-		s := db.driver.target.settings()
-		s.etc = t.TempDir()
-		writeFile(t, s.etc, tc.file, tc.text)
-		if got := s.needsPsql(true); !strings.Contains(got, tc.want) || (got == "") != (tc.want == "") {
-			t.Errorf("%+v: got %q", tc, got)
-		}
-		if got := s.needsPsql(false); got != "" {
-			t.Errorf("%+v: got %q, although psql is not installed", tc, got)
+		if db, err := open(url, true); err != nil || db.driver != nil {
+			t.Errorf("%s with --psql: got the error %v, or the driver", name, err)
 		}
 	}
+	for _, parameter := range []string{"gssencmode=require", "require_auth=gss", "requirepeer=postgres", "service=a", "sslcrldir=a"} {
+		name, _, _ := strings.Cut(parameter, "=")
+		refuses(parameter, name)
+	}
+	t.Setenv("PGSSLMINPROTOCOLVERSION", "TLSv1.3")
+	refuses("", "PGSSLMINPROTOCOLVERSION")
+	writeFile(t, home, ".postgresql/root.crl", "")
+	refuses("", "root.crl")
 }

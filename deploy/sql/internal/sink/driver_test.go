@@ -166,8 +166,8 @@ func TestBehindPgBouncer(t *testing.T) {
 			t.Errorf("the session of the next client (-want +got):\n%s", diff)
 		}
 	}
-	if r.log.has("WARN") || r.log.has("psql") {
-		t.Error("the log has a warning, or psql was used")
+	if r.log.has("WARN") {
+		t.Error("the log has a warning")
 	}
 	for _, mistake := range []string{"&password=wrong", "&dbname=missing"} {
 		if _, err := mustOpen(t, url+mistake).transact(t.Context(), unwatched(), nil); err == nil || isOutage(err) {

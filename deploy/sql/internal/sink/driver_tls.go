@@ -8,7 +8,6 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"slices"
@@ -16,18 +15,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-var errRestricted = errors.New("the settings of OpenSSL restrict TLS")
-
 // dial connects with pgx, and adds the checks of TLS in which libpq is stricter. Unlike Connect, Connect2 tries hosts
-// and reads files by libpq's rules. If policy names a file, a server that agrees to TLS causes errRestricted.
-func (s *libpqSettings) dial(ctx context.Context, policy string) (*pgconn.PgConn, error) {
+// and reads files by libpq's rules.
+func (s *libpqSettings) dial(ctx context.Context) (*pgconn.PgConn, error) {
 	var unfinished string // the address whose handshake has begun, and not succeeded
 	return pgconn.Connect2(ctx, s.driverURL(), pgconn.ConnectOptions2{
 		TLSProvider: func(_ context.Context, to pgconn.ConnectionInfo) (pgconn.TLSMaterial, error) {
 			unfinished = to.Address
-			if policy != "" {
-				return pgconn.TLSMaterial{}, fmt.Errorf("%w in %s", errRestricted, policy)
-			}
 			return pgconn.TLSMaterial{VerifyConnection: s.checkChain}, nil
 		},
 		AfterNetConnect: func(_ context.Context, to pgconn.ConnectionInfo, conn net.Conn) (net.Conn, error) {

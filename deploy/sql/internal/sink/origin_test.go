@@ -99,7 +99,7 @@ func (s site) keeps(want [][]string) {
 	}
 }
 
-// dropOrigins leaves the progress as 0.14.0 writes it.
+// dropOrigins leaves the progress without the topics' ids.
 func (s site) dropOrigins() {
 	mustRun(s.T, s.db, `UPDATE likes_progress SET progress = json_remove(progress, '$.origin');`)
 }

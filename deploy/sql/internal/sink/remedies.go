@@ -25,23 +25,12 @@ func installRemedy(client string) string {
 	return "install " + client + " (for a container, build the image in docs/reference/sql.md#an-image-with-a-client)"
 }
 
-// demand is a setting that the driver is not known to obey. The zero value means that there is none.
-type demand struct {
-	cause  string
-	remedy string // how to do without psql; empty if there is no way
-}
-
-// refuse returns the error for a demand on a machine without psql.
-func (db *database) refuse(d demand) error {
-	remedy := installRemedy("psql")
-	switch d.remedy {
-	case "":
-	case keyRemedy: // psql would refuse the key too
-		remedy = keyRemedy
-	default:
-		remedy = d.remedy + ", or " + remedy
+// psqlRemedy says how to connect through psql instead of pgx.
+func (db *database) psqlRemedy() string {
+	if db.hasClient() {
+		return "pass --psql"
 	}
-	return &databaseError{message: fmt.Sprintf("cannot connect because of %s: %s", db.withoutSecrets(d.cause), remedy)}
+	return installRemedy("psql") + " and pass --psql"
 }
 
 // withRemedy describes a failure of pgx. If that could not connect, it adds what helps at the last address.
@@ -75,25 +64,22 @@ func (db *database) remedy(e *pgconn.ConnectionError) string {
 	case e.Phase == "ssl-request":
 		return "set ssl=on in the server, or use sslmode=disable if you trust the network"
 	}
-	if remedy := certificateRemedy(e); remedy != "" {
+	if remedy := db.certificateRemedy(e); remedy != "" {
 		return remedy
 	}
-	remedy := "make the server offer TLS 1.2 or later with a valid certificate, and a login with scram-sha-256"
-	if !db.hasClient() {
-		remedy += "; for Kerberos or a rare cipher, " + installRemedy("psql")
-	}
-	return remedy
+	return "make the server offer TLS 1.2 or later with a valid certificate, and a login with scram-sha-256; " +
+		"for Kerberos or a rare cipher, " + db.psqlRemedy()
 }
 
 // certificateRemedy returns what helps if a certificate or a key has caused the failure, or "".
-func certificateRemedy(e *pgconn.ConnectionError) string {
+func (db *database) certificateRemedy(e *pgconn.ConnectionError) string {
 	_, misnamed := errors.AsType[x509.HostnameError](e)
 	_, unknown := errors.AsType[x509.UnknownAuthorityError](e)
 	text := e.Err.Error() // pgx has no types for the errors of its files
 	switch {
 	case misnamed:
 		return "name a host that is a subject alternative name of the server's certificate, " +
-			"or use sslmode=verify-ca if the authority is your own"
+			"or use sslmode=verify-ca if the authority is your own; if the certificate has no such names, " + db.psqlRemedy()
 	case unknown, strings.Contains(text, "sslrootcert"), strings.Contains(text, " CA "):
 		return "name a readable file in sslrootcert that has the authority of the server's certificate"
 	case e.Phase == "tls-config", strings.Contains(text, "remote error") && strings.Contains(text, "certificate"):

@@ -13,7 +13,7 @@ func (c *comparison) alone(parameters string) error {
 	defer c.Setenv("PATH", os.Getenv("PATH"))
 	c.Setenv("PATH", c.TempDir())
 	c.Setenv("HOME", c.TempDir())
-	db, err := open("postgres://trusted@localhost:" + c.port + "/postgres?" + parameters)
+	db, err := open("postgres://trusted@localhost:"+c.port+"/postgres?"+parameters, false)
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ func TestNoSettingShowsItsSecret(t *testing.T) {
 			"host="+folder+" password="+password)
 	}
 	for _, value := range values {
-		db, err := open(value)
+		db, err := openAsAdvised(value)
 		if err == nil {
 			_, err = db.run(t.Context(), tables)
 			var log strings.Builder

@@ -20,8 +20,8 @@
 //
 // PostgreSQL is told the time limit of each transaction, so that it releases the locks of a silent connection.
 //
-// PostgreSQL is written through pgx. But DATABASE_URL means what it means to libpq, so psql takes over if a setting is
-// not among those that pgx is known to obey, or if only psql can connect.
+// PostgreSQL is written through pgx, or with --psql through psql. DATABASE_URL means what it means to libpq, so without
+// that option, the program refuses a setting that pgx is not known to obey.
 package sink
 
 import (
@@ -60,6 +60,7 @@ DATABASE_URL names the database:
   DATABASE_URL=likes.duckdb counter-sql                  # needs duckdb
 
 With --pairs, it also copies which viewer likes which video, into the table viewer_likes.
+With --psql, it starts psql for each transaction, instead of connecting to PostgreSQL itself.
 
 `
 
@@ -68,17 +69,21 @@ func Main() {
 	if len(os.Args) > 1 && slices.Contains([]string{"-h", "-help", "--help", "help"}, os.Args[1]) {
 		fmt.Fprint(os.Stdout, usage) // process.Main adds the settings that all programs share
 	}
-	withPairs := len(os.Args) > 1 && (os.Args[1] == "--pairs" || os.Args[1] == "-pairs")
-	if withPairs {
-		os.Args = slices.Delete(os.Args, 1, 2) // process.Main refuses arguments that it does not know
-	}
+	withPairs, usePsql := takeOption("pairs"), takeOption("psql")
 	process.Main(process.Program{Name: "counter-sql", Run: func(ctx context.Context, p *process.Process) error {
-		return run(ctx, p, withPairs)
+		return run(ctx, p, withPairs, usePsql)
 	}})
 }
 
-func run(ctx context.Context, p *process.Process, withPairs bool) error {
-	db, err := open(os.Getenv("DATABASE_URL"))
+// takeOption reports whether an option is given, and removes it: process.Main refuses those that it does not know.
+func takeOption(name string) bool {
+	before := len(os.Args)
+	os.Args = slices.DeleteFunc(os.Args, func(arg string) bool { return arg == "--"+name || arg == "-"+name })
+	return len(os.Args) < before
+}
+
+func run(ctx context.Context, p *process.Process, withPairs, usePsql bool) error {
+	db, err := open(os.Getenv("DATABASE_URL"), usePsql)
 	if err != nil {
 		return err
 	}

@@ -41,8 +41,7 @@ func TestMain(m *testing.M) {
 	if found, _ := filepath.Glob("/usr/lib/postgresql/*/bin"); len(found) > 0 {
 		os.Setenv("PATH", found[0]+":"+os.Getenv("PATH"))
 	}
-	os.Setenv("PGGSSENCMODE", "disable") // or a machine with Kerberos would test only psql
-	opensslFiles = nil                   // likewise
+	os.Setenv("PGGSSENCMODE", "disable") // or psql would try the machine's Kerberos
 	if race.Enabled {                    // no test uses fake time then, so all may run in parallel
 		m.Run()
 		return
@@ -58,7 +57,7 @@ func TestCountsAreCopiedOnce(t *testing.T) {
 			if name != "sqlite" {
 				race.SkipShort(t)
 			}
-			db, err := open(start(t))
+			db, err := openAsAdvised(start(t))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -84,7 +83,7 @@ func TestCountsAreCopiedOnce(t *testing.T) {
 func TestParquet(t *testing.T) {
 	race.SkipShort(t)
 	file := inFile(t, "duckdb", "likes.duckdb")
-	db, err := open(file)
+	db, err := openAsAdvised(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +102,7 @@ func TestParquet(t *testing.T) {
 // A write does not fail when another program is reading the database.
 func TestReadersOfSQLite(t *testing.T) {
 	file := inFile(t, "sqlite3", "likes.db")
-	db, err := open(file)
+	db, err := openAsAdvised(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +148,7 @@ func TestProgramIsReady(t *testing.T) {
 	p.Kafka = newKafka(t).opts
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- p.Run(ctx, func(ctx context.Context) error { return run(ctx, p, false) }) }()
+	go func() { ended <- p.Run(ctx, func(ctx context.Context) error { return run(ctx, p, false, false) }) }()
 	for until := time.Now().Add(10 * time.Second); !p.Health.Report().Ready; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(until) {
 			t.Fatalf("not ready after ten seconds: %+v", p.Health.Report())
@@ -174,16 +173,16 @@ func TestUnreadableRecordStopsTheCopy(t *testing.T) {
 // If the database's URL or its client is missing, the error names the remedy. Once the URL is set and the client is
 // installed, the program copies the counts.
 func TestRemedies(t *testing.T) {
-	if _, err := open(""); err == nil || !strings.Contains(err.Error(), "set DATABASE_URL") {
+	if _, err := openAsAdvised(""); err == nil || !strings.Contains(err.Error(), "set DATABASE_URL") {
 		t.Errorf("open without a URL: %v, want an error with the remedy", err)
 	}
 	url, installed := inFile(t, "sqlite3", "likes.db"), os.Getenv("PATH")
 	t.Setenv("PATH", t.TempDir())
-	if _, err := open(url); err == nil || !strings.Contains(err.Error(), "install sqlite3") {
+	if _, err := openAsAdvised(url); err == nil || !strings.Contains(err.Error(), "install sqlite3") {
 		t.Errorf("open without the client: %v, want an error with the remedy", err)
 	}
 	t.Setenv("PATH", installed)
-	db, err := open(url)
+	db, err := openAsAdvised(url)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 // tables is the SQL that creates the tables for final counts.
 var tables = likesTable.create() + offsetsTable.create() + timesTable.create()
 
-// laterReleases has the tables that bbed283f and 82bfbe39 add to firstRelease.
+// laterReleases has the tables that a stored database may have beside those of firstRelease.
 const laterReleases = `
 CREATE TABLE likes_totals (video text, total bigint, pass bigint, PRIMARY KEY (video));
 CREATE TABLE viewer_likes (viewer text, video text, liked_at timestamptz, pass bigint, PRIMARY KEY (viewer, video));

@@ -186,8 +186,17 @@ func (l *logged) has(text string) bool {
 	return false
 }
 
+// openAsAdvised opens a database, with --psql if the refusal names that option.
+func openAsAdvised(url string) (*database, error) {
+	db, err := open(url, false)
+	if err != nil && strings.Contains(err.Error(), "--psql") {
+		return open(url, true)
+	}
+	return db, err
+}
+
 func mustOpen(t *testing.T, url string) *database {
-	db, err := open(url)
+	db, err := openAsAdvised(url)
 	if err != nil {
 		t.Fatal(err)
 	}

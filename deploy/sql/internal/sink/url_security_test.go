@@ -118,7 +118,7 @@ func logsIn(t *testing.T, c kafkatest.Certificate, parameters string) (bool, err
 		n, _ := tls.Server(conn, &tls.Config{Certificates: c.Config.Certificates}).Read(make([]byte, 1))
 		begun <- n > 0
 	}()
-	db, err := open(fmt.Sprintf("postgres://%s/likes?gssencmode=disable&%s", l.Addr(), parameters))
+	db, err := open(fmt.Sprintf("postgres://%s/likes?gssencmode=disable&%s", l.Addr(), parameters), true)
 	if err == nil {
 		_, err = db.run(t.Context(), "SELECT 1;\n")
 	}
