@@ -12,8 +12,7 @@ import (
 
 // KeyConfig bounds what a [Combiner] remembers of idempotency keys.
 type KeyConfig struct {
-	// Window is how long a key is remembered, in event time. It must be between a millisecond and
-	// [MaxKeyWindow].
+	// Window is how long a key is remembered, in event time. It must be between a millisecond and a day.
 	Window time.Duration
 	// Most is the greatest number of keys in memory. It must be at least 1. Disk and Forget say what happens to
 	// further keys. With neither, they are refused with [ErrKeysFull].
@@ -27,12 +26,8 @@ type KeyConfig struct {
 	Forget bool
 }
 
-const (
-	// KeyBytes is how much memory a remembered key takes at most.
-	KeyBytes = 32
-	// MaxKeyWindow is the longest time that a key is remembered.
-	MaxKeyWindow = 24 * time.Hour
-)
+// KeyBytes is how much memory a remembered key takes at most.
+const KeyBytes = 32
 
 // keySet is the set of idempotency keys that a Combiner remembers, each with its
 // video and the newest event time at which it was seen. A record is a duplicate if its key is
