@@ -13,7 +13,6 @@ import (
 // access decides who may write, and how often.
 type access struct {
 	verifier  *auth.Verifier
-	anonymous auth.Anonymous
 	limiter   *remote.Limiter // nil if there is no limit
 	tooFast   error
 	address   func(*http.Request) string
@@ -25,9 +24,8 @@ type access struct {
 }
 
 func newAccess(cfg Config) (access, error) {
-	cfg.Auth.Anonymous = cfg.Anonymous
 	verifier, err := auth.New(cfg.Auth)
-	a := access{verifier: verifier, anonymous: cfg.Anonymous, guests: cfg.Auth.Guests,
+	a := access{verifier: verifier, guests: cfg.Auth.Guests,
 		address: func(r *http.Request) string { return remote.Address(r, cfg.AddressHeader, cfg.TrustedProxies) }}
 	if a.local = cfg.LocalGuests; a.local == nil {
 		a.local = func(*http.Request) *auth.Verifier { return nil }
@@ -69,7 +67,7 @@ func (a *API) permit(r *http.Request, single bool) error {
 	if err != nil {
 		return err
 	}
-	return a.access.verifier.PermitWrite(a.access.anonymous, caller, single)
+	return a.access.verifier.PermitWrite(a.producer.cfg.Auth.Anonymous, caller, single)
 }
 
 // private is the header Cache-Control of an answer that depends on the caller.

@@ -53,7 +53,10 @@ func TestWhoMayWrite(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			cfg, server, viewer := credentials(t)
-			w := newWorld(t, func(c *api.Config) { c.Auth, c.Anonymous = cfg, mode })
+			w := newWorld(t, func(c *api.Config) {
+				c.Auth = cfg
+				c.Auth.Anonymous = mode
+			})
 			kafka := w.start(topic)
 			n := w.expectWrites(want.anonymous) + w.expectWrites(want.viewer, "Authorization", viewer) +
 				w.expectWrites(each(200), "Authorization", server) + w.expectWrites(each(401), "Authorization", server+"x")

@@ -53,9 +53,7 @@ type Config struct {
 	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
 	// request from another machine. That verifier serves only /guests and /viewers/me, which are otherwise refused.
 	LocalGuests func(*http.Request) *auth.Verifier
-	// Anonymous says what callers without a server key may write; by default, everything.
-	Anonymous auth.Anonymous
-	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, whoever Anonymous lets write
+	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, whoever Auth.Anonymous lets write
 	// everything may name any viewer. Intents have a bound of InFlight to themselves.
 	Viewers pairs.Config
 	// Rate limits the writes per second of a client address without a server key. By default, there is no limit.

@@ -10,7 +10,7 @@ import (
 
 // Without keys and tokens, COUNTER_ANONYMOUS=single lets nobody act for a viewer.
 func TestSingleClosesUncheckedViewers(t *testing.T) {
-	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:0"}, Viewers: viewersOn, Anonymous: auth.Single})
+	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:0"}, Viewers: viewersOn, Auth: auth.Config{Anonymous: auth.Single}})
 	for path, method := range map[string]string{
 		"/viewers/ann/likes/cat": "PUT", "/viewers/ann/likes/dog": "DELETE", "/viewers/ann": "DELETE",
 	} {

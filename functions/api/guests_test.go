@@ -15,7 +15,7 @@ import (
 func withGuests(perHour int) func(*api.Config) {
 	return func(c *api.Config) {
 		c.Auth = auth.Config{Secret: strings.Repeat("s", 32), Guests: true, GuestsPerHour: perHour}
-		c.Viewers, c.Anonymous, c.AddressHeader = viewersOn, auth.Off, "X-Forwarded-For"
+		c.Viewers, c.Auth.Anonymous, c.AddressHeader = viewersOn, auth.Off, "X-Forwarded-For"
 	}
 }
 

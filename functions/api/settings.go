@@ -19,7 +19,7 @@ func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 		Deadline: s.APIDeadline, Patience: patience(s),
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
 		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: DefaultVideos(), Log: log,
-		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
+		Auth: s.Auth(log), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
 		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
 		TrustedProxies: s.TrustedProxies,
 	}

@@ -18,7 +18,8 @@ func TestPatience(t *testing.T) {
 		{25 * sec, 25 * sec, 4 * sec},
 		{2 * sec, 0, 2 * sec},
 	} {
-		s := settings.Settings{APIDeadline: tc.deadline, Grace: tc.grace}
+		var s settings.Settings
+		s.APIDeadline, s.Grace = tc.deadline, tc.grace
 		if got := patience(s); got != tc.want {
 			t.Errorf("deadline %s, grace %s: %s, want %s", s.APIDeadline, s.Grace, got, tc.want)
 		}

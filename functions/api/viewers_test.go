@@ -76,7 +76,8 @@ func TestWhoMayActForAViewer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, server, ann := credentials(t)
 		w := newWorld(t, func(c *api.Config) {
-			c.Viewers, c.Auth, c.Anonymous, c.Rate = viewersOn, cfg, auth.Off, 2
+			c.Viewers, c.Auth, c.Rate = viewersOn, cfg, 2
+			c.Auth.Anonymous = auth.Off
 			c.ListedOnly, c.Videos = true, []api.Video{{ID: "cat", Title: "Cat"}}
 		})
 		kafka := w.start(viewersOn.Intents)
@@ -135,7 +136,7 @@ func TestWhoMayActForAViewer(t *testing.T) {
 // Without keys and tokens, naming a viewer does not get around COUNTER_ANONYMOUS=off.
 func TestUncheckedViewersAreAnonymous(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, func(c *api.Config) { c.Viewers, c.Anonymous = viewersOn, auth.Off })
+		w := newWorld(t, func(c *api.Config) { c.Viewers, c.Auth.Anonymous = viewersOn, auth.Off })
 		kafka := w.start(topic, viewersOn.Intents)
 		if got := serve(w.api, request("PUT", "/viewers/ann/likes/cat", "")); got.Code != 401 || storedIntents(kafka) != 0 {
 			t.Errorf("got %d %s and %d intents, want 401 and none", got.Code, got.Body, storedIntents(kafka))

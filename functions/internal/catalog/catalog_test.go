@@ -291,7 +291,9 @@ func TestAMillionVideos(t *testing.T) {
 		return int(m.HeapAlloc)
 	}
 	before := heap()
-	cfg, err := api.ConfigFrom(settings.Settings{VideosFile: path, Brokers: []string{"127.0.0.1:1"}}, nil)
+	var s settings.Settings
+	s.VideosFile, s.Brokers = path, []string{"127.0.0.1:1"}
+	cfg, err := api.ConfigFrom(s, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
