@@ -33,7 +33,7 @@ test.for([
   for (let scan = ownScans + 1; scan <= scans; scan++) {
     const uncompared = await load(period, failingAt(scan))
     expect([uncompared.likes, uncompared.before, uncompared.compared]).toEqual([sum, undefined, undefined])
-    expect(siteCaption(uncompared)).toContain('the scan has failed')
+    expect(siteCaption(uncompared)).toContain('The comparison cannot be read')
   }
   const site = await load(period, failingAt(scans + 1))
   expect([site.likes, site.before?.likes, site.compared?.flatMap((bar) => bar?.likes || [])]).toEqual([sum, before, faint])
