@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -73,6 +74,7 @@ window. docs/reference/audit.md explains the verdicts and the rare cases.`,
 			if viewers {
 				return c.auditViewers(cmd.Context(), f, cfg)
 			}
+			defer debug.SetGCPercent(debug.SetGCPercent(15)) // by default, garbage would double the memory
 			return c.audit(cmd.Context(), f, cfg)
 		},
 	}

@@ -192,8 +192,10 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err := a.explainJumps(ctx, r.ledger); err != nil {
 		return nil, err
 	}
-	for at, n := range c.pending {
-		r.ledger.pending([]byte(at.video), at.pane, n)
+	for _, o := range c.owners {
+		for at, n := range o.pending {
+			r.ledger.pending([]byte(at.video), at.pane, n)
+		}
 	}
 	r.ledger.verdict(c.published)
 	r.deadLetters()
@@ -218,7 +220,7 @@ func (a *auditor) recount(ctx context.Context, c *cut, p *plan) (*recount, error
 // report returns the result. Call it after the methods verdict and deadLetters, because they add findings.
 func (r *recount) report(began time.Time) *Report {
 	l := r.ledger
-	l.sums.Videos = len(l.index)
+	l.sums.Videos = l.videos.len()
 	report := &Report{
 		Sums: l.sums, Share: int(l.mask) + 1, ByVideo: l.loose,
 		Findings: l.findings.count, List: l.findings.sorted(r.cut.pane), Took: time.Since(began),

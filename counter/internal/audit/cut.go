@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -19,9 +18,6 @@ import (
 type cut struct {
 	pane   time.Duration
 	owners []owner // by repartition partition
-	// pending holds the likes that are summed and not yet published. A like is listed
-	// under the pane of its event time, even if it is late.
-	pending map[videoPane]record.Count
 }
 
 type videoPane struct {
@@ -36,6 +32,9 @@ type owner struct {
 	// next holds an offset for each ingestion partition: each like before that offset
 	// is either pending, or in a final count that pos covers.
 	next []int64
+	// pending holds the likes that are summed and not yet published. A like is listed
+	// under the pane of its event time, even if it is late.
+	pending map[videoPane]record.Count
 }
 
 // published reports whether the given pane has been published for a video.
@@ -79,7 +78,7 @@ func (a *auditor) cut(ctx context.Context) (*cut, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &cut{owners: make([]owner, len(changelog)), pending: make(map[videoPane]record.Count)}
+	c := &cut{owners: make([]owner, len(changelog))}
 	for p := range c.owners {
 		for attempt := 1; ; attempt++ {
 			err := a.cutPartition(ctx, c, p)
@@ -116,7 +115,7 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 		}
 	})
 	if err == nil {
-		maps.Copy(c.pending, pending)
+		c.owners[partition].pending = pending
 	}
 	return err
 }

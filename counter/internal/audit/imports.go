@@ -11,45 +11,44 @@ import (
 
 // jumps describes the final counts of a video whose totals do not follow from the previous ones.
 type jumps struct {
-	first Finding
-	sum   int64
-	last  int64 // the pane of the video's last final count
+	pane, by int64 // of the first jump
+	sum      int64
 
+	seen      bool
 	explained bool
 	compared  bool // the changelog had the record of the last final count, so later records add nothing
 }
 
 // jump notes by how much a video's total in a pane is off, which may be 0. An import may be the reason.
-func (l *ledger) jump(video uint32, pane, by int64) {
-	id := l.names[video]
-	j := l.jumps[id]
+func (l *ledger) jump(v *video, pane, by int64) {
 	switch {
-	case j != nil:
-		j.sum, j.last = j.sum+by, pane
 	case by == 0:
-	case l.jumps == nil:
-		l.found(cell{video, 0, pane}, TotalOff, by)
+	case v.jumps.seen:
+		v.jumps.sum += by
+	case l.imports:
+		v.jumps = jumps{seen: true, pane: pane, by: by, sum: by}
+		l.jumped = true
 	default:
-		first := Finding{What: TotalOff, Video: id, Window: windows[0].name, pane: pane, By: by}
-		l.jumps[id] = &jumps{first: first, sum: by, last: pane}
+		l.found(v.cell(0, pane), TotalOff, by)
 	}
 }
 
 // explain compares the jumps with a video's record in the changelog. The amounts can be compared only if the
 // audit has seen all final counts of the video, since the record does not say when its totals were imported.
-func (j *jumps) explain(p *record.Published, earlier bool) {
+func (v *video) explain(p *record.Published, earlier bool) {
+	j := &v.jumps
 	if j.compared {
 		return
 	}
-	j.explained, j.compared = p.HasImport, p.Newest == j.last
+	j.explained, j.compared = p.HasImport, p.Newest == v.last
 	if want := p.Imported - p.ImportedSince; p.HasImport && !earlier && j.compared && j.sum != want {
-		j.explained, j.first.By = false, j.sum-want
+		j.explained, j.by = false, j.sum-want
 	}
 }
 
 // explainJumps reports the jumps that no import explains.
 func (a *auditor) explainJumps(ctx context.Context, l *ledger) error {
-	if len(l.jumps) == 0 {
+	if !l.jumped {
 		return nil
 	}
 	changelog, err := a.used(ctx, a.cfg.Topics.Changelog)
@@ -58,12 +57,12 @@ func (a *auditor) explainJumps(ctx context.Context, l *ledger) error {
 	}
 	for _, r := range changelog {
 		err := reader.All(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) error {
-			j := l.jumps[string(rec.Key)]
-			if j == nil {
+			v := l.find(rec.Key)
+			if v == nil || !v.jumps.seen {
 				return nil
 			}
 			if p, err := record.ParsePublished(rec.Value); err == nil {
-				j.explain(&p, l.earlier)
+				v.explain(&p, l.earlier)
 			} else if record.IsErasure(rec) {
 				l.erase(string(rec.Key))
 			}
@@ -73,9 +72,9 @@ func (a *auditor) explainJumps(ctx context.Context, l *ledger) error {
 			return err
 		}
 	}
-	for id, j := range l.jumps {
-		if !j.explained && !l.erased[id] {
-			l.findings.add(j.first)
+	for v := range l.videos.all() {
+		if j := v.jumps; j.seen && !j.explained {
+			l.found(v.cell(0, j.pane), TotalOff, j.by)
 		}
 	}
 	return nil

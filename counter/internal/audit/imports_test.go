@@ -19,8 +19,9 @@ func TestJumps(t *testing.T) {
 		"a later import too":   {record.Published{HasImport: true, Imported: 75, ImportedSince: 5, Newest: 9}, false, true},
 		"maybe an earlier one": {record.Published{HasImport: true, Imported: 75, Newest: 9}, true, true},
 	} {
-		j := jumps{sum: 70, last: 9}
-		if j.explain(&tt.record, tt.earlier); j.explained != tt.want {
+		v := video{last: 9, jumps: jumps{sum: 70}}
+		v.explain(&tt.record, tt.earlier)
+		if j := v.jumps; j.explained != tt.want {
 			t.Errorf("%s: explained is %v, want %v", name, j.explained, tt.want)
 		}
 	}

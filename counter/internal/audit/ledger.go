@@ -39,24 +39,27 @@ type ledger struct {
 	seed  maphash.Seed
 	mask  uint64 // a video is balanced (audited) only if its hash has none of these bits set
 	limit int    // the maximum number of videos; the limit for balances is twice this number
-	index map[string]uint32
-	names []string
-	state []video
-	open  map[cell]balance
 
-	erased map[string]bool   // videos that are not balanced, since an operator has erased them
-	jumps  map[string]*jumps // by video; if nil, no import can explain a jump
+	videos *roster
+	due    map[videoAt]int64 // the likes that a pane's final count lacks; if negative, it has too many
+	open   map[cell]balance  // of the longer windows
+
+	erased  map[string]bool // videos that are not balanced, since an operator has erased them
+	imports bool            // whether an import can explain a jump
+	jumped  bool            // whether any video has jumps
 
 	sums     Sums
 	findings findings
 }
 
-// video holds the counts of a video over the whole span.
+// video holds the counts of a video over the whole span. Its size decides how much memory an audit needs.
 type video struct {
-	total   int64 // the total in the last final count
-	counted bool  // true once the ledger has seen a one-pane final count within the span
-	late    int64 // late likes according to the final counts of the span
-	unlikes int64 // the unlikes in the ingestion topic, minus the unlikes in final counts
+	number  uint32 // in the roster
+	counted bool   // true once the ledger has seen a one-pane final count within the span
+	last    int64  // the pane of the last final count
+	total   int64  // the total in the last final count
+	late    int64  // late likes according to the final counts of the span
+	unlikes int64  // the unlikes in the ingestion topic, minus the unlikes in final counts
 	// outside is the number of likes of the span that may be in final counts outside the span.
 	// It includes the late likes in the final counts after the span. It also includes
 	// likes that may have been counted before the span, because their times were ahead of
@@ -65,6 +68,17 @@ type video struct {
 	// ahead is the number of likes whose times are after the span, but that may have been
 	// counted within the span because their times were ahead of the processors' clocks.
 	ahead int64
+
+	// recent adds up the final counts of panes, for each longer window that contains the pane "last". A balance in
+	// ledger.open would take three times the memory, and most videos have two such windows at any time.
+	recent [len(windows) - 1]tally
+	jumps  jumps
+}
+
+// videoAt is a video in a pane. The pane Never stands for the whole span.
+type videoAt struct {
+	video uint32
+	pane  int64
 }
 
 // cell is a video in a window.
@@ -74,22 +88,33 @@ type cell struct {
 	first  int64 // the window's first pane; Never if the cell stands for the whole span
 }
 
-// balance is the number of likes that are missing in final counts; if it is
-// negative, final counts have too many.
+// cell returns the cell of the window that contains a pane.
+func (v *video) cell(window int, pane int64) cell {
+	return cell{v.number, uint8(window), record.First(pane, windows[window].panes)}
+}
+
+// tally holds the numbers of final counts that add up.
+type tally struct{ likes, late, unlikes int64 }
+
+func (a *tally) add(b tally) {
+	a.likes += b.likes
+	a.late += b.late
+	a.unlikes += b.unlikes
+}
+
+// balance is what a window's own final count lacks, compared with those of its panes.
 type balance struct {
-	likes, late, unlikes int64
+	tally
 	// A window of several panes has two totals that must be equal. One is in the final
 	// count of its last pane, and the other is in the window's own final count.
 	panesTotal, ownTotal int64
 	counted              bool // true once the window's own final count was seen
 }
 
-func (b *balance) even() bool { return b.likes == 0 && b.late == 0 && b.unlikes == 0 }
-
 func newLedger(panes span, earlier, later bool, limit int) *ledger {
 	return &ledger{
-		panes: panes, earlier: earlier, later: later, limit: limit,
-		seed: maphash.MakeSeed(), index: make(map[string]uint32), open: make(map[cell]balance),
+		panes: panes, earlier: earlier, later: later, limit: limit, seed: maphash.MakeSeed(),
+		videos: newRoster(), due: make(map[videoAt]int64), open: make(map[cell]balance),
 	}
 }
 
@@ -102,49 +127,48 @@ func (l *ledger) erase(id string) {
 	l.erased[id] = true
 }
 
-// of returns the index of a video in l.state. It returns false if the video is not
-// balanced.
-func (l *ledger) of(id []byte) (uint32, bool) {
-	if n, ok := l.index[string(id)]; ok { // no allocation: the compiler optimizes this form
-		return n, true
+// of returns a video. It returns false if the video is not balanced.
+func (l *ledger) of(id []byte) (*video, bool) {
+	hash := maphash.Bytes(l.seed, id)
+	if v, _ := l.videos.find(id, hash); v != nil {
+		return v, true
 	}
-	for hash := maphash.Bytes(l.seed, id); ; l.halve() {
-		if hash&l.mask != 0 {
-			return 0, false
-		}
-		if len(l.index) < l.limit && len(l.open) < 2*l.limit {
-			break
+	for ; hash&l.mask == 0; l.halve() {
+		if l.videos.len() < l.limit && len(l.due)+len(l.open) < 2*l.limit {
+			return l.videos.add(id, hash, video{}), true
 		}
 	}
-	n := uint32(len(l.names))
-	name := string(id)
-	l.index[name] = n
-	l.names = append(l.names, name)
-	l.state = append(l.state, video{})
-	return n, true
+	return nil, false
+}
+
+// find returns a video if the ledger has it, and nil otherwise.
+func (l *ledger) find(id []byte) *video {
+	v, _ := l.videos.find(id, maphash.Bytes(l.seed, id))
+	return v
 }
 
 // halve forgets half of the videos, chosen by their hashes. The balances of the
 // remaining videos are not affected.
 func (l *ledger) halve() {
 	l.mask = l.mask<<1 | 1
-	index, open := make(map[string]uint32, len(l.index)/2), make(map[cell]balance, len(l.open)/2)
-	names, state := []string(nil), []video(nil)
-	numbers := make(map[uint32]uint32, len(l.index)/2)
-	for id, n := range l.index {
-		if maphash.String(l.seed, id)&l.mask == 0 {
-			numbers[n] = uint32(len(names))
-			index[id] = uint32(len(names))
-			names, state = append(names, id), append(state, l.state[n])
+	videos, due, open := l.videos, l.due, l.open
+	l.videos, l.due, l.open = newRoster(), make(map[videoAt]int64), make(map[cell]balance)
+	for v := range videos.all() {
+		id := videos.id(v.number)
+		if hash := maphash.Bytes(l.seed, id); hash&l.mask == 0 {
+			l.videos.add(id, hash, *v)
 		}
 	}
-	for c, b := range l.open {
-		if n, kept := numbers[c.video]; kept {
-			c.video = n
-			open[c] = b
+	for at, likes := range due {
+		if v := l.find(videos.id(at.video)); v != nil {
+			l.due[videoAt{v.number, at.pane}] = likes
 		}
 	}
-	l.index, l.names, l.state, l.open = index, names, state, open
+	for c, b := range open {
+		if v := l.find(videos.id(c.video)); v != nil {
+			l.open[cell{v.number, c.window, c.first}] = b
+		}
+	}
 }
 
 // like adds n likes of a video to the ledger; n is negative for likes that were taken back.
@@ -169,14 +193,14 @@ func (l *ledger) like(id []byte, earliest, pane, n int64) {
 		// it may have crossed the beginning or the end of the span. That causes no false finding, because
 		// [ledger.settle] allows for both cases.
 		if before {
-			l.state[v].unlikes -= n
+			v.unlikes -= n
 		}
 	case !own:
-		l.state[v].ahead += n
+		v.ahead += n
 	default:
 		l.add(v, pane, n)
 		if !before {
-			l.state[v].outside += n
+			v.outside += n
 		}
 	}
 }
@@ -191,7 +215,7 @@ func (l *ledger) pending(id []byte, pane int64, n record.Count) {
 	l.sums.Open += likes
 	if v, ok := l.of(id); ok {
 		l.add(v, pane, -likes)
-		l.state[v].unlikes -= unlikes
+		v.unlikes -= unlikes
 	}
 }
 
@@ -200,7 +224,7 @@ func (l *ledger) final(f *record.Final, window int, first int64) {
 	count, late, unlikes := int64(f.Count), int64(f.Late), int64(f.Unlikes)
 	if !l.panes.has(first) {
 		if v, ok := l.of([]byte(f.Video)); ok && window == 0 && first >= l.panes.to {
-			l.state[v].outside += late
+			v.outside += late
 		}
 		return
 	}
@@ -209,46 +233,60 @@ func (l *ledger) final(f *record.Final, window int, first int64) {
 		l.sums.Counted += count
 		l.sums.Late += late
 	}
-	n, ok := l.of([]byte(f.Video))
+	v, ok := l.of([]byte(f.Video))
 	if !ok {
 		return
 	}
 	if window > 0 {
-		l.window(cell{n, uint8(window), first}, func(b *balance) {
-			b.likes, b.late, b.unlikes = b.likes-count, b.late-late, b.unlikes-unlikes
+		if v.cell(window, v.last).first == first {
+			l.enterRecent(v, window)
+		}
+		l.window(cell{v.number, uint8(window), first}, func(b *balance) {
+			b.add(tally{-count, -late, -unlikes})
 			b.ownTotal, b.counted = f.Total, true
 		})
 		return
 	}
-	v := &l.state[n]
-	if want := v.total + count - unlikes; v.counted || !l.earlier {
-		l.jump(n, first, f.Total-want)
+	for w := 1; w < len(windows); w++ {
+		if v.cell(w, v.last) != v.cell(w, first) {
+			l.enterRecent(v, w)
+		}
+		v.recent[w-1].add(tally{count, late, unlikes})
 	}
-	v.total, v.counted = f.Total, true
+	if want := v.total + count - unlikes; v.counted || !l.earlier {
+		l.jump(v, first, f.Total-want)
+	}
+	v.last, v.total, v.counted = first, f.Total, true
 	v.late += late
 	v.unlikes -= unlikes
-	l.add(n, first, late-count)
-	for w := 1; w < len(windows); w++ {
-		l.window(cell{n, uint8(w), record.First(first, windows[w].panes)}, func(b *balance) {
-			b.likes, b.late, b.unlikes = b.likes+count, b.late+late, b.unlikes+unlikes
-			b.panesTotal = f.Total
-		})
+	l.add(v, first, late-count)
+}
+
+// enterRecent moves a video's recent counts to the balance of their window.
+func (l *ledger) enterRecent(v *video, window int) {
+	recent := &v.recent[window-1]
+	if *recent == (tally{}) {
+		return
 	}
+	l.window(v.cell(window, v.last), func(b *balance) {
+		b.add(*recent)
+		b.panesTotal = v.total
+	})
+	*recent = tally{}
 }
 
 // add changes a video's balance for a pane. If l.loose is true, the pane in which a like was
 // counted is uncertain, so add changes the video's balance for the whole span instead.
-func (l *ledger) add(video uint32, pane, likes int64) {
+func (l *ledger) add(v *video, pane, likes int64) {
 	if l.loose {
 		pane = record.Never
 	}
-	c := cell{video, 0, pane}
-	b := l.open[c]
-	if b.likes += likes; b.likes == 0 {
-		delete(l.open, c)
-		return
+	at := videoAt{v.number, pane}
+	if sum := l.due[at] + likes; sum != 0 {
+		l.due[at] = sum
+	} else {
+		delete(l.due, at)
 	}
-	l.open[c] = b
 }
 
 // window changes the balance of a window of several panes. The final count of each pane
@@ -257,7 +295,7 @@ func (l *ledger) add(video uint32, pane, likes int64) {
 func (l *ledger) window(c cell, change func(*balance)) {
 	b := l.open[c]
 	change(&b)
-	if !b.even() {
+	if b.tally != (tally{}) {
 		l.open[c] = b
 		return
 	}
@@ -268,8 +306,9 @@ func (l *ledger) window(c cell, change func(*balance)) {
 }
 
 func (l *ledger) found(c cell, what Kind, by int64) {
-	if l.erased[l.names[c.video]] {
+	id := string(l.videos.id(c.video))
+	if l.erased[id] {
 		return
 	}
-	l.findings.add(Finding{What: what, Video: l.names[c.video], Window: windows[c.window].name, pane: c.first, By: by})
+	l.findings.add(Finding{What: what, Video: id, Window: windows[c.window].name, pane: c.first, By: by})
 }

@@ -197,9 +197,9 @@ func TestBoundedMemory(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 2))
 		w := newWorld(random, 0)
 		l := w.audit(random, everything, 3)
-		if l.findings.count > 0 || l.sums.Likes != l.sums.Counted || len(l.index) > 3 || l.mask == 0 {
+		if l.findings.count > 0 || l.sums.Likes != l.sums.Counted || l.videos.len() > 3 || l.mask == 0 {
 			t.Fatalf("seed %d: %d of 6 videos are balanced, want at most 3; sums %+v; findings %v, want none",
-				seed, len(l.index), l.sums, l.findings.kept)
+				seed, l.videos.len(), l.sums, l.findings.kept)
 		}
 	}
 }

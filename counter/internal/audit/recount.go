@@ -34,7 +34,7 @@ func newRecount(c *cut, p *plan, cfg *Config) *recount {
 		dead: make([]letters, len(p.ingestion)),
 		keys: make([]keys, len(p.ingestion)), keySeed: maphash.MakeSeed(), window: cfg.Keys.Milliseconds(),
 	}
-	r.ledger.jumps = make(map[string]*jumps)
+	r.ledger.imports = true
 	r.ledger.sums.Waiting = p.waiting
 	for i := range p.ingestion {
 		low, _ := c.bounds(int32(i))
@@ -204,6 +204,9 @@ func (r *recount) final(rec *kgo.Record, window int) (int64, error) {
 	first := record.Pane(f.Start.UnixMilli(), r.cut.pane.Milliseconds())
 	if r.cut.published(f.Video, first+windows[window].panes-1) { // skip counts published after the snapshot r.cut
 		r.ledger.final(&f, window, first)
+	}
+	if window > 0 {
+		return f.End.Add(2 * r.cut.pane).UnixMilli(), nil // after its panes, or each would need a balance meanwhile
 	}
 	return f.End.UnixMilli(), nil
 }
