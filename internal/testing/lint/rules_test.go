@@ -69,7 +69,7 @@ var rules = []rule{
 		text:    "Only `gateway/internal/store` imports Pebble.",
 		alone:   "gateway/internal/store",
 		never:   []string{"github.com/cockroachdb/pebble"},
-		example: example{"gateway/feed", "github.com/cockroachdb/pebble/v2"},
+		example: example{"gateway/internal/feed", "github.com/cockroachdb/pebble/v2"},
 		tests:   true,
 	},
 	{
