@@ -106,8 +106,8 @@ var rules = []rule{
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
-		text:    "`settings` is read where programs are wired: in mains, `internal/process`, `functions/api`, `processor/pipeline`, `gateway/server`, `standalone` and the harnesses. Stages get their settings from `task.Env`, and every other package gets a Config.",
-		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/wiring", "internal/testing", rooms + "task", harness},
+		text:    "`settings` is read where programs are wired: in mains, `internal/process`, `functions/api`, `processor/pipeline`, `gateway/server`, `counter/internal/cluster`, `standalone` and the harnesses. Stages get their settings from `task.Env`, and every other package gets a Config.",
+		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/cluster", "internal/testing", rooms + "task", harness},
 		mains:   true,
 		never:   []string{ours + "/internal/settings"},
 		example: example{"functions/internal/catalog", ours + "/internal/settings"},
