@@ -4,7 +4,8 @@ import (
 	"math"
 	"runtime/debug"
 
-	"distributed-counter/internal/process"
+	"github.com/KimMachineGun/automemlimit/memlimit"
+
 	"distributed-counter/internal/settings"
 	"distributed-counter/processor/state"
 )
@@ -70,7 +71,7 @@ func divide(s settings.Settings) memory {
 	total := s.MemoryMiB << 20
 	if total == 0 {
 		total = defaultMemory
-		if limit, ok := process.ContainerMemory("/"); ok {
+		if limit, err := memlimit.FromCgroup(); err == nil {
 			total = int(min(limit, math.MaxInt64/2))
 		}
 	}
