@@ -67,7 +67,7 @@ func (a *API) permit(r *http.Request, single bool) error {
 	if err != nil {
 		return err
 	}
-	return a.access.verifier.PermitWrite(a.producer.cfg.Auth.Anonymous, caller, single)
+	return a.access.verifier.PermitWrite(caller, single)
 }
 
 // private is the header Cache-Control of an answer that depends on the caller.

@@ -46,7 +46,8 @@ func (v *Verifier) orLocal() string {
 
 // PermitWrite returns a [Refusal] unless the caller may write. The argument 'single' says that the request is one
 // like. A viewer may do no more than an anonymous caller, since these writes are not tied to a viewer.
-func (v *Verifier) PermitWrite(a Anonymous, c Caller, single bool) error {
+func (v *Verifier) PermitWrite(c Caller, single bool) error {
+	a := v.anonymous
 	if c.Server != "" || a.For(c) == Open || a.For(c) == Single && single {
 		return nil
 	}
