@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/history"
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/kv"
 )
 
@@ -84,14 +85,12 @@ func (f *Folder) nextCopy() string {
 
 // saveCopyAs writes a copy and returns its path, unless the history has fewer rows than leastRows.
 func (f *Folder) saveCopyAs(s Store, path string, leastRows int) (string, error) {
-	file, err := os.CreateTemp(f.cfg.Dir, "history-*.part")
+	file, err := atomicfile.Create(filepath.Join(f.cfg.Dir, "history-copy"), 0o600) // the folder of path may be missing
 	if err != nil {
 		return "", fmt.Errorf("set the history aside: %w", err)
 	}
-	defer func() {
-		_ = file.Close()
-		_ = os.Remove(file.Name())
-	}()
+	defer file.Discard()
+	file.Target = path
 	rows, err := write(func(p []byte) (int, error) {
 		if err := f.fits(int64(len(p))); err != nil {
 			return 0, err
@@ -102,10 +101,10 @@ func (f *Folder) saveCopyAs(s Store, path string, leastRows int) (string, error)
 		return "", nil
 	}
 	if err == nil {
-		err = errors.Join(file.Sync(), file.Close(), os.MkdirAll(filepath.Dir(path), 0o755))
+		err = os.MkdirAll(filepath.Dir(path), 0o755)
 	}
 	if err == nil {
-		err = os.Rename(file.Name(), path)
+		err = file.Commit()
 	}
 	if err != nil {
 		return "", fmt.Errorf("set the history aside: %w", err)
