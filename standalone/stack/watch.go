@@ -77,6 +77,7 @@ func (k *keeper) show(ctx context.Context, show func(context.Context) error) err
 
 // hold wraps the function that measures the free space, so that it never returns once the folder is gone. The processor
 // asks for space before it opens, writes or closes a store, also when it fails before the next look at the folder.
+// An error would not do: the processor would then close its stores, which writes to their paths.
 func (k *keeper) hold(free func(dir string) (uint64, error)) func(dir string) (uint64, error) {
 	if free == nil {
 		free = state.FreeSpace
