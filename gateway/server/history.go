@@ -10,7 +10,6 @@ import (
 	"unicode"
 
 	"distributed-counter/gateway/internal/history"
-	stored "distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
@@ -115,7 +114,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	chart := stored.Chart{From: from, To: to, Unit: window.Unit, Window: window.Index, Zone: zone}
+	chart := history.Chart{From: from, To: to, Unit: window.Unit, Window: window.Index, Zone: zone}
 	var h history.Series
 	if prefix != "" {
 		var section ranker.Ranking
@@ -316,7 +315,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 		if !q.Has("to") {
 			to = time.Time{} // the same query in every pane, so that its last result can serve
 		}
-		selection := stored.Selection{From: from, To: to, Prefix: prefix, Widen: true}.In(zone)
+		selection := history.Selection{From: from, To: to, Prefix: prefix, Widen: true}.In(zone)
 		var section ranker.Ranking
 		if section, state, err = g.awaitSection(r, ranker.SumOf(selection)); err != nil {
 			return err

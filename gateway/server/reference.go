@@ -122,7 +122,8 @@ func (g *gateway) credentialFor(from *http.Request, r reference.Request, of rout
 	case r.Path == "/videos/metadata" && g.cfg.Listings == auth.Private:
 	case r.Method == http.MethodGet:
 		return "", true
-	case g.verifier.PermitWrite(g.anonymous(from), r.Method == http.MethodPost && r.Body == "") == nil:
+	case g.verifier.PermitWrite(g.anonymous(from),
+		r.Method == http.MethodPost && r.Body == "") == nil:
 		return "", true
 	}
 	return "$KEY", keys

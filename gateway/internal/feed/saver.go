@@ -129,7 +129,7 @@ func (s *saver) saveIfDue() {
 	}
 	switch next, reason := decide(s.situation()); next {
 	case doSave:
-		s.cfg.Log.Debug("saving counts", "reason", reason)
+		s.cfg.Log.Debug("saving counts", "why", reason)
 		s.save()
 	case doProbe:
 		s.probe()

@@ -89,7 +89,8 @@ func (h *History) ClearDropped(before, now *State) error {
 // nil if there are none.
 func (h *History) Successor(disk kv.Store, s *State) *History {
 	n := &History{scale: h.scale, bound: h.bound, log: h.log, version: h.version, erased: h.erased,
-		retention: retentionOf(h.bound, kv.CapacityOf(disk)), done: s.Done, began: cmp.Or(s.Began, time.Now().UnixMilli())}
+		retention: retentionOf(h.bound, kv.CapacityOf(disk)), done: s.Done,
+		began: cmp.Or(s.Began, time.Now().UnixMilli())}
 	for i := range n.filled {
 		n.filled[i] = max(s.Filled, s.FilledByTopic[i])
 	}
