@@ -23,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 )
 
 const likeCat = "/videos/cat/likes"
@@ -41,7 +42,7 @@ func (s *site) serve(inFlight int) server {
 		conn, err := s.dial(ctx, network, addr)
 		return deafConn{conn, deafUntil}, err
 	}))
-	a, err := api.New(api.Config{Brokers: []string{"localhost:9092"}, Kafka: kafka, Deadline: 4 * time.Second, InFlight: inFlight})
+	a, err := api.New(api.Config{API: settings.API{Deadline: 4 * time.Second, InFlight: inFlight}, Brokers: []string{"localhost:9092"}, Kafka: kafka})
 	s.Must(err)
 	return server{s, a, deafUntil}
 }

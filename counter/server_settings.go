@@ -89,12 +89,12 @@ func warnOfUnknownNames(file *envfile.File) {
 // warnOfDisagreement only warns, since an API under another name, or a site that only reads, may be meant.
 func warnOfDisagreement(file *envfile.File, s settings.Settings) {
 	sorted := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
-	api, gateway := sorted(s.APIOrigins), sorted(s.GatewayOrigins)
+	api, gateway := sorted(s.API.Origins), sorted(s.Gateway.Origins)
 	if !slices.Equal(api, gateway) && !slices.Contains(api, "*") && !slices.Contains(gateway, "*") {
 		file.Warn(file.Get("COUNTER_GATEWAY_ORIGINS").Line,
 			"COUNTER_GATEWAY_ORIGINS differs from COUNTER_API_ORIGINS: a button works only on a site that is in both")
 	}
-	page, err := url.Parse(strings.ToLower(s.PageAPI))
+	page, err := url.Parse(strings.ToLower(s.Gateway.APIURL))
 	if err != nil || page.Host == "" {
 		return
 	}

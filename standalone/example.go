@@ -19,8 +19,8 @@ import (
 func curl(s settings.Settings, p stack.Place) string {
 	_, port, _ := net.SplitHostPort(p.API)
 	api := "localhost:" + port
-	if len(s.APIStages) > 0 {
-		api += "/" + s.APIStages[0]
+	if len(s.API.Stages) > 0 {
+		api += "/" + s.API.Stages[0]
 	}
 	video, access := exampleVideo(s, p), s.Auth(nil)
 	_, cannotSign := access.Sign("ann", time.Now())

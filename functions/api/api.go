@@ -17,37 +17,24 @@ import (
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/http/respond"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
 
 // Config configures an API. A field that is zero gets its default.
 type Config struct {
+	settings.API
+
 	// Brokers lists the Kafka brokers to connect to first, each as host:port. The
 	// default is localhost:9094.
 	Brokers []string
 	// Topic is the ingestion topic; the default is video_clicks_ingestion. The
 	// processor creates the topic; the API never does.
 	Topic string
-	// Deadline is how long Kafka may take to confirm a like, at least 10 ms; the
-	// default is 4 s.
-	Deadline time.Duration
 	// Patience is how long a like waits while no broker answers at all, at least 10 ms. The default is Deadline, and a
 	// longer value counts as Deadline. The timeouts of the Kafka client are fractions of it.
 	Patience time.Duration
-	// InFlight is the maximum number of likes that may be waiting for Kafka's confirmation; the default is 4096.
-	InFlight int
-	// Connections is the maximum number of open connections of a server; the default is
-	// 20,000.
-	Connections int
-	// ConnectionsPerAddress is the maximum number of open connections from one
-	// address. By default, there is no limit other than Connections.
-	ConnectionsPerAddress int
-	// Origins lists the origins whose pages may use the API from a browser. By default, the list is empty.
-	// A list that holds only "*" allows every origin. Pages on the API's own host, on any
-	// port, are always allowed. A write from any other origin gets 403. An entry may stand for
-	// subdomains, as https://*.example.com does. The list does not restrict clients other than browsers.
-	Origins []string
 	// Auth configures server keys and tokens. By default, every caller is anonymous.
 	Auth auth.Config
 	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
@@ -56,15 +43,8 @@ type Config struct {
 	// Viewers switches on the routes below /viewers. Unless Auth has keys or tokens, whoever Auth.Anonymous lets write
 	// everything may name any viewer. Intents have a bound of InFlight to themselves.
 	Viewers pairs.Config
-	// Rate limits the writes per second of a client address without a server key. By default, there is no limit.
-	Rate int
-	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address. If it
-	// is set, all connections come from a proxy, so ConnectionsPerAddress does not apply.
-	AddressHeader string
 	// TrustedProxies has the addresses of further proxies, such as a CDN, whose entries in that header are skipped.
 	TrustedProxies []netip.Prefix
-	// Stages lists optional path prefixes; the default is dev and prod.
-	Stages []string
 	// Videos is the list of videos; the default is [DefaultVideos].
 	Videos []Video
 	// Catalog, if not nil, is served in place of Videos. It holds a long list in less memory.

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
 )
 
@@ -22,7 +23,7 @@ const cat = "93f98662-8907-4f43-bb4c-280501481046"
 // A bad request gets an error that states what to do. No like is stored.
 func TestRefusals(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
 	long := strings.Repeat("a", 3000)
 	for _, tc := range []struct {
 		name           string
@@ -106,7 +107,7 @@ func TestRefusals(t *testing.T) {
 // If a request has no Content-Length, the API checks the length of the body while reading it.
 func TestLongBodyWithoutLength(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
 	r := request("POST", "/videos/x/likes", strings.Repeat(" ", 64<<10+1))
 	r.ContentLength = -1
 	if w := serve(a, r); w.Code != 413 {
@@ -152,7 +153,7 @@ func TestLikes(t *testing.T) {
 		{name: "a trace state of 513 bytes", target: "/videos/a/likes", headers: []string{"tracestate", strings.Repeat("x", 513)}, id: "a", answer: `{"new video":"a"}`},
 	} {
 		kafka := broker(t)
-		a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
+		a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
 		w := serve(a, request("POST", tc.target, tc.body, tc.headers...))
 		if got := body(t, w); w.Code != 200 || got != tc.answer || w.Header().Get("Content-Type") != "application/json; charset=utf-8" {
 			t.Errorf("%s: %d %s (%s), want 200 %s", tc.name, w.Code, got, w.Header().Get("Content-Type"), tc.answer)
@@ -177,7 +178,7 @@ func TestLikes(t *testing.T) {
 func TestBodiesAreIgnored(t *testing.T) {
 	const form = "--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\nb\r\n--x--\r\n"
 	kafka := broker(t)
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient, Origins: []string{"https://page.example"}})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient, Origins: []string{"https://page.example"}}, Brokers: kafka.ListenAddrs()})
 	want := 0
 	for _, tc := range []struct{ contentType, body string }{
 		{"application/json", "{}"},                                 // a Blob with this type
@@ -210,7 +211,7 @@ func TestBodiesAreIgnored(t *testing.T) {
 // partitions.
 func TestConcurrentLikes(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
 	const clients, each = 32, 100
 	failed := make(chan string, clients*each)
 	done := make(chan struct{})
@@ -257,7 +258,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	for i := range videos {
 		videos[i] = api.Video{ID: likes.VideoID(fmt.Sprint(i)), Title: "A title"}
 	}
-	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Videos: videos, Origins: []string{"*"}})
+	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:1"}, Videos: videos})
 	get := func(headers ...string) *httptest.ResponseRecorder {
 		return serve(a, request("GET", "/dev/videos/metadata", "", append(headers, "Origin", "https://page.example")...))
 	}
@@ -283,7 +284,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 func TestMetricsHaveNoIDs(t *testing.T) {
 	kafka := broker(t)
 	registry := prometheus.NewRegistry()
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient, Registerer: registry})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Registerer: registry})
 	like(a, "a")
 	like(a, "b")
 	like(a, "")
@@ -321,8 +322,8 @@ func TestConfigIsChecked(t *testing.T) {
 		cfg  api.Config
 		want string
 	}{
-		{"too short a deadline", api.Config{Deadline: 1}, "at least 10ms"},
-		{"a negative InFlight", api.Config{InFlight: -1}, "in flight is -1"},
+		{"too short a deadline", api.Config{API: settings.API{Deadline: 1}}, "at least 10ms"},
+		{"a negative InFlight", api.Config{API: settings.API{InFlight: -1}}, "in flight is -1"},
 		{"a list without videos", api.Config{Videos: []api.Video{}}, "0 videos"},
 		{"a repeated id", api.Config{Videos: []api.Video{{ID: "a", Title: "A"}, {ID: "a", Title: "B"}}},
 			"video 2 has the id of video 1"},
@@ -343,7 +344,7 @@ func TestConfigIsChecked(t *testing.T) {
 // may be called twice.
 func TestClosed(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
 	a.Close()
 	w := like(a, cat)
 	if text := body(t, w); w.Code != 503 || !strings.Contains(text, "shutting down") || w.Header().Get("Retry-After") == "" {
@@ -357,7 +358,7 @@ func TestClosed(t *testing.T) {
 // Behind a real server, HEAD returns the headers of GET without a body.
 func TestBehindAServer(t *testing.T) {
 	kafka := broker(t)
-	server := httptest.NewServer(newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient}))
+	server := httptest.NewServer(newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()}))
 	defer server.Close()
 	head, err := http.Head(server.URL + "/dev/videos/metadata")
 	if err != nil {

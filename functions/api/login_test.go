@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 )
 
 // A failed login is reported with its remedy. A missing topic is no failure.
@@ -41,7 +42,7 @@ func TestAwaitLogin(t *testing.T) {
 		"no password":        {cluster.ListenAddrs(), "", "", topic, "COUNTER_KAFKA_PASSWORD"},
 		"no permission":      {cluster.ListenAddrs(), "guest", "guest", topic, "grant this user Write"},
 	} {
-		cfg := api.Config{Brokers: tc.brokers, Topic: tc.topic, Deadline: time.Minute}
+		cfg := api.Config{API: settings.API{Deadline: time.Minute}, Brokers: tc.brokers, Topic: tc.topic}
 		if tc.user != "" {
 			cfg.Kafka = []kgo.Opt{kgo.SASL(plain.Auth{User: tc.user, Pass: tc.pass}.AsMechanism())}
 		}

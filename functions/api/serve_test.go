@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 )
 
 func TestProbesNeedNoKafka(t *testing.T) {
@@ -26,7 +27,7 @@ func TestProbesNeedNoKafka(t *testing.T) {
 }
 
 func TestFraming(t *testing.T) {
-	a := newAPI(t, api.Config{Brokers: broker(t).ListenAddrs(), Deadline: patient})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: broker(t).ListenAddrs()})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

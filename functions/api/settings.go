@@ -15,11 +15,8 @@ import (
 // has all. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
 func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 	cfg := Config{
-		Brokers: s.Brokers, Topic: s.Topics.Ingestion, InFlight: s.APIInFlight,
-		Deadline: s.APIDeadline, Patience: patience(s),
-		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
-		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: DefaultVideos(), Log: log,
-		Auth: s.Auth(log), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
+		API: s.API, Brokers: s.Brokers, Topic: s.Topics.Ingestion, Patience: patience(s),
+		ListedOnly: s.ListedOnly, Videos: DefaultVideos(), Log: log, Auth: s.Auth(log),
 		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
 		TrustedProxies: s.TrustedProxies,
 	}
@@ -46,8 +43,8 @@ func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 // expects a slow Kafka, whose answers may take seconds. A deadline beyond the grace only bridges a broker's failure.
 func patience(s settings.Settings) time.Duration {
 	const usual = 4 * time.Second
-	if s.APIDeadline < s.Grace {
-		return s.APIDeadline
+	if s.API.Deadline < s.Grace {
+		return s.API.Deadline
 	}
-	return min(s.APIDeadline, usual)
+	return min(s.API.Deadline, usual)
 }

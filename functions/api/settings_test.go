@@ -19,9 +19,9 @@ func TestPatience(t *testing.T) {
 		{2 * sec, 0, 2 * sec},
 	} {
 		var s settings.Settings
-		s.APIDeadline, s.Grace = tc.deadline, tc.grace
+		s.API.Deadline, s.Grace = tc.deadline, tc.grace
 		if got := patience(s); got != tc.want {
-			t.Errorf("deadline %s, grace %s: %s, want %s", s.APIDeadline, s.Grace, got, tc.want)
+			t.Errorf("deadline %s, grace %s: %s, want %s", s.API.Deadline, s.Grace, got, tc.want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/trace/tracetest"
 )
@@ -37,7 +38,7 @@ func TestTraces(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient, Tracer: tracer})
+			a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer})
 			r := request(tc.method, tc.target, tc.body)
 			if tc.parent != "" {
 				r.Header.Set("traceparent", tc.parent)
@@ -101,7 +102,7 @@ func TestTraceContextIsPassedOn(t *testing.T) {
 	} {
 		kafka, r := broker(t), request("POST", "/videos/cat/likes", "")
 		r.Header["Traceparent"], r.Header["Tracestate"] = tc.parents, []string{"a=1", "b=2"}
-		serve(newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient}), r)
+		serve(newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()}), r)
 		if got := line(records(t, kafka)[0]); got != tc.want {
 			t.Errorf("%q: %s, want %s", tc.parents, got, tc.want)
 		}

@@ -5,6 +5,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"distributed-counter/internal/settings"
 )
 
 func TestListedOnly(t *testing.T) {
@@ -31,7 +33,7 @@ func TestListedOnly(t *testing.T) {
 }
 
 func TestOtherOriginsCanPageTheList(t *testing.T) {
-	a, err := New(Config{Brokers: []string{"127.0.0.1:0"}, Origins: []string{"*"}})
+	a, err := New(Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:0"}})
 	if err != nil {
 		t.Fatal(err)
 	}

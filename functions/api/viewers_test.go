@@ -145,7 +145,7 @@ func TestUncheckedViewersAreAnonymous(t *testing.T) {
 }
 
 func TestViewersOff(t *testing.T) {
-	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:0"}, Origins: []string{"*"}})
+	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:0"}})
 	const path = "/viewers/me/likes/cat"
 	h := serve(a, request("OPTIONS", path, "", "Origin", "https://page.example", "Access-Control-Request-Method", "PUT")).Header()
 	if h.Get("Access-Control-Allow-Methods") != "PUT, DELETE, OPTIONS" || !strings.Contains(h.Get("Access-Control-Allow-Headers"), "authorization") {
@@ -207,7 +207,7 @@ func TestViewersStayOutOfTracesAndMetrics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient, Tracer: tracer, Registerer: registry, Viewers: viewersOn})
+	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer, Registerer: registry, Viewers: viewersOn})
 	serve(a, request("PUT", "/viewers/secret-ann/likes/cat", ""))
 	tracer.Close()
 	metrics, _ := registry.Gather()

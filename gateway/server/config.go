@@ -21,6 +21,7 @@ import (
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/openfiles"
+	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -28,6 +29,8 @@ import (
 // Config configures a gateway. Listener, Brokers and Pane are required. The other
 // fields are optional; their comments give the defaults.
 type Config struct {
+	settings.Gateway
+
 	Listener net.Listener // closed by Run
 	// Brokers are the Kafka brokers to connect to first, host:port each.
 	Brokers []string
@@ -41,13 +44,6 @@ type Config struct {
 	// Pane is the length of the shortest window. It must equal the pane length of the processors.
 	Pane time.Duration
 
-	// EventNames holds the names of the events for final counts, indexed like likes.Windows. The
-	// default names are live_aggregations_1, _5 and _10.
-	EventNames [len(likes.Windows)]string
-	// Origins lists the origins whose pages may use the gateway from a browser; "*" stands for all origins. The
-	// gateway's own page is always allowed. Clients other than browsers send no Origin header and are always
-	// served.
-	Origins []string
 	// Auth configures server keys and tokens. Counts are public, whatever it says.
 	Auth auth.Config
 	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
@@ -68,41 +64,19 @@ type Config struct {
 	// that change with their content. If Page is nil, a short text is served instead. Run reads the files
 	// once.
 	Page fs.FS
-	// APIURL is the URL to which the page sends likes. If the URL begins with a colon,
-	// the page puts its own host in front. The default is ":3000/dev".
-	APIURL string
 	// Generator gives the page a like generator, at /generate.
 	Generator bool
 	// Demo says that processors add likes of their own, which the page then tells its visitors.
 	Demo bool
 
-	MaxRooms int // how many videos a client can register for; the default is 200
-	// MaxClients bounds the number of clients that are connected at once; the default is 20,000. It is lowered to
-	// what the limit on open files allows. Connections that are neither WebSockets nor streams have a separate
-	// bound: twice MaxClients.
-	MaxClients int
-	// MaxPerAddress bounds the number of clients that share an IPv4 address or an IPv6 /64 network.
-	// For those other connections, the bound is twice MaxPerAddress. If
-	// MaxPerAddress is 0, neither bound applies.
-	MaxPerAddress int
-	MaxPayload    int // the most bytes in one message from a client; the default is 1,000,000
-	HistoryBytes  int // the space for past final counts, in memory or in Store; 0 turns the history off
+	HistoryBytes int // the space for past final counts, in memory or in Store; 0 turns the history off
 	// Store keeps the counts of videos that are not getting likes at the moment. If Store is nil, all counts stay
 	// in memory.
 	Store kv.Store
 	// BackfillDir is where the gateway looks for the file of "counter backfill". It is the Store's folder, or empty.
 	BackfillDir string
-	// AddressHeader names a header, such as X-Forwarded-For, that a proxy in front of the gateway must always
-	// set. The last entry of the header is taken as the client's address. If AddressHeader is
-	// empty, the address of the connection is used.
-	AddressHeader string
 	// TrustedProxies has the addresses of further proxies, such as a CDN, whose entries in that header are skipped.
 	TrustedProxies []netip.Prefix
-
-	// Peers lists the addresses of the gateways behind the same balancer, host:port each. It may
-	// contain this gateway. If a host name has several addresses, there is a gateway at each of them.
-	// Gateways forward the requests of polling clients to each other.
-	Peers []string
 
 	Health  Health                // becomes ready once all counts have been read; may be nil
 	Log     *slog.Logger          // nil: nothing is logged

@@ -23,31 +23,22 @@ func CheckSettings(s settings.Settings) error {
 func ConfigFrom(p *process.Process) Config {
 	s := p.Settings
 	return Config{
-		Brokers:    s.Brokers,
-		Topics:     s.Topics,
-		Group:      s.Group,
-		Pane:       s.Pane,
-		EventNames: s.EventNames,
-		Origins:    s.GatewayOrigins,
-		Auth:       s.Auth(p.Log),
-		Viewers:    s.Pairs(),
-		APIURL:     s.PageAPI,
-		Generator:  s.Dev || s.Trial(),
-		Demo:       s.Dev,
+		Gateway:   s.Gateway,
+		Brokers:   s.Brokers,
+		Topics:    s.Topics,
+		Group:     s.Group,
+		Pane:      s.Pane,
+		Auth:      s.Auth(p.Log),
+		Viewers:   s.Pairs(),
+		Generator: s.Dev || s.Trial(),
+		Demo:      s.Dev,
 
 		CommitInterval: s.CommitInterval,
 		Listings:       auth.Listings(s.Listings),
 		VideoIDs:       s.VideoRule(),
 		ListedOnly:     s.ListedOnly,
 
-		MaxRooms:      s.GatewayRooms,
-		MaxClients:    s.GatewayClients,
-		MaxPerAddress: s.GatewayPerAddress,
-		MaxPayload:    s.GatewayMaxPayload,
-		HistoryBytes:  s.GatewayHistoryMiB << 20,
-		AddressHeader: s.GatewayAddressHeader,
-		Peers:         s.GatewayPeers,
-
+		HistoryBytes:   s.GatewayHistoryMiB << 20,
 		TrustedProxies: s.TrustedProxies,
 
 		Kafka:   p.Kafka,

@@ -19,7 +19,7 @@ import (
 func (s Settings) Auth(log *slog.Logger) auth.Config {
 	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
 		Keys: s.TokenKeys, Secret: s.TokenSecret, Anonymous: auth.Anonymous(s.Anonymous), Log: log,
-		Trial: s.Pairs().Trial, TrialOrigins: slices.Concat(s.APIOrigins, s.GatewayOrigins),
+		Trial: s.Pairs().Trial, TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
 		Viewer: s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
 		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour}
 	if s.TokenSecretID != "" {
@@ -121,9 +121,9 @@ func accessRows() []setting {
 				"0 sets no limit",
 			integer(func(s *Settings) *int { return &s.GuestsPerHour }, 0, 1_000_000)),
 		row("COUNTER_API_RATE", "0", api, "how many writes a second one API server takes from one client address, in bursts of up to ten times as many; further writes get status 429; a batch is one write; callers with a server key are exempt; 0 sets no limit; a Lambda ignores it",
-			integer(func(s *Settings) *int { return &s.APIRate }, 0, 1_000_000)),
+			integer(func(s *Settings) *int { return &s.API.Rate }, 0, 1_000_000)),
 		row("COUNTER_API_ADDRESS_HEADER", "", api, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. COUNTER_API_CONNECTIONS_PER_ADDRESS then does not apply",
-			header(func(s *Settings) *string { return &s.APIAddressHeader })),
+			header(func(s *Settings) *string { return &s.API.AddressHeader })),
 		row("LIKES_TRUSTED_PROXIES", "", both,
 			"the addresses of a CDN that stands before your own proxy. In COUNTER_API_ADDRESS_HEADER and "+
 				"COUNTER_GATEWAY_ADDRESS_HEADER, the client is the last entry that is not one of these, "+

@@ -4,8 +4,6 @@ import (
 	"log/slog"
 	"net/netip"
 	"time"
-
-	"distributed-counter/likes"
 )
 
 // Settings holds the checked values of all settings. [Load] returns it. Bounds and
@@ -13,6 +11,8 @@ import (
 type Settings struct {
 	Shared
 	Processor
+	API     API
+	Gateway Gateway
 
 	LogLevel  slog.Level // the lowest level that is logged
 	LogFormat string     // "auto" (text on a terminal, JSON elsewhere), "text" or "json"
@@ -47,29 +47,21 @@ type Settings struct {
 	DedupeWindow time.Duration // how long an idempotency key is remembered
 	DedupeMiB    int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 
-	APIDeadline    time.Duration // longest time from a request to its answer
-	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
-	APIStages      []string      // names, such as "dev", with which the path of a request may begin
-	APIInFlight    int           // how many likes may wait for Kafka in one process; further likes get status 429
-	APIConnections int           // upper limit on the open connections of one API process
-	APIPerAddress  int           // upper limit on the open connections from one address; 0 sets no bound
-	VideosFile     string        // a JSON list of videos; empty: the built-in list
-	ListedOnly     bool          // only the videos in that list can be liked
+	VideosFile string // a JSON list of videos; empty: the built-in list
+	ListedOnly bool   // only the videos in that list can be liked
 
 	VideoIDs string // a regular expression that liked ids must match; see VideoRule
 	Listings string // who sees videos that a request does not name: "auto", "public" or "private"
 
 	TrustedProxies []netip.Prefix // proxies whose entries in an address header are skipped
 
-	Anonymous        string   // what callers without a server key may write: "auto", "open", "single" or "off"
-	APIKeys          []string // the keys of servers, each as name:hash
-	APIRate          int      // writes per second and client address; 0 sets no limit
-	APIAddressHeader string   // if set, the client's address is taken from the last entry of this header
-	TokenIssuer      string   // the claim iss of viewers' tokens; several are separated by commas
-	TokenAudience    string   // their claim aud, likewise
-	TokenKeys        string   // the issuer's key set: a URL, a file, or the JSON itself
-	TokenSecret      string   // for HS256
-	TokenSecretID    string   // the id of a secret in AWS Secrets Manager, used instead of TokenSecret
+	Anonymous     string   // what callers without a server key may write: "auto", "open", "single" or "off"
+	APIKeys       []string // the keys of servers, each as name:hash
+	TokenIssuer   string   // the claim iss of viewers' tokens; several are separated by commas
+	TokenAudience string   // their claim aud, likewise
+	TokenKeys     string   // the issuer's key set: a URL, a file, or the JSON itself
+	TokenSecret   string   // for HS256
+	TokenSecretID string   // the id of a secret in AWS Secrets Manager, used instead of TokenSecret
 
 	TokenViewer       string // the claim with the viewer's id
 	TokenSecondSecret string // accepted beside TokenSecret
@@ -78,20 +70,10 @@ type Settings struct {
 	LocalGuests       bool   // whether standalone gives them to this machine's browsers; Guests is then false
 	GuestsPerHour     int    // new guests per client address; 0 sets no limit
 
-	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, indexed like likes.Windows
-
-	GatewayOrigins       []string // origins whose pages may read counts; "*": all; empty: only the gateway's own
-	GatewayRooms         int      // how many videos one client may watch
-	GatewayClients       int      // the most clients of one gateway
-	GatewayPerAddress    int      // the most clients from one address; 0 sets no bound
-	GatewayMaxPayload    int      // the most bytes in one message from a client
-	GatewayKeepsDays     bool     // no bound was chosen for the history, so one in GatewayDir follows its disk
-	GatewayHistoryMiB    int      // space for the final counts of past windows, in memory or in GatewayDir
-	GatewayDir           string   // a path, "off", or "" for the default; see [Settings.GatewayFolder]
-	GatewayCacheMiB      int      // memory for caching the counts that are in GatewayDir
-	GatewayPeers         []string // all gateways behind one balancer; if empty, no request is passed on to a peer
-	GatewayAddressHeader string   // if set, the client's address is taken from the last entry of this header
-	PageAPI              string   // where the page sends likes: a URL, or ":port/path" on the page's own host
+	GatewayKeepsDays  bool   // no bound was chosen for the history, so one in GatewayDir follows its disk
+	GatewayHistoryMiB int    // space for the final counts of past windows, in memory or in GatewayDir
+	GatewayDir        string // a path, "off", or "" for the default; see [Settings.GatewayFolder]
+	GatewayCacheMiB   int    // memory for caching the counts that are in GatewayDir
 
 	Viewers Viewers // see Pairs
 

@@ -20,6 +20,8 @@ func TestDefaults(t *testing.T) {
 		t.Fatalf("Load of an empty environment: notes %v, error %v; want neither", notes, err)
 	}
 	want := settings.Settings{
+		Gateway: settings.Gateway{EventNames: [3]string{"live_aggregations_1", "live_aggregations_5", "live_aggregations_10"}, Origins: []string{"*"}, MaxRooms: 200, MaxClients: 20_000, MaxPerAddress: 1000, MaxPayload: 1_000_000, APIURL: ":3000/dev"},
+		API:     settings.API{Deadline: 4 * time.Second, Origins: []string{"http://localhost:8000", "http://127.0.0.1:8000"}, Stages: []string{"dev", "prod"}, InFlight: 4096, Connections: 20_000, ConnectionsPerAddress: 2000},
 		Shared: settings.Shared{
 			Brokers: []string{"localhost:9094"}, Group: "distirbuted-video-clicks-counter", Topics: likes.DefaultTopics(),
 			Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
@@ -32,13 +34,10 @@ func TestDefaults(t *testing.T) {
 		},
 		LogLevel: slog.LevelInfo, LogFormat: "auto", KafkaSASL: "none", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094",
 		DataDir: "data", Store: "auto", DiskReserveMiB: 128, DedupeWindow: 10 * time.Minute,
-		APIDeadline: 4 * time.Second, APIOrigins: []string{"http://localhost:8000", "http://127.0.0.1:8000"},
-		APIStages: []string{"dev", "prod"}, APIInFlight: 4096, APIConnections: 20_000, APIPerAddress: 2000, Anonymous: "auto",
+		Anonymous:   "auto",
 		Listings:    "auto",
 		TokenViewer: "sub", GuestsPerHour: 60,
-		EventNames:     [3]string{"live_aggregations_1", "live_aggregations_5", "live_aggregations_10"},
-		GatewayOrigins: []string{"*"}, GatewayRooms: 200, GatewayClients: 20_000, GatewayPerAddress: 1000,
-		GatewayMaxPayload: 1_000_000, GatewayKeepsDays: true, GatewayHistoryMiB: 64, GatewayCacheMiB: 64, PageAPI: ":3000/dev",
+		GatewayKeepsDays: true, GatewayHistoryMiB: 64, GatewayCacheMiB: 64,
 		Viewers: settings.Viewers{Mode: "auto", Intents: "viewer_intents", Likes: "viewer_likes", PerHour: 1000},
 		Traces:  settings.Traces{Sampler: "parentbased_traceidratio", Share: 0.01},
 	}
@@ -283,8 +282,8 @@ func TestShippedEnvironments(t *testing.T) {
 		if err != nil || len(notes) > 0 {
 			t.Errorf("%s: notes %v, error %v; want neither", tc.file, notes, err)
 		}
-		if got.Dev != tc.dev || !cmp.Equal(got.APIOrigins, tc.origins) {
-			t.Errorf("%s: dev %v, origins %v; want %v, %v", tc.file, got.Dev, got.APIOrigins, tc.dev, tc.origins)
+		if got.Dev != tc.dev || !cmp.Equal(got.API.Origins, tc.origins) {
+			t.Errorf("%s: dev %v, origins %v; want %v, %v", tc.file, got.Dev, got.API.Origins, tc.dev, tc.origins)
 		}
 	}
 }
@@ -317,8 +316,8 @@ func TestPageFollowsTheAPI(t *testing.T) {
 		{[]string{"COUNTER_PAGE_API=https://example.com/prod"}, "https://example.com/prod"},
 	} {
 		got, _, err := settings.Load(tc.env)
-		if err != nil || got.PageAPI != tc.want {
-			t.Errorf("Load(%q): PageAPI = %q, error %v; want %q", tc.env, got.PageAPI, err, tc.want)
+		if err != nil || got.Gateway.APIURL != tc.want {
+			t.Errorf("Load(%q): PageAPI = %q, error %v; want %q", tc.env, got.Gateway.APIURL, err, tc.want)
 		}
 	}
 }
@@ -326,12 +325,12 @@ func TestPageFollowsTheAPI(t *testing.T) {
 // With MODE=dev, pages of every origin may use the API.
 func TestOriginsFollowTheMode(t *testing.T) {
 	got, _, err := settings.Load([]string{"MODE=dev"})
-	if err != nil || !cmp.Equal(got.APIOrigins, []string{"*"}) {
-		t.Errorf("origins with MODE=dev: %v, error %v; want *", got.APIOrigins, err)
+	if err != nil || !cmp.Equal(got.API.Origins, []string{"*"}) {
+		t.Errorf("origins with MODE=dev: %v, error %v; want *", got.API.Origins, err)
 	}
 	got, _, err = settings.Load([]string{"MODE=dev", "COUNTER_API_ORIGINS=none"})
-	if err != nil || len(got.APIOrigins) != 0 {
-		t.Errorf("origins with COUNTER_API_ORIGINS=none: %v, error %v; want none", got.APIOrigins, err)
+	if err != nil || len(got.API.Origins) != 0 {
+		t.Errorf("origins with COUNTER_API_ORIGINS=none: %v, error %v; want none", got.API.Origins, err)
 	}
 }
 
@@ -341,7 +340,7 @@ func FuzzLoad(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, name, value string) {
 		s, _, err := settings.Load([]string{name + "=" + value})
-		if err == nil && (len(s.Brokers) == 0 || s.Pane <= 0 || s.APIDeadline <= 0) {
+		if err == nil && (len(s.Brokers) == 0 || s.Pane <= 0 || s.API.Deadline <= 0) {
 			t.Errorf("%s=%q was accepted, but the settings do not fit together: %+v", name, value, s)
 		}
 	})

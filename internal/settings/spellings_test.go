@@ -47,8 +47,8 @@ func TestSpellings(t *testing.T) {
 func TestOriginsThatNoBrowserSendsOnlyWarn(t *testing.T) {
 	for _, origin := range []string{"https://bücher.example", "https://a.*.example", "https://*", "http://a:70000"} {
 		got, notes, err := settings.Load([]string{"COUNTER_API_ORIGINS=" + origin + ",https://Shop.example"})
-		if err != nil || !slices.Equal(got.APIOrigins, []string{origin, "https://shop.example"}) {
-			t.Errorf("%s: got %q and error %v, want both origins", origin, got.APIOrigins, err)
+		if err != nil || !slices.Equal(got.API.Origins, []string{origin, "https://shop.example"}) {
+			t.Errorf("%s: got %q and error %v, want both origins", origin, got.API.Origins, err)
 		}
 		if len(notes) != 1 || !notes[0].Warning || !strings.Contains(notes[0].Text, origin) {
 			t.Errorf("%s: got the notes %+v, want a warning that names it", origin, notes)

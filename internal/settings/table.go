@@ -137,11 +137,11 @@ func topicRows() []setting {
 		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic; it gets the records of the ingestion topic that are not likes, and as much of each unreadable record batch as could be fetched",
 			topic(func(s *Settings) *string { return &s.Topics.Dead }, longestTopic)),
 		row("ONE_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_1", gateway, "the Socket.IO event with final counts of windows of one pane",
-			text(func(s *Settings) *string { return &s.EventNames[0] }, 100)),
+			text(func(s *Settings) *string { return &s.Gateway.EventNames[0] }, 100)),
 		row("FIVE_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_5", gateway, "the Socket.IO event with final counts of windows of five panes",
-			text(func(s *Settings) *string { return &s.EventNames[1] }, 100)),
+			text(func(s *Settings) *string { return &s.Gateway.EventNames[1] }, 100)),
 		row("TEN_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_10", gateway, "the Socket.IO event with final counts of windows of ten panes",
-			text(func(s *Settings) *string { return &s.EventNames[2] }, 100)),
+			text(func(s *Settings) *string { return &s.Gateway.EventNames[2] }, 100)),
 	}
 }
 

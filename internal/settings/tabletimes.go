@@ -69,9 +69,9 @@ func timeRows() []setting {
 func apiRows() []setting {
 	return []setting{
 		row("COUNTER_API_DEADLINE", "4s", api, "a like that Kafka has not confirmed within this time is answered 503. With 25s, likes outlast the failure of one of three brokers. While no broker answers at all, a like waits at most 4s, unless COUNTER_GRACE is longer than this deadline",
-			duration(func(s *Settings) *time.Duration { return &s.APIDeadline }, 10*time.Millisecond, 29*time.Second)),
+			duration(func(s *Settings) *time.Duration { return &s.API.Deadline }, 10*time.Millisecond, 29*time.Second)),
 		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS); a write from another origin gets status 403. Pages on the API's own host are always allowed, whatever their port. The API reads no cookies",
-			origins(func(s *Settings) *[]string { return &s.APIOrigins })).
+			origins(func(s *Settings) *[]string { return &s.API.Origins })).
 			follows("* with MODE=dev, otherwise the page at the gateway's default address", func(s *Settings) string {
 				if s.Dev {
 					return "*"
@@ -79,13 +79,13 @@ func apiRows() []setting {
 				return "http://localhost:8000,http://127.0.0.1:8000"
 			}),
 		row("COUNTER_API_STAGES", "dev,prod", api, "optional path prefixes: /dev/videos/… is the same as /videos/…",
-			stages(func(s *Settings) *[]string { return &s.APIStages })),
+			stages(func(s *Settings) *[]string { return &s.API.Stages })),
 		row("COUNTER_API_IN_FLIGHT", "4096", api, "how many likes may wait for Kafka in one process; further likes get status 429",
-			integer(func(s *Settings) *int { return &s.APIInFlight }, 1, 100_000)),
+			integer(func(s *Settings) *int { return &s.API.InFlight }, 1, 100_000)),
 		row("COUNTER_API_CONNECTIONS", "20000", api, "how many connections one API process keeps open at most; further connections are closed at once",
-			integer(func(s *Settings) *int { return &s.APIConnections }, 1, 1_000_000)),
+			integer(func(s *Settings) *int { return &s.API.Connections }, 1, 1_000_000)),
 		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "how many connections may be open from one client address; further connections are closed at once; an IPv6 /64 network counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
-			integer(func(s *Settings) *int { return &s.APIPerAddress }, 0, 1_000_000)),
+			integer(func(s *Settings) *int { return &s.API.ConnectionsPerAddress }, 0, 1_000_000)),
 		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}] with up to 1,000,000 entries (see page.md), which is read again when it changes; without it, the list has three examples`,
 			text(func(s *Settings) *string { return &s.VideosFile }, 4096)),
 		row("COUNTER_LISTED_ONLY", "off", "api, gateway",

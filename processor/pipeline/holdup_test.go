@@ -86,7 +86,7 @@ func TestHoldUpsHaveNames(t *testing.T) {
 					t.Errorf("stage %s: /readyz has %q, want %q\nlikes_held_up_tasks is %v, want at least 1",
 						tc.stage, r.health.Of(tc.stage), tc.want, pipelinetest.HeldUp(t, r.cfg, tc.stage, tc.cause))
 				}
-				if text := strings.ReplaceAll(r.log.All(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // disk.Guard logs a full disk
+				if text := strings.ReplaceAll(r.log.All(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // state.Guard logs a full disk
 					t.Errorf("no log line contains %q: %s", tc.want, text)
 				}
 				end()

@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/internal/kafka/schema"
+	"distributed-counter/internal/settings"
 )
 
 // crowd sends likes, both through the API and with a plain Kafka producer. It keeps track of
@@ -51,7 +52,7 @@ func (c *crowd) begin(w *world) {
 		c.wires[i] = w.newWireWith(min(w.plan.latency, deadline/4))
 	}
 	var err error
-	if c.api, err = api.New(api.Config{Brokers: w.cluster.ListenAddrs(), Topic: w.topics.Ingestion, Deadline: deadline,
+	if c.api, err = api.New(api.Config{API: settings.API{Deadline: deadline}, Brokers: w.cluster.ListenAddrs(), Topic: w.topics.Ingestion,
 		Kafka: []kgo.Opt{kgo.Dialer(c.wires[0].dial)}}); err != nil {
 		panic(err)
 	}

@@ -159,7 +159,7 @@ func (t *Task) Run(ctx context.Context, ask func(context.Context) error) error {
 			level, logged = slog.LevelWarn, time.Now()
 		}
 		if errors.Is(err, state.ErrNoSpace) {
-			// The guard in package disk already logs that the disk is full.
+			// state.Guard already logs that the disk is full.
 			level, logged = slog.LevelDebug, time.Time{}
 		}
 		wait := max(time.Until(again.Add(AgainInterval)), health.MinBackoff)

@@ -48,7 +48,7 @@ func TestNoSettingShowsItsSecret(t *testing.T) {
 		}
 		s, notes, err := settings.Load(environ) // it reports every setting that it refuses
 		check(value, notes, err, settings.Values(environ))
-		check(value, s.Brokers, s.GatewayPeers, s.Traces.Endpoint, s.Traces.URL) // programs log these addresses
+		check(value, s.Brokers, s.Gateway.Peers, s.Traces.Endpoint, s.Traces.URL) // programs log these addresses
 
 		// Certificates and keys are checked only when they are used.
 		for _, tls := range []settings.Settings{
