@@ -19,7 +19,7 @@ import (
 // Books holds the total and the pairs of every video as of one moment, on disk if there are many. It must be closed.
 type Books struct {
 	// Recorded is false if the viewers' shares may lack pairs, whose likes are then among the other likes. That is so
-	// for pairs that are older than the shares, and for the clicks after a replay of lost pairs that has kept no shares.
+	// for pairs that are older than the shares, and for the clicks since lost pairs were replayed without shares.
 	Recorded bool
 	// Steps holds, by repartition partition, the number that the next import, correction or erasure changes.
 	Steps []uint64

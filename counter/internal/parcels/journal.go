@@ -15,7 +15,8 @@ import (
 // Each entry is a tag in COUNT's positions. Package importid has its format. Its serial is the sum of all
 // partitions' steps before the entry.
 
-// JournalState says whether the totals have the likes of missing pairs, and whether a restore is bringing those pairs back.
+// JournalState says whether the totals have the likes of missing pairs, and whether a restore is bringing those
+// pairs back.
 type JournalState byte
 
 // The states. A restore goes from Keeping to Kept, or from Adding to Removed.
@@ -56,7 +57,8 @@ func parseEntry(encoded window.ImportID) (JournalEntry, bool) {
 	return JournalEntry{State: JournalState(id.State), steps: id.Serial}, id.Kind == importid.Journal
 }
 
-// LastEntry returns the newest entry in any of COUNT's positions, which may be nil. Without entries, its state is NoEntry.
+// LastEntry returns the newest entry in any of COUNT's positions, which may be nil. Without entries, its state is
+// NoEntry.
 func LastEntry(positions []*window.Position) (last JournalEntry) {
 	var copies uint64 // each has taken one step
 	for _, pos := range positions {

@@ -259,7 +259,7 @@ func readSaved(ctx context.Context, path string, see func(pairs.Row) error) erro
 	}
 	defer saved.Close()
 	return saved.Each(func(row pairs.Row) error {
-		row.Windowed = row.Windowed || !saved.Saved // in a file without the column of the history, each removal has counted
+		row.Windowed = row.Windowed || !saved.Saved // without the column of the history, each removal has counted
 		return see(row)
 	})
 }

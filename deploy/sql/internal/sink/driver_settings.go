@@ -79,7 +79,7 @@ func (s *libpqSettings) driverURL() string {
 // check returns an error that names a setting which the driver is not known to obey, and what to do.
 func (s *libpqSettings) check(db *database) error {
 	refuse := func(cause, remedy string) error {
-		return &databaseError{message: fmt.Sprintf("cannot connect because of %s: %s", db.withoutSecrets(cause), remedy)}
+		return &databaseError{message: "cannot connect because of " + db.withoutSecrets(cause) + ": " + remedy}
 	}
 	remove := "remove it if you can do without it, or " + db.psqlRemedy()
 	known := slices.Collect(maps.Values(obeyed))
@@ -102,7 +102,8 @@ func (s *libpqSettings) check(db *database) error {
 	}
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		if value != "" && libpqVariable.MatchString(name) && obeyed[name] == "" && !slices.Contains(plainVariables, name) {
+		isKnown := obeyed[name] != "" || slices.Contains(plainVariables, name)
+		if value != "" && libpqVariable.MatchString(name) && !isKnown {
 			return refuse("the variable "+name, remove)
 		}
 	}
