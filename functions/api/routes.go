@@ -122,8 +122,9 @@ func (r *Route) checkParameters(rawQuery string) error {
 		if !meant || !slices.Contains(r.fields, field) {
 			continue
 		}
-		return respond.NewError(http.StatusBadRequest, "the parameter '"+name+"' has no effect, so nothing was stored: "+
-			cmp.Or(parameterRemedies[field], "name a video in the path, or in the body of POST /likes"))
+		return respond.NewError(http.StatusBadRequest,
+			"the parameter '"+name+"' has no effect, so nothing was stored: "+
+				cmp.Or(parameterRemedies[field], "name a video in the path, or in the body of POST /likes"))
 	}
 	return nil
 }

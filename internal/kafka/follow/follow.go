@@ -103,7 +103,8 @@ func passOver(ctx context.Context, cl *kgo.Client, p *kgo.FetchTopicPartition, n
 	// The client does not tell at which offset it began. If it fails at its first batch, only the end is known.
 	to := kgo.EpochOffset{Offset: p.LastStableOffset, Epoch: recordbatch.NoEpoch}
 	if from, known := next[at]; known {
-		batch, _ := kclient.FindUnreadable(ctx, cl, p.Topic, p.Partition, from) // the client's next failure repeats this
+		// After an error, the client's next failure repeats this.
+		batch, _ := kclient.FindUnreadable(ctx, cl, p.Topic, p.Partition, from)
 		if batch == nil {
 			return nil
 		}

@@ -17,7 +17,9 @@ type ReadRange func(from, to int64, see func(*kgo.Record) error) error
 // forward, so it reads ever longer stretches, each of which ends where the previous one began.
 // The first stretch has the given length.
 // Match sees no control record, and every other record of a stretch once, in order.
-func LastRecord(read ReadRange, start, end, stretch int64, match func(*kgo.Record) bool) (found *kgo.Record, err error) {
+func LastRecord(
+	read ReadRange, start, end, stretch int64, match func(*kgo.Record) bool,
+) (found *kgo.Record, err error) {
 	for ; end > start && found == nil && err == nil; end, stretch = end-stretch, min(growth*stretch, longest) {
 		err = read(max(start, end-stretch), end, func(r *kgo.Record) error {
 			if !r.Attrs.IsControl() && match(r) {

@@ -109,7 +109,8 @@ func RenewAuthorities(config *tls.Config, authorities func() *x509.CertPool) {
 	}
 }
 
-// DialerOf returns a function that connects as a client's options say. With TLS, it uses [DialTCP], and follows [RenewAuthorities].
+// DialerOf returns a function that connects as a client's options say. With TLS, it uses [DialTCP], and follows
+// [RenewAuthorities].
 func DialerOf(cl *kgo.Client) DialFunc {
 	config := tlsOf(cl)
 	if config == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// LoginRemedy returns what to do if a client's first request has reached a broker, but failed with err. It returns "" if
-// no broker was reached.
+// LoginRemedy returns what to do if a client's first request has reached a broker, but failed with err. It returns ""
+// if no broker was reached.
 func LoginRemedy(err error) string {
 	if remedy := certificateRemedy(err); remedy != "" {
 		return remedy

@@ -13,8 +13,8 @@ import (
 	"distributed-counter/internal/wait"
 )
 
-// LookUpTopics returns what the brokers say now about each topic: its id, or an error code. An admin client would answer
-// from its cache, which may be some seconds old.
+// LookUpTopics returns what the brokers say now about each topic: its id, or an error code. An admin client would
+// answer from its cache, which may be some seconds old.
 func LookUpTopics(ctx context.Context, cl *kgo.Client, names []string) ([]kmsg.MetadataResponseTopic, error) {
 	req := kmsg.NewPtrMetadataRequest()
 	for _, name := range names {

@@ -23,12 +23,12 @@ const fetchBytes = 2 << 20
 // A Kafka client stops forever at a batch that nobody can read, and does not report where the batch ends. Such a
 // batch is damaged, is not compressed as its header states, or is too large once it is decompressed.
 
-// FindUnreadable checks the batch that a reader of a partition would get next; the argument next is the offset after the
-// reader's last record. FindUnreadable returns that batch if nobody can read it, and nil otherwise. For this check,
+// FindUnreadable checks the batch that a reader of a partition would get next; the argument next is the offset after
+// the reader's last record. FindUnreadable returns that batch if nobody can read it, and nil otherwise. For this check,
 // FindUnreadable fetches the batch again, and tries to decode it with the client's decompressor.
 //
-// The reader must read committed records and keep control records. It never gets aborted records, so FindUnreadable looks past
-// them: the batch may begin after next.
+// The reader must read committed records and keep control records. It never gets aborted records, so FindUnreadable
+// looks past them: the batch may begin after next.
 func FindUnreadable(
 	ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64,
 ) (*recordbatch.Unreadable, error) {
