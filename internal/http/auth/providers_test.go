@@ -32,7 +32,7 @@ func manual(t *testing.T, fill *strings.Replacer) map[string]auth.Config {
 	var names []string
 	for line := range strings.Lines(string(must(os.ReadFile("../../../docs/sign-in.md")))) {
 		cells := strings.Split(strings.ReplaceAll(strings.Trim(line, "| \n"), "`", ""), " | ")
-		if len(cells) != 7 {
+		if len(cells) != 6 {
 			continue
 		}
 		if names == nil {
