@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/likes"
 )
 
@@ -16,15 +17,15 @@ func (f *Feed) inferErasures() error {
 	}
 	f.cfg.Log.Warn("Kafka has deleted final counts that this gateway has not read: the history has a gap; "+
 		"looking for videos that were erased meanwhile", "since", saved.At)
-	history := f.History()
-	until := saved.Until()
-	err := history.EachVideo(until, func(last likes.Final) error {
-		erased, err := f.seemsErased(&last, until)
+	h, until := f.History(), saved.Until()
+	later := h.FirstTotals(until)
+	err := h.EachVideo(until, func(last likes.Final) error {
+		erased, err := f.seemsErased(&last, until, later)
 		if err != nil || !erased {
 			return err
 		}
 		f.saver.wantCopy()
-		if err := history.Erase(last.Video, until); err != nil {
+		if err := h.Erase(last.Video, until); err != nil {
 			return err
 		}
 		f.saver.saveIfDue()
@@ -39,7 +40,7 @@ func (f *Feed) inferErasures() error {
 }
 
 // seemsErased compares a video's last count before a gap, which begins at an instant, with what came after it.
-func (f *Feed) seemsErased(last *likes.Final, gap time.Time) (bool, error) {
+func (f *Feed) seemsErased(last *likes.Final, gap time.Time, later history.FirstTotals) (bool, error) {
 	var now likes.RunningCounts
 	if err := f.Counts().View(last.Video, func(v counts.Video) { now = v.Live }); err != nil {
 		return false, err
@@ -53,7 +54,7 @@ func (f *Feed) seemsErased(last *likes.Final, gap time.Time) (bool, error) {
 		return false, nil
 	}
 	// A video that is liked again after its erasure counts from zero. Unlikes seldom take more than half of a total.
-	total, known, err := f.History().FirstTotal(last.Video, gap)
+	total, known, err := later.Of(last.Video)
 	if !known {
 		total = now.Total - int64(newest.Count) + int64(newest.Unlikes)
 	}

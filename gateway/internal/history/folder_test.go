@@ -36,6 +36,8 @@ func (f *folder) Get(key []byte) ([]byte, error) {
 	return f.rows[string(key)], nil
 }
 
+func (f *folder) GetNext(key []byte) ([]byte, error) { return f.Get(key) }
+
 func (f *folder) Write(rows []kv.Row) error {
 	for _, r := range rows {
 		f.rows[string(r.Key)] = r.Value
@@ -225,6 +227,43 @@ func TestGapLeavesEarlierDays(t *testing.T) {
 	got, err := h.Sum("cat", firstDay.Add(time.Hour), firstDay.Add(day), now)
 	if err != nil || got.Likes != 1 || !got.CompleteSince.Equal(now) {
 		t.Errorf("got %+v, %v, want one like, complete since %v", got, err, now)
+	}
+}
+
+// After a gap, a quiet site's many periods are searched with a few scans, which find each video's last total.
+func TestGapOfAnOldSiteNeedsFewScans(t *testing.T) {
+	const span = 400 // days: each level but the days has more than 256 periods
+	f := newFolder(kv.Capacity{KeepsDays: true})
+	h := f.open(64 << 20)
+	like := func(id likes.VideoID, n int, total int64) {
+		c := tenMinutes(id, firstDay.AddDate(0, 0, n), 1)
+		c.Total = total
+		addToAll(h, c)
+	}
+	for n := range span {
+		like("cat", n, int64(1000-n))
+	}
+	like("dog", 3, 5)
+	like("cow", 3, 5)
+	like("owl", 9, 5)
+	like("cat", span+5, 7) // after the gap
+	f.save(h)
+	h = f.open(64 << 20)
+	like("dog", 2, 4) // unsaved, and older than a saved row
+	like("owl", 20, 6)
+	h.Erase("cow", firstDay.Add(span*day))
+
+	f.reads = 0
+	want, calls := map[likes.VideoID]int64{"cat": 1001 - span, "dog": 5, "owl": 6}, 0
+	err := h.EachVideo(firstDay.Add(span*day), func(last likes.Final) error {
+		calls++
+		if total, is := want[last.Video]; !is || last.Total != total {
+			t.Errorf("%q has the total %d, want %d", last.Video, last.Total, total)
+		}
+		return nil
+	})
+	if err != nil || calls != 5*len(want) || f.reads > 50 {
+		t.Errorf("%d calls after %d reads: %v, want one for each level and video, and few reads", calls, f.reads, err)
 	}
 }
 
