@@ -117,6 +117,7 @@ func TestBadHistoryIsNotPlaced(t *testing.T) {
 		{"counter-history\t1\t0\n", "gzip"},
 		{compressed("counter-backup\t1\tas_of\n"), "not a copy"},
 		{compressed(""), "not a copy"},
+		{compressed("counter-history\t1\t0\n00\t") + strings.Repeat(compressed(strings.Repeat("0", 1<<20)), 300), "a line has"},
 	} {
 		status, _, errOut := execute(t, nil, "restore-history", writeFile(t, bad.content), folder)
 		if status != exitUnknown || !strings.Contains(errOut, bad.cause) {

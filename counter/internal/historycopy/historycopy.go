@@ -4,7 +4,6 @@ package historycopy
 
 import (
 	"cmp"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -17,8 +16,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/klauspost/compress/gzip"
+
 	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
+	"distributed-counter/internal/kv"
 )
 
 const (
@@ -159,8 +161,8 @@ func check(ctx context.Context, r io.Reader) error {
 	if errors.Is(err, gzip.ErrHeader) || err == nil && string(head) != magic {
 		return errors.New(`this is not a copy of a history as "counter save-history" writes it, compressed with gzip`)
 	}
-	for err == nil {
-		_, err = io.CopyN(io.Discard, text, 1<<20)
+	for lines := kv.LimitLines(text); err == nil; {
+		_, err = io.CopyN(io.Discard, lines, 1<<20)
 		err = cmp.Or(err, ctx.Err())
 	}
 	switch {

@@ -3,7 +3,6 @@ package folder
 import (
 	"bufio"
 	"cmp"
-	"compress/gzip"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -11,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/klauspost/compress/gzip"
 
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/atomicfile"

@@ -230,12 +230,19 @@ func TestBadCopyChangesNothing(t *testing.T) {
 	for name, bad := range map[string][]byte{
 		"empty": nil, "cut": copied[:len(copied)-20], "flipped": flipped, "unpacked": []byte(strings.Join(lines, "\n")),
 		"a backup": pack("counter-backup\t1\t{}\n"), "newer": pack("counter-history\t2\t0\n"), "no state": pack(lines[0]),
-		"with counts": pack(strings.Join(append(lines, "636174\t00"), "\n")),
+		"with counts":     pack(strings.Join(append(lines, "636174\t00"), "\n")),
+		"an endless line": append(pack(lines[0]+"\n00\t"), bytes.Repeat(pack(strings.Repeat("0", 1<<20)), 300)...),
 	} {
 		_, log := run(t, put(t, dir, bad), kafka, 5)
-		_, err := os.Stat(filepath.Join(dir, restoreName))
-		if !strings.Contains(log, "cannot restore") || strings.Contains(log, "aside") || err != nil {
+		kept, err := os.ReadFile(filepath.Join(dir, restoreName+refusedEnding))
+		if !strings.Contains(log, "cannot restore") || strings.Contains(log, "aside") || err != nil || !bytes.Equal(kept, bad) {
 			t.Errorf("%s: the file: %v, the log: %s", name, err, log)
+		}
+		if name == "an endless line" && !strings.Contains(log, "a line has more than") {
+			t.Errorf("the line was read to its end: %s", log)
+		}
+		if _, log := run(t, dir, kafka, 5); strings.Contains(log, "restore") {
+			t.Errorf("%s: the next start has met the file again: %s", name, log)
 		}
 	}
 }

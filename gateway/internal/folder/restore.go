@@ -4,15 +4,17 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/klauspost/compress/gzip"
 
 	"distributed-counter/internal/kv"
 )
@@ -21,10 +23,12 @@ const (
 	// mostUnflushed is about how much a store takes before the free space shows it.
 	mostUnflushed = 64 << 20
 	logEvery      = 10 * time.Second
+	refusedEnding = ".refused"
 )
 
 // restore replaces the store with the copy that waits in the folder, and deletes the file once the rows are on the
-// disk. It only logs a file that it cannot read, and fails if another attempt may succeed.
+// disk. It only logs a file that it cannot read, and renames it if its content is at fault. It fails if another attempt
+// may succeed.
 func (f *Folder) restore() error {
 	path := filepath.Join(f.cfg.Dir, restoreName)
 	file, err := os.Stat(path)
@@ -38,6 +42,9 @@ func (f *Folder) restore() error {
 		return nil
 	})
 	if err != nil {
+		if !errors.As(err, new(*os.PathError)) && os.Rename(path, path+refusedEnding) == nil {
+			path += refusedEnding
+		}
 		f.cfg.Log.Error("cannot restore the history", "file", path, "err", err)
 		return nil
 	}
@@ -122,14 +129,24 @@ func read(path string, use func([]kv.Row) error) (state []byte, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("the file is not a copy of a history, compressed with gzip: %w", err)
 	}
-	lines := bufio.NewScanner(text)
-	lines.Buffer(nil, 1<<30)
-	if !lines.Scan() || !strings.HasPrefix(lines.Text(), header) {
+	lines := bufio.NewReader(kv.LimitLines(text)) // a Scanner would search a long line anew after each read
+	line, err := lines.ReadSlice('\n')
+	if errors.As(err, new(*os.PathError)) {
+		return nil, err
+	}
+	if !bytes.HasPrefix(line, []byte(header)) {
 		return nil, errors.New("the file is not a copy of a history, or a newer version has written it")
 	}
 	var rows []kv.Row
-	for lines.Scan() {
-		k, v, _ := strings.Cut(lines.Text(), "\t")
+	for {
+		line, err := lines.ReadString('\n')
+		if err != nil && !errors.Is(err, io.EOF) {
+			return nil, fmt.Errorf("the file is damaged: %w", err)
+		}
+		if line == "" {
+			break
+		}
+		k, v, _ := strings.Cut(strings.TrimRight(line, "\r\n"), "\t")
 		key, keyErr := hex.DecodeString(k)
 		value, valueErr := hex.DecodeString(v)
 		switch {
@@ -148,7 +165,7 @@ func read(path string, use func([]kv.Row) error) (state []byte, err error) {
 		}
 	}
 	var fields map[string]json.RawMessage
-	if err := cmp.Or(lines.Err(), json.Unmarshal(state, &fields)); err != nil {
+	if err := json.Unmarshal(state, &fields); err != nil {
 		return nil, fmt.Errorf("the file is damaged: %w", err)
 	}
 	// Under this name, the topics tell the feed that the history is wanted, and that the counts are missing.
