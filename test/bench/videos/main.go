@@ -50,7 +50,7 @@ func main() {
 		"streams of server-sent events to open in the last run; each follows ten videos")
 	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, with COUNTER_GATEWAY_DIR=off")
 	flag.DurationVar(&o.span, "span", 15*time.Second, "how long requests are sent after each start")
-	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last run")
+	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken for -span in the last run or the -minutes")
 	flag.IntVar(&o.rankings, "rankings", 0, "measure only rankings, and ask for this many different ones; try -videos 100000")
 	flag.IntVar(&o.days, "days", 1, "with -rankings, the days of the year on which each video is liked")
 	flag.IntVar(&o.visitors, "visitors", 0,

@@ -2,11 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/likes"
 	"distributed-counter/test/bench/internal/rig"
@@ -32,6 +34,10 @@ func measureMinutes(ctx context.Context, o options, p *publisher, run *rig.Run) 
 	}
 	slices.Sort(sorted) // as a processor publishes final counts
 	start := time.Now().UTC().Add(-time.Duration(o.minutes) * time.Minute).Truncate(commonStart)
+	var profiling errgroup.Group
+	if o.profile != "" {
+		profiling.Go(func() error { return g.Profile(ctx, o.span, o.profile) })
+	}
 	began, cpu := time.Now(), program.CPU(g.PID())
 	fmt.Println("minutes   seconds   CPU seconds   peak MiB")
 	for minute := 1; minute <= o.minutes; minute++ {
@@ -39,10 +45,13 @@ func measureMinutes(ctx context.Context, o options, p *publisher, run *rig.Run) 
 		if err != nil {
 			return err
 		}
-		fmt.Printf("%7d %9.0f %13.0f %10d\n", minute, time.Since(began).Seconds(),
+		fmt.Printf("%7d %9.0f %13.1f %10d\n", minute, time.Since(began).Seconds(),
 			(program.CPU(g.PID()) - cpu).Seconds(), program.Peak(g.PID())>>20)
 	}
-	return year{likes: uint64(o.videos * o.minutes)}.await(ctx, url)
+	// Without these bounds, the sum would be one of days, which lack the minutes after the last window of ten.
+	end := start.Add(time.Duration(o.minutes) * time.Minute)
+	period := "from=" + start.Format(time.RFC3339) + "&to=" + end.Format(time.RFC3339)
+	return errors.Join(awaitSum(ctx, url, period, uint64(o.videos*o.minutes)), profiling.Wait())
 }
 
 // likeAll sends the running and final counts of one minute after an instant.

@@ -95,10 +95,15 @@ func get(ctx context.Context, address string) (a answer, err error) {
 
 // await waits until a gateway has read the whole year.
 func (y year) await(ctx context.Context, gateway string) error {
+	return awaitSum(ctx, gateway, "", y.likes)
+}
+
+// awaitSum waits until a gateway's history has so many likes in the period of a query.
+func awaitSum(ctx context.Context, gateway, period string, want uint64) error {
 	var read uint64
 	for grown := time.Now(); time.Since(grown) < time.Minute; time.Sleep(time.Second) {
-		sum, err := get(ctx, gateway+"/likes/sum")
-		if err != nil || sum.Likes == y.likes {
+		sum, err := get(ctx, gateway+"/likes/sum?"+period)
+		if err != nil || sum.Likes == want {
 			return err
 		}
 		if sum.Likes > read {
@@ -106,7 +111,7 @@ func (y year) await(ctx context.Context, gateway string) error {
 			grown = time.Now()
 		}
 	}
-	return fmt.Errorf("the history has %d of %d likes: with -memory, raise COUNTER_GATEWAY_HISTORY_MIB", read, y.likes)
+	return fmt.Errorf("the history has %d of %d likes: with -memory, raise COUNTER_GATEWAY_HISTORY_MIB", read, want)
 }
 
 // timeRanking returns how long a ranking takes, and compares its counts with the videos' sums.
