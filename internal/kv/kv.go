@@ -38,6 +38,8 @@ type Store interface {
 type Rows interface {
 	// Get returns the value of a key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
+	// GetNext is like Get, but several times cheaper if many calls come in the order of their keys.
+	GetNext(key []byte) ([]byte, error)
 	// Scan calls use with the rows of one moment whose keys lie in [begin, end), in the order of their keys. The
 	// arguments are valid only during the call. The function may call Get.
 	Scan(begin, end []byte, use func(key, value []byte)) error

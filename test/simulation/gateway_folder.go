@@ -55,6 +55,8 @@ func (f *gatewayFolder) Get(key []byte) ([]byte, error) {
 	return slices.Clone(f.rows[string(key)]), nil
 }
 
+func (f *gatewayFolder) GetNext(key []byte) ([]byte, error) { return f.Get(key) }
+
 func (f *gatewayFolder) Write(rows []kv.Row) error {
 	if len(rows) == 0 {
 		return nil // a probe

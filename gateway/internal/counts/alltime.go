@@ -13,22 +13,20 @@ type Top struct {
 	More   bool     `json:"more"`   // whether videos may be left out
 }
 
-// Insert adds a video that t does not hold, if it is known to be among the best.
-func (t *Top) Insert(r Ranked) {
+// Insert adds a video that t does not hold, if it is known to be among the best, and reports whether it is.
+func (t *Top) Insert(r Ranked) bool {
 	if r.net() <= 0 || t.More && t.behind(r) {
-		return
+		return false
 	}
 	i, _ := slices.BinarySearchFunc(t.Videos, r, rank)
 	t.Videos = slices.Insert(t.Videos, i, r)
 	if len(t.Videos) > maxKept {
 		t.Videos, t.More = t.Videos[:maxKept], true
 	}
+	return i < maxKept
 }
 
 func (t *Top) remove(r Ranked) {
-	if t.behind(r) {
-		return
-	}
 	if i, is := slices.BinarySearchFunc(t.Videos, r, rank); is {
 		t.Videos = slices.Delete(t.Videos, i, i+1)
 	}
@@ -45,6 +43,8 @@ func (t *Top) Shown() []Ranked { return slices.Clone(t.Videos[:min(len(t.Videos)
 type allTime struct {
 	mu sync.Mutex // guards the rest
 	Top
+	// totals has the videos in Top, and some that have dropped out. It spares a change the video's row.
+	totals  map[likes.VideoID]int64
 	version uint64
 }
 
@@ -52,18 +52,34 @@ func byTotal(id likes.VideoID, total int64) Ranked {
 	return Ranked{Video: id, Count: uint64(max(total, 0)), Total: total}
 }
 
-func (a *allTime) update(id likes.VideoID, before, after int64) {
+// update sets the total of a video.
+func (a *allTime) update(id likes.VideoID, total int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.Insert(byTotal(id, after)) // first, so that the last video can rise without leaving the list
-	a.remove(byTotal(id, before))
 	a.version++
+	if a.totals == nil || len(a.totals) > 2*maxKept {
+		a.totals = make(map[likes.VideoID]int64)
+		for _, r := range a.Videos {
+			a.totals[r.Video] = r.Total
+		}
+	}
+	before, listed := a.totals[id]
+	if listed && before == total {
+		return
+	}
+	delete(a.totals, id)
+	if a.Insert(byTotal(id, total)) { // first, so that the last video can rise without leaving the list
+		a.totals[id] = total
+	}
+	if listed {
+		a.remove(byTotal(id, before))
+	}
 }
 
 func (a *allTime) set(t Top) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.Top = t
+	a.Top, a.totals = t, nil
 	a.version++
 }
 
@@ -81,25 +97,11 @@ func (c *Counts) RankTotals(prefix string) (Top, error) {
 	return best, err
 }
 
-// TotalsVersion returns a number that grows with each change of a total.
+// TotalsVersion returns a number that grows whenever a total may have changed.
 func (c *Counts) TotalsVersion() uint64 {
 	c.allTime.mu.Lock()
 	defer c.allTime.mu.Unlock()
 	return c.allTime.version
-}
-
-// changeTotal applies a function that may change a video's total to its values.
-func (c *Counts) changeTotal(id likes.VideoID, by func(*values)) error {
-	var before, after int64
-	err := c.values.change(id, func(v *values) {
-		before = v.total
-		by(v)
-		after = v.total
-	})
-	if before != after {
-		c.allTime.update(id, before, after)
-	}
-	return err
 }
 
 // RefillAllTime reads the totals of all videos if unlikes or erasures have used up the spare videos of the ranking.

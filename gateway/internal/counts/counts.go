@@ -65,28 +65,23 @@ func (c *Counts) SetTotals(videos []Ranked) (failed error) {
 	return failed
 }
 
-// Videos returns the number of videos that have counts.
+// Videos returns the number of videos that have counts. It may lack new ones until [Counts.Complete] or a save.
 func (c *Counts) Videos() int { return int(c.values.videos.Load()) }
 
 // SetRunning replaces the running counts of a video.
-func (c *Counts) SetRunning(l *likes.RunningCounts) error {
-	if err := c.changeTotal(l.Video, func(v *values) { v.setRunning(l) }); err != nil {
-		return err
-	}
+func (c *Counts) SetRunning(l *likes.RunningCounts) {
+	c.values.change(l.Video, func(v *values) { v.setRunning(l) })
+	c.allTime.update(l.Video, l.Total)
 	for i, w := range l.Windows {
 		c.boards[i].update(w, Ranked{l.Video, w.InTime(), w.Unlikes, l.Total})
 	}
-	return nil
 }
 
 // SetFinal replaces the last final count of a video; window is an index of likes.Windows.
-func (c *Counts) SetFinal(window int, f *likes.Final) error {
-	if err := c.values.change(f.Video, func(v *values) { v.setFinal(window, f) }); err != nil {
-		return err
-	}
+func (c *Counts) SetFinal(window int, f *likes.Final) {
+	c.values.change(f.Video, func(v *values) { v.setFinal(window, f) })
 	closed := likes.WindowCount{Start: f.Start, End: f.End}
 	c.boards[window].update(closed, Ranked{f.Video, f.InTime(), f.Unlikes, f.Total})
-	return nil
 }
 
 // Summary is what is saved beside the rows.
@@ -100,15 +95,21 @@ type Summary struct {
 // Unsaved returns how many videos have changed since the last save.
 func (c *Counts) Unsaved() int { return len(c.values.unsaved) }
 
+// Complete reads the rows of the changed videos, which a change itself does not.
+func (c *Counts) Complete() error { return c.values.completeAll() }
+
 // Changed returns what a save must write. It is valid until the next change.
-func (c *Counts) Changed() ([]kv.Row, Summary) {
+func (c *Counts) Changed() ([]kv.Row, Summary, error) {
+	if err := c.Complete(); err != nil {
+		return nil, Summary{}, err
+	}
 	s := Summary{Videos: c.values.videos.Load(), AllTime: c.allTime.Top}
 	for i := range c.boards {
 		for j, r := range [...]Ranking{c.boards[i].newest, c.boards[i].before} {
 			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}
 		}
 	}
-	return c.values.changed(), s
+	return c.values.changed(), s, nil
 }
 
 // Saved notes that the result of [Counts.Changed] is on the disk, and that no rows of other Counts are.

@@ -76,8 +76,13 @@ func (c *Counts) NoteErasure(id likes.VideoID, until time.Time) { c.erasures.add
 
 // Erase deletes a video's final counts of windows that have ended by an instant, and perhaps its running counts.
 func (c *Counts) Erase(id likes.VideoID, until time.Time, running bool) error {
-	if err := c.changeTotal(id, func(v *values) { v.erase(until, running) }); err != nil {
+	c.values.change(id, func(*values) {}) // keeps the video in memory, since only whole values can be erased
+	if err := c.Complete(); err != nil {
 		return err
+	}
+	c.values.change(id, func(v *values) { v.erase(until, running) })
+	if running {
+		c.allTime.update(id, 0)
 	}
 	for i := range c.boards {
 		c.boards[i].erase(id, until, running)

@@ -3,6 +3,7 @@ package counts
 import (
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,16 +23,24 @@ const (
 	copiesBytes  = 8 << 20 // the memory for copies, unless the store grants more
 )
 
+// manyRows is the number of rows from which on it pays to read them in order.
+const manyRows = 2000
+
 // table holds the values of all videos. With a store, only those that have changed since the last save must be in
 // memory. Beside them, it keeps copies of rows that were lately read or saved, including rows that the store lacks.
-// Only the writer changes values, in one goroutine at a time.
+// Only the writer changes counts, in one goroutine at a time.
+//
+// Reading a row for each change would take most of the writer's time. So a change of a video that is not in memory
+// makes partial values, which hold only the change. Their rows are read later, in the order of their ids, which is
+// several times cheaper. A reader that comes first reads its row itself.
 type table struct {
 	seed       maphash.Seed
 	shards     *[shards]shard
 	disk       kv.Store // nil: everything stays in memory
 	mostCopies int      // of a shard
 	unsaved    []unsavedVideo
-	videos     atomic.Int64 // those that have counts
+	whole      int          // so many of the first unsaved videos are known not to be partial
+	videos     atomic.Int64 // those that have counts; a new one may be missing while its values are partial
 	attached   atomic.Bool  // the rows on the disk belong to this table; until then, they are ignored
 	// written is a Bloom filter of all videos that the store may have. It is set only while
 	// the feed fills an empty store from Kafka. Without the filter, the feed would spend most of
@@ -62,20 +71,43 @@ func (t *table) hash(id likes.VideoID) uint64 { return maphash.String(t.seed, st
 
 func (t *table) shard(hash uint64) *shard { return &t.shards[hash%shards] }
 
-// load returns the values of a video in the store. They are empty if it has no row.
-func (t *table) load(id likes.VideoID) (*values, error) {
-	if !t.attached.Load() {
-		return new(values), nil
+// complete adds the row of a video to its values, if they are partial. The caller holds the shard's lock.
+func (t *table) complete(id likes.VideoID, v *values, get func(kv.Store, []byte) ([]byte, error)) error {
+	if !v.partial {
+		return nil
 	}
-	row, err := t.disk.Get([]byte(id))
+	row, err := get(t.disk, []byte(id))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	v, err := parseRow(row)
+	saved, err := parseRow(row)
 	if err != nil {
-		return nil, kv.ReadError(fmt.Errorf("counts of video %q: %w", id, err))
+		return kv.ReadError(fmt.Errorf("counts of video %q: %w", id, err))
 	}
-	return &v, nil
+	if saved.empty() && !v.empty() {
+		t.videos.Add(1)
+	}
+	v.inherit(&saved)
+	return nil
+}
+
+// completeAll completes all partial values.
+func (t *table) completeAll() error {
+	rest, get := t.unsaved[t.whole:], kv.Store.Get
+	if len(rest) >= manyRows {
+		slices.SortFunc(rest, func(a, b unsavedVideo) int { return strings.Compare(string(a.id), string(b.id)) })
+		get = kv.Store.GetNext
+	}
+	for _, v := range rest {
+		v.shard.mu.Lock()
+		err := t.complete(v.id, v.values, get)
+		v.shard.mu.Unlock()
+		if err != nil {
+			return err
+		}
+		t.whole++
+	}
+	return nil
 }
 
 // trim drops copies until the shard has at most so many. They are chosen by chance: a popular video is soon back.
@@ -99,15 +131,15 @@ func (t *table) view(id likes.VideoID, use func(*values)) error {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if v := s.videos[id]; v != nil {
-		use(v)
-		return nil
+	v, inMemory := s.videos[id]
+	if !inMemory {
+		v = &values{partial: t.attached.Load()}
 	}
-	v, err := t.load(id)
-	if err != nil {
+	v.reused = true
+	if err := t.complete(id, v, kv.Store.Get); err != nil {
 		return err
 	}
-	if t.disk != nil {
+	if !inMemory && t.disk != nil {
 		s.trim(t.mostCopies - 1)
 		s.videos[likes.VideoID(strings.Clone(string(id)))] = v // the id may be a part of a long request
 		s.copies++
@@ -124,24 +156,20 @@ func (t *table) hold(id likes.VideoID, f func()) {
 	f()
 }
 
-// change applies a function to the values of a video, and keeps the result.
-func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
+// change applies a function to the values of a video, and keeps the result. The values may be partial.
+func (t *table) change(id likes.VideoID, by func(*values)) {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	v, inMemory := s.videos[id]
-	switch {
-	case inMemory:
-	case t.written != nil && !t.written.TestString(string(id)):
-		v = new(values)
-	default:
-		if v, err = t.load(id); err != nil {
-			return err
-		}
+	if !inMemory {
+		v = &values{partial: t.attached.Load() && (t.written == nil || t.written.TestString(string(id)))}
 	}
+	v.reused = inMemory
 	wasEmpty := v.empty()
 	by(v)
 	switch {
+	case v.partial:
 	case wasEmpty && !v.empty():
 		t.videos.Add(1)
 	case !wasEmpty && v.empty():
@@ -163,10 +191,9 @@ func (t *table) change(id likes.VideoID, by func(*values)) (err error) {
 			t.written.AddString(string(id))
 		}
 	}
-	return nil
 }
 
-// changed returns the rows of the videos that have changed since the last save.
+// changed returns the rows of the videos that have changed since the last save. None may be partial.
 func (t *table) changed() []kv.Row {
 	rows := make([]kv.Row, 0, len(t.unsaved)+1)        // one more row is for the saved state
 	text := make([]byte, 0, typicalRow*len(t.unsaved)) // one buffer for all rows is faster than an allocation per row
@@ -185,15 +212,21 @@ func (t *table) changed() []kv.Row {
 }
 
 // markSaved notes that the results of [table.changed] are in the store. The videos stay as copies, while they fit.
+// But in a flood of changes, those that were used only once would just push out the popular ones.
 func (t *table) markSaved() {
+	flood := len(t.unsaved) >= kv.MaxUnsaved/2
 	for _, v := range t.unsaved {
 		v.shard.mu.Lock()
 		v.changed = false
-		v.shard.copies++
-		v.shard.trim(t.mostCopies)
+		if flood && !v.reused {
+			delete(v.shard.videos, v.id)
+		} else {
+			v.shard.copies++
+			v.shard.trim(t.mostCopies)
+		}
 		v.shard.mu.Unlock()
 	}
-	t.unsaved = nil
+	t.unsaved, t.whole = nil, 0
 }
 
 // eachTotal calls the function 'use' once for each video with a prefix, with the total in its running counts, or 0. Any
@@ -204,7 +237,7 @@ func (t *table) eachTotal(prefix string, use func(likes.VideoID, int64)) error {
 		t.shards[i].eachWithPrefix(prefix, func(id likes.VideoID, v *values) {
 			if t.disk == nil {
 				use(id, v.total)
-			} else if v.changed {
+			} else if v.changed && (v.live || !v.partial) {
 				newer[id] = true
 				use(id, v.total)
 			}
@@ -247,5 +280,5 @@ func (t *table) clear() {
 		s.videos, s.copies = make(map[likes.VideoID]*values), 0
 		s.mu.Unlock()
 	}
-	t.unsaved = nil
+	t.unsaved, t.whole = nil, 0
 }

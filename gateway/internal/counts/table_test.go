@@ -1,8 +1,14 @@
 package counts
 
 import (
+	"cmp"
+	"errors"
+	"slices"
 	"strconv"
 	"testing"
+	"time"
+
+	"pgregory.net/rapid"
 
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/kv/kvtest"
@@ -11,12 +17,114 @@ import (
 
 type countedDisk struct {
 	kv.Store
-	reads int
+	reads     int
+	inOrder   []string // the keys of GetNext
+	readError error
 }
 
 func (d *countedDisk) Get(key []byte) ([]byte, error) {
 	d.reads++
+	if d.readError != nil {
+		return nil, d.readError
+	}
 	return d.Store.Get(key)
+}
+
+func (d *countedDisk) GetNext(key []byte) ([]byte, error) {
+	d.inOrder = append(d.inOrder, string(key))
+	return d.Store.Get(key)
+}
+
+func save(t rapid.TB, c *Counts, d kv.Store) Summary {
+	rows, summary, err := c.Changed()
+	if err = cmp.Or(err, d.Write(rows)); err != nil {
+		t.Fatal(err)
+	}
+	c.Saved()
+	summary.AllTime.Videos = slices.Clone(summary.AllTime.Videos)
+	return summary
+}
+
+func TestFloodIsReadInOrderAndLeavesTheCopiesAlone(t *testing.T) {
+	d := &countedDisk{Store: kvtest.New()}
+	c := New(pane, d)
+	c.Resume(Summary{})
+	c.Total("popular")
+	d.reads = 0
+	const flood = 100_000
+	for i := range flood {
+		c.SetRunning(&likes.RunningCounts{Video: likes.VideoID(strconv.Itoa(i)), Total: 1})
+	}
+	save(t, c, d)
+	c.Total("popular")
+	if d.reads > 0 || len(d.inOrder) != flood || !slices.IsSorted(d.inOrder) || c.Videos() != flood {
+		t.Errorf("%d videos after %d single reads, and %d that should be in order", c.Videos(), d.reads, len(d.inOrder))
+	}
+}
+
+// Whenever the row of a changed video is read, and whether or not that fails first, the counts are those of a Counts
+// that has everything in memory.
+func TestPartialValuesAgainstMemory(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		d := &countedDisk{Store: kvtest.New()}
+		stored, memory := New(pane, d), New(pane, nil)
+		stored.Resume(Summary{})
+		ids, small := rapid.SampledFrom([]likes.VideoID{"cat", "dog", "owl"}), rapid.Uint64Range(0, 2)
+		window := func(t *rapid.T) likes.WindowCount {
+			start := at(int64(small.Draw(t, "minute")) * 60_000)
+			return likes.WindowCount{Start: start, End: start.Add(time.Minute), Count: small.Draw(t, "count"),
+				Late: small.Draw(t, "late"), Unlikes: small.Draw(t, "unlikes")}
+		}
+		compare := func(t *rapid.T) {
+			id := ids.Draw(t, "id")
+			want, _ := memory.Video(id)
+			if got, err := stored.Video(id); err != nil || got != want {
+				t.Fatalf("got %+v, %v, want %+v", got, err, want)
+			}
+		}
+		t.Repeat(map[string]func(*rapid.T){
+			"running": func(t *rapid.T) {
+				l := likes.RunningCounts{Video: ids.Draw(t, "id"), Total: int64(small.Draw(t, "total"))}
+				for i := range l.Windows {
+					l.Windows[i] = window(t)
+				}
+				stored.SetRunning(&l)
+				memory.SetRunning(&l)
+			},
+			"final": func(t *rapid.T) {
+				w, i := window(t), int(small.Draw(t, "window"))
+				f := likes.Final{Video: ids.Draw(t, "id"), Start: w.Start, End: w.End, Count: w.Count, Unlikes: w.Unlikes}
+				stored.SetFinal(i, &f)
+				memory.SetFinal(i, &f)
+			},
+			"erase": func(t *rapid.T) {
+				id, until, running := ids.Draw(t, "id"), window(t).End, rapid.Bool().Draw(t, "running")
+				if err := cmp.Or(stored.Erase(id, until, running), memory.Erase(id, until, running)); err != nil {
+					t.Fatal(err)
+				}
+			},
+			"failure": func(t *rapid.T) {
+				d.readError = errors.New("unreadable")
+				stored.Video(ids.Draw(t, "id"))
+				stored.Changed()
+				d.readError = nil
+			},
+			"restart": func(t *rapid.T) {
+				stored.Resume(save(t, stored, d))
+				if stored.Videos() != memory.Videos() {
+					t.Fatalf("%d videos, want %d", stored.Videos(), memory.Videos())
+				}
+			},
+			"read": compare,
+			"": func(t *rapid.T) {
+				want, _ := memory.RankTotals("")
+				scanned, _ := stored.RankTotals("")
+				if kept := stored.AllTime(); !slices.Equal(kept, want.Videos) || !slices.Equal(scanned.Videos, want.Videos) {
+					t.Fatalf("the rankings are %v and %v, want %v", kept, scanned, want)
+				}
+			},
+		})
+	})
 }
 
 func TestCopiesFollowTheStore(t *testing.T) {
@@ -38,14 +146,10 @@ func TestCopiesFollowTheStore(t *testing.T) {
 	}
 	each(func(id likes.VideoID, total int64) {
 		expect(id, 0)
-		if err := f.values.change(id, func(v *values) { v.live, v.total = true, total }); err != nil {
-			t.Fatal(err)
-		}
+		f.values.change(id, func(v *values) { v.live, v.total = true, total })
 		expect(id, total)
 	})
-	rows, _ := f.Changed()
-	d.Write(rows)
-	f.Saved()
+	save(t, f, d)
 	expectFull := func(after string) {
 		t.Helper()
 		inMemory := 0

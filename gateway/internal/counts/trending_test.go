@@ -106,7 +106,7 @@ func TestAllTimeIsTheSortedList(t *testing.T) {
 				}
 			}
 			if store != nil && rapid.Bool().Draw(t, "restart") {
-				rows, summary := f.Changed()
+				rows, summary, _ := f.Changed()
 				store.Write(rows)
 				f = New(pane, store)
 				f.Resume(summary)

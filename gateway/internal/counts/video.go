@@ -1,6 +1,7 @@
 package counts
 
 import (
+	"cmp"
 	"time"
 
 	"distributed-counter/likes"
@@ -57,6 +58,8 @@ type values struct {
 	finals  [len(likes.Windows)]final
 	live    bool // there are running counts
 	changed bool // since the last save
+	partial bool // the counts that are missing here may be in the store
+	reused  bool // they were read, or changed again, since they came into memory
 	rare    *rare
 }
 
@@ -91,6 +94,25 @@ func (v *values) setRunning(l *likes.RunningCounts) {
 func (v *values) setFinal(window int, f *likes.Final) {
 	v.finals[window] = final{running{f.Start.UnixMilli(), f.End.UnixMilli(), f.Count}, f.Late, f.Total}
 	v.setRare(f.Unlikes, func(r *rare) *uint64 { return &r.finalUnlikes[window] })
+}
+
+// inherit makes partial values whole, with the counts that they have not replaced.
+func (v *values) inherit(saved *values) {
+	old := cmp.Or(saved.rare, new(rare))
+	for i := range likes.Windows {
+		if !v.live {
+			v.setRare(old.runningUnlikes[i], func(r *rare) *uint64 { return &r.runningUnlikes[i] })
+			v.setRare(old.runningLate[i], func(r *rare) *uint64 { return &r.runningLate[i] })
+		}
+		if v.finals[i] == (final{}) {
+			v.finals[i] = saved.finals[i]
+			v.setRare(old.finalUnlikes[i], func(r *rare) *uint64 { return &r.finalUnlikes[i] })
+		}
+	}
+	if !v.live {
+		v.live, v.total, v.asOf, v.running = saved.live, saved.total, saved.asOf, saved.running
+	}
+	v.partial = false
 }
 
 func (v *values) setRare(n uint64, field func(*rare) *uint64) {

@@ -34,6 +34,8 @@ func (d *slowDisk) Get(key []byte) ([]byte, error) {
 	return d.Store.Get(key)
 }
 
+func (d *slowDisk) GetNext(key []byte) ([]byte, error) { return d.Get(key) }
+
 func (d *slowDisk) Write(rows []kv.Row) error {
 	if d.full.Load() {
 		return errors.New("full")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"time"
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
@@ -39,8 +40,15 @@ func (f *Feed) adopt(ctx context.Context, facts *resume.Facts, compare comparer)
 	return f.upkeep()
 }
 
-// upkeep does the rare work that needs a scan, if any is due.
+// upkeep does the rare work that needs many reads, if any is due.
 func (f *Feed) upkeep() error {
+	// Usually the next save reads the rows of the changed videos. Without saves, the number of videos would stand still,
+	// and changes would pile up behind a row that cannot be read.
+	if f.saver.failing() || time.Since(f.saver.at) > 2*saveManyEvery {
+		if err := f.Counts().Complete(); err != nil {
+			return err
+		}
+	}
 	if f.cursor.phase == live { // the disk may have opened late
 		if err := f.inferErasures(); err != nil {
 			return err

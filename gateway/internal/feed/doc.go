@@ -46,7 +46,7 @@
 // After a restart, a feed goes on from these offsets.
 // Even after a crash, the counts in the store match its offsets. If the store does not match the topics in Kafka, the
 // feed reads all counts again. Beside the changes, it keeps copies of the rows that were lately read or saved, in 8 MiB
-// and the memory that a gateway's folder grants.
+// and the memory that a gateway's folder grants. A change reads no row: the next save reads them all, in order.
 //
 // The history, which holds the final counts of past windows and their sums by hour and day, takes as much space
 // as Config.HistoryBytes allows, or a gateway's folder.

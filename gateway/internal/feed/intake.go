@@ -53,26 +53,24 @@ func (in *intake) take(r *kgo.Record, u uses) error {
 		return in.takeErasure(r, until, u)
 	}
 	if r.Topic == in.cfg.Topics.Live {
-		return in.takeRunning(r, u)
+		in.takeRunning(r, u)
+		return nil
 	}
 	return in.takeFinal(r, u)
 }
 
-func (in *intake) takeRunning(r *kgo.Record, u uses) error {
+func (in *intake) takeRunning(r *kgo.Record, u uses) {
 	live, err := in.decoder.RunningCounts(r.Value)
 	if err == nil {
 		err = likes.CheckVideoID([]byte(live.Video))
 	}
 	if !in.accept(r, in.running, err, u) {
-		return nil
+		return
 	}
-	if err := in.counts.SetRunning(&live); err != nil {
-		return err
-	}
+	in.counts.SetRunning(&live)
 	if in.wanted(live.Video, r, u) {
 		in.changes.add(change{running: live, window: runningCounts, written: r.Timestamp, spans: in.traces(r)}, false)
 	}
-	return nil
 }
 
 func (in *intake) takeFinal(r *kgo.Record, u uses) error {
@@ -81,9 +79,7 @@ func (in *intake) takeFinal(r *kgo.Record, u uses) error {
 		return nil
 	}
 	if u&toCounts != 0 {
-		if err := in.counts.SetFinal(window, &final); err != nil {
-			return err
-		}
+		in.counts.SetFinal(window, &final)
 	}
 	if u&toHistory != 0 && u&sparesHistory == 0 {
 		if err := in.history.Load().Add(window, &final); err != nil {

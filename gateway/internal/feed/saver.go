@@ -228,9 +228,12 @@ func (s *saver) write() error {
 		state.At = old.At
 		state.Newest = old.Newest
 	}
-	var counts, closed []kv.Row
-	counts, state.Summary = s.intake.counts.Changed()
-	closed, state.History = h.Changed()
+	counts, summary, err := s.intake.counts.Changed()
+	if err != nil {
+		return err
+	}
+	closed, periods := h.Changed()
+	state.Summary, state.History = summary, periods
 	row := state.Row()
 	if err := s.cfg.Store.Write(append(append(counts, closed...), row)); err != nil {
 		return err

@@ -262,3 +262,32 @@ func TestHistoryAfterAStartWithoutOne(t *testing.T) {
 		}
 	}
 }
+
+// A row that cannot be read stops the feed, so that changes do not pile up, and costs no count once it is back.
+func TestUnreadableRowStopsTheFeed(t *testing.T) {
+	disk := kvtest.New()
+	f := newRig(t, disk, 0, nil)
+	f.must(f.updateProgress())
+	f.Counts().SetRunning(&likes.RunningCounts{Video: "cat", Total: 7})
+	disk.Rows["cat"] = []byte{0xff}
+	f.saver.save()
+	if err := f.upkeep(); err == nil || !f.Status().FolderFailing {
+		t.Fatalf("the feed goes on: %v, %+v", err, f.Status())
+	}
+	delete(disk.Rows, "cat")
+	f.must(f.upkeep())
+	f.saver.save()
+	if total := f.video("cat").Live.Total; total != 7 || disk.Rows["cat"] == nil || f.Status().FolderFailing {
+		t.Errorf("the total is %d, and the row %v: %+v", total, disk.Rows["cat"], f.Status())
+	}
+}
+
+func TestNewVideosAreCountedBetweenRareSaves(t *testing.T) {
+	f := newRig(t, kvtest.New(), 0, nil)
+	f.must(f.updateProgress())
+	f.Counts().SetRunning(&likes.RunningCounts{Video: "cat", Total: 7})
+	f.saver.at = time.Now().Add(-time.Minute)
+	if err := f.upkeep(); err != nil || f.Counts().Videos() != 1 {
+		t.Errorf("%d videos, %v, want one", f.Counts().Videos(), err)
+	}
+}

@@ -158,9 +158,14 @@ func (f *Folder) with(use func(Store) error) error {
 }
 
 // Get implements [kv.Store].
-func (f *Folder) Get(key []byte) (value []byte, err error) {
+func (f *Folder) Get(key []byte) ([]byte, error) { return f.get(Store.Get, key) }
+
+// GetNext implements [kv.Store].
+func (f *Folder) GetNext(key []byte) ([]byte, error) { return f.get(Store.GetNext, key) }
+
+func (f *Folder) get(how func(Store, []byte) ([]byte, error), key []byte) (value []byte, err error) {
 	err = f.with(func(s Store) error {
-		value, err = s.Get(key)
+		value, err = how(s, key)
 		return err
 	})
 	return value, kv.ReadError(err)

@@ -73,6 +73,14 @@ func (c *cache) row(p period, id likes.VideoID) ([]byte, error) {
 	return c.disk.Get(p.key(id))
 }
 
+// nextRow is like [cache.row], for videos that come sorted by id, as final counts do.
+func (c *cache) nextRow(p period, id likes.VideoID) ([]byte, error) {
+	if row, known := c.known(p, id); known {
+		return row, nil
+	}
+	return c.disk.GetNext(p.key(id))
+}
+
 // known returns the row of a video from memory. It reports false if the row has to be
 // looked up in the store.
 func (c *cache) known(p period, id likes.VideoID) ([]byte, bool) {

@@ -30,6 +30,8 @@ func (f *flakyFolder) Get(key []byte) ([]byte, error) {
 	return f.Store.Get(key)
 }
 
+func (f *flakyFolder) GetNext(key []byte) ([]byte, error) { return f.Get(key) }
+
 func pastOf(f likes.Final) *history.Past {
 	start := f.Start.Truncate(10 * time.Minute).UnixMilli()
 	p := &history.Past{Video: f.Video, Start: start, From: start, To: start + 600_000}

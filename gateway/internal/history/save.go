@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"slices"
@@ -50,7 +51,8 @@ func (h *History) Changed() ([]kv.Row, State) {
 			all = append(all, kv.Row{Key: p.key(id), Value: row})
 		}
 	}
-	slices.SortFunc(s.Periods, func(a, b savedPeriod) int { // so that the list compresses well
+	slices.SortFunc(all, func(a, b kv.Row) int { return bytes.Compare(a.Key, b.Key) }) // which are cheaper to write
+	slices.SortFunc(s.Periods, func(a, b savedPeriod) int {                            // so that the list compresses well
 		return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(a.Number, b.Number))
 	})
 	return all, s

@@ -31,7 +31,7 @@ func (m *summer) add(level int, id likes.VideoID, n int64, c closedCount) error 
 func (m *summer) set(level int, id likes.VideoID, n int64, c closedCount) error {
 	var old *closedCount
 	if n*m.length(level) >= m.rows.dropped[level] {
-		err := m.change(period{level, n / perPeriod}, id, func(row []byte) []byte {
+		err := m.change(m.rows.nextRow, period{level, n / perPeriod}, id, func(row []byte) []byte {
 			row, old = setCount(row, byte(n%perPeriod), &c)
 			return row
 		})
@@ -46,8 +46,8 @@ func (m *summer) set(level int, id likes.VideoID, n int64, c closedCount) error 
 }
 
 // change replaces the row of a video with the result of the function 'by'.
-func (m *summer) change(p period, id likes.VideoID, by func(row []byte) []byte) error {
-	before, err := m.rows.row(p, id)
+func (m *summer) change(read rowSource, p period, id likes.VideoID, by func(row []byte) []byte) error {
+	before, err := read(p, id)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (m *summer) addToSums(id likes.VideoID, n int64, c closedCount, old *closed
 		if n/parts*m.length(level) < m.rows.dropped[level] {
 			continue
 		}
-		err := m.change(period{level, n / parts / perPeriod}, id, func(row []byte) []byte {
+		err := m.change(m.rows.nextRow, period{level, n / parts / perPeriod}, id, func(row []byte) []byte {
 			return changeSum(row, byte(n/parts%perPeriod), func(s *sum) {
 				before = s.closedCount
 				s.include(int(n%parts), c, old)
@@ -116,7 +116,8 @@ func (m *summer) erase(id likes.VideoID, until int64) error {
 			continue
 		}
 		first := byte(min(ended, math.MaxUint8))
-		if err := m.change(p, id, func(row []byte) []byte { return keepFrom(row, p.level, first) }); err != nil {
+		err := m.change(m.rows.row, p, id, func(row []byte) []byte { return keepFrom(row, p.level, first) })
+		if err != nil {
 			return err
 		}
 	}
@@ -141,7 +142,7 @@ func (m *summer) eraseWithin(level int, id likes.VideoID, until int64) error {
 	if err != nil {
 		return err
 	}
-	return m.change(period{level, n / perPeriod}, id, func(row []byte) []byte {
+	return m.change(m.rows.row, period{level, n / perPeriod}, id, func(row []byte) []byte {
 		return changeSum(row, byte(n%perPeriod), func(s *sum) {
 			if !s.keepFrom(first, later) {
 				m.lost[level] = max(m.lost[level], (n+1)*m.length(level))

@@ -59,7 +59,7 @@ func (r *rig) must(err error) {
 }
 
 func (r *rig) setTotal(id likes.VideoID, total int64) {
-	r.must(r.counts.SetRunning(&likes.RunningCounts{Video: id, Total: total}))
+	r.counts.SetRunning(&likes.RunningCounts{Video: id, Total: total})
 }
 
 func (r *rig) expect(section int, want ...likes.VideoID) {
@@ -126,7 +126,7 @@ func TestTotalsOfASection(t *testing.T) {
 		for id, total := range map[likes.VideoID]int64{"1/saved": 5, "1/fallen": 9, "1/erased": 7, "1.": 8, "10": 8} {
 			r.setTotal(id, total)
 		}
-		rows, _ := r.counts.Changed()
+		rows, _, _ := r.counts.Changed()
 		r.must(r.disk.Write(rows))
 		r.counts.Saved()
 		r.setTotal("1/fallen", 1)

@@ -225,6 +225,7 @@ func (s *Store) options() *pebble.Options {
 	o.TargetFileSizes[0] = 16 << 20
 	// Small files keep a compaction small, so that it fits on a disk with little room. Each further level doubles this.
 	o.TargetFileSizes[1] = 4 << 20
+	o.Experimental.ReadSamplingMultiplier = -1 // or the reads before each save would start compactions
 	o.Experimental.CompactionScheduler = s.compactions
 	return o
 }

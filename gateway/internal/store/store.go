@@ -125,13 +125,18 @@ func (s *Store) backgroundError(err error) {
 }
 
 // Get implements kv.Rows.
-func (s *Store) Get(key []byte) ([]byte, error) {
+func (s *Store) Get(key []byte) ([]byte, error) { return s.read(key, false) }
+
+// GetNext implements kv.Rows.
+func (s *Store) GetNext(key []byte) ([]byte, error) { return s.read(key, true) }
+
+func (s *Store) read(key []byte, inOrder bool) ([]byte, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.db == nil {
 		return nil, errClosed
 	}
-	value, err := s.get(key)
+	value, err := s.get(key, inOrder)
 	if err != nil {
 		s.warn(fmt.Errorf("read: %w", err))
 	}
@@ -139,10 +144,10 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 }
 
 // get reads a row, without waiting for another reader or a write. The caller holds mu.
-func (s *Store) get(key []byte) ([]byte, error) {
-	if len(key) > 1 && key[0] == kv.HistoryKey && s.iterators.mu.TryLock() {
+func (s *Store) get(key []byte, inOrder bool) ([]byte, error) {
+	if (inOrder || isHistory(key)) && s.iterators.mu.TryLock() {
 		defer s.iterators.mu.Unlock()
-		return s.iterators.get(s.db, key)
+		return s.iterators.get(s.db, key, inOrder)
 	}
 	value, closer, err := s.db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {

@@ -32,6 +32,9 @@ func (d *Store) Get(key []byte) ([]byte, error) {
 	return d.Rows[string(key)], nil
 }
 
+// GetNext implements kv.Store.
+func (d *Store) GetNext(key []byte) ([]byte, error) { return d.Get(key) }
+
 // Write implements kv.Store.
 func (d *Store) Write(rows []kv.Row) error {
 	d.mu.Lock()
