@@ -117,9 +117,8 @@ func TestFullDiskStopsNoCounting(t *testing.T) {
 		for i := range free {
 			free[i].Store(2 << 20)
 			cfg := s.processor()
-			guard, err := state.NewGuard(state.GuardConfig{Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: cfg.Log,
+			guard := state.NewGuard(state.GuardConfig{Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: cfg.Log,
 				Free: func(string) (uint64, error) { return free[i].Load(), nil }})
-			s.Must(err)
 			cfg.Stores, cfg.Standbys, cfg.Member = guard.Stores(cfg.Stores), 1, strconv.Itoa(i)
 			s.launch(cfg)
 		}

@@ -55,9 +55,7 @@ func runLambda() error {
 	if metrics != nil {
 		cfg.Answered = metrics.add
 	}
-	if cfg.Tracer, err = s.Tracer(log, nil); err != nil {
-		return err
-	}
+	cfg.Tracer = s.Tracer(log, nil)
 	a, err := api.New(cfg)
 	if err != nil {
 		return err

@@ -13,10 +13,7 @@ import (
 // its answer. The request succeeds even if the collector fails.
 func TestTracesAreSentBeforeTheAnswer(t *testing.T) {
 	collector := tracetest.New(t)
-	tracer, err := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "likes", Sampler: trace.Sampler{Share: 1}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "likes", Sampler: trace.Sampler{Share: 1}})
 	defer tracer.Close()
 	h := sendTraces(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		parent, _ := tracer.Begin("")

@@ -30,9 +30,7 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	pipeline.LimitMemory(p.Settings, dir)
 	var guard *state.Guard
 	if dir.Kind() != state.InMemory {
-		if guard, err = pipeline.DiskGuard(p, nil); err != nil {
-			return err
-		}
+		guard = pipeline.DiskGuard(p, nil)
 	}
 	cfg := pipeline.ConfigFrom(p, dir, guard)
 	p.Opened()

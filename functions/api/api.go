@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"strconv"
 	"sync"
 	"time"
 
@@ -144,10 +145,7 @@ func New(cfg Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := newMetrics(cfg.Registerer)
-	if err != nil {
-		return nil, err
-	}
+	m := newMetrics(cfg.Registerer)
 	k, err := newKafka(cfg, m)
 	if err != nil {
 		return nil, err
@@ -189,7 +187,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	span.Set(slog.Int("http.response.status_code", answer.Code))
 	span.End()
-	a.metrics.requests.WithLabelValues(res.name, codeLabel(answer.Code)).Inc()
+	a.metrics.requests.WithLabelValues(res.name, strconv.Itoa(answer.Code)).Inc()
 	a.metrics.duration.WithLabelValues(res.name).Observe(time.Since(begin).Seconds())
 }
 

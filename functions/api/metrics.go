@@ -3,10 +3,9 @@ package api
 import (
 	"context"
 	"errors"
-	"fmt"
-	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -27,52 +26,43 @@ type metrics struct {
 // is beyond the longest deadline.
 var durationBuckets = []float64{.001, .002, .004, .01, .02, .05, .1, .2, .5, 1, 2, 4, 8, 16, 32}
 
-func newMetrics(r prometheus.Registerer) (*metrics, error) {
-	m := &metrics{
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+func newMetrics(r prometheus.Registerer) *metrics {
+	auto := promauto.With(r)
+	return &metrics{
+		requests: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_requests_total", Help: "Answered requests, by resource and status code.",
 		}, []string{"resource", "code"}),
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		duration: auto.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "likes_api_request_duration_seconds", Help: "Time from a request to its answer, by resource.",
 			Buckets: durationBuckets,
 		}, []string{"resource"}),
-		produce: prometheus.NewHistogram(prometheus.HistogramOpts{
+		produce: auto.NewHistogram(prometheus.HistogramOpts{
 			Name: "likes_api_produce_duration_seconds", Help: "Time until the likes of a request were confirmed or had failed.",
 			Buckets: durationBuckets,
 		}),
-		inFlight: prometheus.NewGauge(prometheus.GaugeOpts{
+		inFlight: auto.NewGauge(prometheus.GaugeOpts{
 			Name: "likes_api_in_flight", Help: "Likes that are waiting for Kafka.",
 		}),
-		replaced: prometheus.NewCounter(prometheus.CounterOpts{
+		replaced: auto.NewCounter(prometheus.CounterOpts{
 			Name: "likes_api_clients_replaced_total",
 			Help: "Kafka clients that were replaced because all likes kept failing, by default for 12 seconds.",
 		}),
-		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
+		refused: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_connections_refused_total",
 			Help: "Connections closed at once because too many were open. The label names the exceeded limit.",
 		}, []string{"bound"}),
-		unstored: prometheus.NewCounterVec(prometheus.CounterOpts{
+		unstored: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_refused_total",
 			Help: "Likes that are certainly or possibly not stored, by cause. Kafka did not confirm the like in time " +
 				"(unconfirmed), refused it (kafka), or was away, so that the API refused it at once (outage). " +
 				"Or too many likes were waiting for Kafka (busy), the client did not wait (canceled), " +
 				"or the API was ending (shutdown).",
 		}, []string{"cause"}),
-		limited: prometheus.NewCounterVec(prometheus.CounterOpts{
+		limited: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_limited_total",
 			Help: "Requests refused by a limit for each address: COUNTER_API_RATE or COUNTER_GUESTS_PER_HOUR.",
 		}, []string{"limit"}),
 	}
-	if r == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.requests, m.duration, m.produce, m.inFlight, m.replaced, m.refused,
-		m.unstored, m.limited} {
-		if err := r.Register(c); err != nil {
-			return nil, fmt.Errorf("register metrics of the API: %w", err)
-		}
-	}
-	return m, nil
 }
 
 // causeLabel returns the cause of a like's error, for the metrics.
@@ -92,5 +82,3 @@ func causeLabel(err error) string {
 	}
 	return "unconfirmed"
 }
-
-func codeLabel(code int) string { return strconv.Itoa(code) }

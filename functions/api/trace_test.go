@@ -34,10 +34,7 @@ func TestTraces(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			kafka, collector := broker(t), tracetest.New(t)
-			tracer, err := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: tc.sampler})
-			if err != nil {
-				t.Fatal(err)
-			}
+			tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: tc.sampler})
 			a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer})
 			r := request(tc.method, tc.target, tc.body)
 			if tc.parent != "" {

@@ -1,9 +1,8 @@
 package server
 
 import (
-	"fmt"
-
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // metrics holds the metrics of HTTP requests. No label has a value that a client can
@@ -19,40 +18,34 @@ type roomMetrics struct {
 	malformed prometheus.Counter
 }
 
-func newRoomMetrics() *roomMetrics {
+func newRoomMetrics(r prometheus.Registerer) *roomMetrics {
+	auto := promauto.With(r)
 	return &roomMetrics{
-		events: prometheus.NewCounterVec(prometheus.CounterOpts{
+		events: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_gateway_events_total", Help: "Events from clients.",
 		}, []string{"event"}),
-		malformed: prometheus.NewCounter(prometheus.CounterOpts{
+		malformed: auto.NewCounter(prometheus.CounterOpts{
 			Name: "likes_gateway_malformed_total", Help: "Events refused because of their payload.",
 		}),
 	}
 }
 
-func newMetrics(r prometheus.Registerer, g *gateway) (*metrics, error) {
-	m := &metrics{
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+func newMetrics(r prometheus.Registerer, g *gateway) *metrics {
+	if r != nil {
+		r.MustRegister(sessions{g})
+	}
+	auto := promauto.With(r)
+	return &metrics{
+		requests: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_gateway_requests_total",
 			Help: "Requests answered, by resource and status. Requests to Socket.IO are not included.",
 		}, []string{"resource", "code"}),
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		duration: auto.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "likes_gateway_request_duration_seconds",
 			Help:    "Time to answer a request, by resource. Requests to Socket.IO are not included.",
 			Buckets: []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 5},
 		}, []string{"resource"}),
 	}
-	if r == nil {
-		return m, nil
-	}
-	rooms := g.rooms.metrics
-	for _, c := range append(g.conns.Metrics(),
-		m.requests, m.duration, rooms.events, rooms.malformed, sessions{g}) {
-		if err := r.Register(c); err != nil {
-			return nil, fmt.Errorf("register metrics of the gateway: %w", err)
-		}
-	}
-	return m, nil
 }
 
 // sessions collects the metrics of the Socket.IO server, and those of requests forwarded to other gateways.

@@ -138,7 +138,7 @@ func newGateway(cfg Config) (*gateway, error) {
 		})
 	}
 	g.hub = followers.NewHub(cfg.EventNames)
-	g.rooms = &rooms{maxRooms: cfg.MaxRooms, hub: g.hub, metrics: newRoomMetrics()}
+	g.rooms = &rooms{maxRooms: cfg.MaxRooms, hub: g.hub, metrics: newRoomMetrics(cfg.Metrics)}
 	g.trends = newTrends(g.hub, g.trending)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward
@@ -151,7 +151,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	}
 	g.io.Roster().Refused = logRefusals(cfg.Log)
 	g.streams = sse.NewServer(g.io.Roster(), pingInterval)
-	g.conns = limits.NewConnections(cfg.connections(files), g.io.Roster(), g.replicas.IsPeer)
+	g.conns = limits.NewConnections(cfg.connections(files), g.io.Roster(), g.replicas.IsPeer, cfg.Metrics)
 	feedConfig := feed.Config{
 		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.hub,
 		Group: cfg.Group, Changed: g.stateChanged, Log: cfg.Log, Metrics: cfg.Metrics, Kafka: cfg.Kafka,
@@ -176,8 +176,8 @@ func newGateway(cfg Config) (*gateway, error) {
 	rankings.Bounded = true
 	g.customRanker = ranker.New(rankings)
 	g.sectionRanker = ranker.New(rankings)
-	g.metrics, err = newMetrics(cfg.Metrics, g)
-	return g, err
+	g.metrics = newMetrics(cfg.Metrics, g)
+	return g, nil
 }
 
 // stateChanged reports a change of the feed's state to the clients and to the health check.

@@ -51,16 +51,11 @@ func Start(s settings.Settings, log *slog.Logger) (*Process, error) {
 	}
 	registry := admin.NewRegistry()
 	registry.MustRegister(buildInfo())
-	tracer, err := s.Tracer(log, registry)
-	if err != nil {
-		_ = listener.Close()
-		return nil, err
-	}
 	observe := clientOptions(log, registry)
 	health := new(admin.Health)
 	return &Process{
 		Settings: s, Log: log, Registry: registry, Health: health,
-		Kafka: slices.Concat(observe, kafka), Observe: observe, Tracer: tracer,
+		Kafka: slices.Concat(observe, kafka), Observe: observe, Tracer: s.Tracer(log, registry),
 		admin: listener, starting: health.Check("process"),
 	}, nil
 }

@@ -51,10 +51,10 @@ func (t Traces) resource() map[string]string {
 
 // Tracer returns the tracer of a process, or nil if the settings name no collector or disable traces.
 // The caller closes the tracer. The Prometheus registerer may be nil.
-func (s *Settings) Tracer(log *slog.Logger, metrics prometheus.Registerer) (*trace.Tracer, error) {
+func (s *Settings) Tracer(log *slog.Logger, metrics prometheus.Registerer) *trace.Tracer {
 	t := s.Traces
 	if t.url() == "" {
-		return nil, nil
+		return nil
 	}
 	sampler := trace.Sampler{Share: t.Share, FollowParent: strings.HasPrefix(t.Sampler, "parentbased_")}
 	switch strings.TrimPrefix(t.Sampler, "parentbased_") {

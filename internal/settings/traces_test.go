@@ -41,10 +41,7 @@ func TestTracer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tracer, err := s.Tracer(slog.New(slog.DiscardHandler), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		tracer := s.Tracer(slog.New(slog.DiscardHandler), nil)
 		var got decisions
 		_, got.None = tracer.Begin("")
 		_, got.Sampled = tracer.Begin(context + "01")
@@ -108,10 +105,7 @@ func TestSpansNameTheirProcess(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tracer, err := s.Tracer(nil, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		tracer := s.Tracer(nil, nil)
 		parent, _ := tracer.Begin("")
 		tracer.Start(parent, trace.Server, "like").End()
 		tracer.Close()

@@ -3,7 +3,6 @@ package trace
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // Config configures a [Tracer]. URL and Service are required.
@@ -62,27 +62,22 @@ type Tracer struct {
 }
 
 // New returns a Tracer, which must be closed. It does not wait for the collector.
-func New(cfg Config) (*Tracer, error) {
+func New(cfg Config) *Tracer {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	t := &Tracer{
 		cfg: cfg, client: http.Client{Timeout: sendTimeout},
 		stopped: make(chan struct{}), sending: make(chan struct{}, 1),
-		dropped: prometheus.NewCounter(prometheus.CounterOpts{
+		dropped: promauto.With(cfg.Metrics).NewCounter(prometheus.CounterOpts{
 			Name: "likes_trace_spans_dropped_total",
 			Help: "Spans of traces that were not sent, because the collector refused them or the queue was full.",
 		}),
 	}
-	if cfg.Metrics != nil {
-		if err := cfg.Metrics.Register(t.dropped); err != nil {
-			return nil, fmt.Errorf("register metrics of traces: %w", err)
-		}
-	}
 	ctx, stop := context.WithCancel(context.Background())
 	t.stop = stop
 	go t.run(ctx)
-	return t, nil
+	return t
 }
 
 // Begin returns the context in which the span of a request starts, and reports whether its trace is

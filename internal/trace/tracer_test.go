@@ -25,13 +25,10 @@ const header = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 func tracer(t *testing.T, c *tracetest.Collector, metrics prometheus.Registerer) (*trace.Tracer, *bytes.Buffer) {
 	t.Helper()
 	log := new(bytes.Buffer)
-	tr, err := trace.New(trace.Config{
+	tr := trace.New(trace.Config{
 		URL: c.URL + "/v1/traces", Headers: map[string]string{"api-key": "abc"}, Service: "functions",
 		Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.NewTextHandler(log, nil)), Metrics: metrics,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	return tr, log
 }
 
@@ -113,10 +110,7 @@ func TestSlowCollectorDelaysOneCall(t *testing.T) {
 		<-release
 	}))
 	defer server.Close()
-	tr, err := trace.New(trace.Config{URL: server.URL, Service: "functions", Sampler: trace.Sampler{Share: 1}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	tr := trace.New(trace.Config{URL: server.URL, Service: "functions", Sampler: trace.Sampler{Share: 1}})
 	defer tr.Close()
 	defer close(release)
 	parent, _ := tr.Begin("")

@@ -201,11 +201,8 @@ func overQuota(r kmsg.Request) kmsg.Response {
 func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	bytes := new(atomic.Uint64)
 	bytes.Store(free << 20)
-	guard, err := state.NewGuard(state.GuardConfig{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
+	guard := state.NewGuard(state.GuardConfig{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
 		Check: new(admin.Health).Check("disk"), Metrics: prometheus.NewRegistry(), Log: r.Cfg.Log})
-	if err != nil {
-		r.T.Fatal(err)
-	}
 	r.Cfg.Stores = guard.Stores(r.Cfg.Stores)
 	r.restart()
 	return bytes

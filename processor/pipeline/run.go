@@ -38,14 +38,10 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := cfg.validate(); err != nil {
 		return err
 	}
-	m, err := health.NewMetrics(cfg.Metrics)
-	if err != nil {
-		return err
-	}
 	cfg.Memory = cfg.Memory.withDefaults()
-	p := &processor{Config: cfg, metrics: m, clock: &commit.Clock{Wrong: cfg.ClockWrong}}
-	if err := p.serveViewers(); err != nil {
-		return err
+	p := &processor{Config: cfg, metrics: health.NewMetrics(cfg.Metrics), clock: &commit.Clock{Wrong: cfg.ClockWrong}}
+	if p.Viewers.On {
+		p.serveViewers()
 	}
 	for {
 		err := p.run(ctx)
@@ -74,17 +70,14 @@ type processor struct {
 }
 
 // serveViewers prepares what VIEWER needs for as long as the process runs.
-func (p *processor) serveViewers() (err error) {
-	if !p.Viewers.On {
-		return nil
-	}
+func (p *processor) serveViewers() {
 	if p.PairStores == nil {
 		p.PairStores = NewMemoryPairStores()
 	}
-	if p.viewers, err = viewer.NewService(p.Viewers.Secret, p.Metrics); err == nil && p.Serve != nil {
+	p.viewers = viewer.NewService(p.Viewers.Secret, p.Metrics)
+	if p.Serve != nil {
 		p.Serve("POST "+pairs.ReadPath, p.viewers)
 	}
-	return err
 }
 
 // stages returns the stages that a processor runs.

@@ -19,7 +19,7 @@ func StoreConfig(s settings.Settings) state.Config {
 
 // DiskGuard returns a guard for the disk that holds the data directory, with a health check named "disk". The guard calls
 // the given function to find out how many bytes are free. If that function is nil, the guard asks the operating system.
-func DiskGuard(p *process.Process, free func(dir string) (uint64, error)) (*state.Guard, error) {
+func DiskGuard(p *process.Process, free func(dir string) (uint64, error)) *state.Guard {
 	return state.NewGuard(state.GuardConfig{
 		Dir: p.Settings.DataDir, Reserve: uint64(p.Settings.DiskReserveMiB) << 20, Free: free,
 		Check: p.Health.Check("disk"), Metrics: p.Registry, Log: p.Log,

@@ -46,10 +46,7 @@ func loggedConfig(t *testing.T, log io.Writer, environ ...string) (pipeline.Conf
 		Settings: s, Log: slog.New(slog.NewTextHandler(log, nil)),
 		Registry: prometheus.NewRegistry(), Health: new(admin.Health),
 	}
-	guard, err := state.NewGuard(state.GuardConfig{Dir: t.TempDir(), Metrics: p.Registry, Log: p.Log})
-	if err != nil {
-		t.Fatal(err)
-	}
+	guard := state.NewGuard(state.GuardConfig{Dir: t.TempDir(), Metrics: p.Registry, Log: p.Log})
 	return pipeline.ConfigFrom(p, dir, guard), p.Health
 }
 

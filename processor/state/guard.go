@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"distributed-counter/internal/admin"
 )
@@ -69,17 +70,13 @@ type Guard struct {
 
 // NewGuard returns a Guard. The health check in cfg.Check is not ready until [Guard.Err] has
 // first measured the free space.
-func NewGuard(cfg GuardConfig) (*Guard, error) {
+func NewGuard(cfg GuardConfig) *Guard {
 	if cfg.Free == nil {
 		cfg.Free = FreeSpace
 	}
-	g := &Guard{cfg: cfg, free: prometheus.NewGauge(prometheus.GaugeOpts{
+	return &Guard{cfg: cfg, free: promauto.With(cfg.Metrics).NewGauge(prometheus.GaugeOpts{
 		Namespace: "likes", Name: "disk_free_bytes", Help: "Bytes that are free on the disk of the data directory.",
 	})}
-	if err := cfg.Metrics.Register(g.free); err != nil {
-		return nil, fmt.Errorf("register metrics of the disk: %w", err)
-	}
-	return g, nil
 }
 
 // Run keeps health and metrics up to date until ctx is done.

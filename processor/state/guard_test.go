@@ -34,8 +34,7 @@ type world struct {
 func newWorld(t *testing.T, free uint64) *world {
 	t.Helper()
 	w := &world{free: free, metrics: prometheus.NewRegistry()}
-	var err error
-	w.guard, err = state.NewGuard(state.GuardConfig{
+	w.guard = state.NewGuard(state.GuardConfig{
 		Dir: "data", Reserve: 100 * mib, Metrics: w.metrics, Check: w.health.Check("disk"),
 		Log: slog.New(slog.NewTextHandler(&w.log, nil)),
 		Free: func(string) (uint64, error) {
@@ -44,9 +43,6 @@ func newWorld(t *testing.T, free uint64) *world {
 			return w.free, w.blind
 		},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	return w
 }
 

@@ -92,10 +92,7 @@ func (c *Config) runBroker(ctx context.Context, k *keeper, dir *state.Dir) error
 	p := c.Process
 	s := &p.Settings
 	defer context.AfterFunc(ctx, dir.Interrupt)()
-	guard, err := pipeline.DiskGuard(p, k.hold(c.Free))
-	if err != nil {
-		return err
-	}
+	guard := pipeline.DiskGuard(p, k.hold(c.Free))
 	// The broker cannot start on a full disk, and all other parts need the broker.
 	if err := guard.Peek(); err != nil {
 		return err

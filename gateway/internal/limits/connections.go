@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"distributed-counter/gateway/internal/clients"
 	"distributed-counter/internal/http/remote"
@@ -70,26 +71,22 @@ type Bounds struct {
 
 // NewConnections returns bounded connections. Those from a peer carry the requests of many clients, so the bound per
 // address does not apply to them.
-func NewConnections(b Bounds, roster *clients.Roster, isPeer func(host string) bool) *Connections {
+func NewConnections(b Bounds, roster *clients.Roster, isPeer func(string) bool, r prometheus.Registerer) *Connections {
+	auto := promauto.With(r)
 	return &Connections{most: connectionsPerClient * b.Clients, perAddress: connectionsPerClient * b.PerAddress,
 		files: b.Files, roster: roster, isPeer: isPeer,
 		open: make(map[net.Conn]*connection), hosts: make(map[string]*host),
-		unserved: prometheus.NewCounter(prometheus.CounterOpts{
+		unserved: auto.NewCounter(prometheus.CounterOpts{
 			Name: "likes_gateway_connections_unserved_total",
 			Help: "Connections that ended before the headers of a request had arrived.",
 		}),
-		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
+		refused: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_gateway_connections_refused_total", Help: "Connections that were closed at once, because there were too many.",
 		}, []string{"bound"}),
-		evicted: prometheus.NewCounter(prometheus.CounterOpts{
+		evicted: auto.NewCounter(prometheus.CounterOpts{
 			Name: "likes_gateway_connections_evicted_total", Help: "Idle connections that were closed to make room for new ones.",
 		}),
 	}
-}
-
-// Metrics returns the collectors that count refused, evicted and unserved connections.
-func (c *Connections) Metrics() []prometheus.Collector {
-	return []prometheus.Collector{c.unserved, c.refused, c.evicted}
 }
 
 // Accept handles a new connection. If a bound is reached and no idle connection can be evicted,

@@ -34,7 +34,7 @@ type removal struct {
 func newFleet(t *testing.T, names ...string) *fleet {
 	f := &fleet{t: t, net: newNetwork(), peers: make(map[string]*Peers)}
 	for _, name := range names {
-		p := newPeers(Config{Network: &place{f.net, name}, Log: slog.New(&removals{f, name}), Metrics: NewMetrics()})
+		p := newPeers(Config{Network: &place{f.net, name}, Log: slog.New(&removals{f, name}), Metrics: NewMetrics(nil)})
 		p.Join("likes")
 		f.peers[name] = p
 		p.serve(f.net.listen(name), name)

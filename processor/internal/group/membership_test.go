@@ -34,7 +34,7 @@ type processor struct {
 // start starts a member. The member's session does not time out during the test.
 func start(t *testing.T, cluster *kafkatest.Cluster, balancers ...kgo.GroupBalancer) *processor {
 	t.Helper()
-	p := &processor{peers: Listen(Config{Addr: ":0", Host: "127.0.0.1", Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics()})}
+	p := &processor{peers: Listen(Config{Addr: ":0", Host: "127.0.0.1", Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(nil)})}
 	p.m = p.peers.Join("group")
 	if len(balancers) == 0 {
 		balancers = p.m.Balancers()

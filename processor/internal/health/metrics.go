@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"distributed-counter/internal/suspect"
 	"distributed-counter/processor/internal/group"
@@ -33,9 +34,10 @@ type Metrics struct {
 	Peers                     *group.Metrics
 }
 
-func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	auto := promauto.With(r)
 	counter := func(name, help string) prometheus.Counter {
-		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "likes", Name: name, Help: help})
+		return auto.NewCounter(prometheus.CounterOpts{Namespace: "likes", Name: name, Help: help})
 	}
 	m := &Metrics{
 		Read:      counter("read_total", "Ingestion records whose likes were summed."),
@@ -49,61 +51,48 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 		Unlikes:   counter("taken_back_total", "Unlikes that active tasks added to panes, including unlikes that are read again after a restore."),
 		Published: counter("final_counts_total", "Final counts published."),
 		Running:   counter("running_counts_total", "Running counts sent."),
-		Skew: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "clock_skew_seconds",
+		Skew: auto.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "clock_skew_seconds",
 			Help: "Lower bound on how far the local clock is ahead of the brokers' clock; negative if it is behind."}),
-		PassedOver: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "passed_over_total",
+		PassedOver: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "passed_over_total",
 			Help: "Record batches that cannot be read, and records in our own topics that no processor wrote."}, []string{"topic"}),
-		Suspect: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "suspect_records_total",
+		Suspect: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "suspect_records_total",
 			Help: "Ingestion records that were counted, but probably not as their producer meant."}, []string{"kind"}),
-		Interrupted: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Interrupted: auto.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "likes", Name: "tasks_interrupted_total",
 			Help: "Times that a task had to begin again. A few times are normal when a broker or a processor is lost."},
 			[]string{"stage"}),
-		transactions: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "transactions_total",
+		transactions: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "transactions_total",
 			Help: "Transactions committed."}, []string{"stage"}),
-		commitSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		commitSeconds: auto.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: "likes", Name: "transaction_duration_seconds",
 			Help: "Time from the first record of a transaction to its end.", Buckets: prometheus.ExponentialBuckets(0.002, 2, 13)}, []string{"stage"}),
-		lookUps: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "store_lookups_total",
+		lookUps: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "store_lookups_total",
 			Help: "Videos (stage=count) and rows of viewers (stage=viewer) that were looked up in a store."},
 			[]string{"stage"}),
-		lookUpSeconds: prometheus.NewCounterVec(prometheus.CounterOpts{
+		lookUpSeconds: auto.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "likes", Name: "store_lookup_seconds_total",
 			Help: "Time that the look-ups in the stores have taken, including the wait for the disk."},
 			[]string{"stage"}),
-		FinalDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
+		FinalDelay: auto.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "likes", Name: "final_count_delay_seconds",
 			Help:    "Time from the end of a window to the commit of its final counts. Up to ten seconds are normal.",
 			Buckets: prometheus.ExponentialBuckets(1, 2, 16)}),
 		Parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since not all videos fit into memory."),
 		Throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
 		Scrubs:    counter("scrubs_total", "Times that a partition of the changelog was checked from its start to its end."),
-		DamagedChangelogs: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "damaged_changelogs",
+		DamagedChangelogs: auto.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "damaged_changelogs",
 			Help: "Partitions of the changelog in which the scrub has found data that would stop a restore."}),
-		heldUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
+		heldUp: auto.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
 			Help: "Tasks that are not ready, by cause. A stage that has not joined its group counts as one task."}, []string{"stage", "cause"}),
-		Memory: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
+		Memory: auto.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
 			Help: "Memory taken by videos with unpublished likes (part=videos), and by fetched records that wait for their tasks (part=fetches)."}, []string{"part"}),
-		Tasks: newTaskMetrics(),
-		Peers: group.NewMetrics(),
+		Tasks: newTaskMetrics(auto),
+		Peers: group.NewMetrics(r),
 	}
 	for _, kind := range suspect.Kinds {
 		m.Suspect.WithLabelValues(kind.Name) // from 0, so that the first record is an increase
 	}
-	for _, g := range m.Tasks.all() {
-		if err := r.Register(g); err != nil {
-			return nil, fmt.Errorf("register metrics: %w", err)
-		}
-	}
-	for _, c := range append(m.Peers.All(), m.Read, m.Dead, m.Lost, m.Truncated, m.Ahead, m.Repeated, m.Suspect,
-		m.Counted, m.Late, m.Unlikes, m.Published,
-		m.Running, m.PassedOver, m.Skew, m.Interrupted, m.transactions, m.commitSeconds, m.FinalDelay,
-		m.Throttled, m.heldUp, m.Memory, m.Parts, m.Scrubs, m.DamagedChangelogs, m.lookUps, m.lookUpSeconds) {
-		if err := r.Register(c); err != nil {
-			return nil, fmt.Errorf("register metrics: %w", err)
-		}
-	}
-	return m, nil
+	return m
 }
 
 func (m *Metrics) Committed(stage string, took time.Duration) {
@@ -138,9 +127,9 @@ type TaskMetrics struct {
 	lag, unstable, restoring, estimate, age, standby, keys, waited, interval *prometheus.GaugeVec
 }
 
-func newTaskMetrics() TaskMetrics {
+func newTaskMetrics(auto promauto.Factory) TaskMetrics {
 	gauge := func(name, help string) *prometheus.GaugeVec {
-		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: name, Help: help},
+		return auto.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: name, Help: help},
 			[]string{"stage", "partition"})
 	}
 	return TaskMetrics{
@@ -156,7 +145,7 @@ func newTaskMetrics() TaskMetrics {
 				"Only partitions that forget them early, for lack of memory, have a value."),
 		waited: gauge("running_wait_seconds",
 			"How long the oldest running counts of a task have waited for their turn. It is 0 except for stage=count."),
-		interval: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "commit_interval_seconds",
+		interval: auto.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "commit_interval_seconds",
 			Help: "The interval at which a task commits while likes come. " +
 				"The reason is short, configured, heavy, crowded or backlog; only the present one has a value."},
 			[]string{"stage", "partition", "reason"}),
@@ -167,15 +156,11 @@ func newTaskMetrics() TaskMetrics {
 	}
 }
 
-func (m *TaskMetrics) all() []*prometheus.GaugeVec {
-	return []*prometheus.GaugeVec{
-		m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys, m.waited, m.interval,
-	}
-}
-
 // Forget deletes the gauges of a task.
 func (m *TaskMetrics) Forget(stage string, partition int32) {
-	for _, g := range m.all() {
+	for _, g := range []*prometheus.GaugeVec{
+		m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys, m.waited, m.interval,
+	} {
 		g.DeletePartialMatch(prometheus.Labels{"stage": stage, "partition": fmt.Sprint(partition)})
 	}
 }

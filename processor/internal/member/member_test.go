@@ -34,10 +34,7 @@ func (noHealth) Note(string, string) {}
 // The group can assign partitions to a process that is already leaving the group. The process must not start a task
 // then, because it would not wait for that task to end.
 func TestNoTaskStartsWhileLeaving(t *testing.T) {
-	m, err := health.NewMetrics(prometheus.NewRegistry())
-	if err != nil {
-		t.Fatal(err)
-	}
+	m := health.NewMetrics(prometheus.NewRegistry())
 	cl, err := kgo.NewClient()
 	if err != nil {
 		t.Fatal(err)

@@ -268,11 +268,10 @@ func TestDeletedRowsLeaveTheDiskWithinADay(t *testing.T) {
 
 func TestFullDisk(t *testing.T) {
 	free := uint64(1 << 30)
-	guard, err := state.NewGuard(state.GuardConfig{
+	guard := state.NewGuard(state.GuardConfig{
 		Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 		Free: func(string) (uint64, error) { return free, nil },
 	})
-	must(t, err)
 	f := inFolder(t, Config{Guard: guard})
 	s, rows := open(t, f, 0), generation("ann", 1)
 	free = 0

@@ -242,11 +242,8 @@ func TestKeysOnAFullDiskMoveToAnotherProcessor(t *testing.T) {
 func fillKeyDisk(t *testing.T, s *pipelinetest.Storage) *atomic.Uint64 {
 	t.Helper()
 	dir, free := t.TempDir(), new(atomic.Uint64)
-	guard, err := state.NewGuard(state.GuardConfig{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
+	guard := state.NewGuard(state.GuardConfig{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler), Free: func(string) (uint64, error) { return free.Load(), nil }})
-	if err != nil {
-		t.Fatal(err)
-	}
 	s.Cfg.Keys.Most, s.Cfg.Keys.Disk = 2, state.KeyDisk(dir, guard)
 	return free
 }

@@ -36,16 +36,13 @@ func (s *scripted) Attempt(context.Context) (err error) {
 
 func TestAttemptsRepeatUntilAStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, err := health.NewMetrics(prometheus.NewRegistry())
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := health.NewMetrics(prometheus.NewRegistry())
 		e := &Env{Log: slog.New(slog.DiscardHandler), Metrics: m, Throttle: new(health.Throttle)}
 		stop := health.Stopf("no use")
 		s := &scripted{errs: []error{errors.New("interrupted"), health.Holdf("held"), stop}}
 		one, began := e.NewTask(s, 0, func() {}), time.Now()
 		one.TakeOver()
-		err = one.Run(t.Context(), func(context.Context) error { s.calls = append(s.calls, "ask"); return nil })
+		err := one.Run(t.Context(), func(context.Context) error { s.calls = append(s.calls, "ask"); return nil })
 		one.End()
 		want := []string{"promoted", "started", "attempt", "ask", "attempt", "ask", "attempt", "ended"}
 		if !errors.Is(err, stop) || !slices.Equal(s.calls, want) {

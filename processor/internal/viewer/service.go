@@ -1,12 +1,12 @@
 package viewer
 
 import (
-	"fmt"
 	"strconv"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/format/pairs"
@@ -41,21 +41,22 @@ type view struct {
 const malformed = "malformed"
 
 // NewService registers the metrics. With an empty secret, anybody may read.
-func NewService(secret string, r prometheus.Registerer) (*Service, error) {
+func NewService(secret string, r prometheus.Registerer) *Service {
+	auto := promauto.With(r)
 	s := &Service{
 		secret: secret, views: make(map[int32]*view),
-		intents: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "viewer_intents_total",
+		intents: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "viewer_intents_total",
 			Help: "Viewers' intents, by result. An intent created or removed a pair (liked, unliked), " +
 				"changed nothing (unchanged), was an erasure (erased), was passed on to its viewer's partition " +
 				"(forwarded), or could not be read (malformed). A like is refused if its viewer has reached " +
 				"the limit per hour (limited) or has too many pairs (full), or if the video is being erased " +
 				"(closed). The result imported counts pairs, not intents."}, []string{"result"}),
-		reads: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "viewer_reads_total",
+		reads: auto.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "viewer_reads_total",
 			Help: "Reads of viewers' likes that this processor has answered, by HTTP status. " +
 				"401 means that the gateway has another COUNTER_VIEWERS_SECRET, 409 that it reads another Kafka " +
 				"cluster, and 410 that the write of a receipt is lost. A few answers of 421 and 503 are normal " +
 				"while a partition moves to another processor."}, []string{"code"}),
-		pairs: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "viewer_pairs",
+		pairs: auto.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "viewer_pairs",
 			Help: "Pairs of a viewer and a liked video, in each partition that this process leads."}, []string{"partition"}),
 	}
 	// All series begin at 0, so that an alert sees their first increase.
@@ -66,12 +67,7 @@ func NewService(secret string, r prometheus.Registerer) (*Service, error) {
 	for _, code := range []string{"200", "400", "401", "409", "410", "421", "503"} {
 		s.reads.WithLabelValues(code)
 	}
-	for _, c := range []prometheus.Collector{s.intents, s.reads, s.pairs} {
-		if err := r.Register(c); err != nil {
-			return nil, fmt.Errorf("register metrics: %w", err)
-		}
-	}
-	return s, nil
+	return s
 }
 
 func (s *Service) count(c *ledger.Changes) {

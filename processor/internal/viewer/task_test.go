@@ -25,8 +25,7 @@ type site struct {
 func withTask(t *testing.T, partitions int, test func(*site)) {
 	tasktest.Run(t, partitions, func(base *tasktest.Site) {
 		s := &site{Site: base}
-		service, err := NewService("", s.Metrics)
-		s.Must(err)
+		service := NewService("", s.Metrics)
 		s.stage = New(s.Env, Options{
 			Viewers: s.Env.TopicSet.Viewers, Stores: pairstore.NewMemory(), Service: service,
 			Transaction: 2 << 20, Fetches: 32 << 20,

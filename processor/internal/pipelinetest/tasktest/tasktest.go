@@ -69,8 +69,7 @@ func (s *Site) wire(partitions int) {
 	cl := kafkatest.NewClient(s.T, options("")...)
 	admin := kadm.NewClient(cl)
 	s.reports.out = s.Output()
-	metrics, err := health.NewMetrics(s.Metrics)
-	s.Must(err)
+	metrics := health.NewMetrics(s.Metrics)
 	e := &task.Env{
 		Shared: settings.Shared{
 			Topics: s.Topics, Group: "g", Brokers: s.Kafka.ListenAddrs(),
@@ -101,6 +100,7 @@ func (s *Site) wire(partitions int) {
 		IDs: make(map[string]window.TopicID), OnConfigs: e.Producers.Limits.Learn, OnWait: func(error) {},
 		BeforeCreate: func(context.Context, kadm.TopicDetails) error { return nil },
 	}
+	var err error
 	e.Kafka, err = fetch.NewCluster(cl, fetch.Config{
 		Ingestion: s.Topics.Ingestion, Internal: []string{s.Topics.Positions, s.Topics.Repartition, s.Topics.Changelog},
 		IDs: e.TopicSet.IDs, ClientOptions: options, OnUnreadable: e.PassCommitted,
