@@ -12,7 +12,7 @@ import (
 )
 
 // protocol is the name of the group's protocol: cooperative-sticky, extended with this
-// package's user data. The group uses this protocol once all members support it.
+// package's user data.
 const protocol = "cooperative-sticky-peers"
 
 // balancer speaks the client's cooperative-sticky protocol, and assigns
@@ -178,16 +178,3 @@ func (m *joined) candidate(topic string) candidate {
 type plan []kmsg.SyncGroupRequestGroupAssignment
 
 func (p plan) IntoSyncAssignment() []kmsg.SyncGroupRequestGroupAssignment { return p }
-
-// fallback is the client's cooperative-sticky balancer. A group uses this balancer while
-// some of its members do not support this package's protocol. Then no member learns the
-// addresses of the others, and none follows a partition.
-type fallback struct {
-	kgo.GroupBalancer
-	m *Membership
-}
-
-func (b *fallback) ParseSyncAssignment(raw []byte) (map[string][]int32, error) {
-	b.m.joined(nil, nil)
-	return b.GroupBalancer.ParseSyncAssignment(raw)
-}

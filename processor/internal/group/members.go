@@ -3,9 +3,10 @@ package group
 import (
 	"bytes"
 	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"slices"
+
+	"github.com/twmb/franz-go/pkg/kbin"
 )
 
 // ID identifies one run of a process. A process that restarts gets a new ID.
@@ -69,79 +70,52 @@ const longest = 1 << 10
 var errEncoding = errors.New("the user data from another group member is not in a known encoding")
 
 func appendFollowed(b []byte, followed []Followed) []byte {
-	b = binary.BigEndian.AppendUint16(b, uint16(len(followed)))
+	b = kbin.AppendUint16(b, uint16(len(followed)))
 	for _, f := range followed {
-		next := byte(0)
-		if f.Next {
-			next = 1
-		}
-		b = append(binary.BigEndian.AppendUint32(b, uint32(f.Partition)), next)
+		b = kbin.AppendBool(kbin.AppendInt32(b, f.Partition), f.Next)
 	}
 	return b
 }
 
 // parseFollowed returns nil unless b begins with a complete list.
 func parseFollowed(b []byte) (followed []Followed) {
-	const entrySize = 4 + 1
-	if len(b) < 2 || len(b) < 2+entrySize*int(binary.BigEndian.Uint16(b)) {
-		return nil
+	r := kbin.Reader{Src: b}
+	for left := r.Uint16(); left > 0 && r.Ok(); left-- {
+		followed = append(followed, Followed{Partition: r.Int32(), Next: r.Int8() == 1})
 	}
-	for i := range int(binary.BigEndian.Uint16(b)) {
-		entry := b[2+entrySize*i:]
-		followed = append(followed, Followed{Partition: int32(binary.BigEndian.Uint32(entry)), Next: entry[4] == 1})
+	if !r.Ok() {
+		return nil
 	}
 	return followed
 }
 
 // appendMembers appends a list of members to an assignment. The assignment's receiver has to watch these members.
 func appendMembers(b []byte, members []Member) []byte {
-	b = binary.BigEndian.AppendUint16(append(b, version), uint16(len(members)))
+	b = kbin.AppendUint16(append(b, version), uint16(len(members)))
 	for _, m := range members {
-		b = append(appendText(b, m.MemberID), m.ID[:]...)
-		b = appendText(b, m.Addr)
+		b = append(kbin.AppendString(b, m.MemberID), m.ID[:]...)
+		b = kbin.AppendString(b, m.Addr)
 	}
 	return b
 }
 
 func parseMembers(b []byte) (members []Member, rest []byte, err error) {
-	if len(b) < 3 || b[0] != version {
-		return nil, nil, errEncoding
-	}
-	n := int(binary.BigEndian.Uint16(b[1:]))
-	b = b[3:]
-	if n > mostPeers {
+	r := kbin.Reader{Src: b}
+	v, n := r.Int8(), r.Uint16()
+	if !r.Ok() || v != version || n > mostPeers {
 		return nil, nil, errEncoding
 	}
 	members = make([]Member, n)
 	for i := range members {
 		m := &members[i]
-		if m.MemberID, b, err = cutText(b); err != nil {
-			return nil, nil, err
-		}
-		if len(b) < len(m.ID) {
+		m.MemberID = r.String()
+		copy(m.ID[:], r.Span(len(m.ID)))
+		m.Addr = r.String()
+		if !r.Ok() || max(len(m.MemberID), len(m.Addr)) > longest {
 			return nil, nil, errEncoding
 		}
-		b = b[copy(m.ID[:], b):]
-		if m.Addr, b, err = cutText(b); err != nil {
-			return nil, nil, err
-		}
 	}
-	return members, b, nil
-}
-
-func appendText(b []byte, s string) []byte {
-	return append(binary.BigEndian.AppendUint16(b, uint16(len(s))), s...)
-}
-
-func cutText(b []byte) (s string, rest []byte, err error) {
-	if len(b) < 2 {
-		return "", nil, errEncoding
-	}
-	n := int(binary.BigEndian.Uint16(b))
-	if n > longest || len(b) < 2+n {
-		return "", nil, errEncoding
-	}
-	return string(b[2 : 2+n]), b[2+n:], nil
+	return members, r.Src, nil
 }
 
 func byID(a, b Member) int { return bytes.Compare(a.ID[:], b.ID[:]) }

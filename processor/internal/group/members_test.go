@@ -61,7 +61,7 @@ func TestJoinData(t *testing.T) {
 	m.Follow(1, func() map[int32]Copy { return map[int32]Copy{4: Behind, 5: Kept, 6: Current} })
 	m.Declare(func() joindata.Standing { return joindata.Standing{Wary: true} })
 	var meta kmsg.ConsumerMemberMetadata
-	if err := meta.ReadFrom(m.Balancers()[0].JoinGroupMetadata([]string{"likes"}, nil, 1)); err != nil {
+	if err := meta.ReadFrom(m.Balancer().JoinGroupMetadata([]string{"likes"}, nil, 1)); err != nil {
 		t.Fatal(err)
 	}
 	want := joindata.Join{

@@ -47,13 +47,13 @@ type Membership struct {
 // many members should follow each partition; it is used only when this member assigns the
 // partitions. The function copies returns the partitions of which this process has a copy; it
 // is called whenever the member joins the group, and must not block. Follow must
-// be called before Balancers.
+// be called before Balancer.
 func (m *Membership) Follow(standbys int, copies func() map[int32]Copy) {
 	m.standbys, m.copies = standbys, copies
 }
 
 // Declare sets a function that is called whenever the member joins the group, and must not block. Its result goes to
-// the member that assigns the partitions, and to operators. Declare must be called before Balancers.
+// the member that assigns the partitions, and to operators. Declare must be called before Balancer.
 func (m *Membership) Declare(f func() joindata.Standing) { m.standing = f }
 
 // SetUnable notes whether this member is unable to work, and reports whether that is a change. The group gives the
@@ -78,12 +78,9 @@ func (m *Membership) Followed() []Followed {
 	return m.followed
 }
 
-// Balancers returns the balancers for the group's client.
-func (m *Membership) Balancers() []kgo.GroupBalancer {
-	return []kgo.GroupBalancer{
-		&balancer{GroupBalancer: kgo.CooperativeStickyBalancer(), m: m},
-		&fallback{kgo.CooperativeStickyBalancer(), m},
-	}
+// Balancer returns the balancer for the group's client.
+func (m *Membership) Balancer() kgo.GroupBalancer {
+	return &balancer{GroupBalancer: kgo.CooperativeStickyBalancer(), m: m}
 }
 
 // Use sets the Kafka client through which this process takes part in the group.

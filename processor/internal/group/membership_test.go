@@ -32,13 +32,11 @@ type processor struct {
 }
 
 // start starts a member. The member's session does not time out during the test.
-func start(t *testing.T, cluster *kafkatest.Cluster, balancers ...kgo.GroupBalancer) *processor {
+func start(t *testing.T, cluster *kafkatest.Cluster, others ...kgo.GroupBalancer) *processor {
 	t.Helper()
 	p := &processor{peers: Listen(Config{Addr: ":0", Host: "127.0.0.1", Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(nil)})}
 	p.m = p.peers.Join("group")
-	if len(balancers) == 0 {
-		balancers = p.m.Balancers()
-	}
+	balancers := append([]kgo.GroupBalancer{p.m.Balancer()}, others...)
 	var err error
 	p.cl, err = kgo.NewClient(
 		kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(p.dial), kgo.ConsumerGroup("group"), kgo.ConsumeTopics(topic),
@@ -215,24 +213,17 @@ func TestPeerLeavesWhileAMemberJoins(t *testing.T) {
 	eventually(t, "the remaining member owns all partitions", func() bool { return a.owns() == 6 })
 }
 
-// During an upgrade, some members know only the Kafka client's built-in protocol, cooperative-sticky. The
-// group uses that protocol until the last of those members has left.
+// A processor of 0.14.0 also offers the Kafka client's built-in protocol, cooperative-sticky.
 func TestMembersOfTwoVersionsShareAGroup(t *testing.T) {
 	cluster := newCluster(t)
 	old := start(t, cluster, kgo.CooperativeStickyBalancer())
-	a, b := start(t, cluster), start(t, cluster)
-	eventually(t, "each member owns two partitions", func() bool {
-		return old.owns() == 2 && a.owns() == 2 && b.owns() == 2
-	})
-	if a.connected()+b.connected() > 0 {
-		t.Error("members are connected although the group's protocol has no addresses")
-	}
-	old.cl.LeaveGroup()
-	eventually(t, "the members of the new version own all partitions, and watch each other", func() bool {
-		return a.owns() == 3 && b.owns() == 3 && a.connected() == 1 && b.connected() == 1
+	eventually(t, "the member of the old version owns all partitions", func() bool { return old.owns() == 6 })
+	a := start(t, cluster)
+	eventually(t, "the members share the partitions, and watch each other", func() bool {
+		return old.owns() == 3 && a.owns() == 3 && old.connected() == 1 && a.connected() == 1
 	})
 	again := start(t, cluster, kgo.CooperativeStickyBalancer())
-	eventually(t, "a member of the old version is in the group again", func() bool {
-		return again.owns() == 2 && a.owns() == 2 && b.owns() == 2 && a.connected() == 0
+	eventually(t, "a member of the old version can join", func() bool {
+		return old.owns() == 2 && a.owns() == 2 && again.owns() == 2 && a.connected() == 2
 	})
 }

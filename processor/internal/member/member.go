@@ -132,7 +132,7 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 	cl, err := kclient.New(append(g.ClientOptions(s.Name),
 		kgo.ConsumerGroup(s.ConsumerGroup),
 		kgo.ConsumeTopics(s.Topic),
-		kgo.Balancers(m.group.Balancers()...),
+		kgo.Balancers(m.group.Balancer()),
 		kgo.SessionTimeout(session),
 		kgo.HeartbeatInterval(min(max(heartbeatInterval, 2*g.Leisure), session/3)),
 		kgo.RebalanceTimeout(rebalanceTimeout),
