@@ -120,6 +120,7 @@ func TestFullDiskStopsNoCounting(t *testing.T) {
 			guard := state.NewGuard(state.GuardConfig{Reserve: 1 << 20, Metrics: prometheus.NewRegistry(), Log: cfg.Log,
 				Free: func(string) (uint64, error) { return free[i].Load(), nil }})
 			cfg.Stores, cfg.Standbys, cfg.Member = guard.Stores(cfg.Stores), 1, strconv.Itoa(i)
+			cfg.Space = guard.Err
 			s.launch(cfg)
 		}
 		leads := func(want ...int) {

@@ -211,7 +211,7 @@ func (s *site) processor() pipeline.Config {
 			LiveInterval: time.Second, LiveBudget: v.LiveBudget, TransactionTimeout: v.TransactionTimeout,
 		},
 		TestOptions: pipeline.TestOptions{Uncompressed: true}, Client: s.kafka(),
-		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
+		Keys: window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10}, Memory: fleettest.Memory,
 		Stores: stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
 	}
 }

@@ -26,7 +26,7 @@ import (
 	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -53,7 +53,7 @@ func inImportSite(t *testing.T, seed uint64, test func(*importSite)) {
 // start starts a processor on the site's stores, and waits until it counts.
 func (s *importSite) start() (stop func()) { return s.startOn(s.Cfg.Stores) }
 
-func (s *importSite) startOn(stores pipeline.Stores) (stop func()) {
+func (s *importSite) startOn(stores state.Stores) (stop func()) {
 	cfg := s.Next()
 	cfg.Stores = stores
 	stop = fleettest.Start(s.T, cfg)

@@ -17,12 +17,12 @@ type adminHealth struct {
 // newAdminHealth returns an adminHealth that already has the check "kafka". Without any check, the process would appear ready
 // before the pipeline has reported anything.
 func newAdminHealth(process *admin.Health) *adminHealth {
-	h := &adminHealth{process: process}
+	h := &adminHealth{process: process, checks: make(map[string]*admin.Check)}
 	h.check("kafka")
 	return h
 }
 
-// Set implements pipeline.Health.
+// Set implements health.Reporter.
 func (h *adminHealth) Set(part string, err error) {
 	check := h.check(part)
 	if err != nil {
@@ -32,15 +32,12 @@ func (h *adminHealth) Set(part string, err error) {
 	check.Ready()
 }
 
-// Note implements pipeline.Health.
+// Note implements health.Reporter.
 func (h *adminHealth) Note(part, note string) { h.check(part).ReadyWith(note) }
 
 func (h *adminHealth) check(part string) *admin.Check {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.checks == nil {
-		h.checks = make(map[string]*admin.Check)
-	}
 	if h.checks[part] == nil {
 		h.checks[part] = h.process.Check(part)
 	}

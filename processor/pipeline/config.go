@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"cmp"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -14,8 +13,8 @@ import (
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
-	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/group"
+	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
@@ -48,6 +47,8 @@ type Config struct {
 	// Hold is needed only if a broker shares its disk with this process. In that case, a
 	// full disk stops the writes to Kafka as well as the writes to the stores.
 	Hold func() error
+	// Space, if set, fails while the disk of all stores is full.
+	Space func() error
 
 	// Tracer records traces of likes. May be nil.
 	Tracer *trace.Tracer
@@ -66,10 +67,10 @@ type Config struct {
 	// Serve adds a handler to the server at AdminAddr. It is called once if viewers are on, and may be nil.
 	Serve func(pattern string, h http.Handler)
 
-	Stores  Stores
+	Stores  state.Stores
 	Log     *slog.Logger
 	Metrics prometheus.Registerer
-	Health  Health
+	Health  health.Reporter
 }
 
 // TestOptions is zero in every program that is shipped.
@@ -87,35 +88,11 @@ type TestOptions struct {
 	ClockWrong time.Duration
 }
 
-// Stores opens the stores of the repartition partitions. Several goroutines call
-// its methods, but only one at a time for the same partition.
-type Stores interface {
-	// Open opens the store of a repartition partition, or creates it. For a
-	// store that is damaged or of another version, the error wraps
-	// state.ErrDamaged.
-	Open(partition int) (state.Store, error)
-	// Destroy deletes the store of a repartition partition, which must be
-	// closed.
-	Destroy(partition int) error
-	// Partitions returns the partitions that have a store.
-	Partitions() ([]int, error)
-}
-
 // PairStores has the stores of VIEWER's partitions.
 type PairStores = pairstore.Stores
 
 // NewMemoryPairStores returns stores in memory. Like a disk, they can serve one call of [Run] after another.
 func NewMemoryPairStores() PairStores { return pairstore.NewMemory() }
-
-// Health receives the health of the processor's components. Its methods are
-// called by several goroutines.
-type Health interface {
-	// Set records the health of a component. A nil err means that the component is well.
-	// Any other err is the reason why the component is not ready.
-	Set(part string, err error)
-	// Note records that a component is well, and attaches a remark to it.
-	Note(part, note string)
-}
 
 // validate checks what package settings cannot, since only a processor needs it.
 func (c *Config) validate() error {
@@ -126,21 +103,19 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// Memory bounds how much data a processor holds. Sizes are in bytes. If a field is zero, its default applies.
+// Memory bounds how much data a processor holds. Sizes are in bytes.
 type Memory struct {
 	// Fetches bounds the total size of the fetched records that wait for their tasks. Once this bound is reached,
-	// records are fetched only for tasks that have nothing left to process. The default is 128 MiB.
+	// records are fetched only for tasks that have nothing left to process.
 	Fetches int64
-	// Fetch bounds the compressed size of the records that one fetch returns for one partition. The default is 1 MiB.
+	// Fetch bounds the compressed size of the records that one fetch returns for one partition.
 	Fetch int32
 	// KeyFetch bounds the compressed size of a fetch when a partition's idempotency keys
-	// are read back from Kafka. The default is 1 MiB.
+	// are read back from Kafka.
 	KeyFetch int32
-	// Transaction bounds the size of the keys and values that a task writes in one
-	// transaction. The default is 32 MiB.
+	// Transaction bounds the size of the keys and values that a task writes in one transaction.
 	Transaction int
-	// Sums bounds the number of sums that a task of PARTITION holds between two
-	// transactions. The default is [window.MaxSum].
+	// Sums bounds the number of sums that a task of PARTITION holds between two transactions.
 	Sums int
 	// Videos bounds the memory for videos with unpublished likes, in all tasks of
 	// COUNT together. If the videos need more, they are counted in several parts. Zero means no limit.
@@ -149,20 +124,9 @@ type Memory struct {
 	// to its store. Large batches make a restore faster. Whatever this size is, a batch holds at least 10,000
 	// records, or Config.PartRecords if that is less.
 	Restore int
-	// ViewerFetches and ViewerTransaction are Fetches and Transaction for VIEWER. The defaults are 32 and 2 MiB.
+	// ViewerFetches and ViewerTransaction are Fetches and Transaction for VIEWER.
 	ViewerFetches     int64
 	ViewerTransaction int
-}
-
-func (m Memory) withDefaults() Memory {
-	m.Fetches = cmp.Or(m.Fetches, 128<<20)
-	m.Fetch = cmp.Or(m.Fetch, 1<<20)
-	m.KeyFetch = cmp.Or(m.KeyFetch, 1<<20)
-	m.Transaction = cmp.Or(m.Transaction, commit.MostTransaction)
-	m.Sums = cmp.Or(m.Sums, window.MaxSum)
-	m.ViewerFetches = cmp.Or(m.ViewerFetches, 32<<20)
-	m.ViewerTransaction = cmp.Or(m.ViewerTransaction, 2<<20)
-	return m
 }
 
 // schema describes the topics that this processor needs.

@@ -61,7 +61,7 @@
 // and reports the state of its tasks, since otherwise an older report could replace a newer one. Under it, the member
 // takes the locks of these values, none of which may call the member while its own lock is held:
 //
-//   - Progress, HoldUps and Throttle of package health, and [Health]
+//   - Progress, HoldUps and Throttle of package health, and Config.Health
 //   - reach.Links, for the brokers that cannot be reached
 //   - task.Losses, for the notes of the group's offsets
 //   - group.Membership, while the member is being created

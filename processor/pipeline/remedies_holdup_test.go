@@ -203,7 +203,7 @@ func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	bytes.Store(free << 20)
 	guard := state.NewGuard(state.GuardConfig{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
 		Check: new(admin.Health).Check("disk"), Metrics: prometheus.NewRegistry(), Log: r.Cfg.Log})
-	r.Cfg.Stores = guard.Stores(r.Cfg.Stores)
+	r.Cfg.Stores, r.Cfg.Space = guard.Stores(r.Cfg.Stores), guard.Err
 	r.restart()
 	return bytes
 }

@@ -38,7 +38,6 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := cfg.validate(); err != nil {
 		return err
 	}
-	cfg.Memory = cfg.Memory.withDefaults()
 	p := &processor{Config: cfg, metrics: health.NewMetrics(cfg.Metrics), clock: &commit.Clock{Wrong: cfg.ClockWrong}}
 	if p.Viewers.On {
 		p.serveViewers()
@@ -48,8 +47,8 @@ func Run(ctx context.Context, cfg Config) error {
 		if errors.Is(err, member.ErrSessionChanged) {
 			continue // if ctx is done, run returns nil at once
 		}
-		replaced := (*fetch.ReplacedError)(nil)
-		if !errors.As(err, &replaced) {
+		replaced, ok := errors.AsType[*fetch.ReplacedError](err)
+		if !ok {
 			return err
 		}
 		if ctx.Err() != nil {
@@ -172,12 +171,9 @@ func (p *processor) newEnv(cl *kgo.Client, options func(string) []kgo.Opt, quota
 	var err error
 	admin, ids, t := kadm.NewClient(cl), make(map[string]window.TopicID), &p.Topics
 	e := &task.Env{
-		Shared: p.Shared, Processor: p.Processor, MaxTransaction: p.Memory.Transaction, Hold: p.Hold,
+		Shared: p.Shared, Processor: p.Processor, MaxTransaction: p.Memory.Transaction, Hold: p.Hold, Space: p.Space,
 		Clock: p.clock, Pacer: p.pacer(), Throttle: quota,
 		Log: p.Log, Metrics: p.metrics, Tracer: p.Tracer,
-	}
-	if disk, ok := p.Stores.(interface{ Space() error }); ok { // the stores of all stages are on this disk
-		e.Space = disk.Space
 	}
 	if !p.Uncompressed {
 		if e.Compressor, err = transaction.NewZstd(); err != nil {

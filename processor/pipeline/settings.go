@@ -32,7 +32,8 @@ func DiskGuard(p *process.Process, free func(dir string) (uint64, error)) *state
 // state is kept in memory, ConfigFrom logs a note, and adds a health check with the same note.
 func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
 	s, memory := p.Settings, divide(p.Settings)
-	var stores Stores = dir
+	var stores state.Stores = dir
+	var space func() error
 	keys := window.KeyConfig{Window: s.DedupeWindow, Most: memory.keys / window.KeyBytes}
 	var dataDir string
 	var setAside func(int) (string, error)
@@ -41,7 +42,8 @@ func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
 		p.Log.Info(note)
 		p.Health.Check("store").ReadyWith(note)
 	} else {
-		stores, dataDir, setAside = guard.Stores(dir), dir.Path(), dir.SetAside
+		stores, space = guard.Stores(dir), guard.Err
+		dataDir, setAside = dir.Path(), dir.SetAside
 		keys.Disk = state.KeyDisk(dir.Path(), guard)
 	}
 	var pairStores PairStores
@@ -66,6 +68,7 @@ func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
 		DataDir:  dataDir,
 		SetAside: setAside,
 		Stores:   stores,
+		Space:    space,
 		Log:      p.Log,
 		Metrics:  p.Registry,
 		Health:   newAdminHealth(p.Health),

@@ -10,14 +10,13 @@ import (
 
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/internal/pipelinetest"
-	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 )
 
 // slowStores opens one store at a time, and slowly. It imitates a start after kill -9,
 // when each store is read in full.
 type slowStores struct {
-	pipeline.Stores
+	state.Stores
 	turn chan struct{}
 	each time.Duration
 }

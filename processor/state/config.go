@@ -3,18 +3,17 @@ package state
 import "errors"
 
 // Config configures the stores of a process: whether they are in RocksDB or in
-// memory, and how much memory the RocksDB stores may use. A field that is zero
-// takes its default value.
+// memory, and how much memory the RocksDB stores may use.
 type Config struct {
 	// Kind selects where the stores are kept. The default is [Auto].
 	Kind Kind
 	// CacheBytes is the size of the cache of blocks, indexes and filters that
-	// all stores share. The default is 64 MiB.
+	// all stores share.
 	CacheBytes int
 	// WriteBufferBytes is how much a store collects in memory before it writes a file. The store
 	// can use twice that amount of memory, or twice the size of a write batch if the batch is
 	// larger. WriteBufferBytes also limits how much of the changelog is read again after a
-	// crash. The default is 8 MiB.
+	// crash.
 	//
 	// Each open store has a buffer of its own: RocksDB can share one budget
 	// among stores, but the C interface of version 7.8 does not offer that.
@@ -23,7 +22,7 @@ type Config struct {
 	// store's recent publications. While a full buffer is written to RocksDB, new publications
 	// go into a second buffer of this size. Writing a full buffer takes additional memory of
 	// three times its size. A process needs this additional memory only once, because only one
-	// store writes at a time. By default, a store has no write-back buffer.
+	// store writes at a time. With 0, a store has no write-back buffer.
 	WriteBackBytes int
 }
 

@@ -40,15 +40,9 @@ type Dir struct {
 	closed bool
 }
 
-// stores is the set of a process's stores, by partition. Several goroutines may
-// use the set, but only one goroutine at a time may use a given partition.
+// stores are the [Stores] of a Dir.
 type stores interface {
-	// Open opens a store, and creates an empty one if there is none.
-	Open(partition int) (Store, error)
-	// Destroy deletes a store, if there is one. The store must not be open.
-	Destroy(partition int) error
-	// Partitions returns the partitions that have a store, in ascending order.
-	Partitions() ([]int, error)
+	Stores
 
 	interrupt() // makes long calls of Open fail with ErrInterrupted, from now on
 	free()      // frees the memory that the stores share; all stores must be closed

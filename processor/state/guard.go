@@ -105,9 +105,6 @@ func (g *Guard) Err() error {
 	return full
 }
 
-// Space returns the error of [Guard.Err]. It lets a processor ask for space without opening a store.
-func (s guardedStores) Space() error { return s.guard.Err() }
-
 // Peek is like Err, but does not update the health check, and logs only if free space
 // cannot be measured. It is meant for a program that exits, instead of waiting, if the disk is full.
 func (g *Guard) Peek() error {

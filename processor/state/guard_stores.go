@@ -4,10 +4,15 @@ import (
 	"fmt"
 )
 
-// Stores are the stores of a process, by repartition partition.
+// Stores are the stores of a process, by repartition partition. Several goroutines may use them, but only one at a
+// time may use a given partition.
 type Stores interface {
+	// Open opens a store, and creates an empty one if there is none. For a store that is damaged or of another
+	// version, the error wraps [ErrDamaged].
 	Open(partition int) (Store, error)
+	// Destroy deletes a store, if there is one. The store must not be open.
 	Destroy(partition int) error
+	// Partitions returns the partitions that have a store, in ascending order.
 	Partitions() ([]int, error)
 }
 

@@ -2,7 +2,11 @@
 
 package state
 
-import "github.com/linxGnu/grocksdb"
+import (
+	"cmp"
+
+	"github.com/linxGnu/grocksdb"
+)
 
 // Shared and the variables below give the tests in package state_test
 // access to RocksDB's stores and tables.
@@ -20,6 +24,7 @@ const IngestName = ingestName
 
 // NewShared is like newRocksShared, but a small write buffer makes even the small batches of tests count as large.
 func NewShared(c Config) *Shared {
+	c.CacheBytes, c.WriteBufferBytes = cmp.Or(c.CacheBytes, 64<<20), cmp.Or(c.WriteBufferBytes, 8<<20)
 	s := newRocksShared(c)
 	if c.WriteBufferBytes > 0 {
 		s.ingestFrom = c.WriteBufferBytes / ingestShare

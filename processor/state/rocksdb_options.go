@@ -11,9 +11,6 @@ import (
 )
 
 const (
-	defaultCache       = 64 << 20
-	defaultWriteBuffer = 8 << 20
-
 	// RocksDB gets two threads, one to flush and one to compact. All stores of a
 	// process share them. The number is small because a processor needs the CPU for other work.
 	backgroundJobs = 2
@@ -60,12 +57,6 @@ type rocksShared struct {
 // newRocksShared returns the cache and the options that all stores of a process share.
 // They are allocated in C, so the caller must call Close.
 func newRocksShared(c Config) *rocksShared {
-	if c.CacheBytes == 0 {
-		c.CacheBytes = defaultCache
-	}
-	if c.WriteBufferBytes == 0 {
-		c.WriteBufferBytes = defaultWriteBuffer
-	}
 	s := &rocksShared{
 		cache:  newCache(c.CacheBytes),
 		read:   grocksdb.NewDefaultReadOptions(),

@@ -32,10 +32,10 @@ type unready struct {
 // processor is unready while it restores a partition that it has just been assigned.
 const brief = 5 * time.Second
 
-// Note implements pipeline.Health.
+// Note implements health.Reporter.
 func (h *health) Note(part, _ string) { h.Set(part, nil) }
 
-// Set implements pipeline.Health.
+// Set implements health.Reporter.
 func (h *health) Set(part string, err error) {
 	if mutate := h.l.h.w.mutateErr; mutate != nil {
 		err = mutate(err)

@@ -95,7 +95,7 @@ func (h *host) start() *life {
 	if h.peerAddr != "" {
 		cfg.PeerNetwork, cfg.PeerAddr = &h.w.net, h.peerAddr
 	}
-	cfg.Stores = stores{l}
+	cfg.Stores, cfg.Space = stores{l}, stores{l}.Space
 	if h.pairs == nil {
 		h.pairs = pipeline.NewMemoryPairStores()
 	}

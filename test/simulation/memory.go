@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/window"
 )
 
 // These are the memory limits of a simulated processor, in bytes. They are far lower than the limits
@@ -24,7 +25,8 @@ const (
 // while faults strike. The reason is that too little memory delays running counts, and after the faults
 // such a delay would violate the invariant I11 (see doc.go).
 func (w *world) memory() pipeline.Memory {
-	m := pipeline.Memory{Fetches: fetchMemory, Fetch: fetchMemory / 32, Videos: videoMemory}
+	m := pipeline.Memory{Fetches: fetchMemory, Fetch: fetchMemory / 32, Videos: videoMemory,
+		KeyFetch: 1 << 20, Transaction: 32 << 20, Sums: window.MaxSum, ViewerFetches: 32 << 20, ViewerTransaction: 2 << 20}
 	if w.plan.memory > 0 && !w.healed.Load() {
 		m.Videos, m.Sums = w.plan.memory, tightSums
 	}

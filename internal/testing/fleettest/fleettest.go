@@ -63,6 +63,12 @@ func (f *Fleet) Next() pipeline.Config {
 	return cfg
 }
 
+// Memory is enough for a test that is not about memory.
+var Memory = pipeline.Memory{
+	Fetches: 128 << 20, Fetch: 1 << 20, KeyFetch: 1 << 20, Transaction: 32 << 20, Sums: window.MaxSum,
+	ViewerFetches: 32 << 20, ViewerTransaction: 2 << 20,
+}
+
 // Config returns the configuration of a processor with three partitions and empty stores.
 func Config(kafka *kafkatest.Cluster, log *slog.Logger) pipeline.Config {
 	return pipeline.Config{
@@ -76,7 +82,7 @@ func Config(kafka *kafkatest.Cluster, log *slog.Logger) pipeline.Config {
 			LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
 		},
 		TestOptions: pipeline.TestOptions{Uncompressed: true}, Client: kafka.ClientOptions(),
-		Keys:   window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
+		Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20}, Memory: Memory,
 		Stores: new(Disks), Metrics: prometheus.NewRegistry(), Health: new(Health), Log: log,
 	}
 }

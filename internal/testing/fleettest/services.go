@@ -18,7 +18,7 @@ func (d *Disks) Open(p int) (state.Store, error) { return d[p].Open() }
 func (d *Disks) Destroy(p int) error             { return d[p].Destroy() }
 func (d *Disks) Partitions() ([]int, error)      { return nil, nil }
 
-// Health is a [pipeline.Health] that keeps the last report of each part of the processor.
+// Health is a health.Reporter that keeps the last report of each part of the processor.
 type Health struct {
 	mu  sync.Mutex
 	bad map[string]error

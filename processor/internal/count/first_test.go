@@ -14,7 +14,6 @@ import (
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
-	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -104,7 +103,7 @@ type outdatedStore struct {
 func (tt outdatedStore) run(t *testing.T, folderLost bool) {
 	s := pipelinetest.NewStorage(t)
 	topics, older, newer := s.Cfg.Topics, s.Cfg.Stores, new(pipelinetest.Disks)
-	for _, stores := range []pipeline.Stores{older, newer} {
+	for _, stores := range []state.Stores{older, newer} {
 		s.Cfg.Stores = stores
 		s.Start()
 		s.Like("cat", 2)
@@ -174,15 +173,15 @@ func TestSplitStoresCompleteTheChangelog(t *testing.T) {
 // splitStores takes the store of one partition from the embedded Stores. It takes the stores of all
 // remaining partitions from a second source.
 type splitStores struct {
-	pipeline.Stores
-	others pipeline.Stores
+	state.Stores
+	others state.Stores
 	has    int
 
 	mu        sync.Mutex // guards destroyed
 	destroyed []int
 }
 
-func (d *splitStores) of(p int) pipeline.Stores {
+func (d *splitStores) of(p int) state.Stores {
 	if p == d.has {
 		return d.Stores
 	}

@@ -60,15 +60,8 @@ type Options struct {
 	Restore     int // bytes that a restore applies at once
 	DataDir     string
 	SetAside    func(partition int) (folder string, err error)
-	Stores      Stores
+	Stores      state.Stores
 	Health      health.Reporter
-}
-
-// Stores opens the stores, as pipeline.Stores describes.
-type Stores interface {
-	Open(partition int) (state.Store, error)
-	Destroy(partition int) error
-	Partitions() ([]int, error)
 }
 
 // stage is what the tasks of COUNT share.

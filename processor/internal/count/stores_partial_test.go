@@ -9,7 +9,6 @@ import (
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/pipelinetest"
-	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 )
 
@@ -106,9 +105,9 @@ func TestRemedyForPartOfAStore(t *testing.T) {
 
 // catchUpInPart copies the videos of a partition from a newer store to an older one. The
 // older store keeps its position, as it would after an interrupted restore.
-func catchUpInPart(t *testing.T, to, from pipeline.Stores, partition int) {
+func catchUpInPart(t *testing.T, to, from state.Stores, partition int) {
 	t.Helper()
-	open := func(s pipeline.Stores) (state.Store, state.Head) {
+	open := func(s state.Stores) (state.Store, state.Head) {
 		store, err := s.Open(partition)
 		if err != nil {
 			t.Fatal(err)

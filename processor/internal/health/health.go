@@ -37,7 +37,9 @@ const (
 
 // Reporter receives the health of the processor's components, from several goroutines.
 type Reporter interface {
+	// Set records why a component is not ready. A nil err means that it is well.
 	Set(part string, err error)
+	// Note records that a component is well, with a remark.
 	Note(part, note string)
 }
 

@@ -90,10 +90,7 @@ func TestMisspelledIntentsWithoutOffsets(t *testing.T) {
 }
 
 // fullDisk is a disk that can be full.
-type fullDisk struct {
-	pipeline.Stores
-	full atomic.Bool
-}
+type fullDisk struct{ full atomic.Bool }
 
 func (d *fullDisk) Space() error {
 	if d.full.Load() {
@@ -105,8 +102,8 @@ func (d *fullDisk) Space() error {
 func TestViewerHandsOverOnAFullDisk(t *testing.T) {
 	race.SkipShort(t)
 	withViewers(t, func(t *testing.T, s *viewerSite) {
-		disk := &fullDisk{Stores: s.Cfg.Stores}
-		s.Cfg.Stores, s.Cfg.Standbys = disk, 1
+		disk := new(fullDisk)
+		s.Cfg.Space, s.Cfg.Standbys = disk.Space, 1
 		s.Start()
 		second := s.second()
 		time.Sleep(20 * time.Second)

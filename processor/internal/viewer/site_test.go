@@ -42,7 +42,7 @@ func newViewerSite(t *testing.T) *viewerSite {
 func (s *viewerSite) second() (h http.Handler) {
 	cfg, served := s.Cfg, make(chan http.Handler, 1)
 	cfg.Stores, cfg.PairStores, cfg.Metrics, cfg.Health, cfg.AdminAddr = new(pipelinetest.Disks), nil, prometheus.NewRegistry(), new(pipelinetest.Health), "second:9100"
-	cfg.Client = s.Kafka.ClientOptions()
+	cfg.Client, cfg.Space = s.Kafka.ClientOptions(), nil
 	cfg.Serve = func(_ string, h http.Handler) { served <- h }
 	pipelinetest.Start(s.T, cfg)
 	return <-served
