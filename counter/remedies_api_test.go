@@ -24,6 +24,7 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/apitest"
 )
 
 const likeCat = "/videos/cat/likes"
@@ -42,7 +43,7 @@ func (s *site) serve(inFlight int) server {
 		conn, err := s.dial(ctx, network, addr)
 		return deafConn{conn, deafUntil}, err
 	}))
-	a, err := api.New(api.Config{API: settings.API{Deadline: 4 * time.Second, InFlight: inFlight}, Brokers: []string{"localhost:9092"}, Kafka: kafka})
+	a, err := apitest.New(api.Config{API: settings.API{Deadline: 4 * time.Second, InFlight: inFlight}, Brokers: []string{"localhost:9092"}, Kafka: kafka})
 	s.Must(err)
 	return server{s, a, deafUntil}
 }

@@ -1,8 +1,6 @@
 package api
 
 import (
-	"cmp"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -12,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/internal/format/pairs"
@@ -23,18 +22,16 @@ import (
 	"distributed-counter/likes"
 )
 
-// Config configures an API. A field that is zero gets its default.
+// Config configures an API. [ConfigFrom] makes it.
 type Config struct {
 	settings.API
 
-	// Brokers lists the Kafka brokers to connect to first, each as host:port. The
-	// default is localhost:9094.
+	// Brokers lists the Kafka brokers to connect to first, each as host:port.
 	Brokers []string
-	// Topic is the ingestion topic; the default is video_clicks_ingestion. The
-	// processor creates the topic; the API never does.
+	// Topic is the ingestion topic. The processor creates the topic; the API never does.
 	Topic string
-	// Patience is how long a like waits while no broker answers at all, at least 10 ms. The default is Deadline, and a
-	// longer value counts as Deadline. The timeouts of the Kafka client are fractions of it.
+	// Patience is how long a like waits while no broker answers at all, at most Deadline.
+	// The timeouts of the Kafka client are fractions of it.
 	Patience time.Duration
 	// Auth configures server keys and tokens. By default, every caller is anonymous.
 	Auth auth.Config
@@ -46,10 +43,8 @@ type Config struct {
 	Viewers pairs.Config
 	// TrustedProxies has the addresses of further proxies, such as a CDN, whose entries in that header are skipped.
 	TrustedProxies []netip.Prefix
-	// Videos is the list of videos; the default is [DefaultVideos].
-	Videos []Video
-	// Catalog, if not nil, is served in place of Videos. It holds a long list in less memory.
-	Catalog *Catalog
+	// Videos is the list of videos at the start.
+	Videos *catalog.Catalog
 	// ListedOnly refuses likes and unlikes of videos that are not in the list.
 	ListedOnly bool
 	// VideosFile, if not nil, is the source of the list. [API.Serve] reads it again when it changes.
@@ -60,7 +55,7 @@ type Config struct {
 	Listings auth.Listings
 	// Log receives a line when likes begin to fail, another when the API begins to refuse
 	// likes without trying Kafka, and a third when likes are accepted again. Log also receives errors of
-	// the Kafka client and of the HTTP server. If nil, nothing is logged.
+	// the Kafka client and of the HTTP server.
 	Log *slog.Logger
 	// Registerer registers the metrics. If nil, they are not registered.
 	Registerer prometheus.Registerer
@@ -85,12 +80,12 @@ type Config struct {
 // API is an [http.Handler] for the resources in the package comment. It is safe for
 // concurrent use.
 type API struct {
-	stages   map[string]bool
+	stages   []string
 	cors     cors
 	access   access
 	videos   *catalog.Server
-	inFlight places // limits the number of likes that are waiting for Kafka
-	bodies   places // limits the number of bytes that the bodies of batches occupy in memory
+	inFlight *semaphore.Weighted // limits the number of likes that are waiting for Kafka
+	bodies   *semaphore.Weighted // limits the number of bytes that the bodies of batches occupy in memory
 	producer *producer
 	intents  *intents // nil if viewers are off
 	metrics  *metrics
@@ -101,46 +96,6 @@ type API struct {
 // New returns an API. It does not wait for Kafka. Call Close when the API is no
 // longer used.
 func New(cfg Config) (*API, error) {
-	if cfg.Topic == "" {
-		cfg.Topic = likes.DefaultTopics().Ingestion
-	}
-	if len(cfg.Brokers) == 0 {
-		cfg.Brokers = []string{"localhost:9094"}
-	}
-	if cfg.Deadline == 0 {
-		cfg.Deadline = 4 * time.Second
-	}
-	if cfg.InFlight == 0 {
-		cfg.InFlight = 4096
-	}
-	if cfg.Connections == 0 {
-		cfg.Connections = 20_000
-	}
-	if cfg.Stages == nil {
-		cfg.Stages = []string{"dev", "prod"}
-	}
-	if cfg.Videos == nil {
-		cfg.Videos = DefaultVideos()
-	}
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Deadline < 10*time.Millisecond {
-		return nil, fmt.Errorf("the deadline for Kafka to confirm a like is %s: expected at least 10ms", cfg.Deadline)
-	}
-	cfg.Patience = min(cmp.Or(cfg.Patience, cfg.Deadline), cfg.Deadline)
-	if cfg.Patience < 10*time.Millisecond {
-		return nil, fmt.Errorf("the patience with Kafka is %s: expected at least 10ms", cfg.Patience)
-	}
-	if cfg.InFlight < 1 {
-		return nil, fmt.Errorf("the limit on likes in flight is %d: expected at least 1", cfg.InFlight)
-	}
-	if cfg.Catalog == nil {
-		var err error
-		if cfg.Catalog, err = catalog.New(cfg.Videos); err != nil {
-			return nil, err
-		}
-	}
 	access, err := newAccess(cfg)
 	if err != nil {
 		return nil, err
@@ -150,14 +105,10 @@ func New(cfg Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	stages := make(map[string]bool, len(cfg.Stages))
-	for _, s := range cfg.Stages {
-		stages[s] = true
-	}
 	return &API{
-		stages: stages, cors: cors{remote.NewOrigins(cfg.Origins), access.local}, access: access,
-		videos:   catalog.NewServer(cfg.Catalog),
-		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, metrics: m,
+		stages: cfg.Stages, cors: cors{remote.NewOrigins(cfg.Origins), access.local}, access: access,
+		videos:   catalog.NewServer(cfg.Videos),
+		inFlight: semaphore.NewWeighted(int64(cfg.InFlight)), bodies: semaphore.NewWeighted(maxBodies), metrics: m,
 		producer: newProducer(cfg, k), intents: newIntents(cfg, k), answered: cfg.Answered, tracer: cfg.Tracer,
 	}, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/likes"
 )
 
@@ -258,7 +259,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	for i := range videos {
 		videos[i] = api.Video{ID: likes.VideoID(fmt.Sprint(i)), Title: "A title"}
 	}
-	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:1"}, Videos: videos})
+	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:1"}, Videos: listOf(t, videos)})
 	get := func(headers ...string) *httptest.ResponseRecorder {
 		return serve(a, request("GET", "/dev/videos/metadata", "", append(headers, "Origin", "https://page.example")...))
 	}
@@ -322,15 +323,9 @@ func TestConfigIsChecked(t *testing.T) {
 		cfg  api.Config
 		want string
 	}{
-		{"too short a deadline", api.Config{API: settings.API{Deadline: 1}}, "at least 10ms"},
-		{"a negative InFlight", api.Config{API: settings.API{InFlight: -1}}, "in flight is -1"},
-		{"a list without videos", api.Config{Videos: []api.Video{}}, "0 videos"},
-		{"a repeated id", api.Config{Videos: []api.Video{{ID: "a", Title: "A"}, {ID: "a", Title: "B"}}},
-			"video 2 has the id of video 1"},
-		{"a bad id", api.Config{Videos: []api.Video{{ID: likes.VideoID(strings.Repeat("a", 129)), Title: "A"}}}, "longer than 128"},
-		{"a Kafka option that conflicts with ours", api.Config{Kafka: []kgo.Opt{kgo.TransactionalID("t")}}, "make Kafka client"},
+		{"a Kafka option that conflicts with ours", api.Config{Brokers: []string{"127.0.0.1:1"}, Kafka: []kgo.Opt{kgo.TransactionalID("t")}}, "make Kafka client"},
 	} {
-		a, err := api.New(tc.cfg)
+		a, err := apitest.New(tc.cfg)
 		if err == nil {
 			a.Close()
 		}

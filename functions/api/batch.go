@@ -31,7 +31,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 			"a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'")
 	}
 	body, err := a.readBatch(w, r)
-	defer a.bodies.give(cap(body))
+	defer a.bodies.Release(int64(cap(body)))
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if most := a.inFlight.most; len(batch) > most {
+	if most := a.producer.cfg.InFlight; len(batch) > most {
 		return respond.NewError(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most))
 	}
@@ -79,7 +79,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 	for err == nil {
 		if len(body) == cap(body) {
 			more := max(cap(body), firstRead)
-			if !a.bodies.take(more) {
+			if !a.bodies.TryAcquire(int64(more)) {
 				return body, respond.NewError(http.StatusTooManyRequests,
 					"too many batches at once: send this one again in a second")
 			}

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -110,7 +111,7 @@ func TestListFromAFile(t *testing.T) {
 		}
 		return path
 	}
-	list, err := catalog.Read(write(`[{"unique_identifier":"a/b","title":"Cats & <dogs>","more":1}]`), nil)
+	list, err := catalog.Read(write(`[{"unique_identifier":"a/b","title":"Cats & <dogs>","more":1}]`), slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +119,7 @@ func TestListFromAFile(t *testing.T) {
 	if diff := cmp.Diff([]api.Video{{ID: "a/b", Title: "Cats & <dogs>"}}, videos); diff != "" {
 		t.Fatalf("videos (-want +got):\n%s", diff)
 	}
-	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Videos: videos})
+	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Videos: listOf(t, videos)})
 	if got := body(t, serve(a, request("GET", "/videos/metadata", ""))); got != `[{"unique_identifier":"a/b","title":"Cats & <dogs>"}]` {
 		t.Errorf("the list is %s, want the list from the file", got)
 	}
@@ -139,11 +140,11 @@ func TestListFromAFile(t *testing.T) {
 		{"repeated id", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":"a","title":"B"}]`,
 			"video 2 (line 1) has the id of video 1"},
 	} {
-		if _, err := catalog.Read(write(tc.text), nil); err == nil || !strings.Contains(err.Error(), tc.want) {
+		if _, err := catalog.Read(write(tc.text), slog.New(slog.DiscardHandler)); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want an error with %q", tc.name, err, tc.want)
 		}
 	}
-	if _, err := catalog.Read(filepath.Join(t.TempDir(), "none.json"), nil); err == nil || !strings.Contains(err.Error(), "none.json") {
+	if _, err := catalog.Read(filepath.Join(t.TempDir(), "none.json"), slog.New(slog.DiscardHandler)); err == nil || !strings.Contains(err.Error(), "none.json") {
 		t.Errorf("a missing file: %v, want an error that names the file", err)
 	}
 }

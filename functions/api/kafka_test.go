@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/functions/internal/catalog"
+	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/internal/testing/kafkatest"
 )
 
@@ -27,12 +29,21 @@ func broker(t testing.TB, opts ...kfake.Opt) *kfake.Cluster {
 // newAPI returns an API that is closed when the test ends.
 func newAPI(t testing.TB, cfg api.Config) *api.API {
 	t.Helper()
-	a, err := api.New(cfg)
+	a, err := apitest.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(a.Close)
 	return a
+}
+
+func listOf(t testing.TB, videos []api.Video) *catalog.Catalog {
+	t.Helper()
+	list, err := catalog.New(videos)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return list
 }
 
 // request returns a request for ServeHTTP. The arguments after body are pairs of header name and value.

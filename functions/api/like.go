@@ -11,10 +11,10 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/trace"
@@ -72,20 +72,20 @@ func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 			return nil, err
 		}
 	}
-	return a.produce(r, a.producer, &a.inFlight, records)
+	return a.produce(r, a.producer, a.inFlight, records)
 }
 
 // produce produces the records, and returns a failure for each record that Kafka has not confirmed.
 // If it returns an error, it has produced nothing.
-func (a *API) produce(r *http.Request, p *producer, inFlight *places, records []*kgo.Record) ([]failure, error) {
+func (a *API) produce(r *http.Request, p *producer, room *semaphore.Weighted, records []*kgo.Record) ([]failure, error) {
 	n := len(records)
-	if !inFlight.take(n) {
+	if !room.TryAcquire(int64(n)) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)
 		return nil, respond.NewError(http.StatusTooManyRequests,
 			fmt.Sprintf("the API is busy; more than %d likes would wait for Kafka: send this again in a second",
-				inFlight.most))
+				p.cfg.InFlight))
 	}
-	defer inFlight.give(n)
+	defer room.Release(int64(n))
 	a.metrics.inFlight.Add(float64(n))
 	defer a.metrics.inFlight.Sub(float64(n))
 	begin := time.Now()
@@ -125,27 +125,6 @@ func (a *API) count(stored int, causes []string, took time.Duration) {
 		a.answered(Outcome{stored, causes, took})
 	}
 }
-
-// places is a counting semaphore whose methods never wait. A place is one unit of the semaphore.
-type places struct {
-	most  int
-	taken atomic.Int64
-}
-
-// take takes n places, or returns false if fewer are free.
-func (p *places) take(n int) bool {
-	for {
-		taken := p.taken.Load()
-		if taken+int64(n) > int64(p.most) {
-			return false
-		}
-		if p.taken.CompareAndSwap(taken, taken+int64(n)) {
-			return true
-		}
-	}
-}
-
-func (p *places) give(n int) { p.taken.Add(-int64(n)) }
 
 func parseID(escaped string) (likes.VideoID, error) {
 	text, err := url.PathUnescape(escaped)

@@ -77,7 +77,7 @@ var noRoute = Route{name: "none"}
 func (a *API) route(method string, u *url.URL) (*Route, []string) {
 	// EscapedPath alone would decode %2F in a path that also has an unescaped letter such as ü.
 	segments := strings.Split(strings.TrimPrefix(cmp.Or(u.RawPath, u.EscapedPath()), "/"), "/")
-	if a.stages[segments[0]] {
+	if slices.Contains(a.stages, segments[0]) {
 		segments = segments[1:]
 	}
 	if len(segments) == 1 && segments[0] == "" && allows(readMethods, method) { // a POST to / has the wrong path

@@ -11,14 +11,16 @@ import (
 )
 
 // ConfigFrom returns the API's Config for the settings. It reads the list of videos from
-// COUNTER_VIDEOS_FILE. If the list is longer than a page, Videos has the first page, and Catalog
-// has all. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
+// COUNTER_VIDEOS_FILE. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
 func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 	cfg := Config{
 		API: s.API, Brokers: s.Brokers, Topic: s.Topics.Ingestion, Patience: patience(s),
-		ListedOnly: s.ListedOnly, Videos: DefaultVideos(), Log: log, Auth: s.Auth(log),
+		ListedOnly: s.ListedOnly, Videos: catalog.BuiltIn(), Log: log, Auth: s.Auth(log),
 		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
 		TrustedProxies: s.TrustedProxies,
+	}
+	if cfg.Stages == nil { // clients may rely on these even with COUNTER_API_STAGES=none
+		cfg.Stages = []string{"dev", "prod"}
 	}
 	if err := cfg.Auth.Protects(cfg.Viewers); err != nil {
 		return Config{}, err
@@ -28,10 +30,7 @@ func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 		if err != nil {
 			return Config{}, fmt.Errorf("COUNTER_VIDEOS_FILE: %w", err)
 		}
-		cfg.VideosFile = file
-		if cfg.Videos = list.First(catalog.MaxPage); len(cfg.Videos) < list.Len() {
-			cfg.Catalog = list
-		}
+		cfg.VideosFile, cfg.Videos = file, list
 	}
 	if !s.KafkaTLS {
 		cfg.Dialer = settings.LoopbackDialer

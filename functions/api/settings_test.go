@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/kafkatest"
 )
 
 func TestPatience(t *testing.T) {
@@ -26,8 +25,10 @@ func TestPatience(t *testing.T) {
 	}
 }
 
-func TestCallerChangesTheDeadline(t *testing.T) {
-	s, _, err := settings.Load([]string{"KAFKA_BROKERS=" + kafkatest.Start(t).ListenAddrs()[0]})
+// withSettings returns an API without Kafka.
+func withSettings(t *testing.T, environ ...string) *API {
+	t.Helper()
+	s, _, err := settings.Load(append(environ, "KAFKA_BROKERS=127.0.0.1:1"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,12 +36,10 @@ func TestCallerChangesTheDeadline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, deadline := range []time.Duration{0, 10 * time.Millisecond, 2 * time.Second, time.Minute} {
-		cfg.Deadline = deadline
-		a, err := New(cfg)
-		if err != nil {
-			t.Fatalf("deadline %s: %v", deadline, err)
-		}
-		a.Close()
+	a, err := New(cfg)
+	if err != nil {
+		t.Fatal(err)
 	}
+	t.Cleanup(a.Close)
+	return a
 }

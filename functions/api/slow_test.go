@@ -128,7 +128,7 @@ func TestSlowClientsLoseTheirConnections(t *testing.T) {
 				for i := range videos {
 					videos[i] = api.Video{ID: likes.VideoID(strings.Repeat("a", i%100+1) + strings.Repeat("b", i/100)), Title: strings.Repeat("t", 200)}
 				}
-				w := newWorld(t, func(c *api.Config) { c.Videos = videos })
+				w := newWorld(t, func(c *api.Config) { c.Videos = listOf(t, videos) })
 				w.listen(func() string { return "192.0.2.1:1" })
 				begin := time.Now()
 				conn := w.connect()

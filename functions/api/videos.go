@@ -9,21 +9,8 @@ import (
 	"distributed-counter/internal/http/respond"
 )
 
-// Video is an entry of the list of videos: an ID, a Title and, optionally, the URLs Thumbnail and Link. Videos that
-// are not in the list can be liked too.
+// Video is an entry of the list of videos, for programs that cannot import package catalog.
 type Video = catalog.Video
-
-// Catalog is a checked list of 1 to 1,000,000 videos with unique ids. It never changes.
-type Catalog = catalog.Catalog
-
-// DefaultVideos returns the built-in list of videos. The ids are fixed.
-func DefaultVideos() []Video {
-	return []Video{
-		{ID: "93f98662-8907-4f43-bb4c-280501481046", Title: "Stream processing made simple"},
-		{ID: "69e7266c-753e-4ed3-b7fc-9035133a293f", Title: "Faust rocks"},
-		{ID: "00000000-0000-4000-8000-000000000001", Title: "How to create distributed counter"},
-	}
-}
 
 // serveVideos answers GET /videos/metadata.
 func (a *API) serveVideos(w http.ResponseWriter, r *http.Request) error {

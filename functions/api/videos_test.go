@@ -3,18 +3,18 @@ package api
 import (
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
-
-	"distributed-counter/internal/settings"
 )
 
 func TestListedOnly(t *testing.T) {
-	a, err := New(Config{Brokers: []string{"127.0.0.1:0"}, ListedOnly: true, Videos: []Video{{ID: "cat", Title: "Cat"}}})
-	if err != nil {
+	list := filepath.Join(t.TempDir(), "videos.json")
+	if err := os.WriteFile(list, []byte(`[{"unique_identifier":"cat","title":"Cat"}]`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	defer a.Close()
+	a := withSettings(t, "COUNTER_VIDEOS_FILE="+list, "COUNTER_LISTED_ONLY=on")
 	for _, method := range []string{http.MethodPost, http.MethodDelete} {
 		w := httptest.NewRecorder()
 		a.ServeHTTP(w, httptest.NewRequest(method, "/videos/ca/likes", nil))
@@ -33,11 +33,7 @@ func TestListedOnly(t *testing.T) {
 }
 
 func TestOtherOriginsCanPageTheList(t *testing.T) {
-	a, err := New(Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:0"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer a.Close()
+	a := withSettings(t, "COUNTER_API_ORIGINS=*")
 	w := httptest.NewRecorder()
 	a.ServeHTTP(w, httptest.NewRequest("GET", "/dev/videos/metadata?limit=1", nil))
 	if got := w.Header().Get("Link"); got != `<?limit=1&offset=1>; rel="next"` {
@@ -49,11 +45,7 @@ func TestOtherOriginsCanPageTheList(t *testing.T) {
 }
 
 func TestIgnoredParametersCauseAWarning(t *testing.T) {
-	a, err := New(Config{Brokers: []string{"127.0.0.1:0"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer a.Close()
+	a := withSettings(t)
 	for path, want := range map[string]string{
 		"/videos/metadata?page=2":                           "'page': it takes only offset, limit, q, ids",
 		"/videos/metadata?page=2&limit=0":                   "limit is ignored",

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/respond"
@@ -20,7 +21,7 @@ import (
 type intents struct {
 	cfg      Config // its Topic is that of the intents
 	metrics  *metrics
-	inFlight places
+	inFlight *semaphore.Weighted
 
 	mu       sync.Mutex // guards the rest
 	producer *producer  // outside Lambda, nil until it is needed, so that a start pays nothing for it
@@ -34,7 +35,7 @@ func newIntents(cfg Config, ofLikes *kafka) *intents {
 		return nil
 	}
 	cfg.Topic = cfg.Viewers.Intents
-	in := &intents{cfg: cfg, metrics: ofLikes.metrics, inFlight: places{most: cfg.InFlight}}
+	in := &intents{cfg: cfg, metrics: ofLikes.metrics, inFlight: semaphore.NewWeighted(int64(cfg.InFlight))}
 	if cfg.Lambda {
 		in.producer = newProducer(cfg, ofLikes)
 	}
@@ -102,7 +103,7 @@ func (a *API) storeIntent(r *http.Request, intent pairs.Intent) (string, error) 
 	}
 	record := &kgo.Record{Topic: p.cfg.Topic, Key: []byte(intent.Viewer), Value: intent.AppendValue(nil)}
 	before := a.intents.mark(p)
-	failed, err := a.produce(r, p, &a.intents.inFlight, []*kgo.Record{record})
+	failed, err := a.produce(r, p, a.intents.inFlight, []*kgo.Record{record})
 	switch {
 	case err != nil:
 		return "", err

@@ -78,7 +78,7 @@ func TestWhoMayActForAViewer(t *testing.T) {
 		w := newWorld(t, func(c *api.Config) {
 			c.Viewers, c.Auth, c.Rate = viewersOn, cfg, 2
 			c.Auth.Anonymous = auth.Off
-			c.ListedOnly, c.Videos = true, []api.Video{{ID: "cat", Title: "Cat"}}
+			c.ListedOnly, c.Videos = true, listOf(t, []api.Video{{ID: "cat", Title: "Cat"}})
 		})
 		kafka := w.start(viewersOn.Intents)
 		var accepted int64

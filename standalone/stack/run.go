@@ -43,13 +43,16 @@ type Config struct {
 	MemoryBytes int64
 }
 
+// shownVideos is how many videos a [Place] has at most.
+const shownVideos = 10_000
+
 // Place holds the addresses of a running stack.
 type Place struct {
 	API    string          // the API's address; all addresses have the form host:port
 	Page   string          // the address of the gateway, which serves the page
 	Kafka  []string        // the address of the embedded broker
 	Admin  string          // the address for health checks and metrics
-	Videos []api.Video     // the list of videos that the API serves
+	Videos []api.Video     // the first videos that the API lists
 	Ready  <-chan struct{} // closed once the stack counts likes
 }
 
@@ -180,7 +183,7 @@ func (c *Config) run(
 	ready := make(chan struct{})
 	place := Place{
 		API: on.api.Addr().String(), Page: on.gateway.Addr().String(), Kafka: p.Settings.Brokers,
-		Admin: p.AdminAddr(), Videos: apiConfig.Videos, Ready: ready,
+		Admin: p.AdminAddr(), Videos: apiConfig.Videos.First(shownVideos), Ready: ready,
 	}
 
 	p.Opened()

@@ -68,6 +68,16 @@ func New(videos []Video) (*Catalog, error) {
 	return c, c.index(name)
 }
 
+// BuiltIn returns the list that is served without a file. The ids are fixed.
+func BuiltIn() *Catalog {
+	c, _ := New([]Video{ // the list is valid
+		{ID: "93f98662-8907-4f43-bb4c-280501481046", Title: "Stream processing made simple"},
+		{ID: "69e7266c-753e-4ed3-b7fc-9035133a293f", Title: "Faust rocks"},
+		{ID: "00000000-0000-4000-8000-000000000001", Title: "How to create distributed counter"},
+	})
+	return c
+}
+
 // Len returns the number of videos.
 func (c *Catalog) Len() int { return len(c.entries) }
 

@@ -37,7 +37,7 @@ func listFile(t *testing.T, text string) string {
 }
 
 func read(path string) ([]catalog.Video, error) {
-	c, err := catalog.Read(path, nil)
+	c, err := catalog.Read(path, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return nil, err
 	}
@@ -162,6 +162,18 @@ func TestDamagedLists(t *testing.T) {
 			t.Fatalf("%s: %v, want a line", text, err)
 		}
 	})
+}
+
+func TestNewChecksTheList(t *testing.T) {
+	for want, videos := range map[string][]catalog.Video{
+		"0 videos":                      {},
+		"video 2 has the id of video 1": {{ID: "a", Title: "A"}, {ID: "a", Title: "B"}},
+		"longer than 128":               {{ID: likes.VideoID(strings.Repeat("a", 129)), Title: "A"}},
+	} {
+		if _, err := catalog.New(videos); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
 }
 
 func TestUnsafeLinksAreNeverServed(t *testing.T) {
@@ -293,7 +305,7 @@ func TestAMillionVideos(t *testing.T) {
 	before := heap()
 	var s settings.Settings
 	s.VideosFile, s.Brokers = path, []string{"127.0.0.1:1"}
-	cfg, err := api.ConfigFrom(s, nil)
+	cfg, err := api.ConfigFrom(s, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ const listForm = `expected [{"unique_identifier":"…","title":"…"}]`
 
 // Read reads a list of videos from a JSON file, one entry at a time. An error names its line. Thumbnails and links
 // that are not allowed are left out, broken characters become U+FFFD, and the last value of a repeated member counts.
-// These cause a warning in log, which may be nil, and so does a list that is too long for the memory limit.
+// These cause a warning in log, and so does a list that is too long for the memory limit.
 func Read(path string, log *slog.Logger) (*Catalog, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -42,17 +42,15 @@ func Read(path string, log *slog.Logger) (*Catalog, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list of videos %s: %w", path, err)
 	}
-	if r.leftOut.count > 0 && log != nil {
+	if r.leftOut.count > 0 {
 		log.Warn("thumbnails or links in the list of videos are left out",
 			"file", path, "count", r.leftOut.count, "err", r.leftOut.first)
 	}
-	if r.flaws.count > 0 && log != nil {
+	if r.flaws.count > 0 {
 		log.Warn("ids or titles in the list of videos may not be read as they were meant",
 			"file", path, "count", r.flaws.count, "err", r.flaws.first)
 	}
-	if log != nil {
-		c.warnOfMemory(log, debug.SetMemoryLimit(-1))
-	}
+	c.warnOfMemory(log, debug.SetMemoryLimit(-1))
 	return c, nil
 }
 

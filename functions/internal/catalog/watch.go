@@ -20,9 +20,6 @@ type File struct {
 
 // Open reads a list as [Read] does, and returns the File that notices later changes.
 func Open(path string, log *slog.Logger) (*File, *Catalog, error) {
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
 	version := versionOf(path) // first, so that a change during the read is noticed
 	c, err := Read(path, log)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/contact"
 	"distributed-counter/internal/admin"
+	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/fleettest/drill"
 	"distributed-counter/internal/testing/kafkatest"
@@ -43,7 +44,7 @@ type server struct {
 
 func (s *server) run(ctx context.Context) (err error) {
 	cfg := api.Config{Brokers: s.Brokers, Kafka: s.Options, Topic: s.Topics.Ingestion, Registerer: s.Metrics, Log: s.Log}
-	s.api, err = api.New(cfg)
+	s.api, err = apitest.New(cfg)
 	if err != nil {
 		return err
 	}
