@@ -167,7 +167,6 @@ func (c *Config) engine() engineio.Config {
 		MaxPerAddress: c.MaxPerAddress,
 		MaxQueue:      messages,
 		MaxQueueBytes: messages * countBytes,
-		Origins:       []string{"*"}, // cors.admitsSocket has checked the origin
 		ClientAddress: c.address,
 	}
 }

@@ -92,7 +92,7 @@ func (s sessions) Collect(ch chan<- prometheus.Metric) {
 	}
 	closed := desc("clients_closed_total", "Sessions that ended, by reason.", "reason")
 	for reason, n := range stats.Closed {
-		ch <- prometheus.MustNewConstMetric(closed, prometheus.CounterValue, float64(n), string(reason))
+		ch <- prometheus.MustNewConstMetric(closed, prometheus.CounterValue, float64(n), reason)
 	}
 	refused := desc("refused_total", "Socket.IO requests that were answered with an error.", "message")
 	for message, n := range stats.Refused {

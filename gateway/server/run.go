@@ -127,10 +127,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	if g.page, err = page.New(cfg.Page, cfg.Generator); err != nil {
 		return nil, err
 	}
-	g.replicas, err = replicas.New(replicas.Config{Peers: cfg.Peers, MaxForwards: cfg.MaxClients, Log: cfg.Log})
-	if err != nil {
-		return nil, err
-	}
+	g.replicas = replicas.New(replicas.Config{Peers: cfg.Peers, MaxForwards: cfg.MaxClients, Log: cfg.Log})
 	if cfg.Viewers.On {
 		g.owners = owners.New(owners.Config{
 			Viewers: cfg.Viewers, Brokers: cfg.Brokers, Kafka: cfg.Kafka, Dial: cfg.DialProcessor, Log: cfg.Log,
@@ -142,13 +139,10 @@ func newGateway(cfg Config) (*gateway, error) {
 	g.trends = newTrends(g.hub, g.trending)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward
-	g.io, err = socketio.New(socketio.Config{
+	g.io = socketio.New(socketio.Config{
 		Engine:     engine,
 		Namespaces: map[string]socketio.Handler{"/": g.rooms},
 	})
-	if err != nil {
-		return nil, fmt.Errorf("make the Socket.IO server: %w", err)
-	}
 	g.io.Roster().Refused = logRefusals(cfg.Log)
 	g.streams = sse.NewServer(g.io.Roster(), pingInterval)
 	g.conns = limits.NewConnections(cfg.connections(files), g.io.Roster(), g.replicas.IsPeer, cfg.Metrics)

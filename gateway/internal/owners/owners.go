@@ -60,7 +60,6 @@ func New(cfg Config) *Client {
 	if cfg.Dial == nil {
 		cfg.Dial = (&net.Dialer{Timeout: dialTimeout}).DialContext
 	}
-	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Client{
 		cfg: cfg, wanted: make(chan struct{}, 1), next: make(chan struct{}), reads: make(map[int32]int),
 		known:     directory{err: Unavailable{Reason: kafkaAway}},

@@ -139,7 +139,7 @@ func (r *Replicas) addresses(ctx context.Context) []string {
 	defer cancel()
 	var all []string
 	for _, peer := range r.cfg.Peers {
-		host, port, _ := net.SplitHostPort(peer) // New has checked it
+		host, port, _ := net.SplitHostPort(peer) // the settings have checked it
 		hosts, err := r.lookUpHost(ctx, host)
 		if err != nil {
 			r.cfg.Log.Debug("cannot look up the address of a peer", "peer", peer, "err", err)

@@ -3,6 +3,7 @@ package replicas
 import (
 	"context"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"strings"
@@ -32,10 +33,7 @@ func (r *Replicas) pass(w http.ResponseWriter, req *http.Request, addr string) e
 		return err
 	}
 	defer resp.Body.Close()
-	h := w.Header()
-	for name, values := range resp.Header {
-		h[name] = values
-	}
+	maps.Copy(w.Header(), resp.Header)
 	// The deadline also applies to what net/http writes after this function has returned.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)) // cannot fail for TCP
 	w.WriteHeader(resp.StatusCode)

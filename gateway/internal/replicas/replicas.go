@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -42,7 +41,7 @@ type Config struct {
 	// MaxForwards bounds the requests that are forwarded at the same time, including WebSockets.
 	// Further requests get a 503.
 	MaxForwards int
-	Log         *slog.Logger // nil: nothing is logged
+	Log         *slog.Logger
 }
 
 // Replicas forwards requests to other gateways. Its methods may be called at any time and from any
@@ -69,18 +68,7 @@ type Replicas struct {
 }
 
 // New returns a Replicas with a new name. It finds the other gateways only while Run runs.
-func New(cfg Config) (*Replicas, error) {
-	for _, p := range cfg.Peers {
-		if _, _, err := net.SplitHostPort(p); err != nil {
-			return nil, fmt.Errorf("replicas: peer %q: %w", p, err)
-		}
-	}
-	if cfg.MaxForwards < 1 {
-		return nil, errors.New("replicas: MaxForwards must be at least 1")
-	}
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
+func New(cfg Config) *Replicas {
 	var random [nameLength * 6 / 8]byte
 	rand.Read(random[:])
 	dialer := &net.Dialer{Timeout: dialTimeout}
@@ -101,7 +89,7 @@ func New(cfg Config) (*Replicas, error) {
 	if len(cfg.Peers) > 0 {
 		r.want() // look up the peers at the start, so that IsPeer knows their hosts
 	}
-	return r, nil
+	return r
 }
 
 // Name returns the name of this gateway. The gateway's session ids must begin with it. The name

@@ -120,11 +120,3 @@ func TestMaxForwards(t *testing.T) {
 		}
 	})
 }
-
-func TestConfigIsChecked(t *testing.T) {
-	for _, cfg := range []replicas.Config{{MaxForwards: 0}, {MaxForwards: 1, Peers: []string{"no-port"}}} {
-		if _, err := replicas.New(cfg); err == nil {
-			t.Errorf("New(%+v) succeeds, want an error", cfg)
-		}
-	}
-}

@@ -1,9 +1,11 @@
 package replicas_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -91,10 +93,8 @@ func (w *world) start(host string, cfg replicas.Config) *gateway {
 	if cfg.MaxForwards == 0 {
 		cfg.MaxForwards = 10
 	}
-	r, err := replicas.New(cfg)
-	if err != nil {
-		w.Fatal(err)
-	}
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	r := replicas.New(cfg)
 	r.SetNetwork(w.dial, w.lookUpHost)
 	g := &gateway{Replicas: r, w: w, held: make(chan struct{}, 10)}
 	g.stop = w.serve(host, g.serve)

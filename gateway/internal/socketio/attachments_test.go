@@ -69,7 +69,7 @@ func TestUnfinishedPacketsAreBounded(t *testing.T) {
 		synctest.Wait()
 		begin()
 		w.closed(begin(), websocket.CloseTryAgainLater)
-		if got := w.server.Stats().Closed[engineio.Overloaded]; got != 3 {
+		if got := w.server.Stats().Closed[string(engineio.Overloaded)]; got != 3 {
 			t.Errorf("%d clients were dropped, want 3", got)
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"distributed-counter/gateway/internal/socketio/engineio"
 )
@@ -139,7 +140,7 @@ func (c *connection) refuse(namespace, message string) {
 		panic("socketio: cannot encode the reason for a refusal as JSON: " + err.Error())
 	}
 	p := packet{Type: typeConnectError, Namespace: namespace, Data: data}
-	c.session.Send(p.message("", nil))
+	c.session.Send(p.message(nil))
 }
 
 // Closed implements engineio.Receiver.
@@ -173,17 +174,12 @@ func (c *connection) add(s *Socket) {
 
 // idle reports whether the client is in no namespace.
 func (c *connection) idle() bool {
-	for _, s := range c.sockets {
-		if !s.left() {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(c.sockets, func(s *Socket) bool { return !s.left() })
 }
 
 // message returns p as a message of an Engine.IO session.
-func (p *packet) message(key string, attachments [][]byte) *engineio.Message {
-	return engineio.NewMessage(key, p.parts(attachments)...)
+func (p *packet) message(attachments [][]byte) *engineio.Message {
+	return engineio.NewMessage("", p.parts(attachments)...)
 }
 
 func (p *packet) parts(attachments [][]byte) []engineio.Part {

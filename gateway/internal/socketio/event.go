@@ -40,5 +40,5 @@ func (e Event) AckPayload(payload Payload) {
 		p.Type = typeBinaryAck
 	}
 	p.Data = array(payload.Args...)
-	e.reply.socket.send(p.message("", payload.Attachments))
+	e.reply.socket.send(p.message(payload.Attachments))
 }

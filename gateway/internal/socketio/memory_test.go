@@ -47,13 +47,10 @@ func (*crowd) Disconnect(*socketio.Socket, engineio.Reason) {}
 // serve runs a server on a real TCP port until the test ends. It returns the server and its address.
 func serve(tb testing.TB, all *crowd) (*socketio.Server, string) {
 	tb.Helper()
-	server, err := socketio.New(socketio.Config{
+	server := socketio.New(socketio.Config{
 		Engine:     engineio.Config{PingInterval: time.Hour},
 		Namespaces: map[string]socketio.Handler{"/": all},
 	})
-	if err != nil {
-		tb.Fatal(err)
-	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)

@@ -80,13 +80,7 @@ func TestValues(t *testing.T) {
 
 // If the application misuses the package, it gets an error.
 func TestMisuse(t *testing.T) {
-	if _, err := socketio.New(socketio.Config{Namespaces: map[string]socketio.Handler{"chat": new(app)}}); err == nil {
-		t.Error("a namespace without a slash: got no error, want one")
-	}
-	server, err := socketio.New(socketio.Config{Namespaces: map[string]socketio.Handler{"/": new(app)}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := socketio.New(socketio.Config{Namespaces: map[string]socketio.Handler{"/": new(app)}})
 	if server.Namespace("/other") != nil {
 		t.Error("got a namespace that is not configured, want nil")
 	}

@@ -57,20 +57,16 @@ type Server struct {
 }
 
 // New returns a Server. It starts no goroutine before the first request.
-func New(cfg Config) (*Server, error) {
+func New(cfg Config) *Server {
 	s := &Server{namespaces: make(map[string]*Namespace)}
 	for name, handler := range cfg.Namespaces {
-		if len(name) == 0 || name[0] != '/' || len(name) > maxNamespace {
-			return nil, fmt.Errorf("namespace %q: the name must begin with a slash and have at most %d bytes",
-				name, maxNamespace)
-		}
 		s.namespaces[name] = &Namespace{name: name, handler: handler}
 	}
 	cfg.Engine.Open = func(session *engineio.Session) engineio.Receiver {
 		return &connection{server: s, session: session}
 	}
 	s.engine = engineio.New(cfg.Engine)
-	return s, nil
+	return s
 }
 
 // ServeHTTP implements http.Handler.

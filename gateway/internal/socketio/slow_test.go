@@ -75,9 +75,9 @@ func TestClientsThatNeverRead(t *testing.T) {
 		}
 		synctest.Wait()
 		stats := w.server.Stats()
-		if stats.Closed[engineio.SlowClient] != deaf || stats.Sessions != 1 || w.app.entered != 1 {
+		if stats.Closed[string(engineio.SlowClient)] != deaf || stats.Sessions != 1 || w.app.entered != 1 {
 			w.Errorf("got %d slow clients disconnected, %d sessions and %d sockets; want %d, 1 and 1",
-				stats.Closed[engineio.SlowClient], stats.Sessions, w.app.entered, deaf)
+				stats.Closed[string(engineio.SlowClient)], stats.Sessions, w.app.entered, deaf)
 		}
 	})
 }

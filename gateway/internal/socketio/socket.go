@@ -67,7 +67,7 @@ func (s *Socket) EmitPayload(event string, payload Payload) error {
 	if err != nil {
 		return err
 	}
-	s.send(p.message("", payload.Attachments))
+	s.send(p.message(payload.Attachments))
 	return nil
 }
 
@@ -101,7 +101,7 @@ func (s *Socket) enter() {
 	p := packet{Type: typeConnect, Namespace: s.namespace.name, Data: data}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.session.Send(p.message("", nil))
+	s.session.Send(p.message(nil))
 	for _, m := range s.held {
 		s.session.Send(m)
 	}

@@ -99,13 +99,10 @@ func inWorld(t *testing.T, cfg engineio.Config, f func(w *world)) {
 		if cfg.PingInterval == 0 {
 			cfg.PingInterval = time.Hour
 		}
-		server, err := socketio.New(socketio.Config{
+		server := socketio.New(socketio.Config{
 			Engine:     cfg,
 			Namespaces: map[string]socketio.Handler{"/": w.app, "/custom": w.app},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
 		w.server, w.main = server, server.Namespace("/")
 		serving := &http.Server{Handler: server}
 		go serving.Serve(w.network)

@@ -20,11 +20,8 @@ type RefusalLog struct {
 	refused int // since the last line
 }
 
-// NewRefusalLog returns a RefusalLog that warns with the given cause and remedy. If log is nil, nothing is logged.
+// NewRefusalLog returns a RefusalLog that warns with the given cause and remedy.
 func NewRefusalLog(log *slog.Logger, cause, remedy string) *RefusalLog {
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
 	return &RefusalLog{log: log, cause: cause, remedy: remedy}
 }
 

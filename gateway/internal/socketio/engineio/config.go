@@ -1,7 +1,7 @@
 package engineio
 
 import (
-	"net"
+	"cmp"
 	"net/http"
 	"time"
 )
@@ -17,9 +17,8 @@ const (
 	freeBytes    = 4 << 10                // partly read messages up to this size do not count against MaxReadBytes
 )
 
-// Config configures a Server. Only Open is required. By default, browsers are served only
-// if the page comes from the same origin; programs that send no Origin header are always
-// served.
+// Config configures a Server. Only Open is required. The server answers pages of any origin, so the
+// caller must refuse the unwanted ones.
 type Config struct {
 	// Open is called with each new session before anything is read from the client. It returns the receiver of
 	// the session's messages, and must not block.
@@ -49,72 +48,35 @@ type Config struct {
 
 	CompressFrom int // WebSocket messages of at least this many bytes are compressed; default 1,024
 
-	// Origins lists the origins, besides the server's own, whose pages may connect; "*" allows all origins.
-	// Requests without an Origin header are always served.
-	Origins []string
 	// Replica is the first part of every session id (sid). If several servers share an address, set Replica to
 	// the name of this server. The name may consist of letters, digits, "-" and "_".
 	Replica string
 	// Foreign, if not nil, serves a request whose sid does not begin with Replica. It
 	// reports whether it has answered the request; if not, the sid is refused as unknown.
 	Foreign func(w http.ResponseWriter, r *http.Request, sid string) bool
-	// ClientAddress returns the client's address for MaxPerAddress. The default is the
-	// host of the request's RemoteAddr. Behind a balancer, return the address from the
-	// header that the balancer sets.
+	// ClientAddress returns the client's address for MaxPerAddress. Without it, all clients have the same.
 	ClientAddress func(*http.Request) string
 }
 
 // withDefaults returns c with defaults for the fields that are zero.
 func (c Config) withDefaults() Config {
-	durations := []struct {
-		value    *time.Duration
-		fallback time.Duration
-	}{
-		{&c.PingInterval, 25 * time.Second},
-		{&c.PingTimeout, 60 * time.Second},
-		{&c.UpgradeTimeout, 10 * time.Second},
-		{&c.ConnectTimeout, 20 * time.Second},
-		{&c.WriteTimeout, 10 * time.Second},
-	}
-	for _, d := range durations {
-		if *d.value <= 0 {
-			*d.value = d.fallback
-		}
-	}
-	counts := []struct {
-		value    *int
-		fallback int
-	}{
-		{&c.MaxPayload, 1_000_000},
-		{&c.MaxQueue, 4_096},
-		{&c.MaxQueueBytes, 1 << 20},
-		{&c.MaxSessions, 20_000},
-		{&c.MaxPending, 5_000},
-		{&c.PacketRate, 100},
-		{&c.PacketBurst, 1_000},
-		{&c.CompressFrom, 1_024},
-	}
-	for _, n := range counts {
-		if *n.value <= 0 {
-			*n.value = n.fallback
-		}
-	}
-	if c.MaxQueuedBytes <= 0 {
-		c.MaxQueuedBytes = 128 << 20
-	}
-	if c.MaxReadBytes <= 0 {
-		c.MaxReadBytes = 64 << 20
-	}
+	c.PingInterval = cmp.Or(c.PingInterval, 25*time.Second)
+	c.PingTimeout = cmp.Or(c.PingTimeout, 60*time.Second)
+	c.UpgradeTimeout = cmp.Or(c.UpgradeTimeout, 10*time.Second)
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 20*time.Second)
+	c.WriteTimeout = cmp.Or(c.WriteTimeout, 10*time.Second)
+	c.MaxPayload = cmp.Or(c.MaxPayload, 1_000_000)
+	c.MaxReadBytes = cmp.Or(c.MaxReadBytes, 64<<20)
+	c.MaxQueue = cmp.Or(c.MaxQueue, 4_096)
+	c.MaxQueueBytes = cmp.Or(c.MaxQueueBytes, 1<<20)
+	c.MaxQueuedBytes = cmp.Or(c.MaxQueuedBytes, 128<<20)
+	c.MaxSessions = cmp.Or(c.MaxSessions, 20_000)
+	c.MaxPending = cmp.Or(c.MaxPending, 5_000)
+	c.PacketRate = cmp.Or(c.PacketRate, 100)
+	c.PacketBurst = cmp.Or(c.PacketBurst, 1_000)
+	c.CompressFrom = cmp.Or(c.CompressFrom, 1_024)
 	if c.ClientAddress == nil {
-		c.ClientAddress = remoteHost
+		c.ClientAddress = func(*http.Request) string { return "" }
 	}
 	return c
-}
-
-func remoteHost(r *http.Request) string {
-	host, _, err := net.SplitHostPort(r.RemoteAddr)
-	if err != nil {
-		return r.RemoteAddr
-	}
-	return host
 }

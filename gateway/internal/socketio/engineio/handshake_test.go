@@ -92,24 +92,18 @@ func TestRefusals(t *testing.T) {
 	})
 }
 
-// Pages of other sites are refused.
+// The answers name the origin of the page.
 func TestOrigins(t *testing.T) {
 	cases := []struct {
 		name, origin string
-		allowed      []string
-		status       int
 		header       string // Access-Control-Allow-Origin
 	}{
-		{"a request without an Origin header", "", nil, 200, ""},
-		{"the server's own origin", "http://server", nil, 200, ""},
-		{"a listed origin", "https://page.example", []string{"https://page.example"}, 200, "https://page.example"},
-		{"all origins are allowed", "https://page.example", []string{"*"}, 200, "https://page.example"},
-		{"an origin that is not listed", "https://evil.example", []string{"https://page.example"}, 403, ""},
-		{"the origin is null", "null", []string{"https://page.example"}, 403, ""},
+		{"a request without an Origin header", "", ""},
+		{"a page", "https://page.example", "https://page.example"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			inWorld(t, engineio.Config{Origins: c.allowed}, func(w *world) {
+			inWorld(t, engineio.Config{}, func(w *world) {
 				for _, method := range []string{"GET", "OPTIONS"} {
 					r, err := http.NewRequestWithContext(w.Context(), method, "http://server/engine.io/?"+polling, nil)
 					if err != nil {
@@ -118,8 +112,8 @@ func TestOrigins(t *testing.T) {
 					if c.origin != "" {
 						r.Header.Set("Origin", c.origin)
 					}
-					want := c.status
-					if method == "OPTIONS" && want == 200 {
+					want := 200
+					if method == "OPTIONS" {
 						want = 204
 					}
 					got := w.do(r)

@@ -57,7 +57,7 @@ func TestPacketRate(t *testing.T) {
 				if got := <-code; got != websocket.ClosePolicyViolation {
 					w.Errorf("got close code %d, want 1008", got)
 				}
-				if got := w.server.Stats().Closed[engineio.TooManyPackets]; got != 1 {
+				if got := w.server.Stats().Closed[string(engineio.TooManyPackets)]; got != 1 {
 					w.Errorf("counted %d clients with too many packets, want 1", got)
 				}
 			})
@@ -88,9 +88,9 @@ func TestHalfHandshakes(t *testing.T) {
 		time.Sleep(time.Second)
 		synctest.Wait()
 		got := w.server.Stats()
-		if got.Pending != 0 || got.Sessions != 0 || got.Closed[engineio.ConnectTimeout] != 50 {
+		if got.Pending != 0 || got.Sessions != 0 || got.Closed[string(engineio.ConnectTimeout)] != 50 {
 			w.Errorf("after the timeout: got %d pending, %d open and %d timed-out sessions, want 0, 0, 50",
-				got.Pending, got.Sessions, got.Closed[engineio.ConnectTimeout])
+				got.Pending, got.Sessions, got.Closed[string(engineio.ConnectTimeout)])
 		}
 	})
 }
@@ -114,9 +114,9 @@ func TestUnfinishedMessages(t *testing.T) {
 		synctest.Wait()
 		got := w.server.Stats()
 		// Each client's 30,000 bytes take a buffer of 32 KiB, so three clients fit within MaxReadBytes.
-		if got.Closed[engineio.Overloaded] != clients-3 || got.Sessions != 3 {
+		if got.Closed[string(engineio.Overloaded)] != clients-3 || got.Sessions != 3 {
 			w.Errorf("got %d dropped and %d open sessions, want %d and 3",
-				got.Closed[engineio.Overloaded], got.Sessions, clients-3)
+				got.Closed[string(engineio.Overloaded)], got.Sessions, clients-3)
 		}
 	})
 }

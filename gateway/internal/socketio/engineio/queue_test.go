@@ -194,7 +194,7 @@ func TestSlowReader(t *testing.T) {
 		if got := time.Since(begin); got != 5*time.Second {
 			w.Errorf("50 messages took %v, want 5 s: the slow client must not delay the healthy client", got)
 		}
-		if got := w.server.Stats().Closed[engineio.SlowClient]; got != 1 {
+		if got := w.server.Stats().Closed[string(engineio.SlowClient)]; got != 1 {
 			w.Errorf("counted %d slow clients, want 1", got)
 		}
 		w.server.Close(w.Context())

@@ -3,8 +3,6 @@ package engineio
 import (
 	"encoding/json"
 	"net/http"
-	"net/url"
-	"slices"
 	"time"
 
 	"distributed-counter/gateway/internal/clients"
@@ -25,7 +23,6 @@ var (
 	errJSONP        = refusal{http.StatusBadRequest, 3, "JSONP is not supported: use WebSocket, or polling by XMLHttpRequest or fetch"}
 	errMethod       = refusal{http.StatusBadRequest, 2, "Bad handshake method"}
 	errBadRequest   = refusal{http.StatusBadRequest, 3, "Bad request"}
-	errForbidden    = refusal{http.StatusForbidden, 4, "Forbidden"}
 	errProtocol     = refusal{http.StatusBadRequest, 5, "Unsupported protocol version"}
 	errFull         = refusal{http.StatusServiceUnavailable, 4, clients.ErrFull.Error()}
 	errAddress      = refusal{http.StatusTooManyRequests, 4, clients.ErrAddress.Error()}
@@ -56,25 +53,17 @@ func (s *Server) limitAnswer(w http.ResponseWriter) {
 	http.NewResponseController(w).SetWriteDeadline(time.Now().Add(s.cfg.WriteTimeout))
 }
 
-// allowOrigin applies Config.Origins. It sets the CORS headers and reports whether the
-// request may be served.
-func (s *Server) allowOrigin(w http.ResponseWriter, r *http.Request) bool {
-	origin := r.Header.Get("Origin")
-	if origin == "" {
-		return true
-	}
-	h := w.Header()
-	h.Add("Vary", "Origin")
-	if slices.Contains(s.cfg.Origins, "*") || slices.Contains(s.cfg.Origins, origin) {
+// allowOrigin sets the CORS headers.
+func allowOrigin(w http.ResponseWriter, r *http.Request) {
+	if origin := r.Header.Get("Origin"); origin != "" {
+		h := w.Header()
+		h.Add("Vary", "Origin")
 		h.Set("Access-Control-Allow-Origin", origin)
 		h.Set("Access-Control-Allow-Credentials", "true") // lets browsers send a load balancer's cookie
-		return true
 	}
-	u, err := url.Parse(origin)
-	return err == nil && u.Host != "" && u.Host == r.Host
 }
 
-// preflight answers an OPTIONS request from an allowed origin.
+// preflight answers an OPTIONS request.
 func preflight(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Access-Control-Allow-Methods", "GET, POST")

@@ -5,7 +5,9 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"errors"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -41,12 +43,8 @@ type Server struct {
 	sessions map[string]*Session // by sid; an ended session may stay here briefly, see Session.last
 }
 
-// New returns a Server. It starts no goroutine before the first request. It panics if cfg.Open
-// is nil.
+// New returns a Server. It starts no goroutine before the first request.
 func New(cfg Config) *Server {
-	if cfg.Open == nil {
-		panic("engineio: Config.Open is nil")
-	}
 	s := &Server{
 		cfg:      cfg.withDefaults(),
 		ping:     control(typePing, ""),
@@ -63,7 +61,7 @@ func New(cfg Config) *Server {
 		ReadBufferSize:    readBuffer,
 		WriteBufferPool:   new(sync.Pool), // a connection holds a write buffer only while it builds a frame
 		EnableCompression: true,
-		CheckOrigin:       func(*http.Request) bool { return true }, // allowOrigin has checked the origin
+		CheckOrigin:       func(*http.Request) bool { return true }, // see Config
 		Error: func(w http.ResponseWriter, _ *http.Request, _ int, _ error) {
 			s.refuse(w, errBadRequest)
 		},
@@ -82,10 +80,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if sid := r.URL.Query().Get("sid"); s.foreign(sid) && s.cfg.Foreign(w, r, sid) {
 		return // allowOrigin is skipped, because the server that owns the session sets the CORS headers
 	}
-	if !s.allowOrigin(w, r) {
-		s.refuse(w, errForbidden)
-		return
-	}
+	allowOrigin(w, r)
 	if r.Method == http.MethodOptions {
 		preflight(w, r)
 		return
@@ -187,10 +182,7 @@ func (s *Server) forget(session *Session) {
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()
 	s.closing = true
-	sessions := make([]*Session, 0, len(s.sessions))
-	for _, session := range s.sessions {
-		sessions = append(sessions, session)
-	}
+	sessions := slices.Collect(maps.Values(s.sessions))
 	s.mu.Unlock()
 	for _, session := range sessions {
 		session.Close(ServerShutdown)

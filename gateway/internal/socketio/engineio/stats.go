@@ -8,7 +8,7 @@ type Stats struct {
 	Queued   int64 // bytes queued for clients
 
 	Opened    uint64            // sessions
-	Closed    map[Reason]uint64 // sessions, by reason
+	Closed    map[string]uint64 // sessions, by [Reason]
 	Refused   map[string]uint64 // refused requests, by error message
 	Coalesced uint64            // messages replaced in a queue by a newer one with the same key
 
@@ -30,10 +30,6 @@ func (s *Server) Stats() Stats {
 		BytesOut:   r.BytesOut.Load(),
 	}
 	stats.Sessions, stats.Pending = r.Clients()
-	closed, refused := r.Counts()
-	stats.Closed, stats.Refused = make(map[Reason]uint64, len(closed)), refused
-	for reason, n := range closed {
-		stats.Closed[Reason(reason)] = n
-	}
+	stats.Closed, stats.Refused = r.Counts()
 	return stats
 }

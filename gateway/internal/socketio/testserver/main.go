@@ -47,15 +47,11 @@ func run(ctx context.Context, addr string) error {
 		PingTimeout:    200 * time.Millisecond,
 		MaxPayload:     1_000_000,
 		ConnectTimeout: time.Second,
-		Origins:        []string{"*"},
 	}
-	io, err := socketio.New(socketio.Config{
+	io := socketio.New(socketio.Config{
 		Engine:     cfg,
 		Namespaces: map[string]socketio.Handler{"/": suite{}, "/custom": suite{}},
 	})
-	if err != nil {
-		return err
-	}
 	cfg.Open = func(s *engineio.Session) engineio.Receiver { s.Establish(true); return echo{s} }
 	engine := engineio.New(cfg)
 	mux := http.NewServeMux()
