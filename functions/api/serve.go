@@ -2,12 +2,13 @@ package api
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
 	"time"
+
+	"distributed-counter/internal/http/respond"
 )
 
 // readTimeout bounds the time in which a request must arrive, so that a client cannot
@@ -34,19 +35,7 @@ func (a *API) Serve(ctx context.Context, l net.Listener) error {
 		ConnState:         newConnections(cfg, a.metrics.refused).change,
 		ErrorLog:          slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 	}
-	failed := make(chan error, 1)
-	go func() { failed <- server.Serve(watchedListener{l}) }()
-	select {
-	case err := <-failed:
-		return fmt.Errorf("serve likes: %w", err)
-	case <-ctx.Done():
-	}
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTimeout+cfg.Deadline)
-	defer cancel()
-	if server.Shutdown(ending) != nil {
-		_ = server.Close()
-	}
-	if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
+	if err := respond.Serve(ctx, server, watchedListener{l}, readTimeout+cfg.Deadline); err != nil {
 		return fmt.Errorf("serve likes: %w", err)
 	}
 	return nil

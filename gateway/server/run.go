@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -23,6 +22,7 @@ import (
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/openfiles"
 )
@@ -194,22 +194,15 @@ func (g *gateway) serve(ctx context.Context) error {
 		ConnState:         g.conns.Change,
 	}
 	g.cfg.Log.Info("gateway is listening", "addr", g.cfg.Listener.Addr().String())
-	failed := make(chan error, 1)
-	go func() { failed <- server.Serve(g.cfg.Listener) }()
-	select {
-	case err := <-failed:
-		return fmt.Errorf("serve the gateway: %w", err)
-	case <-ctx.Done():
-	}
-	if g.ready != nil {
-		g.ready.NotReady("shutting down")
-	}
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-	defer cancel()
-	if server.Shutdown(ending) != nil {
-		_ = server.Close()
-	}
-	if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
+	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
+	defer stop()
+	defer context.AfterFunc(ctx, func() {
+		if g.ready != nil {
+			g.ready.NotReady("shutting down")
+		}
+		stop()
+	})()
+	if err := respond.Serve(serving, server, g.cfg.Listener, shutdownTimeout); err != nil {
 		return fmt.Errorf("serve the gateway: %w", err)
 	}
 	return nil

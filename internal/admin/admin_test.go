@@ -1,10 +1,8 @@
 package admin_test
 
 import (
-	"bytes"
 	"context"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -127,12 +125,11 @@ func TestServe(t *testing.T) {
 		t.Fatal(err)
 	}
 	addr := listener.Addr().String()
-	var log bytes.Buffer
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() {
 		done <- admin.Serve(ctx, admin.Config{Listener: listener, Health: &admin.Health{},
-			Gatherer: admin.NewRegistry(), Log: slog.New(slog.NewTextHandler(&log, nil))})
+			Gatherer: admin.NewRegistry()})
 	}()
 	resp, err := http.Get("http://" + addr + "/readyz")
 	if err != nil {
@@ -155,9 +152,6 @@ func TestServe(t *testing.T) {
 	cancel()
 	if err := <-done; err != nil {
 		t.Errorf("Serve after cancel: %v, want nil", err)
-	}
-	if !strings.Contains(log.String(), "http://"+addr+"/metrics") {
-		t.Errorf("log %q, want the address %s in it", log.String(), addr)
 	}
 	again, err := net.Listen("tcp", addr)
 	if err != nil {

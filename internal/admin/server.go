@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/pprof"
@@ -15,6 +13,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"distributed-counter/internal/http/respond"
 )
 
 // NewRegistry returns a registry with the metrics of the Go runtime and of the
@@ -26,29 +26,23 @@ func NewRegistry() *prometheus.Registry {
 	return r
 }
 
-// Config configures [Serve]. Every field but More and Log is required.
+// Config configures [Serve]. Every field but More is required.
 type Config struct {
 	Listener net.Listener // closed by Serve
 	Health   *Health
 	Gatherer prometheus.Gatherer
 	More     *http.ServeMux // the program's own routes, which may be added at any time
-	Log      *slog.Logger   // logs the address once; nil logs nothing
 }
 
 // writeTimeout bounds the time for an answer. For a profile, package pprof adds the
 // time that the profile takes.
 const writeTimeout = 2 * time.Minute
 
-// Serve answers requests until ctx ends, and then returns nil. It logs its
-// address, since with port 0 the system chooses the port. Profiles are always
-// enabled, so that an operator can examine a misbehaving process without
-// restarting it first.
+// Serve answers requests until ctx ends, and then returns nil. Profiles are always enabled, so that an operator can
+// examine a misbehaving process without restarting it first.
 func Serve(ctx context.Context, cfg Config) error {
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
 	mux := cmp.Or(cfg.More, http.NewServeMux())
-	mux.Handle("/", withProfiles(Handler(cfg.Health, cfg.Gatherer)))
+	mux.Handle("/", Handler(cfg.Health, cfg.Gatherer))
 	server := &http.Server{
 		Handler:           mux,
 		ReadHeaderTimeout: 5 * time.Second,
@@ -57,27 +51,14 @@ func Serve(ctx context.Context, cfg Config) error {
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    16 << 10,
 	}
-	cfg.Log.Info("serving health checks and metrics", "url", "http://"+cfg.Listener.Addr().String()+"/metrics")
-	failed := make(chan error, 1)
-	go func() { failed <- server.Serve(cfg.Listener) }()
-	select {
-	case err := <-failed:
-		return fmt.Errorf("serve health and metrics: %w", err)
-	case <-ctx.Done():
-	}
 	// A scrape that has begun gets a second to finish.
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-	defer cancel()
-	if server.Shutdown(ending) != nil {
-		_ = server.Close()
-	}
-	if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
+	if err := respond.Serve(ctx, server, cfg.Listener, time.Second); err != nil {
 		return fmt.Errorf("serve health and metrics: %w", err)
 	}
 	return nil
 }
 
-// Handler serves /livez, /readyz and /metrics, without profiles.
+// Handler serves /livez, /readyz, /metrics and the profiles.
 func Handler(health *Health, gatherer prometheus.Gatherer) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
@@ -88,14 +69,7 @@ func Handler(health *Health, gatherer prometheus.Gatherer) http.Handler {
 		write(w, report.Ready, report)
 	})
 	mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{}))
-	return mux
-}
-
-// withProfiles adds the profiles to a handler. Importing pprof also registers
-// them in net/http's default mux, which no program of ours serves.
-func withProfiles(h http.Handler) http.Handler {
-	mux := http.NewServeMux()
-	mux.Handle("/", h)
+	// Importing pprof also registers these in net/http's default mux, which no program of ours serves.
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
