@@ -182,7 +182,7 @@ func auditLines(r *audit.Report, topics likes.Topics, s terminal.Screen) []strin
 			grid.Add(thousands(row.n), terminal.Agree(row.n, row.text))
 		}
 	}
-	lines = append(append(lines, ""), grid.Lines(s, 0)[1:]...)
+	lines = append(append(lines, ""), grid.Lines(s)[1:]...)
 	return append(lines, findingLines(r.Findings, r.List, s)...)
 }
 

@@ -82,7 +82,7 @@ func viewersAuditLines(r *audit.ViewersReport, pairsTopic string, s terminal.Scr
 	}
 	videos, balance := terminal.Count(r.Videos, "video[s]"), audit.BalanceOf(r)
 	lines := []string{fmt.Sprintf("%s  %s, in %v", verdict, videos, r.Took.Round(time.Millisecond)), ""}
-	lines = append(lines, grid.Lines(s, 0)[1:]...)
+	lines = append(lines, grid.Lines(s)[1:]...)
 	if r.Undecided > 0 && !balance.Lost() {
 		lines = append(append(lines, ""), s.Wrap("The totals do not record yet which of their likes belong to viewers. Run counter repair once: it records that, and changes no total. If all your likes come from viewers, add --only-viewers.", 0)...)
 		lines = append(lines, listLines(r.UndecidedList, s)...)

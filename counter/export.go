@@ -11,6 +11,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/table"
 	"distributed-counter/counter/internal/totals"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
@@ -166,7 +167,7 @@ func (c *console) awaitExport(ctx context.Context, f *cluster.Cluster, all bool)
 
 func writeTotals(
 	ctx context.Context, w *totals.Writer, all *export.Totals, fleet []parcels.FleetName, say func(string),
-) (totals.Manifest, error) {
+) (table.Manifest, error) {
 	const checkEvery = 10_000
 	var rows int64
 	err := all.Each(func(video []byte, total int64) error {
@@ -179,7 +180,7 @@ func writeTotals(
 		return w.Write(video, total)
 	})
 	if err != nil {
-		return totals.Manifest{}, err
+		return table.Manifest{}, err
 	}
 	return w.Finish(all.AsOf, fleet...)
 }

@@ -123,5 +123,5 @@ func inspectLines(i inspection, s terminal.Screen) []string {
 		grid.Add("last "+f.Type, thousands(int64(f.Count)-int64(f.Unlikes)), fmt.Sprintf("%s to %s, total %s",
 			f.Start.Local().Format(time.DateTime), f.End.Local().Format(time.TimeOnly), thousands(f.Total)))
 	}
-	return append(append(lines, ""), grid.Lines(s, 0)...)
+	return append(append(lines, ""), grid.Lines(s)...)
 }

@@ -132,7 +132,7 @@ func (r *settingsReport) lines(s terminal.Screen) []string {
 		}
 		grid.Rows = append(grid.Rows, []terminal.Cell{{Text: row.Name}, value, {Text: row.SetBy}})
 	}
-	lines := grid.Lines(s, 0)
+	lines := grid.Lines(s)
 	for _, note := range r.Notes {
 		lines = append(lines, s.Wrap(note, 0)...)
 	}

@@ -114,10 +114,10 @@ func statusLines(st *status.Status, s terminal.Screen) []string {
 		lines = append(append(lines, "", s.Paint(terminal.Yellow, "WARNINGS")), problemLines(st.Warnings, s)...)
 	}
 	if len(st.Processors) > 0 {
-		lines = append(append(lines, ""), processorGrid(st).Lines(s, 0)...)
+		lines = append(append(lines, ""), processorGrid(st).Lines(s)...)
 	}
 	if len(st.Tasks) > 0 {
-		lines = append(append(lines, ""), taskGrid(st).Lines(s, 0)...)
+		lines = append(append(lines, ""), taskGrid(st).Lines(s)...)
 	}
 	if st.Viewers != nil {
 		lines = append(lines, "", "pairs of viewer and video: "+thousands(st.Viewers.Pairs))

@@ -94,7 +94,7 @@ func (c *console) listTransactions(all []transactions.Transaction, timeout time.
 		case len(all) == 0:
 			return []string{"no transaction is open"}
 		}
-		return transactionGrid(all).Lines(s, 0)
+		return transactionGrid(all).Lines(s)
 	})
 	if err == nil && slices.ContainsFunc(all, func(t transactions.Transaction) bool {
 		return transactions.TooLong(&t, timeout, time.Now())

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -13,7 +14,7 @@ import (
 // its answer. The request succeeds even if the collector fails.
 func TestTracesAreSentBeforeTheAnswer(t *testing.T) {
 	collector := tracetest.New(t)
-	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "likes", Sampler: trace.Sampler{Share: 1}})
+	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "likes", Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
 	defer tracer.Close()
 	h := sendTraces(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		parent, _ := tracer.Begin("")

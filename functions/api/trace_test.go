@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"log/slog"
 	"strings"
 	"testing"
 
@@ -34,7 +35,7 @@ func TestTraces(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			kafka, collector := broker(t), tracetest.New(t)
-			tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: tc.sampler})
+			tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: tc.sampler, Log: slog.New(slog.DiscardHandler)})
 			a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer})
 			r := request(tc.method, tc.target, tc.body)
 			if tc.parent != "" {

@@ -3,6 +3,7 @@ package api_test
 import (
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"net/url"
 	"strings"
 	"testing"
@@ -203,7 +204,7 @@ func missTopicOfIntents(t *testing.T, lambda bool) {
 
 func TestViewersStayOutOfTracesAndMetrics(t *testing.T) {
 	kafka, collector, registry := broker(t, kfake.SeedTopics(3, viewersOn.Intents)), tracetest.New(t), prometheus.NewRegistry()
-	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: trace.Sampler{Share: 1}})
+	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
 	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer, Registerer: registry, Viewers: viewersOn})
 	serve(a, request("PUT", "/viewers/secret-ann/likes/cat", ""))
 	tracer.Close()

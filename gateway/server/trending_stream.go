@@ -14,6 +14,7 @@ import (
 	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/internal/http/respond"
+	"distributed-counter/internal/wait"
 )
 
 // trendingEvent is the name of the event with rankings. Its payload is a trendingAnswer.
@@ -66,16 +67,10 @@ func (q trendingQuery) room() string {
 
 // run sends the rankings that have changed, twice a second, until ctx is done.
 func (t *trends) run(ctx context.Context) error {
-	ticker := time.NewTicker(trendingPause)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			t.update()
-		case <-ctx.Done():
-			return nil
-		}
+	for wait.Sleep(ctx, trendingPause) {
+		t.update()
 	}
+	return nil
 }
 
 func (t *trends) update() {

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -15,6 +14,7 @@ import (
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
+	"distributed-counter/internal/wait"
 )
 
 // Process is what the parts of a program share.
@@ -128,8 +128,5 @@ func (p *Process) drain(ctx context.Context) {
 	}
 	p.Log.Info("draining: this process will stop after COUNTER_DRAIN, and serves requests until then",
 		"for", p.Settings.Drain)
-	select {
-	case <-time.After(p.Settings.Drain):
-	case <-ctx.Done():
-	}
+	wait.Sleep(ctx, p.Settings.Drain)
 }

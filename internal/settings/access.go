@@ -56,9 +56,9 @@ func (s Settings) VideoRule() likes.IDRule {
 	return rule
 }
 
-func accessRows() []setting {
+func accessRows() []Setting {
 	const both = "api, gateway"
-	return []setting{
+	return []Setting{
 		row("COUNTER_ANONYMOUS", "auto", both,
 			"what callers without a server key may write: with single, one like per request, but no batches or unlikes; "+
 				"with open, everything; with off, nothing. auto is single, but open for the own machine of a trial. "+

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -12,16 +13,12 @@ import (
 //	    the length of the shortest window; …
 //	    a duration from 100ms to 1h …
 func Describe(w io.Writer) error {
-	for _, s := range table() {
-		value := s.Default
-		if value == "" {
-			value = "none"
-		}
+	for _, s := range Table() {
 		also := ""
 		if len(s.Aliases) > 0 {
 			also = "; also " + strings.Join(s.Aliases, ", ")
 		}
-		head := fmt.Sprintf("%s (default %s; %s%s)", s.Name, value, s.UsedBy, also)
+		head := fmt.Sprintf("%s (default %s; %s%s)", s.Name, cmp.Or(s.Default, "none"), s.UsedBy, also)
 		if s.set == nil {
 			head = s.Name + " (accepted and ignored)"
 		}
@@ -31,9 +28,3 @@ func Describe(w io.Writer) error {
 	}
 	return nil
 }
-
-// Setting describes a setting.
-type Setting = setting
-
-// Table returns all settings, in the order in which -h prints them.
-func Table() []Setting { return table() }

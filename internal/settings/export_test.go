@@ -10,7 +10,7 @@ import (
 func Markdown(w io.Writer) error {
 	var b strings.Builder
 	b.WriteString("| setting | default | read by | meaning | accepted |\n|---|---|---|---|---|\n")
-	for _, s := range table() {
+	for _, s := range Table() {
 		names := "`" + strings.Join(append([]string{s.Name}, s.Aliases...), "`, `") + "`"
 		value := s.Default
 		if value != "" && s.derived == nil {

@@ -34,18 +34,18 @@ func (w warning) Error() string { return string(w) }
 // was expected. Any other error of a kind says why a value is ambiguous.
 var errNotAccepted = errors.New("not accepted")
 
-func row(name, value, users, meaning string, k kind) setting {
-	return setting{Name: name, Default: value, UsedBy: users, Meaning: meaning, Accepts: k.accepts, set: k.set}
+func row(name, value, users, meaning string, k kind) Setting {
+	return Setting{Name: name, Default: value, UsedBy: users, Meaning: meaning, Accepts: k.accepts, set: k.set}
 }
 
-func (s setting) also(names ...string) setting { s.Aliases = names; return s }
+func (s Setting) also(names ...string) Setting { s.Aliases = names; return s }
 
 // hidden returns s marked as a secret, so that its value never appears in errors and logs.
-func (s setting) hidden() setting { s.secret = true; return s }
+func (s Setting) hidden() Setting { s.secret = true; return s }
 
 // follows returns s with a default that depends on other settings. The argument 'derived'
 // computes the default, and the argument 'words' describes it for the documentation.
-func (s setting) follows(words string, derived func(*Settings) string) setting {
+func (s Setting) follows(words string, derived func(*Settings) string) Setting {
 	s.Default, s.derived = words, derived
 	return s
 }

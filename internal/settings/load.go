@@ -25,7 +25,7 @@ const tracePrefix = "OTEL_"
 // settings, but may log the returned notes (see [Note]).
 func Load(environ []string) (Settings, []Note, error) {
 	l := loader{env: parse(environ), known: map[string]bool{}}
-	for _, row := range table() {
+	for _, row := range Table() {
 		l.read(row)
 	}
 	l.unknown()
@@ -56,7 +56,7 @@ type loader struct {
 
 // read takes a setting's value from the environment, and stores it. If the environment has no value, read stores the
 // default.
-func (l *loader) read(row setting) {
+func (l *loader) read(row Setting) {
 	name, value := l.lookup(row)
 	if row.set == nil {
 		if name != "" {
@@ -98,7 +98,7 @@ func (l *loader) read(row setting) {
 // lookup returns the value that the environment has for a setting, and the name of the
 // variable that holds the value. The name is empty if the setting is not set. If two
 // names for the same setting have different values, lookup adds a note.
-func (l *loader) lookup(row setting) (name, value string) {
+func (l *loader) lookup(row Setting) (name, value string) {
 	for _, n := range append([]string{row.Name}, row.Aliases...) {
 		l.known[n] = true
 		v := l.env[n]

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/internal/wait"
 )
 
 // onLoopback calls open with addr. If the host is localhost and that name does not
@@ -40,24 +41,13 @@ const (
 func LoopbackDialer(timeout time.Duration) kgo.Opt {
 	return kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
 		conn, err := onLoopback(addr, func(addr string) (net.Conn, error) {
-			if timeout == 0 { // no limit, as in net.Dialer
-				return kclient.DialTCP(ctx, network, addr)
-			}
 			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
 			return kclient.DialTCP(ctx, network, addr)
 		})
 		if err != nil {
-			pauseAfterFailure(ctx)
+			wait.Sleep(ctx, failedDialPause)
 		}
 		return conn, err
 	})
-}
-
-// pauseAfterFailure waits for failedDialPause, or until ctx ends.
-func pauseAfterFailure(ctx context.Context) {
-	select {
-	case <-time.After(failedDialPause):
-	case <-ctx.Done():
-	}
 }

@@ -12,6 +12,8 @@ import (
 	"net/url"
 	"os"
 	"time"
+
+	"distributed-counter/internal/wait"
 )
 
 const (
@@ -64,10 +66,8 @@ func readSecretString(ctx context.Context, id string) (string, error) {
 		if !errors.Is(err, errNotStarted) {
 			return "", err
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, secretPause) {
 			return "", err
-		case <-time.After(secretPause):
 		}
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// setting is a row of the table of all settings. It describes one setting and how its value is read.
-type setting struct {
+// Setting is a row of the table of all settings. It describes one setting and how its value is read.
+type Setting struct {
 	Name    string   // of the variable
 	Aliases []string // other names; Name takes precedence over them, and earlier aliases over later ones
 	Meaning string
@@ -32,8 +32,8 @@ const (
 	kafkaClients = "api, processor, gateway, counter, counter-sql"
 )
 
-// table returns all settings, in the order in which -h prints them.
-func table() []setting {
+// Table returns all settings, in the order in which -h prints them.
+func Table() []Setting {
 	rows := processRows()
 	rows = append(rows, kafkaRows()...)
 	rows = append(rows, topicRows()...)
@@ -49,8 +49,8 @@ func table() []setting {
 // later returns an empty default. It is for settings whose default the program computes itself when it starts.
 func later(*Settings) string { return "" }
 
-func processRows() []setting {
-	return []setting{
+func processRows() []Setting {
+	return []Setting{
 		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a control that generates likes, and the API accepts requests from any origin. Without server keys or tokens, it is a trial, which allows its own machine everything (see access.md)",
 			oneOf(func(s *Settings, v string) { s.Dev = v == "dev" }, "prod", "dev")),
 		row("LOG_LEVEL", "info", all, "the lowest level that is logged",
@@ -102,8 +102,8 @@ func processRows() []setting {
 	}
 }
 
-func topicRows() []setting {
-	return []setting{
+func topicRows() []Setting {
+	return []Setting{
 		row("COUNTER_PREFIX", "", all, "separates environments that share a Kafka cluster: a text such as staging. (with the dot) that goes before the names of all topics, consumer groups and transactional ids. It also goes before the names that other settings give, so write those without it. With another prefix, counting starts from zero, and needs data folders of its own",
 			namePrefix(func(s *Settings) *string { return &s.Prefix }, 64)),
 		row("COUNTER_NEW_NAMES", "", processor, "the names of topics that you have changed on purpose, in full and with commas between them. Without this setting, a processor refuses to start if one of its names differs from those that the fleet has used. Keep it for a week",

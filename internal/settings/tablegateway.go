@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-func gatewayRows() []setting {
-	return []setting{
+func gatewayRows() []Setting {
+	return []Setting{
 		row("COUNTER_GATEWAY_ORIGINS", "*", gateway, "the origins whose pages may read counts from a browser, besides the gateway's own; requests may carry credentials, such as a balancer's cookie, but the gateway ignores them: counts are public",
 			origins(func(s *Settings) *[]string { return &s.Gateway.Origins })),
 		row("COUNTER_GATEWAY_ROOMS", "200", gateway, "the most videos that one client may watch at a time; a longer list is refused",

@@ -1,7 +1,7 @@
 package settings
 
-func kafkaRows() []setting {
-	return []setting{
+func kafkaRows() []Setting {
+	return []Setting{
 		row("COUNTER_KAFKA_TLS", "off", kafkaClients, "with on, connections to the brokers use TLS, and their certificates are checked",
 			boolean(func(s *Settings) *bool { return &s.KafkaTLS })),
 		row("COUNTER_KAFKA_TLS_CA", "", kafkaClients, "the certificate authorities that sign the brokers' certificates; without it, the authorities that the system trusts are used",

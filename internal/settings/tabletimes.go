@@ -25,8 +25,8 @@ func liveBudget(s *Settings) string {
 	return strconv.Itoa(max(fleet/max(s.RepartitionPartitions, 1), least))
 }
 
-func timeRows() []setting {
-	return []setting{
+func timeRows() []Setting {
+	return []Setting{
 		row("COUNTER_PANE", "1m", "processor, gateway", "the length of the shortest window; the others are 5 and 10 times as long; a processor does not start on data that was counted with another length",
 			duration(func(s *Settings) *time.Duration { return &s.Pane }, 100*time.Millisecond, time.Hour)),
 		row("COUNTER_GRACE", "5s", "processor, api", "how long a window stays open after its end, for likes that are on their way; the API only compares it with COUNTER_API_DEADLINE",
@@ -66,8 +66,8 @@ func timeRows() []setting {
 	}
 }
 
-func apiRows() []setting {
-	return []setting{
+func apiRows() []Setting {
+	return []Setting{
 		row("COUNTER_API_DEADLINE", "4s", api, "a like that Kafka has not confirmed within this time is answered 503. With 25s, likes outlast the failure of one of three brokers. While no broker answers at all, a like waits at most 4s, unless COUNTER_GRACE is longer than this deadline",
 			duration(func(s *Settings) *time.Duration { return &s.API.Deadline }, 10*time.Millisecond, 29*time.Second)),
 		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS); a write from another origin gets status 403. Pages on the API's own host are always allowed, whatever their port. The API reads no cookies",
@@ -97,8 +97,8 @@ func apiRows() []setting {
 
 // originalRows returns settings that are accepted but have no effect. They come from the original
 // counter, the project that this one reimplements.
-func originalRows() []setting {
-	return []setting{
+func originalRows() []Setting {
+	return []Setting{
 		ignored("KAFKA_GROUP_ID_FOR_CONSUMER", "the consumer group of the original gateway; every gateway here reads all counts, without a group"),
 		ignored("AGGREGATION_TABLE_NAME_1_MIN", "it named a table in the original counter"),
 		ignored("AGGREGATION_TABLE_NAME_5_MIN", "it named a table in the original counter"),
@@ -106,6 +106,6 @@ func originalRows() []setting {
 	}
 }
 
-func ignored(name, meaning string) setting {
-	return setting{Name: name, Meaning: meaning, Accepts: "anything", UsedBy: nobody}
+func ignored(name, meaning string) Setting {
+	return Setting{Name: name, Meaning: meaning, Accepts: "anything", UsedBy: nobody}
 }

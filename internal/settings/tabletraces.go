@@ -8,8 +8,8 @@ import (
 )
 
 // traceRows returns the settings for tracing. Their names and values follow the OpenTelemetry standard.
-func traceRows() []setting {
-	return []setting{
+func traceRows() []Setting {
+	return []Setting{
 		row("OTEL_EXPORTER_OTLP_ENDPOINT", "", servers, "the OpenTelemetry collector that takes traces, by OTLP over HTTP; without it, no traces are recorded",
 			collector(func(s *Settings) *string { return &s.Traces.Endpoint })),
 		row("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "", servers, "the whole URL to which traces are sent; it takes precedence over OTEL_EXPORTER_OTLP_ENDPOINT",

@@ -105,7 +105,7 @@ func TestSpansNameTheirProcess(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tracer := s.Tracer(nil, nil)
+		tracer := s.Tracer(slog.New(slog.DiscardHandler), nil)
 		parent, _ := tracer.Begin("")
 		tracer.Start(parent, trace.Server, "like").End()
 		tracer.Close()

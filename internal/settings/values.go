@@ -17,7 +17,7 @@ type Value struct {
 func Values(environ []string) []Value {
 	l := loader{env: parse(environ), known: map[string]bool{}}
 	var all []Value
-	for _, row := range table() {
+	for _, row := range Table() {
 		from, value := l.lookup(row)
 		if row.set == nil {
 			continue

@@ -32,8 +32,8 @@ func (s Settings) Pairs() pairs.Config {
 	}
 }
 
-func viewerRows() []setting {
-	return []setting{
+func viewerRows() []Setting {
+	return []Setting{
 		row("COUNTER_VIEWERS", "auto", servers,
 			"one like per viewer (see viewers.md); auto is on in standalone and with MODE=dev, and off elsewhere",
 			viewersMode()),

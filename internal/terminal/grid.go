@@ -44,9 +44,8 @@ const (
 	minCut    = 12 // the least width of a column with Cut
 )
 
-// Lines returns the grid as lines, the header row first. The argument indent is
-// the number of spaces at the beginning of each line.
-func (g *Grid) Lines(s Screen, indent int) []string {
+// Lines returns the grid as lines, the header row first.
+func (g *Grid) Lines(s Screen) []string {
 	widths := make([]int, len(g.Columns))
 	for i, c := range g.Columns {
 		widths[i] = Width(c.Name)
@@ -54,7 +53,7 @@ func (g *Grid) Lines(s Screen, indent int) []string {
 			widths[i] = max(widths[i], Width(Plain(row[i].Text)))
 		}
 	}
-	shown := g.layout(widths, s.Columns-1-indent)
+	shown := g.layout(widths, s.Columns-1)
 	head := make([]Cell, len(g.Columns))
 	for i, c := range g.Columns {
 		head[i] = Cell{c.Name, Dim}
@@ -62,7 +61,6 @@ func (g *Grid) Lines(s Screen, indent int) []string {
 	lines := make([]string, 0, 1+len(g.Rows))
 	for _, row := range append([][]Cell{head}, g.Rows...) {
 		var line strings.Builder
-		line.WriteString(strings.Repeat(" ", indent))
 		for n, i := range shown {
 			text := Fit(Plain(row[i].Text), widths[i])
 			if g.Columns[i].Right {

@@ -35,7 +35,7 @@ a-video-with-a-lo…      7  open
 東京?[31m           12345`,
 	} {
 		s := terminal.Screen{Columns: columns}
-		if diff := cmp.Diff(strings.Split(want[1:], "\n"), grid().Lines(s, 0)); diff != "" {
+		if diff := cmp.Diff(strings.Split(want[1:], "\n"), grid().Lines(s)); diff != "" {
 			t.Errorf("%d columns (-want +got):\n%s", columns, diff)
 		}
 	}

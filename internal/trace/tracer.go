@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// Config configures a [Tracer]. URL and Service are required.
+// Config configures a [Tracer]. URL, Service and Log are required.
 type Config struct {
 	// URL is where the collector takes traces, such as http://localhost:4318/v1/traces.
 	URL string
@@ -63,9 +63,6 @@ type Tracer struct {
 
 // New returns a Tracer, which must be closed. It does not wait for the collector.
 func New(cfg Config) *Tracer {
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
 	t := &Tracer{
 		cfg: cfg, client: http.Client{Timeout: sendTimeout},
 		stopped: make(chan struct{}), sending: make(chan struct{}, 1),

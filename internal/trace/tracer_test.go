@@ -110,7 +110,7 @@ func TestSlowCollectorDelaysOneCall(t *testing.T) {
 		<-release
 	}))
 	defer server.Close()
-	tr := trace.New(trace.Config{URL: server.URL, Service: "functions", Sampler: trace.Sampler{Share: 1}})
+	tr := trace.New(trace.Config{URL: server.URL, Service: "functions", Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
 	defer tr.Close()
 	defer close(release)
 	parent, _ := tr.Begin("")

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"distributed-counter/internal/admin"
+	"distributed-counter/internal/wait"
 )
 
 // GuardConfig configures a [Guard]. Every field is required unless its comment states
@@ -81,15 +82,9 @@ func NewGuard(cfg GuardConfig) *Guard {
 
 // Run keeps health and metrics up to date until ctx is done.
 func (g *Guard) Run(ctx context.Context) {
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
+	_ = g.Err()
+	for wait.Sleep(ctx, lookEvery) {
 		_ = g.Err()
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
 	}
 }
 

@@ -8,6 +8,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/linxGnu/grocksdb"
@@ -40,7 +41,7 @@ func (r *rocksStore) release() {
 // get returns a copy of the value of a key, or nil if there is none.
 func (r *rocksStore) get(key []byte) ([]byte, error) {
 	value, err := r.db.GetBytes(r.shared.read, key)
-	return value, classify(err)
+	return value, Classify(err)
 }
 
 // Head implements [Store].
@@ -77,7 +78,7 @@ func (r *rocksStore) write(rep []byte) error {
 	}
 	batch := grocksdb.WriteBatchFrom(rep)
 	defer batch.Destroy()
-	return classify(r.db.Write(r.shared.write, batch))
+	return Classify(r.db.Write(r.shared.write, batch))
 }
 
 // Wipe implements [Store].
@@ -105,7 +106,7 @@ func (r *rocksStore) Close() error {
 	if r.db == nil {
 		return fmt.Errorf("close store: %w", errClosed)
 	}
-	err := classify(r.db.Flush(r.shared.flush))
+	err := Classify(r.db.Flush(r.shared.flush))
 	r.release()
 	if err == nil {
 		err = r.marker.set(markerClosed)
@@ -117,21 +118,16 @@ func (r *rocksStore) Close() error {
 	return nil
 }
 
-// classify wraps [ErrLocked], [ErrDamaged] or [ErrNoSpace] around an error of
+// Classify wraps [ErrLocked], [ErrDamaged] or [ErrNoSpace] around an error of
 // RocksDB. It goes by the error's text, because the C interface returns no
 // error codes.
-func classify(err error) error {
+func Classify(err error) error {
 	if err == nil {
 		return nil
 	}
 	text := err.Error()
 	kind := func(prefixes ...string) bool {
-		for _, p := range prefixes {
-			if strings.HasPrefix(text, p) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(text, p) })
 	}
 	switch {
 	case kind("IO error: lock ", "IO error: While lock file"):

@@ -87,9 +87,6 @@ func DestroyDB(dir string) error {
 	return nil
 }
 
-// Classify wraps [ErrLocked], [ErrDamaged] or [ErrNoSpace] around an error of RocksDB, if one of them applies.
-func Classify(err error) error { return classify(err) }
-
 // classifyOS wraps [ErrNoSpace] around an error of the operating system, if that applies.
 func classifyOS(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {

@@ -46,11 +46,11 @@ func (r *rocksStore) ingest(changes iter.Seq[change]) (err error) {
 	defer func() { err = errors.Join(err, removeIngested(r.dir)) }()
 	path := filepath.Join(r.dir, ingestName)
 	if err := r.writeTable(path, changes); err != nil {
-		return classify(err)
+		return Classify(err)
 	}
 	// RocksDB copies the file. Moving it would need a hard link, which some file systems lack. Also, unlike
 	// the original file, the copy stays in the kernel's page cache, so later look-ups need not wait for the disk.
-	return classify(r.db.IngestExternalFile([]string{path}, r.shared.ingest))
+	return Classify(r.db.IngestExternalFile([]string{path}, r.shared.ingest))
 }
 
 func (r *rocksStore) writeTable(path string, changes iter.Seq[change]) error {

@@ -56,7 +56,7 @@ func destroy(dir string) error {
 	}
 	o := grocksdb.NewDefaultOptions()
 	defer o.Destroy()
-	return classify(grocksdb.DestroyDb(dir, o))
+	return Classify(grocksdb.DestroyDb(dir, o))
 }
 
 // openMarked locks the marker. Depending on the marker's state, it then opens the store
@@ -122,7 +122,7 @@ func (r *rocksStore) readAll() error {
 			return ErrInterrupted
 		}
 	}
-	return classify(it.Err())
+	return Classify(it.Err())
 }
 
 func (r *rocksStore) open() error {
@@ -154,7 +154,7 @@ func openTables(dir string, open func() error) error {
 	if err != nil {
 		return err
 	}
-	if err = classify(open()); err != nil && broken != nil {
+	if err = Classify(open()); err != nil && broken != nil {
 		return fmt.Errorf("%w; these broken table files were deleted before the store was opened: %w", err, broken)
 	}
 	return err
@@ -168,5 +168,5 @@ func (r *rocksStore) checkEmpty() error {
 	if it.Valid() {
 		return fmt.Errorf("the store has data, but lacks the record with its changelog offset: %w", ErrDamaged)
 	}
-	return classify(it.Err())
+	return Classify(it.Err())
 }

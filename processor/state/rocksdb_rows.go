@@ -63,7 +63,7 @@ func (r *rocksRows) skipTo(key []byte, after string) {
 	}
 	r.it.SeekForPrev(key)
 	if !r.it.Valid() {
-		if r.err = classify(r.it.Err()); r.err == nil {
+		if r.err = Classify(r.it.Err()); r.err == nil {
 			r.it.SeekToFirst()
 		}
 		return
@@ -85,7 +85,7 @@ func (r *rocksRows) Next() bool {
 	}
 	r.started = true
 	if !r.it.Valid() {
-		r.err = cmp.Or(classify(r.it.Err()), r.confirm(nil))
+		r.err = cmp.Or(Classify(r.it.Err()), r.confirm(nil))
 		r.free(nil) // prevents further steps: RocksDB aborts the process if an invalid iterator is moved
 		return false
 	}
@@ -101,7 +101,7 @@ func (r *rocksRows) confirm(key []byte) error {
 			return nil
 		}
 	}
-	return classify(r.witness.Err())
+	return Classify(r.witness.Err())
 }
 
 func (r *rocksRows) Row() window.Row { return lend(&r.ids, r.block.row) }

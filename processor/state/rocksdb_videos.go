@@ -103,7 +103,7 @@ func (w *walk) seek(key []byte) error {
 func (w *walk) load() error {
 	w.key = nil
 	if !w.it.Valid() {
-		return classify(w.it.Err())
+		return Classify(w.it.Err())
 	}
 	w.key = w.it.Key().Data()
 	return nil
@@ -119,7 +119,7 @@ func (w *walk) close() {
 func (r *rocksStore) video(id string, key []byte) (window.Video, error) {
 	found, err := r.db.GetPinned(r.shared.read, key)
 	if err != nil {
-		return window.Video{}, classify(err)
+		return window.Video{}, Classify(err)
 	}
 	if !found.Exists() {
 		return parseVideo(id, nil)

@@ -20,6 +20,7 @@ import (
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/wait"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/internal/broker"
@@ -219,12 +220,8 @@ func (c *Config) run(
 // Kafka, and closes the channel ready.
 func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<- struct{}) error {
 	const often = 20 * time.Millisecond
-	tick := time.NewTicker(often)
-	defer tick.Stop()
 	for began := time.Now(); !counting(health.Report(), time.Since(began) < viewerPatience); {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, often) {
 			return nil
 		}
 	}
@@ -232,7 +229,7 @@ func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<
 	const patience = 10 * time.Second
 	err := likes.Warm(ctx)
 	for began := time.Now(); err != nil && time.Since(began) < patience; err = likes.Warm(ctx) {
-		<-tick.C
+		time.Sleep(often)
 	}
 	if err != nil {
 		return err

@@ -21,9 +21,6 @@ import (
 	"distributed-counter/internal/spool"
 )
 
-// Max is the greatest magnitude of a total.
-const Max = table.MaxNumber
-
 // progressRows is how many rows pass between reports of progress.
 const progressRows = 1 << 14
 
@@ -77,9 +74,9 @@ func (o *Options) columns() []table.Column {
 type File struct {
 	Videos   int64
 	Sum      *big.Int
-	Digest   [32]byte  // of the sorted ids and totals, so it is independent of spelling and order
-	Notes    []string  // how the file was read, for people; text from the file is quoted
-	Manifest *Manifest // the one beside the file, or nil
+	Digest   [32]byte        // of the sorted ids and totals, so it is independent of spelling and order
+	Notes    []string        // how the file was read, for people; text from the file is quoted
+	Manifest *table.Manifest // the one beside the file, or nil
 
 	rows       spool.Sorter // by id; the value is the doubtful mark, the total and the line
 	decimal    byte
@@ -221,7 +218,7 @@ func (f *File) Each(see func(video []byte, total int64) error) error {
 		}
 		switch f.duplicates {
 		case "sum":
-			if total += n; total > Max || total < -Max {
+			if total += n; total > table.MaxNumber || total < -table.MaxNumber {
 				return fmt.Errorf("line %d: the totals of %q add up to more than the limit of ±2^53", line, key)
 			}
 		case "max":

@@ -10,9 +10,6 @@ import (
 	"distributed-counter/likes"
 )
 
-// A Manifest describes an export.
-type Manifest = table.Manifest
-
 // A Writer writes an export, which ends with Finish or Abort.
 type Writer struct{ table *table.Writer }
 
@@ -31,7 +28,7 @@ func (w *Writer) Write(video []byte, total int64) error {
 	if err := likes.CheckVideoID(video); err != nil {
 		return fmt.Errorf("export %q: %w", video, err)
 	}
-	if total > Max || total < -Max {
+	if total > table.MaxNumber || total < -table.MaxNumber {
 		return fmt.Errorf("export %q: its total of %d is beyond the limit of ±2^53: lower it with counter import --set, or use counter backup, which has no such limit", video, total)
 	}
 	w.table.ID(video)
@@ -40,7 +37,7 @@ func (w *Writer) Write(video []byte, total int64) error {
 }
 
 // Finish completes the export. A file gets its name and its manifest, and is on disk afterwards.
-func (w *Writer) Finish(asOf time.Time, fleet ...parcels.FleetName) (Manifest, error) {
+func (w *Writer) Finish(asOf time.Time, fleet ...parcels.FleetName) (table.Manifest, error) {
 	w.table.Fleet = fleet
 	return w.table.Finish(asOf)
 }

@@ -14,6 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"distributed-counter/counter/internal/table"
 	"distributed-counter/counter/internal/totals"
 	"distributed-counter/likes"
 )
@@ -39,7 +40,7 @@ func TestAnyIDRoundTripsAndStaysText(t *testing.T) {
 	id := rapid.Map(rapid.SliceOfN(piece, 1, 4), func(p []string) string { return strings.Join(p, "") }).
 		Filter(func(id string) bool { return likes.CheckVideoID([]byte(id)) == nil })
 	rapid.Check(t, func(rt *rapid.T) {
-		want := rapid.MapOfN(id, rapid.Int64Range(-totals.Max, totals.Max), 1, 20).Draw(rt, "totals")
+		want := rapid.MapOfN(id, rapid.Int64Range(-table.MaxNumber, table.MaxNumber), 1, 20).Draw(rt, "totals")
 		digests := map[[32]byte]bool{}
 		for _, format := range []string{"csv", "jsonl"} {
 			var out bytes.Buffer

@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"os"
 	"time"
+
+	"distributed-counter/internal/wait"
 )
 
 // watchEvery is how often a [File] is checked. Polling follows renames and symbolic links on any file system.
@@ -30,17 +32,10 @@ func Open(path string, log *slog.Logger) (*File, *Catalog, error) {
 
 // Watch gives each new list to s, until ctx ends.
 func (f *File) Watch(ctx context.Context, s *Server) {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			if c := f.check(); c != nil {
-				s.replace(c)
-				f.log.Info("the list of videos has changed", "file", f.path, "videos", c.Len())
-			}
-		case <-ctx.Done():
-			return
+	for wait.Sleep(ctx, watchEvery) {
+		if c := f.check(); c != nil {
+			s.replace(c)
+			f.log.Info("the list of videos has changed", "file", f.path, "videos", c.Len())
 		}
 	}
 }

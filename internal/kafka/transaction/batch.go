@@ -1,6 +1,7 @@
 package transaction
 
 import (
+	"encoding/binary"
 	"math/bits"
 	"sync"
 
@@ -29,8 +30,8 @@ func (b *batch) begin(size int, at int64) []byte {
 	delta, offset := at-b.first, int64(b.records)
 	b.records++
 	b.newest = max(b.newest, at)
-	out := appendVarint(b.bytes, int64(1+varintLen(delta)+varintLen(offset)+size))
-	return appendVarint(appendVarint(append(out, 0), delta), offset)
+	out := binary.AppendVarint(b.bytes, int64(1+varintLen(delta)+varintLen(offset)+size))
+	return binary.AppendVarint(binary.AppendVarint(append(out, 0), delta), offset)
 }
 
 // seal writes the header.

@@ -1,6 +1,7 @@
 package transaction
 
 import (
+	"encoding/binary"
 	"math/bits"
 	"time"
 
@@ -93,8 +94,8 @@ func (p *Partition) Add(key string, value []byte) {
 	size := bytesLen(len(key)) + bytesLen(len(value)) + 1
 	b := p.room(size, p.all.now)
 	out := b.begin(size, p.all.now)
-	out = append(appendVarint(out, int64(len(key))), key...)
-	out = append(appendVarint(out, int64(len(value))), value...)
+	out = append(binary.AppendVarint(out, int64(len(key))), key...)
+	out = append(binary.AppendVarint(out, int64(len(value))), value...)
 	b.bytes = append(out, 0) // no headers
 	p.all.records++
 	p.all.bytes += len(key) + len(value)
@@ -113,9 +114,9 @@ func (p *Partition) AddRecord(r *kgo.Record) {
 	}
 	b := p.room(size, at)
 	out := appendBytes(appendBytes(b.begin(size, at), r.Key), r.Value)
-	out = appendVarint(out, int64(len(r.Headers)))
+	out = binary.AppendVarint(out, int64(len(r.Headers)))
 	for _, h := range r.Headers {
-		out = appendBytes(append(appendVarint(out, int64(len(h.Key))), h.Key...), h.Value)
+		out = appendBytes(append(binary.AppendVarint(out, int64(len(h.Key))), h.Key...), h.Value)
 	}
 	b.bytes = out
 	p.all.records++
@@ -148,9 +149,9 @@ const recordSlack = 5 + 1 + 10 + 5
 // appendBytes appends the length of b and then its bytes. If b is nil, it appends only the length −1.
 func appendBytes(dst, b []byte) []byte {
 	if b == nil {
-		return appendVarint(dst, -1)
+		return binary.AppendVarint(dst, -1)
 	}
-	return append(appendVarint(dst, int64(len(b))), b...)
+	return append(binary.AppendVarint(dst, int64(len(b))), b...)
 }
 
 // bytesLen returns the encoded size of n bytes, including their length prefix.
@@ -159,11 +160,3 @@ func bytesLen(n int) int { return varintLen(int64(n)) + n }
 func zigzag(n int64) uint64 { return uint64(n<<1) ^ uint64(n>>63) }
 
 func varintLen(n int64) int { return (bits.Len64(zigzag(n)|1) + 6) / 7 }
-
-func appendVarint(dst []byte, n int64) []byte {
-	u := zigzag(n)
-	for ; u >= 0x80; u >>= 7 {
-		dst = append(dst, byte(u)|0x80)
-	}
-	return append(dst, byte(u))
-}

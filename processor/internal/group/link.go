@@ -8,6 +8,8 @@ import (
 	"net"
 	"syscall"
 	"time"
+
+	"distributed-counter/internal/wait"
 )
 
 // redialInterval is the time between two attempts to connect to a peer. When a connection
@@ -56,12 +58,7 @@ func (p *Peers) watch(ctx context.Context, l *link) {
 		} else if ctx.Err() == nil && p.unreachable(began, l, err) {
 			p.remove(ctx, l.peer)
 		}
-		pause := time.NewTimer(redialInterval)
-		select {
-		case <-pause.C:
-		case <-ctx.Done():
-			pause.Stop()
-		}
+		wait.Sleep(ctx, redialInterval)
 	}
 }
 

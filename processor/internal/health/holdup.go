@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -54,12 +55,7 @@ const remedyLeader = "start the brokers that hold the partition"
 func HoldUpOf(err error) HoldUp {
 	held := (*HoldError)(nil)
 	is := func(targets ...error) bool {
-		for _, e := range targets {
-			if errors.Is(err, e) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(targets, func(e error) bool { return errors.Is(err, e) })
 	}
 	switch {
 	case errors.As(err, &held):

@@ -2,6 +2,7 @@ package task
 
 import (
 	"fmt"
+	"log/slog"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,7 +18,7 @@ import (
 // of the like's own video. A transaction continues only a bounded number of traces.
 func TestTracesGoOnWithTheirVideos(t *testing.T) {
 	collector := tracetest.New(t)
-	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "processor", Sampler: trace.Sampler{FollowParent: true}})
+	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "processor", Sampler: trace.Sampler{FollowParent: true}, Log: slog.New(slog.DiscardHandler)})
 	const partitions, largest = 2, 1_000_000
 	partition, count := TracedLikes{Tracer: tracer}, TracedLikes{Tracer: tracer}
 	for i := range maxTraced + 5 {
@@ -73,7 +74,7 @@ func TestTracesGoOnWithTheirVideos(t *testing.T) {
 
 // A batch that is as large as its topic allows has no room for headers.
 func TestLargeBatchesCarryNoTraces(t *testing.T) {
-	tracer := trace.New(trace.Config{URL: tracetest.New(t).URL, Sampler: trace.Sampler{Share: 1}})
+	tracer := trace.New(trace.Config{URL: tracetest.New(t).URL, Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
 	defer tracer.Close()
 	traced := TracedLikes{Tracer: tracer}
 	traced.read("likes", []byte("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"), []byte("cat"))

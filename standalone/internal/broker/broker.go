@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/keepalive"
+	"distributed-counter/internal/wait"
 )
 
 // Config configures a [Broker]. Dir, Watch, Space and Log must be set.
@@ -151,14 +152,7 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 	if b.memory != nil {
 		return b.memory.wait(ctx)
 	}
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return b.checkFolder()
-		case <-tick.C:
-		}
+	for wait.Sleep(ctx, interval) {
 		if err := b.checkFolder(); err != nil {
 			return err
 		}
@@ -174,6 +168,7 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 				"err", err)
 		}
 	}
+	return b.checkFolder()
 }
 
 // clean does one cleaning, if one is due.

@@ -1,6 +1,7 @@
 package show
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -45,11 +46,7 @@ func (b *board) Update(l *likes.RunningCounts) {
 
 // forget drops all but the maxKnown videos with the newest counts.
 func (b *board) forget() {
-	all := make([]*video, 0, len(b.videos))
-	for _, v := range b.videos {
-		all = append(all, v)
-	}
-	slices.SortFunc(all, func(x, y *video) int { return y.AsOf.Compare(x.AsOf) })
+	all := slices.SortedFunc(maps.Values(b.videos), func(x, y *video) int { return y.AsOf.Compare(x.AsOf) })
 	for _, v := range all[maxKnown:] {
 		delete(b.videos, v.Video)
 	}

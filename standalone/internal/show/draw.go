@@ -2,6 +2,7 @@ package show
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -92,12 +93,8 @@ type row struct {
 // rows returns the rows of the table, beginning with the most liked video. The second
 // argument is the maximum number of rows.
 func (b *board) rows(now time.Time, most int) []row {
-	all := make([]*video, 0, len(b.videos))
-	for _, v := range b.videos {
-		all = append(all, v)
-	}
 	longest := len(likes.Windows) - 1
-	slices.SortFunc(all, func(x, y *video) int {
+	all := slices.SortedFunc(maps.Values(b.videos), func(x, y *video) int {
 		return cmp.Or(
 			cmp.Compare(y.count(longest, now), x.count(longest, now)),
 			cmp.Compare(y.Total, x.Total),
