@@ -14,7 +14,7 @@ func TestListedOnly(t *testing.T) {
 	if err := os.WriteFile(list, []byte(`[{"unique_identifier":"cat","title":"Cat"}]`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	a := withSettings(t, "COUNTER_VIDEOS_FILE="+list, "COUNTER_LISTED_ONLY=on")
+	a := withSettings(t, "COUNTER_VIDEOS_FILE="+list, "COUNTER_ANONYMOUS=open", "COUNTER_LISTED_ONLY=on")
 	for _, method := range []string{http.MethodPost, http.MethodDelete} {
 		w := httptest.NewRecorder()
 		a.ServeHTTP(w, httptest.NewRequest(method, "/videos/ca/likes", nil))

@@ -104,8 +104,8 @@ func TestMetricsAndOtherPaths(t *testing.T) {
 			t.Errorf("/metrics: %d, does not have %q", code, want)
 		}
 	}
-	if code, _ := get(t, h, "/debug/pprof/"); code != 404 {
-		t.Errorf("/debug/pprof/ from Handler, without Serve: %d, want 404", code)
+	if code, _ := get(t, h, "/debug/pprof/"); code != 200 {
+		t.Errorf("/debug/pprof/: %d, want 200", code)
 	}
 	if code, _ := get(t, h, "/"); code != 404 {
 		t.Errorf("/: %d, want 404", code)

@@ -303,8 +303,10 @@ func TestAMillionVideos(t *testing.T) {
 		return int(m.HeapAlloc)
 	}
 	before := heap()
-	var s settings.Settings
-	s.VideosFile, s.Brokers = path, []string{"127.0.0.1:1"}
+	s, _, err := settings.Load([]string{"COUNTER_VIDEOS_FILE=" + path, "KAFKA_BROKERS=127.0.0.1:1"})
+	if err != nil {
+		t.Fatal(err)
+	}
 	cfg, err := api.ConfigFrom(s, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
