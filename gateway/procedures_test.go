@@ -27,6 +27,7 @@ import (
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/faketime"
 	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/sockettest"
@@ -234,7 +235,7 @@ func (s *site) restartGateway() {
 	s.Must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- server.Run(ctx, cfg) }()
+	go func() { ended <- gatewaytest.Run(ctx, cfg) }()
 	s.stopGateway = sync.OnceFunc(func() {
 		cancel()
 		s.Must(<-ended)

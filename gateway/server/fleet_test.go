@@ -18,6 +18,7 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/settings"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
@@ -62,7 +63,7 @@ func (f *fleet) serve(cfg server.Config) {
 	cfg.Metrics = registry
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	go func() { done <- server.Run(ctx, cfg) }()
+	go func() { done <- gatewaytest.Run(ctx, cfg) }()
 	stop := sync.OnceFunc(func() {
 		cancel()
 		if err := <-done; err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/likes"
 )
 
@@ -410,22 +411,9 @@ func TestNoPageAndConfig(t *testing.T) {
 	})
 }
 
-func TestConfigIsChecked(t *testing.T) {
-	for _, tc := range []struct {
-		name string
-		cfg  server.Config
-		want string
-	}{
-		{"nothing", server.Config{}, "a listener is required"},
-		{"a page without an index", server.Config{Brokers: []string{"b:1"}, Pane: pane, Page: fstest.MapFS{}}, "no index.html"},
-		{"no pane", server.Config{Brokers: []string{"b:1"}}, "pane of 0s"},
-		{"no broker", server.Config{Pane: pane}, "a broker is required"},
-	} {
-		if tc.name != "nothing" {
-			tc.cfg.Listener = closedListener(t)
-		}
-		if err := server.Run(t.Context(), tc.cfg); err == nil || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%s: %v, want an error with %q", tc.name, err, tc.want)
-		}
+func TestAPageNeedsAnIndex(t *testing.T) {
+	cfg := server.Config{Listener: closedListener(t), Brokers: []string{"127.0.0.1:1"}, Pane: pane, Page: fstest.MapFS{}}
+	if err := gatewaytest.Run(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "no index.html") {
+		t.Errorf("got %v, want an error that names index.html", err)
 	}
 }

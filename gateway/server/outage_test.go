@@ -10,6 +10,7 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/testing/fleettest/drill"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
 )
 
@@ -23,7 +24,7 @@ func TestOutagesOfKafka(t *testing.T) {
 				r.net = sockettest.Listen()
 				r.http = r.net.HTTP()
 				defer r.http.CloseIdleConnections()
-				return server.Run(ctx, server.Config{
+				return gatewaytest.Run(ctx, server.Config{
 					Listener: r.net, Brokers: s.Brokers, Kafka: s.Options, Pane: pane, CommitInterval: time.Second,
 					Metrics: s.Metrics, Health: s.Health.Check("gateway"), Log: s.Log,
 				})

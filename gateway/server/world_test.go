@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
@@ -142,7 +143,7 @@ func (w *world) gateway(f func(*server.Config)) *replica {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	go func() { done <- server.Run(ctx, cfg) }()
+	go func() { done <- gatewaytest.Run(ctx, cfg) }()
 	r.stop = sync.OnceFunc(func() {
 		w.Helper()
 		cancel()

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
 )
 
@@ -130,7 +131,7 @@ func (g *gatewayHost) start() {
 	}
 	g.w.background.Go(func() {
 		defer close(l.done)
-		err := server.Run(ctx, cfg)
+		err := gatewaytest.Run(ctx, cfg)
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if !l.dead && (err != nil || ctx.Err() == nil) {
