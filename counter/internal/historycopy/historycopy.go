@@ -41,7 +41,7 @@ func Fetch(ctx context.Context, adminAddr string, w io.Writer) error {
 	if host == "" || net.ParseIP(host).IsUnspecified() {
 		host = "127.0.0.1"
 	}
-	url := "http://" + net.JoinHostPort(host, port) + "/history"
+	url := "http://" + net.JoinHostPort(host, port) + "/history?unmeasured" // check notices a copy that is cut off
 	response, err := get(ctx, url, nil)
 	// A gateway serves only clients on loopback. If it listens on a private address of this machine, the system takes
 	// that address for the client too, unless the client asks for another.

@@ -19,7 +19,8 @@ const writeTimeout = 2 * time.Minute
 func (f *Folder) BeforeCopy(save func()) { f.save.Store(&save) }
 
 // ServeHTTP responds with a copy. Only its length tells a client of HTTP/1.0, such as nginx, that it was cut off. So
-// the copy is made twice, to measure it and to send it, which needs no space on the disk.
+// the copy is made twice, to measure it and to send it, which needs no space on the disk. A client that checks gzip's
+// checksum itself can halve that work with the parameter "unmeasured".
 // Only this machine may ask, because a copy lists all videos, and the admin port has no keys.
 func (f *Folder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if from, _ := netip.ParseAddrPort(r.RemoteAddr); !from.Addr().IsLoopback() {
@@ -35,6 +36,10 @@ func (f *Folder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if save := f.save.Load(); save != nil {
 		(*save)()
+	}
+	if r.URL.Query().Has("unmeasured") {
+		f.serveUnmeasured(w)
+		return
 	}
 	f.writing.Lock()
 	measured := f.beginCopy()
@@ -61,6 +66,26 @@ func (f *Folder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, io.NewSectionReader(body, 0, size))
 	if r.Header.Get("Range") == "" && body.offset > 0 && body.offset < size {
 		f.cfg.Log.Warn("a copy of the history was cut off", "bytes", body.offset, "size", size)
+	}
+}
+
+// serveUnmeasured sends a copy while it is made. If that fails, the copy lacks its checksum.
+func (f *Folder) serveUnmeasured(w http.ResponseWriter) {
+	d := &download{folder: f, response: http.NewResponseController(w)}
+	defer f.interruptAtClose(d.response)()
+	w.Header().Set("Content-Type", "application/gzip")
+	_, err := write(func(p []byte) (int, error) {
+		if err := d.extendDeadline(); err != nil {
+			return 0, err
+		}
+		d.offset += int64(len(p))
+		return w.Write(p)
+	}, f)
+	switch {
+	case err != nil && d.offset == 0:
+		http.Error(w, "cannot copy the history: "+err.Error(), http.StatusServiceUnavailable)
+	case err != nil:
+		f.cfg.Log.Warn("a copy of the history was cut off", "bytes", d.offset, "err", err)
 	}
 }
 

@@ -90,3 +90,33 @@ func TestDownloadIsWholeOrFails(t *testing.T) {
 		})
 	}
 }
+
+type scannedStore struct {
+	Store
+	scans *int
+}
+
+func (s scannedStore) Scan(begin, end []byte, use func(key, value []byte)) error {
+	*s.scans++
+	return s.Store.Scan(begin, end, use)
+}
+
+func TestUnmeasuredCopyIsMadeOnce(t *testing.T) {
+	f := open(t, t.TempDir(), io.Discard)
+	defer f.Close()
+	unmeasured := func() *httptest.ResponseRecorder {
+		r, w := httptest.NewRequest(http.MethodGet, "/history?unmeasured", nil), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:1"
+		f.ServeHTTP(w, r)
+		return w
+	}
+	if empty := unmeasured(); empty.Code != http.StatusServiceUnavailable {
+		t.Errorf("an empty folder answers %d", empty.Code)
+	}
+	fill(t, f, 30_000)
+	want, scans := ask(f, "127.0.0.1:1").Body.Bytes(), 0
+	f.open.Store(new(Store(scannedStore{*f.open.Load(), &scans})))
+	if got := unmeasured().Body.Bytes(); !bytes.Equal(got, want) || scans != 1 {
+		t.Errorf("%d bytes after %d scans, want the %d of a measured copy after one", len(got), scans, len(want))
+	}
+}
