@@ -77,7 +77,9 @@ func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 
 // produce produces the records, and returns a failure for each record that Kafka has not confirmed.
 // If it returns an error, it has produced nothing.
-func (a *API) produce(r *http.Request, p *producer, room *semaphore.Weighted, records []*kgo.Record) ([]failure, error) {
+func (a *API) produce(
+	r *http.Request, p *producer, room *semaphore.Weighted, records []*kgo.Record,
+) ([]failure, error) {
 	n := len(records)
 	if !room.TryAcquire(int64(n)) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)
