@@ -53,6 +53,15 @@ func (r memoryMetric) Register(c prometheus.Collector) error {
 	return nil
 }
 
+// MustRegister must not be the registry's own, which would keep all metrics.
+func (r memoryMetric) MustRegister(all ...prometheus.Collector) {
+	for _, c := range all {
+		if err := r.Register(c); err != nil {
+			panic(err)
+		}
+	}
+}
+
 // watchMemory checks I10 once a second, until the processor has ended. Videos and fetches may each take twice their
 // limit, for two reasons. A task can exceed its share of a limit by the size of its latest batch or fetch. And when the
 // processor gets more partitions, a task's share can shrink below what the task already holds.
