@@ -143,8 +143,8 @@ func TestSectionIsReusedUntilAnErasure(t *testing.T) {
 			t.Errorf("got %+v, want %+v again, but stale", got, first)
 		}
 		until := []kgo.RecordHeader{{Key: likes.ErasedUntil, Value: strconv.AppendInt(nil, time.Now().UnixMilli(), 10)}}
+		store.cost.Store(0) // the erasure scans too
 		kafkatest.Produce(w.T, w.client, &kgo.Record{Topic: w.topics.Aggregations[0], Key: []byte("a/bot"), Headers: until})
-		store.cost.Store(0)
 		time.Sleep(time.Second)
 		store.cost.Store(int64(3 * time.Second)) // longer than a request waits for a mere renewal
 		if got := sum(); got.Likes != 2 {
