@@ -42,8 +42,8 @@ func (f *Feed) adopt(ctx context.Context, facts *resume.Facts, compare comparer)
 
 // upkeep does the rare work that needs many reads, if any is due.
 func (f *Feed) upkeep() error {
-	// Usually the next save reads the rows of the changed videos. Without saves, the number of videos would stand still,
-	// and changes would pile up behind a row that cannot be read.
+	// Usually the next save reads the rows of the changed videos. Without saves, the number of videos would stand
+	// still, and changes would pile up behind a row that cannot be read.
 	if f.saver.failing() || time.Since(f.saver.at) > 2*saveManyEvery {
 		if err := f.Counts().Complete(); err != nil {
 			return err

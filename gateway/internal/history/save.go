@@ -52,7 +52,8 @@ func (h *History) Changed() ([]kv.Row, State) {
 		}
 	}
 	slices.SortFunc(all, func(a, b kv.Row) int { return bytes.Compare(a.Key, b.Key) }) // which are cheaper to write
-	slices.SortFunc(s.Periods, func(a, b savedPeriod) int {                            // so that the list compresses well
+
+	slices.SortFunc(s.Periods, func(a, b savedPeriod) int { // so that the list compresses well
 		return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(a.Number, b.Number))
 	})
 	return all, s
