@@ -2,8 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -26,15 +24,14 @@ import (
 	"distributed-counter/likes"
 )
 
-// Config configures a gateway. Listener, Brokers and Pane are required. The other
-// fields are optional; their comments give the defaults.
+// Config configures a gateway. [ConfigFrom] makes it.
 type Config struct {
 	settings.Gateway
 
 	Listener net.Listener // closed by Run
 	// Brokers are the Kafka brokers to connect to first, host:port each.
 	Brokers []string
-	Topics  likes.Topics // by default likes.DefaultTopics()
+	Topics  likes.Topics
 	// Group is the consumer group of PARTITION. COUNT's group has the same name plus the suffix "-count". The
 	// offsets of both groups show whether the counts are fresh. If Group is empty, counts are not marked as stale
 	// when processors fall behind.
@@ -78,50 +75,11 @@ type Config struct {
 	// TrustedProxies has the addresses of further proxies, such as a CDN, whose entries in that header are skipped.
 	TrustedProxies []netip.Prefix
 
-	Health  Health                // becomes ready once all counts have been read; may be nil
-	Log     *slog.Logger          // nil: nothing is logged
+	Health  Health // becomes ready once all counts have been read
+	Log     *slog.Logger
 	Metrics prometheus.Registerer // nil: not registered
 	Tracer  *trace.Tracer         // nil: no traces are recorded
 	Kafka   []kgo.Opt             // more options for the Kafka client
-}
-
-// withDefaults returns c with defaults for the fields that are zero. It fails if a required field is
-// missing.
-func (c Config) withDefaults() (Config, error) {
-	switch {
-	case c.Listener == nil:
-		return c, errors.New("gateway: a listener is required")
-	case len(c.Brokers) == 0:
-		return c, errors.New("gateway: a broker is required")
-	case c.Pane < time.Millisecond:
-		return c, fmt.Errorf("gateway: a pane of %v is too short: expected a millisecond or more", c.Pane)
-	}
-	if c.Topics == (likes.Topics{}) {
-		c.Topics = likes.DefaultTopics()
-	}
-	for i, name := range [...]string{"live_aggregations_1", "live_aggregations_5", "live_aggregations_10"} {
-		if c.EventNames[i] == "" {
-			c.EventNames[i] = name
-		}
-	}
-	if c.APIURL == "" {
-		c.APIURL = ":3000/dev"
-	}
-	for _, n := range []struct {
-		value    *int
-		fallback int
-	}{{&c.MaxRooms, 200}, {&c.MaxClients, 20_000}, {&c.MaxPayload, 1_000_000}} {
-		if *n.value <= 0 {
-			*n.value = n.fallback
-		}
-	}
-	if c.LocalGuests == nil {
-		c.LocalGuests = func(*http.Request) *auth.Verifier { return nil }
-	}
-	if c.Log == nil {
-		c.Log = slog.New(slog.DiscardHandler)
-	}
-	return c, nil
 }
 
 // fitInto lowers MaxClients to what a limit on open files allows, and returns how many connections fit.

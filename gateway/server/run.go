@@ -47,7 +47,7 @@ type gateway struct {
 	page     *page.Files
 	cors     cors
 	verifier *auth.Verifier
-	ready    *readiness // nil if cfg.Health is nil
+	ready    *readiness
 
 	// customRanker serves the rankings with dates or a prefix. With a budget of its own, it cannot delay the others.
 	customRanker *ranker.Ranker
@@ -68,9 +68,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	g, err := newGateway(cfg)
 	if err != nil {
-		if cfg.Listener != nil {
-			_ = cfg.Listener.Close()
-		}
+		_ = cfg.Listener.Close()
 		return err
 	}
 	if links != nil {
@@ -115,12 +113,12 @@ func (c *Config) needs() reach.Needs {
 }
 
 func newGateway(cfg Config) (*gateway, error) {
-	cfg, err := cfg.withDefaults()
-	if err != nil {
-		return nil, err
+	if cfg.LocalGuests == nil {
+		cfg.LocalGuests = func(*http.Request) *auth.Verifier { return nil }
 	}
 	files := cfg.fitInto(openfiles.Limit())
 	g := &gateway{cfg: cfg, cors: cors{remote.NewOrigins(cfg.Origins)}}
+	var err error
 	if g.verifier, err = auth.New(cfg.Auth); err != nil {
 		return nil, err
 	}
@@ -146,17 +144,13 @@ func newGateway(cfg Config) (*gateway, error) {
 	g.io.Roster().Refused = logRefusals(cfg.Log)
 	g.streams = sse.NewServer(g.io.Roster(), pingInterval)
 	g.conns = limits.NewConnections(cfg.connections(files), g.io.Roster(), g.replicas.IsPeer, cfg.Metrics)
-	feedConfig := feed.Config{
+	g.ready = &readiness{health: cfg.Health, state: func() status.State { return g.feed.State() }}
+	g.feed, err = feed.New(feed.Config{
 		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.hub,
 		Group: cfg.Group, Changed: g.stateChanged, Log: cfg.Log, Metrics: cfg.Metrics, Kafka: cfg.Kafka,
 		HistoryBytes: cfg.HistoryBytes, Store: cfg.Store, Tracer: cfg.Tracer, Viewers: cfg.Viewers,
-		CommitInterval: cfg.CommitInterval, BackfillDir: cfg.BackfillDir,
-	}
-	if cfg.Health != nil {
-		g.ready = &readiness{health: cfg.Health, state: func() status.State { return g.feed.State() }}
-		feedConfig.Health = g.ready
-	}
-	g.feed, err = feed.New(feedConfig)
+		CommitInterval: cfg.CommitInterval, BackfillDir: cfg.BackfillDir, Health: g.ready,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -177,9 +171,7 @@ func newGateway(cfg Config) (*gateway, error) {
 // stateChanged reports a change of the feed's state to the clients and to the health check.
 func (g *gateway) stateChanged() {
 	g.hub.StateChanged()
-	if g.ready != nil {
-		g.ready.stateChanged()
-	}
+	g.ready.stateChanged()
 }
 
 // serve answers requests until ctx is done, and then finishes those that have begun.
@@ -197,9 +189,7 @@ func (g *gateway) serve(ctx context.Context) error {
 	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	defer context.AfterFunc(ctx, func() {
-		if g.ready != nil {
-			g.ready.NotReady("shutting down")
-		}
+		g.ready.NotReady("shutting down")
 		stop()
 	})()
 	if err := respond.Serve(serving, server, g.cfg.Listener, shutdownTimeout); err != nil {

@@ -27,6 +27,7 @@ import (
 	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/server"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 )
@@ -248,7 +249,7 @@ func withGateway(t *testing.T, dir string, kafka *kafkatest.Cluster, use func(ge
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- server.Run(ctx, server.Config{Listener: listener, Brokers: kafka.ListenAddrs(), Pane: time.Minute,
+		ended <- gatewaytest.Run(ctx, server.Config{Listener: listener, Brokers: kafka.ListenAddrs(), Pane: time.Minute,
 			Store: s, HistoryBytes: recordedHistoryBytes, Metrics: prometheus.NewRegistry(),
 			Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))})
 	}()

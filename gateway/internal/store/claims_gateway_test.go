@@ -23,6 +23,7 @@ import (
 	"distributed-counter/gateway/internal/store"
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/kv"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
 )
 
@@ -96,7 +97,7 @@ func startGateway(f *fleet, dir string, disk *faultyDisk) *gateway {
 	cfg.Store, cfg.BackfillDir = g.folder, dir
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- server.Run(ctx, cfg) }()
+	go func() { ended <- gatewaytest.Run(ctx, cfg) }()
 	g.stop = sync.OnceFunc(func() {
 		cancel()
 		must(g.T, <-ended)
