@@ -13,7 +13,7 @@ import (
 type Shared struct {
 	Dev            bool          // true with MODE=dev, the mode for development
 	Brokers        []string      // host:port each, at least one
-	Group          string        // the consumer group of the stage PARTITION; the group of COUNT has the suffix "-count"
+	Group          string        // the consumer group of PARTITION; that of COUNT has the suffix "-count"
 	Topics         likes.Topics  // the names of all topics, including the internal ones
 	Pane           time.Duration // length of the shortest window, whole milliseconds
 	CommitInterval time.Duration // time between two transactions of the stage PARTITION

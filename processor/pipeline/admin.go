@@ -14,8 +14,8 @@ type adminHealth struct {
 	checks map[string]*admin.Check
 }
 
-// newAdminHealth returns an adminHealth that already has the check "kafka". Without any check, the process would appear ready
-// before the pipeline has reported anything.
+// newAdminHealth returns an adminHealth that already has the check "kafka". Without any check, the process would
+// appear ready before the pipeline has reported anything.
 func newAdminHealth(process *admin.Health) *adminHealth {
 	h := &adminHealth{process: process, checks: make(map[string]*admin.Check)}
 	h.check("kafka")

@@ -14,7 +14,9 @@ import (
 type lz4Compressor struct{ writers sync.Pool }
 
 // Compress implements [kgo.Compressor].
-func (c *lz4Compressor) Compress(dst *bytes.Buffer, src []byte, _ ...kgo.CompressFlag) ([]byte, kgo.CompressionCodecType) {
+func (c *lz4Compressor) Compress(
+	dst *bytes.Buffer, src []byte, _ ...kgo.CompressFlag,
+) ([]byte, kgo.CompressionCodecType) {
 	w, ok := c.writers.Get().(*lz4.Writer)
 	if !ok {
 		w = lz4.NewWriter(nil)

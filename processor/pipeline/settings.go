@@ -17,8 +17,9 @@ func StoreConfig(s settings.Settings) state.Config {
 	}
 }
 
-// DiskGuard returns a guard for the disk that holds the data directory, with a health check named "disk". The guard calls
-// the given function to find out how many bytes are free. If that function is nil, the guard asks the operating system.
+// DiskGuard returns a guard for the disk that holds the data directory, with a health check named "disk". The guard
+// calls the given function to find out how many bytes are free. If that function is nil, the guard asks the operating
+// system.
 func DiskGuard(p *process.Process, free func(dir string) (uint64, error)) *state.Guard {
 	return state.NewGuard(state.GuardConfig{
 		Dir: p.Settings.DataDir, Reserve: uint64(p.Settings.DiskReserveMiB) << 20, Free: free,
@@ -26,10 +27,10 @@ func DiskGuard(p *process.Process, free func(dir string) (uint64, error)) *state
 	})
 }
 
-// ConfigFrom returns the processor's configuration for the settings. The directory dir must stay open while the processor
-// runs, and the guard must watch the disk that holds dir. If state is kept in memory, the guard is not used, since the
-// stores write nothing to the disk. Keeping state in memory makes each start slow if there are many videos. So whenever
-// state is kept in memory, ConfigFrom logs a note, and adds a health check with the same note.
+// ConfigFrom returns the processor's configuration for the settings. The directory dir must stay open while the
+// processor runs, and the guard must watch the disk that holds dir. If state is kept in memory, the guard is not used,
+// since the stores write nothing to the disk. Keeping state in memory makes each start slow if there are many videos.
+// So whenever state is kept in memory, ConfigFrom logs a note, and adds a health check with the same note.
 func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
 	s, memory := p.Settings, divide(p.Settings)
 	var stores state.Stores = dir

@@ -34,9 +34,9 @@ func NewContent(contentType, cacheControl string, body []byte) *Content {
 		gzipped: sync.OnceValue(func() []byte { return compress(thorough, body) })}
 }
 
-// NewWeakContent is like NewContent, for a body that is served only once, and so is compressed in haste. Its weak tag is a hash of
-// the last arguments, in which the caller passes the parts of the body that matter to clients. Bodies with the
-// same weak tag are equivalent, but may differ in their bytes.
+// NewWeakContent is like NewContent, for a body that is served only once, and so is compressed in haste. Its weak tag
+// is a hash of the last arguments, in which the caller passes the parts of the body that matter to clients. Bodies
+// with the same weak tag are equivalent, but may differ in their bytes.
 func NewWeakContent(contentType, cacheControl string, body []byte, tagged ...[]byte) *Content {
 	return &Content{contentType: contentType, cacheControl: cacheControl, body: body, tag: "W/" + entityTag(tagged...),
 		gzipped: sync.OnceValue(func() []byte { return compress(hasty, body) })}

@@ -14,8 +14,8 @@ const unknownWarning = "this route ignores the parameter "
 // labels are names that clients add on purpose, to bypass caches or to track links.
 var labels = []string{"", "t", "ts", "v", "cb", "nocache", "fbclid", "gclid"}
 
-// UnknownParameter returns the first parameter in a query that has a value, and none of the known names in any letter case. It
-// returns "" if there is none.
+// UnknownParameter returns the first parameter in a query that has a value, and none of the known names in any letter
+// case. It returns "" if there is none.
 func UnknownParameter(rawQuery string, known ...string) string {
 	for pair := range strings.SplitSeq(rawQuery, "&") {
 		name, value, _ := strings.Cut(pair, "=")
@@ -28,7 +28,8 @@ func UnknownParameter(rawQuery string, known ...string) string {
 	return ""
 }
 
-// WarnOfUnknown warns of the result of [UnknownParameter]. A later call of [Warn] replaces this warning, since it knows more.
+// WarnOfUnknown warns of the result of [UnknownParameter]. A later call of [Warn] replaces this warning, since it
+// knows more.
 func WarnOfUnknown(h http.Header, rawQuery string, known ...string) {
 	name := UnknownParameter(rawQuery, known...)
 	if name == "" {
