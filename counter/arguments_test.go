@@ -9,6 +9,7 @@ func TestWrongArgumentsAreNamed(t *testing.T) {
 	faults := map[string]string{
 		"backup":                     "missing FILE or FOLDER",
 		"backfill":                   "missing FILE",
+		"check-backup":               "missing FILE",
 		"erase":                      "missing VIDEO",
 		"import":                     "missing FILE",
 		"inspect":                    "missing VIDEO",

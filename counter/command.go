@@ -146,7 +146,8 @@ func newRoot(c *console) *cobra.Command {
 	root.PersistentFlags().VarP(&c.output, "output", "o", "table for people, json for programs")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
 	addGroup(root, "Every day", statusCommand(c), watchCommand(c), inspectCommand(c), auditCommand(c), settingsCommand(c))
-	addGroup(root, "Backups", backupCommand(c), restoreCommand(c), saveHistoryCommand(c), restoreHistoryCommand(c))
+	addGroup(root, "Backups", backupCommand(c), checkBackupCommand(c), restoreCommand(c),
+		saveHistoryCommand(c), restoreHistoryCommand(c))
 	addGroup(root, "Importing and exporting", importCommand(c), backfillCommand(c), exportCommand(c))
 	addGroup(root, "Correcting counts", eraseCommand(c), unlikeCommand(c), mergeCommand(c))
 	addGroup(root, "Access", keyCommand(c), tokenCommand(c))

@@ -261,7 +261,7 @@ func TestRecipeBackupAndRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	sh.write("cut.gz", string(whole[:len(whole)-20]))
-	sh.refuses("", lost, check, "FILE=cut.gz")
+	sh.refuses("damaged", lost, check, "FILE=cut.gz")
 	lost.stop()
 
 	fresh := startStack(t)

@@ -46,7 +46,13 @@ confirmation first, unless --yes is given.`,
 				if cmd.Flags().Changed("assume") && (!onlyPairs || assume != likesKept && assume != likesRemoved) {
 					return errors.New("--assume needs --only-pairs, and is either kept or removed")
 				}
-				file, err := c.readBackup(cmd.Context(), f, args[0], flags)
+				if err := flags.checkInput(args[0]); err != nil {
+					return err
+				}
+				if _, err := f.Owners(cmd.Context()); err != nil { // before the file, whose check may take long
+					return err
+				}
+				file, err := c.readBackup(cmd.Context(), args[0], f.Progress)
 				if err != nil {
 					return err
 				}
@@ -82,23 +88,17 @@ type restored struct {
 }
 
 func (c *console) readBackup(
-	ctx context.Context, f *cluster.Cluster, path string, flags changeFlags,
+	ctx context.Context, path string, progress func(verb string, done, all int64, things string),
 ) (*backup.File, error) {
-	if err := flags.checkInput(path); err != nil {
-		return nil, err
-	}
-	if _, err := f.Owners(ctx); err != nil { // before the file, whose check may take long
-		return nil, err
-	}
 	if path == "-" {
-		return backup.Read(ctx, c.in, f.Progress)
+		return backup.Read(ctx, c.in, progress)
 	}
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	return backup.Read(ctx, file, f.Progress)
+	return backup.Read(ctx, file, progress)
 }
 
 func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {

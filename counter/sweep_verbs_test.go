@@ -33,6 +33,7 @@ var unswept = map[string]string{
 	"server":   "asks the programs, not Kafka",
 	"watch":    "has no end, and meets the outages in a test of its own",
 
+	"check-backup":    "needs no Kafka",
 	"save-history":    "asks a gateway, not Kafka",
 	"restore-history": "needs no Kafka",
 }
