@@ -31,6 +31,11 @@ var scriptSettings = []struct{ name, fallback, pattern, expected string }{
 	{"COUNTER_ANONYMOUS", "auto", `.*`, ""},
 }
 
+// addressSettings are like scriptSettings, but may be empty, and keep their case, since they may have a password.
+var addressSettings = []struct{ name, pattern, expected string }{
+	{"LIKES_BACKUP_REMOTE", `[^/]*:.*`, "a remote of rclone and a folder, such as store:bucket/likes"},
+}
+
 func serverSettingsCommand(c *console) *cobra.Command {
 	var entry string
 	cmd := &cobra.Command{
@@ -79,6 +84,9 @@ func warnOfUnknownNames(file *envfile.File) {
 	for _, row := range scriptSettings {
 		known = append(known, row.name)
 	}
+	for _, row := range addressSettings {
+		known = append(known, row.name)
+	}
 	for _, s := range file.Settings {
 		if !slices.Contains(known, s.Name) && !strings.HasPrefix(s.Name, "COUNTER_") { // Load refuses those
 			file.Warn(s.Line, "the counter has no setting of this name: check its spelling")
@@ -114,6 +122,13 @@ func checkForScripts(file *envfile.File) error {
 		s.Value = cmp.Or(strings.ToLower(strings.TrimSpace(s.Value)), row.fallback)
 		file.Set(s)
 		if !regexp.MustCompile("^(" + row.pattern + ")$").MatchString(s.Value) {
+			faults = append(faults, fmt.Errorf("%s: expected %s", row.name, row.expected))
+		}
+	}
+	for _, row := range addressSettings {
+		s := file.Get(row.name)
+		file.Set(s) // even an empty value replaces one that a script has loaded before
+		if !regexp.MustCompile("^(|" + row.pattern + ")$").MatchString(s.Value) {
 			faults = append(faults, fmt.Errorf("%s: expected %s", row.name, row.expected))
 		}
 	}

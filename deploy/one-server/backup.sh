@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Writes a backup, and copies of the settings and the history, to /var/backups/likes. An old file is deleted only in
 # favor of a new one that goes on from it, because an emptied fleet or gateway has flawless backups too.
+# With LIKES_BACKUP_REMOTE, rclone then copies the files to that place.
 # A failure leaves the file "failed", which makes /health answer 503 and "likes check" fail until a backup succeeds.
 # Needs Linux.
 set -euo pipefail
@@ -59,6 +60,28 @@ copy_history() {
     "Delete them, or bring it back: sudo likes restore-history $lost"
 }
 
+# names prints the names of all finished files.
+names() { (cd $backups && printf '%s\n' likes-*.{backup.gz,history.gz,env}); }
+
+# copy_elsewhere EARLIER-NAMES deletes only what this run has deleted here, and only once all other files have arrived.
+# "rclone sync" would let a new server, whose folder is empty, delete the backups of the lost one.
+copy_elsewhere() {
+  local file deleted
+  # The alias keeps the setting, which may have a password, out of the list of processes.
+  export RCLONE_CONFIG=$state/rclone.conf RCLONE_CONFIG_ELSEWHERE_TYPE=alias
+  export RCLONE_CONFIG_ELSEWHERE_REMOTE=$LIKES_BACKUP_REMOTE
+  echo "Copying the backups to LIKES_BACKUP_REMOTE."
+  for file in $(names); do
+    # A file that was damaged here must not replace its good copy.
+    if [[ $file != *.gz ]] || gzip -t "$backups/$file"; then echo "$file"; fi
+  done | rclone copy --quiet --size-only --files-from-raw - $backups elsewhere:
+  echo "$LIKES_BACKUP_REMOTE" >$state/copied
+  deleted=$(grep -vxFf <(names) <<<"$1" | grep .) || return 0
+  rclone delete --quiet --files-from-raw - elsewhere: <<<"$deleted" ||
+    echo "Warning: old backups cannot be deleted at LIKES_BACKUP_REMOTE, so they stay there."
+}
+
+earlier=$(names)
 rm -rf $state/tmp $state/new-history $backups/unfinished.*
 mkdir $state/tmp
 cp /etc/likes/accepted.env $backups/unfinished.env 2>&1 | tee $state/log
@@ -75,5 +98,6 @@ for settings in "$backups"/likes-*.env; do
   [ -e "${settings%.env}.backup.gz" ] || find "$settings" -mmin +$minutes -delete
 done
 copy_history "$name"
+[ -z "${LIKES_BACKUP_REMOTE:-}" ] || copy_elsewhere "$earlier" 2>&1 | tee -a $state/log
 rm -f $state/failed $backups/unfinished.*
 echo "The backup is $name.backup.gz"

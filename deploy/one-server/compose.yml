@@ -11,7 +11,8 @@ x-service: &service
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
-# The programs are those that setup.sh has installed. The image adds a shell for backup.sh.
+# The programs are those that setup.sh has installed. The shell and the tools that they need, such as rclone, are
+# the server's own too, because the image lacks some of them.
 x-program: &program
   <<: *service
   image: debian:bookworm-slim
@@ -21,6 +22,7 @@ x-program: &program
   depends_on: [kafka]
   stop_grace_period: 30s
   volumes:
+    - /usr:/usr:ro
     - /opt/likes:/opt/likes:ro
     - /etc/likes:/etc/likes:ro
     - /etc/ssl/certs/ca-certificates.crt:/etc/ssl/certs/ca-certificates.crt:ro

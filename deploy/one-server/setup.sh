@@ -177,7 +177,7 @@ The counter runs. Its settings and secrets are in $settings. Add a button to you
 
 Visitors reach it once $LIKES_HOST points to this server, and $certificate.
 "sudo likes check" fails until they do.
-Let an uptime monitor watch https://$LIKES_HOST/health, and copy /var/backups/likes to another machine every day.
+Let an uptime monitor watch https://$LIKES_HOST/health, and set LIKES_BACKUP_REMOTE, so that backups leave this disk.
 "sudo likes overview" lets you see how your site is doing.
 END
 if [ "$LIKES_PROXY" = own ]; then

@@ -123,6 +123,7 @@ Only the scripts of [one server](../one-server.md#change-the-settings) read thes
 | ´LIKES_RUNNER´ | ´systemd´, or ´compose´ with ´setup.sh --compose´ | what runs the programs; it cannot change once the server is set up | systemd or compose |
 | ´LIKES_PROXY´ | ´caddy´, or ´own´ with ´setup.sh --behind-proxy´ | what listens publicly: Caddy, or [a proxy of yours](../one-server.md#beside-your-nginx) | caddy or own |
 | ´LIKES_BACKUP_DAYS´ | ´14´ | how long [backups](../one-server.md#copy-the-backups) are kept; older ones are deleted only after a good backup of the same fleet that shows no great drop | a number of days |
+| ´LIKES_BACKUP_REMOTE´ | none | where rclone [copies each backup](../one-server.md#copy-the-backups) | a remote and a folder, such as store:bucket/likes |
 `
 
 func (s subject) has(name string) bool {

@@ -29,8 +29,8 @@ prepare() {
   local image images mirror
   [ "$(id -u)" = 0 ] || die "this test boots containers, so it needs root"
   become_root
-  type -P mmdebstrap systemd-nspawn mvn chromium curl ss >/dev/null ||
-    { apt_update && apt_install mmdebstrap systemd-container maven chromium curl iproute2; }
+  type -P mmdebstrap systemd-nspawn mvn chromium curl ss rclone >/dev/null ||
+    { apt_update && apt_install mmdebstrap systemd-container maven chromium curl iproute2 rclone; }
   need_node
   (cd web && need_packages "the packages that test the page")
   compile . "$kept/programs"
@@ -39,6 +39,7 @@ prepare() {
     compile "$kept/$release" programs
   fi
   local packages=systemd-sysv,dbus,sudo,curl,ca-certificates fetch=(caddy default-jre-headless maven nginx)
+  local tools=(rclone)
   if [ "$runner" = compose ]; then
     packages+=,docker.io fetch=(nginx)
     [ "$debian" = bookworm ] || packages+=,docker-cli
@@ -54,7 +55,7 @@ prepare() {
   [ ! -e "$kept/$debian-$runner.tar" ] || return 0
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' | sed -n 1p)
   mmdebstrap --quiet --variant=minbase --format=tar --skip=cleanup/apt --include=$packages \
-    --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -qq --download-only ${fetch[*]}" \
+    --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -qq --download-only ${fetch[*]} ${tools[*]}" \
     "$debian" "$kept/part" "$mirror"
   mv "$kept/part" "$kept/$debian-$runner.tar"
 }
@@ -66,14 +67,16 @@ if [ "${2:-}" != --isolated ]; then
 fi
 ip link set lo up
 mount --types tmpfs none /run # for what systemd-nspawn leaves there
-work=$(mktemp -d) server="" nspawn=""
-trap 'status=$?; [ $status = 0 ] || logs; power_off; rm -rf --one-file-system "$work"' EXIT
+work=$(mktemp -d) server="" nspawn="" store=""
+trap 'status=$?; [ $status = 0 ] || logs; power_off; [ -z "$store" ] || kill $store; rm -rf --one-file-system "$work"' EXIT
 
 # on COMMAND… runs a command on the server, as root, in root's home.
 on() {
   nsenter --target "$init" --mount --pid --uts --ipc --root env --ignore-environment --chdir /root HOME=/root \
     PATH=/usr/local/bin:/usr/sbin:/usr/bin CURL_CA_BUNDLE="${CURL_CA_BUNDLE#"$server"}" "$@"
 }
+
+add_packages() { on env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null; }
 
 logs() { [ -z "$nspawn" ] || on timeout 5 likes logs || true; }
 

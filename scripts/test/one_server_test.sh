@@ -169,6 +169,37 @@ test_backups_delete_only_what_they_supersede() {
   unset KAFKA_BROKERS
 }
 
+test_a_copy_deletes_only_what_the_backup_has_superseded() {
+  command -v rclone >/dev/null || { say "rclone is missing, so only one-server.sh copies backups"; return; }
+  local RUN=$tmp/run gateway_admin good store=$tmp/store
+  local -x LIKES_BACKUP_REMOTE=:local:$store
+  trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
+  mkdir -p "$tmp"/server/{backups,state}
+  echo running >"$tmp/server/accepted.env"
+  start_empty standalone
+  start_empty gateway
+  want "the first backup" "$(back_up 0)" "1 1 1"
+  want "after 20 days" "$(back_up 20)" "1 1 1"
+  want "the copy" "$(diff -r "$tmp/server/backups" "$store" 2>&1)" ""
+  good=$(echo "$store"/*.backup.gz)
+
+  truncate --size 20 "$tmp"/server/backups/*.backup.gz
+  want "after damage on the server" "$(back_up 0)" "2 2 2"
+  want "the damaged file's copy" "$("$tmp/counter" check-backup "$good" 2>&1)" "*intact*"
+  rm "$tmp"/server/backups/*
+  want "an emptied folder" "$(back_up 20) $(ls "$store" | wc -l)" "1 1 1 9"
+
+  good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
+  LIKES_BACKUP_REMOTE=missing:likes back_up 0 >/dev/null
+  want "a failed copy" "$(cat "$tmp/server/state/failed")" "*Copying*config file*"
+  start_empty standalone
+  want "an emptied fleet" "$(back_up 20)" "3 3 *"
+  want "the last good backup" "$(ls "$good" "$tmp/server/state")" "$good*copied?log*"
+  want "a failure that is over" "$(find "$tmp/server/state" -name failed)" ""
+  rm -r "$tmp/server"
+  unset KAFKA_BROKERS
+}
+
 # fake_server RUNNER installs the command likes in $dir. Only the check of settings is real. The runners log their
 # arguments in $dir/calls, curl prints $dir/HOST.answer, and nginx prints $dir/nginx.conf.
 fake_server() {
@@ -263,6 +294,19 @@ test_the_check_asks_as_a_visitor() {
   want "no answer" "$(likes check)" "*cannot reach https://likes.localhost/health*your proxy*refused"
   sed -i s/^COUNTER_ANON/CONTER_ANON/ "$dir/etc/settings.env"
   want "a typo" "$(likes restart)$(cat "$dir/calls")" "*COUNTER_ANONYMOUS is not set*refused"
+}
+
+test_the_check_wants_a_recent_copy() {
+  fake_server systemd
+  mkdir "$dir/lib/backup"
+  edit LIKES_BACKUP_REMOTE=store:a && likes restart >/dev/null
+  want "no copy" "$(likes check)" "No backup was copied*refused"
+  echo store:a >"$dir/lib/backup/copied"
+  want "a new copy" "$(likes check)" "All is well."
+  touch --date "27 hours ago" "$dir/lib/backup/copied"
+  want "an old copy" "$(likes check)" "No backup was copied*refused"
+  echo store:b >"$dir/lib/backup/copied"
+  want "a copy at another place" "$(likes check)" "No backup was copied*refused"
 }
 
 # check_behind LINE… runs the check behind an nginx that has these lines, and the counter's block.

@@ -7,6 +7,16 @@ minutes_have() {
     awk -F, -v want="$1" 'NR > 1 { n += $3 - $6 } END { print "the history has", n + 0, "likes"; exit n != want }'
 }
 
+# nightly makes a backup as the server does at night.
+nightly() {
+  if [ "$runner" = compose ]; then
+    on docker exec likes-backup-1 /opt/likes/backup.sh
+  else
+    on systemctl is-active likes-backup.timer
+    on systemctl start likes-backup.service
+  fi
+}
+
 new_server first
 on mount --mkdir --types tmpfs --options size=64M none /var/backups/likes # a disk that is quick to fill
 follow "Set it up" 2>&1 | tee "$work/setup"
@@ -135,21 +145,31 @@ on likes start
 eventually "the likes of the cat are in the history" minutes_have 3
 sleep 5 # a copy has what the gateway has saved, which is up to three seconds behind what it serves
 echo COUNTER_API_RATE=many >>"$settings" # the backup must not save this edit
-if [ "$runner" = compose ]; then
-  on docker exec likes-backup-1 /opt/likes/backup.sh
-else
-  on systemctl is-active likes-backup.timer
-  on systemctl start likes-backup.service
-fi
+nightly
 healthy
 same "the files of backups" "$(find "$server/var/backups/likes" -type f | wc -l)" 3
 same "the saved settings" "$(cat "$server"/var/backups/likes/*.env)" "$secrets"
 echo "$secrets" >"$settings"
 
-say "== Copy the backups"
-ssh() { on "${@:2}"; }
-copy=$(block "Copy the backups" sh)
-(cd "$work" && eval "$copy")
+# add_store RCLONE… adds the remote, with a command that runs rclone.
+add_store() { on "$@" config create store webdav url http://127.0.0.1:18080 user ann pass "$password" >/dev/null; }
+mkdir "$work/store"
+password=Hush-$RANDOM
+rclone serve webdav --quiet --config /dev/null --addr 127.0.0.1:18080 --user ann --pass "$password" "$work/store" &
+store=$!
+add_packages rclone
+password=wrong add_store likes rclone
+refused Unauthorized follow "Copy the backups"
+refused "No backup was copied" on likes check
+same "/health after a failed copy" "$(status $counter/health)" 503
+add_store likes rclone
+nightly
+diff -r "$server/var/backups/likes" "$work/store/bucket/likes"
+eventually "the check passes" on likes check
+# From here on, the store keeps what it has.
+sed -i /^LIKES_BACKUP_REMOTE=/d "$settings"
+on likes restart
+on sh -c 'cd /var/backups/likes && ls likes-*.history.gz | head -n -1 | xargs rm'
 
 say "== Lose the gateway's folder"
 good=$(on sh -c 'ls /var/backups/likes/*.history.gz')
@@ -171,13 +191,25 @@ same "the likes of the snapshot" "$(state)" "$before"
 visit "true 3" "false 2"
 
 new_server second
-cp -r "$work/likes" "$server/root/likes-backups"
+rm -r --one-file-system "${work:?}/first"
+add_packages rclone
+add_store rclone
 follow "Restore on a new server"
 eventually "the new server is healthy" healthy
 same "the restored likes" "$(state)" "$before"
 minutes_have 3
 same "a token of the old server" "$(like ann cat)" 202
 visit "true 3" "false 2"
+
+say "== The new server deletes nothing of the old one"
+old=$(ls "$work"/store/bucket/likes/*)
+xargs touch --date "20 days ago" <<<"$old"
+refused "No backup was copied" on likes check
+add_store likes rclone
+nightly
+same "the old server's files in the store" "$(xargs ls <<<"$old")" "$old"
+on likes counter check-backup - <"$(find "$work/store" -name '*.backup.gz' | sort | tail -n 1)"
+eventually "the check passes" on likes check
 
 say "== Backfill"
 printf 'video,time\ncat,2020-05-01T12:00:00Z\n' >"$server/root/likes.csv"

@@ -2,7 +2,7 @@
 # A story of one-server.sh: a server that has nginx already, from the set-up to the removal of the counter.
 # Needs Linux.
 new_server shared
-on env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends nginx >/dev/null
+add_packages nginx
 refused behind-proxy on sh -c "$(block "Set it up" sh)"
 follow "Beside your nginx"
 [ ! -e "$server/usr/bin/caddy" ] || die "the set-up has installed Caddy"
