@@ -14,7 +14,7 @@ import (
 
 // serverCommand returns the commands on which the scripts of deploy/one-server are built.
 func serverCommand(c *console) *cobra.Command {
-	server := checkup.Installed()
+	server := checkup.Installed(c.getenv("LIKES_DATABASE_URL") != "")
 	cmd := &cobra.Command{
 		Use:               "server",
 		Short:             `The inner parts of the command "likes"`,

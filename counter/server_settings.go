@@ -34,6 +34,9 @@ var scriptSettings = []struct{ name, fallback, pattern, expected string }{
 // addressSettings are like scriptSettings, but may be empty, and keep their case, since they may have a password.
 var addressSettings = []struct{ name, pattern, expected string }{
 	{"LIKES_BACKUP_REMOTE", `[^/]*:.*`, "a remote of rclone and a folder, such as store:bucket/likes"},
+	// The path becomes part of a unit of systemd, or of a volume of Compose.
+	{"LIKES_DATABASE_URL", `postgres(ql)?://.*|(/[\w.@+-]+){2,}`,
+		"postgres://user:password@host/database, or the absolute path of a SQLite file, with no special characters"},
 }
 
 func serverSettingsCommand(c *console) *cobra.Command {

@@ -67,6 +67,20 @@ services:
     <<: *program
     command: /opt/likes/bin/counter server health 127.0.0.1:9313
 
+  # The command likes sets the profile, and for SQLite the user and the folder.
+  sql:
+    <<: *program
+    profiles: [sql]
+    command: /opt/likes/bin/counter-sql
+    user: ${LIKES_SQLITE_USER:-$LIKES_USER}
+    environment: {COUNTER_ADMIN_ADDR: "127.0.0.1:9314", DATABASE_URL: "${LIKES_DATABASE_URL:-}"}
+    volumes:
+      - /usr:/usr:ro
+      - /opt/likes:/opt/likes:ro
+      - /etc/likes:/etc/likes:ro
+      - /etc/ssl/certs/ca-certificates.crt:/etc/ssl/certs/ca-certificates.crt:ro
+      - ${LIKES_SQLITE_FOLDER:-/dev/null}:${LIKES_SQLITE_FOLDER:-/unused}
+
   caddy:
     <<: *service
     profiles: [caddy] # the value of LIKES_PROXY

@@ -146,7 +146,7 @@ chown root:likes $settings $checked
 chmod 640 $settings $checked
 [ -e /etc/likes/accepted.env ] || cp -p $settings /etc/likes/accepted.env
 install -d -o likes -g likes -m 700 /var/lib/likes /var/lib/likes/{processor,gateway,backup} /var/backups/likes
-install "$programs"/{processor,functions,gateway,counter} /opt/likes/bin
+install "$programs"/{processor,functions,gateway,counter,counter-sql} /opt/likes/bin
 install "$here"/{likes,backup.sh,uninstall.sh} /opt/likes
 install -m 644 "$here"/{Caddyfile,nginx.conf,kafka.properties} /opt/likes
 ln -sf /opt/likes/likes /usr/local/bin/likes

@@ -19,10 +19,11 @@ if [ -e /opt/likes/compose.yml ]; then
   docker compose --progress quiet --project-name likes down --volumes
 else
   cd /etc/systemd/system
-  units=(likes.target likes-backup.timer likes-{kafka,processor,api,gateway,health,caddy,backup}.service)
+  units=(likes.target likes-backup.timer likes-{kafka,processor,api,gateway,health,sql,caddy,backup}.service)
   systemctl stop "${units[@]}"
   systemctl --quiet disable likes.target
-  rm -rf "${units[@]}" likes-.service.d /var/lib/systemd/timers/stamp-likes-backup.timer
+  rm -rf "${units[@]}" likes-.service.d likes-sql.service.d/sqlite.conf /var/lib/systemd/timers/stamp-likes-backup.timer
+  rmdir likes-sql.service.d 2>/dev/null || true # it may be missing, or have a file of the owner
   systemctl daemon-reload
 fi
 rm -rf /opt/likes /usr/local/bin/likes

@@ -108,7 +108,7 @@ check_one_server() {
     [ -s "$here/$file" ] || die "the archive lacks deploy/one-server/$file"
     [ "$mode" != 100755 ] || [ -x "$here/$file" ] || die "deploy/one-server/$file is not executable in the archive"
   done <<<"$files"
-  for program in processor functions gateway counter; do
+  for program in processor functions gateway counter counter-sql; do
     [ -x "$here/../../$program" ] || die "$program is not where deploy/one-server/setup.sh looks for it"
   done
   [[ $("$here/setup.sh" --help 2>&1) == Usage:* ]] || die "deploy/one-server/setup.sh does not run"

@@ -21,7 +21,8 @@ export CURL_CA_BUNDLE
 # compile SOURCE FOLDER builds the programs as for a release.
 compile() {
   STORE=rocksdb "$1/scripts/build/compile.sh" "linux/$(go env GOARCH)" "$2" ./processor
-  STORE=memory "$1/scripts/build/compile.sh" "linux/$(go env GOARCH)" "$2" ./functions ./gateway ./counter
+  STORE=memory "$1/scripts/build/compile.sh" "linux/$(go env GOARCH)" "$2" ./functions ./gateway ./counter \
+    ./deploy/sql/counter-sql
 }
 
 # prepare fetches all that the servers would fetch. It leaves Debian's packages for setup.sh to install.
@@ -39,7 +40,7 @@ prepare() {
     compile "$kept/$release" programs
   fi
   local packages=systemd-sysv,dbus,sudo,curl,ca-certificates fetch=(caddy default-jre-headless maven nginx)
-  local tools=(rclone)
+  local tools=(rclone sqlite3 postgresql openssh-server)
   if [ "$runner" = compose ]; then
     packages+=,docker.io fetch=(nginx)
     [ "$debian" = bookworm ] || packages+=,docker-cli
@@ -240,7 +241,7 @@ behind_a_cdn() {
   cat "$work/settings" >"$settings"
 }
 
-for story in ${STORIES:-caddy nginx upgrade}; do
+for story in ${STORIES:-caddy nginx database upgrade}; do
   # shellcheck source=/dev/null
   . "scripts/test/one-server/$story.sh"
 done

@@ -52,7 +52,7 @@ test_the_syntax_is_that_of_make() {
 
 test_both_runners_start_the_same_programs() {
   local pattern
-  for pattern in '/opt/likes/bin/[a-z]+' '127[.]0[.]0[.]1:[0-9]+' '[0-9]+MiB' 'caddy run .*'; do
+  for pattern in '/opt/likes/bin/[a-z-]+' '127[.]0[.]0[.]1:[0-9]+' '[0-9]+MiB' 'caddy run .*'; do
     want "$pattern in compose.yml" "$(found "$pattern" $files/compose.yml)" "$(found "$pattern" $files/systemd/*.service)"
   done
 }
@@ -208,6 +208,7 @@ fake_server() {
   mkdir -p "$dir"/{etc,opt/bin,lib/{processor,gateway},backups,elsewhere}
   [ "$1" = systemd ] || touch "$dir/opt/compose.yml"
   paths="s|/etc/likes|$dir/etc|g; s|/opt/likes|$dir/opt|g; s|/var/lib/likes|$dir/lib|g; s|/var/backups/likes|$dir/backups|g"
+  paths+="; s|/etc/systemd|$dir/systemd|g"
   sed "s| /tmp /var/tmp||; $paths; s/-g likes -m/-m/; s/ setpriv .*)/)/; s/^listens() .*/listens() { true; }/" $files/likes >"$dir/likes"
   sed "$paths; s/^LIKES_RUNNER=.*/LIKES_RUNNER=$1/" <<<"$template" >"$dir/etc/settings.env"
   cat >"$dir/opt/bin/fake" <<END

@@ -35,9 +35,9 @@ type Server struct {
 	DiskUse      func(folder string) (percent int, err error)
 }
 
-// Installed returns the server that setup.sh installs.
-func Installed() Server {
-	return Server{
+// Installed returns the server that setup.sh installs. It runs counter-sql only with a database.
+func Installed(withDatabase bool) Server {
+	s := Server{
 		Programs: []Program{
 			{"processor", "http://127.0.0.1:9310"}, {"API", "http://127.0.0.1:9311"},
 			{gateway, "http://127.0.0.1:9312"},
@@ -46,6 +46,10 @@ func Installed() Server {
 		FailedBackup: "/var/lib/likes/backup/failed",
 		DiskUse:      diskUse,
 	}
+	if withDatabase {
+		s.Programs = append(s.Programs, Program{"SQL sink", "http://127.0.0.1:9314"})
+	}
+	return s
 }
 
 // Problem is something that the owner must mend.
