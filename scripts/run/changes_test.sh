@@ -138,6 +138,7 @@ test_a_process_of_an_earlier_release_is_judged_by_its_age() {
 with_docker() {
   say kafka >containers
   : >builds
+  : >services
   say 2100-01-01T00:00:00.123456789Z >created
   cat >bin/docker <<'SCRIPT'
 #!/usr/bin/env bash
@@ -146,7 +147,9 @@ case $* in
   ps*status=exited* | ps*-three*) ;;
   ps*) awk 'NF { print NR, $1 }' containers ;;
   inspect*compose.service*) awk -v id="$last" 'NR == id { print $1 }' containers ;;
+  compose*" config --no-interpolate "*) cat services ;;
   compose*" config "*) cat >/dev/null ;;
+  inspect*StartedAt*) echo "/container-$last start" ;;
   inspect*Labels*) awk -v id="$last" 'NR == id { print $2 }' containers ;;
   *inspect*Created*) cat created ;;
   inspect*RestartCount*) echo 0 ;;
@@ -187,6 +190,29 @@ test_containers_with_other_code_are_named_until_they_are_restarted() {
   silent "a newer image" "make start-processor"
   say 2001-01-01T00:00:00Z >created
   want "an older image" "$(typed "make start-processor")" "*may run older code*make stop-processor start-processor*status 0"
+}
+
+test_an_edited_service_is_named_until_it_is_restarted() {
+  local said broker=""
+  checkout services
+  with_docker
+  # services LIMIT VALUE PORT writes what Compose makes of its files.
+  services() {
+    printf '{\n  "services": {\n    "kafka": {\n      "ports": [\n        "%s"\n      ]\n    },\n' "$3" >services
+    printf '    "processor": {\n      "environment": {\n        "A": "%s"\n      },\n' "$2" >>services
+    printf '      "mem_limit": "%s"\n    }\n  }\n}\n' "$1" >>services
+  }
+  services 2g a 9094
+  silent "the first start" "make start-processor"
+  services 2g b 9094
+  silent "a setting, which is compared apart" "make start-processor"
+  services 1g b 9094
+  said=$(typed "make start-processor")
+  want "another limit" "$said" "*warning: not applied, because processor *edits of processor *status 0"
+  follow "$said"
+  silent "after the advice" "make start-processor"
+  services 1g b 9095
+  want "another port" "$(typed "make start-processor")" "*because Kafka *edits of kafka *make stop-kafka start-kafka*"
 }
 
 test_a_restart_keeps_the_address() {

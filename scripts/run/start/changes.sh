@@ -27,6 +27,33 @@ compare_code() {
 # name_settings NAME SETTINGS warns of the settings that a running program has not taken, if there are any.
 name_settings() { [ -z "$2" ] || say "warning: not applied, because $1 keeps the settings of its start:$2"; }
 
+# edited_service ID prints a few words if a container's service has changed in Compose's files since make first saw the
+# container run. It leaves out the settings, which are compared by name, and what does not shape a running container.
+edited_service() {
+  local service started record now
+  service=$(docker inspect --format '{{index .Config.Labels "com.docker.compose.service"}}' "$1")
+  read -r record started <<<"$(docker inspect --format '{{.Name}} {{.State.StartedAt}}' "$1")"
+  now=$(scripts/run/compose.sh config --no-interpolate --format json </dev/null 2>/dev/null | awk -F '"' -v service="$service" '
+    /^  "/ { services = $2 == "services" }
+    /^    "/ { ours = services && $2 == service }
+    /^      "/ { shapes = $2 !~ /^(environment|env_file|build|deploy|depends_on|profiles)$/ }
+    ours && shapes && /^      / { sub(/,$/, ""); print }' | cksum) || return 0
+  record=$RUN/${record#/}.service
+  if ! grep -qsF "$started " "$record"; then
+    mkdir -p "$RUN"
+    say "$started $now" >"$record"
+  fi
+  [ "$(<"$record")" = "$started $now" ] || printf " the edits of %s in Compose's files" "$service"
+}
+
+# record_services SERVICE… lets edited_service see the containers that have just started.
+record_services() {
+  local service id
+  for service; do
+    for id in $(fleet_containers "$project" "$service"); do edited_service "$id" >/dev/null; done
+  done
+}
+
 # compare_process NAME
 compare_process() {
   local pid cksum="" store="" names=""
@@ -52,7 +79,7 @@ compare_container() {
   names=$(outdated_settings "$asked" "$1")
   port=$(changed_port "$1")
   [[ "$names " == *"$port "* ]] || names+=$port # a container also has the variables of config/.env
-  name_settings "$name" "$names"
+  name_settings "$name" "$names$(edited_service "$1")"
 }
 
 # published ID prints the first address at which this machine reaches a container.
@@ -117,7 +144,9 @@ describe_program() {
 # describe_brokers PROJECT prints the settings that the running brokers have not taken, and how to apply them.
 describe_brokers() {
   local id found three=""
-  found=$(for id in $(fleet_containers "$1" kafka); do name_settings "Kafka in container $id" "$(outdated_settings kafka "$id")"; done)
+  found=$(for id in $(fleet_containers "$1" kafka); do
+    name_settings "Kafka in container $id" "$(outdated_settings kafka "$id")$(edited_service "$id")"
+  done)
   [ -n "$found" ] || return 0
   [ "$1" = "${fleets[0]}" ] || three=" BROKERS=3"
   say "$found"

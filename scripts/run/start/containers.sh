@@ -62,6 +62,7 @@ in_fleet() {
   [ -n "$outside$(fleet_containers "$project" kafka)" ] || start_brokers
   fleet_settings "$1" | scripts/run/compose.sh --file - --progress quiet up "${flags[@]}" --scale "$1=$count" --no-deps "$1" ||
     die "the containers of $1 did not start: see above and make logs"
+  record_services "$1" kafka
   is_ready() { docker exec "$id" "${program/api/functions}" healthcheck; }
   is_running() { [ "$(docker inspect --format '{{.State.Status}} {{.RestartCount}}' "$id")" = "running $restarts" ]; }
   last_lines() { docker logs --tail 10 "$id" 2>&1; }
