@@ -9,8 +9,11 @@
 # which lists the program's components. There is no shell.
 
 FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS toolchain
-ENV GOCACHE=/cache/build GOMODCACHE=/cache/modules
+ENV GOCACHE=/cache/build
 WORKDIR /source
+# The modules are in a layer, because Docker drops idle cache mounts first, and a build would then need the network.
+COPY go.mod go.sum ./
+RUN go mod download
 
 # Each program has a stage of its own, so that an image compiles only its program. The stages share one cache, and take
 # turns at it: stages that ran at the same time would each compile the packages that they have in common.
@@ -45,10 +48,9 @@ RUN --mount=type=cache,id=distributed-counter,target=/cache,sharing=locked \
     scripts/build/compile.sh linux/$TARGETARCH /out ./deploy/sql/counter-sql
 RUN sbom -version "$VERSION" /out/counter-sql >/sbom/counter-sql/sbom.cdx.json
 
-# RocksDB's libraries come before the sources and the version, so that a build after an edit needs no network. With
-# go.sum, each update of the dependencies also brings Debian's updates.
+# RocksDB's libraries come before the sources and the version, so that a build after an edit needs no network. Each
+# update of the modules also brings Debian's updates.
 FROM toolchain AS rocksdb
-COPY go.sum ./
 COPY scripts/build/compile.sh scripts/build/
 COPY scripts/lib/apt.sh scripts/lib/process.sh scripts/lib/rocksdb.sh scripts/lib/
 ARG TARGETARCH
