@@ -68,6 +68,21 @@ func TestWrap(t *testing.T) {
 	}
 }
 
+// A grid makes a column as wide as its widest cell, so that cell must not be shortened.
+func TestFitAgreesWithWidth(t *testing.T) {
+	for _, text := range []string{"किताब", "தமிழ்", "น้ำ", "👍🏽 ok", "🇩🇪 de"} {
+		whole := terminal.Width(text)
+		if got := terminal.Fit(text, whole); got != text {
+			t.Errorf("%q in its own width: got %q", text, got)
+		}
+		for width := range whole + 3 {
+			if got := terminal.Fit(text, width); terminal.Width(got) != width {
+				t.Errorf("%q in %d columns: got %q, which takes %d", text, width, got, terminal.Width(got))
+			}
+		}
+	}
+}
+
 func TestFit(t *testing.T) {
 	for _, tc := range []struct {
 		text  string

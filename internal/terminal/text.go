@@ -23,8 +23,9 @@ func Plain(s string) string {
 // The library would take letters such as Cyrillic ones for wide in an East Asian locale, which few terminals do.
 func init() { text.OverrideRuneWidthEastAsianWidth(false) }
 
-// Width returns how many columns a printable text takes.
-func Width(s string) int { return text.StringWidth(s) }
+// Width returns how many columns a printable text takes. It adds up characters, as the library does when it
+// shortens or pads a text. The library's StringWidth gives less for Indic scripts and for flags.
+func Width(s string) int { return text.StringWidthWithoutEscSequences(s) }
 
 // Fit returns a text of exactly the given width, in columns. A shorter text is padded
 // with spaces. A longer text is shortened, and ends with an ellipsis.
