@@ -46,6 +46,7 @@ func (f *Feed) upkeep() error {
 	// still, and changes would pile up behind a row that cannot be read.
 	if f.saver.failing() || time.Since(f.saver.at) > 2*saveManyEvery {
 		if err := f.Counts().Complete(); err != nil {
+			f.saver.saveIfDue() // only a write opens a closed store again, and raises the alert
 			return err
 		}
 	}

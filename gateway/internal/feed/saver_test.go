@@ -14,6 +14,7 @@ import (
 
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/internal/kv"
 	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/likes"
 )
@@ -279,6 +280,42 @@ func TestUnreadableRowStopsTheFeed(t *testing.T) {
 	f.saver.save()
 	if total := f.video("cat").Live.Total; total != 7 || disk.Rows["cat"] == nil || f.Status().FolderFailing {
 		t.Errorf("the total is %d, and the row %v: %+v", total, disk.Rows["cat"], f.Status())
+	}
+}
+
+// closedDisk cannot be read until a write opens it again, like a store whose reopening has failed.
+type closedDisk struct {
+	*kvtest.Store
+	closed bool
+}
+
+func (d *closedDisk) Get(key []byte) ([]byte, error) {
+	if d.closed {
+		return nil, errors.New("closed")
+	}
+	return d.Store.Get(key)
+}
+
+func (d *closedDisk) Write(rows []kv.Row) error {
+	d.closed = d.closed && d.Full
+	return d.Store.Write(rows)
+}
+
+func TestStoppedFeedOpensItsDiskAgain(t *testing.T) {
+	disk := &closedDisk{Store: kvtest.New()}
+	f := newRig(t, disk, 0, nil)
+	f.must(f.updateProgress())
+	f.Counts().SetRunning(&likes.RunningCounts{Video: "cat", Total: 7})
+	disk.closed = true
+	for _, disk.Full = range []bool{true, false} {
+		f.saver.at = time.Now().Add(-time.Minute)
+		_ = f.upkeep() // after its error, a feed calls nothing but upkeep again
+		if f.Status().FolderFailing != disk.Full {
+			t.Errorf("with a disk that fails (%t), the status is %+v", disk.Full, f.Status())
+		}
+	}
+	if err := f.upkeep(); err != nil || disk.Rows["cat"] == nil {
+		t.Errorf("the feed stays stopped: %v, and the row is %v", err, disk.Rows["cat"])
 	}
 }
 
