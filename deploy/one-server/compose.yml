@@ -73,7 +73,17 @@ services:
     profiles: [sql]
     command: /opt/likes/bin/counter-sql
     user: ${LIKES_SQLITE_USER:-$LIKES_USER}
-    environment: {COUNTER_ADMIN_ADDR: "127.0.0.1:9314", DATABASE_URL: "${LIKES_DATABASE_URL:-}"}
+    environment:
+      COUNTER_ADMIN_ADDR: "127.0.0.1:9314"
+      DATABASE_URL: "${LIKES_DATABASE_URL:-}"
+      # With SQLite, the program runs as the site's user, who can read its environment.
+      COUNTER_API_KEYS: ""
+      COUNTER_TOKEN_SECRET: ""
+      COUNTER_TOKEN_SECOND_SECRET: ""
+      COUNTER_VIEWERS_SECRET: ""
+      LIKES_BACKUP_REMOTE: ""
+      OTEL_EXPORTER_OTLP_HEADERS: ""
+      OTEL_EXPORTER_OTLP_TRACES_HEADERS: ""
     volumes:
       - /usr:/usr:ro
       - /opt/likes:/opt/likes:ro

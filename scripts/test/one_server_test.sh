@@ -57,6 +57,16 @@ test_both_runners_start_the_same_programs() {
   done
 }
 
+test_the_sink_gets_no_secret_that_it_does_not_need() {
+  local secrets name='\b[A-Z]+_[A-Z_]+'
+  secrets=$({
+    grep 'never logged' docs/reference/settings.md | cut -d '|' -f 2 | grep -v KAFKA_
+    say COUNTER_API_KEYS LIKES_BACKUP_REMOTE OTEL_EXPORTER_OTLP_TRACES_HEADERS
+  } | found "$name")
+  want systemd "$(grep ^UnsetEnvironment= $files/systemd/likes-sql.service | found "$name")" "$secrets"
+  want Compose "$(sed -n '/^  sql:/,/^$/p' $files/compose.yml | grep ': ""$' | found "$name")" "$secrets"
+}
+
 test_both_proxies_reach_the_programs() {
   local proxy address='127[.]0[.]0[.]1:93[0-9]+'
   for proxy in Caddyfile nginx.conf; do
