@@ -67,17 +67,18 @@ names() { (cd $backups && printf '%s\n' likes-*.{backup.gz,history.gz,env}); }
 # "rclone sync" would let a new server, whose folder is empty, delete the backups of the lost one.
 copy_elsewhere() {
   local file deleted
-  # The alias keeps the setting, which may have a password, out of the list of processes.
-  export RCLONE_CONFIG=$state/rclone.conf RCLONE_CONFIG_ELSEWHERE_TYPE=alias
-  export RCLONE_CONFIG_ELSEWHERE_REMOTE=$LIKES_BACKUP_REMOTE
+  # The alias keeps the setting, which may have a password, out of the list of processes. Its name must be one that no
+  # owner gives a remote, or it would point to itself.
+  export RCLONE_CONFIG=$state/rclone.conf RCLONE_CONFIG_LIKES_BACKUP_REMOTE_TYPE=alias
+  export RCLONE_CONFIG_LIKES_BACKUP_REMOTE_REMOTE=$LIKES_BACKUP_REMOTE
   echo "Copying the backups to LIKES_BACKUP_REMOTE."
   for file in $(names); do
     # A file that was damaged here must not replace its good copy.
     if [[ $file != *.gz ]] || gzip -t "$backups/$file"; then echo "$file"; fi
-  done | rclone copy --quiet --size-only --files-from-raw - $backups elsewhere:
+  done | rclone copy --quiet --size-only --files-from-raw - $backups LIKES_BACKUP_REMOTE:
   echo "$LIKES_BACKUP_REMOTE" >$state/copied
   deleted=$(grep -vxFf <(names) <<<"$1" | grep .) || return 0
-  rclone delete --quiet --files-from-raw - elsewhere: <<<"$deleted" ||
+  rclone delete --quiet --files-from-raw - LIKES_BACKUP_REMOTE: <<<"$deleted" ||
     echo "Warning: old backups cannot be deleted at LIKES_BACKUP_REMOTE, so they stay there."
 }
 

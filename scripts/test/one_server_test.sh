@@ -182,10 +182,11 @@ test_backups_delete_only_what_they_supersede() {
 test_a_copy_deletes_only_what_the_backup_has_superseded() {
   command -v rclone >/dev/null || { say "rclone is missing, so only one-server.sh copies backups"; return; }
   local RUN=$tmp/run gateway_admin good store=$tmp/store
-  local -x LIKES_BACKUP_REMOTE=:local:$store
+  local -x LIKES_BACKUP_REMOTE=elsewhere:$store
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
   mkdir -p "$tmp"/server/{backups,state}
   echo running >"$tmp/server/accepted.env"
+  printf '[elsewhere]\ntype = local\n' >"$tmp/server/state/rclone.conf"
   start_empty standalone
   start_empty gateway
   want "the first backup" "$(back_up 0)" "1 1 1"
