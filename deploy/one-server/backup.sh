@@ -72,6 +72,7 @@ copy_elsewhere() {
   export RCLONE_CONFIG=$state/rclone.conf RCLONE_CONFIG_LIKES_BACKUP_REMOTE_TYPE=alias
   export RCLONE_CONFIG_LIKES_BACKUP_REMOTE_REMOTE=$LIKES_BACKUP_REMOTE
   echo "Copying the backups to LIKES_BACKUP_REMOTE."
+  gzip -t "$name.backup.gz" # the loop would skip it, and the backups that it supersedes would be deleted all the same
   for file in $(names); do
     # A file that was damaged here must not replace its good copy.
     if [[ $file != *.gz ]] || gzip -t "$backups/$file"; then echo "$file"; fi

@@ -201,6 +201,13 @@ test_a_copy_deletes_only_what_the_backup_has_superseded() {
   want "an emptied folder" "$(back_up 20) $(ls "$store" | wc -l)" "1 1 1 9"
 
   good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
+  mkdir "$tmp/server/bin"
+  ln -s /bin/false "$tmp/server/bin/gzip"
+  PATH=$tmp/server/bin:$PATH back_up 20 >/dev/null
+  want "a new backup that cannot be read" "$(ls "$good" "$tmp/server/state" 2>&1)" "$good*failed*"
+  want "the backup after it" "$(back_up 20)" "1 1 1"
+
+  good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
   LIKES_BACKUP_REMOTE=missing:likes back_up 0 >/dev/null
   want "a failed copy" "$(cat "$tmp/server/state/failed")" "*Copying*config file*"
   start_empty standalone
