@@ -49,7 +49,7 @@ func (c *console) saveHistory(ctx context.Context, path string) error {
 	case path == "-" && terminal.ScreenOf(c.out, c.getenv).Terminal:
 		return errors.New("a terminal would damage the copy: redirect the output, and run docker or kubectl without a tty")
 	}
-	c.say("fetching a copy of the history") // a gateway reads its whole history before it responds
+	c.say("fetching a copy of the history") // a long history takes a while
 	if path == "-" {
 		return historycopy.Fetch(ctx, c.settings.AdminAddr, c.out)
 	}
