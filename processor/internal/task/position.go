@@ -174,7 +174,8 @@ func (e *Env) LastPosition(ctx context.Context, partition int32) (pos window.Pos
 	if err != nil {
 		return pos, false, err
 	}
-	_, err = kclient.LastRecord(e.Kafka.Ranges(ctx, topic, partition), start, end, kclient.NearEnd, func(r *kgo.Record) bool {
+	read := e.Kafka.Ranges(ctx, topic, partition)
+	_, err = kclient.LastRecord(read, start, end, kclient.NearEnd, func(r *kgo.Record) bool {
 		if string(r.Key) == string(PositionKey) {
 			if p, err := window.ParsePosition(r.Value); err == nil { // the COUNT task reports an unreadable position
 				pos, found = p, true

@@ -43,7 +43,8 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 		return false, err
 	}
 	// The copy was made after its last position.
-	last, err := kclient.LastRecord(t.Kafka.Ranges(ctx, barrier.Topic, t.Partition), start, barrier.Offset, kclient.NearEnd,
+	read := t.Kafka.Ranges(ctx, barrier.Topic, t.Partition)
+	last, err := kclient.LastRecord(read, start, barrier.Offset, kclient.NearEnd,
 		func(r *kgo.Record) bool { return bytes.Equal(r.Key, PositionKey) })
 	if err != nil {
 		return false, err

@@ -18,8 +18,8 @@ import (
 
 func isJava(who string) bool { return who == "streams" || who == "jet" }
 
-// measureJava measures a contestant of test/bench/peers/windows, from the first like that it counts: the start of its JVM
-// is left out.
+// measureJava measures a contestant of test/bench/peers/windows, from the first like that it counts: the start of its
+// JVM is left out.
 func measureJava(ctx context.Context, o options, w *workload, run *rig.Run, who string) (result, error) {
 	if w.keyed {
 		return result{}, errors.New("it knows no idempotency keys: leave the workload keyed out")

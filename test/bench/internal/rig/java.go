@@ -19,7 +19,8 @@ func BuildJava(ctx context.Context, who string) error {
 	return nil
 }
 
-// Java returns the command that runs a contestant of test/bench/peers/windows on the run's own topics, until ctx is done.
+// Java returns the command that runs a contestant of test/bench/peers/windows on the run's own topics, until ctx is
+// done.
 func (r *Run) Java(ctx context.Context, who string, partitions int) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, javaScript, who)
 	cmd.Env = append(os.Environ(), "BROKER="+r.rig.Broker, "TOPIC="+r.Topics.Ingestion,
