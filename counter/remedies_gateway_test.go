@@ -16,6 +16,7 @@ import (
 	gateway "distributed-counter/gateway/server"
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kv/kvtest"
+	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
 )
 
@@ -39,7 +40,7 @@ func (s *site) view(change func(*gateway.Config)) *viewer {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- gateway.Run(ctx, cfg) }()
+	go func() { ended <- gatewaytest.Run(ctx, cfg) }()
 	v.end = func() {
 		cancel()
 		if err := <-ended; err != nil {
