@@ -40,7 +40,7 @@ var soakTopics = map[string]time.Duration{
 var soakSources = []mutation{
 	{name: "sums are kept for two minutes", file: "processor/internal/count/stage.go",
 		from: "keepSums = time.Hour", to: "keepSums = 2 * time.Minute"},
-	{name: "the stores of pairs have 4 MiB", file: "processor/pipeline/config.go",
+	{name: "the stores of pairs have 4 MiB", file: "processor/pipeline/settings.go",
 		from: "Memory: memory.pairs,", to: "Memory: 4 << 20,"},
 }
 
