@@ -19,9 +19,6 @@ func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
 		TrustedProxies: s.TrustedProxies,
 	}
-	if cfg.Stages == nil { // clients may rely on these even with COUNTER_API_STAGES=none
-		cfg.Stages = []string{"dev", "prod"}
-	}
 	if err := cfg.Auth.Protects(cfg.Viewers); err != nil {
 		return Config{}, err
 	}

@@ -2,6 +2,8 @@ package api
 
 import (
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 
@@ -42,4 +44,22 @@ func withSettings(t *testing.T, environ ...string) *API {
 	}
 	t.Cleanup(a.Close)
 	return a
+}
+
+func TestStagesFollowTheSetting(t *testing.T) {
+	for _, tc := range []struct {
+		stages, path string
+		want         int
+	}{
+		{"dev", "/dev/videos/metadata", http.StatusOK},
+		{"none", "/dev/videos/metadata", http.StatusNotFound},
+		{"none", "/videos/metadata", http.StatusOK},
+	} {
+		answer := httptest.NewRecorder()
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, tc.path, nil)
+		withSettings(t, "COUNTER_API_STAGES="+tc.stages).ServeHTTP(answer, request)
+		if answer.Code != tc.want {
+			t.Errorf("with the stages %s, %s got %d, want %d", tc.stages, tc.path, answer.Code, tc.want)
+		}
+	}
 }
