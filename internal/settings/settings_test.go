@@ -29,7 +29,7 @@ func TestDefaults(t *testing.T) {
 		Processor: settings.Processor{
 			IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, PeerAddr: ":0", Standbys: 1,
 			Grace: 5 * time.Second, IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond,
-			ShortInterval: 50 * time.Millisecond, LiveBudget: 20_000, BacklogBudget: 5000,
+			ShortInterval: 50 * time.Millisecond, LiveBudget: 35_000, BacklogBudget: 5000,
 			IngestionRetention: 24 * time.Hour, DevInterval: 20 * time.Second,
 		},
 		LogLevel: slog.LevelInfo, LogFormat: "auto", KafkaSASL: "none", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094",

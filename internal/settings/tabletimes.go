@@ -20,7 +20,7 @@ func shortInterval(s *Settings) string {
 // liveBudget returns the default of COUNTER_LIVE_BUDGET. Each gateway reads all partitions, so they share a budget of
 // about half of what a gateway can read. Only this default is lowered in a backlog: an operator's value always applies.
 func liveBudget(s *Settings) string {
-	const fleet, least = 60_000, 5000
+	const fleet, least = 105_000, 5000
 	s.BacklogBudget = least
 	return strconv.Itoa(max(fleet/max(s.RepartitionPartitions, 1), least))
 }
@@ -43,7 +43,7 @@ func timeRows() []Setting {
 			follows("50ms; 0s if COUNTER_COMMIT_INTERVAL or COUNTER_LIVE_INTERVAL is not 100ms, or if the ingestion topic and the repartition topic are set to more than 24 partitions together", shortInterval),
 		row("COUNTER_LIVE_BUDGET", "", processor, "the maximum number of running counts that are published per second for each repartition partition. If more videos change, they take turns. After a burst, the busiest videos and the latest likes get up to three quarters of the budget. Unless you set it, a partition that is more than a minute behind publishes at most 5000",
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)).
-			follows("60000 divided by the number of repartition partitions, but at least 5000", liveBudget),
+			follows("105000 divided by the number of repartition partitions, but at least 5000", liveBudget),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to 19 years in the past; this is for backfills by trusted producers",
 			oneOf(func(s *Settings, v string) { s.CreateTime = v == "create" }, "append", "create")),
 		row("COUNTER_INGESTION_RETENTION", "24h", processor, "the age at which processors delete counted likes and viewers' requests from Kafka. Those that are not counted yet stay, however long that takes. Give all processors the same value",

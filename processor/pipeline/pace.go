@@ -9,7 +9,7 @@ import (
 const (
 	// mostNarrow is the greatest number of partitions, in both topics together, whose commits cannot crowd the brokers.
 	mostNarrow = 24
-	// heavyLoad is in running counts a second, of the whole fleet. It is three quarters of the default budget.
+	// heavyLoad is in running counts a second, of the whole fleet. It must lie below the default budget.
 	heavyLoad = 45_000
 )
 
