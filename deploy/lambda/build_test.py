@@ -54,7 +54,7 @@ RARE_CASES = [
     ("", "sam build", "sam deploy --config-env prod --parameter-overrides Architecture=x86_64", "x86_64"),
     ("sam build", "make build-lambda", "sam deploy --config-env prod", "arm64"),
     # The command lines of the releases.
-    ("", PREPARE, "sam deploy -t template.yaml", "arm64"),
+    ("make build-lambda", PREPARE, "sam deploy -t template.yaml", "arm64"),
     (f"make build-lambda ARCH={OTHER} VERSIONS=on", "sam build", "sam deploy", OTHER),
     ("make build-lambda", "sam build -t dist/videos.yaml", f"sam deploy -t {BUILT}", OWN),
     ("make build-lambda", "sam build --config-file 83df2219.toml", "sam deploy --config-file 83df2219.toml", OWN),
@@ -134,6 +134,11 @@ class Sam(Checkout):
         for architecture in OTHER, OWN:
             self.sh(f"make build-lambda ARCH={architecture}")
             self.assertEqual(Stack(self.folder / name).function()["Architectures"], [architecture])
+
+    def test_a_start_compiles_only_for_this_machine(self):
+        self.sh(PREPARE)
+        self.assertEqual([path.name for path in self.folder.glob("dist/**/bootstrap*")], ["bootstrap"])
+        self.assertIn("dist/lambda", self.sh(f"sam deploy -t template.yaml {FLAGS}", succeeds=False))
 
     def test_a_build_and_a_deployment_ship_the_latest_edit(self):
         self.check_cases(USUAL_CASES)

@@ -8,7 +8,8 @@
 #   FOLDER.zip        a zip with only that executable
 #   FOLDER.cksum      the zip's checksum, VERSION and COMMIT, for may-rebuild.sh
 #   FOLDER.yaml       template.yaml for only that architecture. It publishes versions only with VERSIONS=on
-#   dist/lambda       with the default FOLDER, the code of template.yaml itself, which runs on both architectures
+#   dist/lambda       with the default FOLDER, the code of template.yaml itself, which runs on both architectures.
+#                     With FOR_LOCAL_USE=1, it is only kept up to date, and not created
 #
 # The same sources and the same Go yield the same executable, in any folder.
 set -euo pipefail
@@ -53,6 +54,9 @@ CGO_ENABLED=0 GOOS='' GOARCH='' GOFLAGS='' go run -trimpath ./scripts/build/inte
 say "$folder/bootstrap: $system/$goarch, $(($(wc -c <"$folder/bootstrap") / 1000)) kB; zipped $(($(wc -c <"$folder.zip") / 1000)) kB"
 [ "$folder" -ef dist/videos ] || exit 0
 cp scripts/build/sam/videos.mk dist/videos/Makefile
+
+# "sam local" never runs the other architecture. But what an earlier build has left could still be deployed.
+if [[ -n ${FOR_LOCAL_USE:-} && ! -e dist/lambda && ! -e .aws-sam/build ]]; then exec scripts/run/sam.sh copy; fi
 
 # A deployment of template.yaml chooses its architecture after the build, or takes the one that the stack remembers.
 mkdir -p dist/lambda

@@ -94,7 +94,7 @@ case ${1:-} in
     command -v sam >/dev/null && has_network || exit 0
     trap note_unapplied EXIT # last, and also if the build fails
     if scripts/build/may-rebuild.sh; then
-      make -s -C scripts/build/sam rebuild
+      FOR_LOCAL_USE=1 make -s -C scripts/build/sam rebuild
       build_additions dist/videos.yaml
     else
       say "the Lambda in dist/videos stays as you built it; after an edit, run sam build"
