@@ -22,7 +22,7 @@ status is 1 if a process would refuse to start.
 
 With --check it compares the settings with the topics instead, and prints each
 difference and what to do about it. The exit status is 1 if there is a difference.
-Differences can arise because processors never reconfigure an existing topic.
+Differences can arise because processors change few settings of an existing topic.
 It also warns, on standard error, of requests and features that the brokers lack,
 and of optional requests that they refuse. These warnings do not change the
 exit status.`,
