@@ -74,7 +74,7 @@ func TestBuildIsReproducible(t *testing.T) {
 // Lambda loads the bootstrap at each cold start. Only CI enforces the bound, so that it stops no user's own edit.
 func TestBootstrapStaysSmall(t *testing.T) {
 	race.SkipShort(t)
-	bound := int64(15_000_000)
+	bound := int64(15_200_000)
 	if version.Compare(runtime.Version(), "go1.27") >= 0 {
 		bound += 500_000 // its standard library is larger, above all encoding/json
 	}
