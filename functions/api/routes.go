@@ -144,6 +144,6 @@ func notFound(segments []string) error {
 	}
 	return respond.NewError(http.StatusNotFound,
 		"no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, "+
-			"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; "+
+			"POST /likes, GET /whoami or GET /videos/metadata, optionally below a stage of COUNTER_API_STAGES; "+
 			"write a slash within an id as %2F")
 }

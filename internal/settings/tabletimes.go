@@ -17,8 +17,8 @@ func shortInterval(s *Settings) string {
 	return "50ms"
 }
 
-// liveBudget returns the default of COUNTER_LIVE_BUDGET. Each gateway reads all partitions, so they share a budget of
-// about half of what a gateway can read. Only this default is lowered in a backlog: an operator's value always applies.
+// liveBudget returns the default of COUNTER_LIVE_BUDGET. Each gateway reads all partitions, so they share a budget
+// that a gateway can read. Only this default is lowered in a backlog: an operator's value always applies.
 func liveBudget(s *Settings) string {
 	const fleet, least = 105_000, 5000
 	s.BacklogBudget = least

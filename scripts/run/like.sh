@@ -21,7 +21,8 @@ percent_encoded() {
   done
 }
 
-path=/dev/videos/$(percent_encoded "$1")/likes
+path=/videos/$(percent_encoded "$1")/likes
+[[ ,${COUNTER_API_STAGES:-dev}, != *,dev,* ]] || path=/dev$path # serverless-offline serves no path without its stage
 { exec 3<>"/dev/tcp/$host/$port"; } 2>/dev/null ||
   die "nothing listens at $host:$port: make run, or make start-api, first"
 printf 'POST %s HTTP/1.0\r\nHost: %s:%s\r\nContent-Length: 0\r\n\r\n' "$path" "$host" "$port" >&3

@@ -134,7 +134,7 @@ case $1 in
   api)
     api=${COUNTER_API_ADDR:-:3000}
     [ "$runner" = host ] || api=${API_PORT:-3000}
-    say "likes: make like, or curl -X POST http://localhost:${api##*:}/dev/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
+    say "likes: make like, or curl -X POST http://localhost:${api##*:}/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
     [ $goal = ready ] || say "no Kafka answers at $(brokers)yet: likes are answered with 503 until a broker is reachable (make start-kafka)"
     ;;
   gateway)
