@@ -23,4 +23,4 @@ unshare --net --mount true || die "this machine allows no new namespaces: in a c
 need_java
 fetch_jars # the hosts cannot download them
 exec go test ./test/chaos -run '^TestNetwork$' -count 1 -timeout 40m -v \
-  -exec "unshare --net --mount ../scripts/test/network.sh inside" -args -kafka "$@"
+  -exec "unshare --net --mount ../../scripts/test/network.sh inside" -args -kafka "$@"

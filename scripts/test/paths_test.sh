@@ -8,6 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # Many scripts run only for a release or a benchmark, so a wrong path in them would show late.
 test_each_named_file_exists() {
   local path skipped=(--exclude-dir={.git,.aws-sam,.serverless,data,dist,node_modules,testdata})
+  skipped+=(--exclude=CHANGELOG.md) # it names files that are gone
   while read -r path; do
     [ -e "$path" ] || want "a file that is named" "$path" "one that exists"
   done < <(grep -rIohE "${skipped[@]}" \
