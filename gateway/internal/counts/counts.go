@@ -38,6 +38,12 @@ func (c *Counts) Video(id likes.VideoID) (v Video, err error) {
 	return v, err
 }
 
+// NextRunning returns the running counts of a video, for a caller that goes through many in the order of their ids.
+func (c *Counts) NextRunning(id likes.VideoID) (now likes.RunningCounts, err error) {
+	err = c.values.viewNext(id, func(v *values) { now = v.video(id).Live })
+	return now, err
+}
+
 // Hold calls f while no View of a video runs.
 func (c *Counts) Hold(id likes.VideoID, f func()) { c.values.hold(id, f) }
 

@@ -148,6 +148,23 @@ func (t *table) view(id likes.VideoID, use func(*values)) error {
 	return nil
 }
 
+// viewNext is like [table.view], for a caller that goes through many videos in the order of their ids. It keeps no
+// copy, which would only push out a popular video.
+func (t *table) viewNext(id likes.VideoID, use func(*values)) error {
+	s := t.shard(t.hash(id))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	v, inMemory := s.videos[id]
+	if !inMemory {
+		v = &values{partial: t.attached.Load()}
+	}
+	if err := t.complete(id, v, kv.Store.GetNext); err != nil {
+		return err
+	}
+	use(v)
+	return nil
+}
+
 // hold calls f, and keeps the values of a video from changing until f returns.
 func (t *table) hold(id likes.VideoID, f func()) {
 	s := t.shard(t.hash(id))

@@ -35,6 +35,8 @@ type videoRows struct {
 	// adds videos in ascending order, which spares it most reads.
 	lastID likes.VideoID
 	ids    *bloom.BloomFilter // of the videos that have a row; nil until [cache.periodsWith] has made it
+	// site is the row of the [Site], once it has changed. It outlasts saves, since each change of a video needs it.
+	site []byte
 }
 
 // replace replaces the row 'before' of a video.
@@ -57,6 +59,9 @@ func (c *cache) replace(p period, id likes.VideoID, before, after []byte) {
 		c.unsaved++
 	}
 	r.inMemory[id] = after
+	if id == Site {
+		r.site = after
+	}
 	if len(after) == 0 && c.disk == nil {
 		delete(r.inMemory, id)
 	}
@@ -87,6 +92,9 @@ func (c *cache) known(p period, id likes.VideoID) ([]byte, bool) {
 	r := c.periods[p]
 	if r == nil || id > r.lastID || c.isDropped(p, id) {
 		return nil, true
+	}
+	if id == Site && r.site != nil {
+		return r.site, true
 	}
 	row, is := r.inMemory[id]
 	return row, is || c.disk == nil

@@ -25,9 +25,10 @@ func TestRestartKeepsTheTrustInOldHours(t *testing.T) {
 		}
 		return f.reads
 	}
+	// The hour is one row, which stays in memory once it has changed.
 	before, after := readsOfAnHour(h), readsOfAnHour(f.open(bound))
 	f.state.SiteHours = nil // as in an old state
-	if untrusted := readsOfAnHour(f.open(bound)); after != before || after >= untrusted {
+	if untrusted := readsOfAnHour(f.open(bound)); before != 0 || after != 1 || untrusted <= 1 {
 		t.Errorf("%d reads before a restart, %d after it, and %d without trust", before, after, untrusted)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"time"
 
-	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/wait"
@@ -105,11 +104,12 @@ type pass struct {
 	history  *history.History // the one that the first turn got
 	step     string           // as in backfill.Report
 
-	video    likes.VideoID // the current video
-	total    int64         // the sum of its likes in the file so far
-	hasTotal bool          // the result of [pass.totalIncludes] for it
-	erased   bool          // it was erased during the pass, or [pass.isStillErased] says so
-	hasRoom  bool          // MakeRoom was called
+	video    likes.VideoID       // the current video
+	running  likes.RunningCounts // its running counts, when the pass came to it
+	total    int64               // the sum of its likes in the file so far
+	hasTotal bool                // the result of [pass.totalIncludes] for it
+	erased   bool                // it was erased during the pass, or [pass.isStillErased] says so
+	hasRoom  bool                // MakeRoom was called
 }
 
 // window has the rows of a video in one of the longest windows, which last ten minutes by default.
@@ -199,6 +199,9 @@ func (p *pass) admits(w *window) (admitted bool, err error) {
 	if w.Video != p.video {
 		p.video = w.Video
 		p.total = 0
+		if p.running, err = p.Counts.NextRunning(w.Video); err != nil {
+			return false, err
+		}
 		if p.hasTotal, err = p.totalIncludes(w.Video, w.all); err != nil {
 			return false, err
 		}
@@ -232,10 +235,7 @@ func (p *pass) isStillErased(id likes.VideoID) (bool, error) {
 	if until.IsZero() {
 		return false, nil
 	}
-	var now likes.RunningCounts
-	if err := p.Counts.View(id, func(v counts.Video) { now = v.Live }); err != nil {
-		return false, err
-	}
+	now := p.running
 	var counted int64
 	end := p.closed
 	if open := now.Windows[len(now.Windows)-1]; open.End.After(end) {
@@ -261,9 +261,9 @@ func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if p.header.IgnoreTotals {
 		return true, nil
 	}
-	var now likes.RunningCounts
-	if err := p.Counts.View(id, func(v counts.Video) { now = v.Live }); err != nil || now.Video == "" {
-		return false, err
+	now := p.running
+	if now.Video == "" {
+		return false, nil
 	}
 	if mayInclude(now.Total, all) {
 		return true, nil

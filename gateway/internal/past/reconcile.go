@@ -8,7 +8,6 @@ import (
 	"math"
 	"time"
 
-	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
@@ -65,13 +64,16 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 	seed := maphash.MakeSeed()
 	inFile := make(map[uint64]int64) // the likes of each video; hashes need less memory than ids
 	from, to := int64(math.MaxInt64), int64(0)
-	var total, highest int64 // of the current video
+	var highest int64 // of the current video
 	err = dry.eachWindow(ctx, func(w *window) error {
-		if w.Video != dry.video {
-			total, highest = 0, 0
-			if err := p.Counts.View(w.Video, func(v counts.Video) { total = v.Live.Total }); err != nil {
-				return err
-			}
+		first := w.Video != dry.video
+		admitted, err := dry.admits(w)
+		if err != nil {
+			return err
+		}
+		total := dry.running.Total
+		if first {
+			highest = 0
 			l.counts.totals += total
 		}
 		if total > 0 {
@@ -79,8 +81,8 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 			l.counts.highest += max(w.highest-highest, 0)
 			highest = max(highest, w.highest)
 		}
-		if admitted, err := dry.admits(w); !admitted || err != nil {
-			return err
+		if !admitted {
+			return nil
 		}
 		id := maphash.Comparable(seed, w.Video)
 		if inFile[id] == 0 {
