@@ -50,6 +50,17 @@ func TestImportStopsAtRepeatedLikes(t *testing.T) {
 	})
 }
 
+// The manual's way for a site whose column like_count includes its users' likes.
+func TestPairsAndThenTheirTotals(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.works("import --pairs " + writeFile(s.T, "viewer,video\nann,dog\nbob,dog\n"))
+		s.works("import --set " + writeFile(s.T, "video,like_count\ndog,10\neel,3\n"))
+		s.totalsAre("cat,7 dog,10 eel,3")
+		s.click(pairs.Unlike, "dog", "ann")
+		s.totalsAre("cat,7 dog,9 eel,3")
+	})
+}
+
 // A viewer's unlike has lowered the total since the pairs were first imported.
 func TestKeptTotalsMayBeBelowThePairs(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
