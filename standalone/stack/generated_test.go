@@ -29,7 +29,8 @@ func TestGeneratedClients(t *testing.T) {
 			javac -cp 'jars/*' -d classes Main.java $(find api/src/main gateway/src/main -name '*.java')`
 		runJava = `java -cp 'classes:jars/*' Main`
 	)
-	place, _ := startInMemory(t, small(t, t.TempDir(), append([]string{"COUNTER_GUESTS=on"}, tokens...)...))
+	environ := append([]string{"COUNTER_GUESTS=on", "COUNTER_ANONYMOUS=open"}, tokens...) // likeOften has no key
+	place, _ := startInMemory(t, small(t, t.TempDir(), environ...))
 	for name, server := range map[string]string{"api": place.API + "/dev", "gateway": place.Page} {
 		want := fmt.Sprintf(`"servers":[{"url":"http://%s"}]`, server)
 		if _, body := ask(t, "GET", place.Page+"/docs/openapi-"+name+".json"); !strings.Contains(body, want) {
