@@ -51,7 +51,7 @@ func (t *tenant) recount() (missing, wrong []string) {
 		}
 	}
 	for _, l := range t.likes {
-		if sums[l.video] == 0 && !l.lost {
+		if sums[l.video] == 0 && !l.lost && !l.finalLost {
 			missing = append(missing, l.video)
 		}
 	}
@@ -104,8 +104,8 @@ func (t *tenant) read(topic string) (records []*kgo.Record) {
 	return records
 }
 
-// excuseLosses marks likes as lost, so that the test no longer expects them to be counted. A like is
-// lost if it vanished from the ingestion topic before it was counted, or if Kafka has lost its final count.
+// excuseLosses marks the likes that no longer need a final count: those that vanished from the ingestion
+// topic before they were counted, and those whose final count Kafka has lost.
 func (t *tenant) excuseLosses() {
 	t.Helper()
 	kept := make(map[string]bool)
@@ -120,9 +120,9 @@ func (t *tenant) excuseLosses() {
 	likes, counts := 0, 0
 	for _, l := range t.likes {
 		switch {
-		case l.lost || !away[l.video]:
+		case !away[l.video]: // it has its count, or is excused already
 		case l.counted:
-			l.lost, t.countsLost = true, true
+			l.finalLost, t.countsLost = true, true
 			counts++
 		case !kept[l.video]:
 			l.lost = true

@@ -35,9 +35,10 @@ type tenant struct {
 
 // like is a like that Kafka has acknowledged.
 type like struct {
-	video   string
-	counted bool
-	lost    bool // no count is expected: Kafka has lost the like or its final count, or its video was erased
+	video     string
+	counted   bool
+	lost      bool // no count is expected: Kafka has lost the like before it was counted, or its video was erased
+	finalLost bool // Kafka has lost its final count, but its video keeps the total
 }
 
 const (
