@@ -26,7 +26,8 @@ func (l *Ledger) Quiet() bool {
 				return false
 			}
 		}
-		if !f.finished() {
+		// Even an idle counter writes positions, and one may arrive before the watermarks that it follows.
+		if !f.finished() || l.positions[f.partition].Published > f.frontier {
 			return false
 		}
 		want += len(f.windows)

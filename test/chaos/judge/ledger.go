@@ -31,6 +31,12 @@ type final struct {
 	seen time.Time // when a read_committed reader received it
 }
 
+// position holds a position of the changelog, and its record's timestamp.
+type position struct {
+	record.Position
+	at time.Time
+}
+
 // origin is the partition and the offset of an ingestion record.
 type origin struct {
 	partition int32
@@ -55,7 +61,7 @@ type Ledger struct {
 	passed map[origin]int64    // for each batch that processors could not read, the offset after the batch
 
 	published map[string]record.Published // newest changelog record per video
-	positions []record.Position           // newest per repartition partition
+	positions []position                  // newest per repartition partition
 	totals    map[string]int64            // newest running total per video
 	unliked   map[string]bool             // videos with unlikes: their totals may fall
 	writers   map[topicPartition]lastWriter
@@ -74,7 +80,7 @@ func New(cfg Config) *Ledger {
 		dead:      make(map[origin][]digest),
 		passed:    make(map[origin]int64),
 		published: make(map[string]record.Published),
-		positions: make([]record.Position, cfg.RepartitionPartitions),
+		positions: make([]position, cfg.RepartitionPartitions),
 		totals:    make(map[string]int64),
 		unliked:   make(map[string]bool),
 		writers:   make(map[topicPartition]lastWriter),
@@ -179,10 +185,10 @@ func (l *Ledger) addChangelog(r *kgo.Record) {
 	switch {
 	case record.IsBarrier(r.Key):
 	case record.IsPosition(r.Key):
-		before := l.positions[r.Partition]
+		before := l.positions[r.Partition].Position
 		var now record.Position
 		if now, err = record.ParsePosition(r.Value); err == nil {
-			l.positions[r.Partition] = now
+			l.positions[r.Partition] = position{now, r.Timestamp}
 			if now.Cursor != "" {
 				l.watch.chunk(int(r.Partition))
 			}

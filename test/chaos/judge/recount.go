@@ -121,9 +121,18 @@ func (l *Ledger) recountChangelog() {
 				l.faults.add(5, "%s: the last running total is %d, want %d", video, got, p.Ever.Net())
 			}
 		}
-		if got := l.positions[f.partition]; len(want) > 0 && got.Published > f.frontier {
-			l.faults.add(5, "repartition partition %d: published up to pane %d, beyond the frontier %d",
-				f.partition, got.Published, f.frontier)
-		}
+		l.checkPosition(f)
+	}
+}
+
+// checkPosition checks that the newest position was not beyond the frontier when it was written.
+func (l *Ledger) checkPosition(f *partitionFold) {
+	got := l.positions[f.partition]
+	if got.Published == record.Never {
+		return
+	}
+	if due, passed := f.due(got.Published - 1); !passed || got.at.Before(due) {
+		l.faults.add(5, "repartition partition %d: published up to pane %d at %v, before the frontier was there",
+			f.partition, got.Published, got.at)
 	}
 }

@@ -95,6 +95,13 @@ func (s *story) final(window int, at, first int64, count, late, total int) *kgo.
 		names[window], count, start(first), start(first+panes[window]), late, total))
 }
 
+// position adds a position of the changelog, which says that the panes before the given one are published.
+func (s *story) position(at, published int64) {
+	b := binary.AppendUvarint([]byte("\x01\x05group"), uint64(pane.Milliseconds()))
+	b = binary.AppendVarint(append(b, "topic of 16 byteanother of those"...), published)
+	s.add(judge.DefaultTopics().Changelog, at, "\x00p", string(b)+"\x00\x00\x00\x00")
+}
+
 // find returns the n-th record of a topic, counted from 0.
 func (s *story) find(topic string, n int) *kgo.Record {
 	for _, r := range s.records {
@@ -134,10 +141,8 @@ func batch(from, to uint64, watermark, p int64, likes uint64) string {
 	return string(b)
 }
 
-// judge judges the story, and returns the names of the violated invariants and
-// the whole verdict.
-func (s *story) judge(t *testing.T) (violated, verdict string) {
-	t.Helper()
+// ledger returns a ledger that has read the story.
+func (s *story) ledger() *judge.Ledger {
 	cfg := config()
 	cfg.Topics, cfg.ViewerPartitions = cfg.Topics.WithViewers(), s.viewers
 	l := judge.New(cfg)
@@ -148,12 +153,19 @@ func (s *story) judge(t *testing.T) (violated, verdict string) {
 		}
 		l.Add(r, seen)
 	}
+	return l
+}
+
+// judge judges the story, and returns the names of the violated invariants and
+// the whole verdict.
+func (s *story) judge(t *testing.T) (violated, verdict string) {
+	t.Helper()
 	answers, err := judge.ReadAnswers(strings.NewReader(s.answers))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	hold := l.Judge(&out, answers, s.calm)
+	hold := s.ledger().Judge(&out, answers, s.calm)
 	for _, line := range strings.Split(out.String(), "\n") {
 		if name, _, is := strings.Cut(line, " VIOLATED"); is {
 			violated += name + " "

@@ -78,6 +78,9 @@ func TestJudge(t *testing.T) {
 			keyed(s.find(names.Ingestion, 1))
 		}, "I5"},
 		{"a changelog that is behind", func(s *story) { replace(s, names.Changelog, 0, "\x10\x04", "\x0c\x04") }, "I5"},
+		{"a position at the frontier", func(s *story) { s.position(10_200, 10) }, ""},
+		{"a position beyond the frontier", func(s *story) { s.position(11_300, 11) }, "I5"},
+		{"a position that the frontier reaches only later", func(s *story) { s.position(10_199, 10) }, "I5"},
 		{"a stale running count", func(s *story) { replace(s, names.Live, 0, `"total":4`, `"total":3`) }, "I5"},
 		{"a running count that falls", func(s *story) {
 			s.add(names.Live, 10_400, "cat", strings.Replace(string(s.find(names.Live, 0).Value), "4", "3", 1))
@@ -123,6 +126,25 @@ func TestLatenessIsNotJudged(t *testing.T) {
 	violated, verdict := s.judge(t)
 	if violated != "" || !strings.Contains(verdict, "I4 holds: no final count came early; lateness is not judged") {
 		t.Errorf("violated invariants: %q; want none, and a note that lateness is not judged:\n%s", violated, verdict)
+	}
+}
+
+// Topics are read independently, so a position can overtake the watermark that has caused it.
+func TestVerdictWaitsForTheWatermarkOfAPosition(t *testing.T) {
+	s := newStory()
+	if !s.ledger().Quiet() {
+		t.Fatal("the judge waits, although it has read the whole story")
+	}
+	s.position(11_300, 11)
+	if s.ledger().Quiet() {
+		t.Error("the judge does not wait for the watermark")
+	}
+	s.add(judge.DefaultTopics().Repartition, 11_200, "", batch(5, 5, 11_000, 0, 0))
+	if !s.ledger().Quiet() {
+		t.Error("the judge still waits, although the watermark has arrived")
+	}
+	if violated, verdict := s.judge(t); violated != "" {
+		t.Errorf("violated invariants: %q, want none\n%s", violated, verdict)
 	}
 }
 

@@ -112,13 +112,14 @@ func run(ctx context.Context, o options, in io.Reader, out io.Writer) (hold bool
 }
 
 // settle reads until all expected records have arrived, and then a while
-// longer, to find records that should not exist. It gives up after o.wait.
+// longer, to find records that should not exist. It ends only at a moment when no record
+// is missing, or gives up after o.wait.
 func settle(ledger *judge.Ledger, o options, arrivals <-chan arrival, followed <-chan error) error {
 	deadline := time.After(o.wait)
 	look := time.NewTicker(200 * time.Millisecond)
 	defer look.Stop()
 	var quiet time.Time
-	for quiet.IsZero() || time.Since(quiet) < o.settle {
+	for quiet.IsZero() || time.Since(quiet) < o.settle || !ledger.Quiet() {
 		select {
 		case a := <-arrivals:
 			ledger.Add(a.record, a.at)
