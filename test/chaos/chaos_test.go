@@ -201,6 +201,9 @@ func (w *world) settle() {
 func (w *world) calm() {
 	w.Helper()
 	w.settle()
+	// The judge needs a window with likes that ends after this moment, even if the load stops at once.
+	// So the moment keeps a second away from the end of a ten-pane window.
+	time.Sleep(time.Until(time.Now().Add(time.Second).Truncate(10 * w.pane).Add(time.Second)))
 	if _, err := fmt.Fprintln(w.judgeProcess.stdin, "calm"); err != nil {
 		w.Fatalf("inform the judge: %v", err)
 	}
