@@ -5,6 +5,7 @@ package chaos_test
 import (
 	"flag"
 	"fmt"
+	"regexp"
 	"testing"
 	"time"
 
@@ -134,15 +135,16 @@ func (w *world) kills() {
 	}
 }
 
+var invariantThatHolds = regexp.MustCompile(`(?m)^\w+ holds: .*\n?`)
+
 // mustHold ends the run. It fails the test if the judge or the audit finds a mistake, if
 // a like was never acknowledged, or if the broker accepted a write of a fenced owner.
 func (w *world) mustHold() {
 	w.Helper()
 	holds, verdict := w.judge()
+	w.Logf("the judge:\n%s", verdict)
 	if !holds {
-		w.Errorf("the judge found violations:\n%s", verdict)
-	} else {
-		w.Logf("the judge:\n%s", verdict)
+		w.Errorf("the judge found violations:\n%s", invariantThatHolds.ReplaceAllString(verdict, ""))
 	}
 	w.mustBeExact()
 	if w.load != nil && w.load.Unanswered() > 0 {

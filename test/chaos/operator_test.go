@@ -76,7 +76,7 @@ func (w *world) mustBeExact() {
 		w.Errorf("counter audit has %d findings:\n%s", len(findings), strings.Join(findings, "\n"))
 	}
 	if likes == 0 {
-		w.Error("counter audit has seen no like")
+		w.Errorf("counter audit has seen no like")
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -105,6 +106,7 @@ type world struct {
 	load         *load.Load
 	stopLoad     func() // stops the load, and waits for the answer to its last like
 	standstills  []standstill
+	firstError   atomic.Pointer[string]
 }
 
 // newWorld starts everything but the processors and the load.
@@ -239,18 +241,6 @@ func ids(seed uint64, n int) []string {
 		all[i] = fmt.Sprintf("%08x-%04x-4%03x-8%03x-%012x", random.Uint32(), random.UintN(1<<16), random.UintN(1<<12), random.UintN(1<<12), random.Uint64N(1<<48))
 	}
 	return all
-}
-
-// explain logs the ends of the programs' logs if the test has failed. A timeout can be caused by
-// likes that the API has refused, or by a task that is held up, and only these logs show why.
-func (w *world) explain() {
-	if !w.Failed() || w.api == nil {
-		return
-	}
-	w.Logf("the API:\n%s", w.api.tail(60))
-	for _, p := range w.processors {
-		w.Logf("%s:\n%s", p.name, p.tail(20))
-	}
 }
 
 // checkLoad fails the test if likes are no longer acknowledged. Without likes, the
