@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/audit"
@@ -88,6 +89,34 @@ func TestAuditFindsAMistake(t *testing.T) {
 				}) {
 					t.Errorf("findings %v, want the finding %q for the video cat", report.List, tc.want)
 				}
+			})
+		})
+	}
+}
+
+// Tasks share the partitions of final counts and of dead letters. So one task's open transaction hides what another
+// has committed since, and the audit must not report that as missing.
+func TestAuditBehindAnOpenTransaction(t *testing.T) {
+	topics := likes.DefaultTopics()
+	for _, topic := range append(topics.Aggregations[:], topics.Dead) {
+		t.Run(topic, func(t *testing.T) {
+			inSite(t, func(s *site) {
+				other := s.client(kgo.TransactionalID("other"), kgo.TransactionTimeout(10*time.Minute),
+					kgo.RecordPartitioner(kgo.ManualPartitioner()))
+				defer other.Close()
+				listed, err := kadm.NewClient(s.Client).ListTopics(s.Context(), topic)
+				s.Must(err)
+				s.Must(other.BeginTransaction())
+				for p := range listed[topic].Partitions {
+					s.Must(other.ProduceSync(s.Context(), &kgo.Record{Topic: topic, Partition: p}).FirstErr())
+				}
+				s.likeEach("cat", "not a like\n")
+				time.Sleep(2 * time.Minute) // all windows close
+				s.says(exitUnknown, "audit", "a transaction in "+topic+" has been open for over 1m0s")
+
+				time.AfterFunc(20*time.Second, func() { s.Must(other.EndTransaction(s.Context(), kgo.TryAbort)) })
+				s.says(exitGood, "audit", "EXACT from the first like to ")
+				time.Sleep(time.Second) // for the answer to the abort
 			})
 		})
 	}

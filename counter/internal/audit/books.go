@@ -13,7 +13,6 @@ import (
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
 	"distributed-counter/internal/spool"
-	"distributed-counter/internal/wait"
 )
 
 // Books holds the total and the pairs of every video as of one moment, on disk if there are many. It must be closed.
@@ -266,17 +265,4 @@ func (b *Books) readErasures(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// settled is like [auditor.offsets], but first waits until the transactions that are open in the topic have ended.
-func (a *auditor) settled(ctx context.Context, topic string) ([]reader.Range, error) {
-	const patience = time.Minute
-	_, _, err := a.list.SettledEnds(ctx, patience, topic)
-	if errors.Is(err, wait.ErrTooLong) {
-		return nil, fmt.Errorf(`a transaction in %s has been open for over %v: see "counter transactions"`, topic, patience)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("wait for the transactions in %s: %w", topic, err)
-	}
-	return a.offsets(ctx, topic)
 }

@@ -12,6 +12,7 @@ import (
 
 	"distributed-counter/counter/internal/reader"
 	"distributed-counter/internal/format/record"
+	"distributed-counter/internal/wait"
 )
 
 // cut is a snapshot of the fleet's progress. It determines which likes must be in final counts.
@@ -251,6 +252,19 @@ func (a *auditor) offsets(ctx context.Context, topic string) ([]reader.Range, er
 		all[p] = reader.Range{Topic: topic, Partition: int32(p), From: from, To: to}
 	}
 	return all, nil
+}
+
+// settled is like [auditor.offsets], but first waits until the transactions that are open in the topic have ended.
+func (a *auditor) settled(ctx context.Context, topic string) ([]reader.Range, error) {
+	const patience = time.Minute
+	_, _, err := a.list.SettledEnds(ctx, patience, topic)
+	if errors.Is(err, wait.ErrTooLong) {
+		return nil, fmt.Errorf(`a transaction in %s has been open for over %v: see "counter transactions"`, topic, patience)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("wait for the transactions in %s: %w", topic, err)
+	}
+	return a.offsets(ctx, topic)
 }
 
 // used is like [auditor.offsets], but leaves out partitions that processors do not use. Such partitions

@@ -36,11 +36,12 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 	if p.ingestion, err = a.offsets(ctx, a.cfg.Topics.Ingestion); err != nil {
 		return nil, err
 	}
-	if p.dead, err = a.offsets(ctx, a.cfg.Topics.Dead); err != nil {
+	// Tasks share these partitions, so one's open transaction can hide what another had committed at the cut.
+	if p.dead, err = a.settled(ctx, a.cfg.Topics.Dead); err != nil {
 		return nil, err
 	}
 	for w, topic := range a.cfg.Topics.Finals {
-		if p.finals[w], err = a.offsets(ctx, topic); err != nil {
+		if p.finals[w], err = a.settled(ctx, topic); err != nil {
 			return nil, err
 		}
 	}
