@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -8,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/sockettest"
@@ -144,9 +146,14 @@ func TestBalancedUpgrade(t *testing.T) {
 	if f.count(1, "likes_gateway_forwards") == 1 {
 		away = 1
 	}
-	f.stop[away]() // returns only when the replica has stopped forwarding the WebSocket
-	if text, err := c.ReadText(); err == nil {
-		t.Errorf("read %q from a replica that has stopped, want an error", text)
+	f.stop[away]()                                           // returns only when the replica has stopped forwarding the WebSocket
+	c.Conn.SetReadDeadline(time.Now().Add(20 * time.Second)) // before a missed ping would close it
+	var err error
+	for err == nil { // events that were sent before the stop may still be unread
+		_, err = c.ReadText()
+	}
+	if timeout := net.Error(nil); errors.As(err, &timeout) && timeout.Timeout() {
+		t.Error("the WebSocket is still open, although its replica has stopped")
 	}
 	c.Close()
 }
