@@ -96,6 +96,9 @@ func run(ctx context.Context, o options, in io.Reader, out io.Writer) (hold bool
 			over = true
 		}
 	}
+	if len(calms) > 0 { // the input has ended right after the line
+		calm = <-calms
+	}
 	if err := settle(ledger, o, arrivals, followed); err != nil {
 		return false, err
 	}
