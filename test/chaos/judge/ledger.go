@@ -31,7 +31,7 @@ type final struct {
 	seen time.Time // when a read_committed reader received it
 }
 
-// position holds a position of the changelog, and its record's timestamp.
+// position holds a position of the changelog, and a time by which it was written.
 type position struct {
 	record.Position
 	at time.Time
@@ -114,7 +114,7 @@ func (l *Ledger) Add(r *kgo.Record, seen time.Time) {
 		l.checkWriter(r)
 	case t.Changelog:
 		l.checkWriter(r)
-		l.addChangelog(r)
+		l.addChangelog(r, seen)
 	case t.Live:
 		l.checkWriter(r)
 		l.addLive(r, seen)
@@ -180,7 +180,7 @@ func (l *Ledger) addRepartition(r *kgo.Record) {
 	l.watch.opened(int(r.Partition), fresh)
 }
 
-func (l *Ledger) addChangelog(r *kgo.Record) {
+func (l *Ledger) addChangelog(r *kgo.Record, seen time.Time) {
 	var err error
 	switch {
 	case record.IsBarrier(r.Key):
@@ -188,7 +188,8 @@ func (l *Ledger) addChangelog(r *kgo.Record) {
 		before := l.positions[r.Partition].Position
 		var now record.Position
 		if now, err = record.ParsePosition(r.Value); err == nil {
-			l.positions[r.Partition] = position{now, r.Timestamp}
+			// Watermarks are stamped by this machine's clock or by the broker's, whichever is ahead.
+			l.positions[r.Partition] = position{now, slices.MaxFunc([]time.Time{r.Timestamp, seen}, time.Time.Compare)}
 			if now.Cursor != "" {
 				l.watch.chunk(int(r.Partition))
 			}

@@ -96,10 +96,10 @@ func (s *story) final(window int, at, first int64, count, late, total int) *kgo.
 }
 
 // position adds a position of the changelog, which says that the panes before the given one are published.
-func (s *story) position(at, published int64) {
+func (s *story) position(at, published int64) *kgo.Record {
 	b := binary.AppendUvarint([]byte("\x01\x05group"), uint64(pane.Milliseconds()))
 	b = binary.AppendVarint(append(b, "topic of 16 byteanother of those"...), published)
-	s.add(judge.DefaultTopics().Changelog, at, "\x00p", string(b)+"\x00\x00\x00\x00")
+	return s.add(judge.DefaultTopics().Changelog, at, "\x00p", string(b)+"\x00\x00\x00\x00")
 }
 
 // find returns the n-th record of a topic, counted from 0.

@@ -81,6 +81,7 @@ func TestJudge(t *testing.T) {
 		{"a position at the frontier", func(s *story) { s.position(10_200, 10) }, ""},
 		{"a position beyond the frontier", func(s *story) { s.position(11_300, 11) }, "I5"},
 		{"a position that the frontier reaches only later", func(s *story) { s.position(10_199, 10) }, "I5"},
+		{"a broker's clock is behind", func(s *story) { s.seen[s.position(10_150, 10)] = time.UnixMilli(10_250) }, ""},
 		{"a stale running count", func(s *story) { replace(s, names.Live, 0, `"total":4`, `"total":3`) }, "I5"},
 		{"a running count that falls", func(s *story) {
 			s.add(names.Live, 10_400, "cat", strings.Replace(string(s.find(names.Live, 0).Value), "4", "3", 1))
