@@ -168,12 +168,16 @@ func errNoPosition(r reader.Range) error {
 // rule: a like counts in its own pane, or, if that pane has closed, in the first open pane.
 // The deltas of a record are folded before its watermark is applied. The likes that
 // are not published are passed to open.
+//
+// A large commit has several batches, and only the last says which likes they cover. If another task's transaction
+// began between them, the range may end there. Then fold reads on.
 func (a *auditor) fold(
 	ctx context.Context, c *cut, partition int, r reader.Range, open func(*record.Delta, int64),
 ) error {
 	o := &c.owners[partition]
 	progress, frontier := append([]record.IngestionProgress(nil), o.pos.Ingestion...), o.pos.Frontier
-	err := reader.All(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) error {
+	begun := make(map[int]bool) // the ingestion partitions whose commit lacks its last batch
+	take := func(rec *kgo.Record) error {
 		b, err := record.ParseBatch(rec.Value)
 		if err != nil {
 			// Most likely another program wrote this record. If a processor wrote it, the
@@ -189,8 +193,10 @@ func (a *auditor) fold(
 			progress = append(progress, record.IngestionProgress{})
 		}
 		if !b.Last {
+			begun[b.IngestionPartition] = true
 			return nil
 		}
+		delete(begun, b.IngestionPartition)
 		i := &progress[b.IngestionPartition]
 		if !i.Known || b.Watermark > i.Watermark {
 			i.Watermark = b.Watermark
@@ -199,11 +205,28 @@ func (a *auditor) fold(
 		progress = withoutGone(progress, &b)
 		frontier = max(frontier, least(progress, b.PaneMS))
 		return nil
-	})
+	}
+	err := reader.All(ctx, a.cfg.Kafka, a.cfg.Brokers, r, take)
+	for n := 0; err == nil && len(begun) > 0 && n < cutAttempts; n++ { // bounded, since Kafka may have lost the batch
+		err = a.readOn(ctx, &r, take)
+	}
 	for _, i := range progress {
 		o.next = append(o.next, i.Next-i.Base)
 	}
 	return err
+}
+
+// readOn reads what follows a range, up to the partition's present end, and moves the range there.
+func (a *auditor) readOn(ctx context.Context, r *reader.Range, see func(*kgo.Record) error) error {
+	now, err := a.settled(ctx, r.Topic)
+	if err != nil {
+		return err
+	}
+	if int(r.Partition) >= len(now) {
+		return fmt.Errorf("the number of partitions of %s has just changed", r.Topic)
+	}
+	r.From, r.To = r.To, now[r.Partition].To
+	return reader.All(ctx, a.cfg.Kafka, a.cfg.Brokers, *r, see)
 }
 
 // withoutGone drops the ingestion partitions that no longer exist, because their topic
