@@ -129,3 +129,21 @@ func TestVerbsOnBusyFleet(t *testing.T) {
 		}
 	})
 }
+
+// After a resize, tasks forward intents in transactions. An open one must not hide a later click from --wait.
+func TestWaitForAClickBehindAnOpenTransaction(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		other := s.client(kgo.TransactionalID("other"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+		defer other.Close()
+		s.Must(other.BeginTransaction())
+		s.Must(other.ProduceSync(s.Context(), intentRecord(pairs.Like, "bob", "dog")).FirstErr())
+		s.click(pairs.Like, "cat", "bob")
+		var ending sync.WaitGroup
+		defer ending.Wait()
+		ending.Go(func() {
+			time.Sleep(5 * time.Second)
+			s.Must(other.EndTransaction(s.Context(), kgo.TryAbort))
+		})
+		s.says(exitGood, "export --pairs --wait -", "bob,cat")
+	})
+}
