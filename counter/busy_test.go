@@ -147,3 +147,14 @@ func TestWaitForAClickBehindAnOpenTransaction(t *testing.T) {
 		s.says(exitGood, "export --pairs --wait -", "bob,cat")
 	})
 }
+
+// A standby cluster has the pairs, but no intents to wait for.
+func TestWaitWithoutATopicOfIntents(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.click(pairs.Like, "cat", "bob")
+		s.awaitPairs(1)
+		s.stop()
+		s.deleteTopic(pairs.DefaultIntents)
+		s.says(exitGood, "export --pairs --wait -", "bob,cat")
+	})
+}

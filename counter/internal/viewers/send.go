@@ -100,6 +100,9 @@ func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
 
 // Drain waits until VIEWER has handled all intents so far.
 func (t *Topics) Drain(ctx context.Context) error {
+	if len(t.Intents.Partitions) == 0 { // the topic does not exist
+		return nil
+	}
 	for range 2 { // the first round may forward intents to their owners
 		// Tasks forward in transactions, and an open one hides the intents behind it.
 		if _, err := t.Cluster.SettledEnds(ctx, t.Pairs.Intents); err != nil {
