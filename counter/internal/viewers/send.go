@@ -100,14 +100,7 @@ func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
 
 // Drain waits until VIEWER has handled all intents so far.
 func (t *Topics) Drain(ctx context.Context) error {
-	if len(t.Intents.Partitions) == 0 { // the topic does not exist
-		return nil
-	}
 	for range 2 { // the first round may forward intents to their owners
-		// Tasks forward in transactions, and an open one hides the intents behind it.
-		if _, err := t.Cluster.SettledEnds(ctx, t.Pairs.Intents); err != nil {
-			return err
-		}
 		next, err := t.LastIntents(ctx)
 		if err == nil {
 			err = t.await(ctx, next)
@@ -122,6 +115,13 @@ func (t *Topics) Drain(ctx context.Context) error {
 // LastIntents returns the offset after the last intent of each partition that has one. A position need not pass the
 // transaction markers after it.
 func (t *Topics) LastIntents(ctx context.Context) (map[int32]int64, error) {
+	if len(t.Intents.Partitions) == 0 { // the topic does not exist
+		return nil, nil
+	}
+	// Tasks forward in transactions, and an open one hides the intents behind it.
+	if _, err := t.Cluster.SettledEnds(ctx, t.Pairs.Intents); err != nil {
+		return nil, err
+	}
 	ranges, err := t.Cluster.Ranges(ctx, t.Pairs.Intents, len(t.Intents.Partitions))
 	if err != nil {
 		return nil, err
