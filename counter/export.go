@@ -39,7 +39,7 @@ always apply, even if they came after the instant. Right after an import of pair
 export waits until the minute of their likes is published.
 
 If processors are stopped or behind, or a transaction is open, the export warns how old
-the instant is; --wait then fails after about three minutes. During an unfinished import
+the instant is; --wait then fails after one to three minutes. During an unfinished import
 of totals, the export has a part of them, and warns. It lacks the totals of an import
 that waits in Kafka for processors to start.
 
