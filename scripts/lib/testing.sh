@@ -6,6 +6,11 @@ tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 failures=0
 
+# $idle is a program that runs until it is stopped, or the tests end. A fixed sleep would end too early on a busy machine.
+idle=$tmp/idle
+printf '#!/bin/sh\nwhile kill -0 %d 2>/dev/null; do sleep 1; done\n' $$ >"$idle"
+chmod +x "$idle"
+
 # want NAME GOT PATTERN records a failure unless GOT matches PATTERN.
 want() {
   # shellcheck disable=SC2053 # the right side is a pattern

@@ -24,7 +24,7 @@ checkout() {
   machine "$1"
   cp Makefile template.yaml "$dir"
   cd "$dir"
-  ln -s "$(command -v make)" "$(command -v nohup)" "$(command -v chmod)" bin
+  ln -s "$(command -v make)" "$(command -v nohup)" "$(command -v chmod)" "$idle" bin
   mkdir -p config docs shared/page functions gateway processor
   for program in functions gateway processor; do
     printf 'package main\n\nimport (\n\t"distributed-counter/shared"\n)\n' >$program/main.go
@@ -36,7 +36,7 @@ checkout() {
   cat >scripts/build/progress.sh <<'SCRIPT'
 #!/usr/bin/env bash
 for program in functions gateway processor; do
-  printf '#!/bin/sh\n[ "$1" = healthcheck ] || { echo "%s $LOG_LEVEL"; exec sleep 300; }\n' "$(cat shared/page/*)" >dist/new
+  printf '#!/bin/sh\n[ "$1" = healthcheck ] || { echo "%s $LOG_LEVEL"; exec idle; }\n' "$(cat shared/page/*)" >dist/new
   chmod +x dist/new
   mv dist/new dist/$program
 done

@@ -11,13 +11,19 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 running() {
   local RUN=$dir/data/run
   mkdir -p "$RUN"
-  process_start "$1" sleep 60
+  process_start "$1" "$idle"
 }
 
 # The function "ended" stops the named processes, which the function "running" has started.
 ended() {
   local name RUN=$dir/data/run
   for name in "$@"; do process_stop "$name" 5 >/dev/null; done
+}
+
+# serve PORT serves the files of $dir, until "kill $!".
+serve() {
+  python3 -m http.server --bind 127.0.0.1 --directory "$dir" "$1" >/dev/null 2>&1 &
+  until tcp_answers 127.0.0.1 "$1"; do sleep 0.1; done
 }
 
 # script COMMAND… runs a script without containers, and prints its output on one line.
@@ -85,8 +91,7 @@ test_a_second_run_asks_for_the_first() {
   local port=$((RANDOM % 10000 + 20000))
   scripts/build/deps.sh python
   machine twice
-  python3 -c 'import socket, sys, time; s = socket.create_server(("127.0.0.1", int(sys.argv[1]))); time.sleep(30)' $port &
-  until tcp_answers 127.0.0.1 $port; do sleep 0.1; done
+  serve $port
   want "make run twice" "$(script env COUNTER_KAFKA_ADDR=localhost:$port scripts/run/run.sh)" "localhost:$port is in use: is another make run going*"
   kill $!
 }
@@ -98,8 +103,7 @@ test_one_admin_address_is_for_one_program() {
   scripts/build/deps.sh python
   machine fixed
   touch "$dir/readyz"
-  python3 -m http.server --bind 127.0.0.1 --directory "$dir" $port >/dev/null 2>&1 &
-  until tcp_answers 127.0.0.1 $port; do sleep 0.1; done
+  serve $port
   printf '#!/bin/sh\nsleep 1\n' >"$dir/dist/processor"
   chmod +x "$dir/dist/processor"
   want "a second program" "$(script env COUNTER_ADMIN_ADDR=127.0.0.1:$port scripts/run/start.sh processor)" \
@@ -225,7 +229,7 @@ test_refused_stores_have_the_whole_move() {
 
 # fake_processor gives the machine a processor that sleeps, and whose healthcheck runs $dir/healthcheck.
 fake_processor() {
-  printf '#!/bin/sh\n[ "$1" = healthcheck ] || exec sleep 60\n. ./healthcheck\n' >"$dir/dist/processor"
+  printf '#!/bin/sh\n[ "$1" = healthcheck ] || exec %q\n. ./healthcheck\n' "$idle" >"$dir/dist/processor"
   chmod +x "$dir/dist/processor"
   touch "$dir/healthcheck"
   ln -s "$(command -v nohup)" "$dir/bin/nohup"
@@ -280,8 +284,7 @@ test_kafka_is_not_swapped_under_a_processor() {
   machine swapped
   fake_processor
   fake_java
-  python3 -m http.server --bind 127.0.0.1 --directory "$dir" $port >/dev/null 2>&1 &
-  until tcp_answers 127.0.0.1 $port; do sleep 0.1; done
+  serve $port
   want "beside make run" "$(bundled "${start[@]}")" "using the broker at localhost:$port*status 0 "
   kill $!
   wait $! || true
@@ -300,7 +303,7 @@ test_a_named_broker_keeps_the_bundled_address() {
   bundled KAFKA_PORT=$port KAFKA_BROKERS=localhost:$port bash -c '"$@" >said 2>&1' - "${with_status[@]}" &
   local starting=$!
   until [ -s "$dir/said" ]; do sleep 0.1; done
-  python3 -c 'import socket, sys, time; s = socket.create_server(("127.0.0.1", int(sys.argv[1]))); time.sleep(60)' $port &
+  serve $port
   wait $starting
   kill $!
   want "a broker comes" "$(<"$dir/said")" "waiting *using the broker*"
@@ -456,7 +459,7 @@ test_a_running_program_has_its_other_settings_named() {
   say "f gateway-1" >"$dir/containers"
   touch "$dir/ports"
   printf '%s\n' "${settings[@]}" >"$dir/gateway-1.has"
-  RUN=$dir/data/run process_start gateway env "${settings[@]}" bash -c ': >"$0"; exec sleep 60' "$dir/began"
+  RUN=$dir/data/run process_start gateway env "${settings[@]}" bash -c ': >"$0"; exec "$1"' "$dir/began" "$idle"
   until [ -e "$dir/began" ]; do sleep 0.1; done
   for runner in docker host; do
     [[ $runner == docker || -e /proc/self ]] || continue

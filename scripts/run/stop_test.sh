@@ -29,7 +29,7 @@ END
 
 # start_sleeper FOLDER NAME starts a process on the machine, and sets $pid.
 start_sleeper() {
-  script TZ=EST5 RUN="$1" bash -c '. scripts/lib/process.sh; process_start "$0" sleep 60' "$2" >/dev/null
+  script TZ=EST5 RUN="$1" bash -c '. scripts/lib/process.sh; process_start "$0" "$1"' "$2" "$idle" >/dev/null
   read -r pid _ <"$dir/$1/$2.pid"
 }
 
