@@ -54,7 +54,7 @@ fi
 step tidy "$go" in_module . go mod tidy -diff
 step "image: lint" ^scripts/release/image/ in_module scripts/release/image ../../test/lint-go.sh ./...
 step "image: tidy" ^scripts/release/image/ in_module scripts/release/image go mod tidy -diff
-step "image: tests" ^scripts/release/image/ in_module scripts/release/image go test -count 1 -timeout 40m .
+step "image: tests" ^scripts/release/image/ in_module scripts/release/image go test -count 1 .
 step shell "[.]sh$|$scripts" scripts/test/lint.sh shell
 step portable "[.]sh$|$scripts" scripts/test/lint.sh portable
 step python '[.]py$' scripts/test/lint.sh python
@@ -70,8 +70,7 @@ step stopping "$scripts" scripts/run/stop_test.sh
 step settings "$scripts" scripts/run/env_test.sh
 step installing "$scripts" scripts/build/install_test.sh
 step "one server" "$scripts" scripts/test/one_server_test.sh
-# In CI, this script gets only the time that other tests leave.
-step "import rules and manual" . go test -tags synctests,pebblegozstd,checkloans -vet=off -timeout 40m \
+step "import rules and manual" . go test -tags synctests,pebblegozstd,checkloans -vet=off \
   ./internal/testing/lint ./internal/testing/manual
 if [ $target = check-changed ]; then
   # shellcheck disable=SC2086 # one word for each package
