@@ -3,7 +3,7 @@
 # a function whose name begins with test_, and run_tests runs all such functions.
 
 tmp=$(mktemp -d)
-trap 'rm -rf "$tmp"' EXIT
+trap 'kill $(jobs -pr) 2>/dev/null || true; rm -rf "$tmp"' EXIT # Ctrl-C does not end jobs in the background
 failures=0
 
 # $idle is a program that runs until it is stopped, or the tests end. A fixed sleep would end too early on a busy machine.

@@ -12,8 +12,6 @@ python3 -c 'import socket
 server = socket.create_server(("127.0.0.1", 0))
 print(server.getsockname()[1], flush=True)
 while True: server.accept()[0].close()' >"$tmp/port" &
-listener=$!
-trap 'kill $listener; rm -rf "$tmp"' EXIT
 until [ -s "$tmp/port" ]; do sleep 0.1; done
 broker=127.0.0.1:$(<"$tmp/port")
 

@@ -22,8 +22,11 @@ ended() {
 
 # serve PORT serves the files of $dir, until "kill $!".
 serve() {
-  python3 -m http.server --bind 127.0.0.1 --directory "$dir" "$1" >/dev/null 2>&1 &
-  until tcp_answers 127.0.0.1 "$1"; do sleep 0.1; done
+  python3 -m http.server --bind 127.0.0.1 --directory "$dir" "$1" >"$tmp/server.log" 2>&1 &
+  until tcp_answers 127.0.0.1 "$1"; do
+    kill -0 $! 2>/dev/null || die "the test's server has ended: $(cat "$tmp/server.log")"
+    sleep 0.1
+  done
 }
 
 # script COMMAND… runs a script without containers, and prints its output on one line.
@@ -229,10 +232,10 @@ test_refused_stores_have_the_whole_move() {
 
 # fake_processor gives the machine a processor that sleeps, and whose healthcheck runs $dir/healthcheck.
 fake_processor() {
-  printf '#!/bin/sh\n[ "$1" = healthcheck ] || exec %q\n. ./healthcheck\n' "$idle" >"$dir/dist/processor"
+  printf '#!/bin/sh\n[ "$1" = healthcheck ] || exec idle\n. ./healthcheck\n' >"$dir/dist/processor"
   chmod +x "$dir/dist/processor"
   touch "$dir/healthcheck"
-  ln -s "$(command -v nohup)" "$dir/bin/nohup"
+  ln -s "$(command -v nohup)" "$idle" "$dir/bin"
 }
 
 # This command starts a processor, and prints the exit status.

@@ -10,7 +10,7 @@ cp -r go.mod scripts "$tmp"
 ln -s "$PWD/dist/tools" "$tmp/dist/tools"
 [ ! -e dist/node ] || ln -s "$PWD/dist/node" "$tmp/dist/node"
 # Only the file of each test is checked.
-find scripts -type f >>"$tmp/scripts/test/lint-exempt.txt"
+{ find scripts -type f; basename "$idle"; } >>"$tmp/scripts/test/lint-exempt.txt"
 
 # verdict LANGUAGE FILE TEXT prints what lint.sh says while the file exists.
 verdict() {
