@@ -158,3 +158,30 @@ func TestWaitWithoutATopicOfIntents(t *testing.T) {
 		s.says(exitGood, "export --pairs --wait -", "bob,cat")
 	})
 }
+
+// Without VIEWER, an erasure goes ahead only if no click waits, and an open transaction can hide one.
+func TestEraseBehindAnOpenTransaction(t *testing.T) {
+	for name, clicked := range map[string]bool{"no click": false, "a click": true} {
+		t.Run(name, func(t *testing.T) {
+			inPairSite(t, func(s pairSite) {
+				s.restart() // without VIEWER
+				s.likeEach("cat")
+				other := s.client(kgo.TransactionalID("other"), kgo.TransactionTimeout(15*time.Minute),
+					kgo.RecordPartitioner(kgo.ManualPartitioner()))
+				defer other.Close()
+				s.Must(other.BeginTransaction())
+				s.Must(other.ProduceSync(s.Context(), intentRecord(pairs.Like, "bob", "dog")).FirstErr())
+				if clicked {
+					s.click(pairs.Like, "cat", "bob")
+				}
+				s.says(exitUnknown, "erase --yes cat", "counter transactions --abort")
+				s.prints("transactions --abort --yes", "transaction aborted")
+				if clicked {
+					s.says(exitUnknown, "erase --yes cat", "COUNTER_VIEWERS=on")
+					s.restartWithViewers(time.Second)
+				}
+				s.says(exitGood, "erase --yes cat", "erased")
+			})
+		})
+	}
+}

@@ -52,7 +52,10 @@ const maxErase = pairs.MaxClosed / 2
 func withoutPairs(
 	ctx context.Context, t *viewers.Topics, videos []string, eraseCounts func(map[string]bool) error,
 ) error {
-	if err := t.Running(ctx); errors.Is(err, viewers.ErrStopped) && unused(ctx, t) {
+	if err := t.Running(ctx); errors.Is(err, viewers.ErrStopped) {
+		if err := requireUnused(ctx, t); err != nil {
+			return err
+		}
 		return eraseCounts(nil)
 	} else if err != nil {
 		return err
@@ -74,19 +77,22 @@ func withoutPairs(
 	return nil
 }
 
-// unused reports whether it is known that there are neither pairs nor intents that wait.
-func unused(ctx context.Context, t *viewers.Topics) bool {
-	s, errState := t.State(ctx)
-	next, errIntents := t.LastIntents(ctx)
-	if errState != nil || errIntents != nil {
-		return false
+// requireUnused fails unless it is known that there are neither pairs nor intents that wait.
+func requireUnused(ctx context.Context, t *viewers.Topics) error {
+	s, err := t.State(ctx)
+	if err != nil || s.Pairs() != 0 || len(s.Closed()) != 0 || s.NoImport() != nil {
+		return viewers.ErrStopped
+	}
+	next, err := t.LastIntents(ctx)
+	if err != nil {
+		return err
 	}
 	for p, next := range next {
 		if s[p].Topic != t.IntentsID() || s[p].Next < next {
-			return false
+			return viewers.ErrStopped
 		}
 	}
-	return s.Pairs() == 0 && len(s.Closed()) == 0 && s.NoImport() == nil
+	return nil
 }
 
 func whileClosed(ctx context.Context, t *viewers.Topics, videos []string, do func(map[string]bool) error) error {
