@@ -2,10 +2,9 @@ package rawjson
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"sync"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 var options = []jsontext.Options{jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true)}

@@ -2,13 +2,12 @@ package rawjson
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // SyntaxError returns nil for valid JSON in UTF-8, and otherwise the error of [Unexpected].

@@ -93,12 +93,12 @@ func TestRows(t *testing.T) {
 func TestFaults(t *testing.T) {
 	const csv, json = "video,total\ncat,1\n", "\n{\"video\":\"cat\",\"total\":1}\n"
 	for text, cause := range map[string]string{
-		csv + "dog,1,2\n":                            "3 cells",
-		csv + "dog\n":                                "1 of 2 cells",
-		csv + "\"dog,2\n":                            "never closed",
-		csv + "\"dog\"s,2\n":                         "follows the closing quote",
-		json + `{"video":"a"`:                        "not one whole JSON object",
-		json + `{"total":2}`:                         `"video" is missing`,
+		csv + "dog,1,2\n":     "3 cells",
+		csv + "dog\n":         "1 of 2 cells",
+		csv + "\"dog,2\n":     "never closed",
+		csv + "\"dog\"s,2\n":  "follows the closing quote",
+		json + `{"video":"a"`: "not one whole JSON object",
+		json + `{"total":2}`:  `"video" is missing`,
 		json + `{"video":"a","video":"b","total":2}`: "twice",
 		json + `{"video":true,"total":2}`:            "neither a string nor a number",
 		csv + strings.Repeat("a", 1<<20) + ",2\n":    "longer than 1 MiB",
