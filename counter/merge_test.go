@@ -193,10 +193,9 @@ func TestMergeFinishesThatOfAnEarlierRelease(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		s.ends(exitGood, "import --pairs "+writeFile(s.T, "viewer,video\nann,cat\nbob,cat\nann,dog\n"))
 		owners := s.processor().RepartitionPartitions
-		half := window.Parcel{Totals: []window.ImportedTotal{{ID: "cat", Total: -7}}, Receipt: window.Receipt{
+		half := window.Parcel{Totals: []window.ImportedTotal{{ID: "cat", Total: -7}},
 			Import:     window.ImportID([]byte("\xca\xc8\x9c\x00\x01\x02\x00\x00\x00\x00\x00\x00\x07\xffmg")),
-			Partitions: owners, Partition: likes.Partition([]byte("cat"), owners), Through: "cat",
-		}}
+			Partitions: owners, Partition: likes.Partition([]byte("cat"), owners), Through: "cat"}
 		s.Produce(&kgo.Record{
 			Topic: s.topics.Repartition, Partition: int32(half.Partition), Key: []byte(window.ParcelKey), Value: half.Append(nil),
 		})

@@ -130,7 +130,7 @@ func (r *running) ingested() map[string]int {
 		r.t.Fatal(err)
 	}
 	records := make(map[string]int)
-	for _, video := range strings.Fields(string(out)) {
+	for video := range strings.FieldsSeq(string(out)) {
 		records[video]++
 	}
 	return records

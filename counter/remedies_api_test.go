@@ -23,7 +23,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/apitest"
 )
 
@@ -43,7 +42,7 @@ func (s *site) serve(inFlight int) server {
 		conn, err := s.dial(ctx, network, addr)
 		return deafConn{conn, deafUntil}, err
 	}))
-	a, err := apitest.New(api.Config{API: settings.API{Deadline: 4 * time.Second, InFlight: inFlight}, Brokers: []string{"localhost:9092"}, Kafka: kafka})
+	a, err := apitest.New(api.Config{Deadline: 4 * time.Second, InFlight: inFlight, Brokers: []string{"localhost:9092"}, Kafka: kafka})
 	s.Must(err)
 	return server{s, a, deafUntil}
 }

@@ -57,7 +57,7 @@ func TestKilledImportBlocksNothing(t *testing.T) {
 	inEmptySite(t, func(s *site) {
 		s.like(1)
 		partitions := len(s.Kafka.PartitionInfos(s.topics.Repartition))
-		part := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{1}, Partitions: partitions, Through: "m"}}
+		part := window.Parcel{Import: window.ImportID{1}, Partitions: partitions, Through: "m"}
 		s.Produce(&kgo.Record{Topic: s.topics.Repartition, Key: []byte(window.ParcelKey), Value: part.Append(nil)})
 		s.says(exitGood, "export --wait", "Warning: an import")
 		s.says(exitUnknown, "backup -", "Warning: an import")

@@ -90,7 +90,7 @@ func inEmptySite(t *testing.T, test func(*site)) {
 func newSite(t *testing.T) *site {
 	// A closed client does not wait for its last read or dial, which may be asleep. Fake time stops with the test.
 	t.Cleanup(func() { time.Sleep(time.Minute) })
-	return &site{Fleet: fleettest.Fleet{T: t}, topics: likes.DefaultTopics(), environ: []string{
+	return &site{T: t, topics: likes.DefaultTopics(), environ: []string{
 		"KAFKA_BROKERS=localhost:9092", "COUNTER_PANE=10s", "COUNTER_ADMIN_ADDR=127.0.0.1:0",
 		"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin",
 	}}
@@ -205,12 +205,10 @@ func (s *site) processor() pipeline.Config {
 			Brokers: []string{"localhost:9092"}, Group: v.Group, Topics: v.Topics, Pane: v.Pane,
 			CommitInterval: time.Second, // rare commits save CPU
 		},
-		Processor: settings.Processor{
-			IngestionPartitions: v.IngestionPartitions, RepartitionPartitions: v.RepartitionPartitions, OutputPartitions: v.OutputPartitions,
-			Replication: 1, IngestionRetention: v.IngestionRetention, Grace: v.Grace, IdleAfter: v.IdleAfter, NewNames: v.NewNames,
-			LiveInterval: time.Second, LiveBudget: v.LiveBudget, TransactionTimeout: v.TransactionTimeout,
-		},
-		TestOptions: pipeline.TestOptions{Uncompressed: true}, Client: s.kafka(),
+		IngestionPartitions: v.IngestionPartitions, RepartitionPartitions: v.RepartitionPartitions, OutputPartitions: v.OutputPartitions,
+		Replication: 1, IngestionRetention: v.IngestionRetention, Grace: v.Grace, IdleAfter: v.IdleAfter, NewNames: v.NewNames,
+		LiveInterval: time.Second, LiveBudget: v.LiveBudget, TransactionTimeout: v.TransactionTimeout,
+		Uncompressed: true, Client: s.kafka(),
 		Keys: window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10}, Memory: fleettest.Memory,
 		Stores: stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
 	}

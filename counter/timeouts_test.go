@@ -12,7 +12,7 @@ func TestCommandsFollowTheBrokersTimeout(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.likeDog()
 		s.stop()
-		bound := []kadm.AlterConfig{{Name: "transaction.max.timeout.ms", Value: kadm.StringPtr("4000")}}
+		bound := []kadm.AlterConfig{{Name: "transaction.max.timeout.ms", Value: new("4000")}}
 		_, err := kadm.NewClient(s.Client).AlterBrokerConfigs(s.Context(), bound)
 		s.Must(err)
 		s.resize(resizeTo5)

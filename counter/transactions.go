@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -128,11 +129,12 @@ func (c *console) abortTransactions(
 		fmt.Fprintln(c.err, "nothing to end: no open transaction matches. Without an id, --abort ends only transactions that have been open for too long")
 		return nil
 	}
-	plan := "This discards all that these producers wrote in their open transactions, also likes. A producer that still runs gets an error:"
+	var plan strings.Builder
+	plan.WriteString("This discards all that these producers wrote in their open transactions, also likes. A producer that still runs gets an error:")
 	for _, t := range chosen {
-		plan += fmt.Sprintf("\n  %s, open for %s, in %s", t.Owner(), age(time.Since(t.Since)), t.Places())
+		plan.WriteString(fmt.Sprintf("\n  %s, open for %s, in %s", t.Owner(), age(time.Since(t.Since)), t.Places()))
 	}
-	if err := c.confirm(ctx, plan, yes); err != nil {
+	if err := c.confirm(ctx, plan.String(), yes); err != nil {
 		return err
 	}
 	for _, t := range chosen {

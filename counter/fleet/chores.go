@@ -7,7 +7,6 @@ import (
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/merge"
 	"distributed-counter/counter/internal/pairfile"
-	"distributed-counter/counter/internal/table"
 	"distributed-counter/counter/internal/unlike"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/likes"
@@ -78,7 +77,7 @@ func (f *Fleet) importPairs(ctx context.Context, path string, keepTotals bool) e
 }
 
 func (f *Fleet) readPairs(ctx context.Context, path string) (*pairfile.File, error) {
-	file, err := pairfile.Read(ctx, path, nil, pairfile.Options{Options: table.Options{EveryRow: f.force}})
+	file, err := pairfile.Read(ctx, path, nil, pairfile.Options{EveryRow: f.force})
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}

@@ -100,7 +100,7 @@ func (s *importSite) send(ctx context.Context, id byte, file map[string]int64) e
 // sendPart leaves what a command leaves that is killed once one partition has got the totals up to a video.
 func (s *importSite) sendPart(id byte, file map[string]int64, partition int, through string) {
 	n := s.Cfg.RepartitionPartitions
-	p := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{0, id}, Partitions: n, Partition: partition, Through: through}}
+	p := window.Parcel{Import: window.ImportID{0, id}, Partitions: n, Partition: partition, Through: through}
 	for _, video := range slices.Sorted(maps.Keys(file)) {
 		if video <= through && likes.Partition([]byte(video), n) == partition {
 			p.Totals = append(p.Totals, window.ImportedTotal{ID: video, Total: file[video]})

@@ -230,7 +230,7 @@ func TestImportOfEarlierRelease(t *testing.T) {
 				s.Produce(&kgo.Record{Topic: "intents", Partition: p, Value: pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: id}}.AppendValue(nil)})
 			}
 			p := likes.Partition([]byte("cat"), 3)
-			part := window.Parcel{Receipt: window.Receipt{Import: id, Partitions: 3, Partition: p, Through: "cat"}, Totals: []window.ImportedTotal{{ID: "cat", Total: 2}}}
+			part := window.Parcel{Import: id, Partitions: 3, Partition: p, Through: "cat", Totals: []window.ImportedTotal{{ID: "cat", Total: 2}}}
 			s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Repartition, Partition: int32(p), Key: []byte(window.ParcelKey), Value: part.Append(nil)})
 			s.click(pairs.Like, "cat", 1, 2)
 			topics := s.topics()

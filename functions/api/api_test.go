@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/likes"
 )
@@ -24,7 +23,7 @@ const cat = "93f98662-8907-4f43-bb4c-280501481046"
 // A bad request gets an error that states what to do. No like is stored.
 func TestRefusals(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	long := strings.Repeat("a", 3000)
 	for _, tc := range []struct {
 		name           string
@@ -108,7 +107,7 @@ func TestRefusals(t *testing.T) {
 // If a request has no Content-Length, the API checks the length of the body while reading it.
 func TestLongBodyWithoutLength(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	r := request("POST", "/videos/x/likes", strings.Repeat(" ", 64<<10+1))
 	r.ContentLength = -1
 	if w := serve(a, r); w.Code != 413 {
@@ -154,7 +153,7 @@ func TestLikes(t *testing.T) {
 		{name: "a trace state of 513 bytes", target: "/videos/a/likes", headers: []string{"tracestate", strings.Repeat("x", 513)}, id: "a", answer: `{"new video":"a"}`},
 	} {
 		kafka := broker(t)
-		a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+		a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 		w := serve(a, request("POST", tc.target, tc.body, tc.headers...))
 		if got := body(t, w); w.Code != 200 || got != tc.answer || w.Header().Get("Content-Type") != "application/json; charset=utf-8" {
 			t.Errorf("%s: %d %s (%s), want 200 %s", tc.name, w.Code, got, w.Header().Get("Content-Type"), tc.answer)
@@ -179,7 +178,7 @@ func TestLikes(t *testing.T) {
 func TestBodiesAreIgnored(t *testing.T) {
 	const form = "--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\nb\r\n--x--\r\n"
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient, Origins: []string{"https://page.example"}}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Origins: []string{"https://page.example"}, Brokers: kafka.ListenAddrs()})
 	want := 0
 	for _, tc := range []struct{ contentType, body string }{
 		{"application/json", "{}"},                                 // a Blob with this type
@@ -212,7 +211,7 @@ func TestBodiesAreIgnored(t *testing.T) {
 // partitions.
 func TestConcurrentLikes(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	const clients, each = 32, 100
 	failed := make(chan string, clients*each)
 	done := make(chan struct{})
@@ -259,7 +258,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	for i := range videos {
 		videos[i] = api.Video{ID: likes.VideoID(fmt.Sprint(i)), Title: "A title"}
 	}
-	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:1"}, Videos: listOf(t, videos)})
+	a := newAPI(t, api.Config{Origins: []string{"*"}, Brokers: []string{"127.0.0.1:1"}, Videos: listOf(t, videos)})
 	get := func(headers ...string) *httptest.ResponseRecorder {
 		return serve(a, request("GET", "/dev/videos/metadata", "", append(headers, "Origin", "https://page.example")...))
 	}
@@ -285,7 +284,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 func TestMetricsHaveNoIDs(t *testing.T) {
 	kafka := broker(t)
 	registry := prometheus.NewRegistry()
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Registerer: registry})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Registerer: registry})
 	like(a, "a")
 	like(a, "b")
 	like(a, "")
@@ -339,7 +338,7 @@ func TestConfigIsChecked(t *testing.T) {
 // may be called twice.
 func TestClosed(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	a.Close()
 	w := like(a, cat)
 	if text := body(t, w); w.Code != 503 || !strings.Contains(text, "shutting down") || w.Header().Get("Retry-After") == "" {
@@ -353,7 +352,7 @@ func TestClosed(t *testing.T) {
 // Behind a real server, HEAD returns the headers of GET without a body.
 func TestBehindAServer(t *testing.T) {
 	kafka := broker(t)
-	server := httptest.NewServer(newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()}))
+	server := httptest.NewServer(newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()}))
 	defer server.Close()
 	head, err := http.Head(server.URL + "/dev/videos/metadata")
 	if err != nil {

@@ -22,7 +22,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
 )
 
@@ -63,7 +62,7 @@ func TestBatch(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			kafka := broker(t)
-			a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+			a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 			w := serve(a, request("POST", "/dev/likes", tc.body))
 			if got, want := body(t, w), fmt.Sprintf(`{"stored":%d}`, len(tc.want)); w.Code != 200 || got != want {
 				t.Fatalf("%d %s, want 200 %s", w.Code, got, want)
@@ -95,7 +94,7 @@ func batchOf(n int) string {
 
 func TestGreatestBatch(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	if w := serve(a, request("POST", "/likes", batchOf(500))); w.Code != 200 || w.Body.String() != `{"stored":500}` {
 		t.Errorf("500 likes: %d %s, want 200", w.Code, w.Body)
 	}
@@ -111,7 +110,7 @@ func TestGreatestBatch(t *testing.T) {
 // No like of a bad batch is stored, and the answer has the index of each bad item.
 func TestBadBatches(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	good := `{"video":"cat","key":"k1","count":3}`
 	for _, tc := range []struct {
 		name, body string
@@ -319,7 +318,7 @@ func inUTF16(text string) string {
 }
 
 func TestAKeyWithTwoCountsCausesAWarning(t *testing.T) {
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: broker(t).ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: broker(t).ListenAddrs()})
 	const head = `{"likes":[{"video":"cat","key":"k1","count":5},{"video":"a","key":"k1"},{"video":"cat","key":"k1",`
 	for count, want := range map[string]string{"5": "", "-5": "index 2 is not counted, because the one at index 0"} {
 		w := serve(a, request("POST", "/likes", head+`"count":`+count+`}]}`))

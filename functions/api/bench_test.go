@@ -8,14 +8,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 )
 
 // BenchmarkLike measures the time and the memory that a like costs the API and the broker together.
 func BenchmarkLike(b *testing.B) {
 	kafka := broker(b, kfake.BlackholeProduce())
 	cfg, _, viewer := credentials(b)
-	a := newAPI(b, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Auth: cfg})
+	a := newAPI(b, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Auth: cfg})
 	for _, bc := range []struct {
 		name, target, body string
 		headers            []string

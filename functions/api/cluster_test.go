@@ -183,7 +183,7 @@ func TestNewAuthorityNeedsNoRestart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := newAPI(t, api.Config{API: settings.API{Deadline: 25 * time.Second}, Brokers: kafka.ListenAddrs(), Kafka: opts, Lambda: lambda})
+		a := newAPI(t, api.Config{Deadline: 25 * time.Second, Brokers: kafka.ListenAddrs(), Kafka: opts, Lambda: lambda})
 		os.WriteFile(file, []byte(renewed.Cert), 0o600)
 		if got := like(a, "cat"); got.Code != 200 {
 			t.Errorf("in Lambda: %t: %d %s, want 200", lambda, got.Code, got.Body)

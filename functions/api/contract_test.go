@@ -18,7 +18,6 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
-	"distributed-counter/internal/settings"
 )
 
 func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
@@ -41,7 +40,7 @@ func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
 
 func TestNotEveryTextIsAnID(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	for _, id := range []string{
 		strings.Repeat("a", 3000), strings.Repeat("%61", 3000), strings.Repeat("%2F", 129),
 		"%00", "a%0D%0Ab", "%FF%FE", "%7F", "", ".", "..", "%2E", "%2e.",

@@ -9,13 +9,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 )
 
 // API Gateway passes on only the requests that have a route. So template.yaml and serverless.yml must each have
 // all routes and methods of the API, including OPTIONS for preflights.
 func TestTemplatesMatchTheAPI(t *testing.T) {
-	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:1"}})
+	a := newAPI(t, api.Config{Origins: []string{"*"}, Brokers: []string{"127.0.0.1:1"}})
 	w := serve(a, request("OPTIONS", "/videos/x/likes", "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))
 	want := strings.Split(w.Header().Get("Access-Control-Allow-Headers"), ", ")
 	for _, name := range []string{"content-type", "traceparent", "tracestate", "baggage", "sentry-trace", "authorization", "idempotency-key"} {

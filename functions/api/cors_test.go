@@ -8,7 +8,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 )
 
 func TestPreflightAndOrigins(t *testing.T) {
@@ -38,7 +37,7 @@ func TestPreflightAndOrigins(t *testing.T) {
 		{"no origins allowed, GET videos", nil, "GET", "/videos/metadata", page, 200, "", ""},
 		{"preflight of an unknown path", []string{"*"}, "OPTIONS", "/nothing", page, 404, page, ""},
 	} {
-		a := newAPI(t, api.Config{API: settings.API{Origins: tc.allowed}, Brokers: []string{"127.0.0.1:1"}})
+		a := newAPI(t, api.Config{Origins: tc.allowed, Brokers: []string{"127.0.0.1:1"}})
 		r := request(tc.method, tc.target, "")
 		if tc.origin != "" {
 			r.Header.Set("Origin", tc.origin)
@@ -67,7 +66,7 @@ func TestPreflightAndOrigins(t *testing.T) {
 // Pages on another port of the API's host may use the API even if their origin is not listed.
 // Such a page must address the API by the same host name from which the page was loaded.
 func TestPagesOnTheSameHostAreAllowed(t *testing.T) {
-	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"https://page.example"}}, Brokers: []string{"127.0.0.1:1"}})
+	a := newAPI(t, api.Config{Origins: []string{"https://page.example"}, Brokers: []string{"127.0.0.1:1"}})
 	for _, tc := range []struct {
 		origin, host string
 		allowed      bool

@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 )
@@ -94,7 +93,7 @@ func FuzzAPI(f *testing.F) {
 		f.Add(seed[0], seed[1], seed[2], seed[3])
 	}
 	kafka := broker(f, kfake.BlackholeProduce())
-	a := newAPI(f, api.Config{API: settings.API{Deadline: patient, Origins: []string{"https://page.example"}}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(f, api.Config{Deadline: patient, Origins: []string{"https://page.example"}, Brokers: kafka.ListenAddrs()})
 	f.Fuzz(func(t *testing.T, method, path, contentType, content string) {
 		checkAnswer(t, method, serve(a, fuzzRequest(method, path, contentType, content)))
 	})
@@ -121,7 +120,7 @@ func TestRandomRequests(t *testing.T) {
 	race.SkipShort(t)
 	const total, clients = 100_000, 64
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	liked := make(chan int, clients)
 	for c := range clients {
 		go func() {

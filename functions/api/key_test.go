@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
 )
 
@@ -38,7 +37,7 @@ func TestKeysAndCounts(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			kafka := broker(t)
-			a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+			a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 			r := request(tc.method, "/videos/cat/likes", "", "traceparent", trace)
 			if tc.key != "" {
 				r.Header.Set("Idempotency-Key", tc.key)
@@ -65,7 +64,7 @@ func TestKeysAndCounts(t *testing.T) {
 
 func TestBadKeys(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	for _, tc := range []struct {
 		name   string
 		values []string
@@ -112,7 +111,7 @@ func TestBadKeys(t *testing.T) {
 // without a key in between, and these are spread over all partitions.
 func TestKeysKeepTheirPartition(t *testing.T) {
 	kafka := broker(t)
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	done := make(chan bool)
 	const clients, each = 16, 50
 	for range clients {

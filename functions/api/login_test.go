@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 )
 
 // A failed login is reported with its remedy. A missing topic is no failure.
@@ -42,7 +41,7 @@ func TestAwaitLogin(t *testing.T) {
 		"no password":        {cluster.ListenAddrs(), "", "", topic, "COUNTER_KAFKA_PASSWORD"},
 		"no permission":      {cluster.ListenAddrs(), "guest", "guest", topic, "grant this user Write"},
 	} {
-		cfg := api.Config{API: settings.API{Deadline: time.Minute}, Brokers: tc.brokers, Topic: tc.topic}
+		cfg := api.Config{Deadline: time.Minute, Brokers: tc.brokers, Topic: tc.topic}
 		if tc.user != "" {
 			cfg.Kafka = []kgo.Opt{kgo.SASL(plain.Auth{User: tc.user, Pass: tc.pass}.AsMechanism())}
 		}

@@ -119,12 +119,11 @@ func unavailable(err error, keyed bool) error {
 		unknown = again
 	}
 	detail := "Kafka did not confirm the like in time: " + unknown
-	var refused *kerr.Error
 	if cause, remedy := notStored(err); cause != "" {
 		detail = cause + ", and " + nothing + ": " + remedy + again
 	} else if errors.Is(err, kerr.UnknownTopicOrPartition) {
 		detail = "Kafka no longer knows the topic for likes, which processors create, and did not confirm the like: " + unknown
-	} else if errors.As(err, &refused) {
+	} else if _, ok := errors.AsType[*kerr.Error](err); ok {
 		detail = "Kafka refused the like: " + unknown
 	}
 	return fmt.Errorf("%w: %w", respond.NewError(http.StatusServiceUnavailable, detail), err)

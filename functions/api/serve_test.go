@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 )
 
 func TestProbesNeedNoKafka(t *testing.T) {
@@ -27,7 +26,7 @@ func TestProbesNeedNoKafka(t *testing.T) {
 }
 
 func TestFraming(t *testing.T) {
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: broker(t).ListenAddrs()})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: broker(t).ListenAddrs()})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

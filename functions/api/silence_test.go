@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/outage"
 	"distributed-counter/internal/testing/race"
@@ -173,7 +172,7 @@ func TestFailedBrokerKeepsTheOrder(t *testing.T) {
 
 func TestFailedBrokerFillsAllPlaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newTrio(t, api.Config{API: settings.API{InFlight: 2}})
+		w := newTrio(t, api.Config{InFlight: 2})
 		w.failLeader(outage.Silent)
 		var all sync.WaitGroup
 		for n, want := range []int{200, 200, 429, 429} {

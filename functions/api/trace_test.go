@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/trace/tracetest"
 )
@@ -36,7 +35,7 @@ func TestTraces(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			kafka, collector := broker(t), tracetest.New(t)
 			tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: tc.sampler, Log: slog.New(slog.DiscardHandler)})
-			a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer})
+			a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Tracer: tracer})
 			r := request(tc.method, tc.target, tc.body)
 			if tc.parent != "" {
 				r.Header.Set("traceparent", tc.parent)
@@ -100,7 +99,7 @@ func TestTraceContextIsPassedOn(t *testing.T) {
 	} {
 		kafka, r := broker(t), request("POST", "/videos/cat/likes", "")
 		r.Header["Traceparent"], r.Header["Tracestate"] = tc.parents, []string{"a=1", "b=2"}
-		serve(newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs()}), r)
+		serve(newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()}), r)
 		if got := line(records(t, kafka)[0]); got != tc.want {
 			t.Errorf("%q: %s, want %s", tc.parents, got, tc.want)
 		}

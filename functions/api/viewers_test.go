@@ -146,7 +146,7 @@ func TestUncheckedViewersAreAnonymous(t *testing.T) {
 }
 
 func TestViewersOff(t *testing.T) {
-	a := newAPI(t, api.Config{API: settings.API{Origins: []string{"*"}}, Brokers: []string{"127.0.0.1:0"}})
+	a := newAPI(t, api.Config{Origins: []string{"*"}, Brokers: []string{"127.0.0.1:0"}})
 	const path = "/viewers/me/likes/cat"
 	h := serve(a, request("OPTIONS", path, "", "Origin", "https://page.example", "Access-Control-Request-Method", "PUT")).Header()
 	if h.Get("Access-Control-Allow-Methods") != "PUT, DELETE, OPTIONS" || !strings.Contains(h.Get("Access-Control-Allow-Headers"), "authorization") {
@@ -205,7 +205,7 @@ func missTopicOfIntents(t *testing.T, lambda bool) {
 func TestViewersStayOutOfTracesAndMetrics(t *testing.T) {
 	kafka, collector, registry := broker(t, kfake.SeedTopics(3, viewersOn.Intents)), tracetest.New(t), prometheus.NewRegistry()
 	tracer := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "functions", Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
-	a := newAPI(t, api.Config{API: settings.API{Deadline: patient}, Brokers: kafka.ListenAddrs(), Tracer: tracer, Registerer: registry, Viewers: viewersOn})
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Tracer: tracer, Registerer: registry, Viewers: viewersOn})
 	serve(a, request("PUT", "/viewers/secret-ann/likes/cat", ""))
 	tracer.Close()
 	metrics, _ := registry.Gather()

@@ -18,7 +18,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 )
 
@@ -39,10 +38,10 @@ const deadline = 4 * time.Second
 func newWorld(t *testing.T, change func(*api.Config)) *world {
 	w := &world{t: t}
 	cfg := api.Config{
-		API:     settings.API{Deadline: deadline},
-		Brokers: []string{"localhost:9092"},
-		Log:     slog.New(slog.NewJSONHandler(&w.log, nil)),
-		Kafka:   []kgo.Opt{kgo.Dialer(w.dial), kgo.WithHooks(w)},
+		Deadline: deadline,
+		Brokers:  []string{"localhost:9092"},
+		Log:      slog.New(slog.NewJSONHandler(&w.log, nil)),
+		Kafka:    []kgo.Opt{kgo.Dialer(w.dial), kgo.WithHooks(w)},
 	}
 	if change != nil {
 		change(&cfg)

@@ -3,13 +3,11 @@ package server
 import (
 	"net/http"
 	"testing"
-
-	"distributed-counter/internal/settings"
 )
 
 // A client is identified by one address. The port, and the notation that the proxy uses, make no difference.
 func TestClientAddress(t *testing.T) {
-	c := Config{Gateway: settings.Gateway{AddressHeader: "X-Forwarded-For"}}
+	c := Config{AddressHeader: "X-Forwarded-For"}
 	for _, tc := range []struct{ header, want string }{
 		{"1.2.3.4", "1.2.3.4"},
 		{"1.2.3.4:5678", "1.2.3.4"},

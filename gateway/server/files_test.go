@@ -5,8 +5,6 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-
-	"distributed-counter/internal/settings"
 )
 
 func TestClientsFitIntoTheOpenFiles(t *testing.T) {
@@ -19,7 +17,7 @@ func TestClientsFitIntoTheOpenFiles(t *testing.T) {
 		{3072, 1536, "WARN"}, {2560, 1152, "WARN"}, {2048, 768, "WARN"}, {1024, 384, "WARN"},
 	} {
 		var log bytes.Buffer
-		c := Config{Gateway: settings.Gateway{MaxClients: 20_000}, Log: slog.New(slog.NewTextHandler(&log, nil))}
+		c := Config{MaxClients: 20_000, Log: slog.New(slog.NewTextHandler(&log, nil))}
 		connections := c.fitInto(tc.limit)
 		if c.MaxClients != tc.clients || connections <= tc.clients || tc.limit > 0 && uint64(connections) >= tc.limit {
 			t.Errorf("%d files: %d clients and %d connections, want %d and some more", tc.limit, c.MaxClients, connections, tc.clients)

@@ -17,7 +17,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/sockettest"
@@ -48,7 +47,7 @@ func newFleet(t *testing.T, replicas int, change ...func(*server.Config)) *fleet
 		listeners, f.peers = append(listeners, l), append(f.peers, l.Addr().String())
 	}
 	for _, l := range listeners {
-		cfg := server.Config{Gateway: settings.Gateway{Peers: f.peers, Origins: []string{"*"}}, Listener: l, Brokers: cluster.ListenAddrs(), Pane: pane}
+		cfg := server.Config{Peers: f.peers, Origins: []string{"*"}, Listener: l, Brokers: cluster.ListenAddrs(), Pane: pane}
 		for _, f := range change {
 			f(&cfg)
 		}

@@ -295,7 +295,7 @@ var (
 	exampleFreshness = response.Freshness{AsOf: (*response.Instant)(&exampleTime)}
 	exampleRunning   = response.Bounded{Count: 5, Start: exampleTime, End: exampleTime.Add(time.Minute)}
 	exampleClosed    = response.Closed{Total: 3456,
-		Bounded: response.Bounded{Count: 12, Start: exampleTime.Add(-time.Minute), End: exampleTime}}
+		Count: 12, Start: exampleTime.Add(-time.Minute), End: exampleTime}
 	exampleCounts = response.VideoCounts{ID: "cat", Total: 3461,
 		Windows: map[string]response.WindowCounts{"1min": {Running: exampleRunning, Final: &exampleClosed}}}
 	exampleTotals  = response.Totals{Totals: map[string]int64{"cat": 3461, "dog": 0}, Freshness: exampleFreshness}

@@ -177,7 +177,7 @@ func compareWire(t *testing.T, name, got string) {
 		// The charset is an intended difference: without it, Python reads a stream as Latin-1.
 		recorded = bytes.ReplaceAll(recorded, []byte("Type: text/event-stream\n"), []byte("Type: text/event-stream; charset=utf-8\n"))
 		today := strings.Split(got, "\n\n")
-		for _, want := range strings.Split(string(recorded), "\n\n") {
+		for want := range strings.SplitSeq(string(recorded), "\n\n") {
 			title, _, _ := strings.Cut(want, "\n")
 			i := slices.IndexFunc(today, func(s string) bool { return strings.HasPrefix(s, title+"\n") })
 			switch {

@@ -22,16 +22,12 @@ func TestDefaults(t *testing.T) {
 	want := settings.Settings{
 		Gateway: settings.Gateway{EventNames: [3]string{"live_aggregations_1", "live_aggregations_5", "live_aggregations_10"}, Origins: []string{"*"}, MaxRooms: 200, MaxClients: 20_000, MaxPerAddress: 1000, MaxPayload: 1_000_000, APIURL: ":3000/dev"},
 		API:     settings.API{Deadline: 4 * time.Second, Origins: []string{"http://localhost:8000", "http://127.0.0.1:8000"}, Stages: []string{"dev", "prod"}, InFlight: 4096, Connections: 20_000, ConnectionsPerAddress: 2000},
-		Shared: settings.Shared{
-			Brokers: []string{"localhost:9094"}, Group: "distirbuted-video-clicks-counter", Topics: likes.DefaultTopics(),
-			Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
-		},
-		Processor: settings.Processor{
-			IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, PeerAddr: ":0", Standbys: 1,
-			Grace: 5 * time.Second, IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond,
-			ShortInterval: 50 * time.Millisecond, LiveBudget: 35_000, BacklogBudget: 5000,
-			IngestionRetention: 24 * time.Hour, DevInterval: 20 * time.Second,
-		},
+		Brokers: []string{"localhost:9094"}, Group: "distirbuted-video-clicks-counter", Topics: likes.DefaultTopics(),
+		Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
+		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, PeerAddr: ":0", Standbys: 1,
+		Grace: 5 * time.Second, IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond,
+		ShortInterval: 50 * time.Millisecond, LiveBudget: 35_000, BacklogBudget: 5000,
+		IngestionRetention: 24 * time.Hour, DevInterval: 20 * time.Second,
 		LogLevel: slog.LevelInfo, LogFormat: "auto", KafkaSASL: "none", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094",
 		DataDir: "data", Store: "auto", DiskReserveMiB: 128, DedupeWindow: 10 * time.Minute,
 		Anonymous:   "auto",

@@ -150,7 +150,7 @@ func TestOtherLayoutVersion(t *testing.T) {
 
 // The caller needs the position to decide whether the changelog can replace the store.
 func TestOtherLayoutShowsItsPosition(t *testing.T) {
-	pos := window.Position{Identity: window.Identity{Pane: time.Minute}, Published: 7}
+	pos := window.Position{Pane: time.Minute, Published: 7}
 	_, _, err := state.ReadHead(func(key []byte) ([]byte, error) {
 		if string(key) == "c" {
 			return []byte{2, 9}, nil

@@ -82,7 +82,7 @@ func (p *publisher) next() *state.WriteBatch {
 		}
 	}
 	p.chunk++
-	pos := window.Position{Identity: window.Identity{Group: "g", Pane: 1e6}, Published: likes.Pane(p.chunk / 2)}
+	pos := window.Position{Group: "g", Pane: 1e6, Published: likes.Pane(p.chunk / 2)}
 	b.SetHead(state.Head{Position: pos, HasPosition: true, Changelog: int64(p.chunk)})
 	return b
 }

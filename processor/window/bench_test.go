@@ -40,7 +40,7 @@ func zipf(ids [][]byte, n int) [][]byte {
 }
 
 func benchCombiner() *window.Combiner {
-	pos := window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}}
+	pos := window.IngestionPosition{Pane: time.Minute}
 	return window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 3, Grace: 5 * time.Second}, pos)
 }
 
@@ -84,7 +84,7 @@ func BenchmarkCombinerFlush(b *testing.B) {
 
 // benchLog returns batches of 10,000 deltas each, all from one ingestion partition.
 func benchLog(ids [][]byte, pane int64) [][]byte {
-	pos := window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}}
+	pos := window.IngestionPosition{Pane: time.Minute}
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, pos)
 	var log [][]byte
 	for chunk := range slices.Chunk(ids, 10_000) {
@@ -98,7 +98,7 @@ func benchLog(ids [][]byte, pane int64) [][]byte {
 
 func benchCounter() *window.Counter {
 	return window.NewCounter(window.Position{
-		Identity: window.Identity{Pane: time.Minute}, Published: 9, At: window.Progress{Frontier: never},
+		Pane: time.Minute, Published: 9, At: window.Progress{Frontier: never},
 	})
 }
 
@@ -191,7 +191,7 @@ func BenchmarkPlan(b *testing.B) {
 
 // benchClose returns a batch that has no likes and moves the frontier to the given pane.
 func benchClose(next, pane int64) []byte {
-	pos := window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}, Next: next, Known: true}
+	pos := window.IngestionPosition{Pane: time.Minute, Next: next, Known: true}
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, pos)
 	s.AdvanceWatermark(pane * 60_000)
 	return s.Flush(1).Batches[0][0]
@@ -245,7 +245,7 @@ func BenchmarkAddKeyed(b *testing.B) {
 	const remembered = 5_000_000
 	ids := zipf(uuids(benchVideos), 1<<20)
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 3, Grace: 5 * time.Second,
-		Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 2 * remembered}}, window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}})
+		Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 2 * remembered}}, window.IngestionPosition{Pane: time.Minute})
 	var keys [window.MaxExpected][]byte
 	next := make([]window.RecordKey, len(keys))
 	add := func() {

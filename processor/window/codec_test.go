@@ -121,7 +121,7 @@ func goldens(t *testing.T) []golden {
 	parcel := window.Parcel{Receipt: receipt, After: "ant", Totals: []window.ImportedTotal{{ID: "cat", Total: 1_000_804}, {ID: "dog", Total: -4}}}
 	shared, quiet := exampleShares(t)
 	correction := window.Parcel{
-		Receipt: window.Receipt{Import: window.Corrects.ID([12]byte{9}), Partitions: 1, Through: "dog"}, Base: 7,
+		Import: window.Corrects.ID([12]byte{9}), Partitions: 1, Through: "dog", Base: 7,
 		Totals: []window.ImportedTotal{{ID: "cat", Total: -2, Share: -2}, {ID: "dog", Share: 3}},
 	}
 	return []golden{

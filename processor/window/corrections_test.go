@@ -37,7 +37,7 @@ func (f importer) positions() (all []*window.Position) {
 // pack cuts totals, which are in the order of their ids, into the parcels of all partitions.
 func (f importer) pack(id window.ImportID, totals []window.ImportedTotal) (all [][]byte) {
 	for p, pos := range f.positions() {
-		open := window.Parcel{Receipt: window.Receipt{Import: id, Partitions: len(f.parts), Partition: p}}
+		open := window.Parcel{Import: id, Partitions: len(f.parts), Partition: p}
 		if id.Purpose() == window.Corrects {
 			open.Base = pos.Imports.Steps
 		}

@@ -16,7 +16,7 @@ func TestIdleCombinerIsDueWhenAPaneOrAMinuteEnds(t *testing.T) {
 		time.Hour:        {10, 65, 125, 185},
 	} {
 		c := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1, Grace: 5 * time.Second},
-			window.IngestionPosition{Identity: window.Identity{Pane: pane}})
+			window.IngestionPosition{Pane: pane})
 		var got []int64
 		for second := int64(10); second < 200; second++ {
 			if c.AdvanceWatermark(second * 1000); c.Due() {

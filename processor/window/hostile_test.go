@@ -29,7 +29,7 @@ func TestInventedTimestamps(t *testing.T) {
 		{math.MaxInt64, 250_000_000_000},
 	} {
 		t.Run(fmt.Sprint(tt.at), func(t *testing.T) {
-			pos := window.IngestionPosition{Identity: window.Identity{Pane: time.Second}}
+			pos := window.IngestionPosition{Pane: time.Second}
 			s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1, Grace: 5 * time.Second}, pos)
 			if err := s.Add(0, tt.at, []byte("cat")); err != nil {
 				t.Fatal(err)
@@ -118,7 +118,7 @@ func TestSumsDoNotWrap(t *testing.T) {
 		b = append(b, "0123456789abcdef\x00\x01"...) // its origin
 		return append(window.Count{Likes: likes}.Append(append(b, "\x00\x03cat"...)), 0)
 	}
-	begin := window.Position{Identity: window.Identity{Pane: time.Second, From: window.TopicID([]byte("0123456789abcdef"))}, Published: 0, At: window.Progress{Frontier: never}}
+	begin := window.Position{Pane: time.Second, From: window.TopicID([]byte("0123456789abcdef")), Published: 0, At: window.Progress{Frontier: never}}
 
 	c := window.NewCounter(begin)
 	if _, err := c.Fold(0, batch(0, 1<<50, most-1_000_000)); err != nil {

@@ -41,7 +41,7 @@ func TestImportChangesNoPane(t *testing.T) {
 }
 
 func FuzzParseParcel(f *testing.F) {
-	p := window.Parcel{Receipt: window.Receipt{Partitions: 1, Through: "dog"}, Totals: []window.ImportedTotal{{ID: "cat", Total: 5}}}
+	p := window.Parcel{Partitions: 1, Through: "dog", Totals: []window.ImportedTotal{{ID: "cat", Total: 5}}}
 	f.Add(p.Append(nil))
 	p.Import, p.Base, p.Totals[0].Share = window.Corrects.ID([12]byte{1}), 7, -2
 	f.Add(p.Append(nil))

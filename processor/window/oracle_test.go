@@ -75,10 +75,7 @@ func (o *oracle) add(c *partitionCommit) {
 	}
 	for _, l := range c.likes {
 		own := o.paneOf(l.at)
-		in := own
-		if in < o.now.Frontier {
-			in = o.now.Frontier
-		}
+		in := max(own, o.now.Frontier)
 		o.counts = append(o.counts, counted{offset, in, l.id, l.n, in != own, l.kind})
 	}
 	for len(o.now.Ingestion) < c.partitions {

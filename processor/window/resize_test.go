@@ -165,7 +165,7 @@ func (r *resizing) commit(fleets ...*resizedFleet) {
 	}
 	for _, f := range fleets {
 		for p >= len(f.tasks) {
-			f.tasks = append(f.tasks, window.IngestionPosition{Identity: window.Identity{Pane: modelPane, To: f.identity().From}, Epoch: window.NoEpoch, Base: int64(r.partitions)})
+			f.tasks = append(f.tasks, window.IngestionPosition{Pane: modelPane, To: f.identity().From, Epoch: window.NoEpoch, Base: int64(r.partitions)})
 		}
 		if f.sparse[p] == nil {
 			f.sparse[p] = window.NewCombiner(window.CombinerConfig{IngestionPartition: p, RepartitionPartitions: len(f.parts), Grace: modelGrace}, f.tasks[p])

@@ -285,7 +285,7 @@ func (p repartition) String() string {
 
 // refold folds a log from its start.
 func (p *repartition) refold(log [][]byte) {
-	first := window.Position{Identity: window.Identity{Pane: modelPane, From: modelIdentity.To}, Published: never, At: window.Progress{Frontier: never}}
+	first := window.Position{Pane: modelPane, From: modelIdentity.To, Published: never, At: window.Progress{Frontier: never}}
 	*p = repartition{counter: window.NewCounter(first), likes: make(map[string]int)}
 	for _, value := range log {
 		p.fold(nil, value)

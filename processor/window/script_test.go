@@ -128,7 +128,7 @@ func clock(ms int64) string {
 }
 
 func parseClock(s string) (ms int64, err error) {
-	for _, chunk := range strings.Split(s, ":") {
+	for chunk := range strings.SplitSeq(s, ":") {
 		seconds, fraction, _ := strings.Cut(chunk, ".")
 		var n, f int64
 		if _, err := fmt.Sscanf(seconds, "%d", &n); err != nil {

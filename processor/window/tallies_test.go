@@ -48,7 +48,7 @@ func TestForgottenVideosAreFreed(t *testing.T) {
 	ids, table := uuids(videos*panes), newShelf()
 	var log [][]byte
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1},
-		window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}})
+		window.IngestionPosition{Pane: time.Minute})
 	for i, id := range ids {
 		_ = s.Add(s.Next(), int64(9+i/videos)*60_000, id)
 		if i%1000 == 999 {
@@ -92,7 +92,7 @@ func TestNumbersThatATallyCannotHold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := window.NewCounter(window.Position{
-				Identity: window.Identity{Pane: time.Minute}, Published: never, At: window.Progress{Frontier: never},
+				Pane: time.Minute, Published: never, At: window.Progress{Frontier: never},
 			})
 			sum := uint64(0)
 			for _, n := range tt.likes {

@@ -68,7 +68,7 @@ func (t *tally) panes(buffer *[2]paneCount) paneCounts {
 		if n == 0 {
 			return buffer[:i]
 		}
-		buffer[i] = paneCount{pane: likes.Pane(t.small.panes[i]), Count: Count{Likes: uint64(n)}}
+		buffer[i] = paneCount{pane: likes.Pane(t.small.panes[i]), Likes: uint64(n)}
 	}
 	return buffer[:]
 }

@@ -187,7 +187,7 @@ func (m metrics) check(t *testing.T, expr string, shown [][]string) {
 		}
 	}
 	for _, by := range regexp.MustCompile(`(?:by|on) \(([^)]*)\)`).FindAllStringSubmatch(expr, -1) {
-		for _, label := range strings.Split(by[1], ", ") {
+		for label := range strings.SplitSeq(by[1], ", ") {
 			shown = append(shown, []string{"", label})
 		}
 	}

@@ -4,6 +4,7 @@ package chaos_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -54,10 +55,8 @@ func testChunks(t *testing.T, s setup) {
 func (w *world) leader(partition int) *processor {
 	w.Helper()
 	for _, p := range w.processors {
-		for _, led := range p.leads(countID) {
-			if led == partition {
-				return p
-			}
+		if slices.Contains(p.leads(countID), partition) {
+			return p
 		}
 	}
 	w.Fatalf("no processor leads COUNT %d", partition)

@@ -123,11 +123,12 @@ func (w *world) unlike(rng random) {
 	folder, err := os.MkdirTemp("", "simulation-")
 	defer os.RemoveAll(folder)
 	wrong, saved := filepath.Join(folder, "wrong.csv"), filepath.Join(folder, "saved.csv")
-	table := "viewer,video,time\n"
+	var table strings.Builder
+	table.WriteString("viewer,video,time\n")
 	for n := range fans {
-		table += w.fan(n) + "," + mistaken + ",1999-07-01T10:00Z\n"
+		table.WriteString(w.fan(n) + "," + mistaken + ",1999-07-01T10:00Z\n")
 	}
-	if err := errors.Join(err, os.WriteFile(wrong, []byte(table), 0o600)); err != nil {
+	if err := errors.Join(err, os.WriteFile(wrong, []byte(table.String()), 0o600)); err != nil {
 		panic(err)
 	}
 	importing := func(path string) command {

@@ -144,9 +144,7 @@ func (j *judge) accounts(finals map[span]count) {
 	crowd.addKeyed(ackedAll, unknownAll)
 	videos := maps.Clone(ackedAll)
 	maps.Copy(videos, unknownAll)
-	for v, n := range counted {
-		videos[v] = n
-	}
+	maps.Copy(videos, counted)
 	for _, v := range slices.Sorted(maps.Keys(videos)) {
 		acked, unknown := ackedAll[v], unknownAll[v]
 		n, gone, most := counted[v], lost[v], again[v]

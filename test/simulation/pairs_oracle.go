@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -281,11 +282,11 @@ func addTo[K comparable](m map[K]int64, key K, n int64) {
 // mayShow reports whether a liker had exactly these pairs at some time after the intents before an offset.
 func (o *pairOracle) mayShow(who string, next int64, shown map[string]int64) bool {
 	states := o.states[who]
-	for i := len(states) - 1; i >= 0; i-- {
-		if maps.Equal(states[i].liked, shown) {
+	for _, state := range slices.Backward(states) {
+		if maps.Equal(state.liked, shown) {
 			return true
 		}
-		if states[i].offset < next {
+		if state.offset < next {
 			return false
 		}
 	}

@@ -15,7 +15,6 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/internal/kafka/schema"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/apitest"
 )
 
@@ -53,7 +52,7 @@ func (c *crowd) begin(w *world) {
 		c.wires[i] = w.newWireWith(min(w.plan.latency, deadline/4))
 	}
 	var err error
-	if c.api, err = apitest.New(api.Config{API: settings.API{Deadline: deadline}, Brokers: w.cluster.ListenAddrs(), Topic: w.topics.Ingestion,
+	if c.api, err = apitest.New(api.Config{Deadline: deadline, Brokers: w.cluster.ListenAddrs(), Topic: w.topics.Ingestion,
 		Kafka: []kgo.Opt{kgo.Dialer(c.wires[0].dial)}}); err != nil {
 		panic(err)
 	}

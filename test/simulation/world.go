@@ -17,7 +17,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafka/keepalive"
-	"distributed-counter/internal/settings"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/window"
@@ -90,18 +89,14 @@ func newWorld(p plan) *world {
 func (w *world) populate() {
 	p := w.plan
 	w.cfg = pipeline.Config{
-		Shared: settings.Shared{
-			Brokers: w.cluster.ListenAddrs(), Group: "simulation", Topics: w.topics,
-			Pane: p.pane, CommitInterval: 100 * time.Millisecond,
-		},
-		Processor: settings.Processor{
-			IngestionPartitions: p.ingestionPartitions, RepartitionPartitions: p.repartitionPartitions, OutputPartitions: [...]int{1, 1, 2},
-			Replication: 1, IngestionRetention: cmp.Or(p.retention, 24*time.Hour), Grace: p.grace, IdleAfter: p.idle,
-			LiveInterval: 100 * time.Millisecond, LiveBudget: cmp.Or(p.liveBudget, liveBudget),
-			Standbys: p.standbys, ShortInterval: p.shortInterval,
-		},
-		TestOptions: pipeline.TestOptions{Uncompressed: true, PartRecords: p.chunkRecords},
-		Keys:        window.KeyConfig{Window: time.Hour, Most: 1 << 20},
+		Brokers: w.cluster.ListenAddrs(), Group: "simulation", Topics: w.topics,
+		Pane: p.pane, CommitInterval: 100 * time.Millisecond,
+		IngestionPartitions: p.ingestionPartitions, RepartitionPartitions: p.repartitionPartitions, OutputPartitions: [...]int{1, 1, 2},
+		Replication: 1, IngestionRetention: cmp.Or(p.retention, 24*time.Hour), Grace: p.grace, IdleAfter: p.idle,
+		LiveInterval: 100 * time.Millisecond, LiveBudget: cmp.Or(p.liveBudget, liveBudget),
+		Standbys: p.standbys, ShortInterval: p.shortInterval,
+		Uncompressed: true, PartRecords: p.chunkRecords,
+		Keys: window.KeyConfig{Window: time.Hour, Most: 1 << 20},
 	}
 	w.cfg.Viewers = w.viewersConfig()
 	if !w.losesChangelog() {

@@ -50,7 +50,7 @@ func newWorld(random *rand.Rand, ahead int64) *world {
 	for i, window := range windows {
 		for first := int64(0); first < worldPanes; first += window.panes {
 			for v := range 6 {
-				f := finalOf{Final: record.Final{Type: window.name, Video: fmt.Sprint("v", v)}, window: i, first: first}
+				f := finalOf{Type: window.name, Video: fmt.Sprint("v", v), window: i, first: first}
 				for _, l := range w.likes {
 					if l.video != f.Video || l.in >= first+window.panes {
 						continue

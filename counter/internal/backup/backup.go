@@ -69,7 +69,7 @@ func (s *Summary) warnf(format string, args ...any) {
 
 // Write writes a backup while counting goes on. It changes nothing in Kafka, and works without processors.
 func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, err error) {
-	s := &Summary{Header: Header{AsOf: time.Now().UTC().Truncate(time.Second)}, Other: new(big.Int)}
+	s := &Summary{AsOf: time.Now().UTC().Truncate(time.Second), Other: new(big.Int)}
 	if s.Fleet, err = parcels.FleetNames(ctx, c); err != nil {
 		return nil, err
 	}

@@ -41,7 +41,7 @@ func (f *File) Close() {
 func Read(
 	ctx context.Context, r io.Reader, progress func(verb string, done, all int64, things string),
 ) (*File, error) {
-	f := &File{Summary: Summary{Other: new(big.Int)}}
+	f := &File{Other: new(big.Int)}
 	lines, err := f.begin(r)
 	if err != nil {
 		return nil, err

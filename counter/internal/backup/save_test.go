@@ -32,7 +32,7 @@ func TestPruneSparesTheLastBackupBeforeALoss(t *testing.T) {
 			return filepath.Join(folder, time.Unix(0, 0).UTC().AddDate(0, 0, day).Format(datedName))
 		}
 		for day, n := range tc.nights {
-			s := Summary{Header: Header{Fleet: []parcels.FleetName{{}}}, Pairs: n.pairs, Other: big.NewInt(n.other), File: pathOf(day)}
+			s := Summary{Fleet: []parcels.FleetName{{}}, Pairs: n.pairs, Other: big.NewInt(n.other), File: pathOf(day)}
 			text := fmt.Sprintf("%s\t1\t{\"fleet\":[\"000000000000\"]}\n%sother\tcat\t%d\n",
 				magic, strings.Repeat("pair\tann\tcat\t0\n", int(n.pairs)), n.other)
 			if err := os.WriteFile(s.File, []byte(text), 0o600); err != nil {

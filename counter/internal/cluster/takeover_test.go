@@ -35,7 +35,7 @@ func TestTakeOverAfterAFailedCommit(t *testing.T) {
 				topics := likes.DefaultTopics()
 				kafka := kafkatest.StartInMemory(t, kfake.SeedTopics(1, topics.Changelog))
 				kafka.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.EndTxn}, Err: tt.answer, Count: tt.times})
-				c := &Cluster{Config: Config{Topics: topics, Kafka: kafka.ClientOptions()}}
+				c := &Cluster{Topics: topics, Kafka: kafka.ClientOptions()}
 				attempts, written := 0, 0
 				err := c.TakeOver(t.Context(), 0, func() ([]*kgo.Record, error) {
 					attempts++

@@ -41,7 +41,7 @@ func (m *inMemory) Each(see func(key, value []byte) error) error {
 var changelogID = window.TopicID{1}
 
 func position(published likes.Pane, change ...func(*window.Position)) *kgo.Record {
-	pos := window.Position{Identity: window.Identity{Group: "g", Pane: time.Minute, To: changelogID}, Published: published}
+	pos := window.Position{Group: "g", Pane: time.Minute, To: changelogID, Published: published}
 	for _, c := range change {
 		c(&pos)
 	}

@@ -68,7 +68,7 @@ func (p *period) see(hasRow bool) {
 func (c *datedChecker) watchOthers(video []byte, at int64, timeCell table.Cell) {
 	c.in.EachIgnored(func(i int, name string, cell table.Cell) {
 		if i == len(c.others) {
-			c.others = append(c.others, otherColumn{Head: table.Head{Name: name}, firstCells: map[string]string{}})
+			c.others = append(c.others, otherColumn{Name: name, firstCells: map[string]string{}})
 		}
 		o := &c.others[i]
 		if cell.Null() {

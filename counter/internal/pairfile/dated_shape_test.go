@@ -239,7 +239,7 @@ func TestADayKeepsItsDate(t *testing.T) {
 	readers := []string{"Pacific/Honolulu", "America/New_York", "UTC", "Europe/Berlin", "Asia/Kolkata", "Pacific/Auckland"}
 	check := func(fileZone, readerZone string) {
 		zone, _ := time.LoadLocation(readerZone)
-		o := pairfile.DatedOptions{Options: pairfile.Options{TimeZone: fileZone}}
+		o := pairfile.DatedOptions{TimeZone: fileZone}
 		if got, _, err := perDate(t, "video,date,likes\ncat,2023-01-01,120", o, zone); got != "01-01:120" {
 			t.Errorf("a day in %s is %s in %s: %v", fileZone, got, readerZone, err)
 		}

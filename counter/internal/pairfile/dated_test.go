@@ -70,7 +70,7 @@ func TestDatedAnonymousLikes(t *testing.T) {
 
 func TestDatedCounts(t *testing.T) {
 	type options = pairfile.DatedOptions
-	in := func(zone string) options { return options{Options: pairfile.Options{TimeZone: zone}} }
+	in := func(zone string) options { return options{TimeZone: zone} }
 	for _, tc := range []struct {
 		rows string
 		o    options

@@ -142,7 +142,7 @@ func ship(ctx context.Context, c *cluster.Cluster, n int, do func(*shipment) err
 func (s *shipment) run(ctx context.Context, plan *Plan, each Each, progress func(int64)) error {
 	for p := range s.lanes {
 		s.lanes[p].open = window.Parcel{After: plan.through[p],
-			Receipt: window.Receipt{Import: plan.ID, Partitions: len(s.lanes), Partition: p}}
+			Import: plan.ID, Partitions: len(s.lanes), Partition: p}
 		if plan.base != nil {
 			s.lanes[p].open.Base = plan.base[p]
 		}

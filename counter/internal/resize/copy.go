@@ -32,7 +32,7 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	if min(topics[t.Repartition].Partitions, topics[t.Changelog].Partitions) != p.From {
 		return errChanged
 	}
-	j := &journal{Begun: Begun{From: p.From, To: p.To, At: time.Now().UTC().Truncate(time.Second), By: r.cfg.User},
+	j := &journal{From: p.From, To: p.To, At: time.Now().UTC().Truncate(time.Second), By: r.cfg.User,
 		Topics: topics}
 	copied := topic{
 		// Allow at least 1 MiB, because an old topic may hold records from before its size limit was lowered.

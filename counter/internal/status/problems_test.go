@@ -46,7 +46,7 @@ func healthy() *sight {
 			s.start[stage.topic][p] = kadm.ListedOffset{Offset: 100}
 			s.end[stage.topic][p] = kadm.ListedOffset{Offset: 200}
 			s.stable[stage.topic][p] = kadm.ListedOffset{Offset: 200}
-			stage.committed[p] = kadm.OffsetResponse{Offset: kadm.Offset{At: 200}}
+			stage.committed[p] = kadm.OffsetResponse{At: 200}
 		}
 		s.details[stage.topic] = detail
 	}
@@ -57,7 +57,7 @@ func healthy() *sight {
 // fleet has no problems.
 func TestProblems(t *testing.T) {
 	ingestion := likes.DefaultTopics().Ingestion
-	commit := func(s *sight, at int64) { s.stages[0].committed[1] = kadm.OffsetResponse{Offset: kadm.Offset{At: at}} }
+	commit := func(s *sight, at int64) { s.stages[0].committed[1] = kadm.OffsetResponse{At: at} }
 	late := func(s *sight) { s.published[1] = now.Add(-10 * time.Minute) }
 	for name, tc := range map[string]struct {
 		fault func(*sight)

@@ -41,7 +41,7 @@ type observation struct {
 // answer. If the topics and groups of the processors do not exist, or the gateway has no
 // permission to see them, the sample lacks their offsets.
 func (p *sampler) takeSample(ctx context.Context) (observation, error) {
-	s := observation{sample: sample{at: time.Now()}}
+	s := observation{at: time.Now()}
 	var results errgroup.Group
 	results.Go(func() (err error) {
 		s.results, err = kclient.ListOffsets(ctx, p.kafka.ListEndOffsets, p.topics()...)

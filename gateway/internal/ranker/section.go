@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
 )
 
@@ -16,7 +15,7 @@ func SumOf(s history.Selection) Query { return Query{Selection: s, section: true
 
 // ChartOf returns the Query for a chart of all videos with a prefix together.
 func ChartOf(prefix string, c history.Chart) Query {
-	return Query{Selection: history.Selection{Prefix: prefix}, section: true, chart: c}
+	return Query{Prefix: prefix, section: true, chart: c}
 }
 
 func (q Query) isChart() bool { return q.chart != history.Chart{} }
@@ -28,7 +27,7 @@ func (q Query) addUp(ctx context.Context, h *history.History, now time.Time) (Ra
 		return Ranking{Chart: series}, err
 	}
 	s, err := h.SectionSum(ctx, q.Selection, now)
-	return Ranking{Ranking: counts.Ranking{Start: s.From, End: s.To}, sum: s}, err
+	return Ranking{Start: s.From, End: s.To, sum: s}, err
 }
 
 // Sum returns the result of [SumOf].

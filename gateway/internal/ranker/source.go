@@ -21,7 +21,7 @@ type Query struct {
 
 // TotalsOf returns the Query for the totals of the videos with a prefix.
 func TotalsOf(prefix string) Query {
-	return Query{Selection: history.Selection{Prefix: prefix}, Totals: true}
+	return Query{Prefix: prefix, Totals: true}
 }
 
 // Ranking is the result of a Query. That of totals has no instants.
@@ -60,7 +60,7 @@ func (q Query) rank(
 ) (Ranking, error) {
 	if q.Totals {
 		best, err := d.Counts().RankTotals(q.Prefix)
-		return Ranking{Ranking: counts.Ranking{Videos: best.Shown()}}, err
+		return Ranking{Videos: best.Shown()}, err
 	}
 	if q.To.IsZero() {
 		q.To = now.Add(time.Nanosecond) // the result serves the whole pane, even if that begins just now

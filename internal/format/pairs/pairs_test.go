@@ -112,7 +112,7 @@ func TestRecordedPosition(t *testing.T) {
 	const text = `{"version":1,"group":"g","owners":12,"ingestion":2,"topic":"ab","partition":5,"next":70,"epoch":-1,` +
 		`"pairs":9,"closed":[{"video":"cat","purged":true}],"imports":[{"id":"cd","parcels":3,"done":true}]}`
 	want := pairs.Position{
-		Group: "g", Owners: 12, Ingestion: 2, Mark: pairs.Mark{Topic: "ab", Partition: 5, Next: 70, Epoch: -1}, Pairs: 9,
+		Group: "g", Owners: 12, Ingestion: 2, Topic: "ab", Partition: 5, Next: 70, Epoch: -1, Pairs: 9,
 		Closed: []pairs.Closed{{Video: "cat", Purged: true}}, Imports: []pairs.Imported{{ID: "cd", Parcels: 3, Done: true}},
 	}
 	got, err := pairs.ParsePosition([]byte(text))
@@ -121,7 +121,7 @@ func TestRecordedPosition(t *testing.T) {
 	}
 	const second = `{"version":2,"group":"g","owners":1,"ingestion":0,"topic":"ab","partition":0,"next":7,"epoch":0,` +
 		`"pairs":9,"added":4,"shares":"since","likes":"ef"}`
-	shared := pairs.Position{Group: "g", Owners: 1, Mark: pairs.Mark{Topic: "ab", Next: 7}, Pairs: 9, Added: 4, Shares: pairs.Since, Likes: "ef"}
+	shared := pairs.Position{Group: "g", Owners: 1, Topic: "ab", Next: 7, Pairs: 9, Added: 4, Shares: pairs.Since, Likes: "ef"}
 	if got, err := pairs.ParsePosition([]byte(second)); err != nil || !reflect.DeepEqual(got, shared) || string(shared.Encode()) != second {
 		t.Errorf("got %+v, %v, want %+v, which is written as %s", got, err, shared, shared.Encode())
 	}

@@ -56,7 +56,7 @@ func (l *Links) linkTo(addr string) *link {
 	if k == nil {
 		ctx, stop := context.WithCancel(context.Background())
 		k = &link{
-			Broker: Broker{Addr: addr}, silence: l.fresh(), conns: make(map[*conn]bool),
+			Addr: addr, silence: l.fresh(), conns: make(map[*conn]bool),
 			due: make(chan struct{}, 1), cancel: func() {}, stop: stop,
 		}
 		l.links[addr] = k

@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/recordbatch"
 	"distributed-counter/internal/loan"
@@ -36,11 +35,10 @@ func (b *batch) begin(size int, at int64) []byte {
 
 // seal writes the header.
 func (b *batch) seal(id identity, sequence int32) {
-	h := recordbatch.Batch{RecordBatch: kmsg.RecordBatch{
+	h := recordbatch.Batch{
 		PartitionLeaderEpoch: recordbatch.NoEpoch, Attributes: recordbatch.TransactionalBit | int16(b.codec),
 		LastOffsetDelta: b.records - 1, NumRecords: b.records, FirstTimestamp: b.first, MaxTimestamp: b.newest,
-		ProducerID: id.producer, ProducerEpoch: id.epoch, FirstSequence: sequence,
-	}}
+		ProducerID: id.producer, ProducerEpoch: id.epoch, FirstSequence: sequence}
 	h.PutHeader(b.bytes)
 }
 

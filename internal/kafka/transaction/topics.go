@@ -3,6 +3,7 @@ package transaction
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -91,14 +92,14 @@ func (t *topics) locate(ctx context.Context, partitions []*Partition) error {
 // lookUp asks for the topics of the partitions. Unless the leaders were forgotten, another producer's answer will do.
 func (t *topics) lookUp(ctx context.Context, partitions []*Partition) (lookUp, error) {
 	var names []kmsg.MetadataRequestTopic
-	var key string
+	var key strings.Builder
 	for i, p := range partitions { // sorted by topic
 		if i == 0 || p.topic != partitions[i-1].topic {
 			names = append(names, kmsg.MetadataRequestTopic{Topic: &p.topic})
-			key += p.topic + " "
+			key.WriteString(p.topic + " ")
 		}
 	}
-	if found, ok := t.shared.recent(key, t.asked); ok && !t.asked.IsZero() {
+	if found, ok := t.shared.recent(key.String(), t.asked); ok && !t.asked.IsZero() {
 		return found, nil
 	}
 	asked := time.Now()
@@ -111,7 +112,7 @@ func (t *topics) lookUp(ctx context.Context, partitions []*Partition) (lookUp, e
 		return lookUp{}, err
 	}
 	found := lookUp{asked, resp}
-	t.shared.share(key, found)
+	t.shared.share(key.String(), found)
 	return found, nil
 }
 

@@ -72,16 +72,12 @@ var Memory = pipeline.Memory{
 // Config returns the configuration of a processor with three partitions and empty stores.
 func Config(kafka *kafkatest.Cluster, log *slog.Logger) pipeline.Config {
 	return pipeline.Config{
-		Shared: settings.Shared{
-			Brokers: kafka.ListenAddrs(), Group: "g", Topics: likes.DefaultTopics(),
-			Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
-		},
-		Processor: settings.Processor{
-			IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1,
-			IngestionRetention: 24 * time.Hour, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-			LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
-		},
-		TestOptions: pipeline.TestOptions{Uncompressed: true}, Client: kafka.ClientOptions(),
+		Brokers: kafka.ListenAddrs(), Group: "g", Topics: likes.DefaultTopics(),
+		Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
+		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1,
+		IngestionRetention: 24 * time.Hour, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
+		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
+		Uncompressed: true, Client: kafka.ClientOptions(),
 		Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20}, Memory: Memory,
 		Stores: new(Disks), Metrics: prometheus.NewRegistry(), Health: new(Health), Log: log,
 	}

@@ -59,7 +59,7 @@ func TestNoCgo(t *testing.T) {
 	for _, name := range []string{"functions", "counter"} {
 		const format = `{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}`
 		out := goCommand(t, "list", "-deps", "-f", format, "./"+name)
-		for _, p := range strings.Fields(string(out)) {
+		for p := range strings.FieldsSeq(string(out)) {
 			t.Errorf("%s is linked with %s, which needs cgo\n%s", name, p, ruleNoCgo)
 		}
 	}

@@ -101,7 +101,7 @@ func TestTransactionSizeGrowsBackUnderLoad(t *testing.T) {
 func TestTransactionSizeDoesNotGrowIntoTimeouts(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for _, rate := range []float64{4e3, 20e3, 100e3, 1e6} {
-		s := Sizer{Size: Size{bytes: LeastTransaction}}
+		s := Sizer{bytes: LeastTransaction}
 		for range 1000 {
 			n := s.Records()
 			took := time.Duration(float64(n*typicalRecord) / rate * (0.7 + 0.6*r.Float64()) * float64(time.Second))
@@ -114,7 +114,7 @@ func TestTransactionSizeDoesNotGrowIntoTimeouts(t *testing.T) {
 }
 
 func TestACrowdDoesNotShrinkTransactions(t *testing.T) {
-	size := Sizer{Size: Size{TooMany: func() bool { return true }}}
+	size := Sizer{TooMany: func() bool { return true }}
 	before := size.Records()
 	size.Done(before, size.Bytes(), 4*time.Second, false)
 	if size.Records() != before {

@@ -109,7 +109,7 @@ func TestDamagedStoreIsRestored(t *testing.T) {
 
 func TestStoreOfAnotherLayoutAndChangelogIsSetAside(t *testing.T) {
 	withStore(t, func(t *testing.T, s *pipelinetest.Storage, d *watchedDisks) {
-		pos := window.Position{Identity: window.Identity{To: window.TopicID{1}}, Published: likes.Never}
+		pos := window.Position{To: window.TopicID{1}, Published: likes.Never}
 		d.openErr = &state.LayoutError{Version: 5, Position: &pos}
 		s.GoesOn()
 		d.want(t, 0, 1)

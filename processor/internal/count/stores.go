@@ -56,8 +56,8 @@ func (t *countTask) inputs(pos *window.Position) (all []task.Input) {
 	for p, at := range pos.At.Ingestion {
 		if at.Known && at.Origin.Topic == t.TopicID(topic) && p < t.TopicSet.Summed() && at.Watermark > 0 {
 			all = append(all, task.Input{
-				TopicPartition: health.TopicPartition{Topic: topic, Partition: int32(p)},
-				Next:           at.Next - at.Origin.Base, Epoch: at.Origin.Epoch,
+				Topic: topic, Partition: int32(p),
+				Next: at.Next - at.Origin.Base, Epoch: at.Origin.Epoch,
 				Until: time.UnixMilli(at.Watermark).Add(t.Grace),
 			})
 		}

@@ -268,7 +268,7 @@ func TestOutdatedStoreNeedsSumsOrLikes(t *testing.T) {
 		s.counted("cat")
 		pos := s.committed()
 		until := time.UnixMilli(s.at(1).UnixMilli()).Add(s.Env.Grace)
-		s.Want("inputs", s.task.inputs(&pos), []task.Input{{TopicPartition: health.TopicPartition{Topic: s.Topics.Ingestion}, Next: 1, Until: until}})
+		s.Want("inputs", s.task.inputs(&pos), []task.Input{{Topic: s.Topics.Ingestion, Next: 1, Until: until}})
 		pos.SkipFinals(0, s.first+1, "cat")
 		check := func() error { return s.task.checkReplay(s.Context(), &pos) }
 		for range 3 {

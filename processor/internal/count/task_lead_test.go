@@ -214,7 +214,7 @@ func TestActiveTasksShareTheMemory(t *testing.T) {
 }
 
 func parcel(partitions int, videos ...string) *kgo.Record {
-	p := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{1}, Partitions: partitions, Through: window.AllVideos}}
+	p := window.Parcel{Import: window.ImportID{1}, Partitions: partitions, Through: window.AllVideos}
 	for _, id := range videos {
 		p.Totals = append(p.Totals, window.ImportedTotal{ID: id, Total: 100})
 	}

@@ -29,7 +29,7 @@ func TestManySmallBombsFitIntoMemory(t *testing.T) {
 		cfg.Memory.Fetches = 16 << 20
 		cl := pipelinetest.Reader(kafka, cfg.Topics.Dead)
 		create := kadm.NewClient(cl).CreateTopic
-		if _, err := create(t.Context(), 3, 1, map[string]*string{"cleanup.policy": kadm.StringPtr("delete")}, cfg.Topics.Ingestion); err != nil {
+		if _, err := create(t.Context(), 3, 1, map[string]*string{"cleanup.policy": new("delete")}, cfg.Topics.Ingestion); err != nil {
 			t.Fatal(err)
 		}
 		for range batches {

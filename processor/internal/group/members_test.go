@@ -66,7 +66,7 @@ func TestJoinData(t *testing.T) {
 	}
 	want := joindata.Join{
 		ID: id(7), Addr: "10.0.0.1:9200", Follows: true, Copies: map[int32]byte{4: 1, 5: 2, 6: 3},
-		Standing: joindata.Standing{Wary: true},
+		Wary: true,
 	}.Append(nil)
 	if !bytes.Equal(meta.UserData, want) {
 		t.Errorf("got %q, want %q", meta.UserData, want)

@@ -48,8 +48,8 @@ func TestAnOrdinaryLoadDoesNotChangeThePace(t *testing.T) {
 			})
 		}
 		ordinary := rand.New(rand.NewPCG(seed, 1)).IntN(heavy/2 - mostBatch)
-		want := pace(&loaded{Pacer: Pacer{Config: Config{Commit: configured, Short: 50 * ms}}}, ordinary)
-		p := &loaded{Pacer: Pacer{Config: narrow}}
+		want := pace(&loaded{Commit: configured, Short: 50 * ms}, ordinary)
+		p := &loaded{Config: narrow}
 		if got := pace(p, ordinary); !slices.Equal(got, want) {
 			t.Fatalf("seed %d: at %d counts a second, the intervals are %v, want %v", seed, ordinary, got, want)
 		}

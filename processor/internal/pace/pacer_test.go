@@ -41,7 +41,7 @@ func TestEachPaceHasItsReason(t *testing.T) {
 		"a wide fleet":                        {wide, 2 * ms, 10, 10 * ms, Pace{100 * ms, Configured}},
 		"a wide fleet and busy brokers":       {wide, 2 * ms, 10, 100 * ms, Pace{400 * ms, Crowded}},
 	} {
-		p := loaded{Pacer: Pacer{Config: tt.config}, now: start}
+		p := loaded{Config: tt.config, now: start}
 		calm := p.run(10, tt.distance)
 		if got := p.run(tt.rate, tt.took); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
@@ -56,7 +56,7 @@ func TestEachPaceHasItsReason(t *testing.T) {
 }
 
 func TestAChosenIntervalBeyondTheRulesStays(t *testing.T) {
-	p := loaded{Pacer: Pacer{Config: wide}, now: start}
+	p := loaded{Config: wide, now: start}
 	p.run(10, 2*ms)
 	p.run(10, 100*ms)
 	for inBacklog, reason := range map[bool]Reason{false: Configured, true: Backlog} {

@@ -106,7 +106,7 @@ func TestPositionIsRebuiltFromTheBatches(t *testing.T) {
 				s.Must(stop())
 				spoil(s, s.positionAt(0))
 				s.lead()
-				s.writeCountPosition(window.Position{Identity: window.Identity{Group: "g", Pane: time.Minute}}) // incomplete
+				s.writeCountPosition(window.Position{Group: "g", Pane: time.Minute}) // incomplete
 				s.writeCountPosition(s.countPosition())
 				s.Want("offset", s.committed().Next, 2)
 				s.Want("greatest event time", s.committed().Newest, newest)

@@ -42,7 +42,7 @@ func NewStorage(t *testing.T) *Storage { return NewStorageWith(t, nil) }
 // NewStorageWith is like [NewStorage], but also takes options for the cluster and a login for
 // the test's own clients.
 func NewStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *Storage {
-	s := &Storage{Fleet: fleettest.Fleet{T: t}, Dir: t.TempDir(), Log: new(Log), Login: login}
+	s := &Storage{T: t, Dir: t.TempDir(), Log: new(Log), Login: login}
 	s.Cfg, s.Kafka = New(t, append(kafka, kfake.DataDir(s.Dir))...)
 	// Delay each request by a millisecond. Kafka's client repeats its requests for a deleted topic without pausing.
 	// Without the delay, the client would always be busy, and synctest would never advance its fake clock.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 
 	"distributed-counter/likes"
@@ -98,12 +99,12 @@ func testSnapshot(t *testing.T, d Disk) {
 	b.Put("15", video(count{1, 1}), 1)
 	b.SetHead(published(100, 1))
 	apply(t, s, &b)
-	got := ""
+	var got strings.Builder
 	for rows.Next() {
-		got += string(rows.Row().ID) + " "
+		got.WriteString(string(rows.Row().ID) + " ")
 	}
-	if err := rows.Close(); err != nil || got != "2 3 4 " {
-		t.Errorf("rows opened before the second batch: got %q, %v, want the remaining old ids 2 3 4", got, err)
+	if err := rows.Close(); err != nil || got.String() != "2 3 4 " {
+		t.Errorf("rows opened before the second batch: got %q, %v, want the remaining old ids 2 3 4", got.String(), err)
 	}
 	wantRows(t, s, 1, "")
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/reach"
-	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
@@ -28,11 +27,9 @@ func newSet(t *testing.T) *Set {
 	cluster := kafkatest.StartInMemory(t)
 	cl := cluster.Client()
 	return &Set{
-		Links: new(reach.Links),
-		Config: schema.Config{
-			Topics: likes.DefaultTopics(), IngestionPartitions: 2, RepartitionPartitions: 1,
-			OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: time.Hour,
-		},
+		Links:  new(reach.Links),
+		Topics: likes.DefaultTopics(), IngestionPartitions: 2, RepartitionPartitions: 1,
+		OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: time.Hour,
 		Brokers: cluster.ListenAddrs(), Client: cl, Admin: kadm.NewClient(cl), Log: slog.New(slog.DiscardHandler),
 		Health: noReports{}, IDs: make(map[string]window.TopicID),
 		BeforeCreate: func(context.Context, kadm.TopicDetails) error { return nil },

@@ -140,7 +140,7 @@ func TestParcelLeavesOutWhatWasTakenBackMeanwhile(t *testing.T) {
 			intent("ann", "-cat"), intent("ann", "-dog"), parcel(1, "bee", "cat", "eel"), parcel(5, "dog"))
 		s.wantLiked("ann", "ant", "dog", "eel")
 
-		late := ledger.Entry{Offset: pairs.MaxUnseen + 1, Intent: pairs.Intent{Parcel: &pairs.Parcel{Rows: make([]pairs.Row, 1)}}}
+		late := ledger.Entry{Offset: pairs.MaxUnseen + 1, Parcel: &pairs.Parcel{Rows: make([]pairs.Row, 1)}}
 		s.Must(new(leader).leaveOutRemoved(s.Context(), &late))
 		s.Want("pairs of a parcel that is too late", len(late.Parcel.Rows), 0)
 	})

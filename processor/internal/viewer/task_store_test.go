@@ -192,7 +192,7 @@ func TestStoreIsDiscardedUnlessItMayHaveMore(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		topic, intents := s.Env.TopicID(likesTopic), s.stage.idOf(intentsTopic)
 		at := func(intents string, next int64, epoch int32) pairs.Position {
-			return pairs.Position{Owners: 1, Pairs: 1, Mark: pairs.Mark{Topic: intents, Next: next, Epoch: epoch}}
+			return pairs.Position{Owners: 1, Pairs: 1, Topic: intents, Next: next, Epoch: epoch}
 		}
 		now := at(intents, 5, 1)
 		resized, refill, empty := now, now, now

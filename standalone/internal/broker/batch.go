@@ -33,10 +33,9 @@ var noProducer = producer{-1, -1}
 
 // plainBatch returns an empty batch that belongs to no producer.
 func plainBatch(offset int64, leaderEpoch int32) batch {
-	return batch{recordbatch.Batch{RecordBatch: kmsg.RecordBatch{
+	return batch{recordbatch.Batch{
 		FirstOffset: offset, PartitionLeaderEpoch: leaderEpoch, Magic: 2, FirstTimestamp: -1, MaxTimestamp: -1,
-		ProducerID: noProducer.id, ProducerEpoch: noProducer.epoch, FirstSequence: -1,
-	}}}
+		ProducerID: noProducer.id, ProducerEpoch: noProducer.epoch, FirstSequence: -1}}
 }
 
 // marker returns the batch that ends a transaction in a partition.

@@ -51,7 +51,7 @@ func TestPartitionsHaveEmptyListsOfEligibleLeaders(t *testing.T) {
 func TestSettingsOfANewTopicAreAList(t *testing.T) {
 	t.Parallel()
 	onDiskAndInMemory(t, func(t *testing.T, b *testBroker) {
-		setting := kmsg.CreateTopicsRequestTopicConfig{Name: "retention.ms", Value: kmsg.StringPtr("-1")}
+		setting := kmsg.CreateTopicsRequestTopicConfig{Name: "retention.ms", Value: new("-1")}
 		for want, settings := range [][]kmsg.CreateTopicsRequestTopicConfig{nil, {setting}} {
 			req := kmsg.NewPtrCreateTopicsRequest()
 			req.Topics = []kmsg.CreateTopicsRequestTopic{
@@ -83,7 +83,7 @@ func TestQuotasAreAList(t *testing.T) {
 		}
 		check(0)
 		_, err := b.admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{{
-			Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: kmsg.StringPtr("api")}},
+			Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("api")}},
 			Ops:    []kadm.AlterClientQuotaOp{{Key: "producer_byte_rate", Value: 1000}},
 		}})
 		must(t, err)

@@ -33,11 +33,12 @@ func (b *board) Draw(width, height int, now time.Time) []string {
 	}
 	lines := []string{terminal.Fit(head.String(), min(width, terminal.Width(head.String())))}
 	for _, r := range rows {
-		line := terminal.Fit(b.name(r.id, name), name)
+		var line strings.Builder
+		line.WriteString(terminal.Fit(b.name(r.id, name), name))
 		for _, i := range shown {
-			line += "  " + terminal.Right(r.cells[i], columns[i].width)
+			line.WriteString("  " + terminal.Right(r.cells[i], columns[i].width))
 		}
-		lines = append(lines, terminal.Fit(line, min(width, terminal.Width(line))))
+		lines = append(lines, terminal.Fit(line.String(), min(width, terminal.Width(line.String()))))
 	}
 	return lines[:min(len(lines), max(0, height))]
 }

@@ -89,7 +89,7 @@ func (s *sums) Add(f *likes.Final, now time.Time) {
 	key := sumKey{f.Type, f.Start.UnixMilli()}
 	w := s.open[key]
 	if w == nil {
-		w = &openSum{sum: sum{Type: f.Type, Start: f.Start, End: f.End}}
+		w = &openSum{Type: f.Type, Start: f.Start, End: f.End}
 		s.open[key] = w
 	}
 	w.Videos++

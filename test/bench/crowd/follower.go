@@ -103,8 +103,8 @@ func (f *follower) seeCounts(data []byte) error {
 // between returns the bytes after the first occurrence of start, up to the next end.
 func between(data []byte, start string, end byte) []byte {
 	_, rest, _ := bytes.Cut(data, []byte(start))
-	if i := bytes.IndexByte(rest, end); i >= 0 {
-		return rest[:i]
+	if before, _, ok := bytes.Cut(rest, []byte{end}); ok {
+		return before
 	}
 	return nil
 }

@@ -118,7 +118,7 @@ func measureAll(ctx context.Context, o options) error {
 		return err
 	}
 	var standings []standing
-	for _, name := range strings.Split(o.work, ",") {
+	for name := range strings.SplitSeq(o.work, ",") {
 		s, err := measureWorkload(ctx, o, name, contestants)
 		if err != nil {
 			return err

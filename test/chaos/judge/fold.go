@@ -3,6 +3,7 @@ package judge
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -172,7 +173,7 @@ func (f *partitionFold) totals() map[key]int64 {
 	}
 	totals := make(map[key]int64)
 	for video, ps := range panes {
-		sort.Slice(ps, func(i, j int) bool { return ps[i] < ps[j] })
+		slices.Sort(ps)
 		total := int64(0)
 		for _, p := range ps {
 			total += f.counted[cell{video, p}].Net()

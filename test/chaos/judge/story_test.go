@@ -166,7 +166,7 @@ func (s *story) judge(t *testing.T) (violated, verdict string) {
 	}
 	var out strings.Builder
 	hold := s.ledger().Judge(&out, answers, s.calm)
-	for _, line := range strings.Split(out.String(), "\n") {
+	for line := range strings.SplitSeq(out.String(), "\n") {
 		if name, _, is := strings.Cut(line, " VIOLATED"); is {
 			violated += name + " "
 		}

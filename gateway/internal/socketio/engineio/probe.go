@@ -31,16 +31,14 @@ func (s *Server) upgradeSession(w http.ResponseWriter, r *http.Request, session 
 		l.close(Overlap)
 		return
 	}
-	s.running.Add(1)
-	go func() {
-		defer s.running.Done()
+	s.running.Go(func() {
 		if !session.handOver(l) {
 			session.unclaim()
 			l.close(ParseError)
 			return
 		}
 		session.Close(session.read(l))
-	}()
+	})
 }
 
 // claim begins an upgrade and reports whether it did: a session can be upgraded only once,

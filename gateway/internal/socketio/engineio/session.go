@@ -169,13 +169,11 @@ func (s *Session) Go(f func()) {
 	if s.closed {
 		return
 	}
-	s.server.running.Add(1)
-	go func() {
-		defer s.server.running.Done()
+	s.server.running.Go(func() {
 		s.receiving.take()
 		defer s.receiving.give()
 		f()
-	}()
+	})
 }
 
 // Close ends the session, unless it has already ended. It does not wait: Receiver.Closed is called on

@@ -63,18 +63,19 @@ func (d *Document) Check(value string, path ...string) error {
 }
 
 func (d *Document) schema(path []string) (*jsonschema.Schema, error) {
-	pointer := "#"
+	var pointer strings.Builder
+	pointer.WriteString("#")
 	for _, member := range path { // escape each member for a JSON pointer (RFC 6901), and then for a URL
 		member = strings.NewReplacer("~", "~0", "/", "~1").Replace(member)
-		pointer += "/" + strings.NewReplacer("%", "%25", "{", "%7B", "}", "%7D", " ", "%20").Replace(member)
+		pointer.WriteString("/" + strings.NewReplacer("%", "%25", "{", "%7B", "}", "%7D", " ", "%20").Replace(member))
 	}
-	if s := d.schemas[pointer]; s != nil {
+	if s := d.schemas[pointer.String()]; s != nil {
 		return s, nil
 	}
-	s, err := d.compiler.Compile(location + pointer)
+	s, err := d.compiler.Compile(location + pointer.String())
 	if err != nil {
-		return nil, fmt.Errorf("schema %s: %w", pointer, err)
+		return nil, fmt.Errorf("schema %s: %w", pointer.String(), err)
 	}
-	d.schemas[pointer] = s
+	d.schemas[pointer.String()] = s
 	return s, nil
 }

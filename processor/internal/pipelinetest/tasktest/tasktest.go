@@ -20,8 +20,6 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/kafka/markers"
 	"distributed-counter/internal/kafka/reach"
-	"distributed-counter/internal/kafka/schema"
-	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
@@ -71,14 +69,10 @@ func (s *Site) wire(partitions int) {
 	s.reports.out = s.Output()
 	metrics := health.NewMetrics(s.Metrics)
 	e := &task.Env{
-		Shared: settings.Shared{
-			Topics: s.Topics, Group: "g", Brokers: s.Kafka.ListenAddrs(),
-			Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
-		},
-		Processor: settings.Processor{
-			RepartitionPartitions: partitions, OutputPartitions: [3]int{2, 1, 1}, Grace: 5 * time.Second,
-			IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
-		},
+		Topics: s.Topics, Group: "g", Brokers: s.Kafka.ListenAddrs(),
+		Pane: time.Minute, CommitInterval: 100 * time.Millisecond,
+		RepartitionPartitions: partitions, OutputPartitions: [3]int{2, 1, 1}, Grace: 5 * time.Second,
+		IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
 		Clock: new(commit.Clock), Pacer: new(pace.Pacer), Metrics: metrics,
 		Log: slog.New(slog.NewTextHandler(&s.reports, nil)),
 	}
@@ -92,10 +86,8 @@ func (s *Site) wire(partitions int) {
 		},
 	}
 	e.TopicSet = &topics.Set{
-		Config: schema.Config{
-			Topics: s.Topics, IngestionPartitions: 1, RepartitionPartitions: partitions, Viewers: viewers,
-			OutputPartitions: e.OutputPartitions, Replication: 1, IngestionRetention: 24 * time.Hour,
-		},
+		Topics: s.Topics, IngestionPartitions: 1, RepartitionPartitions: partitions, Viewers: viewers,
+		OutputPartitions: e.OutputPartitions, Replication: 1, IngestionRetention: 24 * time.Hour,
 		Brokers: e.Brokers, Client: cl, Admin: admin, Links: new(reach.Links), Log: e.Log, Health: &s.reports,
 		IDs: make(map[string]window.TopicID), OnConfigs: e.Producers.Limits.Learn, OnWait: func(error) {},
 		BeforeCreate: func(context.Context, kadm.TopicDetails) error { return nil },

@@ -407,7 +407,7 @@ func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
 }
 
 func like(viewer, video string) ledger.Entry {
-	return ledger.Entry{Intent: pairs.Intent{Op: pairs.Like, Viewer: viewer, Video: video}}
+	return ledger.Entry{Op: pairs.Like, Viewer: viewer, Video: video}
 }
 
 func newLedger(committed rows) *ledger.Ledger {
@@ -464,7 +464,7 @@ func TestForwardedErasureSparesOnlyLaterLikes(t *testing.T) {
 		k := &kafka{rows: rows{}, sums: map[ledger.Sum]int64{}}
 		l := newLedger(k.rows)
 		click := pairs.Intent{Op: later, Viewer: "ann", Video: "dog", Sent: 2}
-		erasure := ledger.Entry{Intent: pairs.Intent{Op: pairs.Erase, Viewer: "ann", Sent: 1}}
+		erasure := ledger.Entry{Op: pairs.Erase, Viewer: "ann", Sent: 1}
 		erasure.YieldTo(click)
 		for _, e := range []ledger.Entry{like("ann", "cat"), {Intent: click}, erasure} {
 			_, err := l.Apply([]ledger.Entry{e}, 100)
@@ -488,7 +488,7 @@ func TestListOfImportsIsBounded(t *testing.T) {
 		var want []pairs.Imported
 		for i := range pairs.MaxImports + 1 {
 			p := &pairs.Parcel{ID: [16]byte{byte(i)}, Last: i == finished}
-			_, err := l.Apply([]ledger.Entry{{Intent: pairs.Intent{Op: pairs.Import, Parcel: p}}}, 100)
+			_, err := l.Apply([]ledger.Entry{{Op: pairs.Import, Parcel: p}}, 100)
 			must(t, err)
 			if i != forgotten {
 				want = append(want, pairs.Imported{ID: fmt.Sprintf("%x", p.ID), Parcels: 1})

@@ -33,7 +33,7 @@ type options struct {
 }
 
 func main() {
-	o := options{Config: judge.Config{Topics: judge.DefaultTopics()}}
+	o := options{Topics: judge.DefaultTopics()}
 	flag.StringVar(&o.brokers, "brokers", "localhost:9094", "addresses of Kafka, host:port, separated by commas")
 	flag.StringVar(&o.answers, "answers", "", "the log of the API's answers, as package load writes it")
 	flag.DurationVar(&o.Pane, "pane", 2*time.Second, "length of a pane")
