@@ -14,10 +14,10 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "deploy/kubernetes"
 OVERLAYS = ["dev", "production"]
-KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.1"  # used if kubectl is missing
+KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.3"  # used if kubectl is missing
 OPERATORS = {
-    "github.com/kedacore/keda/v2@v2.20.2": "config/crd/bases",
-    "github.com/prometheus-operator/prometheus-operator@v0.93.0": "example/prometheus-operator-crd",
+    "github.com/kedacore/keda/v2@v2.21.2": "config/crd/bases",
+    "github.com/prometheus-operator/prometheus-operator@v0.96.0": "example/prometheus-operator-crd",
 }
 
 

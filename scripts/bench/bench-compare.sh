@@ -11,7 +11,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 
-benchstat=golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da # pinned here, to keep it out of go.mod
+benchstat=golang.org/x/perf/cmd/benchstat@v0.0.0-20260929162123-406019bb8b68 # pinned here, to keep it out of go.mod
 
 old=${1:-} what=${2:-} rounds=${3:-}
 shift 3 || die "usage: make bench-compare OLD=<commit> WHAT=throughput ROUNDS=5 BENCH=\"-work zipf\""

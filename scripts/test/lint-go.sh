@@ -6,6 +6,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/gotool.sh
 
-go_tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0 "about three minutes"
+go_tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.16.0 "about three minutes"
 cd "$module"
 exec "$tool" run --max-issues-per-linter 0 --max-same-issues 0 "${@:-./...}"
