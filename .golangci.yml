@@ -70,6 +70,8 @@ linters:
           msg: logs go through log/slog
         - pattern: ^kgo\.NewClient$
           msg: kclient.New adds the options that all clients share
+        - pattern: ^kadm\.Client\.ListOffsetsAfterMilli$
+          msg: Kafka can find nothing after a trim; kclient.ListSince checks that answer
     lll:
       line-length: 120
       tab-width: 4

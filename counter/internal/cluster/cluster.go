@@ -71,7 +71,7 @@ func (c *Cluster) connect(r *retries, limit func() time.Duration) (err error) {
 	c.Kafka = slices.Concat(c.Kafka, []kgo.Opt{kgo.WithHooks(r)}, c.Links.Retrying(limit))
 	c.Client, err = kclient.New(c.Options(kgo.MetadataMinAge(250 * time.Millisecond))...)
 	c.Admin = kadm.NewClient(c.Client)
-	c.List = kclient.Lister{Admin: c.Admin, Patience: limit}
+	c.List = kclient.Lister{Client: c.Client, Patience: limit}
 	return err
 }
 

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/reader"
+	"distributed-counter/internal/kafka/kclient"
 )
 
 const (
@@ -32,7 +33,7 @@ func (f observer) measureLags(ctx context.Context, s *sight) {
 	for _, stage := range s.stages {
 		topics = append(topics, stage.topic)
 	}
-	recent, err := f.Admin.ListOffsetsAfterMilli(ctx, s.now().Add(-keepsUpWithin).UnixMilli(), topics...)
+	recent, err := kclient.ListSince(ctx, f.Client, s.now().Add(-keepsUpWithin).UnixMilli(), topics...)
 	if err != nil || recent.Error() != nil {
 		return
 	}

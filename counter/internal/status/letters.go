@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/terminal"
 )
 
@@ -22,7 +23,7 @@ func (f observer) deadLetters(ctx context.Context, s *sight) error {
 		return nil
 	}
 	// A failure only makes the search begin earlier.
-	recent, _ := f.Admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), topic)
+	recent, _ := kclient.ListSince(ctx, f.Client, since.UnixMilli(), topic)
 	for partition := range s.stable[topic] {
 		r := s.readable(topic, partition)
 		r.From = max(r.From, recent[topic][partition].Offset)

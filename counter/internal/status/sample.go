@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/suspect"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
@@ -66,7 +67,7 @@ func (f observer) sampleLikes(ctx context.Context, s *sight) {
 	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
 	// A failure only makes the sample begin earlier.
-	recent, _ := f.Admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), topic)
+	recent, _ := kclient.ListSince(ctx, f.Client, since.UnixMilli(), topic)
 	var reading errgroup.Group
 	reading.SetLimit(sampleReaders)
 	for partition := range s.stable[topic] {

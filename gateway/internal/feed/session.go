@@ -53,7 +53,7 @@ func (f *Feed) session(ctx context.Context) error {
 	}
 	defer client.Close()
 	defer f.backfill.close()
-	s := &session{Feed: f, client: client, survey: survey{&f.cfg, kadm.NewClient(client)},
+	s := &session{Feed: f, client: client, survey: survey{&f.cfg, client, kadm.NewClient(client)},
 		emptied: make(chan kclient.Offsets, 1), opened: make(chan *opening, 1)}
 	facts, err := s.awaitKafka(ctx)
 	if err != nil {

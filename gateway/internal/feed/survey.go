@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/internal/resume"
 	"distributed-counter/internal/kafka/follow"
@@ -18,8 +19,9 @@ import (
 
 // survey asks Kafka for the facts from which a feed begins.
 type survey struct {
-	cfg   *env
-	kafka *kadm.Client
+	cfg    *env
+	client *kgo.Client
+	kafka  *kadm.Client // wraps client
 }
 
 // layout returns the layout of the topics. It fails if a topic is missing.
@@ -83,7 +85,7 @@ func (s survey) compare(ctx context.Context, saved *resume.State, f *resume.Fact
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	for _, topic := range s.cfg.topics() {
-		lost, err := follow.Rewritten(ctx, s.kafka, topic, saved.Topics[topic].Next, saved.Latest())
+		lost, err := follow.Rewritten(ctx, s.client, topic, saved.Topics[topic].Next, saved.Latest())
 		if err != nil {
 			return err
 		}
@@ -101,7 +103,7 @@ func (s survey) compare(ctx context.Context, saved *resume.State, f *resume.Fact
 // recalled lists the first final counts of the last few panes before an instant.
 func (s survey) recalled(ctx context.Context, ms int64) (kadm.ListedOffsets, error) {
 	since := ms - resume.Recall*s.cfg.Pane.Milliseconds()
-	return s.kafka.ListOffsetsAfterMilli(ctx, since, s.cfg.Topics.Aggregations[:]...)
+	return kclient.ListSince(ctx, s.client, since, s.cfg.Topics.Aggregations[:]...)
 }
 
 func marks(listed kadm.ListedOffsets) map[kclient.Partition]resume.Mark {

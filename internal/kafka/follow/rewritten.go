@@ -8,6 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafka/kclient"
 )
 
 // Rewritten returns the partitions that have lost records before a reader's next offsets, each with the offset at
@@ -16,9 +19,9 @@ import (
 // Only time can show this after Kafka's folder was put back from a copy, since new records then get the offsets and
 // the leader epochs of the lost ones.
 func Rewritten(
-	ctx context.Context, admin *kadm.Client, topic string, next map[int32]int64, newest int64,
+	ctx context.Context, cl *kgo.Client, topic string, next map[int32]int64, newest int64,
 ) (map[int32]int64, error) {
-	later, err := admin.ListOffsetsAfterMilli(ctx, newest+1, topic)
+	later, err := kclient.ListSince(ctx, cl, newest+1, topic)
 	// A broker cannot search a batch that nobody can read. That must not keep a reader from starting for good.
 	maps.DeleteFunc(later[topic], func(_ int32, o kadm.ListedOffset) bool {
 		return errors.Is(o.Err, kerr.CorruptMessage) || errors.Is(o.Err, kerr.InvalidRecord) ||

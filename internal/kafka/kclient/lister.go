@@ -20,7 +20,7 @@ const BrokerRestart = time.Minute
 // Lister lists topics and offsets, and asks again while a broker is away. An admin client gives up on a partition
 // without a leader at once, and on metadata after four tries, whatever its options say.
 type Lister struct {
-	Admin    *kadm.Client
+	Client   *kgo.Client
 	Patience func() time.Duration
 	// Waiting gets the reason once a question has failed for ten seconds. It may be nil.
 	Waiting func(error)
@@ -29,13 +29,15 @@ type Lister struct {
 // ListerOf returns a Lister that is as patient as a client is with its other requests.
 func ListerOf(cl *kgo.Client) Lister {
 	limit := cl.OptValue(kgo.RetryTimeoutFn).(func(int16) time.Duration)
-	return Lister{Admin: kadm.NewClient(cl), Patience: func() time.Duration { return limit(kmsg.Metadata.Int16()) }}
+	return Lister{Client: cl, Patience: func() time.Duration { return limit(kmsg.Metadata.Int16()) }}
 }
+
+func (l Lister) admin() *kadm.Client { return kadm.NewClient(l.Client) }
 
 // Topics describes topics.
 func (l Lister) Topics(ctx context.Context, names ...string) (listed kadm.TopicDetails, err error) {
 	l.Repeat(ctx, func() error {
-		listed, err = l.Admin.ListTopics(ctx, names...)
+		listed, err = l.admin().ListTopics(ctx, names...)
 		return err
 	})
 	return listed, err
@@ -43,27 +45,27 @@ func (l Lister) Topics(ctx context.Context, names ...string) (listed kadm.TopicD
 
 // Start lists the first offsets.
 func (l Lister) Start(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.Admin.ListStartOffsets(ctx, topics...) })
+	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.admin().ListStartOffsets(ctx, topics...) })
 }
 
 // Stable lists the last stable offsets.
 func (l Lister) Stable(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.Admin.ListCommittedOffsets(ctx, topics...) })
+	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.admin().ListCommittedOffsets(ctx, topics...) })
 }
 
 // End lists the offsets after the last records.
 func (l Lister) End(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.Admin.ListEndOffsets(ctx, topics...) })
+	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.admin().ListEndOffsets(ctx, topics...) })
 }
 
 // Newest lists the records with the latest timestamps.
 func (l Lister) Newest(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.Admin.ListMaxTimestampOffsets(ctx, topics...) })
+	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.admin().ListMaxTimestampOffsets(ctx, topics...) })
 }
 
 // Since lists the first records at or after a time in Unix milliseconds, or the end offset where there is none.
 func (l Lister) Since(ctx context.Context, at int64, topics ...string) (kadm.ListedOffsets, error) {
-	return l.list(ctx, func() (kadm.ListedOffsets, error) { return l.Admin.ListOffsetsAfterMilli(ctx, at, topics...) })
+	return l.list(ctx, func() (kadm.ListedOffsets, error) { return ListSince(ctx, l.Client, at, topics...) })
 }
 
 func (l Lister) list(

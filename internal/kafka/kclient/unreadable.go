@@ -43,7 +43,7 @@ func FindUnreadable(
 		return nil, fmt.Errorf("find the leader of %s/%d: %w", topic, partition, err)
 	}
 	for {
-		got, err := fetch(ctx, cl, listed[topic], partition, next)
+		got, err := fetch(ctx, cl, listed[topic], partition, next, readCommitted)
 		if err != nil {
 			return nil, fmt.Errorf("fetch a record batch of %s/%d: %w", topic, partition, err)
 		}
@@ -59,17 +59,22 @@ func FindUnreadable(
 	}
 }
 
+// The isolation levels of a fetch.
+const (
+	readUncommitted int8 = iota
+	readCommitted
+)
+
 func fetch(
-	ctx context.Context, cl *kgo.Client, topic kadm.TopicDetail, partition int32, next int64,
+	ctx context.Context, cl *kgo.Client, topic kadm.TopicDetail, partition int32, next int64, isolation int8,
 ) (*kmsg.FetchResponseTopicPartition, error) {
-	const readCommitted = 1
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset = partition, next
 	p.PartitionMaxBytes = fetchBytes // a broker sends at least one whole batch, however large it is
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID, t.Partitions = topic.Topic, topic.ID, []kmsg.FetchRequestTopicPartition{p}
 	req := kmsg.NewPtrFetchRequest()
-	req.MaxBytes, req.IsolationLevel, req.Topics = fetchBytes, readCommitted, []kmsg.FetchRequestTopic{t}
+	req.MaxBytes, req.IsolationLevel, req.Topics = fetchBytes, isolation, []kmsg.FetchRequestTopic{t}
 	answer, err := cl.Broker(int(topic.Partitions[partition].Leader)).RetriableRequest(ctx, req)
 	if err != nil {
 		return nil, err

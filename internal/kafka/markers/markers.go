@@ -141,7 +141,7 @@ func (g *Guard) search(ctx context.Context, id string, sought witness) (_ Outcom
 	sought.unique = offered.HasNewTransactions()
 	admin := kadm.NewClient(g.Client)
 	near := func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-		return admin.ListOffsetsAfterMilli(ctx, max(sought.at.Add(-nearby).UnixMilli(), 0), topics...)
+		return kclient.ListSince(ctx, g.Client, max(sought.at.Add(-nearby).UnixMilli(), 0), topics...)
 	}
 	ask := func(topic string, partition int32) (witness, error) {
 		w := sought

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
 )
@@ -154,9 +155,9 @@ func checkLeader(answered, known int32) error {
 // ListOffset returns an offset of one partition. It refuses an end offset from a leader before the given epoch. It
 // does not use kadm, which asks for all partitions of the topic and fails if any of them has no leader.
 func ListOffset(
-	ctx context.Context, cl kmsg.Requestor, which WhichOffset, at health.TopicPartition, epoch int32,
+	ctx context.Context, cl *kgo.Client, which WhichOffset, at health.TopicPartition, epoch int32,
 ) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	asking, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
 	partition := kmsg.NewListOffsetsRequestTopicPartition()
 	partition.Partition, partition.Timestamp = at.Partition, which.timestamp
@@ -165,7 +166,7 @@ func ListOffset(
 	req.Topics = []kmsg.ListOffsetsRequestTopic{
 		{Topic: at.Topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{partition}},
 	}
-	resp, err := req.RequestWith(ctx, cl)
+	resp, err := req.RequestWith(asking, cl)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
 		err = kerr.UnknownTopicOrPartition
 	}
@@ -182,10 +183,18 @@ func ListOffset(
 		return 0, fmt.Errorf("list offsets of %s/%d: %w", at.Topic, at.Partition, err)
 	}
 	offset := resp.Topics[0].Partitions[0].Offset
-	if offset < 0 && which.timestamp >= 0 {
-		return ListOffset(ctx, cl, AtEnd, at, epoch)
+	if offset >= 0 || which.timestamp < 0 {
+		return offset, nil
 	}
-	return offset, nil
+	end := kadm.ListedOffset{Topic: at.Topic, Partition: at.Partition}
+	if end.Offset, err = ListOffset(ctx, cl, AtEnd, at, epoch); err != nil {
+		return 0, err
+	}
+	first := kclient.CheckNoneSince(ctx, cl, which.timestamp, end, health.RequestTimeout)
+	if errors.Is(first.Err, kerr.CorruptMessage) {
+		return ListOffset(ctx, cl, AtStart, at, epoch)
+	}
+	return first.Offset, first.Err
 }
 
 // Unread estimates how many offsets of a partition can be read from the offset next on. It sends no

@@ -107,7 +107,7 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	unrecorded := !p.empty && p.Origin != origin
 	var lost map[int32]int64
 	if p.Newest > 0 {
-		if lost, err = follow.Rewritten(ctx, kadm.NewClient(c.client), c.topic, p.Next, p.Newest); err != nil {
+		if lost, err = follow.Rewritten(ctx, c.client, c.topic, p.Next, p.Newest); err != nil {
 			return err
 		}
 	}

@@ -219,7 +219,7 @@ FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
 		}
 		m.remember(map[partition]int64{{row[0], part}: next})
 		if newest > 0 {
-			lost, err := follow.Rewritten(ctx, m.admin, row[0], map[int32]int64{part: next}, newest)
+			lost, err := follow.Rewritten(ctx, m.requests, row[0], map[int32]int64{part: next}, newest)
 			if err != nil {
 				return nil, err
 			}
