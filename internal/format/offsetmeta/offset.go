@@ -20,7 +20,7 @@ import (
 //	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   3b7bb7e1
 //	fleet=GROUP,TOPIC,…    partition 0; see [Name] for the order      3b7bb7e1
 //	retention=86400000     partition 0; the value may be empty        82bfbe39
-//	trim=refused           partition 0; see Refused                   unreleased
+//	trim=refused           partition 0; see Refused                   686fcfa2
 //	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                82bfbe39
 //	behind=1800000000      VIEWER, in a backlog                       82bfbe39
 //	read=HOST:PORT         VIEWER                                     bbed283f
