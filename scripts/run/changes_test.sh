@@ -121,8 +121,8 @@ test_a_restart_keeps_all_processors_and_shows_no_value() {
   typed "make stop-processor" >/dev/null
 }
 
-test_a_process_of_an_earlier_release_is_judged_by_its_age() {
-  checkout earlier
+test_a_process_without_a_record_is_judged_by_its_age() {
+  checkout unrecorded
   typed "make start-api" >/dev/null
   rm data/run/api.build
   silent "no edit" "make start-api"

@@ -20,7 +20,6 @@ import (
 //	copies   2 for their number, and 4 + 1 for each; or none
 //	state    1: able is 0, unable 1, and wary 2
 //	notes    "standing: host=H admin=A missed=2,3 aside=F "
-//	closing  "knows-chores shares imports"
 //
 // The folder F is escaped as in a URL's query. Readers ignore words that they do not know.
 type Join struct {
@@ -38,9 +37,6 @@ const (
 	notesMark    = "standing:"
 	longestAddr  = 1 << 10
 	longestNotes = 400
-
-	// closing is for the counter of 0.14.0, which refuses to change totals unless every member has these words.
-	closing = "knows-chores shares imports"
 )
 
 // The states of a member.
@@ -63,8 +59,7 @@ func (j Join) Append(b []byte) []byte {
 		}
 	}
 	b = append(b, j.state())
-	b = append(b, j.notes()...)
-	return append(b, closing...)
+	return append(b, j.notes()...)
 }
 
 func (s Standing) state() byte {

@@ -48,11 +48,13 @@ func recordings(tb testing.TB) (all []recording) {
 }
 
 func TestJoinsOfReleases(t *testing.T) {
-	for _, r := range recordings(t) {
+	all := recordings(t)
+	for _, r := range all {
 		want := members()[r.member]
 		if !bytes.Contains(r.data, []byte(notesMark)) {
 			want.Host, want.Admin = "", ""
-		} else if got := want.Append(nil); !bytes.Equal(got, r.data) {
+		}
+		if got := want.Append(nil); r.release == all[len(all)-1].release && !bytes.Equal(got, r.data) {
 			t.Errorf("%s %s: encoded as %q, want %q", r.release, r.member, got, r.data)
 		}
 		if got := ParseJoin(r.data); !reflect.DeepEqual(got, want) {

@@ -32,15 +32,14 @@ type processor struct {
 }
 
 // start starts a member. The member's session does not time out during the test.
-func start(t *testing.T, cluster *kafkatest.Cluster, others ...kgo.GroupBalancer) *processor {
+func start(t *testing.T, cluster *kafkatest.Cluster) *processor {
 	t.Helper()
 	p := &processor{peers: Listen(Config{Addr: ":0", Host: "127.0.0.1", Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(nil)})}
 	p.m = p.peers.Join("group")
-	balancers := append([]kgo.GroupBalancer{p.m.Balancer()}, others...)
 	var err error
 	p.cl, err = kgo.NewClient(
 		kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(p.dial), kgo.ConsumerGroup("group"), kgo.ConsumeTopics(topic),
-		kgo.Balancers(balancers...), kgo.SessionTimeout(4*time.Minute), kgo.RebalanceTimeout(4*time.Minute), kgo.HeartbeatInterval(500*time.Millisecond),
+		kgo.Balancers(p.m.Balancer()), kgo.SessionTimeout(4*time.Minute), kgo.RebalanceTimeout(4*time.Minute), kgo.HeartbeatInterval(500*time.Millisecond),
 		kgo.DisableAutoCommit(),
 		kgo.OnPartitionsAssigned(func(_ context.Context, _ *kgo.Client, got map[string][]int32) { p.own(got[topic], true) }),
 		kgo.OnPartitionsRevoked(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) { p.own(lost[topic], false) }),
@@ -211,19 +210,4 @@ func TestPeerLeavesWhileAMemberJoins(t *testing.T) {
 	})
 	a.m.joined([]Member{{"b", b.peers.id, b.peers.addr}}, nil)
 	eventually(t, "the remaining member owns all partitions", func() bool { return a.owns() == 6 })
-}
-
-// A processor of 0.14.0 also offers the Kafka client's built-in protocol, cooperative-sticky.
-func TestMembersOfTwoVersionsShareAGroup(t *testing.T) {
-	cluster := newCluster(t)
-	old := start(t, cluster, kgo.CooperativeStickyBalancer())
-	eventually(t, "the member of the old version owns all partitions", func() bool { return old.owns() == 6 })
-	a := start(t, cluster)
-	eventually(t, "the members share the partitions, and watch each other", func() bool {
-		return old.owns() == 3 && a.owns() == 3 && old.connected() == 1 && a.connected() == 1
-	})
-	again := start(t, cluster, kgo.CooperativeStickyBalancer())
-	eventually(t, "a member of the old version can join", func() bool {
-		return old.owns() == 2 && a.owns() == 2 && again.owns() == 2 && a.connected() == 2
-	})
 }

@@ -11,7 +11,7 @@ built_store() { sed -n 's/^store=//p' dist/.store 2>/dev/null || true; }
 record_build() { say "$CODE_CKSUM $(built_store)" >"$RUN/$1.build"; }
 
 # compare_code NAME CKSUM FILE warns if a program was built from other code than this folder has. FILE is as old as
-# that build. A program that docker compose or an earlier release has built has no CKSUM, so only the times tell.
+# that build. A program that docker compose has built has no CKSUM, so only the times tell.
 compare_code() {
   local saved
   [ "$2" != "$CODE_CKSUM" ] || return 0
@@ -58,8 +58,7 @@ record_services() {
 compare_process() {
   local pid cksum="" store="" names=""
   pid=$(process_pid "$1") || return 0
-  # An earlier release leaves the record of another start behind.
-  [ "$RUN/$1.pid" -nt "$RUN/$1.build" ] || read -r cksum store <"$RUN/$1.build"
+  [ ! -e "$RUN/$1.build" ] || read -r cksum store <"$RUN/$1.build"
   compare_code "$1" "$cksum" "$RUN/$1.pid"
   [ ! -r "/proc/$pid/environ" ] || names=$(changed_settings "$asked" <"/proc/$pid/environ")
   [[ $asked != processor || -z $store || $store == "$(built_store)" ]] || names+=" STORE"

@@ -162,7 +162,7 @@ func (f *fleet) measureRow(ctx context.Context, path, kind string) error {
 	r.print()
 	metrics, err := f.processor.Metrics(ctx)
 	fmt.Printf("  ready after %.1f s", ready.Seconds())
-	if n := metrics["likes_store_lookups_total"]; n > 0 { // older processors lack the metric
+	if n := metrics["likes_store_lookups_total"]; n > 0 {
 		fmt.Printf("; %.0f look-ups of %.1f µs", n, metrics["likes_store_lookup_seconds_total"]*1e6/n)
 	}
 	fmt.Println()

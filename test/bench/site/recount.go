@@ -63,18 +63,12 @@ func (s *site) awaitTotals(ctx context.Context, within time.Duration, videos ...
 }
 
 func (s *site) checkTotals(ctx context.Context, videos []string) error {
-	var got struct {
-		Totals map[string]int
-		Videos []struct{ Total int } // from a gateway without /totals
-	}
-	if err := s.get(ctx, s.totals+"?ids="+strings.Join(videos, ","), "", &got); err != nil {
+	var got struct{ Totals map[string]int }
+	if err := s.get(ctx, "/totals?ids="+strings.Join(videos, ","), "", &got); err != nil {
 		return err
 	}
-	for i, video := range videos {
+	for _, video := range videos {
 		total := got.Totals[video]
-		if i < len(got.Videos) {
-			total = got.Videos[i].Total
-		}
 		if want := s.acknowledged.of(video); total != want {
 			return fmt.Errorf("the total of %s is %d, but %d likes were acknowledged", video, total, want)
 		}

@@ -168,7 +168,7 @@ func (b *bench) streams(ctx context.Context, _ string) error {
 			continue
 		}
 		var all errgroup.Group
-		for _, path := range slices.Compact([]string{s.totals, "/videos/likes"}) {
+		for _, path := range []string{"/totals", "/videos/likes"} {
 			all.Go(func() error { return s.follow(ctx, path+"/stream", span) })
 		}
 		all.Go(func() error { _, err := paced(span, time.Second/viralRate, likeCat)(ctx, s); return err })

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,7 +12,6 @@ import (
 	"sync/atomic"
 
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/test/bench/internal/probe"
 	"distributed-counter/test/bench/internal/rig"
 	"distributed-counter/test/bench/program"
 )
@@ -40,7 +38,6 @@ var notInBench = regexp.MustCompile(`^LIKES_[A-Z]|(BROKERS|_DIR|API_ADDR|GATEWAY
 // site is a running installation.
 type site struct {
 	name, api, gateway string
-	totals             string // the path at which buttons read
 	peer               bool
 	run                *rig.Run
 	env                []string
@@ -67,7 +64,7 @@ func (b *bench) start(ctx context.Context, run *rig.Run, who string, days int) (
 	if err := errors.Join(errAPI, err); err != nil {
 		return nil, err
 	}
-	s := &site{name: who, api: "http://" + api, gateway: "http://" + gateway, totals: "/totals", run: run}
+	s := &site{name: who, api: "http://" + api, gateway: "http://" + gateway, run: run}
 	env := []string{"COUNTER_API_ADDR=" + api, "COUNTER_GATEWAY_ADDR=" + gateway, "COUNTER_DATA_DIR=" + run.Path(who)}
 	names := []string{who}
 	database, pool, _ := strings.Cut(who, ":")
@@ -98,9 +95,6 @@ func (b *bench) start(ctx context.Context, run *rig.Run, who string, days int) (
 		s.parts = append(s.parts, p)
 	}
 	err = s.readTotals(ctx, 0)
-	if refused, is := errors.AsType[*probe.StatusError](err); is && refused.Status == http.StatusNotFound {
-		s.totals, err = "/videos/likes", nil // an earlier release
-	}
 	if err == nil && days != unaged {
 		// Processors look for their mark in the last running counts, and the prepared ones have none.
 		err = errors.Join(s.newLike(ctx, "cat"), s.recount(ctx))

@@ -39,11 +39,11 @@ var queries = func() (all [pages]string) {
 	return all
 }()
 
-func (s *site) readTotals(ctx context.Context, _ int) error { return s.read(ctx, s.totals, "") }
+func (s *site) readTotals(ctx context.Context, _ int) error { return s.read(ctx, "/totals", "") }
 
 func (s *site) readCounts(ctx context.Context, _ int) error {
 	if s.peer { // it has no windows
-		return s.read(ctx, s.totals, "")
+		return s.read(ctx, "/totals", "")
 	}
 	return s.read(ctx, "/videos/likes", "")
 }

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"time"
 
 	"distributed-counter/test/bench/internal/rig"
@@ -217,11 +216,5 @@ func whenReady(ctx context.Context, o options, p *program.Program) readiness {
 // environment returns the processor's settings that differ from the defaults, apart from those of the rig. Event
 // time is the timestamp that the benchmark gave each like.
 func environment(o options) []string {
-	env := []string{"MODE=prod", "COUNTER_EVENT_TIME=create"}
-	// Older processors have no setting for their memory, and use as much memory as they need.
-	if help, err := exec.Command(o.processor, "-h").Output(); err == nil &&
-		strings.Contains(string(help), "COUNTER_MEMORY_MIB") {
-		env = append(env, fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory))
-	}
-	return env
+	return []string{"MODE=prod", "COUNTER_EVENT_TIME=create", fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory)}
 }

@@ -60,7 +60,7 @@ func Partitions(n int) []string {
 }
 
 // OwnTopics gives the run topics of its own. The group and the ingestion topic have the given name, and the names of
-// the other topics begin with it. It does not use COUNTER_PREFIX, which older programs lack.
+// the other topics begin with it.
 func (r *Run) OwnTopics(name string) {
 	t := likes.Topics{Ingestion: name, Repartition: name + "-log", Live: name + "-live", Dead: name + "-dead"}
 	r.Env = append(r.Env, "KAFKA_GROUP_ID_FOR_WORKER="+name,
