@@ -5,7 +5,6 @@ package main_test
 import (
 	"archive/zip"
 	"bytes"
-	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -74,10 +73,7 @@ func TestBuildIsReproducible(t *testing.T) {
 // Lambda loads the bootstrap at each cold start. Only CI enforces the bound, so that it stops no user's own edit.
 func TestBootstrapStaysSmall(t *testing.T) {
 	race.SkipShort(t)
-	bound := int64(15_200_000)
-	if version.Compare(runtime.Version(), "go1.27") >= 0 {
-		bound += 500_000 // its standard library is larger, above all encoding/json
-	}
+	const bound = 15_700_000
 	info, err := os.Stat(filepath.Join(deployed(t, "..", "own"), "bootstrap"))
 	if err != nil {
 		t.Fatal(err)

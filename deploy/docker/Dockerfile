@@ -8,7 +8,7 @@
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.
 
-FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS toolchain
+FROM --platform=$BUILDPLATFORM golang:1.27-bookworm AS toolchain
 ENV GOCACHE=/cache/build
 WORKDIR /source
 # The modules are in a layer, because Docker drops idle cache mounts first, and a build would then need the network.

@@ -150,17 +150,17 @@ test_an_old_patch_release_of_go_is_replaced() {
   patched=go$(sed -n 's/^go_patched=\([^ ]*\).*/\1/p' scripts/build/deps.sh)
   want "the version in go.mod" "$(grep -E '^(go|toolchain) ' go.mod | tr -d ' ')" "${patched%.*}.[0-9]"
   machine patch
-  fake_go 1.26.0
-  want "GOTOOLCHAIN=local" "$(go_for_make GOTOOLCHAIN=local)" "go1.26.0 "
+  fake_go 1.27.0
+  want "GOTOOLCHAIN=local" "$(go_for_make GOTOOLCHAIN=local)" "go1.27.0 "
   touch "$dir/offline"
-  want offline "$(go_for_make)" "fetching warning: * go1.26.0 "
-  want "offline again" "$(go_for_make)" "go1.26.0 "
+  want offline "$(go_for_make)" "fetching warning: * go1.27.0 "
+  want "offline again" "$(go_for_make)" "go1.27.0 "
   rm "$dir"/{offline,dist/.go-unfetched}
   fake_go 1.24.4
   want "the Go of Debian 13" "$(go_for_make)" "fetching $patched "
   want "the next build" "$(go_for_make)" "$patched "
-  fake_go 1.26.99
-  want "a newer Go" "$(go_for_make)" "go1.26.99 "
+  fake_go 1.27.99
+  want "a newer Go" "$(go_for_make)" "go1.27.99 "
 }
 
 test_a_go_that_is_too_new_is_replaced() {
@@ -180,10 +180,10 @@ test_an_outdated_patch_release_fails_the_night() {
   rm -f "$dir/bin/go"
   printf '#!/bin/sh\nfor v in $RELEASES; do printf " v0.0.1-go$v.linux-amd64"; done\n' >"$dir/bin/go"
   chmod +x "$dir/bin/go"
-  sed -i.old 's/^go_patched=[^ ]*/go_patched=1.26.9/' "$dir/scripts/build/deps.sh"
+  sed -i.old 's/^go_patched=[^ ]*/go_patched=1.27.9/' "$dir/scripts/build/deps.sh"
   releases() { RELEASES=$1 PATH=$dir/bin:$PATH "$dir/scripts/test/go-release.sh" 2>&1 || say refused; }
-  want "the newest" "$(releases '1.26.8 1.26.9 1.27.12 1.26rc1')" "Go 1.26.9 is the newest patch release"
-  want "a newer one" "$(releases '1.26.10 1.26.9')" "*is 1.26.10: set go_patched*refused"
+  want "the newest" "$(releases '1.27.8 1.27.9 1.28.12 1.27rc1')" "Go 1.27.9 is the newest patch release"
+  want "a newer one" "$(releases '1.27.10 1.27.9')" "*is 1.27.10: set go_patched*refused"
   want "no list" "$(releases '')" "*lists no release*refused"
 }
 
@@ -202,7 +202,7 @@ memory() {
 test_a_build_without_the_memory_does_not_begin() {
   local gb=$((1 << 30)) used=$((400 << 20))
   machine small
-  fake_go 1.26.0
+  fake_go 1.27.0
   want "a server with 1 GB" "$(memory 700 0 0::/)" "*only 700 MiB*swapon*refused"
   want "with swap" "$(memory 700 2048 0::/a/b a/memory.max=max)" ""
   want "LOW_MEMORY=try" "$(LOW_MEMORY=try memory 700 0 0::/)" ""

@@ -25,8 +25,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/rocksdb.sh
 
 go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
-go_patched=1.26.12 # the newest patch release of that version
-go_too_new=1.28    # github.com/cockroachdb/swiss, which Pebble needs, refuses to compile with this Go and later ones
+go_patched=1.27.5 # the newest patch release of that version
+go_too_new=1.28   # github.com/cockroachdb/swiss, which Pebble needs, refuses to compile with this Go and later ones
 packages="g++ librocksdb-dev"
 stamp=dist/.store
 workspace=dist/.work

@@ -37,7 +37,7 @@ check() {
 
 scripts/test/go-release.sh || failed=1
 
-version=v1.10.0
+version=v1.11.0
 tool=dist/tools/govulncheck-$version
 # A tool that was built with an older Go cannot read code for a newer Go, so rebuild the tool if the versions differ.
 if [ "$(go version $tool 2>/dev/null | cut -d ' ' -f 2)" != "$(go env GOVERSION)" ]; then

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// British Columbia stopped changing its clocks in 2026, which the rules in Go 1.26 do not know.
+// British Columbia stopped changing its clocks in 2026, which a host's rules may not know.
 func TestZonesHaveCurrentRules(t *testing.T) {
 	zone, err := ParseZone("america/vancouver")
 	if err != nil {

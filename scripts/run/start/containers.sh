@@ -19,7 +19,7 @@ setting_of() {
 build_image() {
   local program=${1%-1} steps line printed='^#[0-9]+ [0-9]+\.[0-9]+ (.*)'
   # Each build asks the registry about a base image that Docker has not pulled under its name.
-  has_images golang:1.26-bookworm || true
+  has_images golang:1.27-bookworm || true
   if ! docker image inspect "distributed-counter/${program/api/functions}" >/dev/null 2>&1; then
     say "building the image of $1: several minutes the first time"
     scripts/run/compose.sh build "$1"

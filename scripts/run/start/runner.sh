@@ -25,7 +25,7 @@ choose_runner() {
         runner=$(deploy/kafka/start.sh runner)
       fi
       ;;
-    docker) need_docker golang:1.26-bookworm ;;
+    docker) need_docker golang:1.27-bookworm ;;
     host) ;;
     *) die "RUNNER=$runner: expected docker, host or auto" ;;
   esac
