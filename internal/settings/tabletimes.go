@@ -78,7 +78,7 @@ func apiRows() []Setting {
 				}
 				return "http://localhost:8000,http://127.0.0.1:8000"
 			}),
-		row("COUNTER_API_STAGES", "dev,prod", api, "optional path prefixes: /dev/videos/… is the same as /videos/…",
+		row("COUNTER_API_STAGES", "dev,prod", "api, gateway", "optional path prefixes: /dev/videos/… is the same as /videos/…; a gateway tells its page and its button to use the first one",
 			stages(func(s *Settings) *[]string { return &s.API.Stages })),
 		row("COUNTER_API_IN_FLIGHT", "4096", api, "how many likes may wait for Kafka in one process; further likes get status 429",
 			integer(func(s *Settings) *int { return &s.API.InFlight }, 1, 100_000)),
