@@ -132,7 +132,7 @@ func (c *console) abortTransactions(
 	var plan strings.Builder
 	plan.WriteString("This discards all that these producers wrote in their open transactions, also likes. A producer that still runs gets an error:")
 	for _, t := range chosen {
-		plan.WriteString(fmt.Sprintf("\n  %s, open for %s, in %s", t.Owner(), age(time.Since(t.Since)), t.Places()))
+		fmt.Fprintf(&plan, "\n  %s, open for %s, in %s", t.Owner(), age(time.Since(t.Since)), t.Places())
 	}
 	if err := c.confirm(ctx, plan.String(), yes); err != nil {
 		return err

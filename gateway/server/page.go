@@ -114,9 +114,8 @@ func (g *gateway) apiURL(r *http.Request) string {
 		return g.cfg.APIURL
 	}
 	base := origin(r)
-	if i := strings.LastIndexByte(base, ':'); i > strings.LastIndexByte(base, ']') &&
-		i > strings.LastIndexByte(base, '/') {
-		base = base[:i] // without the port
+	if host, port, found := strings.CutLast(base, ":"); found && !strings.ContainsAny(port, "]/") {
+		base = host
 	}
 	return base + g.cfg.APIURL
 }

@@ -19,10 +19,11 @@ type lineLimiter struct {
 
 func (l *lineLimiter) Read(p []byte) (int, error) {
 	n, err := l.text.Read(p)
-	if end := bytes.LastIndexByte(p[:n], '\n'); end >= 0 {
-		l.length = -end - 1
+	if _, begun, found := bytes.CutLast(p[:n], []byte{'\n'}); found {
+		l.length = len(begun)
+	} else {
+		l.length += n
 	}
-	l.length += n
 	if l.length > MaxLine {
 		return n, fmt.Errorf("a line has more than %d MiB", MaxLine>>20)
 	}

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -101,33 +102,30 @@ func TestCollectorRefuses(t *testing.T) {
 // While a collector does not answer, only one call of Flush waits for it. This matters because a
 // Lambda calls Flush before each answer.
 func TestSlowCollectorDelaysOneCall(t *testing.T) {
-	asked, release := make(chan struct{}, 1), make(chan struct{})
-	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		select {
-		case asked <- struct{}{}:
-		default:
+	synctest.Test(t, func(t *testing.T) {
+		asked, release := make(chan struct{}, 1), make(chan struct{})
+		server := httptest.NewTestServer(t, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+			asked <- struct{}{}
+			<-release
+		}))
+		transport := server.Client().Transport
+		tr := trace.New(trace.Config{URL: server.URL, Service: "functions", Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
+		tr.UseTransport(transport)
+		defer tr.Close()
+		defer close(release)
+		parent, _ := tr.Begin("")
+		tr.Start(parent, trace.Server, "like").End()
+		<-asked // the tracer's own goroutine has sent a request
+		for call, want := range []time.Duration{time.Second, 0} {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			began := time.Now()
+			tr.Flush(ctx)
+			cancel()
+			if waited := time.Since(began); waited != want {
+				t.Errorf("call %d of Flush has waited for %v, want %v", call+1, waited, want)
+			}
 		}
-		<-release
-	}))
-	defer server.Close()
-	tr := trace.New(trace.Config{URL: server.URL, Service: "functions", Sampler: trace.Sampler{Share: 1}, Log: slog.New(slog.DiscardHandler)})
-	defer tr.Close()
-	defer close(release)
-	parent, _ := tr.Begin("")
-	tr.Start(parent, trace.Server, "like").End()
-	<-asked // the tracer's own goroutine has sent a request
-	flush := func(patience time.Duration) error {
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
-		defer cancel()
-		tr.Flush(ctx)
-		return ctx.Err()
-	}
-	if err := flush(10 * time.Millisecond); err == nil {
-		t.Error("the first Flush returned before its deadline, although the collector had not answered")
-	}
-	if err := flush(time.Second); err != nil {
-		t.Error("the second Flush waited for the slow collector, want it to return at once")
-	}
+	})
 }
 
 // Without a collector, a program has no tracer, and records nothing.

@@ -84,6 +84,7 @@ func testPlain(t *testing.T, s setup) {
 	w.calm()
 	time.Sleep(6 * pane)
 	w.checkProcesses()
+	w.checkLeaks()
 	w.mustHold()
 }
 

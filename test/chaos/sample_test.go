@@ -4,8 +4,10 @@ package chaos_test
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -59,6 +61,26 @@ func (w *world) processReadings(name, admin string, p *process) []reading {
 	}
 }
 
+// checkLeaks fails the test if the API or a processor has goroutines that nothing can wake.
+func (w *world) checkLeaks() {
+	w.Helper()
+	admins := []string{w.apiAdmin}
+	for _, p := range w.processors {
+		admins = append(admins, p.admin)
+	}
+	for _, admin := range admins {
+		resp, err := http.Get("http://" + admin + "/debug/pprof/goroutineleak?debug=1")
+		if err != nil {
+			w.Fatal(err)
+		}
+		profile, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if err != nil || !bytes.HasPrefix(profile, []byte("goroutineleak profile: total 0\n")) {
+			w.Errorf("the leaked goroutines of %s: %v\n%s", admin, err, profile)
+		}
+	}
+}
+
 // scrape reads /metrics, and returns each metric's sum over its labels.
 func (w *world) scrape(admin string) map[string]float64 {
 	w.Helper()
@@ -71,15 +93,15 @@ func (w *world) scrape(admin string) map[string]float64 {
 	lines := bufio.NewScanner(resp.Body)
 	for lines.Scan() {
 		line := lines.Text()
-		end := strings.LastIndexByte(line, ' ')
-		if end < 0 || line[0] == '#' {
+		series, text, found := strings.CutLast(line, " ")
+		if !found || line[0] == '#' {
 			continue
 		}
-		value, err := strconv.ParseFloat(line[end+1:], 64)
+		value, err := strconv.ParseFloat(text, 64)
 		if err != nil {
 			w.Fatalf("metric %q: %v", line, err)
 		}
-		name, _, _ := strings.Cut(line[:end], "{")
+		name, _, _ := strings.Cut(series, "{")
 		all[name] += value
 	}
 	if err := lines.Err(); err != nil {

@@ -152,4 +152,5 @@ func (w *world) record(h *history, span time.Duration) {
 		<-tick.C
 	}
 	h.add(time.Since(began), w.sample())
+	w.checkLeaks()
 }

@@ -108,18 +108,18 @@ func (p *Program) Metrics(ctx context.Context) (map[string]float64, error) {
 	lines := bufio.NewScanner(resp.Body)
 	for lines.Scan() {
 		line := lines.Text()
-		end := strings.LastIndexByte(line, ' ')
-		if end < 0 || line[0] == '#' {
+		series, text, found := strings.CutLast(line, " ")
+		if !found || line[0] == '#' {
 			continue
 		}
-		value, err := strconv.ParseFloat(line[end+1:], 64)
+		value, err := strconv.ParseFloat(text, 64)
 		if err != nil {
 			return nil, fmt.Errorf("metric %q: %w", line, err)
 		}
-		name, _, labeled := strings.Cut(line[:end], "{")
+		name, _, labeled := strings.Cut(series, "{")
 		all[name] += value
 		if labeled {
-			all[line[:end]] = value
+			all[series] = value
 		}
 	}
 	return all, lines.Err()

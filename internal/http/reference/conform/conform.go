@@ -63,19 +63,19 @@ func (d *Document) Check(value string, path ...string) error {
 }
 
 func (d *Document) schema(path []string) (*jsonschema.Schema, error) {
-	var pointer strings.Builder
-	pointer.WriteString("#")
+	members := []string{"#"}
 	for _, member := range path { // escape each member for a JSON pointer (RFC 6901), and then for a URL
 		member = strings.NewReplacer("~", "~0", "/", "~1").Replace(member)
-		pointer.WriteString("/" + strings.NewReplacer("%", "%25", "{", "%7B", "}", "%7D", " ", "%20").Replace(member))
+		members = append(members, strings.NewReplacer("%", "%25", "{", "%7B", "}", "%7D", " ", "%20").Replace(member))
 	}
-	if s := d.schemas[pointer.String()]; s != nil {
+	pointer := strings.Join(members, "/")
+	if s := d.schemas[pointer]; s != nil {
 		return s, nil
 	}
-	s, err := d.compiler.Compile(location + pointer.String())
+	s, err := d.compiler.Compile(location + pointer)
 	if err != nil {
-		return nil, fmt.Errorf("schema %s: %w", pointer.String(), err)
+		return nil, fmt.Errorf("schema %s: %w", pointer, err)
 	}
-	d.schemas[pointer.String()] = s
+	d.schemas[pointer] = s
 	return s, nil
 }
