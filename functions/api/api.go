@@ -100,7 +100,7 @@ func New(cfg Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := newMetrics(cfg.Registerer)
+	m := newMetrics(cfg.Registerer, cfg.VideosFile.Refused)
 	k, err := newKafka(cfg, m)
 	if err != nil {
 		return nil, err

@@ -309,7 +309,7 @@ func TestMetricsHaveNoIDs(t *testing.T) {
 		"likes_api_requests_total 400 likes": 1, "likes_api_requests_total 404 none": 1,
 		"likes_api_request_duration_seconds likes": 3, "likes_api_request_duration_seconds metadata": 1,
 		"likes_api_request_duration_seconds none": 1,
-		"likes_api_produce_duration_seconds":      2, "likes_api_in_flight": 0, "likes_api_clients_replaced_total": 0,
+		"likes_api_produce_duration_seconds":      2, "likes_api_in_flight": 0, "likes_api_clients_replaced_total": 0, "likes_api_list_refused": 0,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)

@@ -135,7 +135,6 @@ func TestListFromAFile(t *testing.T) {
 		{"a control character", `[{"unique_identifier":"a\n","title":"A"}]`, "video 1 (line 1): control character"},
 		{"a dot", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":".","title":"B"}]`, `video 2 (line 1): video id "." or ".."`},
 		{"two dots", `[{"unique_identifier":"..","title":"A"}]`, `video 1 (line 1): video id "." or ".."`},
-		{"no title", `[{"unique_identifier":"a"}]`, `video 1 (line 1): "title" is missing`},
 		{"repeated id", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":"a","title":"B"}]`,
 			"video 2 (line 1) has the id of video 1"},
 	} {

@@ -26,8 +26,17 @@ type metrics struct {
 // is beyond the longest deadline.
 var durationBuckets = []float64{.001, .002, .004, .01, .02, .05, .1, .2, .5, 1, 2, 4, 8, 16, 32}
 
-func newMetrics(r prometheus.Registerer) *metrics {
+func newMetrics(r prometheus.Registerer, listRefused func() bool) *metrics {
 	auto := promauto.With(r)
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "likes_api_list_refused",
+		Help: "1 while the API serves an older list of videos, because it cannot read the changed COUNTER_VIDEOS_FILE.",
+	}, func() float64 {
+		if listRefused() {
+			return 1
+		}
+		return 0
+	})
 	return &metrics{
 		requests: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_requests_total", Help: "Answered requests, by resource and status code.",

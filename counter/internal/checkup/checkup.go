@@ -21,8 +21,8 @@ const nearlyFull = 90
 // daysNearlyFull is the part of their room from which the days of the history are a problem, as in the gateway's log.
 const daysNearlyFull = 0.8
 
-// gateway is the name of the program that keeps the history.
-const gateway = "gateway"
+// The names of the programs that can have problems although they are ready.
+const api, gateway = "API", "gateway"
 
 // Program is a program with the URL of its admin port.
 type Program struct{ Name, URL string }
@@ -39,7 +39,7 @@ type Server struct {
 func Installed(withDatabase bool) Server {
 	s := Server{
 		Programs: []Program{
-			{"processor", "http://127.0.0.1:9310"}, {"API", "http://127.0.0.1:9311"},
+			{"processor", "http://127.0.0.1:9310"}, {api, "http://127.0.0.1:9311"},
 			{gateway, "http://127.0.0.1:9312"},
 		},
 		Folders:      []string{"/var/lib/likes", "/var/lib/likes/kafka", "/var/backups/likes"},
@@ -65,7 +65,10 @@ func (s Server) Problems(ctx context.Context) []Problem {
 		if _, err := get(ctx, p.URL+"/readyz"); err != nil {
 			all = append(all, Problem{"the " + p.Name + " is not ready", err.Error()})
 		}
-		if p.Name == gateway {
+		switch p.Name {
+		case api:
+			all = append(all, listProblems(ctx, p)...)
+		case gateway:
 			all = append(all, historyProblems(ctx, p)...)
 		}
 	}
@@ -80,6 +83,16 @@ func (s Server) Problems(ctx context.Context) []Problem {
 		all = append(all, Problem{"the last backup failed", "repeat it with \"sudo likes backup\"\n" + string(log)})
 	}
 	return all
+}
+
+// listProblems reports a list of videos that the API has refused. The API stays ready, since it has the previous list.
+func listProblems(ctx context.Context, p Program) []Problem {
+	metrics, _ := get(ctx, p.URL+"/metrics") // Problems reports a program that does not answer
+	if valueOf(metrics, "likes_api_list_refused") == 0 {
+		return nil
+	}
+	return []Problem{{"the list of videos cannot be read",
+		`the API serves an older one, and would not start again. "sudo likes logs" names the line to correct`}}
 }
 
 // historyProblems returns what threatens a gateway's history. The gateway stays ready meanwhile, since totals go on.

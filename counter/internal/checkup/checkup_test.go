@@ -52,6 +52,17 @@ func TestOnlyTheOwnerSeesPaths(t *testing.T) {
 	}
 }
 
+func TestARefusedListIsAProblem(t *testing.T) {
+	for refused, status := range []int{200, 503} {
+		s := checkup.Server{Programs: program(t, 200, fmt.Sprint("# TYPE likes_api_list_refused gauge\nlikes_api_list_refused ", refused))}
+		w := httptest.NewRecorder()
+		s.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/health", nil))
+		if w.Code != status || strings.Contains(w.Body.String(), "list of videos") != (refused == 1) {
+			t.Errorf("at %d, /health answers %d %q", refused, w.Code, w.Body)
+		}
+	}
+}
+
 func TestAThreatenedHistoryIsAProblem(t *testing.T) {
 	for _, c := range []struct {
 		days, failing, aside float64

@@ -3,7 +3,6 @@ package catalog
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/url"
@@ -18,7 +17,7 @@ import (
 // Video is an entry of the list of videos. Videos that are not in the list can be liked too.
 type Video struct {
 	ID    likes.VideoID `json:"unique_identifier"`
-	Title string        `json:"title"` // 1 to 1,000 characters of UTF-8 without control characters
+	Title string        `json:"title"` // is served as one line of up to 1,000 characters, or as the id if it is blank
 
 	// Thumbnail and Link are optional. Each is an http or https URL, or a path that begins with a single slash,
 	// of at most 2,048 bytes.
@@ -52,6 +51,7 @@ func (e entry) video() (v Video) {
 	id, rest, _ := strings.Cut(string(e), "\x00")
 	v.ID = likes.VideoID(id)
 	v.Title, rest, _ = strings.Cut(rest, "\x00")
+	v.Title = cmp.Or(v.Title, id)
 	v.Thumbnail, v.Link, _ = strings.Cut(rest, "\x00")
 	return v
 }
@@ -109,10 +109,9 @@ func (c *Catalog) add(v Video) error {
 	if c.Len() == maxVideos {
 		return fmt.Errorf("a list has at most %d videos; those that it leaves out can be liked too", maxVideos)
 	}
-	err := cmp.Or(likes.CheckAddressableID([]byte(v.ID)), checkTitle(v.Title),
-		checkURL("thumbnail", v.Thumbnail), checkURL("link", v.Link))
+	err := cmp.Or(likes.CheckAddressableID([]byte(v.ID)), checkURL("thumbnail", v.Thumbnail), checkURL("link", v.Link))
 	if err == nil {
-		c.entries = append(c.entries, entry(string(v.ID)+"\x00"+v.Title+"\x00"+v.Thumbnail+"\x00"+v.Link))
+		c.entries = append(c.entries, entry(string(v.ID)+"\x00"+plainTitle(v.Title)+"\x00"+v.Thumbnail+"\x00"+v.Link))
 	}
 	return err
 }
@@ -154,16 +153,22 @@ func (c *Catalog) find(ids []string) []entry {
 	return found
 }
 
-func checkTitle(title string) error {
-	switch n := utf8.RuneCountInString(title); {
-	case n == 0:
-		return errors.New(`"title" is missing or empty`)
-	case n > maxTitle:
-		return fmt.Errorf("the title has %d characters: shorten it to %d", n, maxTitle)
-	case !plainText(title):
-		return fmt.Errorf("the title %.60q: expected UTF-8 without line breaks, tabs or other control characters", title)
+// plainTitle returns a title as one line of at most maxTitle characters, or "" if it is blank. Users write titles, so
+// none may spoil the list.
+func plainTitle(title string) string {
+	title = strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, title)
+	switch {
+	case strings.TrimSpace(title) == "":
+		return ""
+	case utf8.RuneCountInString(title) > maxTitle:
+		return string([]rune(title)[:maxTitle-1]) + "…"
 	}
-	return nil
+	return title
 }
 
 // checkURL returns an error unless the value of a member is empty, or safe for a page to load or link to.

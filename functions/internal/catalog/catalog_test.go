@@ -110,19 +110,37 @@ func TestFlawedListsAreReadWithAWarning(t *testing.T) {
 	}
 }
 
+func TestNoTitleSpoilsTheList(t *testing.T) {
+	for title, want := range map[string]string{
+		`"a\tb\r\nc\u0000d\u0085"`:            "a b  c d ",
+		`""`:                                  "cat",
+		`" \n"`:                               "cat",
+		`null`:                                "cat",
+		`1.5`:                                 "cat",
+		`{"en":"A cat"}`:                      "cat",
+		`"` + strings.Repeat("猫", 1001) + `"`: strings.Repeat("猫", 999) + "…",
+	} {
+		c, err := catalog.Read(listFile(t, `[{"id":"cat","title":`+title+`,"link":"/cat"},{"id":"dog"}]`), slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatalf("%.40s: %v", title, err)
+		}
+		if got := c.First(2); !slices.Equal(got, []catalog.Video{{ID: "cat", Title: want, Link: "/cat"}, {ID: "dog", Title: "dog"}}) {
+			t.Errorf("%.40s: got %+v, want the title %q", title, got, want)
+		}
+	}
+}
+
 func TestBadListsNameLineAndCause(t *testing.T) {
 	const head = "[\r\n{\"id\":\"a\",\"title\":\"A\"},\r\n"
 	for rest, cause := range map[string]string{
-		`{"id":1e3,"title":"B"}]`:                                 "1e3 has a fraction or an exponent",
-		`{"id":1.5,"title":"B"}]`:                                 "1.5 has a fraction",
-		`{"id":true,"title":"B"}]`:                                "not a string",
-		`{"id":"b","title":"a\u0000b"}]`:                          "control characters",
-		`{"id":"b","title":"` + strings.Repeat("x", 1001) + `"}]`: "1001 characters",
-		`{"id":"a","title":"B"}]`:                                 "the id of video 1 (line 2)",
-		`"b"]`:                                                    "not an object",
-		`7]`:                                                      "not an object",
-		`]`:                                                       "extra comma",
-		`{"id":"b","title":"B",}]`:                                "extra comma",
+		`{"id":1e3,"title":"B"}]`:  "1e3 has a fraction or an exponent",
+		`{"id":1.5,"title":"B"}]`:  "1.5 has a fraction",
+		`{"id":true,"title":"B"}]`: "not a string",
+		`{"id":"a","title":"B"}]`:  "the id of video 1 (line 2)",
+		`"b"]`:                     "not an object",
+		`7]`:                       "not an object",
+		`]`:                        "extra comma",
+		`{"id":"b","title":"B",}]`: "extra comma",
 		`{"id":"b","title":"B"} {"id":"c","title":"C"}]`: "no comma",
 		`{“id”:"b"}]`: "'“' in place of a straight double quote",
 		"{\"id\":\"b\",\"title\":\"B},\n{\"id\":\"c\"}]": "within quotes",

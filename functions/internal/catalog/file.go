@@ -25,9 +25,9 @@ var errLongEntry = fmt.Errorf("is longer than %d bytes", maxEntry)
 
 const listForm = `expected [{"unique_identifier":"…","title":"…"}]`
 
-// Read reads a list of videos from a JSON file, one entry at a time. An error names its line. Thumbnails and links
-// that are not allowed are left out, broken characters become U+FFFD, and the last value of a repeated member counts.
-// These cause a warning in log, and so does a list that is too long for the memory limit.
+// Read reads a list of videos from a JSON file, one entry at a time. An error names its line. Titles, thumbnails
+// and links that are not allowed are left out, broken characters become U+FFFD, and the last value of a repeated member
+// counts. These cause a warning in log, and so does a list that is too long for the memory limit.
 func Read(path string, log *slog.Logger) (*Catalog, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -42,7 +42,7 @@ func Read(path string, log *slog.Logger) (*Catalog, error) {
 		return nil, fmt.Errorf("list of videos %s: %w", path, err)
 	}
 	if r.leftOut.count > 0 {
-		log.Warn("thumbnails or links in the list of videos are left out",
+		log.Warn("titles, thumbnails or links in the list of videos are left out",
 			"file", path, "count", r.leftOut.count, "err", r.leftOut.first)
 	}
 	if r.flaws.count > 0 {
@@ -91,7 +91,7 @@ type listReader struct {
 	lines   []int32 // where each entry begins
 	entry   []byte  // the text of the current entry
 
-	leftOut tally // thumbnails and links
+	leftOut tally // titles, thumbnails and links
 	flaws   tally // broken characters and repeated members
 }
 
@@ -226,8 +226,10 @@ func (r *listReader) parseVideo() (Video, error) {
 		return Video{}, err
 	}
 	v := Video{ID: likes.VideoID(video), Thumbnail: r.parseURL(thumbnail), Link: r.parseURL(link)}
-	v.Title, err = r.parse(title, rawjson.StringOrInteger)
-	return v, err
+	if v.Title, err = r.parse(title, rawjson.StringOrInteger); err != nil {
+		r.leftOut.add(r.here(err))
+	}
+	return v, nil
 }
 
 // parseURL returns a thumbnail or a link, or "" if it must be left out.

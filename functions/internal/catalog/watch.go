@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"distributed-counter/internal/wait"
@@ -18,7 +19,12 @@ type File struct {
 	log  *slog.Logger
 	read os.FileInfo // the version that was last read, with or without success; nil if the file was missing
 	seen os.FileInfo // the version at the last check
+
+	refused atomic.Bool
 }
+
+// Refused reports whether the file has changed to something that is no list, so that an older one is served.
+func (f *File) Refused() bool { return f != nil && f.refused.Load() }
 
 // Open reads a list as [Read] does, and returns the File that notices later changes.
 func Open(path string, log *slog.Logger) (*File, *Catalog, error) {
@@ -51,6 +57,7 @@ func (f *File) check() *Catalog {
 	}
 	f.read = f.seen
 	c, err := Read(f.path, f.log)
+	f.refused.Store(err != nil)
 	if err != nil {
 		f.log.Warn("cannot read the changed list of videos: the old list stays until the file is corrected", "err", err)
 	}

@@ -55,6 +55,9 @@ func TestChangedFilesAreReadAgain(t *testing.T) {
 				got += string(c.First(1)[0].ID)
 			}
 		}
+		if f.Refused() != (step.warnings > 0) {
+			t.Errorf("%s: refused is %v", step.name, f.Refused())
+		}
 		if got != step.want || strings.Count(log.String(), "WARN") != step.warnings {
 			t.Errorf("%s: read %q, want %q and %d warnings:\n%s", step.name, got, step.want, step.warnings, &log)
 		}
