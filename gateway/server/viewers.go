@@ -27,6 +27,7 @@ var viewerRoute = route{
 	path: "/viewers/{viewer}/likes", name: "viewer_likes",
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
+		"The header Link then leads to the next page. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
 	query: []query.Parameter{
 		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog", Synonyms: listParameters[0].Synonyms,
@@ -108,7 +109,14 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if q.Has("ids", "id") {
 		answer, err = g.checkLikes(r.Context(), viewer, q, after)
 	} else {
-		answer, err = g.listLikes(r.Context(), viewer, q, after)
+		var page pageAnswer
+		page, err = g.listLikes(r.Context(), viewer, q, after)
+		if err == nil && page.Cursor != "" {
+			next := r.URL.Query()
+			next.Set("cursor", page.Cursor)
+			w.Header().Set("Link", "<?"+next.Encode()+`>; rel="next"`)
+		}
+		answer = page
 	}
 	if err != nil {
 		return readProblem(err)

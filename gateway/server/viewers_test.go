@@ -195,6 +195,15 @@ func TestReadsOfAViewer(t *testing.T) {
 		if fmt.Sprint(listed) != "[cat a,b 猫/1 b]" || w.dials.Load() != 1 {
 			t.Errorf("listed %v over %d connections, want all four likes over one", listed, w.dials.Load())
 		}
+		pages := ""
+		for next := "?limit=3&after=" + receipt("ann", 3); next != ""; {
+			resp, body := w.g.get("GET", "/viewers/ann/likes"+next)
+			pages += fmt.Sprint(strings.Count(body, `"id"`), " ")
+			next = strings.TrimSuffix(strings.TrimPrefix(resp.Header.Get("Link"), "<"), `>; rel="next"`)
+		}
+		if pages != "3 1 " {
+			t.Errorf("the header Link leads through pages of %s likes, want 3 and 1", pages)
+		}
 		if _, body := w.g.get("GET", "/config.json"); !strings.Contains(body, `"viewers":"open"`) {
 			t.Errorf("got %s, want open viewers", body)
 		}
