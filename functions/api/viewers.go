@@ -102,6 +102,9 @@ func (a *API) storeIntent(r *http.Request, intent pairs.Intent) (string, error) 
 		return "", err
 	}
 	record := &kgo.Record{Topic: p.cfg.Topic, Key: []byte(intent.Viewer), Value: intent.AppendValue(nil)}
+	if intent.ByServer {
+		record.Headers = []kgo.RecordHeader{{Key: pairs.ServerHeader}}
+	}
 	before := a.intents.mark(p)
 	failed, err := a.produce(r, p, a.intents.inFlight, []*kgo.Record{record})
 	switch {
@@ -144,6 +147,7 @@ func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error)
 	if err == nil && r.Method == http.MethodPut {
 		// Only likes need the list: a viewer can take back the like of a video that has left it.
 		intent.Op, err = pairs.Like, a.checkListed([]byte(video))
+		intent.ByServer = caller.Server != ""
 	}
 	return intent, err
 }

@@ -123,6 +123,17 @@ func TestWhoMayActForAViewer(t *testing.T) {
 		if storedIntents(kafka) != accepted {
 			t.Errorf("%d intents are stored, want %d", storedIntents(kafka), accepted)
 		}
+		reader, _ := kgo.NewClient(kgo.SeedBrokers("localhost:9092"), kgo.Dialer(w.dial), kgo.ConsumeTopics(viewersOn.Intents))
+		defer reader.Close()
+		for n := int64(0); n < accepted; {
+			for _, r := range reader.PollFetches(t.Context()).Records() {
+				// Only the server has liked for bob.
+				if byServer := len(r.Headers) == 1 && r.Headers[0].Key == pairs.ServerHeader; byServer != (string(r.Key) == "bob") {
+					t.Errorf("the intent %s of %s has the headers %v", r.Value, r.Key, r.Headers)
+				}
+				n++
+			}
+		}
 		code := 0
 		for range 21 { // one more than a burst
 			code = serve(w.api, request("PUT", "/viewers/me/likes/cat", "", "Authorization", ann)).Code

@@ -36,6 +36,8 @@ type Intent struct {
 	Sent   int64   // only if it is forwarded after a resize: its first time, in Unix milliseconds
 	Parcel *Parcel // only for Add and Import
 	Chore  Chore   // only if the record has an [OperatorHeader]
+
+	ByServer bool // the record has a [ServerHeader]
 }
 
 // The headers of intents.
@@ -44,6 +46,8 @@ const (
 	SentHeader = "sent"
 	// OperatorHeader is on an intent that its viewer has not asked for. Its value is a [Chore].
 	OperatorHeader = "by-operator"
+	// ServerHeader is on a Like that came with a server key, which no hourly limit refuses. It has no value.
+	ServerHeader = "by-server"
 )
 
 // A Chore says how an operator's Unlike or Add counts. The zero Chore says nothing, and processors of earlier

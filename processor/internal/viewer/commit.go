@@ -95,6 +95,9 @@ func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, erro
 		if in.Chore != (pairs.Chore{}) {
 			headers = append(headers, kgo.RecordHeader{Key: pairs.OperatorHeader, Value: in.Chore.Append(nil)})
 		}
+		if in.ByServer {
+			headers = append(headers, kgo.RecordHeader{Key: pairs.ServerHeader})
+		}
 		txn.To(r.intents, pairs.Owner(in.Viewer, c.Position.Owners)).AddRecord(&kgo.Record{
 			Key: []byte(in.Viewer), Value: in.AppendValue(value), Headers: headers,
 		})

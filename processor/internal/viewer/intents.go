@@ -71,8 +71,11 @@ func (r *leader) intentOf(rec *kgo.Record) pairs.Intent {
 		return pairs.Intent{}
 	}
 	for _, h := range rec.Headers {
-		if h.Key == pairs.OperatorHeader {
+		switch h.Key {
+		case pairs.OperatorHeader:
 			in.Chore = pairs.ParseChore(h.Value)
+		case pairs.ServerHeader:
+			in.ByServer = true
 		}
 	}
 	return in

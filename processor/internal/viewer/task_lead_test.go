@@ -112,6 +112,13 @@ func TestIntentOfAnotherPartitionIsForwarded(t *testing.T) {
 		s.Want("time", tasktest.Header(got[0], pairs.SentHeader), sent.Timestamp.UnixMilli())
 		_, code := s.ask(pairs.Query{Viewer: viewerOf(1), Limit: 1})
 		s.Want("status of a read", code, 421)
+
+		s.handled(intent(viewerOf(1), "+dog", pairs.ServerHeader, ""))
+		for i, r := range s.Read(intentsTopic, 1) {
+			byServer := slices.ContainsFunc(r.Headers, func(h kgo.RecordHeader) bool { return h.Key == pairs.ServerHeader })
+			s.Want("by a server", byServer, i == 1)
+		}
+		s.Want("forwarded intents", len(s.Read(intentsTopic, 1)), 2)
 	})
 }
 

@@ -29,7 +29,7 @@ type Rows interface {
 // Config has the limits of a ledger.
 type Config struct {
 	Pane     time.Duration
-	PerHour  int // new likes of one viewer in an hour; 0 sets no limit
+	PerHour  int // new likes of one viewer in an hour, beyond which only a server may add more; 0 sets no limit
 	MaxPairs int // of one viewer
 	// A viewer with fewer than Few pairs may lack a tally. Draw chooses the new pairs at which that is reviewed, and
 	// is not called if Few is 0. See [Config.Sparing].
@@ -246,7 +246,7 @@ func (l *Ledger) apply(e *Entry, row int32) error {
 	case l.rows.rows[row].Exists == (e.Op == pairs.Like):
 		l.count(Unchanged)
 	case e.Op == pairs.Like:
-		return l.like(row, e.At)
+		return l.like(row, e.At, e.ByServer)
 	case e.Op == pairs.Move:
 		return l.move(row, e)
 	case e.Chore != pairs.Chore{} && l.rows.rows[row].At > e.Chore.Until:
@@ -282,13 +282,14 @@ func (l *Ledger) move(row int32, e *Entry) error {
 	return nil
 }
 
-func (l *Ledger) like(row int32, at int64) error {
+func (l *Ledger) like(row int32, at int64, byServer bool) error {
 	if room, err := l.hasRoom(row); err != nil || !room {
 		l.count(Full)
 		return err
 	}
 	if tally := l.rows.tallyOf(row); tally.Exists {
-		if moveHour(tally, at); l.cfg.PerHour > 0 && int(tally.Used) >= l.cfg.PerHour {
+		moveHour(tally, at)
+		if !byServer && l.cfg.PerHour > 0 && int(tally.Used) >= l.cfg.PerHour {
 			l.count(Limited)
 			return nil
 		}

@@ -135,7 +135,7 @@ func (o *oracle) apply(e ledger.Entry) {
 		if h := e.At / 3_600_000; h > o.hour[e.Viewer] {
 			o.hour[e.Viewer], o.used[e.Viewer] = h, 0
 		}
-		if o.PerHour == 0 || o.used[e.Viewer] < int64(o.PerHour) {
+		if e.ByServer || o.PerHour == 0 || o.used[e.Viewer] < int64(o.PerHour) {
 			if e.At/3_600_000 == o.hour[e.Viewer] {
 				o.used[e.Viewer]++
 			}
@@ -236,6 +236,7 @@ func drawEntries(t *rapid.T) []ledger.Entry {
 				in.Parcel.Rows = append(in.Parcel.Rows, pairs.Row{Viewer: viewer.Draw(t, "viewer"), Video: video.Draw(t, "video"), At: rapid.SampledFrom([]int64{int64(i), int64(i), at}).Draw(t, "liked"), Exists: true})
 			}
 		}
+		in.ByServer = in.Op == pairs.Like && rapid.IntRange(0, 3).Draw(t, "by server") == 3
 		if (in.Op == pairs.Unlike || in.Op == pairs.Add) && rapid.Bool().Draw(t, "chore") {
 			in.Chore.Kind = rapid.SampledFrom([]likes.Kind{likes.Clicked, likes.Imported}).Draw(t, "kind")
 			in.Chore.Until = entries[rapid.IntRange(0, i).Draw(t, "saw")].At
