@@ -295,7 +295,7 @@ func topic(ctx context.Context, broker, name, key string) (object, error) {
 
 var (
 	// unsteady matches the names of members whose values depend on timing or chance, or are prose.
-	unsteady = regexp.MustCompile(`^(receipt|token|late|notes)$`)
+	unsteady = regexp.MustCompile(`^(receipt|token|late|notes|copy)$`)
 	instant  = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|\+00:00)?`)
 	port     = regexp.MustCompile(`(127\.0\.0\.1:)\d+`)
 )
