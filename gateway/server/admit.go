@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,12 +27,15 @@ func maxRequest(rooms int) int {
 	return rooms*perID + 2*maxHeaders
 }
 
+// takeLists has the paths of the routes whose query may be a list of videos, without "/stream".
+var takeLists = []string{"/videos/likes", "/totals", "/likes/sum", "/likes/history", "/videos/trending"}
+
 // checkSize refuses a request that exceeds maxHeaders. A stream or a poll keeps its request in memory, so the room
 // for lists of videos must not be available for anything else.
 func checkSize(r *http.Request) error {
 	size := len(r.Host) + len(r.RequestURI)
 	path := strings.TrimSuffix(r.URL.Path, "/stream")
-	if _, is := viewerOf(sentPath(r)); is || path == "/videos/likes" || path == "/totals" {
+	if _, is := viewerOf(sentPath(r)); is || slices.Contains(takeLists, path) {
 		size -= len(r.URL.RawQuery)
 	}
 	for name, values := range r.Header {

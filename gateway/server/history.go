@@ -107,7 +107,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	if err != nil {
 		return err
 	}
-	prefix, err := prefixOf(q)
+	of, err := sectionOf(q)
 	if err != nil {
 		return err
 	}
@@ -116,9 +116,9 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	}
 	chart := history.Chart{From: from, To: to, Unit: window.Unit, Window: window.Index, Zone: zone}
 	var h history.Series
-	if prefix != "" {
+	if !of.IsAll() {
 		var section ranker.Ranking
-		if section, state, err = g.awaitSection(r, ranker.ChartOf(prefix, chart)); err != nil {
+		if section, state, err = g.awaitSection(r, ranker.ChartOf(of, chart)); err != nil {
 			return err
 		}
 		h = section.Chart
@@ -134,13 +134,13 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.
 	fresh.SetHeaders(w.Header())
 	respond.Vary(w.Header(), "Accept")
 	if asCSV {
-		w.Header().Set("Content-Disposition", attachment(id, prefix, window.Name))
+		w.Header().Set("Content-Disposition", attachment(id, of, window.Name))
 		cache := cmp.Or(w.Header().Get("Cache-Control"), "no-cache") // a private listing has set its own value
 		respond.NewContent("text/csv; charset=utf-8", cache, csv(id, h.Counts)).ServeHTTP(w, r)
 		return nil
 	}
 	if id == site {
-		answer := siteHistory{prefix, seriesOf(h, window.Name, fresh, siteCountOf)}
+		answer := siteHistory{of.Prefix, seriesOf(h, window.Name, fresh, siteCountOf)}
 		return response.WriteCounts(w, r, respond.Encode(answer), fresh)
 	}
 	answer := historyAnswer{id, seriesOf(h, window.Name, fresh, response.ClosedOf)}
@@ -238,10 +238,12 @@ func csv(id likes.VideoID, counts []likes.Final) []byte {
 
 // attachment returns the Content-Disposition of a history in CSV. The file's name has the id or the prefix, with "_" in
 // place of each character that a file system or a shell might interpret.
-func attachment(id likes.VideoID, prefix, window string) string {
+func attachment(id likes.VideoID, of history.Section, window string) string {
 	subject := cmp.Or(string(id), "site")
-	if prefix != "" {
-		subject = "section-" + prefix[:len(prefix)-1] // without the separator
+	if of.IsList() {
+		subject = "list"
+	} else if of.Prefix != "" {
+		subject = "section-" + of.Prefix[:len(of.Prefix)-1] // without the separator
 	}
 	name := strings.Map(func(c rune) rune {
 		if unicode.In(c, unicode.Letter, unicode.Mark, unicode.Digit) || c == '-' || c == '.' {
@@ -303,7 +305,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	if err != nil {
 		return err
 	}
-	prefix, err := prefixOf(q)
+	of, err := sectionOf(q)
 	if err != nil {
 		return err
 	}
@@ -311,11 +313,11 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 		return err
 	}
 	var s history.Sum
-	if prefix != "" {
+	if !of.IsAll() {
 		if !q.Has("to") {
 			to = time.Time{} // the same query in every pane, so that its last result can serve
 		}
-		selection := history.Selection{From: from, To: to, Prefix: prefix, Widen: true}.In(zone)
+		selection := history.Selection{From: from, To: to, Section: of, Widen: true}.In(zone)
 		var section ranker.Ranking
 		if section, state, err = g.awaitSection(r, ranker.SumOf(selection)); err != nil {
 			return err
@@ -328,7 +330,7 @@ func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.Vide
 	fresh.SetHeaders(w.Header())
 	sum := periodSum{s.From, s.To, s.CompleteSince, s.Likes, s.Unlikes, s.Late, fresh}
 	if id == site {
-		return response.WriteCounts(w, r, respond.Encode(siteSum{prefix, sum}), fresh)
+		return response.WriteCounts(w, r, respond.Encode(siteSum{of.Prefix, sum}), fresh)
 	}
 	return response.WriteCounts(w, r, respond.Encode(sumAnswer{id, sum}), fresh)
 }

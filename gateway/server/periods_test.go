@@ -98,7 +98,7 @@ func TestSiteIsAListing(t *testing.T) {
 			"history?since=1999-12-31": "use 'from'",
 			"sum":                      `"likes":8,"unlikes":0,"late":2,`,
 			"sum?to=1999-12-31":        `"likes":0,`,
-			"sum?id=cat":               "no parameter 'id'",
+			"sum?ids=cat":              "no parameter 'ids'",
 		} {
 			resp, body := g.get("GET", "/likes/"+path, "Authorization", "Bearer "+key)
 			if !strings.Contains(body, want) || !strings.Contains(resp.Header.Get("Cache-Control"), "no-store") {

@@ -124,7 +124,7 @@ func TestLongestListFits(t *testing.T) {
 		}
 		filler := strings.Repeat("c", 21<<10)
 		for path, cookie := range map[string]string{"/videos/likes/stream?ids=cat": filler,
-			"/socket.io/?EIO=4&transport=polling": filler, "/videos/trending/stream?x=" + filler: "c"} {
+			"/socket.io/?EIO=4&transport=polling": filler, "/socket.io/?EIO=4&transport=polling&x=" + filler: "c"} {
 			if resp, body := g.get("GET", path, "Cookie", cookie); resp.StatusCode != 431 || !strings.Contains(body, "at most 20480") {
 				t.Errorf("%.40s: got %d %s, want 431 with the limit", path, resp.StatusCode, body)
 			}

@@ -79,6 +79,11 @@ var (
 				"The default is 'now'."},
 		{Name: "limit", Example: 10, Synonyms: limitSynonyms,
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
+	listedParameter = query.Parameter{Name: "id", Example: []string{"cat", "dog"},
+		Synonyms: append([]string{"ids"}, listParameters[0].Synonyms...),
+		Text: "Selects videos by a list, as 'prefix' does by their beginning. " +
+			"Repeat the parameter for each video, as often as the URL has room. " +
+			"An empty value names no video, so id= alone selects none."}
 	// These come last, since a generated client may take its arguments by position.
 	selectionParameters = []query.Parameter{
 		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,
@@ -87,7 +92,8 @@ var (
 		toParameter,
 		{Name: "prefix", Example: "recipes/", Synonyms: []string{"section", "category"},
 			Text: "Ranks only the ids that begin with this text, which must end with a slash, a colon, a period or a " +
-				"vertical bar. It needs 'from', 'to', or a window of 1h or more. The response repeats it."}}
+				"vertical bar. It needs 'from', 'to', or a window of 1h or more. The response repeats it."},
+		listedParameter}
 	historyParameters = []query.Parameter{
 		{Name: "window", Example: "1min", Values: []any{"1min", "5min", "10min", "1h", "1d"},
 			Synonyms: windowSynonyms,
@@ -106,7 +112,7 @@ var (
 		toParameter, zoneParameter}
 	sectionParameters = []query.Parameter{{Name: "prefix", Example: "recipes/",
 		Text: "Adds up only the ids that begin with this text, which must end with a slash, a colon, a period or a " +
-			"vertical bar. The response repeats it."}}
+			"vertical bar. The response repeats it."}, listedParameter}
 	streamParameters = []query.Parameter{{Name: "heartbeat", Example: 1, Values: []any{0, 1},
 		Synonyms: []string{"heartbeats"},
 		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
@@ -175,7 +181,7 @@ var routes = []route{
 	{
 		path: "/likes/history", name: "site_history", serve: ofSite((*gateway).serveHistory),
 		listing: true, strict: true,
-		summary: "The history of all videos together, or of those with a prefix. " +
+		summary: "The history of all videos together, of those with a prefix, or of a list. " +
 			"It is like that of a video, but has no id and no totals.",
 		query:   slices.Concat(historyParameters, sectionParameters),
 		example: siteHistory{series: seriesOf(exampleHistory, "1min", exampleFreshness, siteCountOf)},
@@ -183,7 +189,7 @@ var routes = []route{
 	},
 	{
 		path: "/likes/sum", name: "site_sum", serve: ofSite((*gateway).serveSum), listing: true, strict: true,
-		summary: "The sum of the final counts of all videos in a period, or of those with a prefix. " +
+		summary: "The sum of the final counts of all videos in a period, of those with a prefix, or of a list. " +
 			"The period is widened as for a video.",
 		query:   slices.Concat(sumParameters, sectionParameters),
 		example: siteSum{periodSum: exampleSum},

@@ -49,7 +49,7 @@ type gateway struct {
 	verifier *auth.Verifier
 	ready    *readiness
 
-	// customRanker serves the rankings with dates or a prefix. With a budget of its own, it cannot delay the others.
+	// customRanker serves the rankings with dates or a section. With a budget of its own, it cannot delay the others.
 	customRanker *ranker.Ranker
 	// sectionRanker serves the sums and charts of sections, which can take much longer than a ranking.
 	sectionRanker *ranker.Ranker

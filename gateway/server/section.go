@@ -3,19 +3,44 @@ package server
 import (
 	"net/http"
 
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/http/respond"
+	"distributed-counter/likes"
 )
 
 // errNotSummed is the answer if the turn of a section has not come in time.
 var errNotSummed = respond.NewError(http.StatusServiceUnavailable,
 	"the gateway has not added up this section yet: try again in a few seconds")
 
-// prefixOf returns the prefix of the section that a query asks for, or "".
-func prefixOf(q query.Args) (string, error) {
-	return query.Single(q.NonEmpty("prefix"), "prefix", "", query.ParsePrefix)
+// sectionOf returns the videos that a query selects by 'prefix' and 'id', or else all. An empty 'id' names no video,
+// so that a list without videos does not stand for the whole site.
+func sectionOf(q query.Args) (history.Section, error) {
+	prefix, err := query.Single(q.NonEmpty("prefix"), "prefix", "", query.ParsePrefix)
+	if err != nil || !q.Has("id") {
+		return history.Section{Prefix: prefix}, err
+	}
+	var ids []likes.VideoID
+	for i, given := range q.NonEmpty("id") {
+		id, err := likes.ParseAddressableID([]byte(given.Value))
+		if err != nil {
+			return history.Section{}, query.BadRequest("id[%d]: %v", i, err)
+		}
+		ids = append(ids, id)
+	}
+	list := history.Listing(ids)
+	list.Prefix = prefix
+	return list, nil
+}
+
+// selector returns the name of the parameter that has selected a section.
+func selector(s history.Section) string {
+	if s.IsList() {
+		return "id"
+	}
+	return "prefix"
 }
 
 // awaitSection returns the sum or the chart of a section, and how fresh it is. It waits as [gateway.awaitTrending]

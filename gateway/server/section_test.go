@@ -34,8 +34,16 @@ func TestSumsAndHistoriesOfSections(t *testing.T) {
 			ninth = "from=1999-06-09&to=1999-06-10"
 		)
 		for query, want := range map[string]string{
-			"sum?prefix=food/":                                        "food/ 16 []",
-			"sum?PREFIX=news%3A":                                      "news: 8 []",
+			"sum?prefix=food/":                              "food/ 16 []",
+			"sum?PREFIX=news%3A":                            "news: 8 []",
+			"sum?id=food/pie&id=news:1&id=food/pie&id=none": " 20 []",
+			"sum?id[]=food/pie&id=&" + june:                 " 2 []",
+			"sum?id=food/pie,news:1":                        " 0 []",
+			"sum?id=food/pie&id=news:1&prefix=news:":        "news: 8 []",
+			"sum?id=":                                       " 0 []",
+			"history?id=":                                   " 0 []",
+			"history?id=food/pie&id=foodie&window=1d&tz=Europe/Berlin&" + june:                      " 0 [{3} {11}]",
+			"sum?" + strings.Repeat("id=93f98662-8907-4f43-bb4c-280501481046&", 2500) + "id=foodie": " 9 []",
 			"sum?prefix=Food/":                                        "Food/ 0 []",
 			"sum?prefix=":                                             " 33 []",
 			"sum?prefix=food/&" + june:                                "food/ 6 []",
@@ -55,13 +63,20 @@ func TestSumsAndHistoriesOfSections(t *testing.T) {
 				got += " warned"
 			}
 			if resp.StatusCode != 200 || got != want {
-				t.Errorf("%s: got %d %q, want %q", query, resp.StatusCode, got, want)
+				t.Errorf("%.100s: got %d %q, want %q", query, resp.StatusCode, got, want)
 			}
 		}
 		resp, body := g.get("GET", "/likes/history?prefix=food/&window=1d&format=csv&"+june)
 		const want = "start,end,count,late,unlikes\n1999-06-09T00:00:00Z,1999-06-10T00:00:00Z,6,2,0\n"
 		if name := resp.Header.Get("Content-Disposition"); body != want || !strings.HasSuffix(name, "=likes-section-food-1d.csv") {
 			t.Errorf("as CSV: got %q in %s, want %q", body, name, want)
+		}
+		for query, want := range map[string]string{"ids=a,b": "use 'id'", "id=a&id=%01": "id[1]"} {
+			for _, path := range []string{"/likes/sum?", "/likes/history?", "/videos/trending?window=1d&"} {
+				if resp, body := g.get("GET", path+query); resp.StatusCode != 400 || !strings.Contains(body, want) {
+					t.Errorf("%s: got %d %s, want 400 with %q", path+query, resp.StatusCode, body, want)
+				}
+			}
 		}
 		for _, prefix := range []string{"food", "food-", "%01/", "a/&prefix=b/", strings.Repeat("a", 2000) + "/"} {
 			for _, path := range []string{"/likes/sum?prefix=", "/likes/history?prefix="} {
@@ -98,6 +113,9 @@ func TestSectionWithAllVideosEqualsTheSite(t *testing.T) {
 					if resp.StatusCode != 200 || got != `{"prefix":"a/",`+want[1:] {
 						t.Errorf("%s: got %s, want %s with the prefix", path, got, want)
 					}
+					if _, got := g.get("GET", path+"&id=a/2&id=a/1"); got != want {
+						t.Errorf("%s: got %s for the list, want %s", path, got, want)
+					}
 				}
 			}
 		}
@@ -114,7 +132,7 @@ func TestSectionsAreListings(t *testing.T) {
 			c.Auth.ServerKeys = []string{entry}
 		})
 		defer g.stop()
-		for _, path := range []string{"/likes/sum?prefix=a/", "/likes/history?prefix=a/", "/likes/history?prefix=a/&format=csv"} {
+		for _, path := range []string{"/likes/sum?prefix=a/", "/likes/sum?id=a", "/likes/history?prefix=a/", "/likes/history?prefix=a/&format=csv"} {
 			with, _ := g.get("GET", path, "Authorization", "Bearer "+key)
 			without, _ := g.get("GET", path)
 			if cache := with.Header.Get("Cache-Control"); with.StatusCode != 200 || without.StatusCode != 401 || !strings.Contains(cache, "private") {

@@ -81,7 +81,7 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 	answer, at := trendingAnswer{Window: q.window.Name, Freshness: response.FreshnessOf(state)}, moment(state)
 	var last, now ranking
 	var err error
-	answer.Prefix = q.prefix
+	answer.Prefix = q.section.Prefix
 	rankings := g.ranker
 	if q.custom() {
 		rankings = g.customRanker
@@ -96,10 +96,10 @@ func (g *gateway) trending(q trendingQuery, clients iter.Seq[string]) (trendingA
 		_, end := calendar.Day.Around(at, q.zone) // an end that moved with the clock would change every answer
 		last = newRanking(counts.Ranking{Start: epoch, End: epoch}, q.limit)
 		var videos []counts.Ranked
-		if q.prefix == "" {
+		if q.section.IsAll() {
 			videos = g.feed.Counts().AllTime()
 		} else {
-			videos, err = answer.includeTotals(rankings.Get(ranker.TotalsOf(q.prefix), clients), present)
+			videos, err = answer.includeTotals(rankings.Get(ranker.TotalsOf(q.section), clients), present)
 		}
 		now = newRanking(counts.Ranking{Start: epoch, End: end, Videos: videos}, q.limit)
 	case q.window.Unit == 0:

@@ -34,19 +34,23 @@ func TestRankingsWithDatesOrPrefix(t *testing.T) {
 		defer g.stop()
 		const june = "from=1999-06-01&to=1999-07-01"
 		for query, want := range map[string]string{
-			june:                             "[{foodie 9} {food/éclair 4} {food/pie 2}]",
-			june + "&window=all":             "[{foodie 9} {food/éclair 4} {food/pie 2}]",
-			june + "&of=now&limit=1":         "[{foodie 9}]",
-			june + "&prefix=food%2F":         "[{food/éclair 4} {food/pie 2}]",
-			june + "&prefix=Food/":           "[]",
-			june + "&tz=Europe/Berlin":       "[{foodie 9} {food/pie 5} {food/éclair 4}]",
-			"from=&to=1999-06-01":            "[{food/pie 3}]",
-			"from=1999-07-01&to=":            "[{news:1 8} {food/pie 7}]",
-			"from=2100-01-01&to=2200-01-01":  "[]",
-			"window=1h&prefix=news:":         "[{news:1 8}]",
-			"window=30d&prefix=food/":        "[{food/pie 7}]",
-			"window=1d&of=last&prefix=food/": "[]",
-			"window=all&prefix=food/":        "[{food/imported 1000} {food/pie 12}]",
+			june:                                            "[{foodie 9} {food/éclair 4} {food/pie 2}]",
+			june + "&window=all":                            "[{foodie 9} {food/éclair 4} {food/pie 2}]",
+			june + "&of=now&limit=1":                        "[{foodie 9}]",
+			june + "&prefix=food%2F":                        "[{food/éclair 4} {food/pie 2}]",
+			june + "&prefix=Food/":                          "[]",
+			june + "&tz=Europe/Berlin":                      "[{foodie 9} {food/pie 5} {food/éclair 4}]",
+			"from=&to=1999-06-01":                           "[{food/pie 3}]",
+			"from=1999-07-01&to=":                           "[{news:1 8} {food/pie 7}]",
+			"from=2100-01-01&to=2200-01-01":                 "[]",
+			"window=1h&prefix=news:":                        "[{news:1 8}]",
+			"window=30d&prefix=food/":                       "[{food/pie 7}]",
+			"window=1d&of=last&prefix=food/":                "[]",
+			june + "&id=food/pie&id=foodie&id=news:1":       "[{foodie 9} {food/pie 2}]",
+			"window=1d&id=food/pie&id=foodie":               "[{food/pie 7}]",
+			"window=all&id=foodie&id=food/imported&id=none": "[{food/imported 1000} {foodie 9}]",
+			"window=all&id=":                                "[]",
+			"window=all&prefix=food/":                       "[{food/imported 1000} {food/pie 12}]",
 		} {
 			resp, body := g.get("GET", "/videos/trending?"+query)
 			type video struct {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/ranker"
 )
@@ -21,20 +22,20 @@ type trendingQuery struct {
 	of    string
 	limit int // the length of a ranking
 
-	prefix   string    // of the ids
+	section  history.Section
 	from, to time.Time // both are zero without dates; otherwise, a zero 'to' stands for the present
 }
 
 func (q trendingQuery) dated() bool { return !q.from.IsZero() }
 
 // custom reports whether the query is of the kind of which clients can make up any number.
-func (q trendingQuery) custom() bool { return q.dated() || q.prefix != "" }
+func (q trendingQuery) custom() bool { return q.dated() || !q.section.IsAll() }
 
 // between returns what a ranker must compute for a period of the query.
 func (q trendingQuery) between(from, to time.Time) (r ranker.Query) {
 	r.From = from
 	r.To = to
-	r.Prefix = q.prefix
+	r.Section = q.section
 	r.Widen = q.dated()
 	r.Selection = r.In(q.zone)
 	return r
@@ -56,7 +57,7 @@ func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
 	if t.limit, err = query.Single(q, "limit", defaultLimit, parseLimit); err != nil {
 		return t, err
 	}
-	if t.prefix, err = prefixOf(q); err != nil {
+	if t.section, err = sectionOf(q); err != nil {
 		return t, err
 	}
 	t.of, err = query.Single(q, "of", "now", parseOf)
@@ -68,9 +69,9 @@ func (g *gateway) trendingQueryOf(q query.Args) (t trendingQuery, err error) {
 		err = query.BadRequest("of: nothing comes before all time: expected now or both")
 	case t.window.Unit != 0:
 		err = g.cfg.keeps(true)
-	case t.prefix != "" && t.window != query.AllTime:
-		err = query.BadRequest("prefix: the window %s is shorter than an hour: "+
-			"set 'window' to 1h, 1d, 7d, 30d or all, or use 'from' and 'to'", t.window.Name)
+	case !t.section.IsAll() && t.window != query.AllTime:
+		err = query.BadRequest("%s: the window %s is shorter than an hour: "+
+			"set 'window' to 1h, 1d, 7d, 30d or all, or use 'from' and 'to'", selector(t.section), t.window.Name)
 	}
 	return t, err
 }

@@ -62,7 +62,7 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 }
 
 func (q trendingQuery) room() string {
-	return fmt.Sprint(q.window.Name, " ", q.zone, " ", q.of, " ", q.limit, " ", q.from, " ", q.to, " ", q.prefix)
+	return fmt.Sprint(q.window.Name, " ", q.zone, " ", q.of, " ", q.limit, " ", q.from, " ", q.to, " ", q.section)
 }
 
 // run sends the rankings that have changed, twice a second, until ctx is done.

@@ -1,6 +1,7 @@
 package counts
 
 import (
+	"iter"
 	"slices"
 	"sync"
 
@@ -95,6 +96,19 @@ func (c *Counts) RankTotals(prefix string) (Top, error) {
 	var best Top
 	err := c.values.eachTotal(prefix, func(id likes.VideoID, total int64) { best.Insert(byTotal(id, total)) })
 	return best, err
+}
+
+// RankListed is like [Counts.RankTotals], for the given videos.
+func (c *Counts) RankListed(ids iter.Seq[likes.VideoID]) (Top, error) {
+	var best Top
+	for id := range ids {
+		total, err := c.Total(id)
+		if err != nil {
+			return Top{}, err
+		}
+		best.Insert(byTotal(id, total))
+	}
+	return best, nil
 }
 
 // TotalsVersion returns a number that grows whenever a total may have changed.

@@ -12,7 +12,8 @@ import (
 )
 
 // Counts holds the newest counts of all videos. One goroutine, the writer, changes and saves them. Any other may call
-// View, Total, Videos, Trending, AllTime, RankTotals, TotalsVersion, Erasures, ErasedAfter and WithoutErased.
+// View, Total, Videos, Trending, AllTime, RankTotals, RankListed, TotalsVersion, Erasures, ErasedAfter and
+// WithoutErased.
 // All errors are those of the disk.
 type Counts struct {
 	pane     time.Duration

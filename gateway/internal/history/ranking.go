@@ -14,11 +14,11 @@ import (
 	"distributed-counter/likes"
 )
 
-// Selection selects the final counts in [From, To) of the videos whose ids begin with Prefix.
+// Selection selects the final counts in [From, To) of the videos of a section.
 type Selection struct {
 	From, To time.Time
-	Prefix   string
-	Widen    bool // a bound within a stored window moves outward; otherwise it moves to that window's end
+	Section
+	Widen bool // a bound within a stored window moves outward; otherwise it moves to that window's end
 
 	// If a bound is a midnight in the reader's zone, its date is here: see [calendar.DateAt]. The zone itself is not
 	// kept, so that zones with the same days give equal selections, which can share a cached ranking.
@@ -62,7 +62,7 @@ func (h *History) SumEach(
 		restart()
 		stock := h.stock(anyVideo, now)
 		cover := s.cover(&stock)
-		if err := h.sumAll(ctx, cover, s.Prefix, use); err != nil {
+		if err := h.sumAll(ctx, cover, s.Section, use); err != nil {
 			return Sum{}, err
 		}
 		// The scan ran without the lock, so windows may have been dropped meanwhile. Begin again only if that affects
@@ -80,7 +80,7 @@ func (h *History) SumEach(
 // year.
 type Fingerprint struct {
 	history weak.Pointer[History] // weak, so that a cached result does not keep a replaced history in memory
-	prefix  string
+	section Section
 	cover   string
 	periods int
 	version uint64 // the newest among the periods
@@ -90,7 +90,7 @@ type Fingerprint struct {
 func (h *History) Fingerprint(s Selection, now time.Time) Fingerprint {
 	stock := h.stock(anyVideo, now)
 	cover := s.cover(&stock)
-	f := Fingerprint{history: weak.Make(h), prefix: s.Prefix, cover: fmt.Sprint(cover)}
+	f := Fingerprint{history: weak.Make(h), section: s.Section, cover: fmt.Sprint(cover)}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, piece := range cover.Pieces {
@@ -116,7 +116,7 @@ type column struct {
 
 func (c *column) advance() { c.id, c.sum, _ = c.next() }
 
-func (h *History) sumAll(ctx context.Context, cover calendar.Cover, prefix string, use func(likes.Final)) error {
+func (h *History) sumAll(ctx context.Context, cover calendar.Cover, s Section, use func(likes.Final)) error {
 	var columns []*column // oldest first, since a sum has the total of its last window
 	for _, piece := range cover.Pieces {
 		begin, end := piece.From/h.length(piece.Level), piece.To/h.length(piece.Level)
@@ -126,7 +126,7 @@ func (h *History) sumAll(ctx context.Context, cover calendar.Cover, prefix strin
 		for _, p := range periods {
 			c := new(column)
 			var stop func()
-			c.next, stop = iter.Pull2(h.sumsIn(p, prefix, begin, end, &c.err))
+			c.next, stop = iter.Pull2(h.sumsIn(p, s, begin, end, &c.err))
 			defer stop()
 			c.advance()
 			columns = append(columns, c)
@@ -191,17 +191,14 @@ func firstID(columns []*column) (first likes.VideoID) {
 	return first
 }
 
-// sumsIn lists the sums of the windows [begin, end) for the videos with a prefix that have any in a period, in the
+// sumsIn lists the sums of the windows [begin, end) for the videos of a section that have any in a period, in the
 // order of their ids. It sets *failed if the store fails.
 func (h *History) sumsIn(
-	p period, prefix string, begin, end int64, failed *error,
+	p period, of Section, begin, end int64, failed *error,
 ) iter.Seq2[likes.VideoID, closedCount] {
 	return func(yield func(likes.VideoID, closedCount) bool) {
-		h.mu.Lock()
-		unsaved := h.rows.unsavedWithPrefix(p, prefix)
-		h.mu.Unlock()
 		wanted := true
-		*failed = h.rows.scanInOrder(p, prefix, unsaved, func(id likes.VideoID, row []byte) {
+		*failed = h.eachInOrder(p, of, func(id likes.VideoID, row []byte) {
 			if !wanted {
 				return // a store cannot end a scan early
 			}
@@ -210,4 +207,15 @@ func (h *History) sumsIn(
 			}
 		})
 	}
+}
+
+// eachInOrder calls the function 'use' with the rows of a section in a period, in the order of their ids.
+func (h *History) eachInOrder(p period, of Section, use func(likes.VideoID, []byte)) error {
+	if of.IsList() {
+		return h.eachListed(p, of, use)
+	}
+	h.mu.Lock()
+	unsaved := h.rows.unsavedWithPrefix(p, of.Prefix)
+	h.mu.Unlock()
+	return h.rows.scanInOrder(p, of.Prefix, unsaved, use)
 }

@@ -7,15 +7,15 @@ import (
 	"distributed-counter/likes"
 )
 
-// SectionSum is like [History.SumIn], for all videos with the selection's prefix together.
+// SectionSum is like [History.SumIn], for all videos of the selection's section together.
 func (h *History) SectionSum(ctx context.Context, s Selection, now time.Time) (Sum, error) {
-	return h.sumOf(h.section(ctx, s.Prefix), anyVideo, s, now)
+	return h.sumOf(h.section(ctx, s.Section), anyVideo, s, now)
 }
 
-// SectionChart is like [History.Chart], for all videos with a prefix together. The counts have no totals, and their ids
+// SectionChart is like [History.Chart], for all videos of a section together. The counts have no totals, and their ids
 // mean nothing.
-func (h *History) SectionChart(ctx context.Context, prefix string, c Chart, now time.Time) (Series, error) {
-	return h.chartOf(h.section(ctx, prefix), anyVideo, c, now)
+func (h *History) SectionChart(ctx context.Context, s Section, c Chart, now time.Time) (Series, error) {
+	return h.chartOf(h.section(ctx, s), anyVideo, c, now)
 }
 
 // mostSectionRows bounds the rows of sections in memory. Each takes a few hundred bytes.
@@ -33,20 +33,24 @@ type sectionRow struct {
 	version uint64 // that of the period before the scan; the row is right while the period has it
 }
 
-// section returns the rows of a made-up video that has the likes of all videos with a prefix.
-func (h *History) section(ctx context.Context, prefix string) rowSource {
+// section returns the rows of a made-up video that has the likes of all videos of a section.
+func (h *History) section(ctx context.Context, of Section) rowSource {
 	return func(p period, _ likes.VideoID) ([]byte, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		key := sectionKey{prefix, p}
+		var t tally
+		add := func(_ likes.VideoID, row []byte) { t.add(p.level, row, 1) }
+		if of.IsList() { // needs no scan, so its rows are not kept
+			err := h.eachListed(p, of, add)
+			return t.row(p.level), err
+		}
+		key := sectionKey{of.Prefix, p}
 		s, unsaved, known := h.knownSection(key)
 		if known {
 			return s.row, nil
 		}
-		var t tally
-		err := h.rows.scanWithPrefix(p, prefix, unsaved, func(_ likes.VideoID, row []byte) { t.add(p.level, row, 1) })
-		if err != nil {
+		if err := h.rows.scanWithPrefix(p, of.Prefix, unsaved, add); err != nil {
 			return nil, err
 		}
 		s.row = t.row(p.level)

@@ -15,7 +15,7 @@ func TestRowsOfSectionsAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range mostSectionRows + 10 {
-		got, err := h.SectionChart(t.Context(), fmt.Sprint(i, "/"), Chart{From: at(0), To: at(1)}, time.Now())
+		got, err := h.SectionChart(t.Context(), Section{Prefix: fmt.Sprint(i, "/")}, Chart{From: at(0), To: at(1)}, time.Now())
 		if err != nil || len(got.Counts) > 0 || len(h.sections) == 0 || len(h.sections) > mostSectionRows {
 			t.Fatalf("section %d: got %+v, %v, and %d rows are kept", i, got, err, len(h.sections))
 		}

@@ -275,4 +275,17 @@ func checkWidenedRanking(t *rapid.T, f *reader, s history.Selection, now time.Ti
 	if got, err := f.SectionSum(t.Context(), s, now); err != nil || got != both {
 		t.Fatalf("%+v: the section has %+v, %v, want %+v", s, got, err, both)
 	}
+	s.Section = history.Listing([]likes.VideoID{"cow", "cat"})
+	if got, err := f.SectionSum(t.Context(), s, now); err != nil || got != both {
+		t.Fatalf("%+v: the list has %+v, %v, want %+v", s, got, err, both)
+	}
+	_, err = f.SumEach(t.Context(), s, now, func() {}, func(c likes.Final) {
+		if c != ranked[c.Video] {
+			t.Fatalf("%+v: the list has %+v, want %+v", s, c, ranked[c.Video])
+		}
+		delete(ranked, c.Video)
+	})
+	if err != nil || ranked["cat"].Video != "" || ranked["cow"].Video != "" {
+		t.Fatalf("%+v: the list lacks some of %+v, %v", s, ranked, err)
+	}
 }

@@ -103,16 +103,20 @@ func (a *aged) checkSum(t *rapid.T, id likes.VideoID, from, to time.Time, want h
 	}
 }
 
+// sections each have the one video that an aged history has.
+var sections = []history.Section{{}, {Prefix: "c"}, history.Listing([]likes.VideoID{"cat", "other", "cat"})}
+
 func (a *aged) checkRanking(t *rapid.T, s history.Selection, want history.Sum) {
-	var count uint64
-	got, err := a.SumEach(t.Context(), s.In(a.zone), a.now, func() {}, func(c likes.Final) { count = c.Count })
-	got.Likes = count
-	if err != nil || got != want {
-		t.Fatalf("the ranking of %+v: got %+v, %v, want %+v", s, got, err, want)
-	}
-	s.Prefix = "c"
-	if got, err := a.SectionSum(t.Context(), s.In(a.zone), a.now); err != nil || got != want {
-		t.Fatalf("the section %+v: got %+v, %v, want %+v", s, got, err, want)
+	for _, s.Section = range sections {
+		var count uint64
+		got, err := a.SumEach(t.Context(), s.In(a.zone), a.now, func() {}, func(c likes.Final) { count = c.Count })
+		got.Likes = count
+		if err != nil || got != want {
+			t.Fatalf("the ranking of %+v: got %+v, %v, want %+v", s, got, err, want)
+		}
+		if got, err := a.SectionSum(t.Context(), s.In(a.zone), a.now); err != nil || got != want {
+			t.Fatalf("the section %+v: got %+v, %v, want %+v", s, got, err, want)
+		}
 	}
 }
 
@@ -136,10 +140,12 @@ func (a *aged) checkDays(t *rapid.T, id likes.VideoID, first, end int) {
 	if id != history.Site {
 		a.checkRanking(t, history.Selection{From: from, To: to}, a.recount(chart.From, chart.To))
 		days := history.Chart{From: from, To: to, Unit: calendar.Day, Zone: a.zone}
-		section, err := a.SectionChart(t.Context(), "c", days.Whole(pane), a.now)
-		same := func(a, b likes.Final) bool { return a.Start.Equal(b.Start) && a.End.Equal(b.End) && a.Count == b.Count }
-		if err != nil || !slices.EqualFunc(section.Counts, chart.Counts, same) {
-			t.Fatalf("the section's days between %v: got %+v, %v, want %+v", bounds, section, err, chart)
+		for _, of := range sections {
+			section, err := a.SectionChart(t.Context(), of, days.Whole(pane), a.now)
+			same := func(a, b likes.Final) bool { return a.Start.Equal(b.Start) && a.End.Equal(b.End) && a.Count == b.Count }
+			if err != nil || !slices.EqualFunc(section.Counts, chart.Counts, same) {
+				t.Fatalf("the days of %+v between %v: got %+v, %v, want %+v", of, bounds, section, err, chart)
+			}
 		}
 	}
 }

@@ -8,10 +8,11 @@ import (
 
 // These are the limits of a bounded Ranker.
 const (
-	mostKept     = 1024             // rankings that are kept while nobody waits for them
-	mostWaiting  = 1024             // rankings that wait to be computed
-	mostOfClient = 64               // those of one client
-	abandonAfter = 30 * time.Second // a waiting ranking that nobody has asked for in this time is not computed
+	mostKept      = 1024             // rankings that are kept while nobody waits for them
+	mostWaiting   = 1024             // rankings that wait to be computed
+	mostOfClient  = 64               // those of one client
+	bytesPerPlace = 8 << 10          // of a list of videos; see [Query.weight]
+	abandonAfter  = 30 * time.Second // a waiting ranking that nobody has asked for in this time is not computed
 )
 
 // A bounded Ranker refuses a computation with one of these errors.
@@ -23,7 +24,7 @@ var (
 // queue holds the rankings that wait to be computed, and lets their clients take turns. It has no lock.
 type queue struct {
 	bounded bool
-	waiting int                        // the entries whose field 'next' is set
+	waiting int                        // the weight of the entries whose field 'next' is set
 	wishes  map[string]map[*entry]bool // for each client in the field 'turns'
 	turns   []string                   // the clients that wait, the next one first
 }
@@ -44,7 +45,7 @@ func (q *queue) add(client string, e *entry) error {
 	}
 	if e.next == nil {
 		e.next = make(chan struct{})
-		q.waiting++
+		q.waiting += e.query.weight()
 	}
 	if q.wishes[client] == nil {
 		q.wishes[client] = make(map[*entry]bool)
@@ -58,7 +59,7 @@ func (q *queue) add(client string, e *entry) error {
 func (q *queue) remove(e *entry) {
 	close(e.next)
 	e.next = nil
-	q.waiting--
+	q.waiting -= e.query.weight()
 	for _, wishes := range q.wishes {
 		delete(wishes, e)
 	}

@@ -1,4 +1,4 @@
-// Package ranker computes and keeps the rankings that need a scan: those of an hour or more, and those of a prefix. A
+// Package ranker computes and keeps the rankings that need a scan: those of an hour or more, and those of a section. A
 // Ranker computes one at a time, within one budget of time, and lets the clients take turns. No caller waits for a
 // computation unless it chooses to. The sums and charts of sections need the same scan, and count as rankings here.
 package ranker
@@ -220,16 +220,20 @@ func (r *Ranker) evict() {
 	for {
 		expired := time.Now().Add(-keep)
 		var oldest *entry
+		kept := 0
 		for _, e := range r.rankings {
 			switch {
 			case e.next != nil:
 			case !e.result.Known || e.used.Before(expired):
 				delete(r.rankings, e.query)
-			case oldest == nil || e.used.Before(oldest.used):
-				oldest = e
+			default:
+				kept += e.query.weight()
+				if oldest == nil || e.used.Before(oldest.used) {
+					oldest = e
+				}
 			}
 		}
-		if !r.cfg.Bounded || len(r.rankings)-r.queue.waiting < mostKept {
+		if !r.cfg.Bounded || kept < mostKept {
 			return
 		}
 		delete(r.rankings, oldest.query)

@@ -39,7 +39,7 @@ func newRig(t *testing.T) *rig {
 }
 
 func (r *rig) get(section, client int) Result {
-	return r.Get(TotalsOf(fmt.Sprint(section, "/")), slices.Values([]string{fmt.Sprint(client)}))
+	return r.Get(TotalsOf(history.Section{Prefix: fmt.Sprint(section, "/")}), slices.Values([]string{fmt.Sprint(client)}))
 }
 
 func (r *rig) drain() (computed int) {

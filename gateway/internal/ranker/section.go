@@ -13,9 +13,9 @@ const mostWindows = 1 << 16
 // SumOf returns the Query for the sum of the selected videos.
 func SumOf(s history.Selection) Query { return Query{Selection: s, section: true} }
 
-// ChartOf returns the Query for a chart of all videos with a prefix together.
-func ChartOf(prefix string, c history.Chart) Query {
-	return Query{Prefix: prefix, section: true, chart: c}
+// ChartOf returns the Query for a chart of all videos of a section together.
+func ChartOf(s history.Section, c history.Chart) Query {
+	return Query{Section: s, section: true, chart: c}
 }
 
 func (q Query) isChart() bool { return q.chart != history.Chart{} }
@@ -23,7 +23,7 @@ func (q Query) isChart() bool { return q.chart != history.Chart{} }
 // addUp computes the sum or the chart of a section.
 func (q Query) addUp(ctx context.Context, h *history.History, now time.Time) (Ranking, error) {
 	if q.isChart() {
-		series, err := h.SectionChart(ctx, q.Prefix, q.chart, now)
+		series, err := h.SectionChart(ctx, q.Section, q.chart, now)
 		return Ranking{Chart: series}, err
 	}
 	s, err := h.SectionSum(ctx, q.Selection, now)

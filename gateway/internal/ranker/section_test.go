@@ -24,7 +24,7 @@ func TestChartsAreBounded(t *testing.T) {
 			r.like("a/1", i+1)
 		}
 		for i := range 2 * mostWindows / windows {
-			q := ChartOf("a/", history.Chart{From: time.Now().Add(time.Duration(-windows-i) * time.Minute), To: time.Now()})
+			q := ChartOf(history.Section{Prefix: "a/"}, history.Chart{From: time.Now().Add(time.Duration(-windows-i) * time.Minute), To: time.Now()})
 			r.Get(q, oneClient)
 			r.drain()
 			if got := len(r.Get(q, oneClient).Chart.Counts); got != windows {

@@ -13,16 +13,19 @@ import (
 // equal.
 type Query struct {
 	history.Selection      // a zero To stands for the present
-	Totals            bool // rank by total; only the Prefix selects
+	Totals            bool // rank by total; only the Section selects
 
 	section bool          // add the videos up, and rank none
 	chart   history.Chart // of a section; zero for its sum
 }
 
-// TotalsOf returns the Query for the totals of the videos with a prefix.
-func TotalsOf(prefix string) Query {
-	return Query{Prefix: prefix, Totals: true}
+// TotalsOf returns the Query for the totals of the videos of a section.
+func TotalsOf(s history.Section) Query {
+	return Query{Section: s, Totals: true}
 }
+
+// weight returns how many places the query takes in a bounded Ranker. A long list needs the memory of several rankings.
+func (q Query) weight() int { return 1 + q.Size()/bytesPerPlace }
 
 // Ranking is the result of a Query. That of totals has no instants.
 type Ranking struct {
@@ -58,6 +61,10 @@ func (q Query) stamp(d Data, pane likes.Pane) stamp {
 func (q Query) rank(
 	ctx context.Context, d Data, now time.Time, find func(history.Fingerprint) (Ranking, bool),
 ) (Ranking, error) {
+	if q.Totals && q.IsList() {
+		best, err := d.Counts().RankListed(q.IDs())
+		return Ranking{Videos: best.Shown()}, err
+	}
 	if q.Totals {
 		best, err := d.Counts().RankTotals(q.Prefix)
 		return Ranking{Videos: best.Shown()}, err
