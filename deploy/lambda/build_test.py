@@ -70,6 +70,7 @@ class Checkout(unittest.TestCase):
             shutil.copytree(ROOT / name, self.folder / name, symlinks=True)
         for name in "Makefile", "template.yaml", "serverless.yml", "package.json", "go.mod", "go.sum":
             shutil.copy(ROOT / name, self.folder)
+        shutil.copy(ROOT / ".python-version", self.folder)
         config = (ROOT / "samconfig.toml").read_text() + '[prod.deploy.parameters]\nregion = "eu-west-1"\n'
         for name, text in (CONFIGS | {"samconfig.toml": config}).items():
             (self.folder / name).write_text(text)
@@ -108,8 +109,6 @@ class Checkout(unittest.TestCase):
     def install_serverless(self):
         subprocess.run([ROOT / "scripts/run/serverless.sh", "check"], check=True)
         (self.folder / "node_modules").symlink_to(ROOT / "node_modules")
-        for fetched in ROOT.glob("dist/node/node_modules/node-*/bin"):  # the system's Node.js is too old
-            self.env["PATH"] = f"{fetched}{os.pathsep}{self.env['PATH']}"
         self.env["SLS_SCHEMA_CACHE_BASE_DIR"] = str(ROOT / "dist")  # compiling the schema takes seconds
 
     def uploaded(self, uri):

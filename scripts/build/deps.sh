@@ -8,8 +8,6 @@
 #   scripts/build/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for go.sh
 #   scripts/build/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date,
 #                                  and prints what plain go commands need
-#   scripts/build/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
-#   scripts/build/deps.sh python   Python with venv and pip
 #   scripts/build/deps.sh shellcheck
 #   scripts/build/deps.sh network  ip and nft, for hosts whose links can be cut
 #
@@ -243,14 +241,6 @@ note_plain_go() {
   [ -z "$line" ] || say "for plain go commands and your editor, run: $line"
 }
 
-need_clients() {
-  { command -v node && command -v npm && python3 -c 'import ensurepip, venv'; } >/dev/null 2>&1 && return
-  is_debian || die "Node.js 18 or newer with npm, or Python 3 with venv and pip, is missing"
-  become_root || die "Node.js or Python's venv is missing, and only root can install software: apt-get install nodejs npm python3-venv"
-  apt_update || die "apt-get update failed: see above"
-  apt_install nodejs npm python3-venv || die "apt-get could not install nodejs npm python3-venv: see above"
-}
-
 # need_package PACKAGE COMMAND… installs a Debian package unless the command succeeds.
 need_package() {
   "${@:2}" >/dev/null 2>&1 && return
@@ -265,8 +255,6 @@ need_go
 case ${1:-} in "" | anew | plain) need_memory ;; esac
 case ${1:-} in
   go | plain) exit 0 ;;
-  clients) need_clients; exit 0 ;;
-  python) need_package python3-venv python3 -c 'import ensurepip, venv'; exit 0 ;;
   shellcheck) need_package shellcheck shellcheck --version; exit 0 ;;
   network) need_package iproute2 ip -V; need_package nftables nft --version; exit 0 ;;
   anew) rm -f $stamp ;;

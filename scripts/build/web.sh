@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Builds, checks and tests the web page. The script installs Node.js if it is missing or too old.
-# It installs the page's packages if the lock file has changed.
+# Builds, checks and tests the web page. It needs Node.js, and installs the page's packages if the lock file has changed.
 #
 #   scripts/build/web.sh start    starts the development server, which expects a gateway at http://localhost:8000
 #   scripts/build/web.sh build    rebuilds web/dist, which is committed
@@ -22,7 +21,7 @@ tool() {
     vite) path=vite/bin/vite.js ;;
     vitest) path=vitest/vitest.mjs ;;
   esac
-  "$node" "node_modules/$path" "${@:2}"
+  node "node_modules/$path" "${@:2}"
 }
 
 need_browsers() {
@@ -56,7 +55,7 @@ check() {
 
 need_node
 cd web
-need_packages "the packages that build the page (190 MB in web/node_modules)"
+need_packages "the packages that build the page (220 MB in web/node_modules)"
 case ${1:-} in
   start) tool vite ;;
   build) build dist ;;

@@ -25,7 +25,7 @@ machine() {
   local tool
   dir="$tmp/$1 machine" # the name contains a space, because real paths may contain spaces
   mkdir -p "$dir/bin" "$dir/dist"
-  cp -r deploy scripts go.mod go.sum "$dir"
+  cp -r deploy scripts .python-version go.mod go.sum "$dir"
   for tool in bash env go git awk sed cat cut grep tail tr mkdir mv rm uname dirname id sleep cksum find sort touch; do
     ln -s "$(command -v $tool)" "$dir/bin/$tool"
   done

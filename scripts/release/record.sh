@@ -109,7 +109,7 @@ record_server
 start_standalone
 record_backup
 gateway=$(logged open)
-"$node" "$root/scripts/release/record-storage.mjs" web/dist/like-button.js "$gateway" >"web/test/storage/$name.json"
+node "$root/scripts/release/record-storage.mjs" web/dist/like-button.js "$gateway" >"web/test/storage/$name.json"
 process_stop standalone 10
 mkdir "processor/window/testdata/$name"
 cp processor/window/testdata/*.hex "processor/window/testdata/$name"

@@ -10,7 +10,7 @@
 #   - each image starts, with its own user, environment and entry point, and the image of standalone counts a like.
 #     This check needs root, since chroot stands in for a container engine
 #   - the client, which npm has installed from its tarball into an empty project, reads the total from standalone
-# The script installs qemu-user-static, skopeo, curl, unzip and Node.js if they are missing.
+# The script installs qemu-user-static, skopeo, curl and unzip if they are missing. It needs Node.js.
 # Needs Linux, for GNU's programs and a current bash.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -157,7 +157,7 @@ for pair in amd64:x86_64 arm64:aarch64; do
   for key in 4 5; do like $key; done
   eventually "five likes are in final counts" has_finals 5
   eventually "the total is 5" has_total 5
-  "$node" "$RUN/project/test-client.mjs" "${version#v}" "$page" 5
+  node "$RUN/project/test-client.mjs" "${version#v}" "$page" 5
   say "linux/$architecture: the client from like-counter-${version#v}.tgz has read the total"
   if grep -q '"pkg:deb/[^/]*/rocksdb@' "$release/sbom.cdx.json"; then
     [ -n "$(find "$RUN/data-$architecture" -name 'OPTIONS-*')" ] || die "standalone has no store in RocksDB"

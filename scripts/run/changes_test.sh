@@ -4,11 +4,12 @@ unset MAKEFLAGS MFLAGS MAKELEVEL # otherwise, under make check, a nested make wo
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+. scripts/lib/python.sh
 . scripts/lib/testing.sh
 
 # The scripts take any open port for a Kafka.
-scripts/build/deps.sh python
-python3 -c 'import socket
+need_python
+"$python" -c 'import socket
 server = socket.create_server(("127.0.0.1", 0))
 print(server.getsockname()[1], flush=True)
 while True: server.accept()[0].close()' >"$tmp/port" &

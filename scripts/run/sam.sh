@@ -19,6 +19,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/fleet.sh
+. scripts/lib/python.sh
 . scripts/lib/settings.sh
 
 release=1.170.0 # the version of sam to fetch; it is pinned because the rules for checking templates vary by version
@@ -32,22 +33,18 @@ need_sam() {
 # need_own_sam sets $sam to the copy in dist/sam.
 need_own_sam() {
   sam=dist/sam/bin/sam
-  [ "$($sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0
-  scripts/build/deps.sh clients # Python with venv
-  say "fetching sam $release into dist/sam, once"
-  rm -rf dist/sam
-  python3 -m venv dist/sam
-  dist/sam/bin/pip install --quiet --disable-pip-version-check --no-compile "aws-sam-cli==$release"
+  need_venv dist/sam "aws-sam-cli==$release"
 }
 
-# need_python sets $python to the Python of sam's own environment.
-need_python() {
-  need_sam >&2
+# need_sams_python sets $python to the Python of sam's own environment. Our programs run in it, so an installed sam
+# serves only if its Python has our version.
+need_sams_python() {
+  need_sam
   if [ "$sam" = sam ]; then
     # The first line names no Python if sam is a binary, or if the path is long or has a space.
     python=$(LC_ALL=C sed -n '1s/^#!//p' "$(command -v sam)")
-    [[ ${python##*/} != python* || ! -x $python ]] || return 0
-    need_own_sam >&2
+    [[ ${python##*/} == python* ]] && python_path "$python" >/dev/null && return
+    need_own_sam
   fi
   python=$PWD/dist/sam/bin/python
 }
@@ -113,11 +110,11 @@ case ${1:-} in
     exec "$sam" validate --lint --template-file template.yaml
     ;;
   python)
-    need_python
+    need_sams_python
     exec "$python" "${@:2}"
     ;;
   emulator)
-    need_python
+    need_sams_python
     case $(uname -m) in arm64 | aarch64) architecture=arm64 ;; *) architecture=x86_64 ;; esac
     exec "$python" -c "import samcli, pathlib; print(pathlib.Path(samcli.__path__[0]) / 'local/rapid/aws-lambda-rie-$architecture')"
     ;;

@@ -17,9 +17,9 @@ root=$PWD
 . deploy/kafka/nodes.sh
 
 need_node
-need_packages "serverless offline (140 MB in node_modules)"
+need_packages "serverless offline (120 MB in node_modules)"
 export SLS_TELEMETRY_DISABLED=1
-if [ "${1:-}" = test ]; then AWS_EC2_METADATA_DISABLED=true exec "$node" --test --test-reporter=dot functions/offline/*.test.js deploy/lambda/*.test.js; fi
+if [ "${1:-}" = test ]; then AWS_EC2_METADATA_DISABLED=true exec node --test --test-reporter=dot functions/offline/*.test.js deploy/lambda/*.test.js; fi
 [ -z "${PORT:-}" ] || ! tcp_answers 127.0.0.1 "$PORT" || die "port $PORT is in use: choose another, make start-serverless PORT=3005"
 [ "${1:-}" != check ] || exit 0
 
@@ -45,4 +45,4 @@ if [ -z "${PORT:-}" ] && [[ " $* " != *" --httpPort"* ]] && tcp_answers 127.0.0.
 fi
 default --httpPort "$port"
 default --lambdaPort "$(free_port $((port + 2)))" # where serverless offline accepts direct invocations; 3002 by default
-exec "$node" node_modules/.bin/serverless offline start "${flags[@]}"
+exec node node_modules/.bin/serverless offline start "${flags[@]}"

@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/fleet.sh
+. scripts/lib/python.sh
 . scripts/lib/testing.sh
 
 # The function "running" starts a process under the name $1, as scripts/run/start.sh would.
@@ -22,7 +23,8 @@ ended() {
 
 # serve PORT serves the files of $dir, until "kill $!".
 serve() {
-  python3 -m http.server --bind 127.0.0.1 --directory "$dir" "$1" >"$tmp/server.log" 2>&1 &
+  need_python
+  "$python" -m http.server --bind 127.0.0.1 --directory "$dir" "$1" >"$tmp/server.log" 2>&1 &
   until tcp_answers 127.0.0.1 "$1"; do
     kill -0 $! 2>/dev/null || die "the test's server has ended: $(cat "$tmp/server.log")"
     sleep 0.1
@@ -92,7 +94,6 @@ test_clean_data_names_what_was_there() {
 
 test_a_second_run_asks_for_the_first() {
   local port=$((RANDOM % 10000 + 20000))
-  scripts/build/deps.sh python
   machine twice
   serve $port
   want "make run twice" "$(script env COUNTER_KAFKA_ADDR=localhost:$port scripts/run/run.sh)" "localhost:$port is in use: is another make run going*"
@@ -103,7 +104,6 @@ test_a_second_run_asks_for_the_first() {
 # there would answer /readyz, and the script would conclude that the new program is ready.
 test_one_admin_address_is_for_one_program() {
   local port=$((RANDOM % 10000 + 20000))
-  scripts/build/deps.sh python
   machine fixed
   touch "$dir/readyz"
   serve $port
@@ -283,7 +283,6 @@ test_a_process_on_another_kafka_is_not_taken_for_started() {
 test_kafka_is_not_swapped_under_a_processor() {
   local port=$((RANDOM % 10000 + 20000))
   local start=("KAFKA_PORT=$port" "COUNTER_KAFKA_ADDR=localhost:$port" "${with_status[@]}")
-  scripts/build/deps.sh python
   machine swapped
   fake_processor
   fake_java

@@ -16,6 +16,7 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
+. scripts/lib/python.sh
 export AWS_EC2_METADATA_DISABLED=true # or AWS's tools would ask the cloud's metadata service for keys
 
 if [ $# = 0 ]; then
@@ -24,17 +25,10 @@ if [ $# = 0 ]; then
 fi
 
 # The function risks runs checkov. The version is pinned, because the rules differ between versions.
-risks() {
-  local release=3.4.5
-  local folder=dist/tools/checkov-$release
-  if [ ! -e "$folder/complete" ]; then
-    say "fetching checkov $release into $folder, once"
-    scripts/build/deps.sh clients && python3 -m venv --clear "$folder" &&
-      "$folder/bin/pip" install --quiet --disable-pip-version-check --no-compile "checkov==$release" &&
-      touch "$folder/complete" || return
-  fi
-  "$folder/bin/checkov" --config-file deploy/lambda/checkov.yaml
-}
+risks() (
+  need_venv dist/tools/checkov checkov==3.4.20
+  dist/tools/checkov/bin/checkov --config-file deploy/lambda/checkov.yaml
+)
 
 # The function viewers fetches the tools before the test starts them, so that the test does not time out meanwhile.
 viewers() {

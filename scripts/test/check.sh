@@ -62,6 +62,7 @@ step javascript '[.][cm]?[jt]sx?$' scripts/test/lint.sh javascript
 step linters ^scripts/test/ scripts/test/lint_test.sh
 step "portable: tests" ^scripts/test/ scripts/test/portable_test.sh
 step paths "$scripts" scripts/test/paths_test.sh
+step languages "$scripts|^[.]python-version$" scripts/test/languages_test.sh
 step tiers "$scripts" scripts/test/tiers_test.sh
 step building "$scripts" scripts/build/build_test.sh
 step starting "$scripts" scripts/run/start_test.sh

@@ -4,9 +4,11 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+. scripts/lib/java.sh
 . scripts/lib/node.sh
+. scripts/lib/python.sh
 
-type -P javac mvn >/dev/null || die "generated clients need a JDK and Maven: apt-get install default-jdk-headless maven"
+need_jdk
 need_node
 folder=$PWD/dist/clients/generators
 
@@ -20,13 +22,12 @@ fetch_generator() {
 if ! cmp -s scripts/test/generated-clients.sh "$folder/installed"; then
   say "installing the generators of clients, once"
   rm -rf "$folder"
-  python3 -m venv "$folder/python"
-  "$folder/python/bin/pip" install --quiet --disable-pip-version-check openapi-python-client==0.29.1
   npm install --loglevel=error --no-audit --no-fund --no-save --prefix "$folder" typescript@7.1.2 >/dev/null
-  fetch_generator 7.16.0 older.jar
-  fetch_generator 7.27.0 newer.jar
+  fetch_generator 7.16.0 older.jar # old on purpose: its clients are stricter about null
+  fetch_generator 7.29.0 newer.jar
   cp scripts/test/generated-clients.sh "$folder/installed"
 fi
+need_venv "$folder/python" openapi-python-client==0.29.1
 
 PATH=$folder/python/bin:$folder/node_modules/.bin:$PATH \
   scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./standalone/stack -run TestGeneratedClients -count 1 -timeout 20m -v \

@@ -10,6 +10,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
 . scripts/lib/node.sh
+. scripts/lib/python.sh
 
 # sources PATTERN prints the files whose path matches. It does not ask git, so that it works in an archive.
 sources() {
@@ -30,16 +31,8 @@ shell_scripts() {
 
 # from_pypi PACKAGE VERSION installs a package once, and puts its programs first in PATH.
 from_pypi() {
-  local folder=dist/tools/$1-$2
-  if [ ! -e "$folder/complete" ]; then
-    say "fetching $1 $2 into $folder, once"
-    scripts/build/deps.sh python
-    mkdir -p "$folder"
-    python3 -m venv --clear "$(cd "$folder" && pwd -P)" # its programs remember the path, and a link may go
-    "$folder/bin/pip" install --quiet --disable-pip-version-check "$1==$2" || die "pip could not install $1 $2: see above"
-    touch "$folder/complete"
-  fi
-  PATH=$PWD/$folder/bin:$PATH
+  need_venv "dist/tools/$1" "$1==$2"
+  PATH=$PWD/dist/tools/$1/bin:$PATH
 }
 
 # The excluded warnings are false alarms here. They concern variables that another script sets or reads, commas in
@@ -53,7 +46,7 @@ lint_portable() { scripts/test/portable.sh "$@"; }
 
 lint_python() {
   local file status=0
-  from_pypi ruff 0.17.8
+  from_pypi ruff 0.17.9
   ruff check --quiet --no-cache --config scripts/test/ruff.toml "$@" || status=1
   ruff format --quiet --no-cache --config scripts/test/ruff.toml --diff "$@" || status=1
   # One run for each file, since scripts in different folders may share a name. Imported files may be exempt.
@@ -72,7 +65,7 @@ lint_javascript() {
   cp scripts/test/eslint/* $folder
   echo 'module eslint' >$folder/go.mod # one of the packages contains Go code, which ./... would otherwise match
   (cd $folder && need_packages "ESLint into $folder")
-  "$node" $folder/node_modules/eslint/bin/eslint.js --config $folder/eslint.config.mjs --max-warnings 0 "$@"
+  node $folder/node_modules/eslint/bin/eslint.js --config $folder/eslint.config.mjs --max-warnings 0 "$@"
 }
 
 case ${1:-} in

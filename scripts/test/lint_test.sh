@@ -6,9 +6,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/testing.sh
 
 mkdir -p dist/tools "$tmp/dist"
-cp -r go.mod scripts "$tmp"
+cp -r .python-version go.mod scripts "$tmp"
 ln -s "$PWD/dist/tools" "$tmp/dist/tools"
-[ ! -e dist/node ] || ln -s "$PWD/dist/node" "$tmp/dist/node"
 # Only the file of each test is checked.
 { find scripts -type f; basename "$idle"; } >>"$tmp/scripts/test/lint-exempt.txt"
 

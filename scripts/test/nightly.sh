@@ -5,12 +5,8 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
 . scripts/lib/process.sh
-. scripts/lib/node.sh
 
 steps=(tests nocgo clients browsers platform fresh kafka network upgrade release one-server containers kubernetes newest-go simulate outages claims fuzz kafka-long soak)
-
-# with_node COMMAND… runs a command that calls node or npm itself, and so needs a new enough Node.js in PATH.
-with_node() { (need_node && "$@"); }
 
 # run STEP
 run() {
@@ -23,9 +19,9 @@ run() {
         scripts/build/go.sh go test -tags checkloans ./processor/state -run '^TestDamageIsDetected$' -args -damageseed "$first"
       ;;
     nocgo) scripts/test/check-nocgo.sh ;;
-    clients) with_node make test-clients ;;
+    clients) make test-clients ;;
     browsers) make build && scripts/build/web.sh browsers ;;
-    platform) make check-platform && with_node scripts/test/platform/first-like.sh host ;;
+    platform) make check-platform && scripts/test/platform/first-like.sh host ;;
     fresh) # All of these packages except ./likes use other code if cgo is off.
       STORE=auto PKG="./likes ./processor/state ./standalone/stack" scripts/test/try-fresh.sh pure ;;
     kafka) make test-kafka ;;

@@ -64,7 +64,7 @@ prepare() {
 if [ "${2:-}" != --isolated ]; then
   [[ $runner =~ ^(systemd|compose)$ ]] || die "usage: $0 [systemd | compose]"
   prepare
-  node=$node exec unshare --net --mount "$0" "$runner" --isolated
+  exec unshare --net --mount "$0" "$runner" --isolated
 fi
 ip link set lo up
 mount --types tmpfs none /run # for what systemd-nspawn leaves there
@@ -166,7 +166,7 @@ follow() {
 }
 
 # visit ARGUMENT… lets the one guest of this test visit the site: see visit.mjs.
-visit() { "$node" web/browser/visit.mjs "$work/guest.json" $site "$(block "Set it up" html)" "$@"; }
+visit() { node web/browser/visit.mjs "$work/guest.json" $site "$(block "Set it up" html)" "$@"; }
 
 # like VIEWER VIDEO [ARGUMENT…] sends a user's like with a token of sign_in, and prints the status.
 like() { status --request PUT --oauth2-bearer "${tokens[$1]}" "${@:3}" "$counter/api/viewers/me/likes/$2"; }

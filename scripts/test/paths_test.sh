@@ -24,6 +24,7 @@ test_sam_finds_its_python_in_a_path_with_a_space() {
   printf '#!/bin/sh\necho "SAM CLI, version %s"\n' "$release" >"$dir/dist/sam/bin/sam"
   printf '#!/bin/sh\necho "python $1"\n' >"$dir/dist/sam/bin/python"
   chmod +x "$dir"/dist/sam/bin/*
+  say "$(<.python-version) $(cd "$dir/dist/sam" && pwd -P) aws-sam-cli==$release" >"$dir/dist/sam/installed"
   want "a fetched sam" "$(PATH=$dir/bin "$dir/scripts/run/sam.sh" python -V 2>&1)" "python -V"
   want "an installed sam" "$(PATH=$dir/dist/sam/bin:$dir/bin "$dir/scripts/run/sam.sh" python -V 2>&1)" "python -V"
 }

@@ -69,7 +69,6 @@ soak: deps ## count 1,000 likes/s, half of them viewers', on a real Kafka for DU
 
 .PHONY: test-clients
 test-clients: deps ## third-party Socket.IO and Kafka clients, and generated HTTP clients, against the real programs
-	@scripts/build/deps.sh clients
 	@gateway/clients/run
 	$(GO) test ./gateway/server -run 'TestClients(Of|ComparedWith)The' -count 1 -timeout 10m -args -clients
 	@scripts/test/topic-clients.sh

@@ -17,39 +17,16 @@ test_both_forges_run_every_target_and_step() {
   done
 }
 
-test_npm_runs_with_the_fetched_node() {
-  local package
-  [ "$(uname -s)" = Linux ] || return 0
-  machine node
-  printf '#!/bin/sh\n' >"$dir/scripts/build/deps.sh"
-  printf '#!/bin/sh\necho old; exit 1\n' >"$dir/bin/node"
-  printf '#!/bin/sh\necho "installed with $(node)"\n' >"$dir/bin/npm"
-  printf '#!/bin/sh\necho "made $1 with $(node)"\n' >"$dir/bin/make"
-  for package in "$dir"/dist/node/node_modules/node-linux-{x64,arm64}/bin; do
-    mkdir -p "$package"
-    printf '#!/bin/sh\necho new\n' >"$package/node"
-    chmod +x "$package/node"
-  done
-  chmod +x "$dir"/bin/{node,npm,make}
-  mkdir -p "$dir/web/node_modules"
-  touch "$dir"/web/{package-lock.json,node_modules/.from} # as the old Node.js has left it
-  web() { PATH=$dir/bin:$PATH "$dir/scripts/build/web.sh" unit 2>&1; }
-  want "the first run" "$(web)" '*installed with new*'
-  want "the second run" "$(web | grep -c installed)" 0
-  want "a nightly step" "$(PATH=$dir/bin:$PATH "$dir/scripts/test/nightly.sh" clients 2>&1)" '*made test-clients with new*'
-}
-
 test_ci_runs_each_target_and_fails_with_any() {
   local failing
   machine ci
   cp -r .ci "$dir"
   sed -i.old -E '/^step (unpack|packages|duckdb)/d' "$dir/.ci/run" # these install tools
   printf '#!/bin/sh\nprintf "distributed-counter/%%s\\n" likes test/simulation web\n' >"$dir/scripts/build/go.sh"
-  printf '#!/bin/sh\necho "made $* <$PKG> with $GOTOOLCHAIN"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
+  printf '#!/bin/sh\necho "made $* <$PKG>"\nfor last; do :; done\n[ "$last" != "$FAILING" ]\n' >"$dir/bin/make"
   chmod +x "$dir/bin/make"
-  ci() { GOTOOLCHAIN=local PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
+  ci() { PKG='' FAILING=$1 PATH=$dir/bin:$PATH bash "$dir/.ci/run" 2>&1 || say refused; }
   want "no failure" "$(ci none)" '*made test-all <distributed-counter/likes distributed-counter/web>*all passed in * s'
-  want "the versions of Go" "$(ci none)" '*made test <> with go1.*made check-web <> with local*'
   for failing in $(words '^targets=\((.*)\)' .ci/run) PKG=./test/simulation; do
     want "$failing" "$(ci "$failing")" "*made*$failing <*FAILED*refused"
   done

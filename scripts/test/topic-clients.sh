@@ -3,16 +3,14 @@
 # The first time, it fetches Kafka's jars and confluent-kafka into dist/.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/java.sh
+. scripts/lib/python.sh
 
-confluent='confluent-kafka==2.16.2'
-python=dist/clients/$confluent
-python=${python/==/-}
-if [ ! -e "$python/installed" ]; then
-  python3 -m venv "$python"
-  "$python/bin/pip" install --quiet --disable-pip-version-check "$confluent"
-  touch "$python/installed"
-fi
+need_jdk
+venv=dist/clients/confluent-kafka
+need_venv $venv confluent-kafka==2.16.2
 version=$(deploy/kafka/bin/kafka-topics.sh --version) # fetches the jars
 
-PATH=$PWD/$python/bin:$PATH CLASSPATH="$PWD/dist/kafka/${version%% *}/*" \
+PATH=$PWD/$venv/bin:$PATH CLASSPATH="$PWD/dist/kafka/${version%% *}/*" \
   scripts/build/go.sh go test -tags synctests,pebblegozstd,checkloans ./counter -run 'Test(Producers|Readers)OfTheManual' -count 1 -v -args -clients
