@@ -66,7 +66,7 @@ SERVERLESS_FUNCTIONS = f"""{SERVERLESS_EXAMPLE}
     events: [http: GET /second]
   whole:
     handler: hello/index.handler
-    runtime: nodejs22.x
+    runtime: nodejs24.x
     layers: [!Ref WordsLambdaLayer]
 """
 

@@ -474,7 +474,7 @@ test('a deployment names each forgotten parameter of the way to Kafka', async ()
 });
 
 test("a user's function deploys alone, whatever ours has", async (t) => {
-  const hello = '{runtime: nodejs22.x, handler: a.b, package: {patterns: ["!**", package.json]}}';
+  const hello = '{runtime: nodejs24.x, handler: a.b, package: {patterns: ["!**", package.json]}}';
   edit(t, '\nfunctions:\n', `\n  excludeDevDependencies: false\nfunctions:\n  hello: ${hello}\n`);
   await deploys(true, { Variables: { COUNTER_ANONYMOUS: 'off' } }, 'function -f hello');
   await deploys(true, { Variables: {} });

@@ -52,7 +52,7 @@ module.exports = class Offline {
       };
       pools.set(fn.name, new Pool(path.resolve(serviceDir, bootstrap), environment));
       if (name === 'videos') this.warnOfUnapplied(serviceDir, environment, log);
-      fn.runtime = 'nodejs20.x';
+      fn.runtime = 'nodejs24.x'; // the newest that osls knows; the handler runs in this process's Node.js
       fn.handler = `${path.relative(serviceDir, path.join(__dirname, 'handler'))}.handle`;
       delete fn.package;
     }

@@ -11,7 +11,7 @@ const Offline = require('.');
 // warnings returns what the plugin says about reloading when serverless offline starts.
 function warnings(options, custom) {
   const said = [];
-  const functions = { videos: {}, hello: { runtime: 'nodejs22.x' }, snake: { runtime: 'python3.13' } };
+  const functions = { videos: {}, hello: { runtime: 'nodejs24.x' }, snake: { runtime: 'python3.14' } };
   const service = { provider: { runtime: 'provided.al2023' }, functions, custom: { 'serverless-offline': custom } };
   const plugin = new Offline({ service, serviceDir: __dirname }, options, { log: { warning: (text) => said.push(text) } });
   plugin.hooks['before:offline:start:init']();

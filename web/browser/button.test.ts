@@ -52,7 +52,7 @@ async function visit(page: Page, nth: number): Promise<string> {
 
 const pressed = (page: Page, id: string) => card(page, id).locator('like-button:not([pending]) button').getAttribute('aria-pressed')
 
-test.sequential('the page likes once per browser, remembers that, and passes axe', async () => {
+test('the page likes once per browser, remembers that, and passes axe', { concurrent: false }, async () => {
   const page = await open()
   const id = await visit(page, 0)
   const name = `Like ${await card(page, id).locator('h3').innerText()}`
@@ -70,7 +70,7 @@ test.sequential('the page likes once per browser, remembers that, and passes axe
   await page.context().close()
 })
 
-test.sequential('on a dark phone without storage, the page likes, and shows a failure', async () => {
+test('on a dark phone without storage, the page likes, and shows a failure', { concurrent: false }, async () => {
   const page = await open({ viewport: { width: 390, height: 844 }, colorScheme: 'dark' })
   await page.addInitScript(() => Object.defineProperty(window, 'localStorage', { get: () => { throw new Error('blocked') } }))
   const id = await visit(page, 1)
@@ -88,7 +88,7 @@ test.sequential('on a dark phone without storage, the page likes, and shows a fa
   await page.context().close()
 })
 
-test.sequential('in React, the hook and a translated element share a viewer, who lists and erases likes', async () => {
+test('in React, the hook and a translated element share a viewer, who lists and erases likes', { concurrent: false }, async () => {
   const app = `
     import { createElement as h, StrictMode } from 'react'
     import { createRoot } from 'react-dom/client'

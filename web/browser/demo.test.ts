@@ -36,7 +36,7 @@ async function days(run: Run, id: string): Promise<Day[]> {
   return (await get<{ counts: Day[] }>(`${likesOf(run, id)}/history?window=1d&from=${from}`)).counts
 }
 
-test.sequential('the demo has six videos that count, and a year that adds up to their totals', async ({ onTestFinished }) => {
+test('the demo has six videos that count, and a year that adds up to their totals', { concurrent: false }, async ({ onTestFinished }) => {
   const demo = await new Clone(onTestFinished).make('demo')
   await demo.ready()
   const ids = await listed(demo)
@@ -94,7 +94,7 @@ test.sequential('the demo has six videos that count, and a year that adds up to 
   }
 })
 
-test.sequential('nothing of the demo reaches the data of make run', async ({ onTestFinished }) => {
+test('nothing of the demo reaches the data of make run', { concurrent: false }, async ({ onTestFinished }) => {
   const clone = new Clone(onTestFinished)
   // The script's own check looks only at 127.0.0.1, so it does not see this broker.
   const real = await clone.make('run', { COUNTER_KAFKA_ADDR: `127.0.0.2:${(await freePorts(1))[0]}` })
@@ -129,7 +129,7 @@ test.sequential('nothing of the demo reaches the data of make run', async ({ onT
   expect(await page.getByText('generated likes').count()).toBe(0)
 })
 
-test.sequential('a list of the user’s own is liked from zero, and a second demo leaves the first alone', async ({ onTestFinished }) => {
+test('a list of the user’s own is liked from zero, and a second demo leaves the first alone', { concurrent: false }, async ({ onTestFinished }) => {
   const clone = new Clone(onTestFinished)
   const ids = ['a "quoted" id', '猫']
   writeFileSync(join(clone.dir, 'own.json'), JSON.stringify(ids.map((id) => ({ id, title: id }))))

@@ -104,13 +104,13 @@ async function record(page: Page, id: string, selector: string): Promise<() => P
 
 const counted = async (id: string) => ((await (await fetch(`${gateway}/videos/${id}/likes`)).json()) as { total: number }).total
 
-test.sequential('the manual shows the code of the example', () => {
+test('the manual shows the code of the example', { concurrent: false }, () => {
   const source = (name: string) => readFileSync(join(root, 'web/example', name), 'utf8')
   expect(source('likes.js')).toContain(blocks('js')[0])
   for (const line of blocks('html')[0]!.split('\n')) expect(source('index.html')).toContain(line)
 })
 
-test.sequential("the site's own script runs while the gateway does not answer", async () => {
+test("the site's own script runs while the gateway does not answer", { concurrent: false }, async () => {
   const page = await visit()
   await page.route(`${gateway}/**`, () => undefined)
   await page.goto(site, { waitUntil: 'commit' })
@@ -118,12 +118,12 @@ test.sequential("the site's own script runs while the gateway does not answer", 
   expect(await page.evaluate(() => customElements.get('like-button'))).toBeUndefined()
 })
 
-test.sequential('without a token, nobody can like, or read likes', async () => {
+test('without a token, nobody can like, or read likes', { concurrent: false }, async () => {
   const requests = [['POST', `${api}/dev/videos/cat/likes`], ['PUT', `${api}/dev/viewers/ann/likes/cat`], ['GET', `${gateway}/viewers/ann/likes`]] as const
   for (const [method, url] of requests) expect((await fetch(url, { method })).status, url).toBe(401)
 })
 
-test.sequential('a visitor is asked to sign in, finds the imported likes, and loses them in all tabs by signing out', async () => {
+test('a visitor is asked to sign in, finds the imported likes, and loses them in all tabs by signing out', { concurrent: false }, async () => {
   const page = await visit()
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
@@ -149,7 +149,7 @@ test.sequential('a visitor is asked to sign in, finds the imported likes, and lo
   expect(problems).toEqual([])
 })
 
-test.sequential('a click counts once, shows in another tab and survives a reload; of fast clicks, the last wins', async () => {
+test('a click counts once, shows in another tab and survives a reload; of fast clicks, the last wins', { concurrent: false }, async () => {
   const page = await visit('ann')
   const tab = await anotherTab(page)
   await eventually(() => shown(tab, 'cat')).toBe('pressed 3')
@@ -167,7 +167,7 @@ test.sequential('a click counts once, shows in another tab and survives a reload
   for (const each of [page, tab]) await eventually(() => shown(each, 'dog')).toBe('1')
 })
 
-test.sequential('a like that keeps failing waits; one that arrives late does not undo the next click', async () => {
+test('a like that keeps failing waits; one that arrives late does not undo the next click', { concurrent: false }, async () => {
   const page = await visit('bob')
   await eventually(() => shown(page, 'cat')).toBe('pressed 3')
   await eventually(() => shown(page, 'otter')).toBe('0')

@@ -12,7 +12,7 @@ function expectShortTasks(cpu: number[]): void {
   expect(cpu[0], 'ms of CPU of the longest task').toBeLessThan(300)
 }
 
-test.sequential('two hundred videos, all of them liked at once: the page redraws seldom, and never freezes', async ({ here }) => {
+test('two hundred videos, all of them liked at once: the page redraws seldom, and never freezes', { concurrent: false }, async ({ here }) => {
   const page = await visitAll(here)
   let cpu: number[] = []
   const work = await workDuring(page, async () => {
@@ -27,7 +27,7 @@ test.sequential('two hundred videos, all of them liked at once: the page redraws
   expectShortTasks(cpu)
 })
 
-test.sequential('two hundred videos: scrolling through them never freezes the page', async ({ here }) => {
+test('two hundred videos: scrolling through them never freezes the page', { concurrent: false }, async ({ here }) => {
   const page = await visitAll(here)
   const liking = likeAll(here, 5)
   const cpu = await tasks(page, () =>

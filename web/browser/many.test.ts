@@ -5,7 +5,7 @@ import { storiesWith } from './story'
 
 const test = storiesWith(200)
 
-test.sequential('two hundred videos, all of them liked at once: each is counted, and the page redraws only a few videos at a time', async ({ here }) => {
+test('two hundred videos, all of them liked at once: each is counted, and the page redraws only a few videos at a time', { concurrent: false }, async ({ here }) => {
   const page = await visitAll(here)
   const near = await page.locator('.card').evaluateAll(
     (cards) => cards.filter((card) => card.getBoundingClientRect().top < 1.25 * innerHeight).length,
@@ -16,7 +16,7 @@ test.sequential('two hundred videos, all of them liked at once: each is counted,
   await eventually(async () => new Set(await page.locator('[data-total]').allTextContents())).toEqual(new Set(['6']))
 })
 
-test.sequential('two hundred rows of a plan are pasted at once', async ({ here }) => {
+test('two hundred rows of a plan are pasted at once', { concurrent: false }, async ({ here }) => {
   const page = await here.visit({}, 'generate')
   await eventually(() => page.locator('.plan-row').count()).toBe(202)
   await cell(page, 0, 0).focus()

@@ -11,7 +11,7 @@ const only = (row: number[]) => [row, ...Array.from({ length: 7 }, () => Array(1
 describe('mistakes of the original page that must not return', () => {
   // This test runs first and alone. Without the API, the page shows only the six most liked videos, so the videos
   // of other tests could push this test's video off the page.
-  test.sequential('the page is blank when the API is down', async ({ here }) => {
+  test('the page is blank when the API is down', { concurrent: false }, async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.open()
     await page.route(`${here.apiUrl}/**`, (route) => route.abort('connectionrefused'))

@@ -36,7 +36,7 @@ story('the owner sees the site with a read-only key, which the browser remembers
   expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain(key)
 })
 
-story.sequential('a loss shows in the chart, the sum and the file, and long paths can be told apart', async ({ here }) => {
+story('a loss shows in the chart, the sum and the file, and long paths can be told apart', { concurrent: false }, async ({ here }) => {
   const paths = [1, 2, 3].map((part) => `/blog/2026/11/building-a-home-server-part-${part}/`)
   for (const [i, path] of paths.entries()) await here.like(encodeURIComponent(path), 30 - i)
   const page = await here.open({ viewport: { width: 390, height: 800 } })

@@ -85,7 +85,7 @@ test('the client reads and follows a ranking of dates in a section', async ({ he
   await expect(counter.trending({ ...query, prefix: 'news' })).rejects.toThrow('prefix')
 })
 
-test.sequential.for(names)('%s: a shared ranking opens, and the keyboard changes it', async (name, { here }) => {
+test.for(names)('%s: a shared ranking opens, and the keyboard changes it', { concurrent: false }, async (name, { here }) => {
   await here.like(`${name}%2Fpie`, 2)
   await here.like('elsewhere', 1)
   const tab = await browsers[name as keyof typeof browsers]()

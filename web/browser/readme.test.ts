@@ -79,11 +79,11 @@ async function status(method: string, url: string, headers: Record<string, strin
 
 const button = (page: Page, pressed: boolean) => page.locator('like-button').getByRole('button', { pressed })
 
-test.sequential.for([
+test.for([
   ['localhost', {}],
   ['127.0.0.1', {}],
   ['localhost', { COUNTER_GUESTS: 'on' }],
-] as const)('on %s with %o, a click likes, a reload remembers, and a second click takes back', async ([host, settings]) => {
+] as const)('on %s with %o, a click likes, a reload remembers, and a second click takes back', { concurrent: false }, async ([host, settings]) => {
   const run = await makeRun(settings)
   const page = await run.visit(host)
   await button(page, false).click()
@@ -98,7 +98,7 @@ test.sequential.for([
   await button(page, false).waitFor()
 })
 
-test.sequential('the button that the page of a video shares can like', async () => {
+test('the button that the page of a video shares can like', { concurrent: false }, async () => {
   const run = await makeRun()
   const video = await browser.newPage()
   await video.goto(`${run.gateway}/v/cat`)
@@ -107,7 +107,7 @@ test.sequential('the button that the page of a video shares can like', async () 
   await eventually(run.total).toBe(1)
 })
 
-test.sequential('a page that is opened as a file is told to use a server, and not to change a setting', async () => {
+test('a page that is opened as a file is told to use a server, and not to change a setting', { concurrent: false }, async () => {
   const run = await makeRun()
   const page = await browser.newPage()
   let logged = ''
@@ -118,7 +118,7 @@ test.sequential('a page that is opened as a file is told to use a server, and no
   expect(logged).not.toContain('_ORIGINS')
 })
 
-test.sequential("the guide's stream outlasts a proxy's 502", async () => {
+test("the guide's stream outlasts a proxy's 502", { concurrent: false }, async () => {
   const run = await makeRun()
   const example = /^```js\n([^]*?)^```/m.exec(readFileSync(join(root, 'docs/reading.md'), 'utf8'))![1]!
   const page = await run.visit('localhost', '')
@@ -130,7 +130,7 @@ test.sequential("the guide's stream outlasts a proxy's 502", async () => {
   await eventually(() => logged).toContain('1')
 })
 
-test.sequential('curl needs no token, and neither foreign pages nor other machines gain anything', async () => {
+test('curl needs no token, and neither foreign pages nor other machines gain anything', { concurrent: false }, async () => {
   const { api, gateway } = await makeRun()
   for (const headers of [{}, { authorization: 'Bearer ignored' }] as Record<string, string>[]) {
     expect(await status('POST', `${api}/videos/cat/likes`, headers)).toBe(200)
@@ -146,8 +146,8 @@ test.sequential('curl needs no token, and neither foreign pages nor other machin
   expect(await (await fetch(`${gateway}/config.json`, { headers: afar })).json()).not.toHaveProperty('guests')
 })
 
-test.sequential.for([{ COUNTER_GUESTS: 'off' }, { COUNTER_VIEWERS: 'off' }, { COUNTER_ANONYMOUS: 'off' }])(
-  'with %o, there are no guests',
+test.for([{ COUNTER_GUESTS: 'off' }, { COUNTER_VIEWERS: 'off' }, { COUNTER_ANONYMOUS: 'off' }])(
+  'with %o, there are no guests', { concurrent: false },
   async (settings) => {
     const { api } = await makeRun(settings as unknown as Record<string, string>)
     expect(await status('POST', `${api}/guests`)).toBe(404)

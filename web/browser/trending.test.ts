@@ -35,7 +35,7 @@ test('a liked video outside the list gets a card, and is ranked in every period 
   await eventually(shown).toMatch(/dog 4 cat 3$/)
 })
 
-test.sequential('the list is in order at every moment while two videos overtake each other', async ({ here }) => {
+test('the list is in order at every moment while two videos overtake each other', { concurrent: false }, async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   const seen = await page.locator('.trending').evaluateHandle((list) => {

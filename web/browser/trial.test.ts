@@ -30,7 +30,7 @@ async function start(onTestFinished: TestContext['onTestFinished']) {
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
 const totals = async (page: Page) => (await page.locator('.card [data-total]').allTextContents()).map(Number)
 
-test.sequential('a user sends a plan, stops, plans again, and sees exactly those likes counted', async ({ onTestFinished }) => {
+test('a user sends a plan, stops, plans again, and sees exactly those likes counted', { concurrent: false }, async ({ onTestFinished }) => {
   const { run, page } = await start(onTestFinished)
   await page.goto(run.origin)
   await ready(page)
@@ -57,7 +57,7 @@ test.sequential('a user sends a plan, stops, plans again, and sees exactly those
   await eventually(() => totals(page)).toEqual([9, 6, 0])
 })
 
-test.sequential('a liked id keeps its card once it has left "Most liked"', async ({ onTestFinished }) => {
+test('a liked id keeps its card once it has left "Most liked"', { concurrent: false }, async ({ onTestFinished }) => {
   const { run, page, like } = await start(onTestFinished)
   await like('cat')
   const ranked = async () => (await fetch(`${run.origin}/videos/trending?window=10min`)).text()
@@ -69,7 +69,7 @@ test.sequential('a liked id keeps its card once it has left "Most liked"', async
   await eventually(() => total(page, 'cat')).toBe(1)
 })
 
-test.sequential('an open page follows a server that returns empty, and then private', async ({ onTestFinished }) => {
+test('an open page follows a server that returns empty, and then private', { concurrent: false }, async ({ onTestFinished }) => {
   const { clone, run, page, restart } = await start(onTestFinished)
   await page.goto(run.origin)
   await ready(page)

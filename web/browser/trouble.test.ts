@@ -8,7 +8,7 @@ const quiet = Array(10).fill(0)
 
 // This test runs first and alone, because it expects an empty page. Without the API, the page lists the most liked
 // videos, and would therefore show the videos of other tests.
-test.sequential('while the API is down, the page loads and shows failed likes; when the API returns, these likes are sent again', async ({ here }) => {
+test('while the API is down, the page loads and shows failed likes; when the API returns, these likes are sent again', { concurrent: false }, async ({ here }) => {
   const first = here.ids[0]!
   await here.api.stop()
   const page = await here.open()
@@ -152,7 +152,7 @@ test.for([
 })
 
 // This test runs alone, because it stops the Kafka broker that all tests of this file share.
-test.sequential('while Kafka is down, the page shows how old its counts are; after the restart, counting continues from the old total', async ({ here, world }) => {
+test('while Kafka is down, the page shows how old its counts are; after the restart, counting continues from the old total', { concurrent: false }, async ({ here, world }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)

@@ -10,7 +10,7 @@ const test = storiesWith(2)
 const names = (process.env['BROWSERS'] === 'all' ? Object.keys(browsers) : ['chromium']) as (keyof typeof browsers)[]
 const texts = (selector: string) => `[...document.querySelectorAll('${selector}')].map((e) => e.textContent)`
 
-test.sequential.for(names)('%s: a typed plan is sent, and counted', async (name, { here, onTestFinished }) => {
+test.for(names)('%s: a typed plan is sent, and counted', { concurrent: false }, async (name, { here, onTestFinished }) => {
   const tab = await browsers[name]()
   onTestFinished(() => tab.close())
   const press = (button: string) => tab.evaluate(`[...document.querySelectorAll('button')].find((e) => e.textContent === '${button}').click()`)
@@ -28,7 +28,7 @@ test.sequential.for(names)('%s: a typed plan is sent, and counted', async (name,
   await eventually(() => tab.evaluate(texts('.card [data-total]'))).toEqual(['12', '3'])
 })
 
-test.sequential.for(names)('%s: while nobody likes, the overview and the client go on in time', async (name, { here, onTestFinished }) => {
+test.for(names)('%s: while nobody likes, the overview and the client go on in time', { concurrent: false }, async (name, { here, onTestFinished }) => {
   const tab = await browsers[name]()
   onTestFinished(() => tab.close())
   await here.like(`${name}.pie`, 2)

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, 
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { heart } from '../client/src/heart'
 import { LikeCounter, type Likes } from '../client/src/index'
@@ -439,8 +439,7 @@ test('the package that npm would publish works in Node, and has types for framew
   })
   try {
     await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
-    const path = `${dirname(process.execPath)}:${process.env['PATH']}` // the system's Node.js may be too old
-    execFileSync('npm', ['pack', '--silent', '--pack-destination', dir], { cwd: client, env: { ...process.env, PATH: path } })
+    execFileSync('npm', ['pack', '--silent', '--pack-destination', dir], { cwd: client })
     execFileSync('sh', ['-c', 'tar xzf *.tgz'], { cwd: dir })
     const published = (await import(/* @vite-ignore */ join(dir, 'package/dist/index.js'))) as typeof import('../client/src/index')
     vi.unstubAllGlobals()

@@ -1,4 +1,4 @@
-// This module is a client for the gateway of a like counter. It runs in a browser, or in Node.js 20 or newer.
+// This module is a client for the gateway of a like counter. It runs in a browser, or in Node.js 26 or newer.
 
 import { Following, type Total } from './follow.js'
 import { Gateway, type Totals } from './gateway.js'

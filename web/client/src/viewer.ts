@@ -1,4 +1,4 @@
-// This module is the client of one viewer. It runs in a browser, or in Node.js 20 or newer.
+// This module is the client of one viewer. It runs in a browser, or in Node.js 26 or newer.
 
 import { attempt } from './attempt.js'
 import { Choice, type News, type Read } from './choice.js'
