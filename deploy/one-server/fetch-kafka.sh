@@ -13,7 +13,7 @@ echo "Fetching Apache Kafka with Maven."
 work=$(mktemp -d "$(realpath -m "$folder").XXXXXX")
 trap 'rm -rf "$work"' EXIT
 mvn --batch-mode --quiet --strict-checksums --file "$here/pom.xml" -DincludeScope=runtime \
-  -DoutputDirectory="$work/jars" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
+  -DoutputDirectory="$work/jars" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
 verified "$work/jars" || { echo "The jars that Maven fetched differ from $here/kafka.sha256." >&2; exit 1; }
 rm -rf "$folder"
 mv "$work/jars" "$folder"

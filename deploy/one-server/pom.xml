@@ -15,7 +15,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
+      <version>1.7.36</version> <!-- waits for Kafka, whose slf4j-api 1.7 finds no backend of version 2 -->
     </dependency>
   </dependencies>
 </project>

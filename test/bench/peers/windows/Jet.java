@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class Jet {
   private static final long SECOND = 1000;
 
-  public static void main(String[] args) {
+  static void main() {
     Pipeline pipeline = Pipeline.create();
     countWindows(likes(pipeline, SECOND));
     run(pipeline, SECOND);
@@ -89,7 +89,7 @@ public final class Jet {
 
   private static AggregateOperation1<String, LongAccumulator, Long> counting() {
     return AggregateOperation.withCreate(LongAccumulator::new)
-        .<String>andAccumulate((sum, video) -> {
+        .<String>andAccumulate((sum, _) -> {
           Run.count();
           sum.add(1);
         })

@@ -1,4 +1,4 @@
-import java.time.Duration;
+// Running totals and final counts with Kafka Streams, for test/bench/live. It writes no running counts of windows.
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -7,23 +7,20 @@ import org.apache.kafka.streams.kstream.KGroupedStream;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.kstream.TimeWindows;
 
-/** Running totals and final counts with Kafka Streams, for test/bench/live. It writes no running counts of windows. */
-public final class Live {
-  private static final Duration GRACE = Duration.ofSeconds(5);
+static final Duration GRACE = Duration.ofSeconds(5);
 
-  public static void main(String[] args) {
-    StreamsBuilder builder = new StreamsBuilder();
-    KGroupedStream<String, String> videos =
-        Streams.byVideo(builder).groupByKey(Grouped.with(Serdes.String(), Serdes.String()));
-    videos.count().toStream().mapValues(total -> "{\"total\":" + total + "}").to(Run.TOPIC + "-live");
-    for (int minutes : Run.MINUTES) {
-      videos.windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(minutes), GRACE))
-          .count()
-          .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
-          .toStream()
-          .map((key, count) -> KeyValue.pair(key.key(), Run.row(minutes, key.key(), count, key.window().start())))
-          .to(Run.output(minutes));
-    }
-    Streams.start(builder);
+void main() {
+  StreamsBuilder builder = new StreamsBuilder();
+  KGroupedStream<String, String> videos =
+      Streams.byVideo(builder).groupByKey(Grouped.with(Serdes.String(), Serdes.String()));
+  videos.count().toStream().mapValues(total -> "{\"total\":" + total + "}").to(Run.TOPIC + "-live");
+  for (int minutes : Run.MINUTES) {
+    videos.windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(minutes), GRACE))
+        .count()
+        .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+        .toStream()
+        .map((key, count) -> KeyValue.pair(key.key(), Run.row(minutes, key.key(), count, key.window().start())))
+        .to(Run.output(minutes));
   }
+  Streams.start(builder);
 }

@@ -24,11 +24,11 @@ final class Run {
   static void count() {
     long n = counted.incrementAndGet();
     if (n == 1) {
-      System.out.println("first");
+      IO.println("first");
     } else if (n == LIKES / 2) {
-      System.out.println("half");
+      IO.println("half");
     } else if (n == LIKES) {
-      System.out.println("all");
+      IO.println("all");
     }
   }
 

@@ -15,9 +15,9 @@ import org.apache.kafka.streams.state.WindowStore;
 
 /** Final counts with Kafka Streams: exactly once, with windows in RocksDB and in changelog topics. */
 public final class Streams {
-  public static void main(String[] args) {
+  static void main() {
     StreamsBuilder builder = new StreamsBuilder();
-    KGroupedStream<String, String> videos = byVideo(builder).peek((video, value) -> Run.count()).groupByKey();
+    KGroupedStream<String, String> videos = byVideo(builder).peek((_, _) -> Run.count()).groupByKey();
     for (int minutes : Run.MINUTES) {
       publish(videos, minutes);
     }
@@ -27,7 +27,7 @@ public final class Streams {
   /** Returns the likes, each in the partition that owns its video. */
   static KStream<String, String> byVideo(StreamsBuilder builder) {
     return builder.<String, String>stream(Run.TOPIC)
-        .selectKey((key, video) -> video)
+        .selectKey((_, video) -> video)
         .repartition(Repartitioned.numberOfPartitions(Run.PARTITIONS));
   }
 
@@ -44,7 +44,7 @@ public final class Streams {
     settings.put("default.key.serde", Serdes.StringSerde.class);
     settings.put("default.value.serde", Serdes.StringSerde.class);
     KafkaStreams streams = new KafkaStreams(builder.build(), settings);
-    streams.setStateListener((state, before) -> {
+    streams.setStateListener((state, _) -> {
       if (state == KafkaStreams.State.ERROR) {
         System.exit(1);
       }

@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
+      <version>2.0.20</version>
     </dependency>
   </dependencies>
   <profiles>
@@ -30,12 +30,12 @@
         <dependency>
           <groupId>com.hazelcast</groupId>
           <artifactId>hazelcast</artifactId>
-          <version>5.5.0</version>
+          <version>5.6.0</version> <!-- waits for hazelcast-jet-kafka, which must have the same version -->
         </dependency>
         <dependency>
           <groupId>com.hazelcast.jet</groupId>
           <artifactId>hazelcast-jet-kafka</artifactId>
-          <version>5.5.0</version>
+          <version>5.6.0</version>
         </dependency>
       </dependencies>
     </profile>
@@ -45,7 +45,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

@@ -5,9 +5,12 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/../../../../scripts/lib/process.sh"
+. "$here/../../../../scripts/lib/java.sh"
 
 name=${1:-}
 flags=(-Xmx3g -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
+# RocksDB is a native library, and Hazelcast uses sun.misc.Unsafe. Without these flags, Java warns of both.
+flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 case $name in
   streams) class=Streams ;;
   streams-live) name=streams class=Live ;;
@@ -26,7 +29,7 @@ esac
 built=$here/../../../../dist/peers/$name
 [ "${2:-}" = build ] || exec java "${flags[@]}" -cp "$built:$built/*" "$class"
 
-type -P javac mvn >/dev/null || die "$class needs a JDK and Maven: apt-get install default-jdk-headless maven"
+need_jdk
 if ! cmp -s "$here/pom.xml" "$built/pom.xml"; then
   say "fetching the jars of $class with Maven, once"
   rm -rf "$built"
