@@ -2,7 +2,8 @@
 # does the same as .github/workflows/ci.yml. GitLab keeps schedules in the project's settings, so add one for each night
 # under Build > Pipeline schedules.
 default:
-  image: golang:1.26-bookworm
+  image: golang:1.27-bookworm
+  before_script: [.ci/languages]
 
 # Run one pipeline per push. Without these rules, the push's merge request would start a second pipeline.
 workflow:
@@ -45,8 +46,8 @@ nightly:
     matrix: [{STEP: [tests, nocgo, clients, browsers, platform, fresh, kafka, network, upgrade, release, one-server]}] # network and one-server need a privileged runner
   script: [.ci/run test-nightly "STEPS=$STEP"]
 
-# These steps need a runner with the shell executor, Docker, kind, kubectl, Go, Node.js and micromamba. They run only if
-# the project's variable DOCKER_RUNNER has the tag of such a runner.
+# These steps need a runner with the shell executor, Docker, kind, kubectl, Go, Node.js 26, Python 3.14 and micromamba.
+# They run only if the project's variable DOCKER_RUNNER has the tag of such a runner.
 docker:
   stage: check
   timeout: 90m
@@ -54,6 +55,7 @@ docker:
   rules: [{if: $CI_PIPELINE_SOURCE == "schedule" && $DOCKER_RUNNER}]
   parallel:
     matrix: [{STEP: [containers, kubernetes]}]
+  before_script: []
   script: [scripts/test/nightly.sh "$STEP"]
 
 # These steps search for rare faults for a long time, so a release does not wait for them. GitLab.com ends a job after
@@ -84,6 +86,7 @@ release:
   stage: release
   image: registry.gitlab.com/gitlab-org/cli:v1.78.3
   rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}]
+  before_script: []
   script:
     - glab auth login --hostname "$CI_SERVER_HOST" --job-token "$CI_JOB_TOKEN"
     - glab release create "$CI_COMMIT_TAG" --notes-file "dist/release/$CI_COMMIT_TAG/notes.md" --assets-links "$(cat dist/release/links.json)"

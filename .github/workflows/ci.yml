@@ -17,7 +17,7 @@ jobs:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged=${{ matrix.TARGET == 'test-network-quick' }} # that target creates namespaces
     timeout-minutes: 60
     strategy:
@@ -26,7 +26,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: |
             /go/pkg/mod
@@ -35,6 +35,7 @@ jobs:
             ~/.npm
           key: check/${{ matrix.TARGET }}/${{ hashFiles('go.sum', '**/package-lock.json', 'scripts/test/*.sh') }}
           restore-keys: check/${{ matrix.TARGET }}/
+      - run: .ci/languages
       - run: .ci/run ${{ matrix.TARGET }}
 
   # Runs the targets for users with Apple's own bash, make and other programs. The runner has Java and Maven for Kafka.
@@ -45,7 +46,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}
-      - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with: {go-version: stable}
       # setup-go forbids other toolchains. Go's own default lets make fetch an older Go if the stable one is too new.
       - run: echo GOTOOLCHAIN=auto >>"$GITHUB_ENV"
@@ -58,18 +59,19 @@ jobs:
   # Also runs at night, to find vulnerabilities that have become known since the last push.
   vulnerabilities:
     runs-on: ubuntu-24.04
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
+      - run: .ci/languages
       - run: make check-security
 
   nightly:
     if: github.event_name == 'schedule' || startsWith(github.ref, 'refs/tags/v')
     runs-on: ubuntu-24.04
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged=${{ matrix.STEP == 'one-server' || matrix.STEP == 'network' }} # these steps create namespaces
     timeout-minutes: 90
     strategy:
@@ -78,7 +80,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0} # the steps browsers, fresh and upgrade need the history
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: |
             /go/pkg/mod
@@ -87,9 +89,10 @@ jobs:
             ~/.npm
           key: nightly/${{ matrix.STEP }}/${{ hashFiles('go.sum', '**/package-lock.json', 'scripts/test/*.sh') }}
           restore-keys: nightly/${{ matrix.STEP }}/
+      - run: .ci/languages
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
 
-  # These steps need Docker, so they run on the machine itself, which also has kind, kubectl, Go, Node.js and conda.
+  # These steps need Docker, so they run on the machine itself, which also has kind, kubectl, Go and conda.
   docker:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-24.04
@@ -100,6 +103,10 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with: {node-version: 26}
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with: {python-version-file: .python-version}
       - if: matrix.STEP == 'containers'
         run: |
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
@@ -110,7 +117,7 @@ jobs:
   search:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-24.04
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     timeout-minutes: 360
     strategy:
       fail-fast: false
@@ -118,13 +125,14 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0}
+      - run: .ci/languages
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
 
   # Like search, with a job for each version of Kafka, because GitHub ends a job after six hours.
   search-on-kafka:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-24.04
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     timeout-minutes: 360
     strategy:
       fail-fast: false
@@ -132,6 +140,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 0} # the tests of upgrades need the history
+      - run: .ci/languages
       - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
         env: {KAFKAS: "${{ matrix.KAFKAS }}"}
 
@@ -150,8 +159,8 @@ jobs:
         with: {persist-credentials: false}
       - run: >-
           docker run --rm --volume "$PWD:/source" --workdir /source
-          --env GIT_CONFIG_COUNT --env GIT_CONFIG_KEY_0 --env GIT_CONFIG_VALUE_0
-          golang:1.26-bookworm make release test-release STORE=rocksdb "VERSION=$VERSION"
+          --env GIT_CONFIG_COUNT --env GIT_CONFIG_KEY_0 --env GIT_CONFIG_VALUE_0 --env VERSION
+          golang:1.27-bookworm sh -c '.ci/languages && make release test-release STORE=rocksdb "VERSION=$VERSION"'
       - run: skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
       - run: scripts/release/push-images.sh "$VERSION" "ghcr.io/${GITHUB_REPOSITORY,,}"
       - run: gh release create "$VERSION" --verify-tag --prerelease="$PRERELEASE" --title "$VERSION" --notes-file "dist/release/$VERSION/notes.md" "dist/release/$VERSION"/*
