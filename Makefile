@@ -110,7 +110,7 @@ logs: ## follow the logs of all running programs, until Ctrl-C
 PORT ?= ## the port that serves the Lambda:  make start-serverless PORT=3005
 
 .PHONY: start-serverless
-start-serverless: ## run the Lambda with "serverless offline", at http://localhost:3000/dev; needs Node.js
+start-serverless: ## run the Lambda with "serverless offline", at http://localhost:3000/dev; needs Node.js 26
 	@scripts/build/deps.sh go
 	@PORT=$(call arg,PORT) scripts/run/serverless.sh check
 	@PORT=$(call arg,PORT) $(ENV) scripts/run/serverless.sh
