@@ -30,7 +30,7 @@ need_venv() {
   wanted="$python_version $folder ${*:2}"
   [[ ! -x $folder/bin/python || $(cat "$folder/installed" 2>/dev/null) != "$wanted" ]] || return 0
   need_python
-  say "fetching ${*:2} into $1, once" >&2
+  say "fetching Python packages into $1, once" >&2
   "$python" -m venv --clear "$folder" >&2 &&
     "$folder/bin/python" -m pip install --quiet --disable-pip-version-check --no-compile "${@:2}" >&2 ||
     die "pip could not install ${*:2}: see above"
