@@ -1184,7 +1184,7 @@ gu = "\0guest", _u = 864e5, ed = /* @__PURE__ */ new WeakMap(), B = /* @__PURE__
 		if (!sd.call(f(V, this)) && !p(B, this).set("secret", cd())) throw new C("failed", "the browser's storage is full");
 		(n || !p(td, this)) && m(td, this, f(V, this, ad).call(this, n).finally(() => m(td, this, void 0)));
 		let { token: i, receipt: a } = await p(td, this);
-		return n && a ? { receipt: a } : f(V, this, od).call(this, "pass", i, e, t);
+		return n ? { receipt: a } : f(V, this, od).call(this, "pass", i, e, t);
 	}
 	fetchToken() {
 		p(nd, this) || !sd.call(f(V, this)) || f(V, this, H).call(this) || (m(nd, this, !0), f(V, this, ad).call(this).catch(() => void 0));

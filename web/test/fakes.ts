@@ -18,7 +18,6 @@ class Servers {
   refuses = false
   guests: number | undefined // how many were made, if guests are on
   api = 'http://api.example'
-  older = false // whether the API ignores the body of POST /guests
   serial = 0 // of the guests' tokens that are accepted; it stands for the site's secret
   readonly secrets = new Map<string | undefined, string>() // the guests' ids
   #receipts = 0
@@ -29,7 +28,7 @@ class Servers {
     expect(host === 'likes.example').toBe(method === 'GET')
     const token = (headers as Record<string, string>)['authorization']?.slice('Bearer '.length)
     if (token && subOf(token)?.startsWith('guest') && (claimsOf(token).serial ?? 0) !== this.serial) return problem(401)
-    if (pathname === '/guests') return this.#admit(token, this.older || !body ? {} : JSON.parse(body as string))
+    if (pathname === '/guests') return this.#admit(token, body ? JSON.parse(body as string) : {})
     const [, , name, , id] = pathname.split('/').map(decodeURIComponent)
     const who = name === 'me' ? subOf(token!) : name
     const request = `${method} ${who} ${id ?? search}`.trim()

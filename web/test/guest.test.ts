@@ -132,12 +132,11 @@ test('a guest without a secret can like while its token is refused, and has each
   expect([(await visit()).liked, pairs()]).toEqual([true, ['guest1 cat', 'guest1 dog', 'guest1 owl']])
 })
 
-test("an older API makes one guest, whose likes pass to the secret's guest after the upgrade", async () => {
-  servers.older = true
+test("the likes of a pass that belongs to no secret move to the secret's guest", async () => {
   expect([(await visit(['cat', 'dog'])).liked, pairs()]).toEqual([true, ['guest1 cat', 'guest1 dog']])
-  servers.older = false
+  servers.secrets.clear()
   await pass(25 * 60 * minutes)
-  expect([(await visit()).liked, pairs()]).toEqual([true, ['guest3 cat', 'guest3 dog']])
+  expect([(await visit()).liked, pairs()]).toEqual([true, ['guest2 cat', 'guest2 dog']])
 })
 
 test('without storage there is no guest, but a full storage keeps its guest', async () => {

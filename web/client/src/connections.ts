@@ -38,7 +38,7 @@ export function mayStream({ url, lowPriority }: Connection, retry: () => void): 
   if (open.length + reserved < limit) return true
   if (origin.startsWith('http:')) return false // browsers use HTTP/2 only with TLS
   const protocol = protocols.get(origin)
-  // An older gateway or a service worker hides the protocol. With TLS, it is usually HTTP/2.
+  // A service worker hides the protocol. With TLS, it is usually HTTP/2.
   if (protocol !== undefined) return !protocol.startsWith('http/1')
   observer ??= attempt(observeProtocols)
   retries.add(retry)

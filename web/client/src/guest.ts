@@ -60,7 +60,7 @@ export class Guest {
     // A like waits for no other request, since the page may be gone by then.
     if (like || !this.#admitting) this.#admitting = this.#admit(like).finally(() => (this.#admitting = undefined))
     const { token, receipt } = await this.#admitting
-    return like && receipt ? ({ receipt } as T) : this.#send('pass', token, method, path) // an older API ignores the like
+    return like ? ({ receipt } as T) : this.#send('pass', token, method, path)
   }
 
   /** Asks for the token that a first like has not brought yet. It asks once, since the API limits these requests. */

@@ -86,7 +86,7 @@ export class LikeCounter extends Gateway {
     return { ...answer, videos: answer.videos.map(running) }
   }
 
-  /** Falls back on the full counts, since an older gateway, or a proxy with a list of paths, has no /totals. */
+  /** Falls back on the full counts, since a proxy with a list of paths may lack /totals. */
   async #readTotals(ids: readonly string[], failed: ErrorListener, uncached: boolean) {
     try {
       if (this.#hasTotals) return videosOf(await this.totals(ids, uncached))
