@@ -24,7 +24,7 @@ if ! cmp -s scripts/test/generated-clients.sh "$folder/installed"; then
   rm -rf "$folder"
   npm install --loglevel=error --no-audit --no-fund --no-save --prefix "$folder" typescript@7.1.2 >/dev/null
   fetch_generator 7.16.0 older.jar # old on purpose: its clients are stricter about null
-  fetch_generator 7.29.0 newer.jar
+  fetch_generator 7.27.0 newer.jar # 7.29.0 waits until Maven can fetch its parent, openapi-generator-project
   cp scripts/test/generated-clients.sh "$folder/installed"
 fi
 need_venv "$folder/python" openapi-python-client==0.29.1
