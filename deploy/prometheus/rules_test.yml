@@ -38,6 +38,7 @@ tests:
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.79x80'}
       - {series: 'likes_gateway_history_set_aside{instance="g"}', values: '0x80'}
+      - {series: 'likes_api_list_refused{instance="a"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 20m, exp_samples: []}
@@ -77,6 +78,7 @@ tests:
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '20+15x80'}
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.8x80'}
       - {series: 'likes_gateway_history_set_aside{instance="g"}', values: '2x80'}
+      - {series: 'likes_api_list_refused{instance="a"}', values: '1x80'}
       - {series: 'likes_gateway_folder_failing{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_folder_failing{instance="h"}', values: '1x80'}
       - {series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-0-likes-broker-0"}', values: '24x80'}
@@ -102,6 +104,7 @@ tests:
           - {labels: '{alertname="HistoryBehind"}', value: 1}
           - {labels: '{alertname="HistoryFillsUp"}', value: 1}
           - {labels: '{alertname="HistorySetAside"}', value: 1}
+          - {labels: '{alertname="ListRefused"}', value: 1}
           - {labels: '{alertname="KeysForgotten"}', value: 1}
           - {labels: '{alertname="LikesDeletedUnread"}', value: 1}
           - {labels: '{alertname="LikesHeldUp"}', value: 1}

@@ -83,7 +83,7 @@ var (
 		Synonyms: append([]string{"ids"}, listParameters[0].Synonyms...),
 		Text: "Selects videos by a list, as 'prefix' does by their beginning. " +
 			"Repeat the parameter for each video, as often as the URL has room. " +
-			"An empty value names no video, so id= alone selects none."}
+			"An empty value names no video, so id= alone selects none. A ranking then needs dates, or a window of 1h or more."}
 	// These come last, since a generated client may take its arguments by position.
 	selectionParameters = []query.Parameter{
 		{Name: "from", Example: "2026-12-17T00:00:00Z", Synonyms: fromSynonyms,

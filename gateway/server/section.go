@@ -23,10 +23,10 @@ func sectionOf(q query.Args) (history.Section, error) {
 		return history.Section{Prefix: prefix}, err
 	}
 	var ids []likes.VideoID
-	for i, given := range q.NonEmpty("id") {
+	for _, given := range q.NonEmpty("id") {
 		id, err := likes.ParseAddressableID([]byte(given.Value))
 		if err != nil {
-			return history.Section{}, query.BadRequest("id[%d]: %v", i, err)
+			return history.Section{}, query.BadRequest("id %.40q: %v", given.Value, err)
 		}
 		ids = append(ids, id)
 	}

@@ -71,7 +71,7 @@ func TestSumsAndHistoriesOfSections(t *testing.T) {
 		if name := resp.Header.Get("Content-Disposition"); body != want || !strings.HasSuffix(name, "=likes-section-food-1d.csv") {
 			t.Errorf("as CSV: got %q in %s, want %q", body, name, want)
 		}
-		for query, want := range map[string]string{"ids=a,b": "use 'id'", "id=a&id=%01": "id[1]"} {
+		for query, want := range map[string]string{"ids=a,b": "use 'id'", "id=a&id=%01": "control"} {
 			for _, path := range []string{"/likes/sum?", "/likes/history?", "/videos/trending?window=1d&"} {
 				if resp, body := g.get("GET", path+query); resp.StatusCode != 400 || !strings.Contains(body, want) {
 					t.Errorf("%s: got %d %s, want 400 with %q", path+query, resp.StatusCode, body, want)

@@ -112,9 +112,7 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 		var page pageAnswer
 		page, err = g.listLikes(r.Context(), viewer, q, after)
 		if err == nil && page.Cursor != "" {
-			next := r.URL.Query()
-			next.Set("cursor", page.Cursor)
-			w.Header().Set("Link", "<?"+next.Encode()+`>; rel="next"`)
+			linkNextPage(w.Header(), q, page.Cursor)
 		}
 		answer = page
 	}
@@ -123,6 +121,19 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	}
 	respond.WriteJSON(w, r, http.StatusOK, answer)
 	return nil
+}
+
+// linkNextPage sets the header Link, and lets the pages read it that may read the answer.
+func linkNextPage(h http.Header, q query.Args, cursor string) {
+	next := make(url.Values)
+	for _, a := range q {
+		next.Set(a.Name, a.Value)
+	}
+	next.Set("cursor", cursor)
+	h.Set("Link", "<?"+next.Encode()+`>; rel="next"`)
+	if h.Get("Access-Control-Allow-Origin") != "" {
+		h.Add("Access-Control-Expose-Headers", "Link")
+	}
 }
 
 // viewer returns the viewer whose likes a request asks for, unless the caller may not see them.

@@ -196,7 +196,7 @@ func TestReadsOfAViewer(t *testing.T) {
 			t.Errorf("listed %v over %d connections, want all four likes over one", listed, w.dials.Load())
 		}
 		pages := ""
-		for next := "?limit=3&after=" + receipt("ann", 3); next != ""; {
+		for next := "?Limit=3&Cursor=&after=" + receipt("ann", 3); next != ""; {
 			resp, body := w.g.get("GET", "/viewers/ann/likes"+next)
 			pages += fmt.Sprint(strings.Count(body, `"id"`), " ")
 			next = strings.TrimSuffix(strings.TrimPrefix(resp.Header.Get("Link"), "<"), `>; rel="next"`)

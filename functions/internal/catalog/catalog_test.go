@@ -91,6 +91,7 @@ func TestListsAsPeopleSaveThem(t *testing.T) {
 func TestFlawedListsAreReadWithAWarning(t *testing.T) {
 	for entry, want := range map[string]struct{ id, title, cause string }{
 		"{\"id\":\"b\",\"title\":\"caf\xe9\"}":            {"b", "caf\ufffd", "0xE9 is not UTF-8"},
+		`{"id":"b","title":true}`:                         {"b", "b", "not a string"},
 		`{"id":"b","ID":"c","title":"B"}`:                 {"c", "B", "appears twice"},
 		`{"id":"b","title":"B","title":"C"}`:              {"b", "C", "appears twice"},
 		`{"id":"b","title":"\ud83d\udc31\\ud83d \ud83d"}`: {"b", "🐱\\ud83d \ufffd", "half of a character"},
@@ -127,6 +128,14 @@ func TestNoTitleSpoilsTheList(t *testing.T) {
 		if got := c.First(2); !slices.Equal(got, []catalog.Video{{ID: "cat", Title: want, Link: "/cat"}, {ID: "dog", Title: "dog"}}) {
 			t.Errorf("%.40s: got %+v, want the title %q", title, got, want)
 		}
+	}
+}
+
+func TestAListWithoutTitlesIsReadWithAWarning(t *testing.T) {
+	var log strings.Builder
+	_, err := catalog.Read(listFile(t, `[{"id":"cat","name":"A cat"}]`), slog.New(slog.NewTextHandler(&log, nil)))
+	if err != nil || !strings.Contains(log.String(), "WARN") {
+		t.Errorf("got %v and the log %q, want a warning", err, &log)
 	}
 }
 

@@ -49,6 +49,9 @@ func Read(path string, log *slog.Logger) (*Catalog, error) {
 		log.Warn("ids or titles in the list of videos may not be read as they were meant",
 			"file", path, "count", r.flaws.count, "err", r.flaws.first)
 	}
+	if !r.titled {
+		log.Warn(`no entry in the list of videos has a member "title", so the page shows their ids`, "file", path)
+	}
 	c.warnOfMemory(log, debug.SetMemoryLimit(-1))
 	return c, nil
 }
@@ -93,6 +96,7 @@ type listReader struct {
 
 	leftOut tally // titles, thumbnails and links
 	flaws   tally // broken characters and repeated members
+	titled  bool  // some entry has a title
 }
 
 // here adds the current entry's name to an error.
@@ -226,6 +230,7 @@ func (r *listReader) parseVideo() (Video, error) {
 		return Video{}, err
 	}
 	v := Video{ID: likes.VideoID(video), Thumbnail: r.parseURL(thumbnail), Link: r.parseURL(link)}
+	r.titled = r.titled || title.value != nil
 	if v.Title, err = r.parse(title, rawjson.StringOrInteger); err != nil {
 		r.leftOut.add(r.here(err))
 	}

@@ -9,7 +9,8 @@
 //     keys.
 //   - A row has the counts of one video in one period. It is the unit that is read and written.
 //   - The [Site] is a made-up video whose rows have the sums of all others.
-//   - A section is all videos whose ids have some prefix, or those of a list. Its rows are not stored, but summed on request.
+//   - A section is all videos whose ids have some prefix, or those of a list. Its rows are not stored, but summed
+//     on request.
 //
 // A [History] is a lock around three parts: a cache of rows, a summer that keeps the sums in step with the counts, and
 // a retention that decides what to drop. Instants of type int64 are Unix milliseconds.

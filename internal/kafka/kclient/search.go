@@ -128,7 +128,7 @@ func (s search) scan(ctx context.Context, next, until int64) (kadm.ListedOffset,
 	for next < until {
 		got, err := s.fetch(ctx, next)
 		if errors.Is(err, kerr.OffsetOutOfRange) {
-			if start, err := s.list(ctx, listStart); err == nil && start.Offset > next { // another trim has come between
+			if start, err := s.list(ctx, listStart); err == nil && start.Offset > next { // after another trim
 				return s.run(ctx)
 			}
 		}
@@ -170,7 +170,8 @@ func (s search) fetch(ctx context.Context, next int64) (*kmsg.FetchResponseTopic
 func (s search) firstIn(batch []byte, next int64) (first kadm.ListedOffset, found bool, err error) {
 	decompressor, _ := s.cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor) // each client has one
 	opts := kgo.ProcessFetchPartitionOpts{KeepControlRecords: true, Offset: next}
-	read, _ := kgo.ProcessFetchPartition(opts, &kmsg.FetchResponseTopicPartition{RecordBatches: batch}, decompressor, nil)
+	fetched := &kmsg.FetchResponseTopicPartition{RecordBatches: batch}
+	read, _ := kgo.ProcessFetchPartition(opts, fetched, decompressor, nil)
 	if read.Err != nil {
 		return s.end, false, fmt.Errorf("%w: %w", kerr.CorruptMessage, read.Err)
 	}
