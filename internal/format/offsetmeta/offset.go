@@ -13,12 +13,16 @@ import (
 //	word                   in the offsets of                          since
 //	admin=HOST:PORT        every task; the value may be empty         5a45298a
 //	keys=1m30s             PARTITION, while it forgets keys early     bbed283f
+//	hold=viewer            PARTITION, while it holds its watermark    unreleased
+//	crowded=1800000000     PARTITION; see Crowded                     unreleased
 //	sent=119               COUNT                                      3b7bb7e1
 //	final=1800000000000    COUNT, once it has published a pane        3c626850
 //	waits=12s              COUNT, while running counts wait long      62d1c265
 //	topic=HEX              every task                                 5a45298a
 //	COUNTER_GRACE=5s …     PARTITION and VIEWER, for each [Setting]   3b7bb7e1
 //	fleet=GROUP,TOPIC,…    partition 0; see [Name] for the order      3b7bb7e1
+//	bytes=-1,-1,-1         partition 0; see Bytes                     unreleased
+//	obstacle=policy        PARTITION and VIEWER; see Obstacle         unreleased
 //	retention=86400000     partition 0; the value may be empty        82bfbe39
 //	trim=refused           partition 0; see Refused                   686fcfa2
 //	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                82bfbe39
@@ -37,6 +41,10 @@ type Offset struct {
 	Admin string
 	// Keys is how long idempotency keys are remembered, or nil if that is as long as the settings say.
 	Keys *time.Duration
+	// Holds is set while PARTITION holds its watermark for VIEWER's backlog.
+	Holds bool
+	// Crowded is when the task ended such a hold for lack of memory, or zero. The other tasks then end theirs.
+	Crowded time.Time
 	// Sent is the offset before which COUNT's committed running counts include all sums, or nil if it is not stated.
 	// The group's offset itself says only what COUNT has folded.
 	Sent *int64
@@ -50,6 +58,10 @@ type Offset struct {
 	Same []Setting
 	// Fleet is zero if it is not stated.
 	Fleet Fleet
+	// Bytes has the retention.bytes of the topic, or, in COUNT, of each topic of final counts.
+	Bytes []int64
+	// Obstacle is why the topic does not keep the retention that processors give to it, or "".
+	Obstacle string
 	// Retention is the topic's retention.ms, for those who may not read its settings.
 	Retention string
 	// Refused is set while Kafka does not let processors trim the topic.
@@ -94,6 +106,12 @@ func (o Offset) String() string {
 	if o.Keys != nil {
 		add("keys", o.Keys.Truncate(time.Second))
 	}
+	if o.Holds {
+		add("hold", "viewer")
+	}
+	if !o.Crowded.IsZero() {
+		add("crowded", o.Crowded.Unix())
+	}
 	if o.Sent != nil {
 		add("sent", *o.Sent)
 	}
@@ -109,6 +127,12 @@ func (o Offset) String() string {
 	}
 	if o.Fleet != (Fleet{}) {
 		add("fleet", formatFleet(o.Fleet))
+	}
+	if len(o.Bytes) > 0 {
+		add("bytes", strings.ReplaceAll(strings.Trim(fmt.Sprint(o.Bytes), "[]"), " ", ","))
+	}
+	if o.Obstacle != "" {
+		add("obstacle", o.Obstacle)
 	}
 	if o.Fleet != (Fleet{}) || o.Retention != "" {
 		add("retention", o.Retention)
@@ -147,6 +171,12 @@ func (o *Offset) set(key, value string) {
 		if kept, err := time.ParseDuration(value); err == nil {
 			o.Keys = &kept
 		}
+	case "hold":
+		o.Holds = value == "viewer"
+	case "crowded":
+		if seconds, err := strconv.ParseInt(value, 10, 64); err == nil {
+			o.Crowded = time.Unix(seconds, 0)
+		}
 	case "sent":
 		if sent, err := strconv.ParseInt(value, 10, 64); err == nil {
 			o.Sent = &sent
@@ -163,6 +193,10 @@ func (o *Offset) set(key, value string) {
 		o.Topic = value
 	case "fleet":
 		o.Fleet = parseFleet(value)
+	case "bytes":
+		o.Bytes = parseNumbers(value)
+	case "obstacle":
+		o.Obstacle = value
 	case "retention":
 		o.Retention = value
 	case "trim":
@@ -182,6 +216,18 @@ func (o *Offset) set(key, value string) {
 			o.Same = append(o.Same, Setting{key, value})
 		}
 	}
+}
+
+// parseNumbers returns nil if one of the numbers is malformed.
+func parseNumbers(text string) (all []int64) {
+	for word := range strings.SplitSeq(text, ",") {
+		n, err := strconv.ParseInt(word, 10, 64)
+		if err != nil {
+			return nil
+		}
+		all = append(all, n)
+	}
+	return all
 }
 
 func formatFleet(f Fleet) string {

@@ -40,10 +40,12 @@ func TestOffsetsOfReleases(t *testing.T) {
 
 func TestEachNoteHasItsField(t *testing.T) {
 	for metadata, want := range map[string]Offset{
-		"admin= topic=":                {},
-		"admin= final=1500 topic=":     {Final: time.UnixMilli(1500)},
-		"admin= waits=12s topic=":      {Waits: 12 * time.Second},
-		"admin= keys=0s sent=0 topic=": {Keys: new(time.Duration(0)), Sent: new(int64(0))},
+		"admin= topic=":                            {},
+		"admin= final=1500 topic=":                 {Final: time.UnixMilli(1500)},
+		"admin= hold=viewer crowded=9 topic=":      {Holds: true, Crowded: time.Unix(9, 0)},
+		"admin= topic= bytes=-1,7 obstacle=policy": {Bytes: []int64{-1, 7}, Obstacle: "policy"},
+		"admin= waits=12s topic=":                  {Waits: 12 * time.Second},
+		"admin= keys=0s sent=0 topic=":             {Keys: new(time.Duration(0)), Sent: new(int64(0))},
 		"admin=:1 keys=1m30s sent=7 topic=0a COUNTER_B=5s COUNTER_A=#12 fleet=my+group%2C,i,r,l,1,5,10,, retention=-1 " +
 			"lost=1,2,3,4,5,put-back lost=-62135596800,6,7,0,0,replaced behind=8 read=[::1]:2": {
 			Admin: ":1", Keys: new(90 * time.Second), Sent: new(int64(7)), Topic: "0a",
@@ -72,7 +74,7 @@ func TestMetadataOfOthers(t *testing.T) {
 	}{
 		"none":            {"", Offset{Foreign: true}},
 		"another program": {"reset by sysadmin=ann", Offset{Foreign: true}},
-		"malformed":       {"admin= keys=x sent= fleet=g,i lost=? behind=soon topic", Offset{}},
+		"malformed":       {"admin= keys=x sent= fleet=g,i lost=? behind=soon bytes=1,x crowded=now topic", Offset{}},
 		"a later release": {"admin= new=0b topic=0a fleet=g,,,,,,,,,new", Offset{Topic: "0a", Fleet: Fleet{Group: "g"}}},
 	} {
 		if got := Parse(tc.metadata); !reflect.DeepEqual(got, tc.want) {
