@@ -35,9 +35,6 @@ type Input struct {
 // After any other loss, new records have a later leader epoch, which tells them from the lost ones. A copy uses the
 // same epochs again, so a task that went on from its store would take new input for counted, and skip it.
 func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, inputs ...Input) (bool, error) {
-	if reused, err := t.reusesEpochs(ctx, barrier, epoch, inputs); err != nil || !reused {
-		return false, err
-	}
 	start, err := t.Offset(ctx, fetch.AtStart, barrier.Topic)
 	if err != nil {
 		return false, err
@@ -53,6 +50,9 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 	if last != nil {
 		loss.From = last.Timestamp
 	}
+	if reused, err := t.reusesEpochs(ctx, barrier, epoch, loss.From, inputs); err != nil || !reused {
+		return false, err
+	}
 	for _, in := range inputs {
 		if in.Topic == t.info.Topic {
 			loss.Next = in.Next
@@ -66,8 +66,11 @@ func (t *Task) PutBack(ctx context.Context, barrier *kgo.Record, epoch int32, in
 // changelog record. The other is that an offset which the task has counted now holds a record newer than the store.
 //
 // A record is newer if the broker stored it more than [BrokersAgree] after the store's last input. This second sign
-// finds a broker that took likes under an old epoch, and then got a later one by another restart.
-func (t *Task) reusesEpochs(ctx context.Context, barrier *kgo.Record, epoch int32, inputs []Input) (bool, error) {
+// finds a broker that took likes under an old epoch, and then got a later one by another restart. A store's input
+// counts as no older than the last position that Kafka has kept, because a held watermark understates its time.
+func (t *Task) reusesEpochs(
+	ctx context.Context, barrier *kgo.Record, epoch int32, kept time.Time, inputs []Input,
+) (bool, error) {
 	changelog := health.TopicPartition{Topic: barrier.Topic, Partition: barrier.Partition}
 	stored, err := t.recordAt(ctx, changelog, barrier.Offset) // the producer knows only a lower bound of its epoch
 	if err != nil || epoch == window.NoEpoch {
@@ -78,6 +81,9 @@ func (t *Task) reusesEpochs(ctx context.Context, barrier *kgo.Record, epoch int3
 	}
 	// The epoch is new, but the broker may have taken input under an old one, and have been restarted once more.
 	for _, in := range inputs {
+		if kept.After(in.Until) {
+			in.Until = kept
+		}
 		later := in.Until.Add(BrokersAgree)
 		offset, err := t.Kafka.Offset(ctx, fetch.AtTime(later.UnixMilli()), in.TopicPartition, window.NoEpoch)
 		if err != nil {
