@@ -64,6 +64,10 @@ type Combiner struct {
 	// lateRepeat is set if, since the last Flush, a repeat was dropped while the watermark was ahead of all records.
 	lateRepeat bool
 
+	limit int64      // the watermark of commits stays at or before it; see [Combiner.Hold]
+	sent  int64      // the watermark of the last Flush
+	held  *heldPanes // nil without a hold
+
 	keysFrom int64 // set by TakeKeys: the keys of all records before this offset are already remembered
 
 	videos knownVideos // kept across commits
@@ -92,7 +96,7 @@ func NewCombiner(cfg CombinerConfig, pos IngestionPosition) *Combiner {
 	}
 	return &Combiner{
 		cfg: cfg, pos: pos, flushed: pos, newest: newest, resume: slices.Clone(cfg.Resume), lags: cfg.Lags,
-		videos: newKnownVideos(), most: known, known: known,
+		limit: notHeld, sent: pos.Watermark, videos: newKnownVideos(), most: known, known: known,
 	}
 }
 
@@ -241,7 +245,7 @@ func (c *Combiner) Full() bool {
 
 // Dirty reports whether there is anything to write: since the last Flush, a
 // record was added or skipped, or the watermark has advanced.
-func (c *Combiner) Dirty() bool { return c.pos != c.flushed }
+func (c *Combiner) Dirty() bool { return c.pos != c.flushed || c.sending() != c.sent }
 
 // Due is like Dirty, but ignores a watermark that has passed the end of no pane, since COUNT has no use for it. Longer
 // panes are cut into minutes, so that gateways and the comparison of clocks get a commit in each.
@@ -252,10 +256,15 @@ func (c *Combiner) Due() bool {
 }
 
 // passedPane reports whether the watermark has passed the end of a pane, or of a minute in it, since the last Flush.
+// A held watermark counts both as it is and as it would be, since gateways expect a commit in each pane.
 func (c *Combiner) passedPane() bool {
+	return c.passed(c.flushed.Watermark, c.pos.Watermark) || c.sent < c.flushed.Watermark && c.passed(c.sent, c.sending())
+}
+
+func (c *Combiner) passed(from, to int64) bool {
 	grace := c.cfg.Grace.Milliseconds()
 	passed := func(pane time.Duration) bool {
-		return likes.PaneOf(c.pos.Watermark-grace, pane) > likes.PaneOf(c.flushed.Watermark-grace, pane)
+		return likes.PaneOf(to-grace, pane) > likes.PaneOf(from-grace, pane)
 	}
 	return passed(c.pos.Pane) || c.pos.Pane > time.Minute && passed(time.Minute)
 }
@@ -288,9 +297,14 @@ func (c *Combiner) flush(partitions int, level bool) Commit {
 		c.announced = partitions
 		c.endResume()
 	}
-	c.flushed = c.pos
+	if c.held != nil {
+		c.chargeHeld()
+	}
+	c.flushed, c.sent = c.pos, c.sending()
 	c.reset()
-	return Commit{batches, c.pos}
+	written := c.pos
+	written.Watermark = c.sent
+	return Commit{batches, written}
 }
 
 // typicalDelta is the expected size of a delta in a batch, in bytes: the length of
@@ -302,7 +316,7 @@ func (c *Combiner) encode(partitions int, level bool) [][][]byte {
 		Topic: c.pos.To, Pane: c.pos.Pane,
 		IngestionPartition: c.cfg.IngestionPartition, IngestionPartitions: partitions,
 		From: c.flushed.Chain(), To: c.pos.Chain(),
-		Watermark: c.pos.Watermark - c.cfg.Grace.Milliseconds(), Origin: c.pos.Origin(),
+		Watermark: c.sending() - c.cfg.Grace.Milliseconds(), Origin: c.pos.Origin(),
 		kinds: slices.ContainsFunc(c.sums.panes, func(p paneSums) bool { return p.kind != likes.Other }),
 	}
 	if !c.flushed.Known {

@@ -36,7 +36,8 @@ type Resumption struct {
 //
 // Batches do not have the greatest event time, so the position's Newest is only an upper bound: the watermark, which
 // also follows the clock. The caller must lower it to the greatest event time of the records before the position.
-// Otherwise idempotency keys expire sooner than they did for the task that first read these records.
+// Otherwise idempotency keys expire sooner than they did for the task that first read these records. If the watermark
+// was held (see [Combiner.Hold]), the greatest event time may lie after it.
 func Resume(
 	id Identity, have []IngestionProgress, start int64, grace time.Duration,
 ) (IngestionPosition, []Resumption, bool) {

@@ -82,6 +82,7 @@ func (s *sight) diagnose() []Problem {
 	s.lossWarnings(warn)
 	s.importWarnings(warn)
 	s.refusalWarning(warn)
+	s.holdWarning(warn)
 	s.restoreProblem(add)
 	s.gapProblems(add)
 	s.replicaProblems(add, block)
@@ -215,7 +216,7 @@ func (s *sight) memberProblems(add, block adder) {
 		return
 	}
 	if len(s.Processors) == 0 && (!s.stages[0].unknown || !s.stages[1].unknown) {
-		block("start processors: the waiting likes are then counted, and anonymous ones in the minute in which they arrived",
+		block("start processors: the waiting likes are then counted in the minute in which they arrived",
 			"no processor is running: likes wait in Kafka, and nothing is counted")
 		return
 	}

@@ -63,6 +63,9 @@ type Progress struct {
 	keyWindow time.Duration // for how long PARTITION remembers idempotency keys
 	keysShort bool          // whether that is less than configured
 
+	holds   bool      // whether PARTITION holds its watermark for VIEWER
+	crowded time.Time // when it last ended such a hold for lack of memory
+
 	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
 	failures int   // number of attempts that have failed since the last result; see [Progress.NoteResult]
 	failed   error // the error of the last failed attempt; the next result clears it
@@ -234,6 +237,27 @@ func (d *Progress) KeyWindow() (kept time.Duration, short bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.keyWindow, d.keysShort
+}
+
+// NoteHold notes whether the task holds its watermark for VIEWER.
+func (d *Progress) NoteHold(holds bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.holds = holds
+}
+
+// NoteCrowded notes that the task has ended a hold for lack of memory.
+func (d *Progress) NoteCrowded(at time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.crowded = at
+}
+
+// Hold returns what [Progress.NoteHold] and [Progress.NoteCrowded] have noted.
+func (d *Progress) Hold() (holds bool, crowded time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.holds, d.crowded
 }
 
 // SetMemoryFull notes whether the task lacks memory for all videos.

@@ -51,6 +51,7 @@ func (m *member) taskNotes(t *task.Task) offsetmeta.Offset {
 	if kept, short := t.Progress.KeyWindow(); short {
 		noted.Keys = &kept
 	}
+	noted.Holds, noted.Crowded = t.Progress.Hold()
 	if sent, ok := t.Progress.Sent(); ok {
 		noted.Sent = &sent
 	}

@@ -15,7 +15,7 @@ type underWay struct {
 	done      chan error // gets the result; nil once that is handled
 	began     time.Time
 	upTo      time.Time // all records from before this instant are in this transaction or an earlier one
-	watermark time.Time // the watermark in its position record
+	watermark time.Time // how far it has read, also if the watermark is held
 	sums      int
 	bytes     int
 }
@@ -54,7 +54,7 @@ func (r *partitionRun) commit(ctx context.Context) {
 	}
 	r.written.position = r.positionRecord(flush.Position)
 	r.written.next = flush.Position.Next
-	txn.watermark = time.UnixMilli(flush.Position.Watermark)
+	txn.watermark = time.UnixMilli(r.combiner.Position().Watermark)
 	records = append(records, r.withLags(r.written.position, r.combiner.Lags())...)
 	out := r.producer.Begin()
 	r.producer.Add(records...)

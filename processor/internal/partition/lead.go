@@ -26,6 +26,7 @@ type partitionRun struct {
 	written written
 	turn    turn
 	chores  chores
+	hold    hold
 }
 
 // read sums likes from the combiner's position on, until the task ends or fails.
@@ -36,6 +37,7 @@ func (r *partitionRun) read(ctx context.Context) error {
 	defer timer.Stop()
 	for {
 		r.reportLeveled()
+		r.followViewer()
 		wait, err := r.commitIfDue(ctx)
 		if err != nil {
 			return err
@@ -60,6 +62,8 @@ func (r *partitionRun) read(ctx context.Context) error {
 			}
 		case end := <-r.EndOffsets:
 			r.learnEnd(end)
+		case l, clicked := <-r.hold.looks:
+			r.seeViewer(l, clicked)
 		case <-timer.C:
 		case <-r.yielding:
 		case <-r.Kafka.LikesReader.Done:

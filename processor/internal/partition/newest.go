@@ -20,7 +20,7 @@ const (
 // position. The window for idempotency keys ends there. Kafka's index of timestamps only narrows the search, because it
 // also has markers and aborted records.
 //
-// The result is at most the watermark. A later timestamp was in the future, and was corrected when it was first read.
+// The result is at most [partitionTask.latest].
 func (t *partitionTask) newestBefore(ctx context.Context, pos window.IngestionPosition, start int64) (int64, error) {
 	topic := t.Topics.Ingestion
 	end, err := t.OffsetSince(ctx, fetch.AtEnd, topic, pos.Epoch)
@@ -28,15 +28,16 @@ func (t *partitionTask) newestBefore(ctx context.Context, pos window.IngestionPo
 		return 0, err
 	}
 	var newest int64
+	latest := t.latest(pos)
 	to := min(pos.Next, end) // Kafka may have lost records that were read
 	for back := firstLookBack.Milliseconds(); to > start; back *= lookBackGrowth {
-		since := pos.Watermark - back
+		since := latest - back
 		from, err := t.Offset(ctx, fetch.AtTime(since), topic)
 		if err != nil {
 			return 0, err
 		}
 		from = max(from, start)
-		found, err := t.newestBetween(ctx, pos, from, to)
+		found, err := t.newestBetween(ctx, pos, latest, from, to)
 		if err != nil {
 			return 0, err
 		}
@@ -46,20 +47,30 @@ func (t *partitionTask) newestBefore(ctx context.Context, pos window.IngestionPo
 		}
 		to = min(to, from)
 	}
-	return min(newest, pos.Watermark), nil
+	return newest, nil
+}
+
+// latest returns the latest event time of a record before a position. That is its watermark, unless that may be held.
+// A later timestamp was in the future, and was corrected when it was first read.
+func (t *partitionTask) latest(pos window.IngestionPosition) int64 {
+	if !t.mayHold(pos) {
+		return pos.Watermark
+	}
+	_, now, _ := t.Clock.At(time.Now())
+	return now.Add(t.Clock.Behind()).UnixMilli()
 }
 
 // newestBetween returns the greatest timestamp of the records in a range of offsets that were read before the position,
-// or 0 if there are none. It stops early once it has reached the position's watermark.
+// or 0 if there are none. It takes the watermark for a timestamp after latest.
 func (t *partitionTask) newestBetween(
-	ctx context.Context, pos window.IngestionPosition, from, to int64,
+	ctx context.Context, pos window.IngestionPosition, latest, from, to int64,
 ) (int64, error) {
 	topic := t.Topics.Ingestion
 	reader := t.Kafka.CommittedReader(health.TopicPartition{Topic: topic, Partition: t.Partition})
 	reader.Next = from
 	defer t.Progress.NoteRestore(topic, from, to, to)
 	var newest int64
-	for reader.Next < to && newest < pos.Watermark {
+	for reader.Next < to && newest < latest {
 		records, err := reader.Await(ctx)
 		if err != nil {
 			return 0, err
@@ -68,8 +79,12 @@ func (t *partitionTask) newestBetween(
 			if !readBefore(rec, to, pos.Epoch) {
 				return newest, nil
 			}
+			at := rec.Timestamp.UnixMilli()
+			if at > latest {
+				at = pos.Watermark
+			}
 			if !rec.Attrs.IsControl() {
-				newest = max(newest, rec.Timestamp.UnixMilli())
+				newest = max(newest, at)
 			}
 		}
 		t.Progress.NoteRestore(topic, from, min(reader.Next, to), to)

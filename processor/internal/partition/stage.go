@@ -28,6 +28,7 @@ import (
 type Options struct {
 	Keys          window.KeyConfig
 	Sums          int   // the most sums between two transactions
+	Held          int   // bytes of COUNT's memory that held watermarks may fill; 0 means no limit
 	KeyFetch      int32 // bytes to request at a time when keys are read back
 	ClientOptions func(part string) []kgo.Opt
 }
@@ -39,6 +40,8 @@ type stage struct {
 	Options
 	progress sharedProgress
 	noSpace  atomic.Bool // keys have found the disk full, and it has not had space since
+
+	crowdedAt atomic.Int64 // when a task of the fleet last ended a hold for lack of memory, in Unix seconds
 }
 
 // New returns the stage PARTITION.
@@ -143,6 +146,8 @@ func (t *partitionTask) attempt(ctx context.Context) error {
 	r.known = knownKeys{}
 	defer r.combiner.CloseKeys(nil)
 	t.Resume("reading likes", begin.pos.Next)
+	r.beginHold(ctx)
+	defer r.endHold()
 	if t.Env.Dev && t.Partition == 0 {
 		creating, stop := context.WithCancel(ctx)
 		done := make(chan struct{})

@@ -1,0 +1,199 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/wait"
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/window"
+)
+
+// lookInterval is the time between two looks at VIEWER, which commits its offsets about as often.
+const lookInterval = 500 * time.Millisecond
+
+// hold does the I/O of a [backlog]. It is zero while the watermark is not held.
+type hold struct {
+	*backlog
+	from  time.Time // the start of the first pane that was open when the hold began
+	began time.Time
+	looks chan look // closed if no viewer has clicked in the open panes
+	stop  func()
+}
+
+// overdue returns the start of a position's first open pane, and how long ago an idle task would have closed it.
+func (t *partitionTask) overdue(pos window.IngestionPosition) (open time.Time, by time.Duration) {
+	open = likes.PaneOf(pos.Watermark-t.Grace.Milliseconds(), t.Pane).Start(t.Pane)
+	now, _, _ := t.Clock.At(time.Now())
+	return open, now.Sub(open.Add(t.Pane + t.Grace + t.IdleAfter))
+}
+
+// mayHold reports whether a task that starts at a position holds its watermark, as its predecessor may have done.
+func (t *partitionTask) mayHold(pos window.IngestionPosition) bool {
+	_, overdue := t.overdue(pos)
+	return t.TopicSet.Viewers.On && pos.Known && overdue > holdAfter
+}
+
+// beginHold holds the watermark if the task starts in a backlog. The caller calls endHold.
+func (r *partitionRun) beginHold(ctx context.Context) {
+	pos := r.combiner.Position()
+	if !r.mayHold(pos) {
+		return
+	}
+	open, overdue := r.overdue(pos)
+	ctx, cancel := context.WithCancel(ctx)
+	looks := make(chan look)
+	var watching sync.WaitGroup
+	watching.Go(func() { r.watchViewer(ctx, open, looks) })
+	r.hold = hold{
+		backlog: newBacklog(time.Now(), pos.Watermark, overdue), from: open, began: time.Now(), looks: looks,
+		stop: func() { cancel(); watching.Wait() },
+	}
+	r.combiner.Hold(pos.Watermark)
+}
+
+// endHold releases the watermark, if it is held.
+func (r *partitionRun) endHold() {
+	if r.hold.backlog == nil {
+		return
+	}
+	r.hold.stop()
+	r.hold = hold{}
+	r.combiner.Release()
+	r.Progress.NoteHold(false)
+}
+
+// seeViewer takes what has come from [hold.looks].
+func (r *partitionRun) seeViewer(l look, clicked bool) {
+	if !clicked {
+		r.endHold()
+		return
+	}
+	if r.hold.goal == nil {
+		r.Log.Info("final counts wait until the viewers' likes of the backlog are counted", "from", r.hold.from)
+		r.Progress.NoteHold(true)
+	}
+	r.hold.see(time.Now(), l)
+}
+
+// followViewer raises or releases a held watermark.
+func (r *partitionRun) followViewer() {
+	if r.hold.backlog == nil {
+		return
+	}
+	now := time.Now()
+	if r.stage.Held > 0 && r.combiner.HeldBytes() > r.stage.Held/max(r.TopicSet.Summed(), 1) {
+		r.stage.crowdedAt.Store(now.Unix())
+		r.Progress.NoteCrowded(now)
+	}
+	watermark := r.hold.advance(now, r.combiner.Next())
+	switch {
+	case watermark == released:
+		r.Log.Info("the viewers' likes of the backlog are summed", "took", now.Sub(r.hold.began).Round(time.Millisecond))
+	case r.stage.crowdedAt.Load() >= r.hold.began.Add(-crowdedFor).Unix():
+		r.warnOfLateViewers("the open panes would not fit into memory", "for the next outage, raise COUNTER_MEMORY_MIB")
+	case r.hold.timedOut(now):
+		r.warnOfLateViewers("VIEWER takes too long", "run counter status, which says what holds VIEWER up")
+	default:
+		r.combiner.Hold(watermark)
+		return
+	}
+	r.endHold()
+}
+
+// crowdedFor is how long no task holds its watermark after one has run out of memory. That task goes on sending sums,
+// which a hold of any other would keep in memory.
+const crowdedFor = 10 * time.Minute
+
+func (r *partitionRun) warnOfLateViewers(cause, remedy string) {
+	r.Log.Warn("final counts no longer wait for the backlog of viewers' likes: the rest counts as late, and totals stay exact",
+		"from", time.UnixMilli(r.hold.watermark).UTC(), "cause", cause, "remedy", remedy)
+}
+
+// watchViewer sends looks at VIEWER until ctx is done. It closes the channel if no intent is as new as the given time.
+// After an error, it tries again, and the hold's timeout bounds that.
+func (t *partitionTask) watchViewer(ctx context.Context, since time.Time, looks chan<- look) {
+	for clicked := false; ; {
+		l, err := t.lookAtViewer(ctx)
+		if err == nil && !clicked {
+			if clicked, err = t.clickedSince(ctx, since, l.ends); err == nil && !clicked {
+				close(looks)
+				return
+			}
+		}
+		if err == nil {
+			select {
+			case looks <- l:
+			case <-ctx.Done():
+			}
+		} else if ctx.Err() == nil {
+			t.Log.Debug("cannot find out how far VIEWER has come", "err", err)
+		}
+		if !wait.Sleep(ctx, lookInterval) {
+			return
+		}
+	}
+}
+
+// lookAtViewer also learns whether a task of another processor has run out of memory.
+func (t *partitionTask) lookAtViewer(ctx context.Context) (l look, err error) {
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	viewers := t.TopicSet.Viewers
+	if err := t.learnOfCrowding(ctx); err != nil {
+		return look{}, err
+	}
+	l.at, _, _ = t.Clock.At(time.Now())
+	ends, err := t.Kafka.Admin.ListEndOffsets(ctx, viewers.Intents)
+	if err = errors.Join(err, ends.Error()); err != nil {
+		return look{}, fmt.Errorf("list offsets of %s: %w", viewers.Intents, err)
+	}
+	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, viewers.Group)
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return look{}, fmt.Errorf("fetch offsets of group %s: %w", viewers.Group, err)
+	}
+	l.ends = make([]int64, len(ends[viewers.Intents]))
+	l.handled = make([]intentsAt, len(l.ends))
+	for p := range l.ends {
+		l.ends[p] = ends[viewers.Intents][int32(p)].Offset
+		o := offsets[viewers.Intents][int32(p)]
+		if noted := offsetmeta.Parse(o.Metadata); noted.Topic == fmt.Sprintf("%x", t.TopicID(viewers.Intents)) {
+			l.handled[p] = intentsAt{next: o.At, reached: noted.Behind}
+		}
+	}
+	l.ownEnd, err = t.Offset(ctx, fetch.AtEnd, t.Topics.Ingestion)
+	return l, err
+}
+
+func (t *partitionTask) learnOfCrowding(ctx context.Context) error {
+	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, t.Group)
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return fmt.Errorf("fetch offsets of group %s: %w", t.Group, err)
+	}
+	for _, o := range offsets[t.Topics.Ingestion] {
+		if at := offsetmeta.Parse(o.Metadata).Crowded.Unix(); at > t.stage.crowdedAt.Load() {
+			t.stage.crowdedAt.Store(at)
+		}
+	}
+	return nil
+}
+
+// clickedSince reports whether any intent before the given ends is as new as a time.
+func (t *partitionTask) clickedSince(ctx context.Context, since time.Time, ends []int64) (bool, error) {
+	for p, end := range ends {
+		in := health.TopicPartition{Topic: t.TopicSet.Viewers.Intents, Partition: int32(p)}
+		first, err := t.Kafka.Offset(ctx, fetch.AtTime(since.UnixMilli()), in, window.NoEpoch)
+		if err != nil || first < end {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
