@@ -200,7 +200,6 @@ func TestOperatorsRetentionStays(t *testing.T) {
 		if n := s.held(inputs[0]); n != 5 {
 			s.Errorf("a topic without a limit has %d of 5 likes", n)
 		}
-		s.wantStatus(0, 1, "first set COUNTER_INGESTION_RETENTION=2m0s")
 		command := regexp.MustCompile(`--entity-name (\S+) --add-config retention.ms=(\d+)`).
 			FindStringSubmatch(s.wantStatus(0, 1, "after 2m0s, even if they are not counted"))
 		s.setRetention(command[2], command[1])

@@ -28,12 +28,12 @@ func TestRemediesInTheLog(t *testing.T) {
 		remedy string
 		begin  func(*repair) (follow func())
 	}{
-		{"retention.ms=631152000000 and", func(r *repair) func() { return r.expire("retention.ms", "5000", "631152000000") }},
-		{"and retention.bytes=-1", func(r *repair) func() { return r.expire("retention.bytes", "1", "-1") }},
+		{"after 5s, even if they are not counted: unless you want that", func(r *repair) func() { return r.expire("retention.ms", "5000", "631152000000") }},
+		{"not read yet: unless you want that", func(r *repair) func() { return r.expire("retention.bytes", "1", "-1") }},
 		{"--add-config retention.ms=631152000000", func(r *repair) func() {
 			r.Alter(r.Cfg.Topics.Ingestion, "retention.ms", "900000")
 			return func() {
-				command := regexp.MustCompile(`--entity-name (\S+) --add-config (\S+)=(\d+)`).FindStringSubmatch(r.line("weaker than ours"))
+				command := regexp.MustCompile(`--entity-name (\S+) --add-config (\S+)=(\d+)`).FindStringSubmatch(r.line("the retention of a topic can lose records"))
 				r.Alter(command[1], command[2], command[3])
 			}
 		}},

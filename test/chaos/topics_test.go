@@ -26,7 +26,7 @@ func (w *world) checkTopics() {
 		changed[key] = value
 		return changed
 	}
-	final := map[string]string{"cleanup.policy": "delete", "retention.ms": ms(7 * 24 * time.Hour)}
+	final := map[string]string{"cleanup.policy": "delete", "retention.ms": ms(7 * 24 * time.Hour), "retention.bytes": "-1"}
 	for _, c := range []struct {
 		topic      string
 		partitions int

@@ -167,8 +167,9 @@ func (c *copies) checkExpired(ctx context.Context, next []int64) error {
 	// A copy of a trimmed topic keeps all that it gets, but may have begun after the original was trimmed.
 	have := retention.Of(configs, topic)
 	keep, bounded := retention.Expires(have)
-	if have == retention.Trimmed {
-		keep, bounded = cmp.Or(c.IngestionRetention, 24*time.Hour), true
+	if setting := cmp.Or(c.IngestionRetention, 24*time.Hour); !bounded {
+		_, bounded = retention.Keeps(have, setting) // a longer age in the mark is the copy's, not the original's
+		keep = setting
 	}
 	recent := have != "" && (!bounded || time.Since(c.since) < keep)
 	for p, start := range c.starts[topic] {

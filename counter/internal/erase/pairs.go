@@ -233,7 +233,8 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 	if err != nil {
 		return 0, fmt.Errorf("describe topic %s: %w", topic, c.Explain(ctx, err, kmsg.DescribeConfigs))
 	}
-	if retention.Of(configs, topic) != retention.Trimmed {
+	marked, trimmed := retention.Keeps(retention.Of(configs, topic), 0)
+	if !trimmed {
 		return sumLimits(ctx, c, topic, "segment.ms", "retention.ms")
 	}
 	offsets, err := offsetmeta.Fetch(ctx, c.Admin, t.Pairs.Group)
@@ -247,7 +248,7 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 	}
 	// The last record of a segment is old once its pane is final. The trim that follows also begins a new segment.
 	segment, err := sumLimits(ctx, c, topic, "segment.ms")
-	return segment + keep + c.Noted(ctx).FinalWithin() + retention.TrimInterval(keep), err
+	return segment + max(keep, marked) + c.Noted(ctx).FinalWithin() + retention.TrimInterval(keep), err
 }
 
 // sumLimits adds up settings of a topic that are times. Kafka cleans only closed segments, so a broker that ignores

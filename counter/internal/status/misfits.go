@@ -17,7 +17,7 @@ import (
 
 // Misfits compares the existing topics with the topics that the settings describe.
 // It returns each important difference, together with a remedy. An operator has to apply
-// the remedy, because processors never change the settings of an existing topic.
+// the remedy, except for what processors change themselves: see [schema.Topic.Protections].
 func Misfits(ctx context.Context, c *cluster.Cluster, want *schema.Config) ([]Problem, error) {
 	f := observer{c}
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)

@@ -1,39 +1,49 @@
 package status
 
 import (
-	"fmt"
+	"cmp"
+	"maps"
+	"slices"
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/kafka/schema"
 )
 
-// retentionProblems reports the topics of likes and intents that processors do not trim, as their notes say.
+// retentionProblems reports the topics that may lose records or only grow, as the processors' notes say.
 func (s *sight) retentionProblems(add, warn adder) {
-	for _, stage := range s.stages {
-		if stage.name == StageCount {
-			continue
-		}
-		noted := offsetmeta.Parse(stage.committed[0].Metadata)
-		age, expires := retention.Expires(noted.Retention)
-		what := fmt.Sprintf("Kafka deletes %s from %s after %v, even if they are not counted", stage.input(), stage.topic, age)
-		command := func() string {
-			return schema.AlterCommand(s.cfg.Brokers, stage.topic, "retention.ms", retention.Trimmed)
-		}
-		switch {
-		case expires && noted.Refused:
-			add("grant the processors' user Delete and AlterConfigs on that topic, and wait a minute; "+
-				"or grant only Delete, and run "+command(),
-				"%s, and it does not let processors take the deleting over", what)
-		case expires:
-			remedy := "run " + command()
-			if keep, _ := noted.Duration(retention.Setting); keep < age {
-				remedy = fmt.Sprintf("to keep counted ones as long, first set %s=%v on all processors; then %s", retention.Setting, age, remedy)
+	for i := range s.stages {
+		for _, r := range s.retentionsOf(&s.stages[i]) {
+			for _, a := range r.Advice(s.cfg.Brokers) {
+				report := warn
+				if a.Problem {
+					report = add
+				}
+				report(a.Remedy, "%s", a.What)
 			}
-			warn("unless you want that, let processors delete only what is counted: "+remedy, "%s", what)
-		case noted.Refused:
-			add("grant the processors' user Delete on that topic, and wait a minute; if it has that, their log names the error",
-				"%s only grows, because processors cannot delete what they have counted", stage.topic)
 		}
 	}
+}
+
+// retentionsOf returns what a stage has noted of its input, or, for COUNT, of the topics of final counts.
+func (s *sight) retentionsOf(stage *stage) (all []schema.Retention) {
+	noted := offsetmeta.Parse(stage.committed[0].Metadata)
+	if stage.name == StageCount {
+		for i, topic := range s.cfg.Topics.Aggregations {
+			if i < len(noted.Bytes) {
+				all = append(all, schema.Retention{Topic: topic, Bytes: noted.Bytes[i]})
+			}
+		}
+		return all
+	}
+	r := schema.Retention{Topic: stage.topic, Bytes: -1, MS: noted.Retention, Refused: noted.Refused, Outdated: true}
+	r.Keep, _ = noted.Duration(retention.Setting)
+	if len(noted.Bytes) > 0 {
+		r.Bytes, r.Outdated = noted.Bytes[0], false
+	}
+	// Only the processor that looks first sees that a change was undone.
+	for _, p := range slices.Sorted(maps.Keys(stage.committed)) {
+		r.Obstacle = cmp.Or(r.Obstacle, offsetmeta.Parse(stage.committed[p].Metadata).Obstacle)
+	}
+	return []schema.Retention{r}
 }

@@ -40,9 +40,9 @@ spec:
       - {resource: {type: topic, name: video_clicks_partitioned}, operations: [Create, Delete, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_clicks_partitioned-changelog}, operations: [Create, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_clicks_partitioned-resize}, operations: [Describe]}
-      - {resource: {type: topic, name: video_aggregations_1}, operations: [Create, DescribeConfigs, Read, Write]}
-      - {resource: {type: topic, name: video_aggregations_5}, operations: [Create, DescribeConfigs, Read, Write]}
-      - {resource: {type: topic, name: video_aggregations_10}, operations: [Create, DescribeConfigs, Read, Write]}
+      - {resource: {type: topic, name: video_aggregations_1}, operations: [AlterConfigs, Create, DescribeConfigs, Read, Write]}
+      - {resource: {type: topic, name: video_aggregations_5}, operations: [AlterConfigs, Create, DescribeConfigs, Read, Write]}
+      - {resource: {type: topic, name: video_aggregations_10}, operations: [AlterConfigs, Create, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_likes_live}, operations: [Create, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_clicks_dead}, operations: [Create, DescribeConfigs, Read, Write]}
       - {resource: {type: group, name: distirbuted-video-clicks-counter}, operations: [Read]}

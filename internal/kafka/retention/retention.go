@@ -10,7 +10,7 @@ import (
 )
 
 // Trimmed is the retention.ms that marks a topic which processors trim: twenty years. It is not -1, which an operator
-// may have chosen to keep all likes. Any other value leaves the deleting to Kafka.
+// may have chosen to keep all likes. A shorter value leaves the deleting to Kafka. See also [Mark].
 const Trimmed = "631152000000"
 
 // Setting says how long counted records stay in such a topic. Processors note its value in their offsets.
@@ -34,8 +34,7 @@ func Of(configs kadm.ResourceConfigs, topic string) string {
 // Expires reports whether Kafka itself deletes records under a retention.ms, and at which age.
 func Expires(retentionMS string) (time.Duration, bool) {
 	ms, err := strconv.ParseInt(retentionMS, 10, 64)
-	trimmed, _ := strconv.ParseInt(Trimmed, 10, 64)
-	if err != nil || ms < 0 || ms >= trimmed {
+	if err != nil || ms < 0 || ms >= trimmedMS {
 		return 0, false
 	}
 	return time.Duration(ms) * time.Millisecond, true

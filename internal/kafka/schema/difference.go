@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"distributed-counter/internal/kafka/retention"
 )
 
 // Difference describes a setting in which an existing topic guarantees less than it would if a processor had created
@@ -34,8 +36,11 @@ func (t *Topic) Differences(configs kadm.ResourceConfigs) ([]Difference, error) 
 		if !set || c.Value == nil || !weaker(c.Key, *c.Value, want) || !t.needs(c.Key) {
 			continue
 		}
-		retention := strings.HasPrefix(c.Key, "retention.")
-		found = append(found, Difference{t, c.Key, *c.Value, want, c.Key == "cleanup.policy" || t.State && retention})
+		if age, _ := retention.Expires(*c.Value); t.Input && c.Key == ByAge {
+			want = retention.Mark(age, t.Keep)
+		}
+		deletes := c.Key == ByAge || c.Key == BySize
+		found = append(found, Difference{t, c.Key, *c.Value, want, c.Key == "cleanup.policy" || t.State && deletes})
 	}
 	return found, nil
 }
@@ -46,7 +51,7 @@ func (t *Topic) needs(key string) bool {
 	case "delete.retention.ms", "unclean.leader.election.enable": // against a replica that falls behind, and then leads
 		return t.Copies > 1
 	case Flush:
-		return t.Copies <= 1
+		return t.Copies < SafeCopies
 	}
 	return true
 }

@@ -32,13 +32,19 @@ type Topic struct {
 	MayGrow    bool // the topic may have more partitions than the field Partitions states
 	State      bool // the topic's records are needed, no matter how old they are
 	Input      bool // the topic has what clients were promised: likes or intents
+	Final      bool // the topic has final counts
 	Viewers    bool // only VIEWER needs the topic, so what is wrong with it stops no other stage
 	Settings   map[string]string
+
+	Keep time.Duration // of an input: for how long counted records stay, by the settings
 }
 
-// Flush is the setting that, with the value 1, makes a broker sync each record before it confirms it. Without that or a
-// second copy, a confirmed like is only in the memory of one machine.
+// Flush is the setting that, with the value 1, makes a broker sync each record before it confirms it. With fewer than
+// [SafeCopies], a confirmed like may otherwise be in the memory of only one machine.
 const Flush = "flush.messages"
+
+// SafeCopies is the least number of copies with which a write can need two of them, although one broker is down.
+const SafeCopies = 3
 
 // repartitionSetting is the prefix of the repartition topic's settings.
 const repartitionSetting = "VIDEO_EVENTS_REPARTITIONED_TOPIC"
@@ -118,8 +124,9 @@ func (c *Config) All() []Topic {
 	for i, w := range likes.Windows {
 		specs = append(specs, Topic{
 			Name: t.Aggregations[i], Setting: fmt.Sprintf("LIKES_%d_MIN_AGGREGATION_TOPIC", w.Panes),
-			Partitions: c.OutputPartitions[i],
-			Settings:   map[string]string{"cleanup.policy": delete_, "retention.ms": ms(7 * 24 * time.Hour)},
+			Partitions: c.OutputPartitions[i], Final: true,
+			Settings: map[string]string{
+				"cleanup.policy": delete_, "retention.ms": ms(7 * 24 * time.Hour), "retention.bytes": forever},
 		})
 	}
 	if c.Viewers.On {
@@ -135,10 +142,13 @@ func (c *Config) All() []Topic {
 		s := &specs[i]
 		s.Copies = max(c.Replication, 1)
 		s.Settings["unclean.leader.election.enable"] = "false" // Apache Kafka's default, but not Amazon MSK's
-		if s.Input && s.Copies == 1 {
+		if s.Input {
+			s.Keep = c.IngestionRetention
+		}
+		if s.Input && s.Copies < SafeCopies {
 			s.Settings[Flush] = "1"
 		}
-		if c.Replication >= 3 {
+		if s.Copies >= SafeCopies {
 			s.Settings["min.insync.replicas"] = "2"
 		}
 	}

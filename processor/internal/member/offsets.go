@@ -45,12 +45,14 @@ func (m *member) offsets() map[int32]int64 {
 func (m *member) taskNotes(t *task.Task) offsetmeta.Offset {
 	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind(), Final: t.Progress.Final()}
 	if t.Partition == 0 {
+		noted.Bytes = t.TopicSet.SizeLimits(m.info.Topic)
 		noted.Retention = retention.Of(t.TopicSet.Configs(), m.info.Topic)
 		noted.Refused = m.info.Trims && t.TopicSet.Refused(m.info.Topic)
 	}
 	if kept, short := t.Progress.KeyWindow(); short {
 		noted.Keys = &kept
 	}
+	noted.Obstacle = t.TopicSet.Obstacle(m.info.Topic)
 	noted.Holds, noted.Crowded = t.Progress.Hold()
 	if sent, ok := t.Progress.Sent(); ok {
 		noted.Sent = &sent

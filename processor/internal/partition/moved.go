@@ -45,9 +45,8 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		return err
 	}
 	if start > next {
-		r.Log.Error("likes were deleted before they were counted: "+
-			"unless somebody has deleted them, set the topic's retention.ms=631152000000 and retention.bytes=-1",
-			"topic", topic, "from", next, "to", start)
+		r.Log.Error("likes were deleted before they were counted",
+			"topic", topic, "from", next, "to", start, "remedy", r.TopicSet.RemedyForLoss(topic))
 		r.Metrics.Lost.Add(float64(start - next))
 		r.lose(ctx, offsetmeta.Expired, next, start)
 		r.combiner.ReadEpoch(window.NoEpoch)

@@ -39,7 +39,8 @@ func (t *Task) trimInput(ctx context.Context) {
 // trim deletes the records that lie before the task's position, and are a retention older than all that is not final.
 func (t *Task) trim(ctx context.Context) error {
 	topic := t.info.Topic
-	if retention.Of(t.TopicSet.Configs(), topic) != retention.Trimmed {
+	keep, trims := t.TopicSet.Keeps(topic)
+	if !trims {
 		return errors.New("its retention.ms leaves the deleting to Kafka")
 	}
 	next, known := t.Progress.Position()
@@ -56,7 +57,7 @@ func (t *Task) trim(ctx context.Context) error {
 	if reached := t.Losses.Behind(); !reached.IsZero() && reached.Before(done) {
 		done = reached
 	}
-	young, err := t.Offset(asking, fetch.AtTime(done.Add(-t.TopicSet.IngestionRetention).UnixMilli()), topic)
+	young, err := t.Offset(asking, fetch.AtTime(done.Add(-keep).UnixMilli()), topic)
 	if err != nil {
 		return err
 	}

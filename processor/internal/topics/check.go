@@ -76,8 +76,8 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 				dangerous = append(dangerous, health.Stopf("topic %s has %s=%s, expected %s, without which counts would be lost: run %s, or set %s_NAME to another topic", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(t.Brokers), d.Topic.Setting))
 				continue
 			}
-			if d.Key == "retention.ms" && t.Refused(d.Topic.Name) {
-				continue // [Set.takeOverDeletion] has a remedy that keeps the topic from growing
+			if d.Topic.Input && d.Key == schema.ByAge || d.Key == schema.BySize {
+				continue // see [Set.logAdvice]
 			}
 			if _, few := t.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
 				// Do not advise raising min.insync.replicas. This topic has too few copies, so the
@@ -97,6 +97,11 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 		}
 	}
 	t.configs.Store(configs)
+	for i := range specs {
+		if specs[i].Input || specs[i].Final {
+			t.logAdvice(&specs[i])
+		}
+	}
 	return errors.Join(dangerous...)
 }
 
@@ -133,7 +138,7 @@ func (t *Set) WatchSettings(ctx context.Context) {
 		configs, err := t.describeTopics(asked, specs)
 		listed, _ := t.Admin.ListTopics(asked, NamesOf(specs)...) // on error, the configured copies are assumed
 		if err == nil {
-			t.protectInputs(asked, specs, listed, configs) // the permissions may arrive after the processor
+			t.protect(asked, specs, listed, configs) // the permissions may arrive after the processor
 		}
 		cancel()
 		if err != nil {
@@ -176,7 +181,7 @@ func (t *Set) warnOfFewCopies(listed kadm.TopicDetails) {
 	}
 }
 
-// logIgnored logs each setting of the processor that an existing topic exceeds: the topic keeps all likes, or has
+// logIgnored logs each setting of the processor that an existing topic exceeds: the topic keeps more likes, or has
 // more copies, than the setting asks for. The setting then has no effect, which does no harm. The opposite cases are
 // handled elsewhere: checkSettings warns of a retention that is too short, and warnOfFewCopies warns of too few copies.
 func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
@@ -186,7 +191,8 @@ func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs)
 			"topic_has", value)
 	}
 	have := retention.Of(configs, topic)
-	if _, expires := retention.Expires(have); !expires && have != "" && have != retention.Trimmed {
+	_, expires := retention.Expires(have)
+	if keep, _ := t.Keeps(topic); !expires && have != "" && keep != t.IngestionRetention {
 		ignored(retention.Setting, topic, "retention.ms="+have)
 	}
 	for _, detail := range listed.Sorted() {

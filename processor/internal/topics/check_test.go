@@ -29,7 +29,7 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 		want   []string // each text must appear in exactly one log line
 	}{
 		{"weaker settings", likes.DefaultTopics().Ingestion, pipelinetest.TopicConfig("retention.ms", "900000"), []string{
-			`setting=retention.ms value=900000 expected=631152000000 ignored=COUNTER_INGESTION_RETENTION remedy="kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion --add-config retention.ms=631152000000"`,
+			"kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion --add-config retention.ms=631152000000",
 			"setting=message.timestamp.type value=CreateTime expected=LogAppendTime",
 		}},
 		{"the size limit of the dead-letter topic is too low", likes.DefaultTopics().Dead,
@@ -46,7 +46,7 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 				if err := pipelinetest.RunFor(t, cfg, 5*time.Minute); err != nil {
 					t.Fatal(err)
 				}
-				if got := log.With("weaker than ours"); got != len(tc.want) {
+				if got := log.With("--add-config"); got != len(tc.want) {
 					t.Errorf("%d warnings, want %d", got, len(tc.want))
 				}
 				for _, want := range tc.want {

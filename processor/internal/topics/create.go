@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -30,13 +31,12 @@ const brokersWithin = time.Minute
 
 // chooseCopies returns the number of brokers, up to three.
 func (t *Set) chooseCopies(ctx context.Context, listed kadm.TopicDetails) (int, error) {
-	const safe = 3
 	brokers, err := t.Admin.ListBrokers(ctx)
 	if err != nil {
 		return 0, fmt.Errorf("list brokers: %w", err)
 	}
 	// A broker that is restarting is not listed, but Kafka still gives it copies.
-	for copies := safe; copies > len(brokers); copies-- {
+	for copies := schema.SafeCopies; copies > len(brokers); copies-- {
 		can, err := t.canCreate(ctx, listed, copies)
 		if err != nil {
 			return 0, err
@@ -45,7 +45,7 @@ func (t *Set) chooseCopies(ctx context.Context, listed kadm.TopicDetails) (int, 
 			return copies, nil
 		}
 	}
-	return min(len(brokers), safe), nil
+	return min(len(brokers), schema.SafeCopies), nil
 }
 
 // canCreate reports whether a topic is missing, and can have the given number of copies.
@@ -97,18 +97,20 @@ func refusesSettings(err error) bool {
 func (t *Set) createWithFewerSettings(ctx context.Context, s schema.Topic, refusal error) error {
 	all, required := s.Settings, maps.Clone(s.Settings)
 	maps.DeleteFunc(required, func(key, _ string) bool { return slices.Contains(optionalSettings, key) })
+	required, err := t.withAllowedRetention(ctx, s, required)
+	if err != nil {
+		return fmt.Errorf("%w; %w", refusal, err)
+	}
 	allowed := maps.Clone(required)
 	for _, key := range optionalSettings {
 		if all[key] == "" {
 			continue
 		}
-		one := configOf(required)
-		one[key] = new(all[key])
-		answer, err := t.Admin.ValidateCreateTopics(ctx, int32(s.Partitions), int16(s.Copies), one, s.Name)
-		if err != nil {
-			return fmt.Errorf("%w; ask which settings are allowed: %w", refusal, err)
-		}
-		if !refusesSettings(answer.Error()) {
+		one := maps.Clone(required)
+		one[key] = all[key]
+		if ok, err := t.allows(ctx, s, one); err != nil {
+			return fmt.Errorf("%w; %w", refusal, err)
+		} else if ok {
 			allowed[key] = all[key]
 		}
 	}
@@ -116,7 +118,7 @@ func (t *Set) createWithFewerSettings(ctx context.Context, s schema.Topic, refus
 		switch err := t.requestTopic(ctx, s); {
 		case err == nil:
 			left := slices.DeleteFunc(slices.Sorted(maps.Keys(all)),
-				func(key string) bool { return s.Settings[key] != "" })
+				func(key string) bool { return s.Settings[key] == all[key] })
 			t.Log.Warn("a topic was created without its optional settings, since the brokers refuse at least one of them", "topic", s.Name, "left_out", left, "err", refusal)
 			return nil
 		case errors.Is(err, kerr.TopicAlreadyExists):
@@ -126,6 +128,40 @@ func (t *Set) createWithFewerSettings(ctx context.Context, s schema.Topic, refus
 		}
 	}
 	return refusal // the first error names what is refused
+}
+
+// withAllowedRetention returns the settings with the best retention that the brokers allow for a topic. The topics of
+// state need theirs. For any other, [Set.checkSettings] reports what a weaker one can lose.
+func (t *Set) withAllowedRetention(
+	ctx context.Context, s schema.Topic, settings map[string]string,
+) (map[string]string, error) {
+	if s.State {
+		return settings, nil
+	}
+	ages := []string{settings[schema.ByAge], ""} // "" leaves the value to the brokers
+	if s.Input {
+		ages = slices.Insert(ages, 1, strconv.FormatInt(s.Keep.Milliseconds(), 10))
+	}
+	for _, age := range slices.Compact(ages) {
+		for _, size := range slices.Compact([]string{settings[schema.BySize], ""}) {
+			weaker := maps.Clone(settings)
+			weaker[schema.ByAge], weaker[schema.BySize] = age, size
+			maps.DeleteFunc(weaker, func(_, value string) bool { return value == "" })
+			if ok, err := t.allows(ctx, s, weaker); ok || err != nil {
+				return weaker, err
+			}
+		}
+	}
+	return settings, nil
+}
+
+// allows reports whether the brokers would take some settings for a new topic.
+func (t *Set) allows(ctx context.Context, s schema.Topic, settings map[string]string) (bool, error) {
+	answer, err := t.Admin.ValidateCreateTopics(ctx, int32(s.Partitions), int16(s.Copies), configOf(settings), s.Name)
+	if err != nil {
+		return false, fmt.Errorf("ask which settings are allowed: %w", err)
+	}
+	return !refusesSettings(answer.Error()), nil
 }
 
 func configOf(settings map[string]string) map[string]*string {

@@ -242,7 +242,7 @@ func TestCopiesOfNewTopics(t *testing.T) {
 			}
 			for _, topic := range configs {
 				flushes := slices.ContainsFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == "flush.messages" })
-				if flushes != (topic.Name == cfg.Topics.Ingestion && tt.copies == 1) {
+				if flushes != (topic.Name == cfg.Topics.Ingestion && tt.copies < 3) {
 					t.Errorf("%+v: %s has flush.messages: %v", tt, topic.Name, flushes)
 				}
 				i := slices.IndexFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == "min.insync.replicas" })

@@ -51,6 +51,7 @@ type Set struct {
 	fewCopies           sync.Map     // topics, by name, with fewer copies than COUNTER_REPLICATION
 	unsafe              sync.Map     // by name, the error of each topic of VIEWER that has a dangerous setting
 	refused             sync.Map     // by topic, whether Kafka keeps processors from deleting its old records
+	obstacles           sync.Map     // by topic, the last obstacle to its retention
 	fewSince            time.Time    // the time when a shortage of brokers began; zero while there are enough
 }
 
@@ -157,7 +158,7 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	}
 	t.warnOfFewCopies(listed)
 	t.countCopies(specs, listed)
-	t.protectInputs(ctx, specs, listed, configs)
+	t.protect(ctx, specs, listed, configs)
 	if err := errors.Join(t.checkPartitions(listed), t.checkSettings(specs, configs)); err != nil {
 		return err
 	}

@@ -75,9 +75,8 @@ func (r *leader) work(ctx context.Context) error {
 		}
 		switch next := r.ledger.Mark().Next; {
 		case next < start:
-			r.Log.Error("intents were deleted before they were read: "+
-				"unless somebody has deleted them, set the topic's retention.ms=631152000000 and retention.bytes=-1",
-				"topic", r.intents, "records", start-next)
+			r.Log.Error("intents were deleted before they were read",
+				"topic", r.intents, "records", start-next, "remedy", r.TopicSet.RemedyForLoss(r.intents))
 			r.Metrics.Lost.Add(float64(start - next))
 			cause := offsetmeta.Expired
 			if next == resumed && !r.Losses.Inherited() { // deleting the group is how an operator gives pairs up
