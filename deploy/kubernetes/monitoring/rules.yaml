@@ -215,6 +215,13 @@ spec:
           annotations:
             summary: '{{ $labels.instance }} cannot write to its folder: totals go on, but the history is not saved'
             remedy: 'Its log gives the cause. Usually, the disk of its folder is down to COUNTER_DISK_RESERVE_MIB. Make room within a week, while Kafka has the final counts.'
+        - alert: ListRefused
+          expr: likes_api_list_refused > 0
+          for: 5m
+          labels: {severity: ticket}
+          annotations:
+            summary: '{{ $labels.instance }} cannot read the changed list of videos, so it serves an older one'
+            remedy: 'Its log names the line to correct in COUNTER_VIDEOS_FILE. Do that before the API restarts, since it would not start.'
         - alert: HistorySetAside
           expr: likes_gateway_history_set_aside > 0
           for: 5m
