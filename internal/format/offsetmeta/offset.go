@@ -25,12 +25,16 @@ import (
 //	obstacle=policy        PARTITION and VIEWER; see Obstacle         unreleased
 //	retention=86400000     partition 0; the value may be empty        82bfbe39
 //	trim=refused           partition 0; see Refused                   686fcfa2
+//	progress=T:N,T:N,…     PARTITION and VIEWER; see [Trim]           unreleased
+//	trimmed=1800000000     the same, while they trim; 0 at first      unreleased
+//	stalled=T,CAUSE        the same, during a [Stall]                 unreleased
 //	lost=F,T,N,A,B,CAUSE … every task, for each [Loss]                82bfbe39
 //	behind=1800000000      VIEWER, in a backlog                       82bfbe39
 //	read=HOST:PORT         VIEWER                                     bbed283f
 //
 // No value has a space, so the group is escaped as in a URL's query. A loss has From, To, Noticed, First, Next and
-// Cause. Times are Unix seconds, but final has milliseconds. An unknown From is negative.
+// Cause. Times are Unix seconds, but final has milliseconds. An unknown From is negative. A note of progress has At and
+// Next, and each but the first is written as its distance from the one before.
 // Release e56359cd writes no metadata.
 //
 // All releases skip the words that they do not know, so a new note may stand anywhere after the first word.
@@ -66,6 +70,8 @@ type Offset struct {
 	Retention string
 	// Refused is set while Kafka does not let processors trim the topic.
 	Refused bool
+	// Trim says how far the task is with deleting its input.
+	Trim Trim
 	// Losses are the recent losses of the partition.
 	Losses Losses
 	// Behind is the time that a task in a backlog has reached, or zero.
@@ -140,6 +146,7 @@ func (o Offset) String() string {
 	if o.Refused {
 		add("trim", "refused")
 	}
+	o.Trim.addWords(add)
 	for _, l := range o.Losses {
 		add("lost", formatLoss(l))
 	}
@@ -201,6 +208,12 @@ func (o *Offset) set(key, value string) {
 		o.Retention = value
 	case "trim":
 		o.Refused = value == "refused"
+	case "progress":
+		o.Trim.Notes = parseProgress(value)
+	case "trimmed":
+		o.Trim.setUntil(value)
+	case "stalled":
+		o.Trim.Stall = parseStall(value)
 	case "lost":
 		if l, err := parseLoss(value); err == nil {
 			o.Losses = append(o.Losses, l)

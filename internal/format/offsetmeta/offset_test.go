@@ -46,6 +46,11 @@ func TestEachNoteHasItsField(t *testing.T) {
 		"admin= topic= bytes=-1,7 obstacle=policy": {Bytes: []int64{-1, 7}, Obstacle: "policy"},
 		"admin= waits=12s topic=":                  {Waits: 12 * time.Second},
 		"admin= keys=0s sent=0 topic=":             {Keys: new(time.Duration(0)), Sent: new(int64(0))},
+		"admin= topic= trimmed=0":                  {Trim: Trim{Active: true}},
+		"admin= topic= progress=100:7,60:0,61:5 trimmed=100 stalled=300,count": {Trim: Trim{
+			Notes:  []Progress{{time.Unix(100, 0), 7}, {time.Unix(160, 0), 7}, {time.Unix(221, 0), 12}},
+			Active: true, Until: time.Unix(100, 0), Stall: Stall{time.Unix(300, 0), CountBehind},
+		}},
 		"admin=:1 keys=1m30s sent=7 topic=0a COUNTER_B=5s COUNTER_A=#12 fleet=my+group%2C,i,r,l,1,5,10,, retention=-1 " +
 			"lost=1,2,3,4,5,put-back lost=-62135596800,6,7,0,0,replaced behind=8 read=[::1]:2": {
 			Admin: ":1", Keys: new(90 * time.Second), Sent: new(int64(7)), Topic: "0a",
@@ -75,6 +80,7 @@ func TestMetadataOfOthers(t *testing.T) {
 		"none":            {"", Offset{Foreign: true}},
 		"another program": {"reset by sysadmin=ann", Offset{Foreign: true}},
 		"malformed":       {"admin= keys=x sent= fleet=g,i lost=? behind=soon bytes=1,x crowded=now topic", Offset{}},
+		"malformed trim":  {"admin= progress=100:7,60:-1 trimmed=soon stalled=300", Offset{}},
 		"a later release": {"admin= new=0b topic=0a fleet=g,,,,,,,,,new", Offset{Topic: "0a", Fleet: Fleet{Group: "g"}}},
 	} {
 		if got := Parse(tc.metadata); !reflect.DeepEqual(got, tc.want) {
