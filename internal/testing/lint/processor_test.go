@@ -6,7 +6,7 @@ const rooms = "processor/internal/"
 
 // The packages in processor/internal that are no stage, from the bottom up. Any other package there is a stage,
 // except for the harness.
-var layers = []string{"group", "recovery", "pace", "health", "commit", "schedule", "fetch", "topics", "task", "member"}
+var layers = []string{"group", "recovery", "pace", "health", "commit", "schedule", "fetch", "topics", "trim", "task", "member"}
 
 // The parts of VIEWER that are packages of their own.
 var parts = []string{ours + "/" + rooms + "pairstore", ours + "/" + rooms + "viewer/ledger"}
