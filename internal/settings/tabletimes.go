@@ -46,7 +46,7 @@ func timeRows() []Setting {
 			follows("105000 divided by the number of repartition partitions, but at least 5000", liveBudget),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to 19 years in the past; this is for backfills by trusted producers",
 			oneOf(func(s *Settings, v string) { s.CreateTime = v == "create" }, "append", "create")),
-		row("COUNTER_INGESTION_RETENTION", "24h", processor, "the age at which processors delete counted likes and viewers' requests from Kafka. Those that are not counted yet stay, however long that takes. Give all processors the same value",
+		row("COUNTER_INGESTION_RETENTION", "24h", processor, "how long likes and viewers' requests stay in Kafka after they were counted, whatever their timestamps. Those that are not counted yet stay, however long that takes. Give all processors the same value",
 			duration(func(s *Settings) *time.Duration { return &s.IngestionRetention }, time.Minute, 366*24*time.Hour)),
 		row("COUNTER_SESSION_TIMEOUT", "", processor, "how long a processor may be silent before others take its partitions over; the value must be at least the brokers' group.min.session.timeout.ms",
 			duration(func(s *Settings) *time.Duration { return &s.SessionTimeout }, 100*time.Millisecond,

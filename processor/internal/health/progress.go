@@ -213,6 +213,16 @@ func (d *Progress) DoneUpTo(done time.Time, waits *Upstream) {
 	}
 }
 
+// Done returns the latest instant of [Progress.DoneUpTo], or zero if that was never called.
+func (d *Progress) Done() time.Time {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.judged {
+		return time.Time{}
+	}
+	return d.done
+}
+
 // Interrupted notes that the attempt ended with an error, and reports whether
 // there had been a result since the previous error.
 func (d *Progress) Interrupted(reason error) bool {

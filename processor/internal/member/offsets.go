@@ -44,6 +44,7 @@ func (m *member) offsets() map[int32]int64 {
 // taskNotes returns the notes of a task that can change while its offset does not.
 func (m *member) taskNotes(t *task.Task) offsetmeta.Offset {
 	noted := offsetmeta.Offset{Losses: t.Losses.All(), Behind: t.Losses.Behind(), Final: t.Progress.Final()}
+	noted.Trim = t.Trim()
 	if t.Partition == 0 {
 		noted.Bytes = t.TopicSet.SizeLimits(m.info.Topic)
 		noted.Retention = retention.Of(t.TopicSet.Configs(), m.info.Topic)

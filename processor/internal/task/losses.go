@@ -2,18 +2,16 @@ package task
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/trim"
 )
 
 // noteWithin is how long counting waits for the group to store the note of a loss.
@@ -74,25 +72,27 @@ func (l *Losses) predecessor() (_ kadm.Offset, recalled bool) {
 	return l.before, l.recalled
 }
 
-// Recall gives leading tasks of one stage the losses that their predecessors have noted, unless they have them.
+// Recall gives leading tasks of one stage the losses and the progress that their predecessors have noted, unless they
+// have them.
 func Recall(ctx context.Context, tasks ...*Task) error {
 	if !slices.ContainsFunc(tasks, func(t *Task) bool { _, done := t.Losses.predecessor(); return !done }) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	group, topic := tasks[0].info.ConsumerGroup, tasks[0].info.Topic
-	offsets, err := offsetmeta.Fetch(ctx, tasks[0].Kafka.Admin, group)
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return fmt.Errorf("fetch offsets of group %s: %w", group, err)
+	topic := tasks[0].info.Topic
+	offsets, err := tasks[0].offsetsOf(ctx, tasks[0].info.ConsumerGroup)
+	if err != nil {
+		return err
 	}
 	for _, t := range tasks {
-		o, l := offsets[topic][t.Partition], &t.Losses
-		noted := offsetmeta.Parse(o.Metadata)
+		l := &t.Losses
+		noted, found := t.notedIn(offsets, topic, t.Partition)
 		l.mu.Lock()
-		if !l.recalled && noted.Topic == fmt.Sprintf("%x", t.TopicID(topic)) {
-			l.before = o.Offset
+		if !l.recalled && found {
+			l.before = offsets[topic][t.Partition].Offset
 			l.all = noted.Losses.With(l.all...)
+			t.trimmer.plan(func(p *trim.Planner) { p.Inherit(noted.Trim) })
 		}
 		l.recalled = true
 		l.mu.Unlock()

@@ -75,8 +75,8 @@ type Yielder interface {
 // A Roller is a [Work] whose trimmed input must leave the brokers' disks in a known time. Kafka keeps the last segment
 // of a partition, with its deleted records, until a later record has begun a new one.
 type Roller interface {
-	// Roll is called, by another goroutine, when a trim has found only old records, up to the given offset. It writes
-	// a record that changes nothing.
+	// Roll is called, by another goroutine, when a trim has emptied the partition, which ends at the given offset. It
+	// writes a record that changes nothing.
 	Roll(ctx context.Context, end int64) error
 }
 

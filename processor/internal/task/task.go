@@ -40,6 +40,7 @@ type Task struct {
 	Lead       chan struct{} // closed when the task has to lead; until then, the task is a standby
 	Standby    Standby
 	Losses     Losses
+	trimmer    trimmer
 	// CommitOffsets commits offsets of the stage's group, with their notes. The member sets it.
 	CommitOffsets func(context.Context, map[int32]int64) error
 
@@ -73,6 +74,7 @@ func (e *Env) NewTask(s Stage, partition int32, report func()) *Task {
 	}
 	t.Progress.Assigned()
 	t.work = s.NewWork(t)
+	t.trimmer.planner.Likes = t.info.Topic == e.Topics.Ingestion
 	return t
 }
 

@@ -4,136 +4,168 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
-	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/trim"
 )
 
-// trimAgain is the time until the first trim, and until the next after one that could not be done.
-const trimAgain = time.Minute
+// trimmer shares a task's [trim.Planner] between the goroutine that trims and those that commit offsets.
+type trimmer struct {
+	mu      sync.Mutex
+	planner trim.Planner
+}
 
-// trimInput deletes old records of the stage's topic, from when the task leads until ctx is done. It does not depend
-// on the attempts, so it goes on while the task is held up.
+func (t *trimmer) plan(use func(*trim.Planner)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	use(&t.planner)
+}
+
+// schedule returns the times by which a topic is trimmed, and whether its deleting is left to the processors at all.
+func (e *Env) schedule(topic string) (_ retention.Schedule, trims bool) {
+	keep, trims := e.TopicSet.Keeps(topic)
+	if !trims {
+		keep = e.TopicSet.IngestionRetention // for the ticks, at which a task sees whether that has changed
+	}
+	return retention.Schedule{Keep: keep, FinalWithin: e.Pane + e.Grace + e.IdleAfter}, trims
+}
+
+// Trim returns what the task states about deleting its input. [Recall] must come first.
+func (t *Task) Trim() (state offsetmeta.Trim) {
+	if !t.info.Trims {
+		return state
+	}
+	t.trimmer.plan(func(p *trim.Planner) { state = p.State() })
+	_, trims := t.schedule(t.info.Topic)
+	state.Active = trims && !t.TopicSet.Refused(t.info.Topic)
+	if !state.Active {
+		state.Stall = offsetmeta.Stall{}
+	}
+	return state
+}
+
+// trimInput makes notes of progress and deletes old records of the stage's topic, from when the task leads until ctx
+// is done. It does not depend on the attempts, so it also reports a task that is held up.
 func (t *Task) trimInput(ctx context.Context) {
 	select {
 	case <-t.Lead:
 	case <-ctx.Done():
 		return
 	}
-	interval := retention.TrimInterval(t.TopicSet.IngestionRetention)
-	for pause := min(interval, trimAgain); wait.Sleep(ctx, pause); {
-		pause = interval
-		if err := t.trim(ctx); err != nil {
-			t.Log.Debug("cannot trim the topic yet", "topic", t.info.Topic, "err", err)
-			pause = min(interval, trimAgain)
+	var due time.Time // of the next trim
+	warned := false
+	schedule, _ := t.schedule(t.info.Topic)
+	for wait.Sleep(ctx, schedule.Tick()) {
+		var trims bool
+		if schedule, trims = t.schedule(t.info.Topic); !trims || Recall(ctx, t) != nil {
+			continue
 		}
-	}
-}
-
-// trim deletes the records that lie before the task's position, and are a retention older than all that is not final.
-func (t *Task) trim(ctx context.Context) error {
-	topic := t.info.Topic
-	keep, trims := t.TopicSet.Keeps(topic)
-	if !trims {
-		return errors.New("its retention.ms leaves the deleting to Kafka")
-	}
-	next, known := t.Progress.Position()
-	if !known {
-		return errors.New("the task has no position")
-	}
-	asking, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-	defer cancel()
-	done, err := t.finalUntil(asking)
-	if err != nil {
-		return err
-	}
-	// In a backlog, VIEWER still looks back at the intents before the one that it handles.
-	if reached := t.Losses.Behind(); !reached.IsZero() && reached.Before(done) {
-		done = reached
-	}
-	young, err := t.Offset(asking, fetch.AtTime(done.Add(-keep).UnixMilli()), topic)
-	if err != nil {
-		return err
-	}
-	roller, rolls := t.work.(Roller)
-	below := min(young, next)
-	if !rolls {
-		// The last old record stays. Its time tells an audit that a quiet partition has lost nothing since.
-		below = min(max(young-1, 0), next)
-	}
-	err = errors.New("other deletions take too long")
-	t.inTurn(ctx, func() { err = t.deleteBefore(ctx, topic, below) })
-	if rolls && err == nil && below > 0 {
-		return t.rollIfOld(ctx, roller, young)
-	}
-	return err
-}
-
-// finalUntil returns the instant before which all partitions of COUNT have published their panes.
-func (t *Task) finalUntil(ctx context.Context) (time.Time, error) {
-	group, topic := t.Group+"-count", t.Topics.Repartition
-	offsets, err := offsetmeta.Fetch(ctx, t.Kafka.Admin, group)
-	if err != nil {
-		return time.Time{}, fmt.Errorf("fetch offsets of group %s: %w", group, err)
-	}
-	until := time.Now()
-	for p := range int32(t.RepartitionPartitions) {
-		noted := offsetmeta.Parse(offsets[topic][p].Metadata)
-		if noted.Final.IsZero() || noted.Topic != fmt.Sprintf("%x", t.TopicID(topic)) {
-			return time.Time{}, fmt.Errorf("partition %d of COUNT has not noted which panes are final", p)
+		t.trimmer.plan(func(p *trim.Planner) { p.Schedule = schedule })
+		began := time.Now()
+		t.noteProgress()
+		if began.Before(due) {
+			continue
 		}
-		if noted.Final.Before(until) {
-			until = noted.Final
+		facts, err := t.trim(ctx)
+		if ctx.Err() != nil {
+			return
 		}
+		var overdue, stalled bool
+		t.trimmer.plan(func(p *trim.Planner) { overdue, stalled = p.Review(t.brokersLatest(time.Now()), facts) })
+		if err == nil && !overdue && !facts.Final.IsZero() {
+			due = began.Add(schedule.Interval())
+		}
+		warned = t.logTrim(stalled, warned, err)
 	}
-	return until, nil
 }
 
-// rollIfOld writes a record to the partition if it has none from the offset young on. The partition need not be empty,
-// since a position may stop before a transaction's marker.
-func (t *Task) rollIfOld(ctx context.Context, r Roller, young int64) error {
-	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-	defer cancel()
-	end, err := t.Offset(ctx, fetch.AtEnd, t.info.Topic)
-	if err != nil || end > young {
-		return err
+// logTrim warns once of each stall, and reports whether the present one has its warning.
+func (t *Task) logTrim(stalled, warned bool, err error) bool {
+	stall := t.Trim().Stall
+	switch {
+	case stalled && !warned && stall.Cause != "":
+		t.Log.Warn("old records are overdue for deletion, so the topic only grows: counter status says what to do",
+			"topic", t.info.Topic, "cause", stall.Cause, "err", err)
+		return true
+	case !stalled && warned:
+		t.Log.Info("old records are no longer overdue for deletion", "topic", t.info.Topic)
+		return false
+	case err != nil:
+		t.Log.Debug("cannot trim the topic yet", "topic", t.info.Topic, "err", err)
 	}
-	return r.Roll(ctx, end)
+	return warned
 }
 
-// DeleteBefore deletes a partition's records below an offset, in the background. If that fails, a later call does it.
-func (t *Task) DeleteBefore(ctx context.Context, topic string, offset int64) {
-	t.CleanUp(ctx, func() {
-		if err := t.deleteBefore(ctx, topic, offset); err != nil {
-			t.Log.Debug("cannot delete old records", "topic", topic, "below", offset, "err", err)
+// brokersLatest returns the latest time that the brokers' clock can have shown at an instant of ours.
+func (t *Task) brokersLatest(ours time.Time) time.Time {
+	_, latest, _ := t.Clock.At(ours)
+	return latest.Add(t.Clock.Behind()).Round(0)
+}
+
+// noteProgress tells the planner the task's losses, and its position. A task that does not work may have committed
+// more than it knows, so it makes no note.
+func (t *Task) noteProgress() {
+	working := t.Working.Load()
+	next, _ := t.Progress.Position()
+	now, losses := t.brokersLatest(time.Now()), t.Losses.All()
+	t.trimmer.plan(func(p *trim.Planner) {
+		for _, l := range losses {
+			if l.Cause == offsetmeta.Truncated || l.Cause == offsetmeta.PutBack {
+				p.Lost(t.brokersLatest(l.Noticed), l.First)
+			}
+		}
+		if working {
+			p.Note(now, next)
 		}
 	})
 }
 
-// deletionsToWarn is how many deletions must fail in a row for a warning. A few fail whenever a leader moves.
-const deletionsToWarn = 5
-
-// deleteBefore deletes a partition's records below an offset. A missing permission and a lasting failure are each
-// logged once as a warning, because Kafka deletes nothing from the topic, which grows meanwhile.
-func (t *Task) deleteBefore(ctx context.Context, topic string, offset int64) error {
-	err := t.TopicSet.DeleteRecords(ctx, topic, t.Partition, offset)
-	switch {
-	case ctx.Err() != nil:
-	case err == nil:
-		t.failedDeletions.Store(0)
-		t.TopicSet.NoteRefusal(topic, false)
-	case errors.Is(err, kerr.TopicAuthorizationFailed):
-		if t.TopicSet.NoteRefusal(topic, true) {
-			t.Log.Warn("this user may not delete old records of a topic, so the topic only grows: grant Delete on it", "topic", topic, "err", err)
-		}
-	case t.failedDeletions.Add(1) >= deletionsToWarn && t.TopicSet.NoteRefusal(topic, true):
-		t.Log.Warn("deleting old records keeps failing, so the topic only grows: the brokers must allow the request DeleteRecords", "topic", topic, "err", err)
+// trim deletes what the planner lets go. It returns the facts by which it did, or nil with an error.
+func (t *Task) trim(ctx context.Context) (*trim.Facts, error) {
+	asking, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	facts, start, end, err := t.trimFacts(asking)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	var below int64
+	err = errors.New("other deletions take too long")
+	t.inTurn(ctx, func() {
+		t.noteProgress() // the task may have noticed a loss meanwhile
+		t.trimmer.plan(func(p *trim.Planner) {
+			p.Begins(start)
+			below = p.Below(facts)
+		})
+		err = t.deleteInput(ctx, start, below)
+	})
+	if err != nil {
+		return nil, err
+	}
+	t.trimmer.plan(func(p *trim.Planner) { p.Begins(below) })
+	if roller, rolls := t.work.(Roller); rolls && end > 0 && below == end && facts.Position == end {
+		rolling, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+		defer cancel()
+		if err := roller.Roll(rolling, end); err != nil {
+			return nil, fmt.Errorf("begin a new segment of %s: %w", t.info.Topic, err)
+		}
+	}
+	return &facts, nil
+}
+
+// deleteInput deletes a range of records at the start of the task's partition.
+func (t *Task) deleteInput(ctx context.Context, start, below int64) error {
+	topic := t.info.Topic
+	if below == start {
+		return t.deleteBefore(ctx, topic, 0) // shows whether Kafka allows the request
+	}
+	// The request names the topic, and in a new one of that name, the same offsets have uncounted records.
+	if err := t.TopicSet.CheckReplaced(ctx, topic); err != nil {
+		return err
+	}
+	return t.deleteBefore(ctx, topic, below)
 }
