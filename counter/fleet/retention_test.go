@@ -149,8 +149,8 @@ func TestDeadlineOfAnErasureFollowsTheProcessors(t *testing.T) {
 		s.Cfg.IngestionRetention = month
 		defer s.start()()
 		time.Sleep(10 * time.Second)
-		if keeps, err := erase.Keeps(s.Context(), s.topics()); err != nil || keeps < month+2*time.Hour || keeps > month+3*time.Hour {
-			s.Errorf("ids stay for %v, %v; want a month and two hours", keeps, err)
+		if keeps, err := erase.Keeps(s.Context(), s.topics()); err != nil || keeps < month+32*time.Hour || keeps > month+33*time.Hour {
+			s.Errorf("ids stay for %v, %v; want a month, a 24th of it, and two hours", keeps, err)
 		}
 	})
 }

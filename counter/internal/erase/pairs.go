@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -246,9 +247,30 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 	if !trims || noted.Refused {
 		return 0, fmt.Errorf("the processors do not delete old records of topic %s", topic)
 	}
-	// The last record of a segment is old once its pane is final. The trim that follows also begins a new segment.
+	schedule := retention.Schedule{Keep: max(keep, marked), FinalWithin: c.Noted(ctx).FinalWithin()}
+	gone, err := trimmedWithin(offsets[topic], schedule)
+	if err != nil {
+		return 0, err
+	}
+	// The trim that deletes the last record of a partition also begins a new segment.
 	segment, err := sumLimits(ctx, c, topic, "segment.ms")
-	return segment + max(keep, marked) + c.Noted(ctx).FinalWithin() + retention.TrimInterval(keep), err
+	return segment + gone, err
+}
+
+// trimmedWithin returns the time within which VIEWER's tasks, which have the given offsets, delete a handled intent.
+func trimmedWithin(offsets map[int32]kadm.OffsetResponse, s retention.Schedule) (time.Duration, error) {
+	within := s.IntentsGone()
+	for _, o := range offsets {
+		trim := offsetmeta.Parse(o.Metadata).Trim
+		if trim.Stall.Cause != "" {
+			return 0, fmt.Errorf(`old records of topic %s are overdue for deletion, and "counter status" says why`, o.Topic)
+		}
+		if !trim.Active {
+			// The task makes no notes of progress. A successor may begin them just before the intent would have gone.
+			within = 2 * s.IntentsGone()
+		}
+	}
+	return within, nil
 }
 
 // sumLimits adds up settings of a topic that are times. Kafka cleans only closed segments, so a broker that ignores

@@ -112,6 +112,7 @@ func (s *sight) diagnose() []Problem {
 	s.viewerProblems(add, warn, len(problems) > before || len(s.Blocking) > 0)
 	s.retentionProblems(add, warn)
 	s.sameProblems(add)
+	s.trimProblems(add)
 	s.clockProblems(add)
 	s.letterProblems(add)
 	s.sampleProblems(add, warn)
