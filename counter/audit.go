@@ -88,7 +88,7 @@ window. docs/reference/audit.md explains the verdicts and the rare cases.`,
 // auditable fills in those fields of cfg whose values come from the fleet and the settings.
 func (c *console) auditable(f *cluster.Cluster, cfg *audit.Config) {
 	cfg.Brokers, cfg.Kafka, cfg.Keys = f.Brokers, f.Kafka, c.settings.DedupeWindow
-	cfg.Topics = cluster.AuditTopics(c.settings)
+	cfg.Topics, cfg.Trims = cluster.AuditTopics(c.settings), cluster.AuditTrims(c.settings)
 }
 
 // parseTime parses a time as people write it. An empty text is the zero time.

@@ -19,6 +19,7 @@ import (
 type (
 	Config        = audit.Config
 	Topics        = audit.Topics
+	Start         = audit.Start
 	Report        = audit.Report
 	Sums          = audit.Sums
 	ViewersReport = audit.ViewersReport
@@ -54,7 +55,9 @@ func ConfigFromEnv(environ []string) (Config, error) {
 	}
 	topics := cluster.AuditTopics(s)
 	topics.Intents, topics.Pairs = s.Viewers.Intents, s.Viewers.Likes
-	return Config{Brokers: s.Brokers, Kafka: kafka, Topics: topics, Keys: s.DedupeWindow}, nil
+	return Config{
+		Brokers: s.Brokers, Kafka: kafka, Topics: topics, Keys: s.DedupeWindow, Trims: cluster.AuditTrims(s),
+	}, nil
 }
 
 // Run checks that every like is counted once. The counts are exact if Report.Findings is 0 and Report.Share is 1.

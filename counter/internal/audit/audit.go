@@ -34,6 +34,15 @@ type Config struct {
 	// Progress, if set, is called now and then with the number of records read so far,
 	// and the total number to read.
 	Progress func(done, all int64)
+	// Trims, if set, returns the starts that processors may have trimmed the ingestion topic to, and by when they had
+	// counted the like at each. For any other start, the audit relies on the timestamp of that like.
+	Trims func(context.Context, *kadm.Client) map[Start]time.Time
+}
+
+// Start is the first offset of an ingestion partition.
+type Start struct {
+	Partition int32
+	Offset    int64
 }
 
 // Topics holds the names of the topics.

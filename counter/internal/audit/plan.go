@@ -104,8 +104,17 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 	}
 	// A trim leaves one old record, which may be a transaction's marker. Readers skip those, but this search does not.
 	oldest, _ := a.list.Since(ctx, 0, a.cfg.Topics.Ingestion) // without an answer, the first like is read
+	var trims map[Start]time.Time
+	if a.cfg.Trims != nil {
+		trims = a.cfg.Trims(ctx, a.admin)
+	}
 	for _, r := range ranges {
 		if r.From == 0 {
+			continue
+		}
+		if counted, ok := trims[Start{r.Partition, r.From}]; ok && r.Topic == a.cfg.Topics.Ingestion {
+			p.begin(record.Pane(counted.Add(a.cfg.Keys).UnixMilli(), c.pane.Milliseconds()) + 1)
+			p.ingestion[r.Partition].From = min(r.From+1, r.To) // the first like was counted by then too
 			continue
 		}
 		if o, ok := oldest.Lookup(r.Topic, r.Partition); ok && o.Err == nil && o.Offset == r.From && o.Timestamp > 0 {
