@@ -80,6 +80,7 @@
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
 // In half of the worlds, the retention is 20 seconds, so processors trim the likes and intents during these faults.
+// Some of their likes are dated two days ago, or a year ahead.
 // After the faults, those without gateways have an outage of all processors that is longer than the retention.
 //
 // Then at most one of these things happens in a random world:
@@ -112,7 +113,8 @@
 // the topic of pairs loses its end, or VIEWER alone is held up. The ingestion topic loses nothing in these worlds,
 // and a store of pairs is kept or lost whole. The flags -seeds and -seed apply to this test too.
 //
-// Every fifth of these worlds has the short retention and its outage instead of those events, and no chores.
+// Every fifth of these worlds has the short retention and its outage instead of those events, and no chores. Then
+// the stores and the newest pairs are lost, and VIEWER waits for three retentions.
 //
 // An operator has chores in the other worlds (chores.go). Each of its commands may be killed at any request. It imports
 // a growing file while viewers take back its pairs, and repairs shares that have drifted, twice at once. It restores a
@@ -170,6 +172,7 @@
 //	I16 merges lose and double no like, and leave no lock. Neither they nor an import that is taken
 //	    back change the site's sum, which gets a bot's likes, their removal, and their return
 //	I17 likes and intents are deleted soon after they have been final for the retention
+//	I18 no like or intent is deleted within the retention after its arrival
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
 // lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves

@@ -60,7 +60,7 @@ func likersPlan(seed uint64) plan {
 	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool { return name == outage })
 	if seed%5 == 0 {
 		// Chores, lost pairs and forwarded intents all look back at older intents, as far as the retention goes.
-		p.chores, p.pairLosses, p.holdUps = nil, nil, nil
+		p.chores, p.pairLosses, p.holdUps = nil, []string{waiting}, nil
 		p.retention, p.interferences = shortRetention, append([]string{outage}, p.interferences...)
 	}
 	return p

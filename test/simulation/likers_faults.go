@@ -71,6 +71,8 @@ func (w *world) losePairs(how string, rng random) {
 		}
 		lose()
 		w.revive()
+	case waiting:
+		w.losePairsAndWait(rng)
 	default:
 		panic("simulation: no such loss of pairs: " + how)
 	}

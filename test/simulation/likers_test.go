@@ -34,7 +34,8 @@ func TestLikers(t *testing.T) {
 		wantEvents(t, &sum, "kills", "losses of pairs", "hold-ups", "positions of VIEWER", "reads that showed their write",
 			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents",
 			"imported pairs that were known", "shares that equal their pairs", "corrections", "restored pairs", "failovers",
-			"moved pairs", "chores that ended halfway", "outages longer than the retention", "trimmed records")
+			"moved pairs", "chores that ended halfway", "outages longer than the retention", "trimmed records",
+			"waits of VIEWER longer than the retention")
 	}
 }
 

@@ -85,7 +85,7 @@ func (p *plan) fields() []planField {
 		{"per-hour", &p.perHour, "new likes of a liker in an hour, at most; 0 sets no limit"},
 		{"intent-every", &p.intentEvery, "time between two bursts of intents, on average"},
 		{"begin", &p.begin, "time of day at which the world begins"},
-		{"pair-losses", &p.pairLosses, "the processors' state each time the topic of pairs loses its end: " + strings.Join(pairLosses, " ")},
+		{"pair-losses", &p.pairLosses, "the processors' state each time the topic of pairs loses its end: " + strings.Join(pairLosses, " ") + " " + waiting},
 		{"chores", &p.chores, "what an operator does with the pairs, under load: import repair merge unlike backup failover"},
 		{"skip-faults", &p.skipFaults, "kinds of fault that do not strike: " + strings.Join(faultNames(), " ")},
 		{"skip-strikes", &p.skipStrikes, "numbers of the strikes that are left out"},

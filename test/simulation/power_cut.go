@@ -43,6 +43,7 @@ func (w *world) startCluster() {
 	}
 	w.cluster = cluster
 	w.keepMembersAlive()
+	w.watchTrims()
 	if w.plan.skew != 0 || w.plan.hostSkew != 0 || w.plan.likers > 0 {
 		w.stampRecords()
 	}
@@ -111,11 +112,19 @@ func (w *world) loseEnds(rng random) {
 
 // loseEndsOf restarts the brokers without the newest records of some topics.
 func (w *world) loseEndsOf(topics []string, rng random) {
+	share := pick(rng, []int64{1, 10}) // a partition loses up to all its records, or up to a tenth of them
+	w.cutEnds(topics, rng, func(at topicPartition, p *kfake.PartitionInfo) int64 {
+		most := (p.HighWatermark - max(p.LogStartOffset, w.firstPosition(at))) / share
+		return p.HighWatermark - rng.Int64N(most+1)
+	})
+}
+
+// cutEnds is like loseEndsOf, with a function that chooses where a partition ends afterward.
+func (w *world) cutEnds(topics []string, rng random, newEnd func(topicPartition, *kfake.PartitionInfo) int64) {
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1})
 	time.Sleep(time.Second) // let the requests in flight arrive
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.EndTxn, kmsg.InitProducerID}, Err: kerr.CoordinatorNotAvailable, Count: -1})
 	ends := make(map[topicPartition]int64)
-	share := pick(rng, []int64{1, 10}) // a partition loses up to all its records, or up to a tenth of them
 	for _, topic := range topics {
 		if topic != w.topics.Positions {
 			w.observeAll(topic)
@@ -123,8 +132,7 @@ func (w *world) loseEndsOf(topics []string, rng random) {
 		}
 		for _, p := range w.cluster.PartitionInfos(topic) {
 			at := topicPartition{topic, p.Partition}
-			most := (p.HighWatermark - max(p.LogStartOffset, w.firstPosition(at))) / share
-			ends[at] = p.HighWatermark - rng.Int64N(most+1)
+			ends[at] = newEnd(at, p)
 		}
 	}
 	before := w.partitionLeaders()

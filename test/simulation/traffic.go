@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/testing/apitest"
 )
 
@@ -193,9 +192,7 @@ func (c *crowd) like(ctx context.Context, rng random, m likePattern) {
 			at := time.Now()
 			x := rng.IntN(100)
 			ago, ahead, n := rng.around(3*c.w.plan.pane), rng.N(time.Hour), int64(rng.IntN(12)-5)
-			if c.w.plan.retention > 0 {
-				ahead %= schema.MaxAhead // Apache Kafka refuses more, which would put off the trims
-			}
+			ago, ahead = c.w.plan.misdate(ago, ahead)
 			c.busy.Go(func() {
 				switch {
 				case x < 25:
