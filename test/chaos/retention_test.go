@@ -25,7 +25,7 @@ allow.everyone.if.no.acl.found=true
 // TestRetention stops the processors for longer than the retention. No like may be lost, and counted ones must go.
 func TestRetention(t *testing.T) {
 	needKafka(t)
-	present, released := build(t, nil, "./processor", "./counter"), buildRelease(t, lastRelease(t), "./processor")
+	present := build(t, nil, "./processor", "./counter")
 	dir := workDir(t)
 	settings := filepath.Join(dir, "more.properties")
 	if err := os.WriteFile(settings, []byte(retentionBroker), 0o644); err != nil {
@@ -34,18 +34,24 @@ func TestRetention(t *testing.T) {
 	b := startBroker(t, dir, true, "KAFKA_SETTINGS="+settings)
 	const short, keys = "COUNTER_INGESTION_RETENTION=1m", "COUNTER_DEDUPE_WINDOW=10s"
 
-	for _, tc := range []struct{ name, creator, refusal string }{
-		{"new", present, ""},
-		{"new-refused", present, "only grows"},
-		{"released", released, ""},
-		{"released-refused", released, "even if they are not counted, and it does not let processors"},
+	for _, tc := range []struct {
+		name    string
+		old     bool // the topic has the retention as its own limit, as up to 0.14.0
+		refusal string
+	}{
+		{"new", false, ""},
+		{"new-refused", false, "only grows"},
+		{"old", true, ""},
+		{"old-refused", true, "even if they are not counted, and it does not let processors"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			o := newTenant(t, b, tc.creator, short, keys)
+			o := newTenant(t, b, present, short, keys)
 			o.begin()
 			o.stop()
-			o.bin = present
+			if tc.old {
+				o.alter(o.topics.Ingestion, "retention.ms", "60000")
+			}
 			if tc.refusal != "" {
 				grant := o.denyTrimming()
 				o.processor.start()
