@@ -258,7 +258,8 @@ func (c *Combiner) Due() bool {
 // passedPane reports whether the watermark has passed the end of a pane, or of a minute in it, since the last Flush.
 // A held watermark counts both as it is and as it would be, since gateways expect a commit in each pane.
 func (c *Combiner) passedPane() bool {
-	return c.passed(c.flushed.Watermark, c.pos.Watermark) || c.sent < c.flushed.Watermark && c.passed(c.sent, c.sending())
+	return c.passed(c.flushed.Watermark, c.pos.Watermark) ||
+		c.sent < c.flushed.Watermark && c.passed(c.sent, c.sending())
 }
 
 func (c *Combiner) passed(from, to int64) bool {

@@ -97,7 +97,8 @@ func (r *partitionRun) followViewer() {
 	watermark := r.hold.advance(now, r.combiner.Next())
 	switch {
 	case watermark == released:
-		r.Log.Info("the viewers' likes of the backlog are summed", "took", now.Sub(r.hold.began).Round(time.Millisecond))
+		r.Log.Info("the viewers' likes of the backlog are summed",
+			"took", now.Sub(r.hold.began).Round(time.Millisecond))
 	case r.stage.crowdedAt.Load() >= r.hold.began.Add(-crowdedFor).Unix():
 		r.warnOfLateViewers("the open panes would not fit into memory", "for the next outage, raise COUNTER_MEMORY_MIB")
 	case r.hold.timedOut(now):
