@@ -92,3 +92,25 @@ func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
 		t.alter(topic, "unclean.leader.election.enable", "")
 	}
 }
+
+// TestTrimOnThreeBrokers moves leaders and kills a broker while processors delete what they have counted.
+func TestTrimOnThreeBrokers(t *testing.T) {
+	random := rand.New(rand.NewPCG(needLong(t), 0))
+	brokers := startBrokers(t, workDir(t), false)
+	w := newTenant(t, brokers[0], build(t, nil, "./processor"), "COUNTER_REPLICATION=3",
+		"COUNTER_INGESTION_RETENTION=1m", "COUNTER_DEDUPE_WINDOW=10s")
+	w.begin()
+	for trims, deleted := 0, int64(0); trims < 3; {
+		ids, _ := w.shuffled(random)
+		moveLeaders(w, brokers, ids, []string{w.topics.Ingestion})
+		w.count(10)
+		if starts, err := w.admin.ListStartOffsets(t.Context(), w.topics.Ingestion); err == nil && starts[w.topics.Ingestion][0].Offset > deleted {
+			trims, deleted = trims+1, starts[w.topics.Ingestion][0].Offset
+		}
+	}
+	brokers[2].kill()
+	w.count(10)
+	w.awaitTrim()
+	brokers[2].launch()
+	w.count(10)
+}
