@@ -121,6 +121,20 @@ func TestRemedyKeepsTheOperatorsRetention(t *testing.T) {
 	})
 }
 
+// Likes wait for the intents to go, so a longer retention of those takes more disk for the likes too.
+func TestLongerRetentionOfIntentsIsReported(t *testing.T) {
+	inTrimmingSite(t, func(s *pairSite, inputs []string) {
+		defer s.start()()
+		time.Sleep(10 * time.Second)
+		s.alter(inputs[1], "retention.ms", "631152604800")
+		time.Sleep(time.Minute + 5*time.Second)
+		s.wantStatus(0, 1, "")
+		status, err := s.fleet.Look(s.Context())
+		s.Must(err)
+		s.follow([]string{status.Warnings[0].Remedy})
+	})
+}
+
 func TestLimitsOfSizeAreReported(t *testing.T) {
 	inTrimmingSite(t, func(s *pairSite, inputs []string) {
 		log := s.watchLog()

@@ -89,12 +89,13 @@ func TestViewersLikesKeepTheirPanesInAnOutage(t *testing.T) {
 // Final counts go on without VIEWER. The viewers' likes are then late, but exact.
 func TestHoldGivesUp(t *testing.T) {
 	for name, tc := range map[string]struct {
-		memory int
-		within time.Duration
+		memory, restarts int
+		within           time.Duration
 	}{
-		"VIEWER stands still": {0, 5*time.Minute + 20*time.Second},
+		"VIEWER stands still":                 {0, 0, 5*time.Minute + 20*time.Second},
+		"the processor restarts every minute": {0, 5, 50 * time.Second},
 		// Only one partition has many likes, and the others must not keep its panes open.
-		"the open panes fill the memory": {256 << 10, 20 * time.Second},
+		"the open panes fill the memory": {256 << 10, 0, 20 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -105,6 +106,11 @@ func TestHoldGivesUp(t *testing.T) {
 					video := fmt.Sprint("owl", i)
 					s.Produce(&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Value: []byte(video)})
 					s.want[video]++
+				}
+				for range tc.restarts {
+					stop := s.start()
+					time.Sleep(time.Minute)
+					stop()
 				}
 				defer s.start()()
 				time.Sleep(tc.within)

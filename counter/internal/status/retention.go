@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/retention"
@@ -12,8 +13,10 @@ import (
 
 // retentionProblems reports the topics that may lose records or only grow, as the processors' notes say.
 func (s *sight) retentionProblems(add, warn adder) {
+	keeps := make(map[string]time.Duration) // by stage
 	for i := range s.stages {
 		for _, r := range s.retentionsOf(&s.stages[i]) {
+			keeps[s.stages[i].name], _ = retention.Keeps(r.MS, r.Keep)
 			for _, a := range r.Advice(s.cfg.Brokers) {
 				report := warn
 				if a.Problem {
@@ -22,6 +25,11 @@ func (s *sight) retentionProblems(add, warn adder) {
 				report(a.Remedy, "%s", a.What)
 			}
 		}
+	}
+	if likes, intents := keeps[StagePartition], keeps[StageViewer]; 0 < likes && likes < intents {
+		same := schema.AlterCommand(s.cfg.Brokers, s.cfg.Topics.Ingestion, schema.ByAge, retention.Mark(intents, 0))
+		warn("if you want that, run "+same+"; otherwise give the topic of intents the retention.ms of the likes",
+			"counted likes stay for %v instead of %v, because they must outlast the intents", intents, likes)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 //	word                   in the offsets of                          since
 //	admin=HOST:PORT        every task; the value may be empty         5a45298a
 //	keys=1m30s             PARTITION, while it forgets keys early     bbed283f
-//	hold=viewer            PARTITION, while it holds its watermark    unreleased
+//	hold=12s               PARTITION, while it holds its watermark    unreleased
 //	crowded=1800000000     PARTITION; see Crowded                     unreleased
 //	sent=119               COUNT                                      3b7bb7e1
 //	final=1800000000000    COUNT, once it has published a pane        3c626850
@@ -45,8 +45,9 @@ type Offset struct {
 	Admin string
 	// Keys is how long idempotency keys are remembered, or nil if that is as long as the settings say.
 	Keys *time.Duration
-	// Holds is set while PARTITION holds its watermark for VIEWER's backlog.
-	Holds bool
+	// Hold is nil unless PARTITION holds its watermark for VIEWER's backlog. It says how long tasks have waited there
+	// while nothing has moved.
+	Hold *time.Duration
 	// Crowded is when the task ended such a hold for lack of memory, or zero. The other tasks then end theirs.
 	Crowded time.Time
 	// Sent is the offset before which COUNT's committed running counts include all sums, or nil if it is not stated.
@@ -112,8 +113,8 @@ func (o Offset) String() string {
 	if o.Keys != nil {
 		add("keys", o.Keys.Truncate(time.Second))
 	}
-	if o.Holds {
-		add("hold", "viewer")
+	if o.Hold != nil {
+		add("hold", o.Hold.Truncate(time.Second))
 	}
 	if !o.Crowded.IsZero() {
 		add("crowded", o.Crowded.Unix())
@@ -179,7 +180,9 @@ func (o *Offset) set(key, value string) {
 			o.Keys = &kept
 		}
 	case "hold":
-		o.Holds = value == "viewer"
+		if waited, err := time.ParseDuration(value); err == nil {
+			o.Hold = &waited
+		}
 	case "crowded":
 		if seconds, err := strconv.ParseInt(value, 10, 64); err == nil {
 			o.Crowded = time.Unix(seconds, 0)

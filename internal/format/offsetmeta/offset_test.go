@@ -42,7 +42,7 @@ func TestEachNoteHasItsField(t *testing.T) {
 	for metadata, want := range map[string]Offset{
 		"admin= topic=":                            {},
 		"admin= final=1500 topic=":                 {Final: time.UnixMilli(1500)},
-		"admin= hold=viewer crowded=9 topic=":      {Holds: true, Crowded: time.Unix(9, 0)},
+		"admin= hold=12s crowded=9 topic=":         {Hold: new(12 * time.Second), Crowded: time.Unix(9, 0)},
 		"admin= topic= bytes=-1,7 obstacle=policy": {Bytes: []int64{-1, 7}, Obstacle: "policy"},
 		"admin= waits=12s topic=":                  {Waits: 12 * time.Second},
 		"admin= keys=0s sent=0 topic=":             {Keys: new(time.Duration(0)), Sent: new(int64(0))},

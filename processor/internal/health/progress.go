@@ -63,8 +63,8 @@ type Progress struct {
 	keyWindow time.Duration // for how long PARTITION remembers idempotency keys
 	keysShort bool          // whether that is less than configured
 
-	holds   bool      // whether PARTITION holds its watermark for VIEWER
-	crowded time.Time // when it last ended such a hold for lack of memory
+	hold    *time.Duration // nil unless PARTITION holds its watermark for VIEWER
+	crowded time.Time      // when it last ended such a hold for lack of memory
 
 	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
 	failures int   // number of attempts that have failed since the last result; see [Progress.NoteResult]
@@ -249,11 +249,11 @@ func (d *Progress) KeyWindow() (kept time.Duration, short bool) {
 	return d.keyWindow, d.keysShort
 }
 
-// NoteHold notes whether the task holds its watermark for VIEWER.
-func (d *Progress) NoteHold(holds bool) {
+// NoteHold notes how long a task that holds its watermark for VIEWER has waited in vain, or nil for no hold.
+func (d *Progress) NoteHold(waited *time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.holds = holds
+	d.hold = waited
 }
 
 // NoteCrowded notes that the task has ended a hold for lack of memory.
@@ -264,10 +264,10 @@ func (d *Progress) NoteCrowded(at time.Time) {
 }
 
 // Hold returns what [Progress.NoteHold] and [Progress.NoteCrowded] have noted.
-func (d *Progress) Hold() (holds bool, crowded time.Time) {
+func (d *Progress) Hold() (waited *time.Duration, crowded time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.holds, d.crowded
+	return d.hold, d.crowded
 }
 
 // SetMemoryFull notes whether the task lacks memory for all videos.

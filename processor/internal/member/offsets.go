@@ -54,7 +54,7 @@ func (m *member) taskNotes(t *task.Task) offsetmeta.Offset {
 		noted.Keys = &kept
 	}
 	noted.Obstacle = t.TopicSet.Obstacle(m.info.Topic)
-	noted.Holds, noted.Crowded = t.Progress.Hold()
+	noted.Hold, noted.Crowded = t.Progress.Hold()
 	if sent, ok := t.Progress.Sent(); ok {
 		noted.Sent = &sent
 	}

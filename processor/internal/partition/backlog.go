@@ -62,9 +62,12 @@ type backlog struct {
 }
 
 // newBacklog returns the backlog of a task whose final counts are overdue by the given time. The hold lasts at most as
-// long again, so that a short outage cannot become a long one.
-func newBacklog(now time.Time, watermark int64, overdue time.Duration) *backlog {
-	return &backlog{watermark: watermark, lastRound: math.MaxInt64, deadline: now.Add(overdue), movedAt: now}
+// long again, so that a short outage cannot become a long one. The time that predecessors have waited in vain
+// counts toward holdPatience.
+func newBacklog(now time.Time, watermark int64, overdue, waited time.Duration) *backlog {
+	return &backlog{
+		watermark: watermark, lastRound: math.MaxInt64, deadline: now.Add(overdue), movedAt: now.Add(-waited),
+	}
 }
 
 // see takes a look at VIEWER.
@@ -72,7 +75,8 @@ func (b *backlog) see(now time.Time, l look) {
 	if b.highest() == released {
 		return
 	}
-	if b.goal == nil {
+	first := b.goal == nil
+	if first {
 		b.goal, b.goalAt = l.ends, l.at
 	}
 	reached, done, handled := b.goalAt, true, int64(0)
@@ -87,9 +91,10 @@ func (b *backlog) see(now time.Time, l look) {
 			reached = slices.MinFunc([]time.Time{reached, at.reached}, time.Time.Compare)
 		}
 	}
-	if handled > b.handled {
-		b.handled, b.movedAt = handled, now
+	if handled > b.handled && !first {
+		b.movedAt = now
 	}
+	b.handled = max(b.handled, handled)
 	watermark := reached.UnixMilli()
 	if took := l.at.Sub(b.goalAt); done && took > shortRound && took <= b.lastRound/2 {
 		// Viewers have clicked meanwhile, and VIEWER gains on them.
@@ -122,7 +127,7 @@ func (b *backlog) advance(now time.Time, next int64) int64 {
 	return b.watermark
 }
 
-// timedOut reports whether the hold has lasted too long.
+// timedOut reports whether the hold has lasted too long. Once VIEWER is done, the task may take its time to read on.
 func (b *backlog) timedOut(now time.Time) bool {
-	return !now.Before(b.deadline) || now.Sub(b.movedAt) >= holdPatience
+	return !now.Before(b.deadline) && b.highest() != released || now.Sub(b.movedAt) >= holdPatience
 }

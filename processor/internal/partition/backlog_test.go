@@ -72,7 +72,7 @@ func TestWatermarkFollowsViewer(t *testing.T) {
 			slices.SortFunc(v.intents[p], time.Time.Compare)
 		}
 		last, next := start.Add(-outage).UnixMilli(), 0
-		b := newBacklog(start, last, outage)
+		b := newBacklog(start, last, outage, 0)
 		for last != released {
 			if v.work(); rng.IntN(3) == 0 {
 				l := v.look()
@@ -117,7 +117,7 @@ func TestHoldEnds(t *testing.T) {
 		"an import keeps VIEWER ten seconds behind": {
 			time.Hour, func(s int64) (_, _ [2]int64) { return [2]int64{s + 10, 0}, [2]int64{s, 0} }, 20 * time.Second},
 	} {
-		b := newBacklog(start, 0, tc.overdue)
+		b := newBacklog(start, 0, tc.overdue, 0)
 		for s := int64(0); ; s++ {
 			now := start.Add(time.Duration(s) * time.Second)
 			ends, next := tc.viewer(s)

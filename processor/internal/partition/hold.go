@@ -1,6 +1,7 @@
 package partition
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/window"
 )
 
@@ -25,7 +27,7 @@ type hold struct {
 	*backlog
 	from  time.Time // the start of the first pane that was open when the hold began
 	began time.Time
-	looks chan look // closed if no viewer has clicked in the open panes
+	looks chan look // closed if there is nothing to wait for
 	stop  func()
 }
 
@@ -42,33 +44,50 @@ func (t *partitionTask) mayHold(pos window.IngestionPosition) bool {
 	return t.TopicSet.Viewers.On && pos.Known && overdue > holdAfter
 }
 
-// beginHold holds the watermark if the task starts in a backlog. The caller calls endHold.
+// beginHold holds the watermark if the task starts in a backlog. The caller calls leaveHold.
 func (r *partitionRun) beginHold(ctx context.Context) {
 	pos := r.combiner.Position()
 	if !r.mayHold(pos) {
+		r.HeldBefore.Store(nil)
+		r.Progress.NoteHold(nil)
 		return
 	}
+	waited := r.waitedBefore(ctx)
+	r.Progress.NoteHold(&waited)
 	open, overdue := r.overdue(pos)
 	ctx, cancel := context.WithCancel(ctx)
 	looks := make(chan look)
 	var watching sync.WaitGroup
 	watching.Go(func() { r.watchViewer(ctx, open, looks) })
 	r.hold = hold{
-		backlog: newBacklog(time.Now(), pos.Watermark, overdue), from: open, began: time.Now(), looks: looks,
-		stop: func() { cancel(); watching.Wait() },
+		backlog: newBacklog(time.Now(), pos.Watermark, overdue, waited), from: open, began: time.Now(),
+		looks: looks, stop: func() { cancel(); watching.Wait() },
 	}
 	r.combiner.Hold(pos.Watermark)
 }
 
-// endHold releases the watermark, if it is held.
+// waitedBefore returns how long earlier attempts and tasks have held the watermark in vain. If each began anew, restarts
+// could stop the final counts for good.
+func (r *partitionRun) waitedBefore(ctx context.Context) time.Duration {
+	_ = task.Recall(ctx, r.Task) // without an answer, the hold only has more patience
+	own, _ := r.Progress.Hold()
+	return *cmp.Or(own, r.HeldBefore.Swap(nil), new(time.Duration))
+}
+
+// endHold releases the watermark for good.
 func (r *partitionRun) endHold() {
+	r.leaveHold()
+	r.Progress.NoteHold(nil)
+}
+
+// leaveHold stops the work of a hold, if there is one. Its note stays for the next attempt.
+func (r *partitionRun) leaveHold() {
 	if r.hold.backlog == nil {
 		return
 	}
 	r.hold.stop()
 	r.hold = hold{}
 	r.combiner.Release()
-	r.Progress.NoteHold(false)
 }
 
 // seeViewer takes what has come from [hold.looks].
@@ -79,7 +98,6 @@ func (r *partitionRun) seeViewer(l look, clicked bool) {
 	}
 	if r.hold.goal == nil {
 		r.Log.Info("final counts wait until the viewers' likes of the backlog are counted", "from", r.hold.from)
-		r.Progress.NoteHold(true)
 	}
 	r.hold.see(time.Now(), l)
 }
@@ -105,6 +123,7 @@ func (r *partitionRun) followViewer() {
 		r.warnOfLateViewers("VIEWER takes too long", "run counter status, which says what holds VIEWER up")
 	default:
 		r.combiner.Hold(watermark)
+		r.Progress.NoteHold(new(now.Sub(r.hold.movedAt).Truncate(time.Second)))
 		return
 	}
 	r.endHold()
@@ -119,8 +138,8 @@ func (r *partitionRun) warnOfLateViewers(cause, remedy string) {
 		"from", time.UnixMilli(r.hold.watermark).UTC(), "cause", cause, "remedy", remedy)
 }
 
-// watchViewer sends looks at VIEWER until ctx is done. It closes the channel if no intent is as new as the given time.
-// After an error, it tries again, and the hold's timeout bounds that.
+// watchViewer sends looks at VIEWER until ctx is done. It closes the channel if no intent is as new as the given time, or
+// if VIEWER cannot run. After another error, it tries again, and the hold's timeout bounds that.
 func (t *partitionTask) watchViewer(ctx context.Context, since time.Time, looks chan<- look) {
 	for clicked := false; ; {
 		l, err := t.lookAtViewer(ctx)
@@ -129,6 +148,10 @@ func (t *partitionTask) watchViewer(ctx context.Context, since time.Time, looks 
 				close(looks)
 				return
 			}
+		}
+		if errors.Is(err, kerr.GroupAuthorizationFailed) || errors.Is(err, kerr.TopicAuthorizationFailed) {
+			close(looks)
+			return
 		}
 		if err == nil {
 			select {

@@ -147,7 +147,7 @@ func (t *partitionTask) attempt(ctx context.Context) error {
 	defer r.combiner.CloseKeys(nil)
 	t.Resume("reading likes", begin.pos.Next)
 	r.beginHold(ctx)
-	defer r.endHold()
+	defer r.leaveHold()
 	if t.Env.Dev && t.Partition == 0 {
 		creating, stop := context.WithCancel(ctx)
 		done := make(chan struct{})

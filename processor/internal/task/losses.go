@@ -93,6 +93,7 @@ func Recall(ctx context.Context, tasks ...*Task) error {
 			l.before = offsets[topic][t.Partition].Offset
 			l.all = noted.Losses.With(l.all...)
 			t.trimmer.plan(func(p *trim.Planner) { p.Inherit(noted.Trim) })
+			t.HeldBefore.Store(noted.Hold)
 		}
 		l.recalled = true
 		l.mu.Unlock()

@@ -44,9 +44,11 @@ type Task struct {
 	// CommitOffsets commits offsets of the stage's group, with their notes. The member sets it.
 	CommitOffsets func(context.Context, map[int32]int64) error
 
-	Working  atomic.Bool // the task has fenced its predecessor, and does the work now
-	Yields   atomic.Bool // another process is taking over, so the task will end at its next interruption
-	Relieved atomic.Bool // the task has ended because another process took over
+	Working atomic.Bool // the task has fenced its predecessor, and does the work now
+	Yields  atomic.Bool // another process is taking over, so the task will end at its next interruption
+	// HeldBefore is what [Recall] has found of a hold that the predecessor has not ended.
+	HeldBefore atomic.Pointer[time.Duration]
+	Relieved   atomic.Bool // the task has ended because another process took over
 
 	InterruptedAt   atomic.Int64 // when the last attempt failed, in Unix milliseconds
 	failedDeletions atomic.Int64 // in a row

@@ -126,20 +126,21 @@ func (t *Set) sizeLimit(topic string) int64 {
 	return schema.SizeLimit(described.Configs)
 }
 
-// advice returns the advice on a topic of likes or intents, or else of final counts, as of the last check.
-func (t *Set) advice(topic string, input bool) []schema.Advice {
+// retentionOf describes a topic of likes or intents, or else of final counts, as of the last check.
+func (t *Set) retentionOf(topic string, input bool) schema.Retention {
 	r := schema.Retention{Topic: topic, Bytes: t.sizeLimit(topic)}
 	if input {
 		r.MS, r.Keep = retention.Of(t.Configs(), topic), t.IngestionRetention
 		r.Refused, r.Obstacle = t.Refused(topic), t.Obstacle(topic)
 	}
-	return r.Advice(t.Brokers)
+	return r
 }
 
 // logAdvice logs the advice on a topic whenever it has changed.
 func (t *Set) logAdvice(s *schema.Topic) {
-	all := t.advice(s.Name, s.Input)
-	if _, trims := t.Keeps(s.Name); trims && t.Refused(s.Name) {
+	r := t.retentionOf(s.Name, s.Input)
+	all := r.Advice(t.Brokers)
+	if _, trims := retention.Keeps(r.MS, r.Keep); trims && r.Refused {
 		all = all[1:] // the task whose deletion has failed logs that, with its error
 	}
 	if !t.logged.Changed(s.Name+" advice", fmt.Sprint(all)) {
@@ -153,7 +154,7 @@ func (t *Set) logAdvice(s *schema.Topic) {
 // RemedyForLoss returns what to do after records of a topic of likes or intents were deleted unread.
 func (t *Set) RemedyForLoss(topic string) string {
 	var remedies []string
-	for _, a := range t.advice(topic, true) {
+	for _, a := range t.retentionOf(topic, true).Advice(t.Brokers) {
 		remedies = append(remedies, a.What+": "+a.Remedy)
 	}
 	if len(remedies) == 0 {
