@@ -167,7 +167,7 @@ func TestBadListsNameLineAndCause(t *testing.T) {
 	}
 }
 
-// A list that is damaged anywhere is refused, or read as encoding/json reads it.
+// A list that is damaged anywhere is refused, or read as encoding/json reads it. An id stands for a missing title.
 func TestDamagedLists(t *testing.T) {
 	path := listFile(t, "")
 	rapid.Check(t, func(t *rapid.T) {
@@ -181,8 +181,20 @@ func TestDamagedLists(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := read(path)
+		var entries []struct {
+			ID    likes.VideoID `json:"unique_identifier"`
+			Title any
+		}
+		errJSON := json.Unmarshal(text, &entries)
 		var want []catalog.Video
-		if err == nil && (json.Unmarshal(text, &want) != nil || !slices.Equal(got, want)) {
+		for _, e := range entries {
+			title, _ := e.Title.(string)
+			if strings.TrimSpace(title) == "" {
+				title = string(e.ID)
+			}
+			want = append(want, catalog.Video{ID: e.ID, Title: title})
+		}
+		if err == nil && (errJSON != nil || !slices.Equal(got, want)) {
 			t.Fatalf("%s: %v, want %v", text, got, want)
 		}
 		if err != nil && (!strings.Contains(err.Error(), "line ") || strings.Contains(err.Error(), "%!")) {
