@@ -66,8 +66,8 @@ func (r *partitionRun) beginHold(ctx context.Context) {
 	r.combiner.Hold(pos.Watermark)
 }
 
-// waitedBefore returns how long earlier attempts and tasks have held the watermark in vain. If each began anew, restarts
-// could stop the final counts for good.
+// waitedBefore returns how long earlier attempts and tasks have held the watermark in vain. If each began anew,
+// restarts could stop the final counts for good.
 func (r *partitionRun) waitedBefore(ctx context.Context) time.Duration {
 	_ = task.Recall(ctx, r.Task) // without an answer, the hold only has more patience
 	own, _ := r.Progress.Hold()
@@ -138,8 +138,8 @@ func (r *partitionRun) warnOfLateViewers(cause, remedy string) {
 		"from", time.UnixMilli(r.hold.watermark).UTC(), "cause", cause, "remedy", remedy)
 }
 
-// watchViewer sends looks at VIEWER until ctx is done. It closes the channel if no intent is as new as the given time, or
-// if VIEWER cannot run. After another error, it tries again, and the hold's timeout bounds that.
+// watchViewer sends looks at VIEWER until ctx is done. It closes the channel if no intent is as new as the given time,
+// or if VIEWER cannot run. After another error, it tries again, and the hold's timeout bounds that.
 func (t *partitionTask) watchViewer(ctx context.Context, since time.Time, looks chan<- look) {
 	for clicked := false; ; {
 		l, err := t.lookAtViewer(ctx)
