@@ -35,7 +35,8 @@ const (
 // Hold keeps the watermark of later commits at or before ms, in milliseconds since the epoch. A later call may raise
 // that limit. It must not lie before the watermark of the last commit.
 func (c *Combiner) Hold(ms int64) {
-	if c.limit = ms; c.held == nil {
+	c.limit = ms
+	if c.held == nil {
 		c.held = &heldPanes{bytes: make(map[likes.Pane]int), newest: make(map[uint64]likes.Pane)}
 	}
 }
