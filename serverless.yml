@@ -50,6 +50,10 @@ params:
     # must be encrypted with the default key of Secrets Manager.
     tokenSecret: ""
     tokenSecretIssuer: "" # the claim iss of the tokens that tokenSecret signs, if tokenIssuer belongs to tokenKeys
+    # The ARN of a secret in Secrets Manager with which your site signs tickets. A like then needs a ticket or a server
+    # key. The secret must be encrypted with the default key of Secrets Manager. Give the gateways its text, too.
+    ticketSecret: ""
+    ticketFor: all # with likes, ticketSecret leaves the list of videos as listings says
     # With "on", the routes under /viewers give each viewer one like per video (docs/reference/viewers.md). They need apiKeys or
     # tokens, and processors with COUNTER_VIEWERS=on.
     viewers: "off"
@@ -125,6 +129,8 @@ provider:
     COUNTER_TOKEN_KEYS: ${param:tokenKeys}
     COUNTER_TOKEN_SECRET_ID: ${param:tokenSecret}
     COUNTER_TOKEN_SECRET_ISSUER: ${param:tokenSecretIssuer}
+    COUNTER_TICKET_SECRET_ID: ${param:ticketSecret}
+    COUNTER_TICKET_FOR: ${param:ticketFor}
     COUNTER_GUESTS: ${param:guests}
     COUNTER_GUESTS_PER_HOUR: ${param:guestsPerHour}
     OTEL_EXPORTER_OTLP_ENDPOINT: ${param:collector}

@@ -171,6 +171,19 @@ Parameters:
     Type: String
     Default: ""
     Description: The claim iss of the tokens that TokenSecret signs, if TokenIssuer belongs to TokenKeys.
+  TicketSecret:
+    Type: String
+    Default: ""
+    AllowedPattern: "(arn:[a-z-]+:secretsmanager:.+)?"
+    ConstraintDescription: the ARN of a secret in Secrets Manager, not the secret itself
+    Description: >-
+      The ARN of a secret in Secrets Manager with which your site signs tickets. A like then needs a ticket or a server
+      key. The secret must be encrypted with the default key of Secrets Manager. Give the gateways its text, too.
+  TicketFor:
+    Type: String
+    Default: all
+    AllowedValues: [all, likes]
+    Description: With all, TicketSecret also makes the list of videos private. Give the gateways COUNTER_TICKET_FOR, too.
   Guests:
     Type: String
     Default: "off"
@@ -308,6 +321,11 @@ Rules:
     Assertions:
       - Assert: !And [!Not [!Equals [!Ref TokenKeys, ""]], !Not [!Equals [!Ref TokenSecret, ""]]]
         AssertDescription: TokenSecretIssuer needs TokenKeys and TokenSecret.
+  HiddenCounts:
+    RuleCondition: !And [!Not [!Equals [!Ref TicketSecret, ""]], !Equals [!Ref TicketFor, all]]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref Listings, public]]
+        AssertDescription: Beside TicketSecret, public Listings need TicketFor=likes.
   SignedGuests:
     RuleCondition: !Equals [!Ref Guests, "on"]
     Assertions:
@@ -327,8 +345,9 @@ Conditions:
   HasSecret: !Not [!Equals [!Ref KafkaSecret, ""]]
   HasSecretKey: !Not [!Equals [!Ref KafkaSecretKey, ""]]
   HasTokenSecret: !Not [!Equals [!Ref TokenSecret, ""]]
+  HasTicketSecret: !Not [!Equals [!Ref TicketSecret, ""]]
   HasCertificate: !Not [!Equals [!Ref KafkaTlsSecret, ""]]
-  ReadsSecrets: !Or [!Condition HasCertificate, !Condition HasSecret, !Condition HasTokenSecret]
+  ReadsSecrets: !Or [!Condition HasCertificate, !Condition HasSecret, !Condition HasTokenSecret, !Condition HasTicketSecret]
   HasViewers: !Equals [!Ref Viewers, "on"]
   OnArm: !Equals [!Ref Architecture, arm64]
   ByMskIam: !Equals [!Ref KafkaSasl, aws-msk-iam]
@@ -411,7 +430,7 @@ Resources:
           !Ref KafkaSecret, !Ref Deadline, !Ref Prefix, !Ref IngestionTopic, !Ref Viewers, !Ref IntentsTopic,
           !Ref Stage, !Ref Origin, !Ref Anonymous, !Ref VideoIds, !Ref Listings, !Ref ApiKeys, !Ref TokenIssuer,
           !Ref TokenAudience, !Ref TokenViewer, !Ref TokenKeys, !Ref TokenSecret, !Ref TokenSecretIssuer, !Ref Guests,
-          !Ref GuestsPerHour, !Ref Collector,
+          !Ref GuestsPerHour, !Ref TicketSecret, !Ref TicketFor, !Ref Collector,
           # parameters]
           ]
       CodeUri: dist/lambda
@@ -484,8 +503,12 @@ Resources:
           COUNTER_TOKEN_SECRET_ISSUER: !Ref TokenSecretIssuer
           COUNTER_GUESTS: !Ref Guests
           COUNTER_GUESTS_PER_HOUR: !Ref GuestsPerHour
+          COUNTER_TICKET_SECRET_ID: !Ref TicketSecret
+          COUNTER_TICKET_FOR: !Ref TicketFor
           COUNTER_TOKEN_SECRET: "" # "sam local" passes on this machine's value only if the variable is listed here
           COUNTER_TOKEN_SECOND_SECRET: "" # likewise
+          COUNTER_TICKET_SECRET: "" # likewise
+          COUNTER_TICKET_SECOND_SECRET: "" # likewise
           COUNTER_KAFKA_USER: "" # likewise
           COUNTER_KAFKA_PASSWORD: "" # likewise
           MODE: prod # likewise
@@ -589,6 +612,14 @@ Resources:
               Version: "2012-10-17"
               Statement:
                 - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref TokenSecret}
+          - !Ref AWS::NoValue
+        - !If
+          - HasTicketSecret
+          - PolicyName: read-ticket-secret
+            PolicyDocument:
+              Version: "2012-10-17"
+              Statement:
+                - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref TicketSecret}
           - !Ref AWS::NoValue
         - !If
           - ByMskIam
@@ -779,4 +810,4 @@ Outputs:
         a second. The throttle lets ${RequestsPerSecond} likes through, and as many preflights.
   Access:
     Description: Who may use the API now. Check it, because sam ignores a misspelled parameter.
-    Value: !Sub Anonymous=${Anonymous} Listings=${Listings} Guests=${Guests} RequestsPerAddress=${RequestsPerAddress} Origin=${Origin} VideoIds=${VideoIds}
+    Value: !Sub Anonymous=${Anonymous} Listings=${Listings} Guests=${Guests} RequestsPerAddress=${RequestsPerAddress} Origin=${Origin} VideoIds=${VideoIds} TicketSecret=${TicketSecret}

@@ -19,6 +19,7 @@ func TestWrongArgumentsAreNamed(t *testing.T) {
 		"restore-history":            "missing FILE",
 		"save-history":               "missing FILE",
 		"server health":              "missing ADDRESS",
+		"ticket":                     "missing VIDEO",
 		"token":                      "missing VIEWER",
 		"status now":                 `unexpected argument "now"`,
 		"merge a b c d":              `unexpected argument "c"`,

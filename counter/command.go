@@ -150,7 +150,7 @@ func newRoot(c *console) *cobra.Command {
 		saveHistoryCommand(c), restoreHistoryCommand(c))
 	addGroup(root, "Importing and exporting", importCommand(c), backfillCommand(c), exportCommand(c))
 	addGroup(root, "Correcting counts", eraseCommand(c), unlikeCommand(c), mergeCommand(c))
-	addGroup(root, "Access", keyCommand(c), tokenCommand(c))
+	addGroup(root, "Access", keyCommand(c), tokenCommand(c), ticketCommand(c))
 	addGroup(root, "Resizing and repairs", resizeCommand(c), repairCommand(c), republishCommand(c),
 		transactionsCommand(c), adoptCommand(c))
 	root.AddCommand(serverCommand(c), idleCommand())

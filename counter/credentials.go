@@ -8,6 +8,7 @@ import (
 
 	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/terminal"
+	"distributed-counter/likes"
 )
 
 func keyCommand(c *console) *cobra.Command {
@@ -45,6 +46,39 @@ nor reads viewers' likes, so a browser may keep it.`,
 		},
 	}
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "make a key that only reads listings")
+	return cmd
+}
+
+func ticketCommand(c *console) *cobra.Command {
+	var lifetime time.Duration
+	cmd := &cobra.Command{
+		Use:   "ticket VIDEO",
+		Short: "Make a ticket, with which a visitor likes and sees one video",
+		Long: `Prints a ticket for a video, signed with COUNTER_TICKET_SECRET. That setting must
+be as the API and the gateways have it. With --for 0, the ticket never expires,
+which suits a static page or a badge. Only a new secret revokes such a ticket.`,
+		Example: `  curl "localhost:8000/videos/cat/likes?ticket=$(counter ticket cat)"`,
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			video, err := likes.ParseAddressableID([]byte(args[0]))
+			if err != nil {
+				return err
+			}
+			var expires time.Time
+			switch {
+			case lifetime >= time.Second:
+				expires = time.Now().Add(lifetime)
+			case lifetime != 0:
+				return errors.New("the ticket would expire at once: use --for with 1s or more, or with 0 for never")
+			}
+			ticket, err := c.settings.Tickets().Sign(video, expires)
+			if err != nil {
+				return err
+			}
+			return c.print(map[string]string{"ticket": ticket}, func(terminal.Screen) []string { return []string{ticket} })
+		},
+	}
+	cmd.Flags().DurationVar(&lifetime, "for", time.Hour, "how long the ticket is valid; 0 for ever")
 	return cmd
 }
 

@@ -40,6 +40,28 @@ func TestKeyAndTokenAreAccepted(t *testing.T) {
 	}
 }
 
+func TestTicketIsAccepted(t *testing.T) {
+	env := []string{"COUNTER_TICKET_SECRET=" + strings.Repeat("hush", 8)}
+	s, _, _ := settings.Load(env)
+	v, err := auth.New(s.Auth(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	gate, _ := v.Gate(t.Context(), auth.Caller{}, auth.Read)
+	for lifetime, expires := range map[string]bool{"1h": true, "0": false} {
+		_, ticket, _ := execute(t, env, "ticket", "--for", lifetime, "café/1")
+		if got, err := gate.Admit("café/1", ticket); err != nil || (got.Expiry() != 0) != expires {
+			t.Errorf("--for %s: %q gives %+v, %v", lifetime, ticket, got, err)
+		}
+	}
+	if status, _, errOut := execute(t, nil, "ticket", "cat"); status == 0 || !strings.Contains(errOut, "COUNTER_TICKET_SECRET") {
+		t.Errorf("without a secret: status %d, %s", status, errOut)
+	}
+	if _, out, errOut := execute(t, env, "settings"); strings.Contains(out+errOut, "hush") {
+		t.Errorf("the secret is shown: %s%s", out, errOut)
+	}
+}
+
 func TestReadOnlyKeyOnlyReadsListings(t *testing.T) {
 	_, out, _ := execute(t, nil, "key", "--read-only", "-o", "json")
 	var made struct{ Key, Entry string }

@@ -28,6 +28,7 @@ type swept struct {
 var unswept = map[string]string{
 	"backfill": "it does not use Kafka",
 	"key":      "needs no Kafka",
+	"ticket":   "needs no Kafka",
 	"token":    "needs no Kafka",
 	"idle":     "needs no Kafka",
 	"server":   "asks the programs, not Kafka",

@@ -5,7 +5,7 @@
 
 const { missingFrom, readsSecrets } = require('./layers');
 
-const secrets = ['COUNTER_KAFKA_SECRET', 'COUNTER_KAFKA_TLS_CERT', 'COUNTER_TOKEN_SECRET_ID'];
+const secrets = ['COUNTER_KAFKA_SECRET', 'COUNTER_KAFKA_TLS_CERT', 'COUNTER_TOKEN_SECRET_ID', 'COUNTER_TICKET_SECRET_ID'];
 const files = ['COUNTER_KAFKA_TLS_CA', 'COUNTER_KAFKA_TLS_CERT', 'COUNTER_TOKEN_KEYS'];
 const ofMskPolicy = [
   'COUNTER_KAFKA_SASL',

@@ -18,6 +18,8 @@ const variables = {
   origins: ['COUNTER_API_ORIGINS', (from, to) => to === '*'],
   guestsPerHour: ['COUNTER_GUESTS_PER_HOUR', (from, to) => limit(to) > limit(from)],
   tokenViewer: ['COUNTER_TOKEN_VIEWER', (from, to) => to === 'sub'], // with new ids, all viewers could like again
+  ticketSecret: ['COUNTER_TICKET_SECRET_ID', (from, to) => to === ''],
+  ticketFor: ['COUNTER_TICKET_FOR', (from, to) => to === 'likes'],
   apiKeys: ['COUNTER_API_KEYS'],
   tokenIssuer: ['COUNTER_TOKEN_ISSUER'],
   tokenSecret: ['COUNTER_TOKEN_SECRET_ID'],

@@ -112,8 +112,15 @@ function faultOfAccess(variables) {
     return 'apiKeys: expected NAME:HASH of each server key, as "counter key" prints it, separated by commas';
   }
   const [issuer, audience, keys, secret] = ['ISSUER', 'AUDIENCE', 'KEYS', 'SECRET_ID'].map((name) => variables[`COUNTER_TOKEN_${name}`]);
-  if (secret && !/^arn:[a-z-]+:secretsmanager:./.test(secret)) {
-    return 'tokenSecret: expected the ARN of a secret in Secrets Manager, not the secret itself';
+  const { COUNTER_TICKET_SECRET_ID: ticketSecret, COUNTER_TICKET_FOR: ticketFor } = variables;
+  for (const [name, value] of Object.entries({ tokenSecret: secret, ticketSecret })) {
+    if (value && !/^arn:[a-z-]+:secretsmanager:./.test(value)) {
+      return `${name}: expected the ARN of a secret in Secrets Manager, not the secret itself`;
+    }
+  }
+  if (!['all', 'likes'].includes(ticketFor)) return `ticketFor is "${ticketFor}": expected all or likes`;
+  if (ticketSecret && ticketFor === 'all' && variables.COUNTER_LISTINGS === 'public') {
+    return 'beside ticketSecret, public listings need ticketFor=likes';
   }
   const { COUNTER_VIEWERS: viewers, COUNTER_GUESTS: guests, COUNTER_TOKEN_SECRET_ISSUER: secretIssuer } = variables;
   for (const [name, value] of Object.entries({ viewers, guests })) {

@@ -25,6 +25,7 @@ module.exports = async ({ resolveVariable }) => {
   const layers = [...new Set([...list(await param('kafkaTlsCaLayer')), ...list(await param('tokenKeysLayer'))])];
   const secret = await param('kafkaSecret');
   const tokenSecret = await param('tokenSecret');
+  const ticketSecret = await param('ticketSecret');
   const certificate = await param('kafkaTlsSecret');
   if (certificate && !(/^arn:[a-z-]+:secretsmanager:./.test(certificate) && /^(on|true|yes|1)$/i.test(await param('kafkaTls')))) {
     throw new Error('kafkaTlsSecret: expected the ARN of a secret in Secrets Manager, and kafkaTls=on');
@@ -39,9 +40,10 @@ module.exports = async ({ resolveVariable }) => {
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests
   if (secret) policies.MayReadSecret = mayRead('read-secret', secret, await param('kafkaSecretKey'));
   if (tokenSecret) policies.MayReadTokenSecret = mayRead('read-token-secret', tokenSecret);
+  if (ticketSecret) policies.MayReadTicketSecret = mayRead('read-ticket-secret', ticketSecret);
   if (certificate) policies.MayReadCertificate = mayRead('read-certificate', certificate, await param('kafkaSecretKey'));
   const own = (await resolveVariable('self:functions.videos.layers, self:provider.layers, null')) ?? [];
-  if ((secret || tokenSecret || certificate) && !own.some(readsSecrets)) layers.push(secretsExtension(await param('architecture')));
+  if ((secret || tokenSecret || ticketSecret || certificate) && !own.some(readsSecrets)) layers.push(secretsExtension(await param('architecture')));
   // This list replaces the one that the framework makes of the user's layers. Lambda refuses two versions of a layer.
   if (layers.length > 0) properties.Layers = [...missingFrom(layers, own), ...layers];
   if (subnets.length > 0) {

@@ -182,6 +182,7 @@ test('with a key set in a parameter', () => {
 test('parameters with which the function would not start are refused', () => {
   refused(/anonymous is "closed"/, () => packaged('anonymous=closed'));
   refused(/apiKeys: expected NAME:HASH/, () => packaged('apiKeys=the-key-itself'));
+  refused(/ticketSecret: expected the ARN/, () => packaged('ticketSecret=the-secret-itself'));
   refused(/tokenSecret: expected the ARN/, () => packaged('tokenSecret=the-secret-itself'));
   refused(/tokens need tokenIssuer/, () => packaged('tokenKeys=/opt/keys.json'));
   refused(/viewers is "yes"/, () => packaged('viewers=yes'));

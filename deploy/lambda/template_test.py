@@ -222,6 +222,8 @@ class Template(unittest.TestCase):
             "TokenAudience": "COUNTER_TOKEN_AUDIENCE",
             "TokenKeys": "COUNTER_TOKEN_KEYS",
             "TokenSecret": "COUNTER_TOKEN_SECRET_ID",
+            "TicketSecret": "COUNTER_TICKET_SECRET_ID",
+            "TicketFor": "COUNTER_TICKET_FOR",
             "TokenSecretIssuer": "COUNTER_TOKEN_SECRET_ISSUER",
             "TokenViewer": "COUNTER_TOKEN_VIEWER",
             "Guests": "COUNTER_GUESTS",
@@ -258,6 +260,10 @@ class Template(unittest.TestCase):
             (False, guests | {"Viewers": "off"}),
             (False, guests | {"TokenSecret": ""}),
             (False, {"TokenSecret": TOKEN_SECRET}),
+            (True, {"TicketSecret": TOKEN_SECRET}),
+            (False, {"TicketSecret": "the secret itself"}),
+            (False, {"TicketSecret": TOKEN_SECRET, "Listings": "public"}),
+            (True, {"TicketSecret": TOKEN_SECRET, "Listings": "public", "TicketFor": "likes"}),
             (False, {"Viewers": "on"}),
             (False, {"ApiKeys": "the-key-itself"}),
             (False, claims),
@@ -287,6 +293,11 @@ class Template(unittest.TestCase):
         for stack, topics in (off, ["video_clicks_ingestion"]), (on, ["video_clicks_ingestion", "viewer_intents"]):
             granted = re.findall(r'"arn:aws:kafka:eu-central-1:1:topic/likes/a/staging\.(\w+)"', json.dumps(stack.of_type("AWS::IAM::Role")))
             self.assertEqual(granted, topics)
+
+    def test_the_ticket_secret_is_read_while_running(self):
+        stack = Stack(TicketSecret=TOKEN_SECRET)
+        self.assertEqual(stack.allowed(), Stack().allowed() | {"secretsmanager:GetSecretValue": TOKEN_SECRET})
+        self.assertEqual(len(stack.function()["Layers"]), 1)
 
     def test_the_token_secret_is_read_while_running(self):
         stack = Stack(TokenSecret=TOKEN_SECRET)

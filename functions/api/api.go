@@ -156,10 +156,7 @@ func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res *Route, segme
 		return respond.NewError(http.StatusMethodNotAllowed, "this resource takes "+res.Methods+res.hint)
 	}
 	if r.URL.RawQuery != "" && res.name != "metadata" { // only the list takes parameters
-		if err := res.checkParameters(r.URL.RawQuery); err != nil {
-			return err
-		}
-		respond.WarnOfUnknown(w.Header(), r.URL.RawQuery)
+		respond.WarnOfUnknown(w.Header(), r.URL.RawQuery, res.query...)
 	}
 	return res.serve(a, w, r, segments)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 )
 
@@ -23,12 +24,16 @@ const (
 // some of them, it answers 503 with their indexes. It checks all likes before it sends any of
 // them to Kafka.
 func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
-	if err := a.permit(r, false); err != nil {
+	caller, err := a.permit(r, false)
+	if err != nil {
 		return err
 	}
 	if len(r.Header["Idempotency-Key"]) > 0 {
 		return respond.NewError(http.StatusBadRequest,
 			"a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'")
+	}
+	if err := (deed{method: r.Method}).checkHead(r); err != nil {
+		return err
 	}
 	body, err := a.readBatch(w, r)
 	defer a.bodies.Release(int64(cap(body)))
@@ -43,19 +48,19 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return respond.NewError(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most))
 	}
+	if err := a.admitAll(r, caller, auth.AnonymousLike, batch); err != nil {
+		return err
+	}
 	records := make([]*kgo.Record, len(batch))
 	for i := range batch {
 		records[i] = a.producer.newRecord(batch[i].video, batch[i].key, batch[i].count)
 	}
-	failed, err := a.send(r, records)
+	failed, err := a.produce(r, a.producer, a.inFlight, records)
 	if err != nil {
 		return err
 	}
 	if len(failed) > 0 {
 		return unconfirmed(failed, len(batch))
-	}
-	if warning := reusedKey(batch); warning != "" {
-		respond.Warn(w.Header(), warning)
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	respond.WriteJSON(w, r, http.StatusOK, map[string]int{"stored": len(batch)})

@@ -19,7 +19,8 @@ import (
 // batchItem is one element of a batch: one like, or several likes of the same video.
 type batchItem struct {
 	video, key []byte // may alias the body; key is nil if there is none
-	count      int64  // negative for likes taken back
+	ticket     []byte
+	count      int64 // negative for likes taken back
 }
 
 // batchForm is appended to each error message about a request body that is not a batch of likes.
@@ -52,6 +53,9 @@ func parseBatch(body []byte) ([]batchItem, error) {
 				return nil
 			})
 		})
+	}
+	if err == nil && len(faults) == 0 {
+		faults = reusedKeys(items)
 	}
 	switch {
 	case err != nil:
@@ -89,11 +93,11 @@ func lineOf(body, part []byte) string {
 	return ""
 }
 
-// reusedKey returns a warning if an item has the video and the key of an earlier one, but another count, and
-// otherwise "". The processors drop such an item as a repetition.
-func reusedKey(items []batchItem) string {
+// reusedKeys returns a fault for each item that has the video and the key of an earlier one, but another count. The
+// processors would drop such an item as a repetition.
+func reusedKeys(items []batchItem) (faults []respond.Item) {
 	if !slices.ContainsFunc(items, func(item batchItem) bool { return item.count != items[0].count }) {
-		return ""
+		return nil
 	}
 	keyed := make([]int, 0, len(items))
 	for i := range items {
@@ -113,11 +117,12 @@ func reusedKey(items []batchItem) string {
 		if first < 0 || compare(first, i) != 0 {
 			first = i
 		} else if items[i].count != items[first].count {
-			return fmt.Sprintf("the like at index %d is not counted, because the one at index %d has the same video "+
-				"and key: give each a key of its own", i, first)
+			faults = append(faults, respond.Item{Index: i, Detail: fmt.Sprintf(
+				"the like at index %d has the same video and key, but another count: give each a key of its own", first)})
 		}
 	}
-	return ""
+	slices.SortFunc(faults, func(a, b respond.Item) int { return a.Index - b.Index })
+	return faults
 }
 
 func parseItem(value []byte) (batchItem, error) {
@@ -130,10 +135,12 @@ func parseItem(value []byte) (batchItem, error) {
 			if item.key, err = rawjson.String(value); err == nil {
 				item.key, err = storedKey(item.key)
 			}
+		case "ticket":
+			item.ticket, err = rawjson.String(value)
 		case "count":
 			item.count, err = likes.ParseCount(rawjson.TrimZeroFraction(value))
 		default:
-			err = errors.New("a like in a batch has no such member; its members are 'video', 'key' and 'count'")
+			err = errors.New("a like in a batch has no such member; its members are 'video', 'key', 'count' and 'ticket'")
 		}
 		if err != nil {
 			return fmt.Errorf("%.40q: %w", name, err)

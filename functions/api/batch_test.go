@@ -317,14 +317,15 @@ func inUTF16(text string) string {
 	return string(b)
 }
 
-func TestAKeyWithTwoCountsCausesAWarning(t *testing.T) {
-	a := newAPI(t, api.Config{Deadline: patient, Brokers: broker(t).ListenAddrs()})
+func TestAKeyWithTwoCountsIsRefused(t *testing.T) {
+	kafka := broker(t)
+	a := newAPI(t, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs()})
 	const head = `{"likes":[{"video":"cat","key":"k1","count":5},{"video":"a","key":"k1"},{"video":"cat","key":"k1",`
-	for count, want := range map[string]string{"5": "", "-5": "index 2 is not counted, because the one at index 0"} {
-		w := serve(a, request("POST", "/likes", head+`"count":`+count+`}]}`))
-		got := w.Header().Get("Warning")
-		if w.Code != 200 || !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("count %s: got %d and the warning %q, want 200 and %q", count, w.Code, got, want)
-		}
+	w := serve(a, request("POST", "/likes", head+`"count":-5}]}`))
+	if want := `{"index":2,"detail":"the like at index 0`; w.Code != 400 || !strings.Contains(w.Body.String(), want) || stored(kafka) != 0 {
+		t.Errorf("got %d %s and %d records, want 400 with %s", w.Code, w.Body, stored(kafka), want)
+	}
+	if w := serve(a, request("POST", "/likes", head+`"count":5}]}`)); w.Code != 200 {
+		t.Errorf("a repetition: got %d %s, want 200", w.Code, w.Body)
 	}
 }

@@ -40,19 +40,27 @@ func (a *API) serveGuest(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var body bytes.Buffer
-	if err := readBody(&body, w, r); err != nil {
+	body, err := readBody(w, r)
+	if err != nil {
 		return err
 	}
-	guest, video, err := parseGuest(body.Bytes())
-	switch {
-	case err != nil:
+	guest, video, err := parseGuest(body)
+	if err != nil {
 		return respond.NewError(http.StatusBadRequest,
 			err.Error()+`: send {"secret":"…","like":"cat"}, where like may be left out, or no body`)
+	}
+	does := deed{method: r.Method, video: string(video), named: true}
+	if err := does.checkHead(r); err != nil {
+		return err
+	}
+	switch {
 	case guest == "":
+		if err := does.checkBody(body); err != nil {
+			return err
+		}
 		guest = auth.GuestFor(caller)
 	case video != nil:
-		if err := a.checkListed(video); err != nil {
+		if err := a.admit(r, caller, auth.ViewersLike, video); err != nil {
 			return err
 		}
 	}

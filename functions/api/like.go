@@ -11,25 +11,28 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/semaphore"
 
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
 
-// maxBody is the greatest length of a like's body, in bytes. The body's content is ignored;
-// a body is accepted because some clients send one. For example, this project replaces an older program whose
+// maxBody is the greatest length of a like's body, in bytes. A like needs no body;
+// one is accepted because some clients send one. For example, this project replaces an older program whose
 // web page sends "{}".
 const maxBody = 64 << 10
 
 // serveLike stores a like (for POST) or an unlike (for DELETE), and answers 200 once it is durable.
 // All checks come before the record is produced, so that a refused like is never stored.
 func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string) error {
-	if err := a.permit(r, r.Method == http.MethodPost); err != nil {
+	caller, err := a.permit(r, r.Method == http.MethodPost)
+	if err != nil {
 		return err
 	}
 	id, err := parseID(escapedID)
@@ -40,15 +43,20 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 	if err != nil {
 		return err
 	}
-	if err := readBody(io.Discard, w, r); err != nil {
+	does := deed{method: r.Method, video: string(id), key: strings.Trim(r.Header.Get("Idempotency-Key"), ` "`)}
+	if err := does.check(w, r); err != nil {
+		return err
+	}
+	video := []byte(id)
+	if err := a.admit(r, caller, auth.AnonymousLike, video); err != nil {
 		return err
 	}
 	count := int64(1)
 	if r.Method == http.MethodDelete {
 		count = -1
 	}
-	record := a.producer.newRecord([]byte(id), key, count)
-	failed, err := a.send(r, []*kgo.Record{record})
+	record := a.producer.newRecord(video, key, count)
+	failed, err := a.produce(r, a.producer, a.inFlight, []*kgo.Record{record})
 	if err != nil {
 		return err
 	}
@@ -63,16 +71,6 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 // likeAnswer is the body of a 200 for one like.
 type likeAnswer struct {
 	Video likes.VideoID `json:"new video"`
-}
-
-// send produces anonymous likes. Its results are those of [API.produce].
-func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
-	for _, record := range records {
-		if err := a.checkListed(record.Value); err != nil {
-			return nil, err
-		}
-	}
-	return a.produce(r, a.producer, a.inFlight, records)
 }
 
 // produce produces the records, and returns a failure for each record that Kafka has not confirmed.
@@ -148,23 +146,22 @@ var errLikeTooLarge = respond.NewError(http.StatusRequestEntityTooLarge,
 	fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
 		maxBody))
 
-// readBody copies a body of up to [maxBody] bytes. Even an ignored body is read, since a connection can be reused
-// only once a request has been read completely. The content type is ignored, because
-// navigator.sendBeacon can send any type, and some tools send a type without a body.
-func readBody(to io.Writer, w http.ResponseWriter, r *http.Request) error {
+// readBody returns a body of up to [maxBody] bytes. The content type is ignored, because navigator.sendBeacon can send
+// any type, and some tools send a type without a body.
+func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if r.ContentLength > maxBody {
-		return errLikeTooLarge
+		return nil, errLikeTooLarge
 	}
 	if r.Body == nil || r.Body == http.NoBody {
-		return nil
+		return nil, nil
 	}
-	_, err := io.Copy(to, http.MaxBytesReader(w, r.Body, maxBody))
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 	var limit *http.MaxBytesError
 	switch {
 	case errors.As(err, &limit):
-		return errLikeTooLarge
+		return nil, errLikeTooLarge
 	case err != nil:
-		return respond.NewError(http.StatusBadRequest, "the body ended early: send all of it, or none")
+		return nil, respond.NewError(http.StatusBadRequest, "the body ended early: send all of it, or none")
 	}
-	return nil
+	return body, nil
 }

@@ -19,7 +19,7 @@ type Route struct {
 	name   string   // a label of the metrics
 	traced string   // the name in traces; empty if the route accepts no likes
 	hint   string   // appended to the text of a 405 answer
-	fields []string // what a parameter may not be named like; see [checkParameters]
+	query  []string // the parameters that it takes
 	serve  func(a *API, w http.ResponseWriter, r *http.Request, segments []string) error
 }
 
@@ -29,32 +29,33 @@ const (
 	viewersHint = "; a viewer's likes are read from the gateway, on port 8000 by default: GET /viewers/{viewer}/likes"
 )
 
+var ticketParameter = []string{"ticket"}
+
 // Routes has all resources of the API. A path may also begin with a stage, such as /dev.
 var Routes = []Route{
 	{
 		Path: "/videos/{video_id}/likes", Methods: "POST, DELETE, OPTIONS",
-		name: "likes", traced: "/videos/{id}/likes", hint: countsHint, fields: []string{"count", "idempotencykey"},
+		name: "likes", traced: "/videos/{id}/likes", hint: countsHint, query: ticketParameter,
 		serve: func(a *API, w http.ResponseWriter, r *http.Request, segments []string) error {
 			return a.serveLike(w, r, segments[1])
 		},
 	},
 	{
 		Path: "/likes", Methods: "POST, OPTIONS",
-		name: "batch", traced: "/likes", fields: []string{"count", "idempotencykey", "video"},
-		serve: plain((*API).serveBatch),
+		name: "batch", traced: "/likes", serve: plain((*API).serveBatch),
 	},
 	{
 		Path: "/viewers/{viewer}/likes/{video_id}", Methods: "PUT, DELETE, OPTIONS",
-		name: "viewer_like", traced: "/viewers/{viewer}/likes/{video}", hint: viewersHint, serve: (*API).serveIntent,
+		name: "viewer_like", traced: "/viewers/{viewer}/likes/{video}", hint: viewersHint, query: ticketParameter,
+		serve: (*API).serveIntent,
 	},
 	{
 		Path: "/viewers/{viewer}", Methods: "DELETE, OPTIONS",
-		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint,
-		fields: []string{"video", "videoid", "id", "ids"}, serve: (*API).serveIntent,
+		name: "viewer", traced: "/viewers/{viewer}", hint: viewersHint, serve: (*API).serveIntent,
 	},
 	{
 		Path: "/guests", Methods: "POST, OPTIONS",
-		name: "guests", fields: []string{"secret", "like"}, serve: plain((*API).serveGuest),
+		name: "guests", query: ticketParameter, serve: plain((*API).serveGuest),
 	},
 	{Path: "/videos/metadata", Methods: readMethods, name: "metadata", serve: plain((*API).serveVideos)},
 	{Path: "/whoami", Methods: readMethods, name: "whoami", serve: plain((*API).serveCaller)},
@@ -108,32 +109,6 @@ func allows(methods, method string) bool {
 		}
 	}
 	return false
-}
-
-var separators = strings.NewReplacer("-", "", "_", "")
-
-// checkParameters refuses a parameter that is named like a field or a header of the route, since the request would not
-// do what its sender means. Other parameters, such as source=ios, must not cost a like.
-func (r *Route) checkParameters(rawQuery string) error {
-	query, _ := url.ParseQuery(rawQuery) // a malformed part names nothing
-	for name, values := range query {
-		field, _, _ := strings.Cut(separators.Replace(strings.ToLower(name)), "[")
-		meant := slices.ContainsFunc(values, func(v string) bool { return v != "" && (field != "count" || v != "1") })
-		if !meant || !slices.Contains(r.fields, field) {
-			continue
-		}
-		return respond.NewError(http.StatusBadRequest,
-			"the parameter '"+name+"' has no effect, so nothing was stored: "+
-				cmp.Or(parameterRemedies[field], "name a video in the path, or in the body of POST /likes"))
-	}
-	return nil
-}
-
-var parameterRemedies = map[string]string{
-	"count":          "send a count in the body of POST /likes",
-	"idempotencykey": "send the header Idempotency-Key with one like, or the member 'key' in a batch",
-	"secret":         "send it in the body",
-	"like":           "send it in the body",
 }
 
 // notFound lists the resources, for clients that mistyped a path.

@@ -3,7 +3,6 @@ package api
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 )
 
@@ -80,7 +80,11 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 	if err != nil {
 		return err
 	}
-	if err := readBody(io.Discard, w, r); err != nil {
+	check := deed{method: r.Method, video: intent.Video, viewer: intent.Viewer, named: true}.check
+	if intent.Op == pairs.Erase {
+		check = checkErasure
+	}
+	if err := check(w, r); err != nil {
 		return err
 	}
 	receipt, err := a.storeIntent(r, intent)
@@ -145,8 +149,8 @@ func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error)
 	video, err := parseID(segments[2])
 	intent := pairs.Intent{Op: pairs.Unlike, Viewer: viewer, Video: string(video)}
 	if err == nil && r.Method == http.MethodPut {
-		// Only likes need the list: a viewer can take back the like of a video that has left it.
-		intent.Op, err = pairs.Like, a.checkListed([]byte(video))
+		// Only likes need the list and a ticket: a viewer can always take a like back.
+		intent.Op, err = pairs.Like, a.admit(r, caller, auth.ViewersLike, []byte(video))
 		intent.ByServer = caller.Server != ""
 	}
 	return intent, err

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/gateway/internal/clients"
 	"distributed-counter/gateway/internal/response"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
@@ -23,7 +24,7 @@ const maxHeaders = 20 << 10
 // videos with every byte percent-encoded. There is room to spare, so that a request somewhat beyond a limit learns
 // which one it is; to a still larger request, net/http answers with a bare 431.
 func maxRequest(rooms int) int {
-	const perID = len("&ids%5B9999%5D=") + 3*likes.MaxVideoID
+	const perID = len("&ids%5B9999%5D=") + 3*likes.MaxVideoID + len("&ticket=") + auth.MaxTicket
 	return rooms*perID + 2*maxHeaders
 }
 

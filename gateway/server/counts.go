@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 	"time"
@@ -10,17 +11,18 @@ import (
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/internal/status"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
 
 // countsOf returns the counts of a video in the windows that contain the given time.
-func (g *gateway) countsOf(id likes.VideoID, now time.Time) (response.VideoCounts, error) {
-	v, err := g.video(id)
+func (g *gateway) countsOf(video auth.Admitted, now time.Time) (response.VideoCounts, error) {
+	v, err := g.video(video)
 	if err != nil {
 		return response.VideoCounts{}, err
 	}
-	counts := response.VideoCounts{ID: id, Total: v.Total(),
+	counts := response.VideoCounts{ID: video.ID(), Total: v.Total(),
 		Windows: make(map[string]response.WindowCounts, len(likes.Windows))}
 	for i, window := range likes.Windows {
 		run := v.Current(i, now, g.cfg.Pane)
@@ -36,8 +38,8 @@ func (g *gateway) countsOf(id likes.VideoID, now time.Time) (response.VideoCount
 }
 
 // video returns the counts of a video from the feed.
-func (g *gateway) video(id likes.VideoID) (counts.Video, error) {
-	v, err := g.feed.Counts().Video(id)
+func (g *gateway) video(video auth.Admitted) (counts.Video, error) {
+	v, err := g.feed.Counts().Video(video.ID())
 	if err != nil {
 		return v, unreadable
 	}
@@ -49,7 +51,7 @@ var unreadable = respond.NewError(http.StatusServiceUnavailable, "the gateway ca
 
 // serveLikes answers GET /videos/{id}/likes.
 func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
-	id, err := query.PathID(segment)
+	id, err := g.admitVideo(w, r, segment, q)
 	if err != nil {
 		return err
 	}
@@ -70,14 +72,14 @@ func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment str
 // serveManyLikes answers GET /videos/likes?ids=…: the counts of several videos, in the order
 // of the ids, all as of the same instant.
 func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
-	list, err := q.IDs(g.cfg.MaxRooms)
+	videos, err := g.admitList(w, r, q)
 	if err != nil {
 		return err
 	}
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	answer, err := g.manyCounts(list.Resolve(g.counted), q)
+	answer, err := g.manyCounts(videos, q)
 	if err != nil {
 		return err
 	}
@@ -86,7 +88,7 @@ func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ strin
 }
 
 // manyCounts returns the counts of several videos. The feed must have caught up.
-func (g *gateway) manyCounts(ids []likes.VideoID, q query.Args) (answer response.Many, err error) {
+func (g *gateway) manyCounts(ids []auth.Admitted, q query.Args) (answer response.Many, err error) {
 	state := g.feed.State()
 	now := moment(state)
 	answer = response.Many{
@@ -140,7 +142,7 @@ const briefly = "public, max-age=2"
 // serveTotals answers GET /totals?ids=…. The answer is hardly longer than the request, so neither an entity tag nor
 // compression would pay.
 func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
-	ids, err := g.distinctIDs(q)
+	videos, err := g.admitDistinct(w, r, q)
 	if err != nil {
 		return err
 	}
@@ -148,28 +150,26 @@ func (g *gateway) serveTotals(w http.ResponseWriter, r *http.Request, _ string, 
 		return err
 	}
 	fresh, counted := response.FreshnessOf(g.feed.State()), g.includes(q)
-	body := make(response.TotalsJSON, 0, len(r.URL.RawQuery)+8*len(ids)+80)
-	for _, id := range ids {
-		total, err := g.feed.Counts().Total(id)
+	size := 80
+	for _, video := range videos {
+		size += len(video.ID()) + 10
+	}
+	body := make(response.TotalsJSON, 0, size)
+	for _, video := range videos {
+		total, err := g.feed.Counts().Total(video.ID())
 		if err != nil {
 			return unreadable
 		}
-		body = body.Add(id, total)
+		body = body.Add(video.ID(), total)
 	}
 	caching := briefly
 	if counted != nil {
 		caching = "no-store" // an old answer would take back the like of the receipt
 	}
-	w.Header().Set("Cache-Control", caching)
+	w.Header().Set("Cache-Control", cmp.Or(w.Header().Get("Cache-Control"), caching)) // a key has made it private
 	fresh.SetHeaders(w.Header())
 	respond.WriteBody(w, r, http.StatusOK, response.JSONType, body.End(counted, fresh))
 	return nil
-}
-
-// distinctIDs returns the videos of a query, each once.
-func (g *gateway) distinctIDs(q query.Args) ([]likes.VideoID, error) {
-	list, err := q.IDs(g.cfg.MaxRooms)
-	return query.Distinct(list.Resolve(g.counted)), err
 }
 
 // badgeCache lets browsers and proxies show a badge for some seconds without asking the
@@ -178,8 +178,8 @@ const badgeCache = "public, max-age=10"
 
 // serveBadge answers GET /videos/{id}/badge.svg with a picture of the total. The picture
 // contains no text from the request, so a video id cannot inject markup into it.
-func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string, _ query.Args) error {
-	id, err := query.PathID(segment)
+func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
+	id, err := g.admitVideo(w, r, segment, q)
 	if err != nil {
 		return err
 	}

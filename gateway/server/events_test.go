@@ -41,11 +41,18 @@ func TestEventsMatchTheReference(t *testing.T) {
 		if err := v.Emit("register_room", "cat"); err != nil {
 			t.Fatal(err)
 		}
+		guarded := w.gateway(func(c *server.Config) { c.Auth.Tickets = tickets })
+		defer guarded.stop()
+		brief := ticketFor("owl", 2*time.Second)
+		expiring, expiringStream := guarded.connect(), guarded.stream("owl&ticket="+brief)
+		defer expiring.leave()
+		expiring.register("owl")
+		expiring.Emit("register_room", map[string][]string{"rooms": {"owl"}, "tickets": {brief}})
 		w.running("cat", 5, 45)
 		for i := range 3 {
 			w.final(i, "cat", 12, 40)
 		}
-		events := v.got()
+		events := append(v.got(), expiring.got()...)
 		w.cut(true)
 		w.cluster.Close()
 		time.Sleep(10 * time.Second)
@@ -69,7 +76,7 @@ func TestEventsMatchTheReference(t *testing.T) {
 		for _, of := range []struct {
 			s      *stream
 			wanted map[string]any
-		}{{s, counts}, {now, trending}, {both, trending}} {
+		}{{s, counts}, {expiringStream, counts}, {now, trending}, {both, trending}} {
 			of.s.close()
 			<-of.s.done
 			for _, block := range of.s.blocks {

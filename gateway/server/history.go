@@ -14,6 +14,7 @@ import (
 	"distributed-counter/gateway/internal/ranker"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
@@ -67,26 +68,27 @@ func siteCountOf(f likes.Final) siteCount { return siteCount{response.ClosedOf(f
 const site likes.VideoID = ""
 
 // historyHandler answers with past counts of a video or of the site.
-type historyHandler func(g *gateway, w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error
+type historyHandler func(g *gateway, w http.ResponseWriter, r *http.Request, video auth.Admitted, q query.Args) error
 
 func ofVideo(serve historyHandler) handler {
 	return func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query.Args) error {
-		id, err := query.PathID(segment)
+		video, err := g.admitVideo(w, r, segment, q)
 		if err != nil {
 			return err
 		}
-		return serve(g, w, r, id, q)
+		return serve(g, w, r, video, q)
 	}
 }
 
 func ofSite(serve historyHandler) handler {
 	return func(g *gateway, w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
-		return serve(g, w, r, site, q)
+		return serve(g, w, r, auth.Admitted{}, q) // its id is that of the site, whose routes are listings
 	}
 }
 
 // serveHistory answers with the final counts in closed windows, as JSON or CSV.
-func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error {
+func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, video auth.Admitted, q query.Args) error {
+	id := video.ID()
 	window, err := query.WindowOf(q, query.HistoryWindows)
 	if err != nil {
 		return err
@@ -292,7 +294,8 @@ func sumPeriod(q query.Args, zone *time.Location, now time.Time) (from, to time.
 }
 
 // serveSum answers with the sum of the final counts in a period.
-func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, id likes.VideoID, q query.Args) error {
+func (g *gateway) serveSum(w http.ResponseWriter, r *http.Request, video auth.Admitted, q query.Args) error {
+	id := video.ID()
 	if err := g.cfg.keeps(true); err != nil {
 		return err
 	}

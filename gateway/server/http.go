@@ -25,7 +25,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	g.replicas.Notice(r)
 	limits.Body(w, r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	// Counts are public. Without this header, a page with Cross-Origin-Embedder-Policy could not embed it.
+	// No cookie opens an answer. Without this header, a page with Cross-Origin-Embedder-Policy could not embed it.
 	w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
 	err := checkSize(r)
 	if err == nil && isSocketIO(r.URL.Path) {
@@ -49,8 +49,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		g.cors.allow(w.Header(), r)
 	}
 	if found.private {
-		w.Header().Set("Cache-Control", response.Private)
-		respond.Vary(w.Header(), "Authorization")
+		keepPrivate(w.Header())
 	}
 	if err == nil {
 		err = g.dispatch(answer, r, found)
@@ -124,7 +123,7 @@ func (g *gateway) resource(r *http.Request) resource {
 					return err
 				}
 			}
-			q, err := route.parse(w.Header(), r.URL.RawQuery)
+			q, err := route.parse(w.Header(), r, id)
 			if err != nil {
 				return err
 			}

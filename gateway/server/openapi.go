@@ -75,6 +75,8 @@ const documentText = "Likes are sent to the API, and counts are read from the ga
 const postedText = "POST without a body gets the same stream. Use it on a page with a service worker, " +
 	"which may keep a GET open after the page is gone."
 
+const ticketRefusalText = "A ticket is missing, wrong or expired. The member 'refused' names each such video."
+
 // apiPaths describes the API's routes.
 func apiPaths() object { return reference.API()["paths"].(object) }
 
@@ -126,6 +128,11 @@ func gatewayPaths() object {
 			responses["403"] = object{"description": "COUNTER_LISTINGS demands a key, and a viewer's token is no server key.",
 				"content": errorContent}
 		}
+		if route.takesTickets() {
+			get["security"] = []object{{}, {"serverKey": []string{}}}
+			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
+			responses["403"] = object{"description": ticketRefusalText, "content": errorContent}
+		}
 		paths[route.path] = object{"get": get}
 	}
 	paths[viewerRoute.path] = object{"get": viewerOperation(errorContent)}
@@ -160,7 +167,7 @@ func viewerOperation(errorContent map[string]any) map[string]any {
 				"content": object{"application/json": answer}},
 			"400": failure("The request is wrong, or Kafka has lost the receipt's write; 'detail' explains which."),
 			"401": object{"$ref": "#/components/responses/unauthorized"},
-			"403": failure("The token is that of another viewer."),
+			"403": failure("The token is that of another viewer; or counts were asked for without valid tickets."),
 			"404": object{"$ref": "#/components/responses/off"},
 			"409": failure("The receipt is from another Kafka cluster, or from a topic that was deleted. " +
 				"A read without it works, but may lack that write."),

@@ -74,6 +74,7 @@ type pageConfig struct {
 	Guests    bool         `json:"guests,omitempty"`    // whether the API answers POST /guests
 	Anonymous string       `json:"anonymous,omitempty"` // "single" or "off"
 	Listings  string       `json:"listings,omitempty"`  // "auto" or "private"
+	Tickets   string       `json:"tickets,omitempty"`   // "all" or "likes"
 }
 
 type pageWindow struct {
@@ -91,6 +92,12 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	}
 	if g.verifier.GuardsRankings(g.cfg.Listings, r) {
 		config.Listings = string(g.cfg.Listings)
+	}
+	switch {
+	case g.verifier.Guards(auth.Read):
+		config.Tickets = "all"
+	case g.verifier.Guards(auth.ViewersLike):
+		config.Tickets = "likes"
 	}
 	for i, l := range likes.Windows {
 		config.Windows = append(config.Windows,

@@ -175,16 +175,19 @@ func TestParametersAsPeopleTypeThem(t *testing.T) {
 			"/likes/sum?category=food/":                     "'category'",
 			"/likes/sum?from=2025-01-01&to_date=2025-02-01": "'to_date'",
 			"/videos/cat/likes/sum?to_date=2025-02-01":      "'to_date'",
+			"/totals?id=cat&window=1d":                      "/sum",
+			"/videos/cat/likes?from=2026-12-26":             "/sum",
+			"/videos/cat/likes/sum?format=csv":              "'format'",
 		} {
 			if resp, body := g.get("GET", path); resp.StatusCode != 400 || !strings.Contains(body, want) {
 				t.Errorf("%s: got %d %s, want 400 with %q", path, resp.StatusCode, body, want)
 			}
 		}
 		for path, want := range map[string]struct{ like, warning string }{
-			trending + "LIMIT=10":               {trending + "_=1&utm_source=mail&1799&page=", ""},
-			"/totals?id=cat&window=1d":          {"/totals?ids%5B%5D=cat", "'window'"},
-			"/videos/cat/likes?from=2026-12-26": {"/videos/cat/likes", "'from'"},
-			"/videos/cat/badge.svg?color=red":   {"/videos/cat/badge.svg?v=2", "'color': it takes none"},
+			trending + "LIMIT=10":                            {trending + "_=1&utm_source=mail&1799&page=", ""},
+			"/totals?id=cat&source=ios":                      {"/totals?ids%5B%5D=cat", "'source'"},
+			"/videos/cat/likes?window=5m&id=cat&format=json": {"/videos/cat/likes", ""},
+			"/videos/cat/badge.svg?color=red":                {"/videos/cat/badge.svg?v=2", "'color': it takes only ticket"},
 		} {
 			clean, body := g.get("GET", want.like)
 			resp, got := g.get("GET", path)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/socketio"
+	"distributed-counter/internal/http/auth"
 )
 
 // Each event from a client has a cost, which is a duration: about a hundred times the time that the gateway needs
@@ -32,7 +33,7 @@ type rateLimit struct {
 // registration is a list of rooms from a register_room event.
 type registration struct {
 	event socketio.Event
-	list  []string
+	list  []auth.Admitted
 }
 
 // debt is a sum of costs that shrinks as time passes.

@@ -120,8 +120,10 @@ func (g *gateway) credentialFor(from *http.Request, r reference.Request, of rout
 		return "", false
 	case of.listing && g.verifier.GuardsRankings(g.cfg.Listings, from):
 	case r.Path == "/videos/metadata" && g.cfg.Listings == auth.Private:
+	case of.takesTickets() && g.verifier.Guards(auth.Read):
 	case r.Method == http.MethodGet:
 		return "", true
+	case g.verifier.Guards(auth.AnonymousLike):
 	case g.verifier.PermitWrite(g.anonymous(from),
 		r.Method == http.MethodPost && r.Body == "") == nil:
 		return "", true

@@ -1,12 +1,15 @@
 package server
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	"distributed-counter/gateway/internal/followers"
 	"distributed-counter/gateway/internal/socketio"
 	"distributed-counter/gateway/internal/socketio/engineio"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/likes"
 )
 
@@ -14,6 +17,7 @@ import (
 // hub.
 type rooms struct {
 	maxRooms int
+	verifier *auth.Verifier
 	hub      *followers.Hub
 	all      *socketio.Namespace
 	metrics  *roomMetrics
@@ -25,15 +29,34 @@ type rooms struct {
 type client struct {
 	*followers.Follower
 	rateLimit
+	caller auth.Caller // has a key, or is nobody
 }
 
 func clientOf(s *socketio.Socket) *client { return s.Value.(*client) }
 
-// Connect implements socketio.Handler. It accepts every client.
-func (r *rooms) Connect(s *socketio.Socket, _ json.RawMessage) error {
+// Connect implements socketio.Handler. It accepts every client, unless counts need tickets and its key is wrong.
+func (r *rooms) Connect(s *socketio.Socket, payload json.RawMessage) error {
+	caller, err := r.callerOf(payload)
+	if err != nil {
+		return err
+	}
 	write := func(e *followers.Event) { s.Send(followers.Encoded(e, followers.SocketIO, r.encode)) }
-	s.Value = &client{Follower: r.hub.Join(write)}
+	s.Value = &client{Follower: r.hub.Join(write), caller: caller}
 	return nil
+}
+
+// callerOf returns the holder of the key in the payload of CONNECT, {"key":"…"}. A browser cannot add a header to a
+// WebSocket.
+func (r *rooms) callerOf(payload json.RawMessage) (auth.Caller, error) {
+	var given struct{ Key string }
+	if !r.verifier.Guards(auth.Read) || json.Unmarshal(payload, &given) != nil || given.Key == "" {
+		return auth.Caller{}, nil
+	}
+	holder, is := r.verifier.HolderOf(given.Key)
+	if !is {
+		return auth.Caller{}, errors.New("the member 'key' is no key of COUNTER_API_KEYS: send the key that `counter key` printed, or tickets")
+	}
+	return holder, nil
 }
 
 func (r *rooms) encode(key, name string, data []byte) socketio.Message {
@@ -60,7 +83,7 @@ func (r *rooms) Event(s *socketio.Socket, e socketio.Event) {
 	switch e.Name {
 	case "register_room":
 		r.metrics.events.WithLabelValues("register_room").Inc()
-		list, err := r.parse(e.Args)
+		list, err := r.admit(p.caller, e.Args)
 		if err != nil {
 			r.refuse(s, e, err)
 			return
@@ -88,8 +111,12 @@ func reply(e socketio.Event, answer any) {
 // refuse sends an error to the client. If the client requested an acknowledgement, the acknowledgement carries
 // the error. Otherwise the event error_message carries it.
 func (r *rooms) refuse(s *socketio.Socket, e socketio.Event, why error) {
-	r.metrics.malformed.Inc()
 	answer := map[string]any{"event": e.Name, "error": why.Error(), "message": e.Name + ": " + why.Error()}
+	if refusal, is := errors.AsType[auth.Refusal](why); is {
+		answer["refused"] = refusal.Videos
+	} else {
+		r.metrics.malformed.Inc()
+	}
 	if e.WantsAck() {
 		reply(e, answer)
 		return
@@ -99,14 +126,16 @@ func (r *rooms) refuse(s *socketio.Socket, e socketio.Event, why error) {
 	}
 }
 
-// parse parses the argument of register_room, {"rooms":["<id>",…]}.
-func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
+// admit returns the videos in the argument of register_room, {"rooms":["<id>",…],"tickets":["<ticket>",…]}, if the
+// caller may see them all.
+func (r *rooms) admit(caller auth.Caller, args []json.RawMessage) ([]auth.Admitted, error) {
 	const form = `expected {"rooms":["<video id>",…]}`
 	if len(args) == 0 {
 		return nil, fmt.Errorf("no payload: %s", form)
 	}
 	var payload struct {
-		Rooms *[]*string `json:"rooms"`
+		Rooms   *[]*string      `json:"rooms"`
+		Tickets json.RawMessage `json:"tickets"`
 	}
 	if err := json.Unmarshal(args[0], &payload); err != nil || payload.Rooms == nil {
 		return nil, fmt.Errorf("the payload has no list of strings in the member 'rooms': %s", form)
@@ -114,7 +143,7 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 	if n := len(*payload.Rooms); n > r.maxRooms {
 		return nil, fmt.Errorf("%d rooms: at most %d are allowed", n, r.maxRooms)
 	}
-	list := make([]string, 0, len(*payload.Rooms))
+	list := make([]likes.VideoID, 0, len(*payload.Rooms))
 	for i, id := range *payload.Rooms {
 		if id == nil {
 			return nil, fmt.Errorf("room %d is null: %s", i, form)
@@ -122,7 +151,15 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 		if err := likes.CheckAddressableID([]byte(*id)); err != nil {
 			return nil, fmt.Errorf("room %d: %w", i, err)
 		}
-		list = append(list, *id)
+		list = append(list, likes.VideoID(*id))
 	}
-	return list, nil
+	gate, err := r.verifier.Gate(context.Background(), caller, auth.Read)
+	if err != nil {
+		return nil, err
+	}
+	var tickets []string
+	if !gate.IsOpen() && payload.Tickets != nil && json.Unmarshal(payload.Tickets, &tickets) != nil {
+		return nil, errors.New("the member 'tickets' is no list of strings: send a ticket for each room, in the same order")
+	}
+	return gate.AdmitAll(list, tickets)
 }

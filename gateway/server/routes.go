@@ -28,7 +28,9 @@ type route struct {
 	stream  bool   // whether the response goes on until the client disconnects
 	listing bool   // whether the response covers videos that the request did not name
 	strict  bool   // whether an unknown parameter gets 400, since it may be meant to select what is added up
-	serve   handler
+	// hasWindows says that the response has the counts of each window of minutes.
+	hasWindows bool
+	serve      handler
 }
 
 // handler answers a route, given the segment of its path that stands for {id}.
@@ -56,7 +58,14 @@ var (
 	afterParameter = query.Parameter{Name: "after", Example: "3.1207.5f0c9a1e",
 		Text: "The receipt of a viewer's write. The response then has the member 'counted': true if the counts " +
 			"include that write, and false if they may lack it. The request does not wait for it."}
+	ticketParameter = query.Parameter{Name: "ticket", Example: "1798761600.Wq3…",
+		Text: "The video's ticket. It is needed if COUNTER_TICKET_SECRET guards counts, unless the request has a key."}
+	ticketsParameter = query.Parameter{Name: "ticket", Example: []string{"1798761600.Wq3…", "0.h7F…"},
+		Synonyms: []string{"tickets"},
+		Text: "A ticket for each video, in the order of the ids. Repeat the parameter, or separate them by commas. " +
+			"They are needed if COUNTER_TICKET_SECRET guards counts, unless the request has a key."}
 	windowSynonyms = []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"}
+	prefixSynonyms = []string{"section", "category"}
 	limitSynonyms  = []string{"top", "count", "size", "max", "per_page", "page_size"}
 	fromSynonyms   = []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"}
 	toParameter    = query.Parameter{Name: "to", Example: "2026-12-17T12:00:00Z",
@@ -90,7 +99,7 @@ var (
 			Text: fromText + "With 'from' or 'to', leave out 'window' and 'of': the videos are ranked by their sums " +
 				"in that period, and the response has 'from' and 'to' as a sum does. The default is the beginning of 1970."},
 		toParameter,
-		{Name: "prefix", Example: "recipes/", Synonyms: []string{"section", "category"},
+		{Name: "prefix", Example: "recipes/", Synonyms: prefixSynonyms,
 			Text: "Ranks only the ids that begin with this text, which must end with a slash, a colon, a period or a " +
 				"vertical bar. It needs 'from', 'to', or a window of 1h or more. The response repeats it."},
 		listedParameter}
@@ -122,39 +131,41 @@ var (
 // routes is the read API.
 var routes = []route{
 	{
-		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes,
+		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes, hasWindows: true,
 		summary: "The total of a video, and two counts for each length of window: that of the current window, " +
 			"and that of the last closed window that had likes.",
-		query:   []query.Parameter{afterParameter},
+		query:   []query.Parameter{afterParameter, ticketParameter},
 		example: response.Likes{VideoCounts: exampleCounts, Freshness: exampleFreshness},
 	},
 	{
-		path: "/videos/likes", name: "many_likes", serve: (*gateway).serveManyLikes,
+		path: "/videos/likes", name: "many_likes", serve: (*gateway).serveManyLikes, hasWindows: true,
 		summary: "The totals and the counts of several videos, in the order of the ids, all as of the same instant.",
-		query:   slices.Concat(listParameters, []query.Parameter{afterParameter}),
+		query:   slices.Concat(listParameters, []query.Parameter{afterParameter, ticketsParameter}),
 		example: response.Many{Videos: []response.VideoCounts{exampleCounts}, Freshness: exampleFreshness},
 	},
 	{
-		path: "/videos/likes/stream", name: "stream", serve: (*gateway).serveStream, stream: true,
+		path: "/videos/likes/stream", name: "stream", serve: (*gateway).serveStream, stream: true, hasWindows: true,
 		summary: "A stream of server-sent events with the current counts of videos, and then each change. " +
 			"The events are feed_state, " +
-			"live_counts, and live_aggregations_1, _5 and _10 for windows that have closed.",
-		query: slices.Concat(listParameters, streamParameters),
+			"live_counts, and live_aggregations_1, _5 and _10 for windows that have closed. " +
+			"The event ticket_expired names videos that the stream has dropped.",
+		query: slices.Concat(listParameters, streamParameters, []query.Parameter{ticketsParameter}),
 		other: "text/event-stream", sample: "event: live_counts\ndata: {\"video_uid\":\"cat\",\"total\":3461,…}\n\n",
 	},
 	{
 		path: "/totals", name: "totals", serve: (*gateway).serveTotals,
 		summary: "The totals of several videos, by id. Any cache may keep the response for two seconds, " +
 			"unless the request has 'after'.",
-		query:   slices.Concat(listParameters, []query.Parameter{afterParameter}),
+		query:   slices.Concat(listParameters, []query.Parameter{afterParameter, ticketsParameter}),
 		example: exampleTotals,
 	},
 	{
 		path: "/totals/stream", name: "totals_stream", serve: (*gateway).serveTotalsStream, stream: true,
 		summary: "A stream of server-sent events with the totals of videos. The events are 'feed_state' and " +
 			"'totals'. The first event 'totals' carries the response to GET /totals. Later ones have only the totals " +
-			"that have changed, at most three times a second. A change of 'stale' also causes one.",
-		query:  slices.Concat(listParameters, streamParameters),
+			"that have changed, at most three times a second. A change of 'stale' also causes one. " +
+			"The event 'ticket_expired' names videos that the stream has dropped.",
+		query:  slices.Concat(listParameters, streamParameters, []query.Parameter{ticketsParameter}),
 		other:  "text/event-stream",
 		sample: "event: totals\ndata: " + string(respond.Encode(exampleTotals)) + "\n\n",
 	},
@@ -164,7 +175,7 @@ var routes = []route{
 			"Windows without likes or unlikes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
-		query:   historyParameters,
+		query:   slices.Concat(historyParameters, []query.Parameter{ticketParameter}),
 		example: historyAnswer{"cat", seriesOf(exampleHistory, "1min", exampleFreshness, response.ClosedOf)},
 		other:   "text/csv", sample: string(csv("cat", exampleHistory.Counts)),
 	},
@@ -175,7 +186,7 @@ var routes = []route{
 			"but neighboring days in 'tz' never overlap; " +
 			"'from' and 'to' in the response are the bounds used. " +
 			"Counts before complete_since may be missing.",
-		query:   sumParameters,
+		query:   slices.Concat(sumParameters, []query.Parameter{ticketParameter}),
 		example: sumAnswer{"cat", exampleSum},
 	},
 	{
@@ -198,6 +209,7 @@ var routes = []route{
 		path: "/videos/{id}/badge.svg", name: "badge", serve: (*gateway).serveBadge,
 		summary: "The total of a video as a small picture, for web pages and READMEs. It may be up to ten seconds old. " +
 			"While counts are stale, it is gray, and its text states how old the total is.",
+		query: []query.Parameter{ticketParameter},
 		other: "image/svg+xml", sample: string(response.Badge(3461, exampleFreshness)),
 	},
 	{
@@ -236,7 +248,8 @@ var ownRoutes = []route{
 			"The member 'guests' is left out unless the API gives tokens to guests. " +
 			"The member 'anonymous' is 'single' or 'off' if the caller may write only that much without a key. " +
 			"The member 'listings' is 'auto' if the caller needs a key for rankings and the site's sums, " +
-			"and 'private' if also for the page and the list of videos. Otherwise these two are left out.",
+			"and 'private' if also for the page and the list of videos. Otherwise these two are left out. " +
+			"The member 'tickets' is 'all' or 'likes', as COUNTER_TICKET_FOR, and is left out if tickets are off.",
 		example: pageConfig{API: "http://localhost:3000/dev", Live: followers.LiveEvent, MaxRooms: 200, Generator: true,
 			Viewers: "token", Guests: true,
 			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
@@ -257,23 +270,9 @@ var ownRoutes = []route{
 	},
 }
 
-// parse returns the arguments in a query. It refuses an unknown parameter, or warns of it in the headers.
-func (r *route) parse(h http.Header, rawQuery string) (query.Args, error) {
-	q, err := query.Parse(rawQuery, r.query)
-	if err != nil {
-		return nil, err
-	}
-	names := make([]string, 0, 8) // a constant capacity keeps it off the heap
-	for _, p := range r.query {
-		names = append(names, p.Name)
-	}
-	if !r.strict {
-		respond.WarnOfUnknown(h, rawQuery, names...)
-	} else if name := respond.UnknownParameter(rawQuery, names...); name != "" {
-		return nil, query.BadRequest("there is no parameter '%.40s': this route takes only %s",
-			name, strings.Join(names, ", "))
-	}
-	return q, nil
+// takesTickets reports whether the route reads the counts of named videos.
+func (r *route) takesTickets() bool {
+	return slices.ContainsFunc(r.query, func(p query.Parameter) bool { return p.Name == "ticket" })
 }
 
 // needsHistory reports whether the route answers 404 in a gateway that keeps no history.

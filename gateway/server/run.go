@@ -133,7 +133,7 @@ func newGateway(cfg Config) (*gateway, error) {
 		})
 	}
 	g.hub = followers.NewHub(cfg.EventNames)
-	g.rooms = &rooms{maxRooms: cfg.MaxRooms, hub: g.hub, metrics: newRoomMetrics(cfg.Metrics)}
+	g.rooms = &rooms{maxRooms: cfg.MaxRooms, verifier: g.verifier, hub: g.hub, metrics: newRoomMetrics(cfg.Metrics)}
 	g.trends = newTrends(g.hub, g.trending)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward

@@ -11,7 +11,6 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/sse"
 	"distributed-counter/internal/http/respond"
-	"distributed-counter/likes"
 )
 
 // streamBuffer bounds the bytes that the kernel holds for a client of a stream.
@@ -33,34 +32,26 @@ type heartbeat struct {
 // same events as a client of Socket.IO that has registered for these videos, and the same limits apply to both
 // kinds of client.
 func (g *gateway) serveStream(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
-	ids, err := g.distinctIDs(q)
+	videos, err := g.admitDistinct(w, r, q)
 	if err != nil {
 		return err
 	}
 	return g.stream(w, r, q, func(f *followers.Follower) (leave func()) {
-		f.FollowCounts(names(ids))
+		f.FollowCounts(videos)
 		return f.Leave
 	})
 }
 
 // serveTotalsStream answers GET /totals/stream?ids=… with server-sent events.
 func (g *gateway) serveTotalsStream(w http.ResponseWriter, r *http.Request, _ string, q query.Args) error {
-	ids, err := g.distinctIDs(q)
+	videos, err := g.admitDistinct(w, r, q)
 	if err != nil {
 		return err
 	}
 	return g.stream(w, r, q, func(f *followers.Follower) (leave func()) {
-		f.FollowTotals(names(ids))
+		f.FollowTotals(videos)
 		return f.Leave
 	})
-}
-
-func names(ids []likes.VideoID) []string {
-	all := make([]string, len(ids))
-	for i, id := range ids {
-		all[i] = string(id)
-	}
-	return all
 }
 
 // stream answers with server-sent events, which go on after it has returned. The function follow says what the client

@@ -15,6 +15,7 @@ import (
 	"distributed-counter/gateway/internal/query"
 	"distributed-counter/gateway/internal/response"
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/likes"
 )
@@ -28,6 +29,7 @@ var viewerRoute = route{
 	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
 		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
 		"The header Link then leads to the next page. " +
+		"If tickets are on, each like of a guest has a 'ticket', with which another viewer can like that video. " +
 		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
 	query: []query.Parameter{
 		{Name: "ids", Example: listParameters[0].Example, Shown: "cat,dog", Synonyms: listParameters[0].Synonyms,
@@ -42,7 +44,9 @@ var viewerRoute = route{
 		{Name: "limit", Example: defaultPage, Synonyms: limitSynonyms,
 			Text: "The length of a page, from 1 to 200. The default is 50."},
 		{Name: "cursor", Example: "", Synonyms: []string{"page", "offset", "next", "before", "page_token"},
-			Text: "The member 'cursor' of the previous page."}},
+			Text: "The member 'cursor' of the previous page."},
+		{Name: "ticket", Example: ticketsParameter.Example, Synonyms: ticketsParameter.Synonyms,
+			Text: "With 'counts', tickets as for /totals. If counts need tickets, those of a page need a server key."}},
 	example: checkAnswer{[]string{"cat"}, nil, exampleFreshness},
 }
 
@@ -64,6 +68,8 @@ type pageAnswer struct {
 type likedVideo struct {
 	ID string           `json:"id"`
 	At response.Instant `json:"at"`
+	// Ticket lets a guest's like move to an account.
+	Ticket string `json:"ticket,omitempty"`
 }
 
 // viewerOf returns the {viewer} segment of an escaped path, and reports whether the path is that of viewerRoute.
@@ -90,11 +96,11 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if g.owners == nil {
 		return respond.NewError(http.StatusNotFound, "viewers are off in this gateway: set COUNTER_VIEWERS to on")
 	}
-	viewer, err := g.viewer(r)
+	caller, viewer, err := g.viewer(r)
 	if err != nil {
 		return err
 	}
-	q, err := viewerRoute.parse(w.Header(), r.URL.RawQuery)
+	q, err := viewerRoute.parse(w.Header(), r, "")
 	if err != nil {
 		return err
 	}
@@ -105,12 +111,16 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	gate, err := g.verifier.Gate(r.Context(), caller, auth.Read)
+	if err != nil {
+		return err
+	}
 	var answer any
 	if q.Has("ids", "id") {
-		answer, err = g.checkLikes(r.Context(), viewer, q, after)
+		answer, err = g.checkLikes(r.Context(), viewer, gate, q, after)
 	} else {
 		var page pageAnswer
-		page, err = g.listLikes(r.Context(), viewer, q, after)
+		page, err = g.listLikes(r.Context(), viewer, gate, q, after)
 		if err == nil && page.Cursor != "" {
 			linkNextPage(w.Header(), q, page.Cursor)
 		}
@@ -136,8 +146,8 @@ func linkNextPage(h http.Header, q query.Args, cursor string) {
 	}
 }
 
-// viewer returns the viewer whose likes a request asks for, unless the caller may not see them.
-func (g *gateway) viewer(r *http.Request) (string, error) {
+// viewer returns the caller, and the viewer whose likes it asks for, unless it may not see them.
+func (g *gateway) viewer(r *http.Request) (auth.Caller, string, error) {
 	segment, _ := viewerOf(sentPath(r))
 	verifier := g.verifier
 	if local := g.cfg.LocalGuests(r); local != nil && segment == "me" {
@@ -145,13 +155,14 @@ func (g *gateway) viewer(r *http.Request) (string, error) {
 	}
 	caller, err := verifier.Identify(r)
 	if err != nil {
-		return "", err
+		return caller, "", err
 	}
 	named, err := url.PathUnescape(segment)
 	if err != nil {
-		return "", query.BadRequest("the viewer in the path is not correctly percent-encoded")
+		return caller, "", query.BadRequest("the viewer in the path is not correctly percent-encoded")
 	}
-	return verifier.Viewer(caller, named)
+	viewer, err := verifier.Viewer(caller, named)
+	return caller, viewer, err
 }
 
 // readProblem turns an error of [owners.Client.Read] into a problem, and returns other errors as they are.
@@ -169,11 +180,16 @@ func readProblem(err error) error {
 }
 
 func (g *gateway) checkLikes(
-	ctx context.Context, viewer string, q query.Args, after *pairs.Receipt,
+	ctx context.Context, viewer string, gate auth.Gate, q query.Args, after *pairs.Receipt,
 ) (checkAnswer, error) {
-	videos, err := videosToCheck(q)
+	list, err := listToCheck(q)
 	if err != nil {
 		return checkAnswer{}, err
+	}
+	var videos []string
+	readings := list.AllReadings()
+	for _, id := range readings {
+		videos = append(videos, string(id))
 	}
 	answer := checkAnswer{Liked: []string{}}
 	if len(videos) == 0 { // only the processor knows as_of and stale
@@ -195,29 +211,32 @@ func (g *gateway) checkLikes(
 			answer.Freshness = freshnessOfRead(read)
 		}
 	}
-	answer.Counts, err = g.countsIfAsked(videos, q)
+	if !gate.IsOpen() {
+		readings = list.ResolveBy(q.Tickets(), gate.Signed)
+	}
+	answer.Counts, err = g.countsIfAsked(readings, gate, q)
 	return answer, err
 }
 
 // countsIfAsked returns the counts of videos if the parameter "counts" is on, and otherwise nil.
-func (g *gateway) countsIfAsked(videos []string, q query.Args) (*response.Many, error) {
+func (g *gateway) countsIfAsked(ids []likes.VideoID, gate auth.Gate, q query.Args) (*response.Many, error) {
 	// Another value is skipped, as an unknown name is.
 	if on, _ := query.Single(q, "counts", false, query.ParseSwitch); !on {
 		return nil, nil
 	}
+	videos, err := gate.AdmitAll(ids, q.Tickets())
+	if err != nil {
+		return nil, err
+	}
 	if err := caughtUp(g.feed); err != nil {
 		return nil, err
 	}
-	ids := make([]likes.VideoID, len(videos))
-	for i, video := range videos {
-		ids[i] = likes.VideoID(video)
-	}
-	counts, err := g.manyCounts(ids, q)
+	counts, err := g.manyCounts(videos, q)
 	return &counts, err
 }
 
-// videosToCheck returns each video of a query once, with both readings of an entry that has two.
-func videosToCheck(q query.Args) (videos []string, err error) {
+// listToCheck returns the videos of a query, which may be none.
+func listToCheck(q query.Args) (query.IDList, error) {
 	if q.Has("limit", "cursor") {
 		return nil, query.BadRequest("'limit' and 'cursor' are for the list of all likes: send them without 'ids' and 'id'")
 	}
@@ -225,19 +244,11 @@ func videosToCheck(q query.Args) (videos []string, err error) {
 	if !q.Has("ids", "id") {
 		return nil, nil
 	}
-	list, err := q.IDs(pairs.MaxCheck)
-	videos = make([]string, 0, len(list))
-	for _, entry := range list {
-		videos = append(videos, string(entry.Whole))
-		for _, id := range entry.Parts {
-			videos = append(videos, string(id))
-		}
-	}
-	return query.Distinct(videos), err
+	return q.IDs(pairs.MaxCheck)
 }
 
 func (g *gateway) listLikes(
-	ctx context.Context, viewer string, q query.Args, after *pairs.Receipt,
+	ctx context.Context, viewer string, gate auth.Gate, q query.Args, after *pairs.Receipt,
 ) (pageAnswer, error) {
 	limit, err := query.Single(q, "limit", defaultPage, parsePageLength)
 	if err != nil {
@@ -251,15 +262,17 @@ func (g *gateway) listLikes(
 	if err != nil {
 		return pageAnswer{}, err
 	}
-	videos := make([]string, len(read.Likes))
+	videos := make([]likes.VideoID, len(read.Likes))
 	answer := pageAnswer{Likes: make([]likedVideo, len(read.Likes)), Freshness: freshnessOfRead(read)}
 	for i, l := range read.Likes {
-		answer.Likes[i], videos[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At))}, l.Video
+		videos[i] = likes.VideoID(l.Video)
+		ticket := g.verifier.MoveTicket(ctx, viewer, videos[i])
+		answer.Likes[i] = likedVideo{l.Video, response.Instant(time.UnixMilli(l.At)), ticket}
 	}
 	if n := len(read.Likes); read.More && n > 0 {
 		answer.Cursor = base64.RawURLEncoding.EncodeToString(respond.Encode(read.Likes[n-1]))
 	}
-	answer.Counts, err = g.countsIfAsked(videos, q)
+	answer.Counts, err = g.countsIfAsked(videos, gate, q)
 	return answer, err
 }
 

@@ -17,18 +17,23 @@ import (
 // Auth returns how callers are identified. [Load] does not check that these settings are complete, since a
 // processor may share an environment that lacks the secret.
 func (s Settings) Auth(log *slog.Logger) auth.Config {
-	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
+	return auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
 		Keys: s.TokenKeys, Secret: s.TokenSecret, Anonymous: auth.Anonymous(s.Anonymous), Log: log,
 		Trial: s.Pairs().Trial, TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
 		Viewer: s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
-		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour}
-	if s.TokenSecretID != "" {
-		cfg.ReadSecret = func(ctx context.Context) (string, error) {
-			secret, err := readSecretString(ctx, s.TokenSecretID)
-			return strings.TrimSpace(secret), err
-		}
+		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour,
+		ReadSecret: secretReader(s.TokenSecretID), Tickets: s.Tickets()}
+}
+
+// secretReader returns the function that reads a secret of AWS Secrets Manager, or nil if the id is empty.
+func secretReader(id string) func(context.Context) (string, error) {
+	if id == "" {
+		return nil
 	}
-	return cfg
+	return func(ctx context.Context) (string, error) {
+		secret, err := readSecretString(ctx, id)
+		return strings.TrimSpace(secret), err
+	}
 }
 
 // Trial reports whether the programs allow their own machine everything: in standalone or with MODE=dev, while there
@@ -58,7 +63,7 @@ func (s Settings) VideoRule() likes.IDRule {
 
 func accessRows() []Setting {
 	const both = "api, gateway"
-	return []Setting{
+	return append([]Setting{
 		row("COUNTER_ANONYMOUS", "auto", both,
 			"what callers without a server key may write: with single, one like per request, but no batches or unlikes; "+
 				"with open, everything; with off, nothing. auto is single, but open for the own machine of a trial. "+
@@ -75,7 +80,7 @@ func accessRows() []Setting {
 		row("COUNTER_LISTINGS", "auto", both,
 			"with auto, rankings and the site's sums and history need a key, except on the own machine of a trial; "+
 				"with private, so do the built-in page and the list of videos; with public, nothing does. "+
-				"The counts of named videos are always public",
+				"The counts of named videos need no key. If they need tickets, auto means private, and public is refused",
 			oneOf(func(s *Settings, v string) { s.Listings = v }, "auto", "public", "private")),
 		row("COUNTER_API_KEYS", "", both,
 			"the keys of your servers, which may write anything at any rate, and read-only keys; "+
@@ -129,7 +134,7 @@ func accessRows() []Setting {
 				"COUNTER_GATEWAY_ADDRESS_HEADER, the client is the last entry that is not one of these, "+
 				"so each proxy must append to that header",
 			kind{"a list of addresses and ranges, such as 192.0.2.0/24,2001:db8::/32", setTrustedProxies}),
-	}
+	}, ticketRows()...)
 }
 
 func guestsMode() kind {

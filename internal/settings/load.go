@@ -213,6 +213,9 @@ func check(s *Settings) []error {
 			"COUNTER_DEDUPE_WINDOW is %q: expected at most COUNTER_INGESTION_RETENTION, which is %q: when a processor starts, it reads the idempotency keys again from the ingestion topic",
 			short(s.DedupeWindow), short(s.IngestionRetention)))
 	}
+	if err := closeListings(s); err != nil {
+		faults = append(faults, err)
+	}
 	t := s.Topics
 	seen := map[string]string{}
 	for _, n := range []struct{ name, topic string }{

@@ -107,6 +107,7 @@ var subjects = []subject{
 		".*_ORIGINS .*_ADDRESS_HEADER LIKES_TRUSTED_PROXIES"},
 	{"Viewers", "COUNTER_VIEWER.* VIEWER_.*"},
 	{"Tokens and guests", "COUNTER_(TOKEN|GUESTS).*"},
+	{"Tickets", "COUNTER_TICKET.*"},
 	{"Traces", "OTEL_.*"},
 	{"Accepted and ignored", "KAFKA_GROUP_ID_FOR_CONSUMER AGGREGATION_TABLE_NAME_.*"},
 }

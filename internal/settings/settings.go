@@ -70,6 +70,11 @@ type Settings struct {
 	LocalGuests       bool   // whether standalone gives them to this machine's browsers; Guests is then false
 	GuestsPerHour     int    // new guests per client address; 0 sets no limit
 
+	TicketSecret       string // turns tickets on
+	TicketSecondSecret string // accepted beside TicketSecret
+	TicketSecretID     string // the id of a secret in AWS Secrets Manager, used instead of TicketSecret
+	TicketFor          string // what needs a ticket: "all" or "likes"
+
 	GatewayKeepsDays  bool   // no bound was chosen for the history, so one in GatewayDir follows its disk
 	GatewayHistoryMiB int    // space for the final counts of past windows, in memory or in GatewayDir
 	GatewayDir        string // a path, "off", or "" for the default; see [Settings.GatewayFolder]

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/internal/http/auth"
 )
 
 // Follower is one client. Its methods must be called one at a time. It follows one kind of thing: the counts of
@@ -15,6 +16,8 @@ type Follower struct {
 	write Writer
 	seats []*seat // in all rooms but that of the state
 	last  lastTotals
+	// expires fires when the first ticket of the seats expires; nil if none does.
+	expires *time.Timer
 
 	hub   *Hub
 	state *seat
@@ -46,12 +49,13 @@ func (f *Follower) Leave() {
 	}
 	f.exit(f.state)
 	f.seats = nil
+	f.planExpiry()
 }
 
 // FollowCounts follows the running and the final counts of exactly these videos. Unless the feed is still reading old
 // counts, the current ones have been sent when it returns. If the disk cannot be read, a video's counts are sent only
-// when they change.
-func (f *Follower) FollowCounts(videos []string) {
+// when they change. Each video is followed until its admission ends.
+func (f *Follower) FollowCounts(videos []auth.Admitted) {
 	h := f.hub
 	h.turn <- struct{}{}
 	defer func() { <-h.turn }()
@@ -65,9 +69,14 @@ func (f *Follower) FollowCounts(videos []string) {
 }
 
 // FollowRanking follows the events that are published under a name, and sends the current one, unless that is nil. No
-// event may be published under the name during the call.
+// event may be published under the name during the call. A follower calls it only once.
 func (f *Follower) FollowRanking(name string, current *Event) {
-	s := f.move(ranking, []string{name})[0]
+	f.mu.Lock()
+	f.hub.mu.Lock()
+	s := f.enter(roomKey{ranking, name})
+	f.seats = append(f.seats, s)
+	f.hub.mu.Unlock()
+	f.mu.Unlock()
 	if current != nil {
 		f.sendCurrent(s, current)
 	}
@@ -78,6 +87,9 @@ func (f *Follower) FollowRanking(name string, current *Event) {
 func (f *Follower) sendCurrent(s *seat, events ...*Event) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if s.left {
+		return
+	}
 	f.hub.mu.Lock()
 	log := s.room.log
 	f.hub.mu.Unlock()
@@ -110,18 +122,19 @@ func (f *Follower) sendLog(s *seat, log []entry) (sent uint64) {
 	return sent
 }
 
-// move seats the follower in exactly these rooms, and returns a seat for each different name.
-func (f *Follower) move(k kind, names []string) []*seat {
+// move seats the follower in the rooms of exactly these videos, and returns a seat for each different one.
+func (f *Follower) move(k kind, videos []auth.Admitted) []*seat {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	before := make(map[string]*seat, len(f.seats))
 	for _, s := range f.seats {
 		before[s.room.key.name] = s
 	}
-	seats, listed := make([]*seat, 0, len(names)), make(map[string]bool, len(names))
+	seats, listed := make([]*seat, 0, len(videos)), make(map[string]bool, len(videos))
 	f.hub.mu.Lock()
 	defer f.hub.mu.Unlock()
-	for _, name := range names {
+	for _, video := range videos {
+		name := string(video.ID())
 		if listed[name] {
 			continue
 		}
@@ -129,6 +142,7 @@ func (f *Follower) move(k kind, names []string) []*seat {
 		if s == nil {
 			s = f.enter(roomKey{k, name})
 		}
+		s.expiry = video.Expiry()
 		seats, listed[name] = append(seats, s), true
 	}
 	for name, s := range before {
@@ -137,6 +151,7 @@ func (f *Follower) move(k kind, names []string) []*seat {
 		}
 	}
 	f.seats = seats
+	f.planExpiry()
 	return seats
 }
 

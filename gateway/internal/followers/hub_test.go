@@ -14,6 +14,7 @@ import (
 
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/likes"
 )
 
@@ -194,9 +195,9 @@ func (m *model) add(totals bool, videos []string) {
 	c := m.join()
 	m.clients, m.all[c] = append(m.clients, c), &expected{totals, videos, make(map[uint64]string)}
 	if totals {
-		c.FollowTotals(videos)
+		c.FollowTotals(admitted(videos))
 	} else {
-		c.FollowCounts(videos)
+		c.FollowCounts(admitted(videos))
 	}
 }
 
@@ -225,7 +226,7 @@ func (m *model) change() {
 	want := m.all[m.clients[i]]
 	want.videos = m.list()
 	maps.DeleteFunc(want.finals, func(_ uint64, id string) bool { return !slices.Contains(want.videos, id) })
-	m.clients[i].FollowCounts(want.videos)
+	m.clients[i].FollowCounts(admitted(want.videos))
 }
 
 func (m *model) leave() {
@@ -303,10 +304,10 @@ func TestCrowdsGiveWay(t *testing.T) {
 		var crowd []*client
 		for i := range 20 * sliceSize {
 			crowd = append(crowd, w.join())
-			crowd[i].FollowCounts([]string{fmt.Sprint("viral", i%4)})
+			crowd[i].FollowCounts(admitted([]string{fmt.Sprint("viral", i%4)}))
 		}
 		quiet := w.join()
-		quiet.FollowCounts([]string{"quiet"})
+		quiet.FollowCounts(admitted([]string{"quiet"}))
 		for i := range 4 {
 			w.like(likes.VideoID(fmt.Sprint("viral", i)))
 		}
@@ -335,9 +336,9 @@ func TestCrowdsGetTheirTurn(t *testing.T) {
 		var last *client
 		for range 2 * sliceSize {
 			last = w.join()
-			last.FollowCounts([]string{"viral"})
+			last.FollowCounts(admitted([]string{"viral"}))
 		}
-		w.join().FollowCounts([]string{"busy"})
+		w.join().FollowCounts(admitted([]string{"busy"}))
 		w.like("viral")
 		for range 2*sliceSize + 2 {
 			w.like("busy")
@@ -358,8 +359,8 @@ func TestPaceIsForEachFollower(t *testing.T) {
 			videos = append(videos, fmt.Sprint("busy", i))
 		}
 		page, quiet := w.join(), w.join()
-		page.FollowTotals(videos)
-		quiet.FollowTotals([]string{"quiet"})
+		page.FollowTotals(admitted(videos))
+		quiet.FollowTotals(admitted([]string{"quiet"}))
 		for i := range 1000 {
 			w.like(likes.VideoID(videos[i%len(videos)]))
 			if i%50 == 49 {
@@ -384,7 +385,7 @@ func TestTotalThatCannotBeReadComesLater(t *testing.T) {
 		w.like("dog")
 		w.broken = "dog"
 		c := w.join()
-		c.FollowTotals([]string{"cat", "dog"})
+		c.FollowTotals(admitted([]string{"cat", "dog"}))
 		w.pass(time.Second)
 		if want := map[string]int64{"cat": 1}; !maps.Equal(c.totals, want) {
 			t.Errorf("while the disk fails: got %v, want %v", c.totals, want)
@@ -411,7 +412,7 @@ func TestChangesWhileAFollowerComes(t *testing.T) {
 				w.pass(0)
 			}
 		}
-		c.FollowTotals([]string{"cat", "dog"})
+		c.FollowTotals(admitted([]string{"cat", "dog"}))
 		w.pass(time.Second)
 		if want := map[string]int64{"cat": 1, "dog": 0}; !maps.Equal(c.first, want) {
 			t.Errorf("the first event has %v, want %v", c.first, want)
@@ -420,4 +421,12 @@ func TestChangesWhileAFollowerComes(t *testing.T) {
 			t.Error("the follower is left stale")
 		}
 	})
+}
+
+func admitted(ids []string) []auth.Admitted {
+	videos := make([]auth.Admitted, len(ids))
+	for i, id := range ids {
+		videos[i], _ = auth.Gate{}.Admit(likes.VideoID(id), "")
+	}
+	return videos
 }

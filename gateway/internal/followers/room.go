@@ -49,6 +49,7 @@ type seat struct {
 	room     *room
 	last     uint64 // the number of the last event that the follower has
 	total    int64  // the total that the follower has
+	expiry   int64  // of the ticket, in Unix seconds; 0 for never
 	left     bool
 	index    int // in room.seats
 }

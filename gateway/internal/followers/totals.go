@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/counts"
+	"distributed-counter/internal/http/auth"
 	"distributed-counter/likes"
 )
 
@@ -30,7 +31,7 @@ type lastTotals struct {
 
 // FollowTotals follows the totals of these videos. The first event has all of them. Unless the feed is still reading
 // old counts, it has been sent when FollowTotals returns.
-func (f *Follower) FollowTotals(videos []string) {
+func (f *Follower) FollowTotals(videos []auth.Admitted) {
 	h := f.hub
 	h.turn <- struct{}{}
 	defer func() { <-h.turn }()

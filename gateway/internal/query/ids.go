@@ -130,14 +130,49 @@ func (l IDList) Resolve(counted func(likes.VideoID) bool) []likes.VideoID {
 	return append(ids, others...)
 }
 
-// Distinct removes repeated ids, and keeps the order. A bit for each hash spares most ids the search.
-func Distinct[ID ~string](ids []ID) []ID {
-	seed, seen, kept := maphash.MakeSeed(), make([]uint64, len(ids)), ids[:0]
-	for _, id := range ids {
+// AllReadings returns each video once, with both readings of an entry that has two.
+func (l IDList) AllReadings() []likes.VideoID {
+	ids := make([]likes.VideoID, 0, len(l))
+	for _, entry := range l {
+		ids = append(append(ids, entry.Whole), entry.Parts...)
+	}
+	return Distinct(ids, func(id likes.VideoID) likes.VideoID { return id })
+}
+
+// ResolveBy returns the videos of a list that has a ticket for each, in the same order. An entry with two readings is
+// replaced by its parts, if its ticket is signed for the first of them.
+func (l IDList) ResolveBy(tickets []string, signed func(likes.VideoID, string) bool) []likes.VideoID {
+	ids := make([]likes.VideoID, 0, len(l))
+	for _, entry := range l {
+		if entry.Parts != nil && len(ids) < len(tickets) && signed(entry.Parts[0], tickets[len(ids)]) {
+			ids = append(ids, entry.Parts...)
+		} else {
+			ids = append(ids, entry.Whole)
+		}
+	}
+	return ids
+}
+
+// Tickets returns the values of the parameter "ticket", which may be repeated, and may have several with commas.
+func (q Args) Tickets() (tickets []string) {
+	for _, a := range q {
+		if a.Name == "ticket" {
+			tickets = slices.AppendSeq(slices.Grow(tickets, strings.Count(a.Value, ",")+1), strings.SplitSeq(a.Value, ","))
+		}
+	}
+	return tickets
+}
+
+// Distinct removes the videos whose id is repeated, and keeps the order. A bit for each hash spares most ids the
+// search.
+func Distinct[V any](videos []V, idOf func(V) likes.VideoID) []V {
+	seed, seen, kept := maphash.MakeSeed(), make([]uint64, len(videos)), videos[:0]
+	for _, video := range videos {
+		id := idOf(video)
 		hash := maphash.String(seed, string(id))
 		word, bit := &seen[hash/64%uint64(len(seen))], uint64(1)<<(hash%64)
-		if *word&bit == 0 || !slices.Contains(kept, id) {
-			*word, kept = *word|bit, append(kept, id)
+		if *word&bit == 0 || !slices.ContainsFunc(kept, func(v V) bool { return idOf(v) == id }) {
+			*word, kept = *word|bit, append(kept, video)
 		}
 	}
 	return kept

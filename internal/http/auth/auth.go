@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"distributed-counter/internal/http/remote"
+	"distributed-counter/likes"
 )
 
 // Config configures a [Verifier]. With the zero value, every caller is anonymous.
@@ -45,12 +46,17 @@ type Config struct {
 	// Trial makes callers Local if [remote.IsLocal] says so with TrialOrigins. It has no effect beside keys or tokens.
 	Trial        bool
 	TrialOrigins []string
+	// Tickets, if they are on, limit visitors to the videos for which the site has given them one.
+	Tickets Tickets
 	// Log receives failures to read keys. If nil, nothing is logged.
 	Log *slog.Logger
 }
 
 // Check returns an error if the fields do not fit together. It reads nothing.
 func (c Config) Check() error {
+	if err := c.Tickets.check(); err != nil {
+		return err
+	}
 	signIns := c.Keys != "" || c.Issuer+c.SecretIssuer+c.Audience != "" || c.hasSecret() && !c.Guests
 	switch {
 	case c.Secret+c.SecondSecret != "" && c.ReadSecret != nil:
@@ -107,17 +113,21 @@ type Refusal struct {
 	Detail string // what is wrong, and what to do
 	// Challenge is the value of the header WWW-Authenticate. It is set if the status is 401.
 	Challenge string
+	Videos    []likes.VideoID // those without a valid ticket, if that is the reason
 }
 
 func (r Refusal) Error() string { return r.Detail }
 
 // invalid refuses the credentials of a request.
 func invalid(format string, args ...any) error {
-	return Refusal{http.StatusUnauthorized, fmt.Sprintf(format, args...), `Bearer error="invalid_token"`}
+	return Refusal{Status: http.StatusUnauthorized, Detail: fmt.Sprintf(format, args...),
+		Challenge: `Bearer error="invalid_token"`}
 }
 
 // missing refuses a request without credentials.
-func missing(detail string) error { return Refusal{http.StatusUnauthorized, detail, "Bearer"} }
+func missing(detail string) error {
+	return Refusal{Status: http.StatusUnauthorized, Detail: detail, Challenge: "Bearer"}
+}
 
 // digest is the SHA-256 of a key or a token. Looking up digests reveals nothing by its timing.
 type digest = [sha256.Size]byte
@@ -127,6 +137,9 @@ type Verifier struct {
 	servers map[digest]string
 	tokens  *tokens // nil if none are accepted
 	closed  bool    // nobody may act for a viewer
+
+	tickets      *keyring // nil if tickets are off
+	publicCounts bool     // whether only likes need tickets
 
 	anonymous Anonymous
 	trial     bool
@@ -145,7 +158,12 @@ func New(cfg Config) (*Verifier, error) {
 	}
 	v := &Verifier{servers: servers, closed: cfg.ClosesViewers(), anonymous: cfg.Anonymous,
 		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins)}
+	v.publicCounts = cfg.Tickets.LikesOnly
+	if v.tickets, err = cfg.Tickets.keyring(cfg); err != nil {
+		return nil, err
+	}
 	if cfg.hasTokens() {
+		cfg.Log = cfg.Log.With("keys_of", "tokens")
 		if v.tokens, err = newTokens(cfg); err != nil {
 			return nil, err
 		}
@@ -190,13 +208,8 @@ func (v *Verifier) Recognize(r *http.Request) (Caller, error) {
 		return Caller{}, invalid("the token has %d bytes: send one of at most %d", len(credential), maxCredential)
 	}
 	sum := sha256.Sum256([]byte(credential))
-	if name, is := v.servers[sum]; is {
-		return Caller{Server: name}, nil
-	}
-	if strings.HasPrefix(credential, readOnlyPrefix) {
-		if name, is := v.servers[readOnlyHash(credential)]; is {
-			return Caller{Reader: name}, nil
-		}
+	if holder, is := v.holder(credential, sum); is {
+		return holder, nil
 	}
 	switch {
 	case strings.Count(credential, ".") != 2:
@@ -206,4 +219,17 @@ func (v *Verifier) Recognize(r *http.Request) (Caller, error) {
 	}
 	viewer, err := v.tokens.viewer(r.Context(), credential, sum)
 	return Caller{Viewer: viewer}, err
+}
+
+// HolderOf returns the caller that has a server key or a read-only key, for a protocol without headers.
+func (v *Verifier) HolderOf(key string) (holder Caller, is bool) {
+	key = strings.TrimSpace(key)
+	return v.holder(key, sha256.Sum256([]byte(key)))
+}
+
+func (v *Verifier) holder(key string, sum digest) (holder Caller, is bool) {
+	if holder.Server, is = v.servers[sum]; !is && strings.HasPrefix(key, readOnlyPrefix) {
+		holder.Reader, is = v.servers[readOnlyHash(key)]
+	}
+	return holder, is
 }

@@ -51,12 +51,10 @@ func GuestFor(c Caller) string {
 // GuestToken returns a fresh token for a guest. It needs [Config.Guests]. The error is a [Refusal] if the site's
 // secret cannot be read.
 func (v *Verifier) GuestToken(ctx context.Context, guest string) (string, error) {
-	now, ring := time.Now(), v.tokens.site.keys
-	secrets := ring.current(ctx, now)
+	now := time.Now()
+	secrets := v.tokens.site.keys.await(ctx, now)
 	if secrets == nil {
-		if secrets, _ = ring.renewed(ctx); secrets == nil {
-			return "", errNoKeys
-		}
+		return "", errNoKeys
 	}
 	return sign(secrets.keys[0].Key,
 		map[string]any{"iss": guestIssuer, "aud": guestIssuer, "sub": guest, "exp": now.Add(guestLife).Unix()})

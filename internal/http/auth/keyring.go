@@ -56,6 +56,15 @@ func (k *keyring) current(ctx context.Context, now time.Time) *keySet {
 	return keys
 }
 
+// await is like current, but waits for a first read. It returns nil if that fails.
+func (k *keyring) await(ctx context.Context, now time.Time) *keySet {
+	keys := k.current(ctx, now)
+	if keys == nil {
+		keys, _ = k.renewed(ctx)
+	}
+	return keys
+}
+
 // renewed waits for a read, if one is running or may start. It returns the keys, and whether they are known
 // to be recent.
 func (k *keyring) renewed(ctx context.Context) (keys *keySet, recent bool) {
@@ -99,9 +108,9 @@ func (k *keyring) refresh(pause, afterFailure time.Duration) {
 	k.next = time.Now().Add(pause)
 	switch {
 	case err != nil && !k.failing:
-		k.log.Warn("cannot read the signing keys for tokens: only tokens with known keys are accepted", "err", err)
+		k.log.Warn("cannot read the signing keys: only what a known key has signed is accepted", "err", err)
 	case err == nil && k.failing:
-		k.log.Info("the signing keys for tokens can be read again")
+		k.log.Info("the signing keys can be read again")
 	}
 	k.failing = err != nil
 	close(k.reading)

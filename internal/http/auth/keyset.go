@@ -28,10 +28,11 @@ const (
 	minRSABits = 2048
 )
 
-// keySet holds the keys that verify tokens. It never changes.
+// keySet holds the keys that verify tokens, or those that verify tickets. It never changes.
 type keySet struct {
-	text string // from which the keys were parsed
-	keys []jose.JSONWebKey
+	text   string // from which the keys were parsed
+	keys   []jose.JSONWebKey
+	stamps []*stamp // of tickets; the first one signs
 }
 
 var errNoKey = errors.New("no signing key has the token's id and algorithm")
@@ -74,7 +75,7 @@ func (s secrets) keySet(source string) (*keySet, error) {
 	if len(s.First) < MinSecret || s.Second != "" && len(s.Second) < MinSecret {
 		return nil, fmt.Errorf("the secret for tokens is too short: use at least %d random bytes", MinSecret)
 	}
-	set := &keySet{source, []jose.JSONWebKey{{Key: []byte(s.First)}}}
+	set := &keySet{text: source, keys: []jose.JSONWebKey{{Key: []byte(s.First)}}}
 	if s.Second != "" {
 		set.keys = append(set.keys, jose.JSONWebKey{Key: []byte(s.Second)})
 	}

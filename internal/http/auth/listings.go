@@ -20,7 +20,7 @@ func (v *Verifier) GuardsRankings(l Listings, r *http.Request) bool {
 // PermitListing returns a [Refusal] unless a request has a server key or a read-only key.
 func (v *Verifier) PermitListing(l Listings, r *http.Request) error {
 	rule := "the page, the list of videos, the rankings and the site's history need a server key " +
-		"or a read-only key here (COUNTER_LISTINGS is private)"
+		"or a read-only key here (COUNTER_LISTINGS is private, as always if counts need tickets)"
 	if l == AutoListings {
 		rule = "rankings and the site's sums need a key" + v.orLocal() + ", unless COUNTER_LISTINGS is public"
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"distributed-counter/internal/http/auth"
+	"distributed-counter/likes"
 )
 
 // Error is an error for the client.
@@ -41,16 +42,20 @@ type Problem struct {
 	Title  string `json:"title"`
 	Status int    `json:"status"`
 	Detail string `json:"detail"`
+	// Refused has the videos of the request that lack a valid ticket.
+	Refused []likes.VideoID `json:"refused,omitempty"`
 }
 
 // WriteError answers with the [Error] or [auth.Refusal] that err wraps. The text of any other error is not for clients:
 // they get status 500 with the text 'otherwise'.
 func WriteError(w http.ResponseWriter, r *http.Request, err error, otherwise string) {
 	e := Error{Status: http.StatusInternalServerError, Detail: otherwise}
+	var refused []likes.VideoID
 	if wrapped, is := errors.AsType[Error](err); is {
 		e = wrapped
 	} else if refusal, is := errors.AsType[auth.Refusal](err); is {
 		e = Error{Status: refusal.Status, Detail: refusal.Detail}
+		refused = refusal.Videos
 		if refusal.Challenge != "" {
 			w.Header().Set("WWW-Authenticate", refusal.Challenge)
 		}
@@ -62,7 +67,7 @@ func WriteError(w http.ResponseWriter, r *http.Request, err error, otherwise str
 		Problem
 		Errors      []Item `json:"errors,omitempty"`
 		Unconfirmed []int  `json:"unconfirmed,omitempty"`
-	}{Problem{"about:blank", http.StatusText(e.Status), e.Status, e.Detail}, e.Items, e.Unconfirmed}))
+	}{Problem{"about:blank", http.StatusText(e.Status), e.Status, e.Detail, refused}, e.Items, e.Unconfirmed}))
 }
 
 // Warn adds the header Warning to the answer to a request that is accepted, although a part of it has no effect.

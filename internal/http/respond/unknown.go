@@ -2,6 +2,7 @@ package respond
 
 import (
 	"fmt"
+	"iter"
 	"net/http"
 	"net/url"
 	"slices"
@@ -14,16 +15,36 @@ const unknownWarning = "this route ignores the parameter "
 // labels are names that clients add on purpose, to bypass caches or to track links.
 var labels = []string{"", "t", "ts", "v", "cb", "nocache", "fbclid", "gclid"}
 
-// UnknownParameter returns the first parameter in a query that has a value, and none of the known names in any letter
-// case. It returns "" if there is none.
-func UnknownParameter(rawQuery string, known ...string) string {
-	for pair := range strings.SplitSeq(rawQuery, "&") {
-		name, value, _ := strings.Cut(pair, "=")
-		name, _ = url.QueryUnescape(name) // empty if it is malformed
-		name, _, _ = strings.Cut(strings.ToLower(strings.TrimSpace(name)), "[")
-		if value != "" && !slices.Contains(known, name) && !isLabel(name) {
-			return name
+// Parameters yields the parameters of a query that have a value. A name is in lower case, and lacks the brackets of
+// ids[0]. A value is still percent-encoded.
+func Parameters(rawQuery string) iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for pair := range strings.SplitSeq(rawQuery, "&") {
+			name, value, _ := strings.Cut(pair, "=")
+			name, _ = url.QueryUnescape(name) // empty if it is malformed
+			name, _, _ = strings.Cut(strings.ToLower(strings.TrimSpace(name)), "[")
+			if value != "" && !yield(name, value) {
+				return
+			}
 		}
+	}
+}
+
+// UnknownParameters yields those of the [Parameters] that have none of the known names, and are no labels.
+func UnknownParameters(rawQuery string, known ...string) iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for name, value := range Parameters(rawQuery) {
+			if !slices.Contains(known, name) && !isLabel(name) && !yield(name, value) {
+				return
+			}
+		}
+	}
+}
+
+// UnknownParameter returns the first of the [UnknownParameters], or "" if there is none.
+func UnknownParameter(rawQuery string, known ...string) string {
+	for name := range UnknownParameters(rawQuery, known...) {
+		return name
 	}
 	return ""
 }

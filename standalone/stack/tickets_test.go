@@ -1,0 +1,186 @@
+package stack_test
+
+import (
+	"encoding/json"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/http/auth"
+	"distributed-counter/internal/testing/race"
+	"distributed-counter/likes"
+	"distributed-counter/standalone/stack"
+)
+
+// operation is a request of one of the two OpenAPI documents.
+type operation struct {
+	name       string // as in strangersMay, but with the names of the variables
+	method     string
+	url        string // with {id}, {video} and {viewer}
+	parameters []string
+}
+
+func operations(t *testing.T, at stack.Place) (all []operation) {
+	t.Helper()
+	for server, base := range map[string]string{"API": at.API, "gateway": at.Page} {
+		var document struct {
+			Paths map[string]map[string]struct{ Parameters []struct{ Name, In string } }
+		}
+		_, body := ask(t, "GET", at.Page+"/docs/openapi-"+strings.ToLower(server)+".json")
+		if err := json.Unmarshal([]byte(body), &document); err != nil || len(document.Paths) == 0 {
+			t.Fatalf("the %s lists no routes: %v: %.200s", server, err, body)
+		}
+		for path, item := range document.Paths {
+			for method, described := range item {
+				op := operation{method: strings.ToUpper(method), url: base + path}
+				op.name = server + " " + op.method + " " + path
+				for _, p := range described.Parameters {
+					if p.In == "query" {
+						op.parameters = append(op.parameters, p.Name)
+					}
+				}
+				all = append(all, op)
+			}
+		}
+	}
+	return all
+}
+
+// usual returns the URL, which has a query, and the body of the operation's ordinary request for a video.
+func (op operation) usual(viewer, video, ticket string) (url, body string) {
+	url = strings.NewReplacer("{id}", video, "{video}", video, "{viewer}", viewer).Replace(op.url) + "?_=1"
+	switch op.name {
+	case "API POST /likes":
+		return url, `{"likes":[{"video":"` + video + `","ticket":"` + ticket + `"}]}`
+	case "API POST /erasures":
+		return url, `{"videos":["never-liked"]}`
+	case "API POST /guests":
+		body = `{"secret":"` + strings.Repeat("5", 32) + `","like":"` + video + `"}`
+	}
+	if slices.Contains(op.parameters, "ids") {
+		url += "&ids=" + video
+	}
+	if slices.Contains(op.parameters, "counts") {
+		url += "&counts=1"
+	}
+	if ticket != "" {
+		url += "&ticket=" + ticket
+	}
+	return url, body
+}
+
+// Every request needs a ticket, unless it is listed here with the status that a signed-in visitor gets.
+var withoutTickets = map[string]int{
+	"API DELETE /viewers/{viewer}/likes/{video}": 202,
+	"API DELETE /viewers/{viewer}":               202,
+	"gateway GET /config.json":                   200,
+	"gateway GET /whoami":                        200,
+	"gateway GET /replica":                       200,
+
+	// These need a key.
+	"API GET /videos/metadata":            403,
+	"gateway GET /videos/trending":        403,
+	"gateway GET /videos/trending/stream": 403,
+	"gateway GET /likes/history":          403,
+	"gateway GET /likes/sum":              403,
+}
+
+// openSite starts a site on which only tickets hold a visitor back. It returns the header of a server and of a user.
+func openSite(t *testing.T, environ ...string) (at stack.Place, server, user string) {
+	key, entry, _ := auth.NewServerKey("shop")
+	tokens := auth.Config{Issuer: "site", Audience: "likes", Secret: strings.Repeat("s", 32)}
+	token, err := tokens.Sign("ann", time.Now().Add(time.Hour))
+	if err != nil {
+		t.Fatal(err)
+	}
+	at, _ = startInMemory(t, small(t, t.TempDir(), append(environ, "COUNTER_API_KEYS="+entry, "COUNTER_ANONYMOUS=open",
+		"COUNTER_TOKEN_ISSUER=site", "COUNTER_TOKEN_AUDIENCE=likes", "COUNTER_TOKEN_SECRET="+tokens.Secret, "COUNTER_GUESTS=on")...))
+	server = "Authorization: Bearer " + key
+	decided(t, "GET", at.Page+"/videos/cat/likes", "", server)
+	return at, server, "Authorization: Bearer " + token
+}
+
+// decided repeats a request while the stack is too busy to decide.
+func decided(t *testing.T, method, url, body string, headers ...string) (status int, answer string) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		resp, answer := request(t, method, url, body, headers...)
+		if resp.StatusCode != http.StatusServiceUnavailable || time.Now().After(deadline) {
+			return resp.StatusCode, answer
+		}
+	}
+}
+
+func TestEveryRouteChecksTickets(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	tickets := auth.Tickets{Secret: strings.Repeat("t", 32)}
+	sign := func(video likes.VideoID, life time.Duration) string {
+		ticket, _ := tickets.Sign(video, time.Now().Add(life))
+		return ticket
+	}
+	at, server, user := openSite(t, "COUNTER_TICKET_SECRET="+tickets.Secret, "COUNTER_VIDEO_IDS=cat|dog")
+	unseen := maps.Clone(withoutTickets)
+	for _, op := range operations(t, at) {
+		send := func(viewer, video, ticket, header string) (int, string) {
+			url, body := op.usual(viewer, video, ticket)
+			return decided(t, op.method, url, body, header)
+		}
+		if status, answer := send("bob", "cat", "", server); status/100 != 2 {
+			t.Errorf("%s with a server key: %d %s", op.name, status, answer)
+		}
+		if want, listed := withoutTickets[op.name]; listed {
+			delete(unseen, op.name)
+			if status, answer := send("me", "cat", "", user); status != want {
+				t.Errorf("%s: %d %s, want %d", op.name, status, answer, want)
+			}
+			continue
+		}
+		if status, answer := send("me", "cat", sign("cat", time.Hour), user); status/100 != 2 {
+			t.Errorf("%s with a ticket: %d %s", op.name, status, answer)
+		}
+		// The video cat has likes, and the site has no video owl.
+		for _, ticketOf := range []func(likes.VideoID) string{
+			func(likes.VideoID) string { return "" },
+			func(likes.VideoID) string { return sign("dog", time.Hour) },
+			func(video likes.VideoID) string { return sign(video, -time.Second) },
+		} {
+			status, ofCat := send("me", "cat", ticketOf("cat"), user)
+			_, ofOwl := send("me", "owl", ticketOf("owl"), user)
+			if status != http.StatusForbidden || !strings.Contains(ofCat, `"refused":["cat"]`) || ofOwl != strings.ReplaceAll(ofCat, "cat", "owl") {
+				t.Errorf("%s with the ticket %q: %d %s and %s, want the same refusal", op.name, ticketOf("cat"), status, ofCat, ofOwl)
+			}
+		}
+	}
+	if len(unseen) > 0 {
+		t.Errorf("the documents lack %v", unseen)
+	}
+
+	// A guest's like moves to a user whose page has no ticket, and shows that user no count.
+	var guest struct{ Token, Receipt string }
+	_, answer := decided(t, "POST", at.API+"/guests?ticket="+sign("dog", time.Hour), `{"secret":"`+strings.Repeat("6", 32)+`","like":"dog"}`)
+	json.Unmarshal([]byte(answer), &guest)
+	list := at.Page + "/viewers/me/likes?after=" + guest.Receipt
+	var page struct{ Likes []struct{ Ticket string } }
+	_, answer = decided(t, "GET", list, "", "Authorization: Bearer "+guest.Token)
+	if json.Unmarshal([]byte(answer), &page); len(page.Likes) != 1 {
+		t.Fatalf("the guest's likes: %s", answer)
+	}
+	move := "?ticket=" + page.Likes[0].Ticket
+	for _, c := range []struct {
+		method, url, header string
+		want                int
+	}{
+		{"PUT", at.API + "/viewers/me/likes/dog" + move, user, 202},
+		{"POST", at.API + "/videos/dog/likes" + move, user, 403},
+		{"GET", at.Page + "/videos/dog/likes" + move, user, 403},
+		{"GET", list + "&counts=1", "Authorization: Bearer " + guest.Token, 403},
+	} {
+		if status, answer := decided(t, c.method, c.url, "", c.header); status != c.want {
+			t.Errorf("%s %s: %d %s, want %d", c.method, c.url, status, answer, c.want)
+		}
+	}
+}
