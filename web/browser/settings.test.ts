@@ -75,3 +75,21 @@ hidden('a private page opens with a server key, until the key is replaced', asyn
   await page.reload()
   await page.getByLabel('Server key').waitFor()
 })
+
+const ticketed = both({ COUNTER_TICKET_SECRET: 't'.repeat(32), COUNTER_LISTINGS: 'auto', COUNTER_API_KEYS: keys })
+
+ticketed('with tickets, a server key shows and sends likes, also without Socket.IO', async ({ here }) => {
+  const page = await here.visit()
+  await page.getByLabel('Server key').fill(key)
+  await page.keyboard.press('Enter')
+  await card(page, here.ids[1]!).getByRole('button', { name: /^Like/ }).click()
+  await eventually(() => total(page, here.ids[1]!)).toBe(1)
+
+  await page.route('**/socket.io/**', (route) => route.abort())
+  await page.routeWebSocket(/socket\.io/, (socket) => socket.close())
+  await page.reload()
+  await eventually(() => total(page, here.ids[1]!)).toBe(1)
+
+  await page.goto(`${here.origin}/v/${here.ids[1]}`)
+  expect(await page.getByLabel('Live count', { exact: true }).inputValue()).toContain('ticket="TICKET"')
+})

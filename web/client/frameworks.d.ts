@@ -4,6 +4,7 @@
 /** What a template can bind on <like-counter>. */
 export type LikeCounterProps = {
   video?: string | number | null | undefined
+  ticket?: string | null | undefined
   gateway?: string | URL | null | undefined
   total?: number | string | undefined
   compact?: boolean | undefined
@@ -13,6 +14,7 @@ export type LikeCounterProps = {
 /** What a template can bind on <like-button>. */
 export type LikeButtonProps = {
   video?: string | number | null | undefined
+  ticket?: string | null | undefined
   gateway?: string | URL | null | undefined
   /** A Viewer of 'like-counter/viewer'. */
   viewer?: { like(id: string): Promise<boolean> } | null | undefined
@@ -28,14 +30,16 @@ export type LikeButtonProps = {
   'failed-text'?: string | undefined
   'refused-text'?: string | undefined
   'signed-out-text'?: string | undefined
+  'ticket-text'?: string | undefined
 }
 
 type OnSignedOut = ((event: Event) => void) | undefined
 type OnLikeChange = ((event: CustomEvent<{ video: string; liked: boolean }>) => void) | undefined
+type OnTicketNeeded = ((event: CustomEvent<{ video: string }>) => void) | undefined
 type OnError = ((event: ErrorEvent) => void) | undefined
 
 /** The attributes that a framework allows on a <span>, with the elements' own event `error`. */
-type Attributes<Elements> = Omit<Elements extends { span: infer Span } ? Span : unknown, 'onerror' | 'onError'> & { onerror?: OnError }
+type Attributes<Elements> = Omit<Elements extends { span: infer Span } ? Span : unknown, 'onerror' | 'onError'> & { onerror?: OnError; onticketneeded?: OnTicketNeeded }
 type LikeCounterAttributes<Elements> = Attributes<Elements> & LikeCounterProps
 type LikeButtonAttributes<Elements> = Attributes<Elements> & LikeButtonProps & { onsignedout?: OnSignedOut; onlikechange?: OnLikeChange }
 
@@ -51,8 +55,8 @@ declare module 'react' {
 
 declare module 'vue' {
   interface GlobalComponents {
-    'like-counter': new () => { $props: LikeCounterProps & { onError?: OnError } & Record<string, unknown> }
-    'like-button': new () => { $props: LikeButtonProps & { onError?: OnError; onSignedout?: OnSignedOut; onLikechange?: OnLikeChange } & Record<string, unknown> }
+    'like-counter': new () => { $props: LikeCounterProps & { onError?: OnError; onTicketneeded?: OnTicketNeeded } & Record<string, unknown> }
+    'like-button': new () => { $props: LikeButtonProps & { onError?: OnError; onTicketneeded?: OnTicketNeeded; onSignedout?: OnSignedOut; onLikechange?: OnLikeChange } & Record<string, unknown> }
   }
 }
 

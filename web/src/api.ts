@@ -80,12 +80,13 @@ export class Api {
     if (id === '.' || id === '..') {
       return { is: 'refused', why: `no browser can address a video whose id is “${id}”`, again: undefined }
     }
+    const secret = this.#address.config.get().tickets && this.#key?.get()
     let answer: Response
     try {
       const url = `${this.#base()}/videos/${encodeURIComponent(id)}/likes`
       answer = await fetch(url, {
         method: back ? 'DELETE' : 'POST',
-        headers: { 'Idempotency-Key': `"${key}"` },
+        headers: { 'Idempotency-Key': `"${key}"`, ...(secret && { Authorization: `Bearer ${secret}` }) },
         keepalive: true,
         signal: AbortSignal.timeout(likeTimeout),
       })
@@ -99,8 +100,8 @@ export class Api {
       this.#ready()
       return { is: 'counted' }
     }
-    // This page has neither a key nor a token, so the API's advice to send one is of no use to a viewer.
-    if (answer.status === 401 && answer.headers.get('content-type') === 'application/problem+json') {
+    // This page has sent neither a key nor a token, so the API's advice to send one is of no use to a viewer.
+    if (!secret && answer.status === 401 && answer.headers.get('content-type') === 'application/problem+json') {
       void answer.body?.cancel().catch(() => undefined)
       const why = `only the site’s own servers may ${back ? 'take likes back' : 'send likes'} here (COUNTER_ANONYMOUS)`
       return { is: 'refused', why, again: undefined }

@@ -42,8 +42,8 @@ export class Fallback extends Gateway {
   #waiting: ((received: boolean) => void)[] = [] // callers of follow that wait for an answer
   #asking = false
 
-  constructor(url: string, config: Config, receiver: Receiver) {
-    super(url, config.maxRooms)
+  constructor(url: string, config: Config, receiver: Receiver, key?: string) {
+    super(url, config.maxRooms, key)
     this.#receiver = receiver
     const final = (payload: unknown) => this.#pushed(readFinal(payload), this.#final)
     const events = {

@@ -9,8 +9,8 @@ const byProxy = ({ status, redirected, headers }: Response, json: unknown): bool
   (status === 401 || status === 403 || (redirected && !json)) && !headers.get('content-type')?.includes('problem+json')
 
 /**
- * The key with which the page reads private listings; it never sends likes with it. The browser remembers a read-only
- * key. A server key can write, so only its tab keeps it.
+ * The key with which the page reads private listings and counts. It sends likes with it only if those need a ticket.
+ * The browser remembers a read-only key. A server key can write, so only its tab keeps it.
  */
 export class Key {
   readonly value = new Store(recall('session', 'key', String) ?? recall('local', 'key', String))

@@ -65,6 +65,7 @@ export class LiveCounts {
   readonly #looked = new Set<string>()
   readonly #changed = new Set<string>() // the videos with unpublished changes; the longest waiting video is first
   readonly #unconfirmed = new Set<string>() // the videos whose totals are from before the connection was lost
+  readonly #key: Store<string | undefined> | undefined
   #config: Config
   #socket: Socket | undefined
   #root = ''
@@ -79,7 +80,14 @@ export class LiveCounts {
   #fallsBack: ReturnType<typeof setTimeout> | undefined
   #probes: ReturnType<typeof setInterval> | undefined
 
-  constructor(config: Config, clock: Clock) {
+  /** `key` holds the key that stands for the videos' tickets. */
+  constructor(config: Config, clock: Clock, key?: Store<string | undefined>) {
+    this.#key = key
+    key?.subscribe(() => {
+      if (this.#config.tickets !== 'all') return
+      this.#endFallback()
+      this.#socket?.disconnect().connect()
+    })
     this.#config = config
     this.#clock = clock
     this.pulse.silentSince.subscribe(() => this.#reckon())
@@ -88,7 +96,8 @@ export class LiveCounts {
   /** Connects to the gateway at this address, which ends with a slash, and stays connected. */
   connect(root: string): void {
     const { origin, pathname } = new URL('socket.io/', root)
-    const socket = io(origin, { path: pathname, ...transports, ...reconnect })
+    const auth = (send: (payload: object) => void) => send({ key: this.#key?.get() })
+    const socket = io(origin, { path: pathname, auth, ...transports, ...reconnect })
     this.#socket = socket
     this.#root = root
     if (this.#probes === undefined) this.#probes = setInterval(() => this.#probe(), probeEvery)
@@ -285,7 +294,7 @@ export class LiveCounts {
       running: (live) => this.#running(live),
       final: (final) => this.#final(final),
       received: (ids) => this.#markReceived(ids),
-    })
+    }, this.#key?.get())
     fallback.way.subscribe(() => {
       this.#lostAt = fallback.way.get() ? undefined : this.#correctUntil(fallback.heardAt)
       this.#reckon()

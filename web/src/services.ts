@@ -38,8 +38,8 @@ export class Services {
   readonly clock = new Clock()
   readonly route = new Route(root())
   readonly address = new Address(this.route.of('list'), this.clock)
-  readonly live = new LiveCounts(this.address.config.get(), this.clock)
   readonly key = new Key(this.address)
+  readonly live = new LiveCounts(this.address.config.get(), this.clock, this.key.value)
   readonly api = new Api(this.address, this.key.value)
   readonly hearts = new Hearts((request) => this.api.like(request))
   /** This browser as a viewer, if anybody may name one. Otherwise, likes are anonymous and go through `hearts`. */

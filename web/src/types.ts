@@ -33,7 +33,8 @@ export type Video = { id: string; title: string; thumbnail?: string; link?: stri
  * The page's configuration from the gateway. `windows` is in the order of windowNames. `generator` is true if
  * there is a like generator, `demo` if processors add likes, `viewers` if viewers are on, and `openViewers` if anybody may name any viewer.
  * `anonymous` is set if COUNTER_ANONYMOUS restricts likes. `needsKey` is set if the whole page needs a key, and
- * `rankingsNeedKey` if at least the rankings and the overview do.
+ * `rankingsNeedKey` if at least the rankings and the overview do. `tickets` is set if likes need a ticket, and is
+ * 'all' if counts do too. The page has no tickets, and sends its key instead.
  */
 export type Config = {
   api: string
@@ -47,6 +48,7 @@ export type Config = {
   anonymous?: 'single' | 'off'
   needsKey?: true
   rankingsNeedKey?: true
+  tickets?: 'all' | 'likes'
 }
 export type WindowConfig = { event: string; ms: number }
 
@@ -108,7 +110,7 @@ export function readVideos(value: unknown): Video[] | undefined {
 }
 
 export function readConfig(value: unknown): Config | undefined {
-  const { api, live_event, windows, max_rooms, generator, demo, viewers, anonymous, listings } = members(value)
+  const { api, live_event, windows, max_rooms, generator, demo, viewers, anonymous, listings, tickets } = members(value)
   const read = windowNames.map((name) => {
     const found = Array.isArray(windows) ? windows.find((w) => members(w)['name'] === name) : undefined
     const { event, ms } = members(found)
@@ -127,6 +129,7 @@ export function readConfig(value: unknown): Config | undefined {
     ...((anonymous === 'single' || anonymous === 'off') && { anonymous }),
     ...(listings === 'private' && { needsKey: true }),
     ...(isText(listings) && { rankingsNeedKey: true }),
+    ...((tickets === 'all' || tickets === 'likes') && { tickets }),
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, expect, vi } from 'vitest'
 import type { LikeCounter, Likes, Listener } from '../client/src/index'
+import { Tickets } from '../client/src/tickets'
 import { Viewer, type LikeState, type ViewerOptions } from '../client/src/viewer'
 
 export const signed = (claims: object) => `h.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.s`
@@ -123,7 +124,7 @@ afterEach(() => {
 /** Returns a tab with a button for the video 'cat'. `count` sends the tab a live total. */
 export function open(options: ViewerOptions = { token: () => tokenOf('ann') }) {
   const listeners: Listener[] = []
-  const counter = { followTotals: (_: unknown, listener: Listener) => (listeners.push(listener), () => undefined) } as unknown as LikeCounter
+  const counter = { tickets: new Tickets(), followTotals: (_: unknown, listener: Listener) => (listeners.push(listener), () => undefined) } as unknown as LikeCounter
   const viewer = new Viewer({ gateway: 'http://likes.example/', counter, ...options })
   const states: LikeState[] = []
   viewer.follow('cat', (state) => states.push(state))

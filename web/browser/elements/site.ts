@@ -124,8 +124,8 @@ class Site {
   }
 
   /** Repeats a viewer's like until it is accepted, because a slow disk or machine can cause the status 503 at any time. */
-  async like(user: string, id = this.id): Promise<void> {
-    await eventually(async () => (await this.#ask(ports.api, `/viewers/me/likes/${id}`, user, 'PUT')).status).toBe(202)
+  async like(user: string, id = this.id, ticket = ''): Promise<void> {
+    await eventually(async () => (await this.#ask(ports.api, `/viewers/me/likes/${id}?ticket=${ticket}`, user, 'PUT')).status).toBe(202)
   }
 
   async likesOf(user: string): Promise<string[]> {

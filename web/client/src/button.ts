@@ -12,6 +12,7 @@ declare global {
   }
   interface GlobalEventHandlersEventMap {
     likechange: CustomEvent<LikeChange>
+    ticketneeded: CustomEvent<{ video: string }>
   }
 }
 

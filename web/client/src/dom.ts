@@ -3,6 +3,7 @@
 import { attempt } from './attempt.js'
 import { heart } from './heart.js'
 import type { VideoId } from './ids.js'
+import { isOfTicket } from './like-error.js'
 import { logOnce } from './log.js'
 
 /** HTMLElement, or Object outside a browser, for example in server-side rendering. */
@@ -121,6 +122,15 @@ export function whileVisible(host: HTMLElement, begin: () => () => void): () => 
     watchers.delete(host)
     watcher(false)
   }
+}
+
+/** Sets or removes the attribute `needs-ticket`. Fires `ticketneeded` if the error is a new one of that kind. */
+export function markTicket(host: HTMLElement, error: Error | undefined, before: Error | undefined): void {
+  reflect(host, 'needs-ticket', isOfTicket(error) ? '' : null)
+  if (!isOfTicket(error) || error === before) return
+  const detail = { video: host.getAttribute('video') }
+  // A listener may set the new ticket at once.
+  queueMicrotask(() => host.dispatchEvent(new CustomEvent('ticketneeded', { bubbles: true, composed: true, detail })))
 }
 
 /** Sets the attribute `error` and fires the event `error`, which is logged with any advice unless a listener calls preventDefault. */

@@ -7,6 +7,9 @@ const LikeCounterElement = define('like-counter', Own)
 type LikeCounterElement = Own
 
 declare global {
+  interface GlobalEventHandlersEventMap {
+    ticketneeded: CustomEvent<{ video: string }>
+  }
   interface HTMLElementTagNameMap {
     'like-counter': LikeCounterElement
   }

@@ -1,6 +1,7 @@
 import { Backoff } from './backoff.js'
 import { validIds, type ErrorListener, type VideoIds } from './ids.js'
 import { Stream } from './stream.js'
+import type { Tickets } from './tickets.js'
 import type { Freshness } from './types.js'
 
 /** A video's likes of all time. `total` is below zero if more likes were taken back than sent. */
@@ -19,6 +20,7 @@ export type Source<T> = {
   counts: (ids: readonly string[], failed: ErrorListener, uncached: boolean) => Promise<News<T>>
   /** For how many milliseconds an answer may have been in caches, unless it is `uncached`. */
   cachedFor: number
+  tickets: Tickets
   events: Record<string, (data: never) => News<T>>
   /** Returns as many ids from the start of the list as one stream can carry. */
   streamable: (ids: readonly string[]) => readonly string[]
@@ -29,8 +31,8 @@ export type Source<T> = {
 /** One call of `follow`. `told` has the ids for which `failed` was called. */
 type Follower<T> = { changed: (likes: T) => void; failed: ErrorListener; told: Set<string>; live: boolean }
 
-/** The video's counts are at least as new as the time `heard`. */
-type Video<T> = { likes: T | undefined; followers: Set<Follower<T>>; heard: number }
+/** The video's counts are at least as new as the time `heard`. `cutOff` is set if they have waited for a ticket since. */
+type Video<T> = { likes: T | undefined; followers: Set<Follower<T>>; heard: number; cutOff?: boolean }
 
 const gather = 100 // milliseconds that a change of the preferred videos waits for more changes
 const reopenEvery = 5000 // milliseconds between two changes of the stream, at least
@@ -46,7 +48,8 @@ export class Following<T extends Total> {
   readonly #backoff = new Backoff()
   readonly #asking = new Set<string>()
   readonly #preferred = new Set<{ id: string }>()
-  #streamed: ReadonlySet<string> = new Set()
+  #streamed = new Set<string>()
+  #sent = new Map<string, string | undefined>() // the tickets in the stream's URL
   #reopenAt = 0
   #chooses: ReturnType<typeof setTimeout> | undefined
   #stale = false
@@ -58,11 +61,20 @@ export class Following<T extends Total> {
       wanted: () => this.#wanted,
       begin: () => this.#begin(),
       end: () => this.end(),
-      url: () => (this.#streamed.size > 0 ? gateway.url([...this.#streamed]) : undefined),
-      events: Object.fromEntries(Object.entries(gateway.events).map(([name, read]) => [name, (data: never) => this.#take(read(data))])),
+      url: () => {
+        this.#sent = new Map([...this.#streamed].map((id) => [id, gateway.tickets.of(id)]))
+        return this.#streamed.size > 0 ? gateway.url([...this.#streamed]) : undefined
+      },
+      events: {
+        ...Object.fromEntries(Object.entries(gateway.events).map(([name, read]) => [name, (data: never) => this.#take(read(data))])),
+        ticket_expired: ({ videos }: { videos: string[] }) => {
+          for (const id of videos) gateway.tickets.refuse(id, this.#sent.get(id), 'it has expired', true)
+        },
+      },
       silent: () => this.fresh(true),
       poll: () => this.#poll((id) => !this.#stream.works || !this.#streamed.has(id)),
     })
+    gateway.tickets.listen((id) => this.#ticketChanged(id))
   }
 
   /** Without `live`, a video is read only until its counts are known. */
@@ -76,6 +88,7 @@ export class Following<T extends Total> {
       this.#videos.set(id, video)
       if (video.likes) changed(video.likes)
       video.followers.add(follower)
+      if (this.#gateway.tickets.hides(id)) reports.push(setTimeout(() => this.#ticketChanged(id)))
     }
     this.#stream.update()
     return () => {
@@ -93,6 +106,24 @@ export class Following<T extends Total> {
     this.#preferred.add(preference)
     this.#chooseIn(gather)
     return () => void this.#preferred.delete(preference)
+  }
+
+  /** Stops asking for a video that needs a new ticket, and goes on once it has one. */
+  #ticketChanged(id: string): void {
+    const { tickets } = this.#gateway
+    const video = this.#videos.get(id)
+    // The next stream gets the new ticket, or else must leave the video out.
+    if (tickets.hides(id) || tickets.of(id) !== this.#sent.get(id)) this.#streamed.delete(id)
+    if (!video) return
+    if (tickets.hides(id)) {
+      video.cutOff = true
+      if (video.likes) this.#change(video, video.likes)
+    }
+    for (const follower of [...video.followers]) {
+      if (tickets.hides(id)) tell(follower, tickets.errorOf(id)!, id)
+      else follower.told.delete(id)
+    }
+    this.#stream.update()
   }
 
   #begin(): void {
@@ -132,23 +163,24 @@ export class Following<T extends Total> {
   }
 
   get #wanted(): boolean {
-    return [...this.#videos.values()].some((video) => isLive(video) || !video.likes)
+    return this.#ids((video) => isLive(video) || isUnknown(video)).length > 0
   }
 
+  /** Returns the chosen videos, except those that wait for a ticket. */
   #ids(chosen: (video: Video<T>, id: string) => boolean): string[] {
-    return [...this.#videos].flatMap(([id, video]) => (chosen(video, id) ? [id] : []))
+    return [...this.#videos].flatMap(([id, video]) => (!this.#gateway.tickets.hides(id) && chosen(video, id) ? [id] : []))
   }
 
   /** Requests the live counts that are `missed`, and all unknown ones: a stream may omit videos without likes. */
   #poll(missed: (id: string) => boolean): void {
-    const ids = this.#ids((video, id) => !this.#asking.has(id) && (!video.likes || (isLive(video) && missed(id))))
+    const ids = this.#ids((video, id) => !this.#asking.has(id) && (isUnknown(video) || (isLive(video) && missed(id))))
     // A stream does not repeat what it sent before a video was followed again, so it would not correct a cached answer.
     void this.read(ids, this.#stream.works && ids.some((id) => this.#streamed.has(id)))
   }
 
   /** Requests counts, and reports whether they came and are not stale. */
   async read(ids: readonly string[], uncached: boolean): Promise<boolean> {
-    if (ids.length === 0 || this.#backoff.waits) return false
+    if (ids.every((id) => this.#gateway.tickets.hides(id)) || this.#backoff.waits) return false
     const since = Date.now() - (uncached ? 0 : this.#gateway.cachedFor)
     const answers = this.#answers
     for (const id of ids) this.#asking.add(id)
@@ -158,7 +190,7 @@ export class Following<T extends Total> {
       this.#answers++
       this.#take(news, since)
       if (!this.#wanted) this.#stream.update()
-      return !news.stale
+      return !news.stale && !ids.some((id) => this.#gateway.tickets.hides(id))
     } catch (error) {
       this.#backoff.failed(error)
       // If another request has succeeded meanwhile, none may follow that would end the staleness.
@@ -177,6 +209,7 @@ export class Following<T extends Total> {
       const video = this.#videos.get(likes.id)
       if (!video || (video.heard >= (since ?? Infinity) && video.heard <= Date.now())) continue // a clock may be set back
       video.heard = since ?? Date.now()
+      video.cutOff &&= this.#gateway.tickets.hides(likes.id)
       this.#change(video, likes)
     }
   }
@@ -203,12 +236,14 @@ export class Following<T extends Total> {
   }
 
   #change(video: Video<T>, next: Omit<T, 'stale'>): void {
-    const likes = this.shown({ ...next, stale: this.#stale } as T)
+    const likes = this.shown({ ...next, stale: this.#stale || !!video.cutOff } as T)
     if (JSON.stringify(likes) === JSON.stringify(video.likes)) return
     video.likes = likes
     for (const { changed } of [...video.followers]) changed(likes)
   }
 }
+
+const isUnknown = <T>({ likes, cutOff }: Video<T>): boolean => !likes || !!cutOff
 
 const isLive = <T>({ followers }: Video<T>): boolean => [...followers].some(({ live }) => live)
 

@@ -14,10 +14,10 @@ export const guest = '\0guest'
 /** `since` is when the token came, and `receipt` is that of the guest's last write. */
 type Pass = { token: string; since: number; receipt?: string | undefined }
 type Admission = Omit<Pass, 'since'>
-type Page = { likes: { id: string }[]; cursor?: string; stale: boolean }
+type Page = { likes: { id: string; ticket?: string }[]; cursor?: string; stale: boolean }
 
 /** Gives a like to the present viewer, and reports whether that viewer has it. */
-export type Take = (id: string) => Promise<boolean>
+export type Take = (id: string, ticket: string | undefined) => Promise<boolean>
 
 const renewAfter = 86_400_000 // milliseconds; a guest who comes by during a rotation of the site's secret gets the new one
 
@@ -58,7 +58,7 @@ export class Guest {
     }
     if (!this.#secret && !this.#shelf.set('secret', newSecret())) throw new LikeError('failed', "the browser's storage is full")
     // A like waits for no other request, since the page may be gone by then.
-    if (like || !this.#admitting) this.#admitting = this.#admit(like).finally(() => (this.#admitting = undefined))
+    if (like || !this.#admitting) this.#admitting = this.#admit(like, undefined, like && /\?.*/.exec(path)?.[0]).finally(() => (this.#admitting = undefined))
     const { token, receipt } = await this.#admitting
     return like ? ({ receipt } as T) : this.#send('pass', token, method, path)
   }
@@ -99,8 +99,8 @@ export class Guest {
       if (likes.length === 0 && stale) throw new LikeError('failed', "the guest's likes may be out of date", 0)
       if (likes.length === 0) break
       let stays = false
-      for (const { id } of likes) {
-        if (await take(id)) await request('DELETE', pathOf(id))
+      for (const { id, ticket } of likes) {
+        if (await take(id, ticket)) await request('DELETE', pathOf(id))
         else stays = true
       }
       if (stays && !cursor) return
@@ -112,9 +112,10 @@ export class Guest {
     if (name === 'pass') this.#shelf.set('secret')
   }
 
-  async #admit(like?: string, token?: string): Promise<Admission> {
+  /** `query` has the ticket of the like. */
+  async #admit(like?: string, token?: string, query = ''): Promise<Admission> {
     const [secret, before] = [this.#secret, this.#pass()]
-    const answer = await this.#site.send<Admission>('POST', '/guests', token, secret ? { secret, like } : undefined)
+    const answer = await this.#site.send<Admission>('POST', `/guests${query}`, token, secret ? { secret, like } : undefined)
     const [old, id] = [this.#pass(), holder(answer.token)]
     if (old && old.token !== before?.token && !answer.receipt) return { token: old.token } // another request was faster
     const same = old && holder(old.token) === id

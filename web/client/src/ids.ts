@@ -50,12 +50,16 @@ export function raise(error: Error): never {
 /** The ids in one request may take at most this many characters, because proxies refuse URLs of 8 KiB. */
 const longest = 7000
 
+/** Returns the ticket of a video, if it has one. */
+type TicketOf = (id: string) => string | undefined
+
 /** Splits ids into groups that fit into one request each. */
-export function grouped(ids: readonly string[], atOnce: number): string[][] {
+export function grouped(ids: readonly string[], atOnce: number, ticketOf?: TicketOf): string[][] {
+  const ticketed = ids.some((id) => ticketOf?.(id))
   const all: string[][] = []
   let length = Infinity
   for (const id of ids) {
-    const more = encoded(id).length + (id.includes(',') ? '&id=' : ',').length
+    const more = encoded(id).length + (id.includes(',') ? '&id=' : ',').length + (ticketed ? encoded(ticketOf!(id) ?? '').length + 1 : 0)
     if (length + more > longest || all.at(-1)!.length === atOnce) {
       all.push([])
       length = 0
@@ -70,8 +74,12 @@ export function grouped(ids: readonly string[], atOnce: number): string[][] {
 const encoded = (id: string): string => encodeURIComponent(id).replaceAll("'", '%27')
 
 /** Returns the query that names these videos. A comma would be ambiguous in `ids`, so such an id goes into `id`. */
-export function listed(ids: readonly string[]): string {
-  const plain = ids.filter((id) => !id.includes(',')).map(encoded)
-  const single = ids.filter((id) => id.includes(',')).map((id) => `id=${encoded(id)}`)
-  return [...(plain.length > 0 ? [`ids=${plain.join(',')}`] : []), ...single].join('&')
+export function listed(ids: readonly string[], ticketOf?: TicketOf): string {
+  const [plain, single] = [ids.filter((id) => !id.includes(',')), ids.filter((id) => id.includes(','))]
+  const tickets = [...plain, ...single].map((id) => encoded(ticketOf?.(id)?.replaceAll(',', ' ') ?? '')) // a comma would shift the rest
+  return [
+    ...(plain.length > 0 ? [`ids=${plain.map(encoded).join(',')}`] : []),
+    ...single.map((id) => `id=${encoded(id)}`),
+    ...(tickets.some(Boolean) ? [`ticket=${tickets.join(',')}`] : []),
+  ].join('&')
 }

@@ -17,6 +17,7 @@ export class LikeCounter extends Gateway {
   readonly #following = new FollowingWindows({
     counts: (ids, failed) => this.#running(ids, failed),
     cachedFor: 0,
+    tickets: this.tickets,
     events: countEvents,
     streamable: (ids) => this.groups(ids)[0] ?? [],
     url: (ids) => this.stream(ids),
@@ -24,6 +25,7 @@ export class LikeCounter extends Gateway {
   readonly #totals = new Following<Total>({
     counts: (ids, failed, uncached) => this.#readTotals(ids, failed, uncached),
     cachedFor: 5000, // in a proxy, and then in the browser
+    tickets: this.tickets,
     events: { ...countEvents, totals: videosOf },
     streamable: (ids) => this.groups(ids)[0] ?? [],
     url: (ids) => (this.#hasTotals ? this.stream(ids, 'totals') : this.stream(ids)),
@@ -38,7 +40,8 @@ export class LikeCounter extends Gateway {
    * All videos that one LikeCounter follows share one connection.
    *
    * `failed` is called once for each id that is not valid, and for each video whose first counts cannot be read; the
-   * client keeps asking for the latter. Other videos are not affected. By default, the error goes to the console.
+   * client keeps asking for the latter. It is also called when a video needs a new ticket, and the error's `kind` is then
+   * 'ticket'. Other videos are not affected. By default, the error goes to the console.
    */
   follow(ids: VideoIds, changed: Listener, failed = log): () => void {
     return this.#following.follow(ids, changed, failed)

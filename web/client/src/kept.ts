@@ -88,7 +88,7 @@ export class Recents {
 }
 
 /** A click that is not written yet. `who` is missing if the click came before the page knew its viewer, and `left` is when that page was left. */
-export type Unsent = { who?: string | undefined; id: string; click: Click; left?: number }
+export type Unsent = { who?: string | undefined; id: string; click: Click; ticket?: string | undefined; left?: number }
 
 const nextPage = 10_000 // milliseconds for which a click without a viewer passes to the viewer of the next page
 
@@ -119,7 +119,7 @@ export class Outbox {
   }
 }
 
-type Pair = Pick<Unsent, 'who' | 'id'>
+type Pair = Pick<Unsent, 'who' | 'id' | 'ticket'>
 
 /** The watches for late writes, which all tabs share. They are not in the outbox, whose clicks every page sends again. */
 export class Watches {

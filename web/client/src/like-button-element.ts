@@ -1,5 +1,5 @@
 import { defaultViewerOf, isDefault } from './default-viewers.js'
-import { draw, Element, heartIcon, idOf, isOff, isOn, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, Element, heartIcon, idOf, isOff, isOn, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeError, LikeErrorKind } from './like-error.js'
 import { logOnce } from './log.js'
@@ -34,6 +34,7 @@ const texts: Record<LikeErrorKind | 'delayed', string> = {
   failed: 'Not saved. Try again.',
   refused: 'This like was not counted.',
   'signed-out': 'Sign in to like.',
+  ticket: 'Reload the page to like.',
 }
 
 type Parts = Record<'label' | 'count', HTMLElement> & { button: HTMLButtonElement; heart: SVGElement; message: Message }
@@ -57,12 +58,13 @@ export type LikeChange = { video: string; liked: boolean }
 
 /**
  * <like-button video="cat"> lets a viewer like a video once, and shows its likes. It starts from the attributes
- * `pressed` and `total`, and has `pressed`, `pending`, `delayed`, `stale`, `signed-out` and `error` while they apply.
- * A confirmed click fires `likechange`. A click without a signed-in user fires `signedout`.
+ * `pressed` and `total`, and has `pressed`, `pending`, `delayed`, `stale`, `signed-out`, `needs-ticket` and `error` while
+ * they apply. A confirmed click fires `likechange`, a click without a signed-in user `signedout`, and a refused
+ * `ticket` fires `ticketneeded`.
  */
 export class LikeButtonElement extends Element {
-  static readonly observedAttributes = ['video', 'gateway', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
-    'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'error', 'disabled', 'tabindex']
+  static readonly observedAttributes = ['video', 'ticket', 'gateway', 'count', 'live', 'label', 'subject', 'total', 'compact', 'lang',
+    'pressed', 'pending', 'delayed', 'stale', 'signed-out', 'needs-ticket', 'error', 'disabled', 'tabindex']
   /** Lets the browser apply `disabled`, <fieldset disabled> and <label>. The button gives its form no value. */
   static readonly formAssociated = true
   #viewer: Viewer | null | undefined
@@ -112,6 +114,15 @@ export class LikeButtonElement extends Element {
     reflect(this, 'video', id)
   }
 
+  /** The attribute `ticket`. */
+  get ticket(): string | null {
+    return this.getAttribute('ticket')
+  }
+
+  set ticket(ticket: string | null | undefined) {
+    reflect(this, 'ticket', ticket)
+  }
+
   /** The attribute `gateway`. */
   get gateway(): string | null {
     return this.getAttribute('gateway')
@@ -148,7 +159,7 @@ export class LikeButtonElement extends Element {
   setCustomValidity(_message: string): void {}
 
   connectedCallback(): void {
-    upgrade(this, ['video', 'gateway', 'viewer', 'disabled'])
+    upgrade(this, ['video', 'ticket', 'gateway', 'viewer', 'disabled'])
     this.#parts ??= this.#draw()
     connected.add(this)
     this.#update()
@@ -236,7 +247,7 @@ export class LikeButtonElement extends Element {
     this.formDisabledCallback()
     this.#show(same ? this.#state : initial)
     if (id !== undefined && viewer) {
-      this.#stop = viewer.follow(id, (state) => this.#show(state), { count, live: !isOff(this, 'live'), initial })
+      this.#stop = viewer.follow(id, (state) => this.#show(state), { count, live: !isOff(this, 'live'), initial, ticket: this.ticket })
       if (count) this.#unwatch = whileVisible(this, () => viewer.counter.prefer(id))
     }
     stop?.() // only now, so that the counts of the same video are kept
@@ -257,6 +268,7 @@ export class LikeButtonElement extends Element {
     this.#showing = true
     for (const [name, on] of Object.entries({ pressed: liked, pending, delayed, stale, 'signed-out': signedOut })) reflect(this, name, on ? '' : null)
     reflect(this, 'error', error?.message)
+    markTicket(this, error, last.error)
     if (!this.hasAttribute('tabindex')) this.tabIndex = 0 // a dialog's focus trap does not look into shadow roots
     this.#showing = false
     const flipped = !liked !== !last.liked

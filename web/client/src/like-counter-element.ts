@@ -1,5 +1,5 @@
 import { counterOf } from './counters.js'
-import { draw, Element, heartIcon, idOf, isOff, languageOf, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
+import { draw, Element, heartIcon, idOf, isOff, languageOf, markTicket, part, reflect, report, totalOf, upgrade, whileVisible, written } from './dom.js'
 import type { VideoId } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { isAstray, noGateway } from './no-gateway.js'
@@ -23,11 +23,12 @@ const missesGateway = ({ cause, name }: Error): boolean => (cause instanceof Res
  * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While the number may
  * be out of date, the element has the attribute `stale`. If there is no number to show, the attribute `error` has the
  * reason, and the element fires the event `error`, which is logged unless a listener calls preventDefault.
+ * While it needs a new `ticket`, it has the attribute `needs-ticket`, and it fires `ticketneeded` when that begins.
  * It starts from the number in the attribute `total`. With live="off", it reads the number once.
  * Screen readers say `label` after the number, or the attribute for the number's plural form, such as `label-one`.
  */
 export class LikeCounterElement extends Element {
-  static readonly observedAttributes = ['video', 'gateway', 'live', 'total', 'compact', 'lang', 'stale', 'error',
+  static readonly observedAttributes = ['video', 'ticket', 'gateway', 'live', 'total', 'compact', 'lang', 'stale', 'error',
     'label', 'label-zero', 'label-one', 'label-two', 'label-few', 'label-many']
   /** Returns the gateway's URL for an element that has no attribute `gateway`; '' means the page's own origin. */
   static gatewayOf: (element: Element) => string = () => ''
@@ -47,6 +48,15 @@ export class LikeCounterElement extends Element {
     reflect(this, 'video', id)
   }
 
+  /** The attribute `ticket`. */
+  get ticket(): string | null {
+    return this.getAttribute('ticket')
+  }
+
+  set ticket(ticket: string | null | undefined) {
+    reflect(this, 'ticket', ticket)
+  }
+
   /** The attribute `gateway`. */
   get gateway(): string | null {
     return this.getAttribute('gateway')
@@ -57,7 +67,7 @@ export class LikeCounterElement extends Element {
   }
 
   connectedCallback(): void {
-    upgrade(this, ['video', 'gateway'])
+    upgrade(this, ['video', 'ticket', 'gateway'])
     if (!this.shadowRoot) draw(this, look, heartIcon(), part('span', 'count'), document.createElement('i'))
     this.#follow()
   }
@@ -71,6 +81,7 @@ export class LikeCounterElement extends Element {
     if (name === 'total') this.#given = totalOf(value)
     if (!this.#stop) return
     if (name === 'video' || name === 'gateway' || name === 'live') this.#follow()
+    else if (name === 'ticket') this.#offerTicket()
     else if (value !== old) this.#show(this.#state) // a framework may have reset `stale` or `error`
   }
 
@@ -81,6 +92,7 @@ export class LikeCounterElement extends Element {
     const counter = counterOf(gateway)
     const last = this.#followed
     this.#followed = { id, counter }
+    this.#offerTicket()
     if (last.id !== undefined && id !== last.id) this.#given = undefined
     this.#show(id === last.id && counter === last.counter ? this.#state : {}) // a moved element keeps its number
     const stop = counter.followTotals(id === undefined ? [] : [id], (likes) => this.#show(likes), (error) => {
@@ -94,7 +106,16 @@ export class LikeCounterElement extends Element {
     }
   }
 
+  /** Waits until the page has made all its changes, since it may write the ticket of the next video before its id. */
+  #offerTicket(): void {
+    queueMicrotask(() => {
+      const { id, counter } = this.#followed
+      if (id !== undefined) counter!.setTicket(id, this.ticket)
+    })
+  }
+
   #show(state: State): void {
+    markTicket(this, state.error, this.#state.error)
     const { total = this.#given, stale, error } = (this.#state = state)
     const [count, word] = this.shadowRoot!.querySelectorAll('span, i')
     count!.textContent = written(this, total)

@@ -1,8 +1,9 @@
 /**
  * Why a viewer's request had no effect. 'signed-out': the site has no token. 'refused': the like was stored but not
- * counted, for example at the viewer's limit. 'failed': anything else.
+ * counted, for example at the viewer's limit. 'ticket': the video's ticket is missing, wrong or expired.
+ * 'failed': anything else.
  */
-export type LikeErrorKind = 'signed-out' | 'refused' | 'failed'
+export type LikeErrorKind = 'signed-out' | 'refused' | 'ticket' | 'failed'
 
 /** The error of a Viewer. Its message is for developers, not for viewers. */
 export class LikeError extends Error {
@@ -21,3 +22,6 @@ export class LikeError extends Error {
     this.status = status
   }
 }
+
+/** Reports whether an error says that a video needs a new ticket. */
+export const isOfTicket = (error: Error | undefined): boolean => (error as LikeError | undefined)?.kind === 'ticket'

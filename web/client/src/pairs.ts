@@ -2,6 +2,7 @@ import { listed } from './ids.js'
 import { LikeError } from './like-error.js'
 import { pathOf } from './requests.js'
 import type { Session } from './session.js'
+import { ticketQuery } from './tickets.js'
 
 const longestMove = 3_600_000 // milliseconds for which a gateway may still come to the Kafka cluster of a receipt
 
@@ -28,8 +29,9 @@ export class Pairs {
   }
 
   /** Likes or unlikes a video, or without `id` erases the viewer. Returns the receipt. */
-  async write(method: 'PUT' | 'DELETE', id?: string): Promise<string> {
-    const { receipt } = await this.#session.request<{ receipt: unknown }>(method, id ? pathOf(id) : '', method === 'PUT' ? id : undefined)
+  async write(method: 'PUT' | 'DELETE', id?: string, ticket?: string): Promise<string> {
+    const like = method === 'PUT' ? id : undefined
+    const { receipt } = await this.#session.request<{ receipt: unknown }>(method, id ? pathOf(id) + ticketQuery(like && ticket) : '', like)
     if (typeof receipt !== 'string') throw new LikeError('failed', 'the answer of the API has no receipt')
     return this.keep(receipt)
   }

@@ -9,19 +9,26 @@ export type { LikeButtonProps, LikeCounterProps } from '../frameworks.js'
 /** The LikeCounter that the hooks use. By default, it reads from the gateway at the page's own origin. */
 export const LikeCounterContext = createContext(new LikeCounter())
 
+/** `failed` is that of LikeCounter.follow. `tickets` has the videos' tickets, by id. */
+export type LikesOptions = { failed?: ErrorListener; tickets?: Readonly<Record<string, string | null | undefined>> }
+
 /**
  * Returns the likes of videos in the order of the ids, and redraws when they change. An entry is undefined until that
- * video's likes are known. `failed` is that of LikeCounter.follow.
+ * video's likes are known. The second argument may also be `failed` alone.
  * Example: const [cat, dog] = useLikes(['cat', 'dog'])
  */
-export function useLikes(ids: VideoIds, failed: ErrorListener = (error) => console.error(error)): readonly (Likes | undefined)[] {
+export function useLikes(ids: VideoIds, options: LikesOptions | ErrorListener = {}): readonly (Likes | undefined)[] {
+  const { failed = (error) => console.error(error), tickets }: LikesOptions = typeof options === 'function' ? { failed: options } : options
   const counter = useContext(LikeCounterContext)
   const [known, setKnown] = useState<ReadonlyMap<string, Likes>>(new Map())
   const list = listOf(ids)
   const names = list.map(String)
   // The arguments may be new in each render. The subscription changes only with the ids.
   const newest = useRef({ list, failed })
-  useEffect(() => void (newest.current = { list, failed }))
+  useEffect(() => {
+    newest.current = { list, failed }
+    for (const [id, ticket] of Object.entries(tickets ?? {})) counter.setTicket(id, ticket)
+  })
   useEffect(() => {
     const changed = (likes: Likes) => setKnown((all) => new Map(all).set(likes.id, likes))
     return counter.follow(newest.current.list, changed, (error, id) => newest.current.failed(error, id))
@@ -50,10 +57,12 @@ export function useTrending({ window, limit, tz, from, to, prefix }: TrendingQue
 
 /**
  * Returns what a like button shows, and redraws when that changes. `toggle` does nothing for a viewer who is signed
- * out, and its failures arrive in `error`. `initial` is what the server knew; it is shown until the counter answers.
+ * out, and its failures arrive in `error`. `liked` and `total` are what the server knew; they are shown until the
+ * counter answers. `ticket` is the video's ticket.
  * Example: const { liked, total, toggle } = useLikeButton(viewer, 'cat')
  */
-export function useLikeButton(viewer: Viewer, id: VideoId, initial: InitialState = {}): LikeState & { toggle: () => void } {
+export function useLikeButton(viewer: Viewer, id: VideoId, { ticket, ...initial }: InitialState & { ticket?: string | null | undefined } = {}): LikeState & { toggle: () => void } {
+  useEffect(() => viewer.counter.setTicket(id, ticket), [viewer, id, ticket])
   const [known, setKnown] = useState<{ viewer: Viewer; id: VideoId; state: LikeState }>()
   useEffect(() => viewer.follow(id, (state) => setKnown({ viewer, id, state }), { initial }), [viewer, id])
   const state = known?.viewer === viewer && known.id === id ? known.state : { ...unknown, liked: initial.liked, total: initial.total }

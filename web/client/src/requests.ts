@@ -22,10 +22,10 @@ export async function send<T>(url: string, init: RequestInit, token?: string | n
     throw new LikeError('failed', `${url.split('/viewers/')[0]} does not answer, or does not allow ${refused}`, 0)
   }
   const { ok, status } = answer
-  const body = (await answer.json().catch(() => undefined)) as { detail?: string } | undefined
+  const body = (await answer.json().catch(() => undefined)) as { detail?: string; refused?: unknown } | undefined
   if (ok && body) return body as T
   const final = status >= 400 && status < 500 && status !== 408 && status !== 429
-  throw new LikeError('failed', body?.detail ?? `unexpected answer with status ${status}`, final ? undefined : retryAfterOf(answer), status)
+  throw new LikeError(body?.refused ? 'ticket' : 'failed', body?.detail ?? `unexpected answer with status ${status}`, final ? undefined : retryAfterOf(answer), status)
 }
 
 export const trimmed = (url: string | URL): string => String(url).replace(/\/+$/, '')

@@ -5,7 +5,7 @@ import { Choice } from './choice.js'
 import { Count } from './count.js'
 import type { Total } from './follow.js'
 import type { Outbox, Recent, Recents, Unsent, Watches } from './kept.js'
-import type { LikeError } from './like-error.js'
+import { isOfTicket, type LikeError } from './like-error.js'
 import { page } from './page.js'
 
 /** What a like button shows. */
@@ -21,7 +21,7 @@ export type LikeState = {
   /** True while a click could not be sent, and is tried again. */
   delayed?: boolean
   signedOut: boolean
-  /** Why the last click was taken back, or why `liked` or `total` cannot be read. */
+  /** Why the last click was taken back, or why `liked` or `total` cannot be read. Its `kind` is 'ticket' while a new one is needed. */
   error: Error | undefined
 }
 
@@ -105,34 +105,34 @@ export function storeLastTotal({ id, choice, count, likes, since }: Video, recen
   recents.set(id, choice.trace.at, { ...recent, others: likes.total - Number(recent.liked) }, now)
 }
 
-/** Makes the outbox agree with the click. */
-export function storeClick(video: Video, outbox: Outbox, who: string | undefined): void {
+/** Makes the outbox agree with the click. The next page may have no ticket for the video, so the click keeps its own. */
+export function storeClick(video: Video, outbox: Outbox, who: string | undefined, ticket: string | undefined): void {
   const click = video.choice.unsent
-  if (click === video.unsent?.click && (!click || who === video.unsent?.who)) return
+  if (click === video.unsent?.click && (!click || (who === video.unsent?.who && ticket === video.unsent?.ticket))) return
   if (video.unsent) outbox.remove(video.unsent)
-  video.unsent = click && { who, id: video.id, click }
+  video.unsent = click && { who, id: video.id, click, ticket }
   video.handedOver = video.unsent && outbox.put(video.unsent)
 }
 
 /** Adds what this tab knows of late writes to what other pages have kept. */
-export function storeWatch(video: Video, watches: Watches, who: string, now: number): void {
+export function storeWatch(video: Video, watches: Watches, who: string, ticket: string | undefined, now: number): void {
   const { id, choice } = video
   if (video.watched === JSON.stringify(choice.watch)) return
   const kept = watches.get({ who, id }, now)
   if (kept) choice.join(kept)
   const { watch } = choice
   const latest = kept && kept.at > watch.at ? kept : watch
-  watches.set({ who, id }, { ...latest, lost: watch.lost }, now)
+  watches.set({ who, id, ticket }, { ...latest, lost: watch.lost }, now)
   video.watched = JSON.stringify(watch)
 }
 
-/** Tells followers and waiters what has changed. */
-export function announce(video: Video, signedOut: boolean): void {
+/** Tells followers and waiters what has changed. `ticketError` is set while the video needs a new ticket. */
+export function announce(video: Video, signedOut: boolean, ticketError: LikeError | undefined): void {
   const { choice, count, likes, countError, followers, presumed } = video
   const { liked, pending, delayed, clickError, readError } = choice
   if (!pending) for (const done of video.waiters.splice(0)) done(clickError ?? !!liked)
   const total = count.shown(presumed && !pending ? presumed.liked : liked)
-  const error = clickError ?? (signedOut ? undefined : readError) ?? countError
+  const error = ticketError ?? [clickError, !signedOut && readError, countError].find((other): other is Error => !!other && !isOfTicket(other))
   const state: LikeState = { liked, total, stale: !!likes && (likes.stale || !!countError), pending, delayed, signedOut, error }
   for (const follower of [...followers]) {
     if (Object.entries(state).every(([name, value]) => follower.last?.[name as keyof LikeState] === value)) continue

@@ -8,7 +8,7 @@ import { guest } from './guest.js'
 import { grouped, raise, validIds, type VideoId, type VideoIds } from './ids.js'
 import type { LikeCounter } from './index.js'
 import { Outbox, Recents, Watches } from './kept.js'
-import { LikeError } from './like-error.js'
+import { isOfTicket, LikeError } from './like-error.js'
 import { logOnce } from './log.js'
 import { page } from './page.js'
 import { Pairs } from './pairs.js'
@@ -24,7 +24,7 @@ export type { LikeState }
 /** What the server rendered into the page. It is shown until the counter answers. */
 export type InitialState = { liked?: boolean | undefined; total?: number | undefined }
 
-type FollowOptions = { count?: boolean; live?: boolean; initial?: InitialState }
+type FollowOptions = { count?: boolean; live?: boolean; initial?: InitialState; ticket?: string | null | undefined }
 
 /** A page of a viewer's likes, newest first. `cursor` is there if more follow. */
 export type LikedPage = Freshness & { likes: { id: string; at: string }[]; cursor?: string }
@@ -129,9 +129,10 @@ export class Viewer {
    * Calls the listener with what a video's button shows, now and after each change. Returns a function that
    * unsubscribes. With `count: false`, the video's likes are not requested, and with `live: false` only once.
    */
-  follow(given: VideoId, changed: (state: LikeState) => void, { count = true, live = true, initial = {} }: FollowOptions = {}): () => void {
+  follow(given: VideoId, changed: (state: LikeState) => void, { count = true, live = true, initial = {}, ticket }: FollowOptions = {}): () => void {
     const [id] = validIds([given], (error) => changed({ liked: undefined, total: undefined, stale: false, pending: false, signedOut: false, error }))
     if (id === undefined) return () => undefined
+    this.counter.tickets.offer(id, ticket)
     const [video, follower] = [this.#video(id), { changed, counts: count, live }]
     const counted = (change: Partial<Video>) => {
       Object.assign(video, change)
@@ -141,9 +142,11 @@ export class Viewer {
     if (!this.#signsIn || this.#session.who !== null) video.choice.assume(initial.liked)
     if (initial.total !== undefined) video.likes ??= { total: initial.total, stale: false }
     const stop = this.counter.followTotals(count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }), { live })
+    const unlisten = this.counter.tickets.listen((changed) => changed === id && this.#show(video))
     this.#show(video)
     return () => {
       stop()
+      unlisten()
       video.followers.delete(follower)
       this.#wake(Date.now() + gather)
     }
@@ -232,8 +235,8 @@ export class Viewer {
     for (const [id, video] of this.#videos) {
       if (!video.choice.pending) continue
       const click = video.choice.leave(Date.now(), hidden)
-      if (click) this.#pairs.write(click.liked ? 'PUT' : 'DELETE', id).catch(() => undefined) // it counts as lost
-      storeWatch(video, this.#watches, who, Date.now())
+      if (click) this.#write(id, click.liked).catch(() => undefined) // it counts as lost
+      storeWatch(video, this.#watches, who, this.counter.tickets.of(id), Date.now())
       for (const lost of video.choice.watch.lost) this.#tell(id, { lost })
     }
   }
@@ -289,6 +292,7 @@ export class Viewer {
   #resume(from: string | undefined): void {
     const now = Date.now()
     for (const unsent of this.#outbox.all(now).filter(({ who }) => who === from)) {
+      this.counter.tickets.offer(unsent.id, unsent.ticket)
       const video = this.#video(unsent.id)
       if (unsent.who !== this.#session.who) this.#outbox.remove(unsent)
       video.count.hold(undefined)
@@ -299,17 +303,20 @@ export class Viewer {
 
   /** Watches the viewer's clicks that a late write may undo, also those without a button on this page. */
   #watch(): void {
-    for (const { who, id } of this.#watches.contested(Date.now())) {
-      if (who === this.#session.who) this.#show(this.#video(id))
+    for (const { who, id, ticket } of this.#watches.contested(Date.now())) {
+      if (who !== this.#session.who) continue
+      this.counter.tickets.offer(id, ticket)
+      this.#show(this.#video(id))
     }
   }
 
   /** Gives the likes and the unsent clicks of this browser's earlier guests to the present viewer. */
   async #adoptGuest(who: string, pause = moveAgain): Promise<void> {
-    const take = async (id: string) => {
+    const take = async (id: string, ticket: string | undefined) => {
       if (who !== this.#session.who) throw this.#session.gone()
-      const receipt = await this.#pairs.write('PUT', id).catch((error: LikeError) => (error.status === 404 ? undefined : raise(error)))
-      if (!receipt) return false // the site no longer has that video
+      const receipt = await this.#pairs.write('PUT', id, ticket ?? this.counter.tickets.of(id))
+        .catch((error: LikeError) => (error.status === 404 || isOfTicket(error) ? undefined : raise(error)))
+      if (!receipt) return false // the site no longer has that video, or does not let it be liked
       this.#tell(id, { receipt })
       this.#hear(id, { receipt })
       const { liked } = await this.#pairs.check([id], receipt)
@@ -343,10 +350,11 @@ export class Viewer {
     count.update(video.likes?.total, choice.pending, now)
     // In this order, another tab finds the receipt as soon as the click has left the outbox.
     storeRecent(video, this.#recents, who, now)
-    if (who) storeWatch(video, this.#watches, who, now)
-    storeClick(video, this.#outbox, this.#signsIn ? (who ?? undefined) : guest)
+    const { tickets } = this.counter
+    if (who) storeWatch(video, this.#watches, who, tickets.of(video.id), now)
+    storeClick(video, this.#outbox, this.#signsIn ? (who ?? undefined) : guest, tickets.of(video.id))
     this.#wake(Math.max(now + gather, Math.min(choice.due, recountAt(video))))
-    announce(video, who === null)
+    announce(video, who === null, tickets.errorOf(video.id))
   }
 
   #wake(at: number): void {
@@ -375,7 +383,7 @@ export class Viewer {
       if (now >= recountAt(video)) void this.#recount(video)
       const step = choice.next(now)
       if (step && 'write' in step) {
-        void this.#pairs.write(step.write.liked ? 'PUT' : 'DELETE', id)
+        void this.#write(id, step.write.liked)
           .catch((error: LikeError) => error)
           .then((result) => {
             if (video.choice !== choice) return // the viewer has changed
@@ -391,6 +399,17 @@ export class Viewer {
       this.#show(video)
     }
     for (const [after, steps] of reads) for (const ids of grouped([...steps.keys()], atOnce)) void this.#read(ids, steps, after)
+  }
+
+  /** Writes a click. If its ticket is refused, it tries the video's next one. */
+  async #write(id: string, liked: boolean): Promise<string> {
+    const { tickets } = this.counter
+    const ticket = tickets.of(id)
+    return this.#pairs.write(liked ? 'PUT' : 'DELETE', id, ticket).catch((error: LikeError) => {
+      if (!isOfTicket(error)) throw error
+      tickets.refuse(id, ticket, error.message.replace('like counter: ', ''), false)
+      throw tickets.errorOf(id) ?? new LikeError('failed', 'the ticket has changed', 0, error.status)
+    })
   }
 
   /** Lets the total speak for itself again. Unless it is live and shows the click, it may be old, and is read first. */

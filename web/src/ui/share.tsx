@@ -9,19 +9,25 @@ import { useServices } from '../services'
 /** Offers a link to a video's page with the query `search`, and ways to show the video's likes elsewhere. */
 export function Share({ id, search }: { id: string; search: string }) {
   const { route, address } = useServices()
-  const { viewers } = useStore(address.config)
+  const { viewers, tickets } = useStore(address.config)
+  const open = tickets !== 'all' // otherwise a sample would need a ticket
   // Escape parentheses as well: the badge's address is used in Markdown, where a parenthesis would end the address.
   const segment = encodeURIComponent(id).replace(/\(/g, '%28').replace(/\)/g, '%29')
-  const badge = address.of(`videos/${segment}/badge.svg`)
+  const badge = address.of(`videos/${segment}/badge.svg${open ? '' : '?ticket=TICKET'}`)
   const attribute = id.replace(/&/g, '&amp;').replace(/"/g, '&quot;')
   const snippet = (element: string, size: string) =>
     `<script type="module" src="${address.of(`${element}.js`)}"></script>` +
     `<style>${element} { display: inline-flex; align-items: center; vertical-align: middle; ${size} }</style>` +
-    `<${element} video="${attribute}"></${element}>`
+    `<${element} video="${attribute}"${!open || (tickets && element === 'like-button') ? ' ticket="TICKET"' : ''}></${element}>`
   const gateway = address.of('.')
   return (
     <section className="share" aria-labelledby="share-title">
       <h2 id="share-title">Share</h2>
+      {tickets && (
+        <p>
+          Replace TICKET with a ticket from your site, or from <code>counter ticket</code>.
+        </p>
+      )}
       <Copyable name="Link" text={route.of({ video: id }) + search}>
         to this video
       </Copyable>
@@ -31,16 +37,18 @@ export function Share({ id, search }: { id: string; search: string }) {
         </Copyable>
       )}
       <Copyable name="Live count" text={snippet('like-counter', 'min-width: 6em; height: 1.5em')}>
-        for any web page {createElement('like-counter', { video: id, gateway })}
+        for any web page {open && createElement('like-counter', { video: id, gateway })}
       </Copyable>
-      <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>
+      <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}]${open ? '' : `, { tickets: { ${JSON.stringify(id)}: "TICKET" } }`})`}>
         for React, from web/client
-        <LikeCounterContext value={counterOf(gateway)}>
-          <Hooked id={id} />
-        </LikeCounterContext>
+        {open && (
+          <LikeCounterContext value={counterOf(gateway)}>
+            <Hooked id={id} />
+          </LikeCounterContext>
+        )}
       </Copyable>
       <Copyable name="Badge" text={`![likes](${badge})`}>
-        for a README <img src={badge} alt="" height="20" />
+        for a README {open && <img src={badge} alt="" height="20" />}
       </Copyable>
     </section>
   )
