@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
@@ -15,6 +16,9 @@ func BenchmarkLike(b *testing.B) {
 	kafka := broker(b, kfake.BlackholeProduce())
 	cfg, _, viewer := credentials(b)
 	a := newAPI(b, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Auth: cfg})
+	cfg.Tickets.Secret = strings.Repeat("t", 32)
+	guarded := newAPI(b, api.Config{Deadline: patient, Brokers: kafka.ListenAddrs(), Auth: cfg})
+	ticket, _ := cfg.Tickets.Sign(cat, time.Now().Add(time.Hour))
 	for _, bc := range []struct {
 		name, target, body string
 		headers            []string
@@ -23,9 +27,14 @@ func BenchmarkLike(b *testing.B) {
 		{"keyless", "/dev/videos/" + cat + "/likes", "{}", nil, 1},
 		{"keyed", "/dev/videos/" + cat + "/likes", "{}", []string{"Idempotency-Key", `"8e03978e-40d5-43e8-bc93-6894a57f9324"`}, 1},
 		{"token", "/dev/videos/" + cat + "/likes", "{}", []string{"Authorization", viewer}, 1},
+		{"ticket", "/dev/videos/" + cat + "/likes?ticket=" + ticket, "{}", nil, 1},
 		{"batch", "/dev/likes", batchOf(500), nil, 500},
 	} {
 		b.Run(bc.name, func(b *testing.B) {
+			a := a
+			if bc.name == "ticket" {
+				a = guarded
+			}
 			b.ReportAllocs()
 			b.SetParallelism(64 / bc.likes * 4)
 			b.RunParallel(func(pb *testing.PB) {

@@ -27,7 +27,7 @@
 //	     or for another viewer
 //	404  no such resource, or COUNTER_VIEWERS or COUNTER_GUESTS is off
 //	405  the resource does not take this method; the header Allow lists the methods that it takes
-//	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
+//	413  the body has more than 64 KiB (for a single like, which needs none) or 256 KiB (for a batch);
 //	     or a batch has more likes than COUNTER_API_IN_FLIGHT
 //	429  the request would raise the number of likes that are waiting for Kafka above COUNTER_API_IN_FLIGHT;
 //	     or too many batches or searches come at once; or the client exceeds COUNTER_API_RATE or

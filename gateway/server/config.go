@@ -41,7 +41,7 @@ type Config struct {
 	// Pane is the length of the shortest window. It must equal the pane length of the processors.
 	Pane time.Duration
 
-	// Auth configures server keys and tokens. Counts are public, whatever it says.
+	// Auth configures server keys, tokens and tickets. Counts are public, unless tickets guard them.
 	Auth auth.Config
 	// LocalGuests admits guests to a trial whose Auth is empty. It returns the verifier of their tokens, or nil for a
 	// request from another machine. That verifier serves only /viewers/me, which is otherwise refused.

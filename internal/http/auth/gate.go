@@ -56,7 +56,7 @@ func (v *Verifier) Gate(ctx context.Context, c Caller, use Use) (Gate, error) {
 	now := time.Now()
 	secrets := v.tickets.await(ctx, now)
 	if secrets == nil {
-		return Gate{secrets: new(keySet)}, errNoTicketSecret
+		return Gate{}, errNoTicketSecret
 	}
 	return Gate{secrets, use, now.Unix()}, nil
 }

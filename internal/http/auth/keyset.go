@@ -28,11 +28,14 @@ const (
 	minRSABits = 2048
 )
 
-// keySet holds the keys that verify tokens, or those that verify tickets. It never changes.
+// keySet holds the keys that verify tokens, or those that verify tickets. The keys never change.
 type keySet struct {
-	text   string // from which the keys were parsed
-	keys   []jose.JSONWebKey
-	stamps []*stamp // of tickets; the first one signs
+	text string // from which the keys were parsed
+	keys []jose.JSONWebKey
+
+	// These are for tickets.
+	stamps []*stamp // the first one signs
+	known  *ticketCache
 }
 
 var errNoKey = errors.New("no signing key has the token's id and algorithm")

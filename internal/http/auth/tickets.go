@@ -106,7 +106,7 @@ func (s ticketSecrets) keySet(source string) (*keySet, error) {
 	if len(s.First) < MinSecret || s.Second != "" && len(s.Second) < MinSecret {
 		return nil, fmt.Errorf("the secret for tickets is too short: use at least %d random bytes", MinSecret)
 	}
-	set := &keySet{text: source, stamps: []*stamp{newStamp(s.First)}}
+	set := &keySet{text: source, stamps: []*stamp{newStamp(s.First)}, known: newTicketCache()}
 	if s.Second != "" {
 		set.stamps = append(set.stamps, newStamp(s.Second))
 	}
@@ -172,24 +172,38 @@ var ticketForm = regexp.MustCompile(`^m?[0-9]+\.[\w-]{43}=?$`)
 
 // verifyTicket returns the expiry of a ticket, or its fault.
 func (s *keySet) verifyTicket(video likes.VideoID, ticket string, use Use, now int64) (int64, ticketFault) {
-	ticket = strings.TrimSpace(ticket)
+	t, fault := s.readTicket(video, strings.TrimSpace(ticket))
+	switch {
+	case fault != noFault:
+		return 0, fault
+	case t.expiry > lastExpiry:
+		return 0, notInSeconds
+	case t.expiry != 0 && t.expiry <= now:
+		return 0, expiredTicket
+	case t.moves && use != ViewersLike:
+		return 0, onlyMoves
+	}
+	return t.expiry, noFault
+}
+
+// readTicket returns what a ticket says, if it is signed for the video.
+func (s *keySet) readTicket(video likes.VideoID, ticket string) (*signedTicket, ticketFault) {
+	if ticket == "" {
+		return nil, missingTicket
+	}
+	if known := s.known.get(video, ticket); known != nil {
+		return known, noFault
+	}
 	head, mac, _ := strings.Cut(ticket, ".")
 	digits, moves := strings.CutPrefix(head, movePrefix)
 	expiry, err := strconv.ParseUint(digits, 10, 63)
-	valid := err == nil && s.signed(head, video, strings.TrimSuffix(mac, "="))
-	switch {
-	case ticket == "":
-		return 0, missingTicket
-	case !valid && !ticketForm.MatchString(ticket):
-		return 0, malformed
-	case !valid:
-		return 0, wrongTicket
-	case expiry > lastExpiry:
-		return 0, notInSeconds
-	case expiry != 0 && int64(expiry) <= now:
-		return 0, expiredTicket
-	case moves && use != ViewersLike:
-		return 0, onlyMoves
+	if err == nil && s.signed(head, video, strings.TrimSuffix(mac, "=")) {
+		t := &signedTicket{text: ticket, video: video, expiry: int64(expiry), moves: moves}
+		s.known.put(t)
+		return t, noFault
 	}
-	return int64(expiry), noFault
+	if !ticketForm.MatchString(ticket) {
+		return nil, malformed
+	}
+	return nil, wrongTicket
 }

@@ -80,6 +80,14 @@ func TestTicketFaults(t *testing.T) {
 				}
 			}
 		}
+		time.Sleep(time.Second)
+		gate, _ := v.Gate(t.Context(), auth.Caller{}, auth.Read)
+		if _, err := gate.Admit("cat", good); err == nil {
+			t.Error("a ticket that was valid outlasts its expiry")
+		}
+		if _, err := gate.Admit("dog", ticket(t, ticketSecret, "cat", time.Time{})); err == nil {
+			t.Error("a ticket that was valid opens another video")
+		}
 		if got := v.MoveTicket(t.Context(), "ann", "cat"); got != "" {
 			t.Errorf("a user gets the ticket %q for a move", got)
 		}
