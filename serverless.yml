@@ -194,6 +194,12 @@ functions:
       - http:
           path: guests
           method: options
+      - http:
+          path: erasures
+          method: post
+      - http:
+          path: erasures
+          method: options
 
 resources: # add your own as a further item
   - ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters

@@ -546,6 +546,12 @@ Resources:
         GuestPreflight:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: /guests, Method: options}
+        Erasure:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /erasures, Method: post}
+        ErasurePreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /erasures, Method: options}
 
   # The role grants only the rights that the function needs.
   Role:
@@ -604,6 +610,12 @@ Resources:
                   # The topics of …:cluster/NAME/ID have the ARNs …:topic/NAME/ID/TOPIC.
                   Resource: !Sub
                     - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}
+                    - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
+                      Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
+                - Effect: Allow
+                  Action: ["kafka-cluster:DescribeTopic", "kafka-cluster:WriteData"]
+                  Resource: !Sub
+                    - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}-erasures
                     - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
                       Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
                 - !If

@@ -149,11 +149,11 @@ func newRoot(c *console) *cobra.Command {
 	addGroup(root, "Backups", backupCommand(c), checkBackupCommand(c), restoreCommand(c),
 		saveHistoryCommand(c), restoreHistoryCommand(c))
 	addGroup(root, "Importing and exporting", importCommand(c), backfillCommand(c), exportCommand(c))
-	addGroup(root, "Correcting counts", eraseCommand(c), unlikeCommand(c), mergeCommand(c))
+	addGroup(root, "Correcting counts", eraseCommand(c), eraserCommand(c), unlikeCommand(c), mergeCommand(c))
 	addGroup(root, "Access", keyCommand(c), tokenCommand(c))
 	addGroup(root, "Resizing and repairs", resizeCommand(c), repairCommand(c), republishCommand(c),
 		transactionsCommand(c), adoptCommand(c))
-	root.AddCommand(serverCommand(c), idleCommand())
+	root.AddCommand(serverCommand(c), idleCommand(), healthcheckCommand(c))
 	explainArguments(root)
 	plainSwitches(root)
 	return root

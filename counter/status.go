@@ -122,6 +122,10 @@ func statusLines(st *status.Status, s terminal.Screen) []string {
 	if st.Viewers != nil {
 		lines = append(lines, "", "pairs of viewer and video: "+thousands(st.Viewers.Pairs))
 	}
+	if e := st.Erasures; e != nil && e.Videos > 0 {
+		lines = append(lines, "",
+			fmt.Sprintf("videos that wait for erasure: %s, since %s", thousands(int64(e.Videos)), timeAndAge(e.Since, st.At)))
+	}
 	return lines
 }
 

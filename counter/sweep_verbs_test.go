@@ -33,6 +33,8 @@ var unswept = map[string]string{
 	"server":   "asks the programs, not Kafka",
 	"watch":    "has no end, and meets the outages in a test of its own",
 
+	"eraser":          "has no end, and meets outages and kills in tests of its own",
+	"healthcheck":     "asks an eraser, not Kafka",
 	"check-backup":    "needs no Kafka",
 	"save-history":    "asks a gateway, not Kafka",
 	"restore-history": "needs no Kafka",

@@ -16,6 +16,7 @@ type Topics struct {
 	Changelog    string               // internal: published state per video, compacted
 	Dead         string               // public: what cannot be counted, with the reason
 	Resize       string               // internal: exists while "counter resize" runs
+	Erasures     string               // internal: requests to erase videos; "counter eraser" creates it
 }
 
 // DefaultTopics returns the default names. This counter replaces an older system, and
@@ -30,11 +31,12 @@ func DefaultTopics() Topics {
 	}.WithInternal()
 }
 
-// WithInternal returns t with the derived names filled in. Positions is derived from
+// WithInternal returns t with the derived names filled in. Positions and Erasures are derived from
 // the name of the ingestion topic. Changelog and Resize are derived from the name of
 // the repartition topic.
 func (t Topics) WithInternal() Topics {
 	t.Positions = t.Ingestion + "-positions"
+	t.Erasures = t.Ingestion + "-erasures"
 	t.Changelog = t.Repartition + "-changelog"
 	t.Resize = t.Repartition + "-resize"
 	return t

@@ -50,7 +50,8 @@ module.exports = async ({ resolveVariable }) => {
   }
   if ((await param('kafkaSasl')) === 'aws-msk-iam') {
     const topic = async (name) => `${await param('prefix')}${await resolveVariable(`self:provider.environment.${name}`)}`;
-    const topics = [await topic('VIDEO_EVENTS_INGESTION_TOPIC_NAME')];
+    const ingestion = await topic('VIDEO_EVENTS_INGESTION_TOPIC_NAME');
+    const topics = [ingestion, `${ingestion}-erasures`];
     if ((await param('viewers')) === 'on') topics.push(await topic('VIEWER_INTENTS_TOPIC_NAME'));
     policies.MayWriteLikes = mayWrite(await param('mskCluster'), topics);
   }

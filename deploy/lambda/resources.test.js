@@ -125,7 +125,7 @@ test('in front of Amazon MSK', () => {
   const granted = resources.MayWriteLikes.Properties.PolicyDocument.Statement;
   assert.deepEqual(
     granted.filter(({ Action }) => Action.includes('kafka-cluster:WriteData')).map(({ Resource }) => Resource),
-    [topic],
+    [topic, `${topic}-erasures`],
   );
 });
 
@@ -203,7 +203,9 @@ test('with a prefix and viewers', () => {
   assert.deepEqual([Variables.COUNTER_PREFIX, Variables.COUNTER_VIEWERS], ['staging.', 'on']);
   assert.deepEqual(
     resources.MayWriteLikes.Properties.PolicyDocument.Statement.slice(1).map(({ Resource }) => Resource),
-    ['video_clicks_ingestion', 'viewer_intents'].map((topic) => `arn:aws:kafka:eu-central-1:1:topic/likes/a/staging.${topic}`),
+    ['video_clicks_ingestion', 'video_clicks_ingestion-erasures', 'viewer_intents'].map(
+      (topic) => `arn:aws:kafka:eu-central-1:1:topic/likes/a/staging.${topic}`,
+    ),
   );
   refused(/prefix is "\*"/, () => packaged('prefix=*'));
 });

@@ -284,8 +284,9 @@ class Template(unittest.TestCase):
         variables = off.function()["Environment"]["Variables"]
         self.assertEqual([variables["COUNTER_VIEWERS"], variables["MODE"]], ["off", "prod"])
         self.assertEqual(on.function()["Environment"]["Variables"], variables | {"COUNTER_VIEWERS": "on"})
-        for stack, topics in (off, ["video_clicks_ingestion"]), (on, ["video_clicks_ingestion", "viewer_intents"]):
-            granted = re.findall(r'"arn:aws:kafka:eu-central-1:1:topic/likes/a/staging\.(\w+)"', json.dumps(stack.of_type("AWS::IAM::Role")))
+        always = ["video_clicks_ingestion", "video_clicks_ingestion-erasures"]
+        for stack, topics in (off, always), (on, [*always, "viewer_intents"]):
+            granted = re.findall(r'"arn:aws:kafka:eu-central-1:1:topic/likes/a/staging\.([\w-]+)"', json.dumps(stack.of_type("AWS::IAM::Role")))
             self.assertEqual(granted, topics)
 
     def test_the_token_secret_is_read_while_running(self):

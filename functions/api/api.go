@@ -30,6 +30,8 @@ type Config struct {
 	Brokers []string
 	// Topic is the ingestion topic. The processor creates the topic; the API never does.
 	Topic string
+	// Erasures is the topic of requests to erase videos, which the eraser creates.
+	Erasures string
 	// Patience is how long a like waits while no broker answers at all, at most Deadline.
 	// The timeouts of the Kafka client are fractions of it.
 	Patience time.Duration
@@ -88,6 +90,7 @@ type API struct {
 	bodies   *semaphore.Weighted // limits the number of bytes that the bodies of batches occupy in memory
 	producer *producer
 	intents  *intents // nil if viewers are off
+	erasures *side
 	metrics  *metrics
 	answered func(Outcome)
 	tracer   *trace.Tracer
@@ -110,6 +113,7 @@ func New(cfg Config) (*API, error) {
 		videos:   catalog.NewServer(cfg.Videos),
 		inFlight: semaphore.NewWeighted(int64(cfg.InFlight)), bodies: semaphore.NewWeighted(maxBodies), metrics: m,
 		producer: newProducer(cfg, k), intents: newIntents(cfg, k), answered: cfg.Answered, tracer: cfg.Tracer,
+		erasures: newSide(cfg, cfg.Erasures, k),
 	}, nil
 }
 
@@ -121,6 +125,7 @@ func (a *API) Close() {
 	if a.intents != nil {
 		closing.Go(a.intents.close)
 	}
+	closing.Go(a.erasures.close)
 	a.producer.close()
 	closing.Wait()
 }

@@ -14,6 +14,7 @@
 //	                                     202, the same: the viewer likes it no more
 //	DELETE [/{stage}]/viewers/{viewer}   202, the same: erases the viewer
 //	POST   [/{stage}]/guests             200 {"token":"…"}: a guest's token; with a secret and a like, also a receipt
+//	POST   [/{stage}]/erasures           202 {"accepted":2}: asks the eraser to erase {"videos":["…","…"]}
 //	GET    /healthz, /                   200, even without Kafka
 //	OPTIONS                              204, also as a CORS preflight
 //

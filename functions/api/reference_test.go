@@ -70,12 +70,17 @@ func TestReference(t *testing.T) {
 				check(write[0], write[1], "")
 				check(write[0], write[1], "", "Origin", "https://foreign.example")
 			}
+			for _, body := range []string{`{"videos":["cat",7]}`, "{}", strings.Repeat(" ", 256<<10+1)} {
+				check("POST", "/erasures", body, "Authorization", server)
+			}
+			check("POST", "/erasures", "")
+			check("POST", "/erasures", "", "Origin", "https://foreign.example")
 			check("GET", list, "")
 			check("GET", list+"?limit=0", "")
 			check("GET", list, "", "If-None-Match", serve(w.api, request("GET", list, "")).Header().Get("Etag"))
 		}
 		everything() // without Kafka
-		kafka := w.start(topic, viewersOn.Intents)
+		kafka := w.start(topic, viewersOn.Intents, erasuresTopic)
 		time.Sleep(time.Second) // wait until the API sends likes to Kafka again
 		everything()
 		w.hang(kafka, time.Second)
@@ -105,6 +110,10 @@ func TestReference(t *testing.T) {
 		w = newWorld(t, func(c *api.Config) { c.Auth, c.Listings = private, auth.Private })
 		check("GET", list, "")
 		check("GET", list, "", "Authorization", viewer)
+		w = newWorld(t, func(c *api.Config) { c.Rate = 1 })
+		for range 11 {
+			check("POST", "/erasures", "")
+		}
 		w = newWorld(t, withGuests(1))
 		check("POST", "/guests", "", "Authorization", "Bearer wrong")
 		check("POST", "/guests", "", "Origin", "https://foreign.example")

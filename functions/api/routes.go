@@ -56,6 +56,7 @@ var Routes = []Route{
 		Path: "/guests", Methods: "POST, OPTIONS",
 		name: "guests", fields: []string{"secret", "like"}, serve: plain((*API).serveGuest),
 	},
+	{Path: "/erasures", Methods: "POST, OPTIONS", name: "erasures", serve: plain((*API).serveErasure)},
 	{Path: "/videos/metadata", Methods: readMethods, name: "metadata", serve: plain((*API).serveVideos)},
 	{Path: "/whoami", Methods: readMethods, name: "whoami", serve: plain((*API).serveCaller)},
 	{Path: "/healthz", Methods: readMethods, ServerOnly: true, name: "health", serve: plain((*API).serveHealth)},

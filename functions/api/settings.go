@@ -14,7 +14,7 @@ import (
 // COUNTER_VIDEOS_FILE. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
 func ConfigFrom(s settings.Settings, log *slog.Logger) (Config, error) {
 	cfg := Config{
-		API: s.API, Brokers: s.Brokers, Topic: s.Topics.Ingestion, Patience: patience(s),
+		API: s.API, Brokers: s.Brokers, Topic: s.Topics.Ingestion, Erasures: s.Topics.Erasures, Patience: patience(s),
 		ListedOnly: s.ListedOnly, Videos: catalog.BuiltIn(), Log: log, Auth: s.Auth(log),
 		Viewers: s.Pairs(), VideoIDs: s.VideoRule(), Listings: auth.Listings(s.Listings),
 		TrustedProxies: s.TrustedProxies,

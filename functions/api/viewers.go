@@ -6,27 +6,18 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/respond"
 )
 
-// intents sends viewers' intents. They have their own Kafka client, circuit breaker and places, so that trouble
-// with their topic refuses no anonymous like. In a Lambda, no like waits beside an intent, so one client serves both.
+// intents sends viewers' intents.
 type intents struct {
-	cfg      Config // its Topic is that of the intents
-	metrics  *metrics
-	inFlight *semaphore.Weighted
-
-	mu       sync.Mutex // guards the rest
-	producer *producer  // outside Lambda, nil until it is needed, so that a start pays nothing for it
-	written  *written   // by the producer's present client
-	closed   bool
+	*side
+	written *written // by the producer's present client; guarded by mu
 }
 
 // newIntents returns nil if viewers are off.
@@ -34,38 +25,7 @@ func newIntents(cfg Config, ofLikes *kafka) *intents {
 	if !cfg.Viewers.On {
 		return nil
 	}
-	cfg.Topic = cfg.Viewers.Intents
-	in := &intents{cfg: cfg, metrics: ofLikes.metrics, inFlight: semaphore.NewWeighted(int64(cfg.InFlight))}
-	if cfg.Lambda {
-		in.producer = newProducer(cfg, ofLikes)
-	}
-	return in
-}
-
-func (in *intents) open() (*producer, error) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	if in.closed {
-		return nil, intentUnavailable(errClosed)
-	}
-	if in.producer == nil {
-		k, err := newKafka(in.cfg, in.metrics)
-		if err != nil {
-			return nil, err
-		}
-		in.producer = newProducer(in.cfg, k)
-	}
-	return in.producer, nil
-}
-
-func (in *intents) close() {
-	in.mu.Lock()
-	in.closed = true
-	p := in.producer
-	in.mu.Unlock()
-	if p != nil {
-		p.close()
-	}
+	return &intents{side: newSide(cfg, cfg.Viewers.Intents, ofLikes)}
 }
 
 var errViewersOff = respond.NewError(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
@@ -99,7 +59,7 @@ func (a *API) storeIntent(r *http.Request, intent pairs.Intent) (string, error) 
 	}
 	p, err := a.intents.open()
 	if err != nil {
-		return "", err
+		return "", intentUnavailable(err)
 	}
 	record := &kgo.Record{Topic: p.cfg.Topic, Key: []byte(intent.Viewer), Value: intent.AppendValue(nil)}
 	if intent.ByServer {

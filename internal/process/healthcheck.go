@@ -20,11 +20,11 @@ const healthTimeout = 5 * time.Second
 // directClient ignores HTTP_PROXY, which is for the way out of a network.
 var directClient = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
-// healthcheck asks a running program whether it is ready, and prints the answer. It takes
+// Healthcheck asks a running program whether it is ready, and prints the answer. It takes
 // the program's address from COUNTER_ADMIN_ADDR in environ. It fails, with the reasons, if the
 // program is not ready. A container's health check starts a second copy of the program with the
 // argument "healthcheck", so that the image needs no tool such as curl.
-func healthcheck(ctx context.Context, environ []string, stdout io.Writer) error {
+func Healthcheck(ctx context.Context, environ []string, stdout io.Writer) error {
 	s, _, err := settings.Load(environ)
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ func TestHealthBypassesTheProxy(t *testing.T) {
 	defer ready.Close()
 	// In capitals, the name is not exempt from the proxy.
 	addr := "LOCALHOST" + ready.URL[strings.LastIndex(ready.URL, ":"):]
-	if err := healthcheck(t.Context(), []string{"COUNTER_ADMIN_ADDR=" + addr}, io.Discard); err != nil {
+	if err := Healthcheck(t.Context(), []string{"COUNTER_ADMIN_ADDR=" + addr}, io.Discard); err != nil {
 		t.Error(err)
 	}
 }

@@ -42,7 +42,7 @@ func run(ctx context.Context, p Program, args, environ []string, stdout io.Write
 		defer p.Finish()
 	}
 	if len(args) == 1 && args[0] == "healthcheck" {
-		return healthcheck(ctx, environ, stdout)
+		return Healthcheck(ctx, environ, stdout)
 	}
 	if done, err := arguments(p.Name, args, stdout); done || err != nil {
 		return err

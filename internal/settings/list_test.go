@@ -18,6 +18,9 @@ func readers(s settings.Setting) []string {
 			programs = append(programs, program)
 		}
 	}
+	if s.UsedBy == "all" || slices.Contains(named, "counter") || slices.Contains(named, "eraser") {
+		programs = append(programs, "eraser") // a verb of counter
+	}
 	if s.UsedBy == "standalone" || len(programs) > 0 {
 		programs = append(programs, "standalone")
 	}

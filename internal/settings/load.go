@@ -218,7 +218,7 @@ func check(s *Settings) []error {
 	for _, n := range []struct{ name, topic string }{
 		{"VIDEO_EVENTS_INGESTION_TOPIC_NAME", t.Ingestion}, {"the topic of positions", t.Positions},
 		{"VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME", t.Repartition}, {"the changelog", t.Changelog},
-		{"the temporary topic of `counter resize`", t.Resize},
+		{"the temporary topic of `counter resize`", t.Resize}, {"the topic of erasures", t.Erasures},
 		{"LIKES_1_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[0]},
 		{"LIKES_5_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[1]},
 		{"LIKES_10_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[2]},

@@ -47,6 +47,8 @@ type Settings struct {
 	DedupeWindow time.Duration // how long an idempotency key is remembered
 	DedupeMiB    int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 
+	EraserInterval time.Duration // the least time between two rounds of the eraser
+
 	VideosFile string // a JSON list of videos; empty: the built-in list
 	ListedOnly bool   // only the videos in that list can be liked
 

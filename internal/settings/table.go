@@ -76,7 +76,7 @@ func processRows() []Setting {
 		row("COUNTER_GATEWAY_ADDR", "", gateway, "the address at which the gateway listens",
 			address(func(s *Settings) *string { return &s.GatewayAddr })).
 			follows(":"+gatewayPort+", or localhost:"+gatewayPort+" in a trial", later),
-		row("COUNTER_ADMIN_ADDR", "localhost:0", servers+", counter-sql", "the address of /livez, /readyz and /metrics; with port 0, a free port is chosen and logged",
+		row("COUNTER_ADMIN_ADDR", "localhost:0", servers+", eraser, counter-sql", "the address of /livez, /readyz and /metrics; with port 0, a free port is chosen and logged",
 			address(func(s *Settings) *string { return &s.AdminAddr })),
 		row("COUNTER_PEER_ADDR", ":0", processor, "the address at which other processors connect to this one, so that they notice at once if this processor dies; with off, they notice its death only after COUNTER_SESSION_TIMEOUT. If the value names no host, this processor uses the IP address from which it reaches Kafka. With port 0, a free port is chosen",
 			orOff(address(func(s *Settings) *string { return &s.PeerAddr }), func(s *Settings) { s.PeerAddr = "off" })),

@@ -31,6 +31,8 @@ func timeRows() []Setting {
 			duration(func(s *Settings) *time.Duration { return &s.Pane }, 100*time.Millisecond, time.Hour)),
 		row("COUNTER_GRACE", "5s", "processor, api", "how long a window stays open after its end, for likes that are on their way; the API only compares it with COUNTER_API_DEADLINE",
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
+		row("COUNTER_ERASER_INTERVAL", "3m", "eraser", "the least time between two rounds in which the eraser carries out the requests of POST /erasures; each round makes counts pause for a moment",
+			duration(func(s *Settings) *time.Duration { return &s.EraserInterval }, time.Second, 24*time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
 		row("COUNTER_COMMIT_INTERVAL", "100ms", "processor, gateway", "the time between two transactions that move likes towards their counts, unless COUNTER_SHORT_INTERVAL applies; a like that follows a whole interval without likes is committed at once. In a backlog, the interval is at least a second. If all three intervals have their defaults, it doubles while many running counts overload the brokers. Gateways judge by it whether counts are stale, so give them the same value. With COUNTER_PEER_ADDR=off, a longer interval also makes a processor ask Kafka less often whether anything has happened",

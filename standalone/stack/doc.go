@@ -1,5 +1,5 @@
 // Package stack runs the whole path of a like in one process: an embedded Kafka
-// broker, the API, a processor, and the gateway with the page. `make run` starts
+// broker, the API, a processor, the eraser, and the gateway with the page. `make run` starts
 // it; tests start it on free ports.
 //
 // Callers need not care about the embedded broker, or about the order in which the

@@ -25,6 +25,7 @@ var strangersMay = map[string]bool{
 	"API PUT /viewers/{}/likes/{}":    false,
 	"API DELETE /viewers/{}/likes/{}": false,
 	"API DELETE /viewers/{}":          false,
+	"API POST /erasures":              false,
 	"API POST /guests":                false,
 
 	"gateway GET /videos/{}/likes":         true,
@@ -99,7 +100,8 @@ func TestExplicitSettingsOpenTheDoor(t *testing.T) {
 	at, _ := startInMemory(t, small(t, t.TempDir(), "COUNTER_ANONYMOUS=open", "COUNTER_LISTINGS=public"))
 	eventually(t, "GET", at.Page+"/videos/cat/likes", 200)
 	for route := range strangersMay {
-		if got, answer := knock(t, at, route, "Host: likes.example"); got == strings.HasSuffix(route, "/guests") {
+		closed := strings.HasSuffix(route, "/guests") || strings.HasSuffix(route, "/erasures")
+		if got, answer := knock(t, at, route, "Host: likes.example"); got == closed {
 			t.Errorf("%s is allowed: %v: %s", route, got, answer)
 		}
 	}
@@ -113,6 +115,8 @@ func knock(t *testing.T, at stack.Place, route string, headers ...string) (allow
 	switch {
 	case words[2] == "/likes":
 		body = `{"likes":[{"video":"cat","count":2}]}`
+	case words[2] == "/erasures":
+		body = `{"videos":["gone"]}`
 	case strings.HasPrefix(words[2], "/videos/likes"), strings.HasPrefix(words[2], "/totals"):
 		url += "?ids=cat"
 	}

@@ -187,6 +187,7 @@ func (c *Config) run(
 		Admin: p.AdminAddr(), Videos: apiConfig.Videos.First(shownVideos), Ready: ready,
 	}
 
+	erasing := p.Health.Check("eraser")
 	p.Opened()
 	// The group keeps the first error. Its context only tells the keeper of it, who decides whether the others stop.
 	parts, failed := errgroup.WithContext(context.Background())
@@ -210,6 +211,7 @@ func (c *Config) run(
 	parts.Go(func() error { return server.Run(ctx, gateway) })
 	parts.Go(func() error { return warm(ctx, likes, p.Health, ready) })
 	parts.Go(func() error { recordShares(ctx, p, ready); return nil })
+	parts.Go(func() error { return runEraser(ctx, p, erasing) })
 	if c.Show != nil {
 		parts.Go(func() error { return k.show(ctx, func(ctx context.Context) error { return c.Show(ctx, place) }) })
 	}
@@ -241,13 +243,15 @@ func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<
 	return nil
 }
 
-// viewerPatience is how long the start waits for VIEWER, without which anonymous likes are counted.
+// viewerPatience is how long the start waits for VIEWER and the eraser, without which anonymous likes are counted.
 const viewerPatience = 10 * time.Second
 
-// counting reports whether COUNT has registered its check, and all checks are ready. The check of VIEWER matters only
-// if withViewer is set.
-func counting(r admin.Report, withViewer bool) bool {
-	waits := func(c admin.CheckReport) bool { return c.State != "ready" && (withViewer || c.Name != "viewer") }
+// counting reports whether COUNT has registered its check, and all checks are ready. The checks of VIEWER and the
+// eraser matter only if withAll is set.
+func counting(r admin.Report, withAll bool) bool {
+	waits := func(c admin.CheckReport) bool {
+		return c.State != "ready" && (withAll || c.Name != "viewer" && c.Name != "eraser")
+	}
 	return !slices.ContainsFunc(r.Checks, waits) &&
 		slices.ContainsFunc(r.Checks, func(c admin.CheckReport) bool { return c.Name == "count" })
 }

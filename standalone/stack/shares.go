@@ -3,7 +3,6 @@ package stack
 import (
 	"context"
 
-	"distributed-counter/counter/fleet"
 	"distributed-counter/internal/process"
 )
 
@@ -15,13 +14,10 @@ func recordShares(ctx context.Context, p *process.Process, ready <-chan struct{}
 	case <-ctx.Done():
 		return
 	}
-	s := &p.Settings
-	if !s.Pairs().On {
+	if !p.Settings.Pairs().On {
 		return
 	}
-	f, err := fleet.Open(fleet.Config{
-		Brokers: s.Brokers, Kafka: p.Kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
-	})
+	f, err := openFleet(p)
 	if err == nil {
 		defer f.Close()
 		f.Narrate(func(line string) { p.Log.Info("upgrading the data of an earlier release", "step", line) })

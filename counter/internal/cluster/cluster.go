@@ -49,6 +49,7 @@ const Readers = 8
 
 // Open returns a Cluster. It does not wait for Kafka.
 func Open(cfg Config) (*Cluster, error) {
+	cfg.EraserInterval = cmp.Or(cfg.EraserInterval, 3*time.Minute)
 	c, hasty := &Cluster{Config: cfg}, &Cluster{Config: cfg}
 	c.Hasty, hasty.Hasty = hasty, hasty
 	c.shown.Store(time.Now().UnixMilli())
@@ -163,6 +164,8 @@ type Config struct {
 	// TransactionTimeout is the timeout that the processors use. If a transaction stays open
 	// for longer, it must belong to a program other than a processor.
 	TransactionTimeout time.Duration
+	// EraserInterval is the least time between two rounds of the eraser. Zero means three minutes.
+	EraserInterval time.Duration
 	// AdminPort is the port on which to request the health of a process that has not
 	// published its admin address. It is empty if there is no such port.
 	AdminPort string

@@ -67,3 +67,19 @@ func (p *Producer) limit(topic string) int32 {
 
 // Close closes the connections to Kafka.
 func (p *Producer) Close() { p.cl.Close() }
+
+// Produce writes records of a topic to the partitions that they name, without a transaction.
+func (c *Cluster) Produce(ctx context.Context, topic string, records []*kgo.Record) error {
+	cl, err := kclient.New(c.Options(kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	if err != nil {
+		return fmt.Errorf("create producer: %w", err)
+	}
+	defer cl.Close()
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	defer context.AfterFunc(ctx, cl.Close)() // a context alone does not end the wait for a record in flight
+	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
+		return fmt.Errorf("write to %s: %w", topic, errors.Join(ctx.Err(), err))
+	}
+	return nil
+}

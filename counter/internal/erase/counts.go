@@ -60,7 +60,10 @@ func eraseIn(
 	if e.Unknown, err = unknown(ctx, c, p, videos); err != nil {
 		return e, err
 	}
-	e.Videos = slices.DeleteFunc(videos, func(v string) bool { return slices.Contains(e.Unknown, v) })
+	e.Videos = slices.DeleteFunc(videos, func(v string) bool {
+		_, isUnknown := slices.BinarySearch(e.Unknown, v)
+		return isUnknown
+	})
 	if len(e.Videos) > 0 {
 		var positions []*window.Position
 		if positions, err = c.Positions(ctx); err != nil {
@@ -83,7 +86,7 @@ func eraseIn(
 	return e, err
 }
 
-// unknown returns the videos of a partition that have no record in the changelog, nor among the running
+// unknown returns, in order, the videos of a partition that have no record in the changelog, nor among the running
 // counts. A tombstone counts as a record, so that an interrupted erasure can be repeated.
 func unknown(ctx context.Context, c *cluster.Cluster, partition int32, videos []string) ([]string, error) {
 	missing := make(map[string]bool, len(videos))

@@ -47,7 +47,12 @@ func Videos(ctx context.Context, c *cluster.Cluster, videos []string, done func(
 func eraseWithPairs(
 	ctx context.Context, c *cluster.Cluster, t *viewers.Topics, videos []string, done func(Erasure),
 ) error {
-	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(videos))), maxErase) {
+	videos = slices.Compact(slices.Sorted(slices.Values(videos)))
+	// What an interrupted call has left closed comes first. Otherwise repeated interruptions could use up all room.
+	if s, err := t.State(ctx); err == nil { // withoutPairs reports an error
+		videos = closedFirst(videos, s.Closed())
+	}
+	for some := range slices.Chunk(videos, maxErase) {
 		err := withoutPairs(ctx, t, some, func(paired map[string]bool) error {
 			if err := c.AwaitSums(ctx); err != nil {
 				return err
@@ -67,4 +72,17 @@ func eraseWithPairs(
 		}
 	}
 	return nil
+}
+
+// closedFirst moves the videos that are in the sorted list closed to the front.
+func closedFirst(videos, closed []string) []string {
+	var first, rest []string
+	for _, v := range videos {
+		if _, is := slices.BinarySearch(closed, v); is {
+			first = append(first, v)
+		} else {
+			rest = append(rest, v)
+		}
+	}
+	return append(first, rest...)
 }

@@ -97,6 +97,7 @@ func (f observer) ask(ctx context.Context, s *sight) error {
 	var noProgress bool
 	looking.Go(func() { noProgress = s.failed("how far counting has come", f.progress(ctx, s)) })
 	looking.Go(func() { s.failed("the dead letters", optional(f.deadLetters(ctx, s))) })
+	looking.Go(func() { s.failed("the waiting erasures", optional(f.erasures(ctx, s))) })
 	looking.Go(func() { f.sampleLikes(ctx, s) })
 	looking.Go(func() { f.openTransactions(ctx, s) })
 	noViewers := s.failed("how far viewers' likes have come", f.viewerProgress(ctx, s))

@@ -113,6 +113,7 @@ func (s *sight) diagnose() []Problem {
 	s.retentionProblems(add, warn)
 	s.sameProblems(add)
 	s.trimProblems(add)
+	s.erasureProblems(add)
 	s.clockProblems(add)
 	s.letterProblems(add)
 	s.sampleProblems(add, warn)

@@ -27,6 +27,8 @@ type Status struct {
 	Transactions []transactions.Transaction `json:"transactions"`
 	// Viewers is nil unless the fleet has the topics of "one like per viewer".
 	Viewers *Viewers `json:"viewers,omitempty"`
+	// Erasures is nil unless an eraser has ever run.
+	Erasures *Erasures `json:"erasures,omitempty"`
 	// Blocking holds those of the Problems that keep likes from being stored or counted until somebody acts.
 	Blocking []Problem `json:"-"`
 }

@@ -193,7 +193,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 		return
 	}
 	if !s.partial {
-		v.unfinished(warn)
+		v.unfinished(warn, s.Erasures)
 	}
 	v.lost.report(add, warn)
 	var state viewers.State
@@ -228,15 +228,18 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 	}
 }
 
-// unfinished warns of what a command has begun, and not ended. The command may still be running.
-func (v *viewerSight) unfinished(warn adder) {
+// unfinished warns of what a command has begun, and not ended. The command may still be running. It leaves out
+// the videos that the eraser will finish.
+func (v *viewerSight) unfinished(warn adder, e *Erasures) {
 	closed, done := make(map[string]bool), make(map[string]int)
 	for _, t := range v.tasks {
 		if t.position == nil {
 			continue
 		}
 		for _, c := range t.position.Closed {
-			closed[terminal.Quote(c.Video)] = true
+			if !e.waits(c.Video) {
+				closed[terminal.Quote(c.Video)] = true
+			}
 		}
 		for _, i := range t.position.Imports {
 			if n := done[i.ID]; i.Done {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -13,7 +12,6 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/kafka/kclient"
 )
 
 // ErrStopped is the error if no processor runs VIEWER.
@@ -45,7 +43,7 @@ func (t *Topics) Record(p int, in pairs.Intent) *kgo.Record {
 
 // Ask writes intents, waits until VIEWER has handled them, and returns the state after that.
 func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) {
-	if err := t.send(ctx, records); err != nil {
+	if err := t.Cluster.Produce(ctx, t.Pairs.Intents, records); err != nil {
 		return nil, err
 	}
 	next := make(map[int32]int64)
@@ -56,21 +54,6 @@ func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) 
 		return nil, err
 	}
 	return t.State(ctx)
-}
-
-func (t *Topics) send(ctx context.Context, records []*kgo.Record) error {
-	cl, err := kclient.New(t.Cluster.Options(kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
-	if err != nil {
-		return fmt.Errorf("create producer: %w", err)
-	}
-	defer cl.Close()
-	ctx, cancel := context.WithTimeout(ctx, cluster.Patience)
-	defer cancel()
-	defer context.AfterFunc(ctx, cl.Close)() // a context alone does not end the wait for a record in flight
-	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
-		return fmt.Errorf("write to %s: %w", t.Pairs.Intents, errors.Join(ctx.Err(), err))
-	}
-	return nil
 }
 
 // await waits until the position of each listed partition has reached an offset of the intents.

@@ -31,7 +31,7 @@ type Topic struct {
 	Copies     int  // replicas of each partition; some settings matter only if there are several
 	MayGrow    bool // the topic may have more partitions than the field Partitions states
 	State      bool // the topic's records are needed, no matter how old they are
-	Input      bool // the topic has what clients were promised: likes or intents
+	Input      bool // the topic has what clients were promised: likes, intents or erasures
 	Final      bool // the topic has final counts
 	Viewers    bool // only VIEWER needs the topic, so what is wrong with it stops no other stage
 	Settings   map[string]string
@@ -139,20 +139,34 @@ func (c *Config) All() []Topic {
 		MayGrow: true, Input: true, Settings: ingestion,
 	})
 	for i := range specs {
-		s := &specs[i]
-		s.Copies = max(c.Replication, 1)
-		s.Settings["unclean.leader.election.enable"] = "false" // Apache Kafka's default, but not Amazon MSK's
-		if s.Input {
-			s.Keep = c.IngestionRetention
+		if specs[i].Input {
+			specs[i].Keep = c.IngestionRetention
 		}
-		if s.Input && s.Copies < SafeCopies {
-			s.Settings[Flush] = "1"
-		}
-		if s.Copies >= SafeCopies {
-			s.Settings["min.insync.replicas"] = "2"
-		}
+		specs[i].setCopies(c.Replication)
 	}
 	return specs
+}
+
+// Erasures returns the topic of requests to erase videos. The eraser creates it, and deletes its records.
+func Erasures(names likes.Topics, copies int) Topic {
+	t := Topic{Name: names.Erasures, Partitions: 1, Input: true, Settings: map[string]string{
+		"cleanup.policy": delete_, "retention.ms": forever, "retention.bytes": forever,
+		"message.timestamp.type": "LogAppendTime",
+	}}
+	t.setCopies(copies)
+	return t
+}
+
+// setCopies sets the number of copies, and the settings that keep acknowledged records with that number.
+func (t *Topic) setCopies(n int) {
+	t.Copies = max(n, 1)
+	t.Settings["unclean.leader.election.enable"] = "false" // Apache Kafka's default, but not Amazon MSK's
+	if t.Input && t.Copies < SafeCopies {
+		t.Settings[Flush] = "1"
+	}
+	if t.Copies >= SafeCopies {
+		t.Settings["min.insync.replicas"] = "2"
+	}
 }
 
 // viewerTopics returns the topic of viewers' likes, and that of their intents. Their segments are closed every hour,

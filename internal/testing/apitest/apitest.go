@@ -20,6 +20,7 @@ func New(cfg api.Config) (*api.API, error) {
 		return nil, err
 	}
 	cfg.Topic = cmp.Or(cfg.Topic, usual.Topic)
+	cfg.Erasures = cmp.Or(cfg.Erasures, usual.Erasures)
 	cfg.Deadline = cmp.Or(cfg.Deadline, usual.Deadline)
 	cfg.Patience = cmp.Or(cfg.Patience, cfg.Deadline)
 	cfg.InFlight = cmp.Or(cfg.InFlight, usual.InFlight)

@@ -38,7 +38,7 @@ const metricsIntroduction = `# Metrics and alerts
 This page is written by ´` + rewriteMetrics + `´, from the code and from
 [rules.yml](../../deploy/prometheus/rules.yml).
 It lists what the programs serve at [´/metrics´](../monitoring.md#health-and-metrics), and the [alerts](#alerts).
-´standalone´ has the metrics of the API, a processor and a gateway, except ´likes_api_kafka_up´.
+´standalone´ has the metrics of the API, a processor, a gateway and the eraser, except ´likes_api_kafka_up´.
 The usual ´go_…´ and ´process_…´ of Prometheus's library are left out.
 `
 
@@ -47,6 +47,7 @@ var metricOwners = []struct{ title, folders string }{
 	{"The API", "functions"},
 	{"Processors", "processor"},
 	{"Gateways", "gateway"},
+	{"The eraser", "counter"},
 	{"counter-sql", "deploy/sql"},
 	{"Shared by the programs", "admin internal process standalone"},
 }
