@@ -60,14 +60,25 @@ stop-kafka: ## stop Kafka; its data stays
 	@$(ENV) deploy/kafka/stop.sh
 
 .PHONY: start-processor
-start-processor: ## processors 1 to N, and the bundled Kafka if they need it; they create the topics, so start them first; one that is already running stays, with a warning if it has other code or settings
+start-processor: ## processors 1 to N, the eraser, and the bundled Kafka if they need it; they create the topics, so start them first; one that is already running stays, with a warning if it has other code or settings
 	@$(ON_HOST) $(MAKE) --no-print-directory build
 	@WAITED=1 $(CODE) $(START) scripts/run/start.sh processor $(call arg,N)
+	@[ "$(FOREGROUND)" = 1 ] || $(MAKE) --no-print-directory start-eraser || echo "warning: the processors are running, but the eraser is not: see above" >&2
 	@scripts/run/sam.sh prepare || echo "warning: the processors are running, but the Lambda is not built: see above" >&2
 
 .PHONY: stop-processor
-stop-processor: ## stop all processors
+stop-processor: ## stop all processors, and the eraser
 	@scripts/run/stop.sh processor
+	@scripts/run/stop.sh eraser
+
+.PHONY: start-eraser
+start-eraser: ## the eraser, which carries out POST /erasures; it runs where the processors do
+	@$(ON_HOST) { $(BUILD_PLAIN) ./counter; }
+	@$(CODE) $(START) scripts/run/start.sh eraser
+
+.PHONY: stop-eraser
+stop-eraser: ## stop the eraser; its requests wait in Kafka
+	@scripts/run/stop.sh eraser
 
 .PHONY: start-api
 start-api: ## the API on :3000, which writes likes to Kafka

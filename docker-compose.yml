@@ -1,6 +1,6 @@
-# This file runs everything in containers: Kafka, the API, the processors and the gateways.
+# This file runs everything in containers: Kafka, the API, the processors, the eraser and the gateways.
 #
-#   docker compose build processor api gateway-1             build each image once; both gateways run the same one
+#   docker compose build processor api gateway-1 eraser      build each image once; both gateways run the same one
 #   docker compose up --detach                               start it; it also starts again after a reboot
 #   docker compose up --detach --scale processor=5           run five processors instead of two
 #   docker compose run --rm counter status                   show problems and remedies; --help lists all commands
@@ -13,8 +13,8 @@
 #   Kafka        localhost:9094; containers on the network main-net use kafka.broker.1.local:9092
 #   dashboards   http://localhost:3030; Prometheus is on port 9090. Both need --profile monitoring
 #
-# Only this machine has these ports. To open 3000, 8000 and 8001 to the network, write PUBLISH_ON=0.0.0.0 into a file
-# .env beside this one.
+# Only this machine has these ports; but before Docker 28, a neighbor on the same network may reach them too.
+# To open 3000, 8000 and 8001 to the network, write PUBLISH_ON=0.0.0.0 into a file .env beside this one.
 #
 # Write your settings into config/.env. They take precedence over config/.env.prod, which only containers read. The
 # settings in this file override both files, and so do the shell's values of those in deploy/docker/shell.env, such as
@@ -174,6 +174,16 @@ services:
     <<: *gateway
     ports: ["${PUBLISH_ON:-127.0.0.1}:${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
+
+  # This service carries out the requests of POST /erasures: see docs/reference/erasures.md.
+  eraser:
+    <<: *program
+    image: distributed-counter/counter
+    build: {<<: *build, target: counter}
+    command: [eraser]
+    mem_limit: 512m
+    environment: {<<: *environment, GOMEMLIMIT: 450MiB}
+    healthcheck: {test: [CMD, counter, healthcheck], interval: 5s, timeout: 6s, start_period: 60s}
 
   # Operators use this service to run one command at a time. It starts no other service, because "counter status" has
   # to show which services are down.

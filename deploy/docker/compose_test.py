@@ -159,7 +159,7 @@ class Compose(unittest.TestCase):
                 with self.subTest(file=file, case=number), tempfile.NamedTemporaryFile() as settings:
                     pathlib.Path(settings.name).write_text(content)
                     services = resolved(file, ENV_FILE=settings.name, **shell)["services"]
-                    for name in ("processor", "api", "gateway-1", "gateway-2", "counter", "counter-sql"):
+                    for name in ("processor", "api", "gateway-1", "gateway-2", "eraser", "counter", "counter-sql"):
                         got = environment(services[name])
                         self.assertEqual({each: got[each].replace("$$", "$") for each in want}, want, name)
                         self.assertRegex(got["KAFKA_BROKER_URL"], "^kafka.broker.1.local:9092", name)

@@ -1,7 +1,7 @@
 # The fleet of docker-compose.yml, but with three brokers. It survives the loss of one broker: there are three copies of
 # each record, and a write needs two.
 #
-#   docker compose -f deploy/docker/three.yml build processor api gateway-1
+#   docker compose -f deploy/docker/three.yml build processor api gateway-1 eraser
 #   docker compose -f deploy/docker/three.yml up --detach              make start-kafka RUNNER=docker BROKERS=3
 #   docker compose -f deploy/docker/three.yml down --remove-orphans
 #
@@ -70,6 +70,7 @@ services:
     env_file: [three.env]
   gateway-1: {<<: *program, extends: {file: ../../docker-compose.yml, service: gateway-1}}
   gateway-2: {<<: *program, extends: {file: ../../docker-compose.yml, service: gateway-2}}
+  eraser: {<<: *program, extends: {file: ../../docker-compose.yml, service: eraser}}
   counter:
     extends: {file: ../../docker-compose.yml, service: counter}
     environment: *three

@@ -155,7 +155,7 @@ class APIServer(unittest.TestCase):
     def test_overlays_are_accepted_with_all_components(self):
         for overlay in OVERLAYS:
             with self.subTest(overlay):
-                self.dry_run(*with_components("backup", "access", "viewers", "history", overlay=overlay))
+                self.dry_run(*with_components("eraser", "access", "viewers", "history", overlay=overlay))
 
     def test_mistakes_are_refused(self):
         for reason, mistake in {

@@ -17,7 +17,7 @@ from kubernetes_resources import (
     with_components,
 )
 
-OTHERS = ("backup", "access", "viewers")
+OTHERS = ("eraser", "access", "viewers")
 
 
 def unchanged(resources):
@@ -76,7 +76,7 @@ class History(unittest.TestCase):
         self.assertCountEqual(own_overlay("production", "history"), built("production"))
 
     def test_the_order_does_not_matter(self):
-        others = ("backup", "kafka", "access", "viewers")
+        others = ("backup", "eraser", "kafka", "access", "viewers")
         self.check(own_overlay("base", *others), own_overlay("base", "history", *others))
 
 

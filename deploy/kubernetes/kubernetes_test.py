@@ -17,7 +17,7 @@ import unittest
 import certifi
 from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods, with_components
 
-PROGRAMS = {"processor", "api", "gateway"}  # the programs that serve /livez, /readyz and /metrics
+PROGRAMS = {"processor", "api", "gateway", "eraser"}  # the programs that serve /livez, /readyz and /metrics
 ADMIN = (ROOT / "internal/admin/server.go").read_text()
 
 
@@ -97,7 +97,7 @@ def each_pod(test):
     """Runs the decorated test once for each pod of each overlay, with the pod's program and template."""
 
     def run(self):
-        for overlay, resources in ({each: built(each) for each in OVERLAYS} | {"backup": with_components("backup")}).items():
+        for overlay, resources in ({each: built(each) for each in OVERLAYS} | {"eraser": with_components("eraser")}).items():
             for name, template in pods(resources).items():
                 with self.subTest(f"{overlay}: {name}"):
                     test(self, resources, name, template)
@@ -157,7 +157,7 @@ class Overlays(unittest.TestCase):
         self.assertIn(f'"GET {endpoint["path"]}"', ADMIN)
         scraped = [
             each["spec"]["selector"]["app.kubernetes.io/name"]
-            for each in of_kind(built("production"), "Service")
+            for each in of_kind(with_components("eraser"), "Service")
             if matches(monitor["spec"]["selector"], each["metadata"]["labels"])
             and endpoint["port"] in [port["name"] for port in each["spec"]["ports"]]
         ]
@@ -191,6 +191,9 @@ class Overlays(unittest.TestCase):
         self.assertIn(f"apache/kafka:{kafka['version']}\n", (FOLDER / "test/kafka.yaml").read_text())
         self.assertNotIn("metadataVersion", kafka, "Strimzi would try to lower it in a cluster that runs a newer Kafka")
 
+    def test_production_makes_backups(self):
+        self.assertIn("backup", pods(built("production")))
+
     def test_production_deletes_no_volume_with_its_programs(self):
         policies = {each["metadata"]["name"]: each["spec"]["persistentVolumeClaimRetentionPolicy"] for each in of_kind(built("production"), "StatefulSet")}
         self.assertEqual(policies, dict.fromkeys(["processor", "gateway"], {"whenScaled": "Retain", "whenDeleted": "Retain"}))
@@ -204,7 +207,7 @@ class Overlays(unittest.TestCase):
     def test_stops_in_time(self, resources, name, template):
         if name in PROGRAMS:
             drain = seconds(environment(resources, template).get("COUNTER_DRAIN", "0s"))
-            self.assertEqual(drain > 0, name != "processor")
+            self.assertEqual(drain > 0, name in ("api", "gateway"))
             wait = seconds(environment(resources, template).get("COUNTER_API_DEADLINE", "4s")) if name == "api" else 0
             self.assertGreaterEqual(template["spec"]["terminationGracePeriodSeconds"], drain + wait + 10)
 
@@ -269,7 +272,7 @@ class Overlays(unittest.TestCase):
             )
 
     def test_the_network_is_open_where_programs_connect(self):
-        resources = with_components("backup")
+        resources = with_components("eraser")
         policy = named(resources, "NetworkPolicy", "likes")["spec"]
         allowed = {port["port"] for rule in policy["egress"] for port in rule.get("ports", [])}
         for template in pods(resources).values():
@@ -366,7 +369,7 @@ class Overlays(unittest.TestCase):
             self.assertTrue(any(matches(each, templates[peer]["metadata"]["labels"]) for each in selectors), direction)
 
     def test_passwords_are_those_of_the_users(self):
-        resources = with_components("backup")
+        resources = with_components("eraser")
         self.assertEqual(of_kind(resources, "Secret"), [], "the overlay must contain no Secrets, because Strimzi creates them")
         users = {each["metadata"]["name"] for each in of_kind(resources, "KafkaUser")}
         for template in pods(resources).values():

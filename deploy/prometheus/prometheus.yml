@@ -10,5 +10,7 @@ scrape_configs:
     static_configs: [{targets: ["api:9100"]}]
   - job_name: gateway
     static_configs: [{targets: ["gateway-1:9100", "gateway-2:9100"]}]
+  - job_name: eraser
+    static_configs: [{targets: ["eraser:9100"]}]
   - job_name: counter-sql
     dns_sd_configs: [{names: [counter-sql], type: A, port: 9100, refresh_interval: 15s}] # only if it runs

@@ -34,6 +34,7 @@ tests:
       - {series: 'likes_api_kafka_up{instance="a"}', values: '1x76 0x3'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0x75 90 0x4'}
+      - {series: 'likes_eraser_waiting_seconds{instance="e"}', values: '900x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '2x80'}
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.79x80'}
@@ -74,6 +75,7 @@ tests:
       - {series: 'likes_api_kafka_up{instance="a"}', values: '0x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
       - {series: 'likes_sql_lag_seconds{instance="s"}', values: '0+15x80'}
+      - {series: 'likes_eraser_waiting_seconds{instance="e"}', values: '3601x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
       - {series: 'likes_gateway_history_staleness_seconds{instance="g"}', values: '20+15x80'}
       - {series: 'likes_gateway_history_fill_ratio{instance="g"}', values: '0.8x80'}
@@ -96,6 +98,7 @@ tests:
           - {labels: '{alertname="ClockWrong"}', value: 1}
           - {labels: '{alertname="DataPassedOver"}', value: 1}
           - {labels: '{alertname="DeadLetters"}', value: 1}
+          - {labels: '{alertname="ErasuresWait"}', value: 1}
           - {labels: '{alertname="DiskFillsUp"}', value: 1}
           - {labels: '{alertname="FinalCountsLate"}', value: 1}
           - {labels: '{alertname="GatewayFolderFailing"}', value: 1}

@@ -24,7 +24,8 @@ checkout() {
   cp Makefile template.yaml "$dir"
   cd "$dir"
   ln -s "$(command -v make)" "$(command -v nohup)" "$(command -v chmod)" "$idle" bin
-  mkdir -p config docs shared/page functions gateway processor
+  mkdir -p config docs shared/page functions gateway processor counter
+  echo 'package main' >counter/main.go
   for program in functions gateway processor; do
     printf 'package main\n\nimport (\n\t"distributed-counter/shared"\n)\n' >$program/main.go
   done
@@ -34,7 +35,7 @@ checkout() {
   printf '#!/bin/sh\necho "store=$STORE" >dist/.store\n' >scripts/build/deps.sh
   cat >scripts/build/progress.sh <<'SCRIPT'
 #!/usr/bin/env bash
-for program in functions gateway processor; do
+for program in functions gateway processor counter; do
   printf '#!/bin/sh\n[ "$1" = healthcheck ] || { echo "%s $LOG_LEVEL"; exec idle; }\n' "$(cat shared/page/*)" >dist/new
   chmod +x dist/new
   mv dist/new dist/$program
@@ -50,8 +51,8 @@ typed() {
   say "status $status"
 }
 
-# follow OUTPUT [ARGUMENT…] runs the command that the output advises.
-follow() { want "the advice" "$(typed "$(sed -n 's/^to restart.*: make /make /p' <<<"$1") ${*:2}")" "*status 0"; }
+# follow OUTPUT [ARGUMENT…] runs the first command that the output advises.
+follow() { want "the advice" "$(typed "$(sed -n 's/^to restart.*: make /make /p' <<<"$1" | sed -n 1p) ${*:2}")" "*status 0"; }
 
 # silent NAME LINE checks that a command succeeds without a warning or advice.
 silent() { want "$1" "$(typed "$2" | grep -E '^(warning|to |status)')" "status 0"; }
@@ -65,11 +66,11 @@ logged() {
 test_the_sources_are_those_that_go_builds_from() {
   local program files='{{range .GoFiles}}{{$.Dir}}/{{.}} {{end}}{{range .IgnoredGoFiles}}{{$.Dir}}/{{.}} {{end}}'
   files+='{{range .CgoFiles}}{{$.Dir}}/{{.}} {{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}} {{end}}'
-  for program in api gateway processor; do
-    go list -deps -f "{{if and .Module .Module.Main}}$files{{end}}" "./${program/api/functions}" |
+  for program in api:functions gateway processor eraser:counter; do
+    go list -deps -f "{{if and .Module .Module.Main}}$files{{end}}" "./${program#*:}" |
       awk -v root="$PWD/" '{ while (i = index($0, root)) $0 = substr($0, 1, i - 1) substr($0, i + length(root)); print }' |
       tr ' ' '\n' | grep -v -e '_test[.]go$' -e '^$' | sort -u >"$tmp/built"
-    want "$program" "$(scripts/run/sources.sh $program list | sort | diff "$tmp/built" - | grep '^[<>]')" "> go.mod"
+    want "$program" "$(scripts/run/sources.sh "${program%:*}" list | sort | diff "$tmp/built" - | grep '^[<>]')" "> go.mod"
   done
 }
 
@@ -95,6 +96,14 @@ test_a_process_with_other_code_is_named_until_it_is_restarted() {
   touch -t 210001010000 gateway/main.go
   want "the file" "$(typed "make start-gateway")" "*saved since: gateway/main.go*"
   typed "make stop-processor stop-api stop-gateway" >/dev/null
+}
+
+test_the_eraser_comes_and_goes_with_the_processors() {
+  checkout eraser
+  want "the start" "$(typed "make start-processor")" "*processor-1 is ready*eraser is ready*status 0"
+  say '// more' >>counter/main.go
+  want "an edit" "$(typed "make start-processor")" "*eraser runs other code*make stop-eraser start-eraser*status 0"
+  want "the stop" "$(typed "make stop-processor")" "*processor-1 stopped*eraser stopped*status 0"
 }
 
 test_an_edit_during_the_build_is_noticed() {
@@ -180,7 +189,7 @@ test_containers_with_other_code_are_named_until_they_are_restarted() {
   say '// more' >>shared/shared.go
   said=$(typed "make start-processor")
   want "an edit" "$said" "*processor in container 4 runs other code*status 0"
-  want "builds" "$(grep -c . builds)" 1
+  want "builds" "$(grep -c . builds)" 2 # the processor and the eraser
   follow "$said"
   want "new processors" "$(grep -c "^processor $(scripts/run/sources.sh processor cksum)" containers)" 3
   silent "after the advice" "make start-processor"

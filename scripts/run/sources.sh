@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tells which code a program has in this folder:  scripts/run/sources.sh api | gateway | processor  COMMAND
+# Tells which code a program has in this folder:  scripts/run/sources.sh api | gateway | processor | eraser  COMMAND
 #   list        prints the files that it is built from
 #   cksum       prints one checksum of their names and contents
 #   newer FILE  prints those that were saved later than FILE
@@ -50,9 +50,10 @@ walk() {
 }
 
 sources=(go.mod)
+main=${1/#api/functions}
 while IFS= read -r file; do
   [ -z "$file" ] || sources+=("$file")
-done <<<"$(walk "${1/#api/functions}" | sort -u)"
+done <<<"$(walk "${main/#eraser/counter}" | sort -u)"
 
 case $2 in
   list) printf '%s\n' "${sources[@]}" ;;

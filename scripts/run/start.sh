@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Starts the API, the gateway or processors, and waits until each is ready:
+# Starts the API, the gateway, the eraser or processors, and waits until each is ready:
 #   scripts/run/start.sh api
 #   scripts/run/start.sh gateway          keeps its history in data/gateway-1/gateway, or in the Docker volume "gateway-1"
+#   scripts/run/start.sh eraser           runs "counter eraser", where the processors run
 #   scripts/run/start.sh runner PROGRAM   only prints which RUNNER would be used
 #   scripts/run/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i
 #                                         keeps its state in data/processor-i, or in the Docker volume "processors"
@@ -67,7 +68,7 @@ if [[ $* == *processor* && ${RUNNER:-} != docker && ! -e $joined ]] && needs_bun
   WAITED=1 # make sets this for its second call
 fi
 case ${1:-} in
-  api | gateway) ;;
+  api | gateway | eraser) ;;
   runner)
     choose_runner "${2:-api}"
     plan_kafka "${2:-api}" # before make builds for minutes
@@ -75,7 +76,7 @@ case ${1:-} in
     exit
     ;;
   processor) [[ ${2:-1} =~ ^[1-9][0-9]?$ ]] || die "N=$2: expected a number of processors from 1 to 99" ;;
-  *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
+  *) die "usage: scripts/run/start.sh api | gateway | eraser | processor [N]" ;;
 esac
 need_process_table
 changes="" # printed last, where the user looks
@@ -128,6 +129,8 @@ case $1-$runner in
     ! on_bundled_kafka || rm -f $joined
     note_surplus "${2:-1}"
     ;;
+  eraser-host) COUNTER_ADMIN_ADDR="" start eraser "$state" dist/counter eraser ;; # a given address is a processor's
+  eraser-docker) in_fleet eraser ;;
   processor-docker) in_fleet processor "${2:-1}" ;;
 esac
 case $1 in

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stops what start.sh or docker compose started, and nothing else:  scripts/run/stop.sh api | gateway | processor
+# Stops what start.sh or docker compose started, and nothing else:  scripts/run/stop.sh api | gateway | processor | eraser
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 RUN=data/run
 bound=30 # seconds until SIGKILL; a clean stop takes about one second
-case ${1:-} in api | gateway | processor) ;; *) die "usage: scripts/run/stop.sh api | gateway | processor" ;; esac
+case ${1:-} in api | gateway | processor | eraser) ;; *) die "usage: scripts/run/stop.sh api | gateway | processor | eraser" ;; esac
 
 stops=""
 for file in "$RUN/$1".pid "$RUN/$1"-*.pid; do

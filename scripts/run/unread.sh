@@ -10,7 +10,8 @@ for target in $1; do
   case $target in
     run | demo) programs+="|standalone" ;;
     start-api | start-sam | start-serverless) programs+="|api" ;;
-    start-processor | start-gateway) programs+="|${target#start-}" ;;
+    start-processor) programs+="|processor|eraser" ;;
+    start-gateway | start-eraser) programs+="|${target#start-}" ;;
     start-kafka | build-lambda | build | stop-*) ;;
     *) exit 0 ;; # counter and the tests may read any setting
   esac

@@ -306,7 +306,7 @@ k create secret generic access --from-literal "COUNTER_API_KEYS=test:$(random)"
 k create secret generic viewers --from-literal "COUNTER_VIEWERS_SECRET=$(random)"
 k apply --filename deploy/kubernetes/backup/volume.yaml
 await k get serviceaccount default # no pod is admitted before it exists
-components="backup access viewers"
+components="backup eraser access viewers"
 apply "$components"
 rolled_out
 

@@ -10,6 +10,12 @@ configMapGenerator:
     envs: [settings.env]
 patches:
   - path: credentials.yaml
+  - target: {kind: Deployment, name: eraser}
+    patch: |-
+      - {op: add, path: /spec/template/spec/volumes, value: [{name: kafka, secret: {secretName: likes-cluster-ca-cert}}]}
+      - {op: add, path: /spec/template/spec/containers/0/volumeMounts, value: [{name: kafka, mountPath: /kafka}]}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: COUNTER_KAFKA_USER, value: counter}}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: COUNTER_KAFKA_PASSWORD, valueFrom: {secretKeyRef: {name: counter, key: password}}}}
   - target: {kind: CronJob, name: audit|backup, labelSelector: app.kubernetes.io/part-of=likes}
     patch: |-
       - {op: add, path: /spec/jobTemplate/spec/template/spec/volumes/-, value: {name: kafka, secret: {secretName: likes-cluster-ca-cert}}}

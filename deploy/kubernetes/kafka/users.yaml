@@ -9,6 +9,7 @@ spec:
     type: simple
     acls:
       - {resource: {type: topic, name: video_clicks_ingestion}, operations: [Write]}
+      - {resource: {type: topic, name: video_clicks_ingestion-erasures}, operations: [Write]}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
@@ -71,5 +72,7 @@ spec:
       - {resource: {type: topic, name: video_clicks_dead}, operations: [Describe, DescribeConfigs, Read]}
       - {resource: {type: group, name: distirbuted-video-clicks-counter}, operations: [Describe]}
       - {resource: {type: group, name: distirbuted-video-clicks-counter-count}, operations: [Describe]}
+      - {resource: {type: topic, name: video_clicks_ingestion-erasures}, operations: [Create, Delete, Read, Write]}
+      - {resource: {type: group, name: distirbuted-video-clicks-counter-eraser}, operations: [Describe, Read]}
       - {resource: {type: transactionalId, name: "*"}, operations: [Describe, Write]}
       - {resource: {type: cluster}, operations: [Alter]}

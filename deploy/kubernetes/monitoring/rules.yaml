@@ -253,6 +253,12 @@ spec:
             summary: '{{ $labels.instance }} cannot tell viewers what they like'
             remedy: 'counter status shows whether the stage VIEWER runs. If it does, check that gateways reach COUNTER_ADMIN_ADDR of the processors, and have the same COUNTER_VIEWERS_SECRET.'
             runbook_url: '{{ $externalLabels.likes_repository }}docs/troubleshooting.md#a-gateway-cannot-read-viewers-likes'
+        - alert: ErasuresWait
+          expr: likes_eraser_waiting_seconds > 3600
+          labels: {severity: ticket}
+          annotations:
+            summary: 'A request to erase videos has waited for {{ $value | humanizeDuration }}'
+            remedy: 'counter status and the log of counter eraser name the cause. The request is kept meanwhile.'
         - alert: SQLBehind
           expr: max_over_time(likes_sql_lag_seconds[2m]) > 60
           for: 4m

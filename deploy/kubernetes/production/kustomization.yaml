@@ -5,7 +5,8 @@ kind: Kustomization
 namespace: likes
 resources: [../base, autoscaling.yaml, ingress.yaml, network.yaml]
 components:
-  # - ../backup # a backup every night. Needs the claim "backups", and must come before ../kafka
+  - ../backup # a backup every night. Needs the claim in ../backup/volume.yaml, and must come before ../kafka
+  # - ../eraser # carries out POST /erasures. Needs ../access, and must come before ../kafka
   - ../kafka # needs Strimzi. Leave it out if you already have brokers
   - ../monitoring # needs the Prometheus Operator
   - ../keda # needs KEDA, and ../monitoring

@@ -14,13 +14,22 @@ setting_of() {
   [ -n "$id" ] && docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$id" | sed -n "s/^$2=//p"
 }
 
+# program_of SERVICE prints the name of a service's program, which is also that of its image.
+program_of() {
+  case $1 in
+    api) say functions ;;
+    eraser) say counter ;;
+    *) say "${1%-1}" ;;
+  esac
+}
+
 # build_image SERVICE shows all steps only of a first build, and of one that fails. Of a later build, it shows what the
 # steps print, such as the compiler's progress. Cached steps print nothing.
 build_image() {
-  local program=${1%-1} steps line printed='^#[0-9]+ [0-9]+\.[0-9]+ (.*)'
+  local steps line printed='^#[0-9]+ [0-9]+\.[0-9]+ (.*)'
   # Each build asks the registry about a base image that Docker has not pulled under its name.
   has_images golang:1.27-bookworm || true
-  if ! docker image inspect "distributed-counter/${program/api/functions}" >/dev/null 2>&1; then
+  if ! docker image inspect "distributed-counter/$(program_of "$1")" >/dev/null 2>&1; then
     say "building the image of $1: several minutes the first time"
     scripts/run/compose.sh build "$1"
     return
@@ -47,7 +56,8 @@ start_brokers() {
 # in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
 # Running containers stay as they are, even if there are more than N.
 in_fleet() {
-  local flags=(--detach --no-recreate --remove-orphans) count=${2:-1} wait=${START_WAIT:-600} program=${1%-1} running id restarts
+  local flags=(--detach --no-recreate --remove-orphans) count=${2:-1} wait=${START_WAIT:-600} program running id restarts
+  program=$(program_of "$1")
   running=$(fleet_containers "$project" "$1" | awk 'END { print NR }')
   if ((running < count)); then
     build_image "$1" || die "the image of $1 could not be built: see above"
@@ -63,7 +73,7 @@ in_fleet() {
   fleet_settings "$1" | scripts/run/compose.sh --file - --progress quiet up "${flags[@]}" --scale "$1=$count" --no-deps "$1" ||
     die "the containers of $1 did not start: see above and make logs"
   record_services "$1" kafka
-  is_ready() { docker exec "$id" "${program/api/functions}" healthcheck; }
+  is_ready() { docker exec "$id" "$program" healthcheck; }
   is_running() { [ "$(docker inspect --format '{{.State.Status}} {{.RestartCount}}' "$id")" = "running $restarts" ]; }
   last_lines() { docker logs --tail 10 "$id" 2>&1; }
   running=$(fleet_containers "$project" "$1") || die "Docker does not answer anymore"

@@ -17,7 +17,7 @@ healthcheck() (
   COUNTER_ADMIN_ADDR=$2 exec "$1" healthcheck
 )
 
-# start NAME DIRECTORY COMMAND starts a program with its state in DIRECTORY, and waits until it is ready.
+# start NAME DIRECTORY COMMAND… starts a program with its state in DIRECTORY, and waits until it is ready.
 start() {
   local name=$1 executable=$3 port=9100 pid admin
   is_ready() {
@@ -42,7 +42,7 @@ start() {
   # Otherwise the program that listens there would answer the healthcheck.
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
-  local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
+  local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "${@:3}")
   if [ "${FOREGROUND:-}" = 1 ]; then
     [ -z "$changes" ] || say "$changes" >&2 # exec skips the trap that prints them
     exec "${program[@]}"

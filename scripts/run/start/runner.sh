@@ -19,6 +19,7 @@ choose_runner() {
     auto)
       runner=host
       [ -z "$(on_host "$1")" ] || return 0
+      [[ $1 != eraser || -z $(on_host processor) ]] || return 0
       if [ -n "$(fleet_containers "$project" kafka)$(fleet_containers "$project" processor)$(fleet_containers "$project" "$1")" ]; then
         ! has_compose || runner=docker
       elif [[ $1 == processor && ${FOREGROUND:-} != 1 ]] && may_start_kafka; then
@@ -35,7 +36,7 @@ choose_runner() {
 # all. It exits if that is impossible, or would leave the existing counts behind.
 plan_kafka() {
   kafka_runner=""
-  [[ $runner == host && $1 != api && -z $(fleet_containers "$project" kafka) ]] && may_start_kafka || return 0
+  [[ $runner == host && $1 != api && $1 != eraser && -z $(fleet_containers "$project" kafka) ]] && may_start_kafka || return 0
   if [ "$1" = gateway ]; then
     [ -n "$(on_host gateway)" ] || say "no Kafka answers at $(brokers)yet, and the gateway needs it: run make start-processor" >&2
   elif [[ -e $joined && -n $(on_host processor) ]]; then
