@@ -138,7 +138,7 @@ func Unfinished(positions []*window.Position, at cluster.Place) error {
 	return nil
 }
 
-// checkViewers returns an error if an import of pairs is unfinished.
+// checkViewers returns an error if an import of pairs is unfinished, or nobody can remove pairs.
 func checkViewers(ctx context.Context, c *cluster.Cluster) error {
 	t, err := viewers.FindInUse(ctx, c)
 	if t == nil {
@@ -148,7 +148,11 @@ func checkViewers(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil || slices.Contains(positions, nil) { // erase.Videos judges topics that VIEWER has never used
 		return err
 	}
-	return viewers.State(positions).NoImport()
+	s := viewers.State(positions)
+	if s.Pairs() > 0 || len(s.Closed()) > 0 {
+		err = t.Running(ctx)
+	}
+	return cmp.Or(err, s.NoImport())
 }
 
 func (k *kafka) erase(ctx context.Context, videos []string) error {
