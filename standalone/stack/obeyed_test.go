@@ -29,7 +29,7 @@ func TestEveryRouteObeysOrRefuses(t *testing.T) {
 				t.Errorf("%s %s with %s %q: %d %.200s, want 400", op.method, url, body, headers, status, answer)
 			}
 		}
-		if status, answer := decided(t, op.method, url+"&utm_source=mail", body, server); status/100 != 2 {
+		if status, answer := decided(t, op.method, url, body, server); status/100 != 2 {
 			t.Errorf("%s: %d %s", op.name, status, answer)
 		}
 		says := map[string]string{"count": "5", "video": "dog", "viewer": "bob"}

@@ -49,14 +49,14 @@ func operations(t *testing.T, at stack.Place) (all []operation) {
 	return all
 }
 
-// usual returns the URL, which has a query, and the body of the operation's ordinary request for a video.
+// usual returns the URL, to which a parameter can be appended, and the body of the operation's ordinary request for a video.
 func (op operation) usual(viewer, video, ticket string) (url, body string) {
 	url = strings.NewReplacer("{id}", video, "{video}", video, "{viewer}", viewer).Replace(op.url) + "?_=1"
 	switch op.name {
 	case "API POST /likes":
 		return url, `{"likes":[{"video":"` + video + `","ticket":"` + ticket + `"}]}`
 	case "API POST /erasures":
-		return url, `{"videos":["never-liked"]}`
+		return op.url + "?", `{"videos":["never-liked"]}`
 	case "API POST /guests":
 		body = `{"secret":"` + strings.Repeat("5", 32) + `","like":"` + video + `"}`
 	}
@@ -82,6 +82,7 @@ var withoutTickets = map[string]int{
 
 	// These need a key.
 	"API GET /videos/metadata":            403,
+	"API POST /erasures":                  403,
 	"gateway GET /videos/trending":        403,
 	"gateway GET /videos/trending/stream": 403,
 	"gateway GET /likes/history":          403,
