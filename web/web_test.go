@@ -55,10 +55,10 @@ func TestScriptIsSmall(t *testing.T) {
 			always += compressed(read(t, name))
 		}
 	}
-	if most := 123_500; always >= most {
+	if most := 124_500; always >= most {
 		t.Errorf("the scripts of every view are %d bytes compressed, want less than %d", always, most)
 	}
-	if most := 15_700; charts >= most {
+	if most := 16_000; charts >= most {
 		t.Errorf("the script of the charts is %d bytes compressed, want less than %d", charts, most)
 	}
 }

@@ -348,7 +348,6 @@ func TestPage(t *testing.T) {
 			{"/v/cat", "text/html; charset=utf-8", "no-cache", 200},
 			{"/v/a%2Fb%20%C3%BC", "text/html; charset=utf-8", "no-cache", 200},
 			{"/v/%00", "application/problem+json", "no-store", 400},
-			{"/v/a/b", "application/problem+json", "no-store", 404},
 			{"/v/", "application/problem+json", "no-store", 404},
 			{"/assets/app-1a2b.js", "text/javascript; charset=utf-8", "public, max-age=31536000, immutable", 200},
 			{"/like-button.js", "text/javascript; charset=utf-8",

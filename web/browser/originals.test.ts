@@ -111,7 +111,7 @@ describe('mistakes of the original page that must not return', () => {
     const before = (await total(page, first)) ?? 0
     await plan(sender, only([2, 2, 2, 2, 2, 2, 2, 2, 2, 100]))
     await send(sender).click()
-    await eventually(() => sender.getByRole('button', { name: 'Stop' }).count()).toBe(1)
+    await eventually(() => sender.getByRole('button', { name: 'Stop', disabled: false }).count()).toBe(1)
     await cell(sender, 0, 9).fill('7')
     await sender.keyboard.press('Enter')
     expect(await sender.locator('.plan-note').innerText()).toBe('The running plan now has 7 for window 10 of “\u2068Stream processing made simple\u2069”.')
@@ -174,7 +174,7 @@ describe('mistakes of the original page that must not return', () => {
     await page.clock.pauseAt(Date.now() + 10_000)
     await send(page).click()
     await page.clock.runFor(100) // before it sends, the page waits to see whether another tab also starts a plan
-    await eventually(() => page.getByRole('button', { name: 'Stop' }).count()).toBe(1)
+    await eventually(() => page.getByRole('button', { name: 'Stop', disabled: false }).count()).toBe(1)
     for (const each of [5, 2]) {
       for (let eighth = 1; eighth <= 8; eighth++) {
         const want = sent + each

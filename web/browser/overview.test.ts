@@ -23,7 +23,7 @@ story('the owner sees the site with a read-only key, which the browser remembers
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320)
 
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('As CSV').last().click()])
-  expect(readFileSync(await download.path(), 'utf8')).toBe(`\ufeffid,likes\r\n"=""007""",3\r\n${here.ids[1]},2\r\n`)
+  expect(readFileSync(await download.path(), 'utf8')).toBe(`\ufeffid,likes,title\r\n"=""007""",3,\r\n${here.ids[1]},2,"Faust rocks"\r\n`)
 
   const tab = await page.context().newPage()
   await tab.goto(page.url())

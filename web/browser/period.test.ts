@@ -116,13 +116,13 @@ test('a section filters every figure in one spelling, and never gets those of th
   await page.getByLabel('Section').fill('Café')
   await page.keyboard.press('Enter')
   await page.getByRole('alert').waitFor()
-  const ranking = ['most-liked-2020-12-café.csv', '/caf%C3%A9/menu,1']
+  const ranking = ['most-liked-2020-12-café.csv', '/caf%C3%A9/menu,1,']
   expect(await files(page)).toEqual([ranking])
   expect(await page.locator('.plot').count()).toBe(0)
 
   fails = false
   await shows(page, '1 0 1')
-  expect(await files(page)).toEqual([['likes-per-day-café.csv', '"2020-12-31 00:00",1,0,1'], ranking])
+  expect(await files(page)).toEqual([['likes-per-day-2020-12-café.csv', '"2020-12-31 00:00",1,0,1'], ranking])
   expect(await page.locator('.plot-read').innerText()).toContain('1 like on Thu, Dec 31')
   const states = await seen.evaluate((all) => [...all])
   expect(states.filter((state) => state !== 'Likes on your site 15 10 7 7 1')).toEqual(

@@ -50,6 +50,27 @@ defaults('by default, a stranger sees the list and likes once, and rankings need
   await eventually(() => page.locator('.trending').count()).toBe(0)
 })
 
+const guarded = { COUNTER_LISTINGS: 'auto', COUNTER_API_KEYS: keys }
+const examples = storiesWith(3, () => ({ api: { ...guarded, COUNTER_VIDEOS_FILE: undefined }, gateway: guarded }))
+
+examples('the search and the period outlast a reload, and no unlisted id outlasts the key', async ({ here }) => {
+  await here.like('draft', 50)
+  const page = await here.visit({}, 'overview')
+  await page.getByLabel('Server key').fill(`Bearer ${key}`)
+  await page.keyboard.press('Enter')
+  await page.locator('.most-liked').waitFor()
+  await page.goto(`${here.origin}/?q=dra`)
+  await page.getByLabel('Period').selectOption('All time')
+  await page.getByLabel('Search videos').fill('draf')
+  await page.reload()
+  await eventually(() => total(page, 'draft')).toBe(50)
+  expect([await page.getByLabel('Search videos').inputValue(), await page.getByLabel('Period').inputValue()]).toEqual(['draf', '6'])
+  await page.getByLabel('Search videos').fill('')
+  await page.getByRole('button', { name: 'Forget the key' }).click()
+  await eventually(() => page.locator('.card').count()).toBe(3)
+  expect(await page.locator('main').innerText()).not.toContain('draft')
+})
+
 const hidden = both({ COUNTER_LISTINGS: 'private', COUNTER_API_KEYS: keys })
 
 hidden('a private page opens with a server key, until the key is replaced', async ({ here }) => {

@@ -44,7 +44,7 @@ test('if a tab is duplicated while it sends a plan, the duplicate does not send 
   await eventually(() => two.locator('.run-state').innerText()).toContain('Another tab is sending a plan')
   await sentAll(one, 40)
   await eventually(() => two.locator('.run-state').innerText()).toContain('The plan has 40 likes')
-  expect(await two.getByRole('button', { name: 'Continue' }).count()).toBe(0)
+  expect(await two.getByRole('button', { name: 'Continue', disabled: false }).count()).toBe(0)
   expect(await cell(two, 0, 0).inputValue(), 'the duplicate keeps the numbers of the plan').toBe('4')
 })
 

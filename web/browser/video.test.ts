@@ -76,7 +76,7 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   await page.reload()
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like/)
   const saved = async () => (await (await fetch((await page.getByRole('link', { name: 'As CSV' }).getAttribute('href'))!)).text()).trim()
-  await eventually(saved).toMatch(/^start,end,count,late,total,unlikes\r\n.*,1,0,1,0(\r|$)/s)
+  await eventually(saved).toMatch(/^"start \(Asia\/\w+\)",likes,unlikes,net,total,state\r\n.*,1,0,1,1,final\r.*,running$/s)
   // Days are those of the viewer.
   expect(page.url()).toBe(`${here.origin}/v/${id}`)
   await page.getByRole('button', { name: /^Period/ }).click()
@@ -84,7 +84,7 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   expect(page.url()).toMatch(/\?period=90d&tz=Asia\/(Kolkata|Calcutta)$/)
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like on [A-Z][a-z]{2}, [A-Z][a-z]{2} \d+/)
   expect(await page.locator('.period-bar').innerText()).toMatch(/Asia\/(Kolkata|Calcutta) time/)
-  await eventually(saved).toMatch(/\n[\d-]+T18:30:00Z,[^,]+,1,/)
+  await eventually(saved).toMatch(/\n"[\d-]+ 00:00",1,0,1,1,/)
   expect((await saved()).split('\n'), 'a row for each bar').toHaveLength(1 + 90)
 })
 

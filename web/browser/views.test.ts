@@ -16,7 +16,7 @@ test.for(names)('%s: a typed plan is sent, and counted', { concurrent: false }, 
   const press = (button: string) => tab.evaluate(`[...document.querySelectorAll('button')].find((e) => e.textContent === '${button}').click()`)
   await here.fresh()
   await tab.goto(`${here.origin}/generate`)
-  await eventually(() => tab.evaluate(texts('.lamp, .run-buttons button'))).toEqual(['Live', 'Accepting likes', 'Send likes', 'Clear'])
+  await eventually(() => tab.evaluate(texts('.lamp, .run-buttons button'))).toEqual(['Live', 'Accepting likes', 'Send likes', 'Stop', 'Continue', 'Clear'])
   await press('Clear')
   await tab.evaluate(`document.querySelector('[data-cell="0.0"]').focus()`)
   await tab.type('7\t5\n3\n')

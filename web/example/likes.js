@@ -1,8 +1,12 @@
-// The counter has this module to itself: while the gateway is down, its import fails, and nothing in it runs.
-import { LikeButtonElement, Viewer } from 'http://localhost:8000/like-button.js'
+// The counter has this module to itself: while the gateway is down, it waits, and nothing else in it runs.
+const gateway = 'http://localhost:8000'
+const pause = () => new Promise((done) => setTimeout(done, 10_000))
+// A browser remembers a failed import, so each further try has another address.
+const load = (query = '') => import(`${gateway}/like-button.js${query}`).catch(() => pause().then(() => load(`?${Date.now()}`)))
+const { LikeButtonElement, Viewer } = await load()
 
 LikeButtonElement.viewer = new Viewer({
-  gateway: 'http://localhost:8000',
+  gateway,
   token: async () => {
     const answer = await fetch('/like-token')
     if (!answer.ok) throw new Error(`status ${answer.status}`)

@@ -85,6 +85,18 @@ const unsafe = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g
 /** Cleans an untrusted title or id: removes the characters that change how other text is shown. */
 export const plain = (text: string): string => text.replace(unsafe, '').trim()
 
+/** Decodes a path. One that is not percent-encoded stays as it is. */
+export function decoded(path: string): string {
+  try {
+    return decodeURI(path)
+  } catch {
+    return path
+  }
+}
+
+/** Writes an id or a prefix with its letters, as an address bar does: /caf%C3%A9/ becomes /café/. */
+export const readable = (id: string): string => plain(id.replace(/(%[89a-f][\da-f])+/gi, decoded))
+
 /** Returns a video's title. If the title is only a long id in hex, returns “Video” and the beginning of the id. */
 export const shortTitle = ({ id, title }: { id: string; title: string }): string =>
   title === id && /^[\da-f-]{25,}$/i.test(id) ? `Video ${id.slice(0, 8)}` : title

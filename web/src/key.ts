@@ -25,12 +25,20 @@ export class Key {
     addEventListener('storage', ({ key, oldValue, newValue }) => {
       if (key === 'key' && newValue === null && oldValue === JSON.stringify(this.value.get())) this.value.set(undefined)
     })
-    const kept = this.value.get()
-    if (kept) void this.enter(kept)
+    this.check()
   }
 
-  /** Keeps a key if the gateway accepts it. Otherwise, returns a sentence that says why not. */
-  async enter(key: string): Promise<string | undefined> {
+  /** Forgets the key if the gateway no longer accepts it. */
+  check(): void {
+    const kept = this.value.get()
+    if (kept) void this.enter(kept, () => this.value.get() === kept)
+  }
+
+  /** Keeps a key if the gateway accepts it, and it is still `wanted`. Otherwise, returns a sentence that says why not. */
+  async enter(typed: string, wanted = () => true): Promise<string | undefined> {
+    // `counter key` prints a server key as a whole header.
+    const key = typed.replace(/^[\s"']*(authorization:\s*)?(bearer\s+)?|[\s"']+$/gi, '')
+    if (/^(COUNTER_API_KEYS=)?[\w.-]+:[\da-f]{64}$/i.test(key)) return 'This is the entry for the settings. Enter the key that was printed above it.'
     const wrong = 'This is not a server key or a read-only key of this counter.'
     if (!/^[ -~]+$/.test(key)) return wrong // a header could not carry it
     const headers = { Authorization: `Bearer ${key}` }
@@ -46,6 +54,7 @@ export class Key {
       if (key === this.value.get()) this.forget()
       return caller.anonymous ? `The gateway has no keys, or a proxy in front of it dropped this one. ${remedy}` : wrong
     }
+    if (!wanted()) return undefined
     remember(caller.reader ? 'local' : 'session', 'key', key)
     this.value.set(key)
     return undefined

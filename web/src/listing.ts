@@ -1,5 +1,7 @@
 import type { Gateway, VideoCounts } from '../client/src/gateway'
 import type { Api, Part } from './api'
+import { Failures, theOrder } from './failures'
+import { readable } from './format'
 import { addressable } from './ids'
 import { recall, remember } from './storage'
 import { Store } from './store'
@@ -35,6 +37,7 @@ export class Listing {
   readonly #all: Store<readonly Video[] | undefined>
   readonly #api: Pick<Api, 'more' | 'find'>
   readonly #gateway: () => Gateway
+  readonly #failures: Failures
   #needed = { from: 0, n: 0 }
   #requested: object | undefined // the newest request to the API; answers to older ones are ignored
   #outdated = false // whether the list has changed since `found` was set
@@ -48,7 +51,8 @@ export class Listing {
    * The argument `all` holds the list of videos, or its beginning. The function `gateway` returns the gateway whose
    * counts decide the order.
    */
-  constructor(all: Store<readonly Video[] | undefined>, api: Pick<Api, 'more' | 'find'>, gateway: () => Gateway) {
+  constructor(all: Store<readonly Video[] | undefined>, api: Pick<Api, 'more' | 'find'>, gateway: () => Gateway, failures = new Failures()) {
+    this.#failures = failures
     this.#all = all
     this.#api = api
     this.#gateway = gateway
@@ -98,7 +102,10 @@ export class Listing {
     const [order, all] = [this.order.get(), this.#all.get() ?? []]
     this.#arrange() // sort at once, by the counts that are already known
     if (this.#long()) return
-    if (order === 'list' || order === 'title' || all.length === 0 || document.hidden) return this.note.set(undefined)
+    if (order === 'list' || order === 'title' || all.length === 0 || document.hidden) {
+      this.#failures.report(theOrder)
+      return this.note.set(undefined)
+    }
     this.#timer = setTimeout(() => void this.#renew(), renewEvery)
     if (order !== this.#ordered) this.note.set('Counting…')
     try {
@@ -107,9 +114,14 @@ export class Listing {
       this.#likes = new Map(videos.map((counts) => [counts.id, likesOf(counts, order)]))
       this.#ordered = order
       this.note.set(undefined)
+      this.#failures.report(theOrder)
       this.#arrange()
-    } catch {
-      if (order === this.order.get()) this.note.set('The counts did not arrive, so the order of the videos may be wrong.')
+    } catch (error) {
+      if (order !== this.order.get()) return
+      this.note.set('The counts did not arrive, so the order of the videos may be wrong.')
+      this.#failures.report(theOrder, error as Error)
+      clearTimeout(this.#timer)
+      this.#timer = setTimeout(() => void this.#renew(), retryAfter)
     }
   }
 
@@ -184,27 +196,32 @@ function likesOf({ total, windows }: VideoCounts, order: Exclude<Order, 'list' |
 
 const english = new Intl.Collator('en', { sensitivity: 'base' })
 const plainForms = ['', ...'abcdefghijklmnopqrstuvwxyz', 'ae', 'oe']
-const plainFormOf = new Map([...'‘’ʼ'].map((apostrophe) => [apostrophe, "'"]))
+const plainFormOf = new Map<string, string>()
 
 /**
- * Returns a text without accents, in small letters. The collator knows that ł is an l, and which marks are accents
- * rather than vowels.
+ * Returns a text without accents, in small letters, and with the quotes and dashes of a keyboard. The collator knows
+ * that ł is an l, and which marks are accents rather than vowels.
  */
 function folded(text: string): string {
-  return text.normalize('NFKD').toUpperCase().toLowerCase().replace(/[^ -~\s]/gu, (sign) => {
+  const typed = text.replace(/[‘’‚ʼ´`′]/g, "'").replace(/[“”„«»″]/g, '"').replace(/\p{Pd}/gu, '-')
+  return typed.normalize('NFKD').toUpperCase().toLowerCase().replace(/[^ -~\s]/gu, (sign) => {
     if (!plainFormOf.has(sign)) plainFormOf.set(sign, plainForms.find((form) => english.compare(form, sign) === 0) ?? sign.replace('ς', 'σ'))
     return plainFormOf.get(sign)!
   })
 }
 
-/** Returns the videos whose title or id has every word of a search, in whatever order. */
+/** Returns the videos whose title or id has every word of a search, in whatever order. Matches of titles come first. */
 export function matching(videos: readonly Video[], search: string): Video[] {
-  const words = folded(search).split(/\s+/).filter(Boolean)
+  const words = folded(readable(search)).split(/\s+/).filter(Boolean)
   if (words.length === 0) return [...videos]
-  return videos.filter(({ id, title }) => {
-    const text = folded(`${title} ${id}`)
-    return words.every((word) => text.includes(word))
-  })
+  const has = (text: string) => words.every((word) => text.includes(word))
+  const [byTitle, byId]: [Video[], Video[]] = [[], []]
+  for (const video of videos) {
+    const title = folded(readable(video.title))
+    if (video.title !== video.id && has(title)) byTitle.push(video)
+    else if (has(`${title} ${folded(readable(video.id))}`)) byId.push(video)
+  }
+  return [...byTitle, ...byId]
 }
 
 const oneOf =

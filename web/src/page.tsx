@@ -139,6 +139,7 @@ function Videos() {
   const view = useStore(services.listing.view)
   const order = useStore(services.listing.order)
   const more = useStore(services.api.more)
+  const [searched] = useState(services.listing.search.get)
   const { generator } = useStore(services.address.config)
   return (
     <section id="videos" aria-labelledby="videos-title" tabIndex={-1}>
@@ -148,7 +149,7 @@ function Videos() {
         </h2>
         {generator && <ViewLink to="generator">Like generator</ViewLink>}
       </div>
-      {videos && (videos.length + more > few || view === 'table' || order !== 'list') && <ListingControls />}
+      {videos && (videos.length + more > few || searched !== '' || view === 'table' || order !== 'list') && <ListingControls />}
       {videos ? <Listed /> : <Waiting />}
     </section>
   )

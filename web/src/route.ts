@@ -35,6 +35,20 @@ export class Route {
     scrollTo(0, 0)
   }
 
+  /** Returns a parameter of the address, or ''. */
+  parameter(name: string): string {
+    return new URL(location.href).searchParams.get(name) ?? ''
+  }
+
+  /** Writes a parameter into the address, or removes an empty one. The browser's history gets no new entry. */
+  setParameter(name: string, value: string): void {
+    if (value === this.parameter(name)) return
+    const address = new URL(location.href)
+    if (value) address.searchParams.set(name, value)
+    else address.searchParams.delete(name)
+    history.replaceState(history.state, '', address)
+  }
+
   cameFromOverview(): boolean {
     return history.state === 'overview'
   }

@@ -6,6 +6,7 @@ import { Api } from './api'
 import { hasOnlyExamples, withLiked } from './cards'
 import { Catalog } from './catalog'
 import { Clock } from './clock'
+import { Failures } from './failures'
 import { Hearts, keptName } from './hearts'
 import { Key } from './key'
 import { Listing } from './listing'
@@ -39,6 +40,13 @@ export class Services {
   readonly route = new Route(root())
   readonly address = new Address(this.route.of('list'), this.clock)
   readonly key = new Key(this.address)
+  /** A refusal may come from a revoked key, which brings the form back, or from settings that have changed. */
+  readonly failures = new Failures(() => {
+    this.key.check()
+    void this.address.load()
+  })
+  /** Grows when the gateway is back after a lost connection. It may then have other counts, or none. */
+  readonly returns = new Store(0)
   readonly live = new LiveCounts(this.address.config.get(), this.clock, this.key.value)
   readonly api = new Api(this.address, this.key.value)
   readonly hearts = new Hearts((request) => this.api.like(request))
@@ -51,9 +59,9 @@ export class Services {
   readonly videos = new Store<readonly Video[] | undefined>(undefined)
   /** The videos that get a card: those in `videos`, and before them any liked ones that an example list lacks. */
   readonly cards = new Store<readonly Video[] | undefined>(undefined)
-  readonly trending = new Trending(() => this.gateway())
+  readonly trending = new Trending(() => this.gateway(), this.failures)
   /** The videos that the search finds, in the chosen order. */
-  readonly listing = new Listing(this.cards, this.api, () => this.gateway())
+  readonly listing = new Listing(this.cards, this.api, () => this.gateway(), this.failures)
   /** The most liked videos and the video whose page is shown, if they are beyond the beginning of a long list. */
   readonly catalog = new Catalog(this.api)
   /** How many videos the user wants to see at a time. The method `shown` returns how many are actually shown. */
@@ -66,6 +74,7 @@ export class Services {
   readonly followed = new Store<readonly string[]>([])
   /** The videos in the overview's ranking, whose titles the page needs. */
   readonly ranked = new Store<readonly string[]>([])
+  readonly #emptied = new Set<string>() // the videos that have lost all their likes, and so their right to a card
   #viewerApi: string | undefined
 
   constructor() {
@@ -83,6 +92,7 @@ export class Services {
     this.route.view.subscribe(() => void this.watch())
     // This subscription precedes the listing's own, so that the listing's last step is to wait for more typing.
     this.listing.search.subscribe(() => this.first.set(0))
+    this.#keepSearch()
     this.listing.start()
     this.#announceSearches()
     this.listing.order.subscribe(() => this.first.set(0))
@@ -90,6 +100,7 @@ export class Services {
     this.api.videos.subscribe(() => this.#listed())
     for (const each of [this.trending.list, this.trending.ever]) each.subscribe(() => this.#listed())
     this.api.health.subscribe(() => this.#listed())
+    this.api.health.subscribe(() => 'why' in this.api.health.get() && this.key.check())
     this.wanted.subscribe(() => void this.watch())
     this.first.subscribe(() => void this.watch())
     this.followed.subscribe(() => void this.watch())
@@ -165,6 +176,14 @@ export class Services {
     this.catalog.want(held && this.api.more.get() > 0 ? ids.filter((id) => !held.some((video) => video.id === id)) : [])
   }
 
+  /** Keeps the search in the address of the list, where it outlasts a reload. */
+  #keepSearch(): void {
+    const { search } = this.listing
+    if (this.route.view.get() === 'list') search.set(this.route.parameter('q'))
+    const write = () => this.route.view.get() === 'list' && this.route.setParameter('q', search.get())
+    for (const each of [search, this.route.view]) each.subscribe(write)
+  }
+
   #announceSearches(): void {
     let announced = ''
     this.listing.found.subscribe(() => {
@@ -179,13 +198,15 @@ export class Services {
     // Without the API's list, the page lists the most liked videos. It does so only after a request for the API's list
     // has failed.
     if (listed === undefined && this.api.health.get().is === 'connecting') return
-    const liked = this.trending.list.get()?.videos.map(({ id }) => ({ id, title: id })) ?? []
-    const videos = listed ?? (liked.length > 0 ? liked : this.videos.get())
-    if (videos === undefined) return
+    const ranking = this.trending.list.get() // without one, nothing that an earlier one has shown may stay
+    const liked = ranking?.videos.map(({ id }) => ({ id, title: id })) ?? []
+    const videos = listed ?? (liked.length > 0 ? liked : ranking && this.videos.get())
     if (JSON.stringify(videos) !== JSON.stringify(this.videos.get())) this.videos.set(videos)
-    if (hasOnlyExamples(videos) && this.trending.list.get()) this.trending.askEver()
+    if (videos === undefined) return this.cards.set(undefined)
+    if (hasOnlyExamples(videos) && ranking) this.trending.askEver()
     const ever = this.trending.ever.get().map((id) => ({ id, title: id }))
-    const cards = withLiked(videos, liked, this.cards.get() ?? [], ever)
+    const before = (ranking && this.cards.get()?.filter(({ id }) => !this.#emptied.has(id))) ?? []
+    const cards = withLiked(videos, liked, before, ranking && ever)
     if (JSON.stringify(cards) === JSON.stringify(this.cards.get())) return
     this.cards.set(cards)
     void this.watch()
@@ -198,12 +219,16 @@ export class Services {
       const { is } = this.live.connection.get()
       if ((is === 'away') === wasAway) return
       wasAway = !wasAway
-      if (wasAway) this.api.retry()
-      else void this.address.load()
+      if (wasAway) return this.api.retry()
+      void this.address.load()
+      this.returns.set(this.returns.get() + 1)
     })
     this.live.listen({
+      running: ({ id, total }) => total !== 0 && this.#emptied.delete(id),
       emptied: (id) => {
         this.hearts.forget(id)
+        this.#emptied.add(id)
+        this.trending.forgetEver()
         this.#viewerApi = undefined // a new Viewer asks again what it likes
         this.#chooseViewer()
       },

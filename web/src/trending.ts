@@ -1,7 +1,9 @@
 import type { Gateway } from '../client/src/gateway'
+import { Failures, mostLiked } from './failures'
 import { zone } from './format'
 import { net, newestRanking, periodNames, readRankings, windowNames } from './types'
 import type { Ranked, Trending as Ranking } from './types'
+import { recall, remember } from './storage'
 import { Store } from './store'
 import type { Counts } from './windows'
 
@@ -18,21 +20,25 @@ export class Trending {
   readonly list = new Store<(Ranking & { row: number }) | undefined>(undefined)
   /** The ids of the most liked videos of all time, once `askEver` has got them. */
   readonly ever = new Store<readonly string[]>([])
-  /** Why the last request failed, if it did. */
-  readonly failure = new Store<Error | undefined>(undefined)
+  /** The index of the chosen length in periodNames. The tab keeps it. */
+  readonly row = new Store(recall('session', 'most-liked', (row) => (periodNames[row as number] ? (row as number) : undefined)) ?? 2)
+  /** When the last answer came. */
+  answeredAt = 0
   readonly #gateway: () => Gateway
-  #row = 0
+  readonly #failures: Failures
   #askedEver = false
   #turn = 0 // the number of the newest request; answers to older requests are ignored
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  constructor(gateway: () => Gateway) {
+  constructor(gateway: () => Gateway, failures = new Failures()) {
+    this.#failures = failures
     this.#gateway = gateway
   }
 
   /** From now on, requests the rankings of the length that has the index `row` in periodNames. */
   start(row: number): void {
-    this.#row = row
+    this.row.set(row)
+    remember('session', 'most-liked', row)
     this.#next(0)
   }
 
@@ -41,7 +47,7 @@ export class Trending {
     if (this.#askedEver) return
     this.#askedEver = true
     this.#gateway().trending({ window: 'all', limit: 2 * places }).then(
-      ({ now }) => this.ever.set(now.videos.map(({ id }) => id)),
+      ({ now }) => this.#askedEver && this.ever.set(now.videos.map(({ id }) => id)),
       () => (this.#askedEver = false),
     )
   }
@@ -51,9 +57,14 @@ export class Trending {
     this.#turn++
     clearTimeout(this.#timer)
     this.list.set(undefined)
-    this.failure.set(undefined)
-    this.ever.set([])
+    this.#failures.report(mostLiked)
+    this.forgetEver()
+  }
+
+  /** Lets `askEver` ask again, as after an erasure. */
+  forgetEver(): void {
     this.#askedEver = false
+    this.ever.set([])
   }
 
   #next(wait: number): void {
@@ -64,12 +75,14 @@ export class Trending {
 
   async #ask(turn: number): Promise<void> {
     if (document.hidden) return this.#next(askEvery)
-    const row = this.#row
+    const row = this.row.get()
     const list = await this.#get(row).catch((error: Error) => error)
     if (turn !== this.#turn) return
     this.#next(askEvery)
-    this.failure.set(list instanceof Error ? list : undefined)
-    if (!(list instanceof Error)) this.list.set({ ...list, row })
+    this.#failures.report(mostLiked, list instanceof Error ? list : undefined)
+    if (list instanceof Error) return
+    this.answeredAt = Date.now()
+    this.list.set({ ...list, row })
   }
 
   async #get(row: number): Promise<Ranking> {

@@ -37,10 +37,25 @@ function page(...ids: string[]): { services: Services; generator: Generator } {
 test('pasted rows go to the videos in the order in which they are shown', () => {
   const { services, generator } = page('a', 'b', 'c')
   services.api.videos.set(videos('c', 'b', 'a'))
-  generator.paste('b', 1, [[7, 8], [9], [10]])
+  const before = generator.plan.rows.get()
+  for (const rows of [[[7, 8], [9], [10]], [Array(10).fill(1)]]) {
+    generator.paste('b', 1, rows)
+    expect([generator.plan.rows.get(), generator.refusal.get()?.why]).toEqual([before, expect.stringContaining('Nothing was pasted')])
+  }
+  generator.paste('b', 1, [[7, 8], [9], [0]])
+  expect(generator.note.get()).toBe('Pasted 24 likes, for 2 videos and 2 minutes.')
   expect(generator.plan.row('b').slice(1, 3)).toEqual([7, 8])
   expect(generator.plan.row('a')[1]).toBe(9)
-  expect(generator.plan.row('c')[1]).not.toBe(10)
+  expect(generator.plan.row('c')).toEqual(before.get('c'))
+})
+
+test('a cleared plan can be brought back', () => {
+  const { generator } = page('a', 'b')
+  const before = generator.plan.rows.get()
+  generator.clear()
+  expect(generator.plan.row('b')).toEqual(Array(10).fill(0))
+  generator.bringBack()
+  expect([generator.plan.rows.get(), generator.cleared.get()]).toEqual([before, undefined])
 })
 
 test('a video that is added to the list during a run gets a row of the plan when the run is over', async () => {

@@ -1,9 +1,10 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { csv } from '../src/csv'
+import { readable } from '../src/format'
 import type { Get } from '../src/overview/hooks'
 import { parsePeriod, textOf } from '../src/overview/period'
 import { describe, loadRanking, placesOf } from '../src/overview/ranking'
-import { readable, suggestions } from '../src/overview/sections'
+import { suggestions } from '../src/overview/sections'
 import { keptPeriod, searchOf, selectionOf, selectionOfVideo } from '../src/overview/selection'
 import { asText } from '../src/overview/spreadsheet'
 
@@ -18,8 +19,8 @@ test('ids stay text in a spreadsheet', () => {
 })
 
 const moment = { now: Date.parse('2027-01-02T09:30Z'), tz: 'UTC', pane: 60_000 }
-const ids = ['recipes/pie', '/blog/2026/moss/', 'news:7', '/café/menu', 'News/8', '/%E6%96%99%E7%90%86/1', 'cre\u0300me/1', 'أخبار/١']
-const gateway = (async (_, query) => ({ ...query, start: '2027-01-02', videos: ids.filter((id) => id.startsWith(query['prefix'] ?? '')) })) as Get
+const ids = ['recipes/pie', '/blog/2026/moss/', 'news:7', '/café/menu', 'News/8', 'Music/9', '/%E6%96%99%E7%90%86/1', 'cre\u0300me/1', 'أخبار/١']
+const gateway = (async (_, query) => ({ ...query, start: '2027-01-02', videos: ids.filter((id) => id.startsWith(query['prefix'] ?? '')).map((id) => ({ id })) })) as Get
 const rank = (period: string, section = '', get = gateway) => loadRanking(get, { period: parsePeriod(period)!, section }, moment)
 
 test.for([
@@ -47,6 +48,7 @@ test.for(Object.entries({
   '/café/': ['café', 'https://example.com/caf%C3%A9'],
   'news:': ['news', 'news:'],
   'News/': ['News'],
+  'Music/': ['music', 'MUSIC/'],
   '/%E6%96%99%E7%90%86/': ['料理', '/料理/', 'https://example.com/料理/'],
   'cre\u0300me/': ['crème'],
   'أخبار/': ['أخبار'],

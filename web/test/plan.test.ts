@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { due, firstRow, minutes, readCell, readPaste, sum, withDraft } from '../src/generator/plan'
+import { due, firstRow, minutes, readCell, sum, withDraft } from '../src/generator/plan'
+import { readPaste } from '../src/generator/paste'
 
 test('a new row has the default numbers, all raised by the same amount from 0 to 19', () => {
   expect(firstRow(() => 0)).toEqual([10, 20, 30, 40, 50, 11, 21, 31, 41, 51])
@@ -27,14 +28,19 @@ describe('pasting', () => {
     ['in a line with tabs, a comma separates thousands', '1,000\t2', [[1000, 2]]],
     ['a column with thousands', '1,000\r\n2,500\r\n30\r\n', [[1000], [2500], [30]]],
     ['a column with spaces in its thousands', '1 000\n2\u00a0500', [[1000], [2500]]],
-    ['two numbers that only look like one with thousands', '10 100', [[10, 100]]],
+    ['a column in which one number has thousands', '1 500\n30', [[1500], [30]]],
+    ['two columns, by a number that has no thousands', '10 100\n20 3', [[10, 100], [20, 3]]],
     ['thousands in a list', '1,500 2,500\n1,000, 20', [[1500, 2500], [1000, 20]]],
     ['semicolons', '1,000;2 000', [[1000, 2000]]],
     ['CSV', '10,200\n100,200,300', [[10, 200], [100, 200, 300]]],
     ['empty cells', '\t1\t\t3\n\n4\t\n', [[0, 1, 0, 3], [0], [4, 0]]],
   ])('%s', (_, text, rows) => expect(readPaste(text)).toEqual({ rows }))
 
-  test.each(['', '1\n1,000,000', '1,000,2,000'])('%j is refused', (text) => expect(readPaste(text)).toHaveProperty('wrong'))
+  test.each(['', '1\n1,000,000', '1,000,2,000', '12,5\n7'])('%j is refused', (text) => expect(readPaste(text)).toHaveProperty('wrong'))
+
+  test.each(['12,5\n7,25', '1 500\n2 300', '10,200\n20,300', '10,20'])('%j is asked about', (text) => {
+    expect(readPaste(text)).toEqual({ wrong: expect.stringContaining('one number or two?') })
+  })
 
   test('if one cell is wrong, nothing is pasted', () => {
     expect(readPaste('1\tabc\t3')).toEqual({ wrong: expect.stringContaining('“abc”') })

@@ -305,3 +305,42 @@ test('a window whose final count did not come shows the last known count as a lo
   hears.final!({ ...first, id: 'a', window: 0, count: 5, late: 0, total: 5 })
   expect(await line(1000), 'a final count that comes late replaces the lower bound').toEqual({ counted: 5, settled: true, least: false })
 })
+
+test('a new run repeats the unanswered likes of the run before, and says so', async () => {
+  let away = true
+  const w = world({ a: row(60) }, () => (away ? { is: 'unanswered', why: 'frozen', again: 0 } : { is: 'counted' }))
+  w.run.start()
+  await vi.advanceTimersByTimeAsync(20_000)
+  w.run.stop()
+  await vi.advanceTimersByTimeAsync(1000)
+  const left = new Set(w.sent.map(({ key }) => key))
+  const from = w.sent.length
+  away = false
+  w.run.start()
+  await vi.advanceTimersByTimeAsync(10 * minute + 1000)
+  const keys = new Set(w.sent.slice(from).map(({ key }) => key))
+  expect(w.run.progress.get()).toMatchObject({ phase: 'finished', sent: 60, earlier: left.size })
+  expect([left.size > 0, [...left].every((key) => keys.has(key)), keys.size]).toEqual([true, true, 60 + left.size])
+  w.end()
+})
+
+test('after an outage, the history fills in the closed windows and the totals before the run', async () => {
+  const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: true }, new Clock())
+  const start = Date.now()
+  const at = (minutes: number) => new Date(start + minutes * minute).toISOString()
+  const history = vi.fn(async () => ({
+    as_of: at(3), complete_since: at(-60), counts: [{ start: at(0), end: at(1), count: 27, late: 0, total: 127 }, { start: at(2), end: at(3), count: 3, late: 0, total: 130 }],
+  }) as never)
+  history.mockRejectedValueOnce(new Error('not ready'))
+  const ledger = new Ledger(live, () => windows.map((w) => w.ms), Date.now, () => false, history)
+  ledger.follow('a')
+  for (const [i, likes] of [27, 1, 2].entries()) ledger.planned(likes, start + i * minute)
+  await vi.advanceTimersByTimeAsync(3.5 * minute)
+  expect([ledger.book.get().counted, history.mock.calls]).toEqual([undefined, []])
+  vi.spyOn(live, 'newest').mockReturnValue({ total: 130 } as never)
+  live.connection.set({ is: 'live' })
+  await vi.advanceTimersByTimeAsync(minute)
+  const { lines, counted } = ledger.book.get()
+  expect([lines[0]!.map((line) => [line.counted, line.settled]), counted]).toEqual([[[27, true], [0, true], [3, true]], 30])
+  expect(history).toHaveBeenCalledTimes(2)
+})

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { siteCaption } from '../src/overview/captions'
+import { rankingFile } from '../src/overview/files'
 import type { Get } from '../src/overview/hooks'
 import { parsePeriod, type Moment } from '../src/overview/period'
-import { loadRanking } from '../src/overview/ranking'
-import { fileOfSection } from '../src/overview/sections'
+import { loadRanking, type Ranked } from '../src/overview/ranking'
 import { loadSite, type Site } from '../src/overview/site'
 import { usedRangeName } from '../src/overview/words'
 import { dateIn, gatewayWith, type Like } from './site-gateway'
@@ -80,8 +80,13 @@ test('half a day stands beside the whole old day of its date, with neither a per
   expect(usedRangeName(site.before!, moment.tz)).toBe('Sat, Jan 10, 2026, UTC')
 })
 
-test('a section’s file never has the name of the site’s', () => {
-  expect(['', '/caf%C3%A9/2026/', '/'].map((prefix) => fileOfSection('likes', prefix))).toEqual(['likes', 'likes-café-2026', 'likes-section'])
+test('a file is named after its period and its section, and a title in it stays text', () => {
+  const moment = { now: Date.parse('2026-12-31T23:30Z'), tz: 'Europe/Berlin', pane: 60_000 }
+  const videos = [{ id: 'a', count: 3, unlikes: 1, total: 9 }, { id: 'b', count: 1, total: 1 }]
+  const file = (period: string, prefix: string) => rankingFile({ period: parsePeriod(period)!, prefix, moment, videos } as Ranked, (id) => (id === 'a' ? '=1+1' : undefined))
+  expect([file('2026-12', ''), file('7d', '/caf%C3%A9/2026/'), file('2026', '/')].map(({ name }) => name))
+    .toEqual(['most-liked-2026-12.csv', 'most-liked-7d-until-2027-01-01-café-2026.csv', 'most-liked-2026-part.csv'])
+  expect(file('2026', '').text).toBe('\ufeffid,likes,title\r\na,2,"=""=1+1"""\r\nb,1,\r\n')
 })
 
 test.for(['.', '|'])('a typed name finds a section that ends with %s', async (separator) => {

@@ -258,9 +258,11 @@ func walk(t *testing.T, a http.Handler, query string) (pages [][]string, total s
 
 func TestSearchIgnoresAccents(t *testing.T) {
 	a := server(t, []catalog.Video{{ID: "1", Title: "Grandma’s"}, {ID: "2", Title: "Łódź"}, {ID: "3", Title: "कुतुब"},
-		{ID: "4", Title: "किताब"}, {ID: "5", Title: "Cafe\u0301s"}})
+		{ID: "4", Title: "किताब"}, {ID: "5", Title: "Cafe\u0301s"},
+		{ID: "6", Title: "Don´t “Live”"}, {ID: "/th%C3%A9/vert", Title: "Green"}})
 	for q, want := range map[string]string{
 		"grandma's": "1", "lodz": "2", "ŁÓDŹ": "2", "किताब": "4", "cafés": "5", "\u0301": "",
+		`don't "live"`: "6", "thé": "/th%C3%A9/vert",
 	} {
 		if pages, _ := walk(t, a, "?q="+url.QueryEscape(q)); fmt.Sprint(pages) != "[["+want+"]]" {
 			t.Errorf("%s finds %v, want %s", q, pages, want)

@@ -6,8 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -145,7 +147,7 @@ func search(entries []entry, q listQuery) (found []entry, total int) {
 		return len(wanted) > 0 && bytes.Contains(scratch, wanted) // a lone accent folds to nothing
 	}
 	for _, e := range entries {
-		if v := e.video(); contains(v.Title) || contains(string(v.ID)) {
+		if v := e.video(); contains(v.Title) || contains(string(v.ID)) || contains(decoded(string(v.ID))) {
 			if total >= q.offset && len(found) < q.limit {
 				found = append(found, e)
 			}
@@ -155,9 +157,20 @@ func search(entries []entry, q listQuery) (found []entry, total int) {
 	return found, total
 }
 
+// decoded returns the text of an id that is a percent-encoded path, and otherwise "".
+func decoded(id string) string {
+	if !strings.Contains(id, "%") {
+		return ""
+	}
+	text, _ := url.PathUnescape(id)
+	return text
+}
+
 // plainForms has the characters that Unicode does not decompose, but that people type in a plain form.
 var plainForms = map[rune]string{
-	'‘': "'", '’': "'", 'ʼ': "'", 'ł': "l", 'ø': "o", 'đ': "d", 'ħ': "h", 'ß': "ss", 'æ': "ae", 'œ': "oe",
+	'‘': "'", '’': "'", '‚': "'", 'ʼ': "'", '´': "'", '′': "'",
+	'“': `"`, '”': `"`, '„': `"`, '«': `"`, '»': `"`, '″': `"`, '‐': "-", '‑': "-", '–': "-", '—': "-",
+	'ł': "l", 'ø': "o", 'đ': "d", 'ħ': "h", 'ß': "ss", 'æ': "ae", 'œ': "oe",
 }
 
 // folded has the form in which a search compares each character up to the end of Latin, Greek, Cyrillic and
@@ -189,6 +202,8 @@ func appendFolded(dst []byte, s string) []byte {
 		switch {
 		case 'A' <= c && c <= 'Z':
 			dst = append(dst, byte(c-'A'+'a'))
+		case c == '`':
+			dst = append(dst, '\'')
 		case c < utf8.RuneSelf:
 			dst = append(dst, byte(c))
 		case int(c) < len(forms):

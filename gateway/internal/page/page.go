@@ -85,6 +85,9 @@ func PrivateCaching(path string) string { return cacheControl(fileOf(path), "pri
 const noPage = "This is the gateway of a like counter; it has no page built in.\n" +
 	"Counts: /videos/{id}/likes and /videos/trending; pushed over Socket.IO at /socket.io/.\n"
 
+// videoFile is the page of every video. It takes the id from its address.
+const videoFile = "v/index.html"
+
 // fileOf returns the name of the file at an escaped path.
 func fileOf(path string) string {
 	if path == "/" {
@@ -97,7 +100,7 @@ func fileOf(path string) string {
 		return generatorFile
 	}
 	if _, is := VideoOf(path); is {
-		return "v/index.html" // the page takes the video's id from its address
+		return videoFile
 	}
 	return strings.TrimPrefix(path, "/")
 }
@@ -113,9 +116,16 @@ func (p *Files) Has(path string) bool {
 	return path == "/" || p.files[fileOf(path)] != nil || p.Redirect(path) != ""
 }
 
-// Redirect returns the address of a page whose escaped path was typed with a final slash, or "". The address is
-// relative, since a proxy may serve the gateway under a prefix.
+// Redirect returns the address of a page whose escaped path was typed with a final slash, or with plain slashes in a
+// video's id, and otherwise "". The address is relative, since a proxy may serve the gateway under a prefix.
 func (p *Files) Redirect(path string) string {
+	if id, ofVideo := strings.CutPrefix(path, "/v/"); ofVideo && strings.Contains(id, "/") && p.files[videoFile] != nil {
+		up := strings.Repeat("../", strings.Count(id, "/"))
+		if !strings.HasPrefix(id, "/") { // an id that is a path keeps its final slash
+			id = strings.TrimSuffix(id, "/")
+		}
+		return up + strings.ReplaceAll(id, "/", "%2F")
+	}
 	switch name := strings.TrimSuffix(path, "/"); {
 	case name == path:
 		return ""

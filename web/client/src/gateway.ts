@@ -17,6 +17,12 @@ type Query = Record<string, string | number | Date | undefined>
 /** The error of an answer with another status than 2xx. `refused` has the videos that lack a valid ticket. */
 type Refusal = Error & { detail?: string; refused?: string[] }
 
+/** Returns the error for an answer that has no counts. */
+export async function refusalOf(answer: Response): Promise<Error> {
+  const { detail, refused } = (await answer.json().catch(() => ({}))) as Partial<Refusal>
+  return Object.assign(new Error(`like counter: ${detail ?? `the gateway answered ${answer.status}`}`, { cause: answer }), { detail, refused })
+}
+
 const written = (value: string | number | Date): string => (value as Date).toISOString?.() ?? String(value)
 
 /** Requests counts from a gateway. */
@@ -108,8 +114,7 @@ export class Gateway {
     const init = { ...unexpired(), ...(key && { headers: { Authorization: `Bearer ${key}` } }), signal: AbortSignal.timeout?.(timeout) }
     const answer = await fetch(this.#at(path, query), init)
     if (answer.ok) return countsOf<T>(answer)
-    const { detail, refused } = (await answer.json().catch(() => ({}))) as Partial<Refusal>
-    throw Object.assign(new Error(`like counter: ${detail ?? `the gateway answered ${answer.status}`}`, { cause: answer }), { detail, refused })
+    throw await refusalOf(answer)
   }
 
   #at(path: string, query: Query = {}): string {

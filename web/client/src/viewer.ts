@@ -141,7 +141,12 @@ export class Viewer {
     video.followers.add(follower)
     if (!this.#signsIn || this.#session.who !== null) video.choice.assume(initial.liked)
     if (initial.total !== undefined) video.likes ??= { total: initial.total, stale: false }
-    const stop = this.counter.followTotals(count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }), { live })
+    const stop = this.counter.followTotals(count ? id : [], (likes) => {
+      // A total that falls to nothing, or over an outage, may have lost the viewer's like too.
+      const before = video.likes
+      if (before && likes.total < before.total && (likes.total <= 0 || before.stale) && video.choice.liked) video.choice.hear({})
+      counted({ likes, countError: undefined })
+    }, (countError) => counted({ countError }), { live })
     const unlisten = this.counter.tickets.listen((changed) => changed === id && this.#show(video))
     this.#show(video)
     return () => {

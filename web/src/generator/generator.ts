@@ -1,10 +1,10 @@
-import { number, part, quoted } from '../format'
+import { likes, number, part, quoted } from '../format'
 import { useServices, type Services } from '../services'
-import { recall } from '../storage'
+import { recall, remember } from '../storage'
 import { Store } from '../store'
 import { Ledger } from './ledger'
 import { RunLock } from './lock'
-import { edited, minutes, mostRows, Plan, sum, type Edit, type Refusal } from './plan'
+import { edited, minutes, mostRows, Plan, readRows, sum, type Edit, type Refusal, type Rows } from './plan'
 import { minuteOf } from './progress'
 import { Run } from './run'
 import { callOften } from './timer'
@@ -22,6 +22,8 @@ export class Generator {
   readonly note = new Store('')
   /** The last edit, if it was refused. The next edit clears this value. */
   readonly refusal = new Store<Refusal | undefined>(undefined)
+  /** The plan before Clear, until the next edit. It survives a reload. */
+  readonly cleared = new Store(recall('session', 'cleared', readRows))
   readonly #page: Services
   #starting = false
 
@@ -34,6 +36,7 @@ export class Generator {
       () => config().windows.map((w) => w.ms),
       clock.now,
       () => this.plan.rows.get().size > config().maxRooms,
+      (id, window, from, to) => page.gateway().history(id, { window, from: new Date(from), to: new Date(to) }),
     )
     this.run = new Run({
       plan: this.plan,
@@ -123,6 +126,7 @@ export class Generator {
   edit(...edits: readonly Edit[]): void {
     this.refusal.set(undefined)
     this.note.set('')
+    this.#keepCleared(undefined)
     const { phase } = this.run.progress.get()
     if (phase !== 'running' && phase !== 'stopped') return this.plan.set(...edits)
     const before = this.plan.rows.get()
@@ -130,7 +134,10 @@ export class Generator {
     const open = edits.map((edit) => this.#stillToCome(edit, begun.get(edit.id) ?? 0))
     const touchesPast = edits.some((edit, i) => String(edited(this.plan.row(edit.id), edit)) !== String(edited(this.plan.row(edit.id), open[i]!)))
     if (phase === 'stopped') {
-      if (touchesPast) this.run.end()
+      if (touchesPast) {
+        this.run.end()
+        this.#announce('The run cannot be continued, because you changed what it had sent.')
+      }
       return this.plan.set(...edits)
     }
     this.plan.set(...open)
@@ -150,20 +157,46 @@ export class Generator {
 
   /** Sets all numbers of the plan to zero, and ends a stopped run. */
   clear(): void {
+    const before = this.plan.rows.get()
     this.run.end()
     this.edit(...[...this.plan.rows.get().keys()].map((id) => ({ id, minute: 0, values: Array<number>(minutes).fill(0) })))
-    this.#page.statusText.set('The plan is cleared.')
+    this.#keepCleared(before)
+    this.#announce('The plan is cleared.')
+  }
+
+  /** Undoes `clear`, except for the end of a stopped run. */
+  bringBack(): void {
+    this.edit(...[...(this.cleared.get() ?? [])].map(([id, values]) => ({ id, minute: 0, values })))
+    this.#announce('The plan is back.')
+  }
+
+  #keepCleared(rows: Rows | undefined): void {
+    if (rows === this.cleared.get()) return
+    this.cleared.set(rows)
+    remember('session', 'cleared', rows && [...rows])
   }
 
   /**
    * Writes rows of numbers into the plan, beginning at the given minute. The first row is for the given video, and the
-   * other rows are for the videos that are shown below it.
+   * other rows are for the videos that are shown below it. If some likes have no place, nothing is written.
    */
   paste(id: string, minute: number, rows: readonly (readonly number[])[]): void {
     const plan = this.plan.rows.get()
     const ids = (this.#page.videos.get() ?? []).map((v) => v.id).filter((id) => plan.has(id))
     const below = ids.slice(ids.indexOf(id), ids.indexOf(id) + rows.length)
-    this.edit(...below.map((id, down) => ({ id, minute, values: rows[down]! })))
+    const room = minutes - minute
+    const name = part(this.#page.address.config.get().windows[0]!.ms)
+    if (rows.slice(below.length).some((row) => sum(row) > 0)) {
+      return this.refuse(id, minute, `Nothing was pasted: ${rows.length} rows, but only ${below.length} from here on. A row is a video, and a column is a ${name}.`)
+    }
+    if (rows.some((row) => sum(row.slice(room)) > 0)) {
+      return this.refuse(id, minute, `Nothing was pasted: ${Math.max(...rows.map((row) => row.length))} columns, but only ${room} from here on.`)
+    }
+    const edits = below.map((id, down) => ({ id, minute, values: rows[down]!.slice(0, room) }))
+    this.edit(...edits)
+    const width = Math.max(...edits.map(({ values }) => values.length))
+    const read = `Pasted ${likes(sum(rows.map(sum)))}, for ${edits.length} ${edits.length === 1 ? 'video' : 'videos'} and ${width} ${name}${width === 1 ? '' : 's'}.`
+    this.#announce(this.note.get() || read)
   }
 
   #describe([edit, ...more]: readonly Edit[]): string {

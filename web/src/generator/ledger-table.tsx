@@ -13,7 +13,7 @@ export function LedgerTable() {
   const { windows, maxRooms } = useStore(address.config)
   const videos = useSelected(plan.rows, (rows) => rows.size)
   const book = useStore(ledger.book)
-  const unconfirmed = useSelected(run.progress, (p) => p.unconfirmed)
+  const unconfirmed = useSelected(run.progress, (p) => p.unconfirmed + p.earlier)
 
   const [row, setRow] = useState(0)
   const lines = [...(book.lines[row] ?? [])].reverse()
@@ -85,10 +85,10 @@ const WindowLine = memo(function WindowLine({ line }: { line: Line }) {
 })
 
 function verdict({ sent, counted }: Book, unconfirmed: number): string {
-  if (counted === undefined) return 'The counts of these videos are not known, so there is nothing to compare.'
+  if (counted === undefined) return 'The counts from before the run are not known yet. They are filled in once a window with likes has closed.'
   if (counted < sent) return `The total is ${number(sent - counted)} below the number sent. Some likes are still on their way, or were taken back.`
   if (counted === 0) return 'No like has been sent or counted.'
   if (counted === sent) return 'Every like that was sent is counted, once.'
-  const sources = `${unconfirmed > 0 ? 'the unconfirmed likes, ' : ''}the heart buttons or from other senders`
+  const sources = `${unconfirmed > 0 ? 'the likes without an answer, ' : ''}the heart buttons or from other senders`
   return `Every like that was sent is counted; ${number(counted - sent)} more came from ${sources}.`
 }

@@ -1,5 +1,7 @@
+import type { History, WindowName } from '../../client/src/gateway'
 import type { LiveCounts } from '../live'
 import { Store } from '../store'
+import { gain, windowNames } from '../types'
 import { closingTime, windowAt } from '../windows'
 
 /**
@@ -20,8 +22,17 @@ export type Line = {
 /** The lines for each window length, oldest first, and the sums over the whole run. */
 export type Book = { lines: readonly (readonly Line[])[]; planned: number; sent: number; counted: number | undefined }
 
-/** What is recorded of one window. `counted` and `settled` are keyed by video id. */
-type Page = { planned: number; sent: number; counted: Map<string, number>; settled: Set<string> }
+/**
+ * What is recorded of one window. `counted` and `settled` are keyed by video id. `read` is set once the histories were
+ * read for it, and is 'whole' if they lacked nothing.
+ */
+type Page = { planned: number; sent: number; counted: Map<string, number>; settled: Set<string>; read?: 'whole' | 'partly' }
+
+/** What a video had before the run. If `total` is worked out from a final count, `by` is the end of that window. */
+type Before = { total: number | undefined; windows: Map<string, number>; by?: number }
+
+/** Requests a video's final counts between two instants. */
+type ReadHistory = (id: string, window: WindowName, from: number, to: number) => Promise<History>
 
 /** The fields `from` and `to` are the times of the run's first and last like, by the servers' clock. */
 type Sums = { planned: number; sent: number; from: number; to: number }
@@ -31,6 +42,7 @@ const noSums: Sums = { planned: 0, sent: 0, from: Number.MAX_SAFE_INTEGER, to: 0
 const keptPages = 64 // the most lines that are kept for each window length; the oldest lines are dropped first
 const lag = 5000 // a like may be counted up to this many milliseconds after it was sent
 const drawEvery = 200 // milliseconds
+const fillEvery = 5000 // milliseconds between two attempts to read what an outage has hidden
 const lookEvery = 1000 // milliseconds between two updates of the ledger while a window is open
 
 /**
@@ -44,20 +56,24 @@ export class Ledger {
   readonly #lengths: () => number[]
   readonly #now: () => number
   readonly #tooMany: () => boolean
+  readonly #history: ReadHistory | undefined
+  #filling = false
   #completeSince = Number.MAX_SAFE_INTEGER // by the servers' clock; no count was missed since this instant
   #pages: Map<number, Page>[] = [new Map(), new Map(), new Map()]
   #sums = noSums
   // The total and the running counts that each video had before the plan's first like for it.
-  #before = new Map<string, { total: number | undefined; windows: Map<string, number> }>()
+  #before = new Map<string, Before>()
   #dirty: ReturnType<typeof setTimeout> | undefined
   #later: ReturnType<typeof setTimeout> | undefined
 
   /**
    * The function `lengths` returns the lengths of the windows, in milliseconds. The function `now`
    * returns the servers' time. The function `tooMany` reports whether a plan has more videos than can
-   * be watched. In that case, the ledger cannot know what was counted.
+   * be watched. In that case, the ledger cannot know what was counted. With `history`, it fills in the final counts that
+   * were not pushed.
    */
-  constructor(live: LiveCounts, lengths: () => number[], now: () => number, tooMany = () => false) {
+  constructor(live: LiveCounts, lengths: () => number[], now: () => number, tooMany = () => false, history?: ReadHistory) {
+    this.#history = history
     this.#live = live
     this.#lengths = lengths
     this.#now = now
@@ -74,7 +90,7 @@ export class Ledger {
     live.listen({
       // Skip windows without likes: they never get a final count, so their lines would never be settled.
       running: (l) => l.windows.forEach((w, row) => w.count > 0 && this.#counted(l.id, row, w, false)),
-      final: (f) => this.#counted(f.id, f.window, f, true),
+      final: (f) => this.#final(f.id, f.window, f),
     })
   }
 
@@ -122,13 +138,13 @@ export class Ledger {
     try {
       const { pages, before, sums } = kept as {
         pages: [number, { planned: number; sent: number; counted: [string, number][]; settled: string[] }][][]
-        before: [string, { total?: number; windows: [string, number][] }][]
+        before: [string, { total?: number; by?: number; windows: [string, number][] }][]
         sums: Sums
       }
       this.#pages = pages.map(
         (row) => new Map(row.map(([start, p]) => [start, { ...p, counted: new Map(p.counted), settled: new Set(p.settled) }])),
       )
-      this.#before = new Map(before.map(([id, b]) => [id, { total: b.total, windows: new Map(b.windows) }]))
+      this.#before = new Map(before.map(([id, b]) => [id, { ...b, total: b.total, windows: new Map(b.windows) }]))
       this.#sums = { ...noSums, ...sums }
     } catch {
       this.begin()
@@ -151,6 +167,50 @@ export class Ledger {
     return page
   }
 
+  /** Takes in a final count. That of the run's first window with likes tells the total before it. */
+  #final(id: string, row: number, f: { start: number; end: number; count: number; unlikes?: number | undefined; total: number }): void {
+    const before = this.#before.get(id)
+    const isFirst = before && row === 0 && f.end > this.#sums.from && (before.total === undefined || f.end < (before.by ?? 0))
+    if (isFirst) Object.assign(before, { total: f.total - gain(f), by: f.end })
+    this.#counted(id, row, f, true)
+  }
+
+  /** Reads the closed windows whose final counts the page may have missed, until it has them. */
+  async #fill(): Promise<void> {
+    if (!this.#history || this.#filling || this.#tooMany() || this.#live.connection.get().is !== 'live') return
+    const gaps = this.#pages.map((pages, row) => [...pages].filter(([start, page]) => {
+      const line = this.#line(row, start, page)
+      return !page.read && this.#now() > line.end + closingTime && !(line.settled && this.#heardAll(line))
+    }))
+    if (gaps.flat().length === 0) return
+    this.#filling = true
+    const failure = await Promise.all(gaps.map((pages, row) => pages.length > 0 && this.#fillRow(row, pages))).then(() => undefined, (error: Error) => error)
+    if (failure?.cause instanceof Response && failure.cause.status === 404) return // this gateway keeps no history
+    this.#change()
+    setTimeout(() => {
+      this.#filling = false
+      this.#change()
+    }, fillEvery)
+  }
+
+  async #fillRow(row: number, pages: readonly [number, Page][]): Promise<void> {
+    const [ms, starts, run] = [this.#lengths()[row]!, pages.map(([start]) => start), this.#before]
+    let [since, until] = [0, Infinity]
+    for (const id of [...run.keys()]) {
+      const history = await this.#history!(id, windowNames[row]!, Math.min(...starts), Math.max(...starts) + ms)
+      if (run !== this.#before) return
+      for (const f of history.counts) this.#final(id, row, { ...f, start: Date.parse(f.start), end: Date.parse(f.end) })
+      since = Math.max(since, Date.parse(history.complete_since))
+      until = Math.min(until, Date.parse(history.as_of ?? '') || 0)
+    }
+    for (const [start, page] of pages) if (start + ms <= until) page.read = start >= since ? 'whole' : 'partly'
+  }
+
+  /** Reports whether the page was connected for a window. Only the likes since the run's first one matter. */
+  #heardAll({ start, end }: { start: number; end: number }): boolean {
+    return this.#completeSince <= Math.max(start, Math.min(this.#sums.from, end))
+  }
+
   #counted(id: string, row: number, w: { start: number; end: number; count: number }, final: boolean): void {
     const before = this.#before.get(id)
     if (!before || this.#tooMany()) return
@@ -171,9 +231,10 @@ export class Ledger {
       this.#dirty = undefined
       const book = this.#draw()
       this.book.set(book)
+      void this.#fill()
       // The gateway sends nothing when a window closes without likes. To notice such a window, update the ledger
       // regularly while a window is open.
-      const open = book.lines.some((row) => row.some((line) => !line.settled && this.#now() < line.end + 2 * closingTime))
+      const open = book.lines.some((row) => row.some((line) => (!line.settled || !this.#heardAll(line)) && this.#now() < line.end + 2 * closingTime))
       if (open) this.#later = setTimeout(() => this.#change(), lookEvery)
     }, drawEvery)
   }
@@ -189,16 +250,14 @@ export class Ledger {
     return { lines, planned, sent, counted: this.#countedInAll() }
   }
 
-  #line(row: number, start: number, { planned, sent, counted, settled }: Page): Line {
+  #line(row: number, start: number, { planned, sent, counted, settled, read }: Page): Line {
     let sum = 0
     for (const likes of counted.values()) sum += likes
     const end = start + this.#lengths()[row]!
     const closed = this.#now() > end + closingTime
     // If no count has come for a closed window, and the page has missed no count, then the window had no likes.
-    // Only the likes since the run's first one matter, even if the page connected after the window began.
     const live = this.#live.connection.get().is === 'live'
-    const complete = this.#completeSince <= Math.max(start, Math.min(this.#sums.from, end))
-    const none = counted.size === 0 && live && !this.#tooMany() && complete && closed
+    const none = counted.size === 0 && !this.#tooMany() && closed && (read === 'whole' || (live && this.#heardAll({ start, end })))
     const final = counted.size > 0 && counted.size === settled.size
     return {
       start,

@@ -1,6 +1,7 @@
 import { memo, useId, useRef, useState, type ClipboardEvent, type KeyboardEvent } from 'react'
 import { flushSync } from 'react-dom'
-import { readCell, readPaste } from './plan'
+import { readPaste } from './paste'
+import { readCell } from './plan'
 
 type Props = {
   name: string
@@ -97,6 +98,7 @@ export const PlanCell = memo(function PlanCell(p: Props) {
       <input
         ref={input}
         data-cell={p.place}
+        data-long={(typed ?? String(p.value)).length > 4}
         aria-label={p.name}
         aria-invalid={wrong !== undefined}
         aria-describedby={word === undefined ? undefined : wordId}

@@ -92,7 +92,7 @@ const PlanRow = memo(function PlanRow({ video: { id, title }, i, name, move }: R
         {title}
       </span>
       {columns.map((m) => (
-        <span role="cell" key={m} className="plan-minute" data-m={m} data-over={m < over}>
+        <span role="cell" key={m} className="plan-minute" data-m={m} data-name={`${name === 'minute' ? 'min' : 'no.'} ${m + 1}`} data-over={m < over}>
           <PlanCell
             name={`${title}, ${name} ${m + 1}`}
             place={`${i}.${m}`}
@@ -154,7 +154,7 @@ function Sums() {
         All videos
       </span>
       {columns.map((m) => (
-        <span role="cell" key={m} className="plan-minute" data-m={m}>
+        <span role="cell" key={m} className="plan-minute" data-m={m} data-long={all[m]! > 9999}>
           {number(all[m])}
         </span>
       ))}

@@ -30,36 +30,6 @@ export function readCell(text: string): Cell {
   return { value: Number(digits) }
 }
 
-export type Pasted = { rows: number[][] } | { wrong: string }
-
-/** Parses numbers that were copied from a spreadsheet or from a text. An empty cell has no likes. */
-export function readPaste(text: string): Pasted {
-  if (text === '') return { wrong: 'Nothing was pasted: the clipboard has no text.' }
-  const rows: number[][] = []
-  for (const cells of cellsOf(text.replace(/\r?\n$/, '').split(/\r?\n/))) {
-    const row: number[] = []
-    for (const text of cells) {
-      const cell = readCell(text.trim() || '0')
-      if ('wrong' in cell) return { wrong: `Nothing was pasted: “${text.slice(0, 20)}”. ${cell.wrong}` }
-      row.push(cell.value)
-    }
-    rows.push(row)
-  }
-  return { rows }
-}
-
-/** Splits lines into cells. Commas and spaces also separate thousands, so they are tried last. */
-function cellsOf(lines: readonly string[]): string[][] {
-  const separator = ['\t', ';'].find((sign) => lines.some((line) => line.includes(sign)))
-  if (separator) return lines.map((line) => line.split(separator))
-  const isColumn = lines.every((line) => /^(\d*|\d{1,3}[,\u00a0\u202f]\d{3})$/.test(line.trim()))
-  return lines.map((line) => {
-    const cells = line.trim().split(/\S +\S/.test(line) ? /,? +/ : ',')
-    // A part such as 000 is the end of a larger number.
-    return isColumn || cells.some((cell) => /^0\d\d$/.test(cell)) ? [line] : cells
-  })
-}
-
 export const sum = (row: Row): number => row.reduce((a, b) => a + b, 0)
 
 export const total = (rows: Rows): number => sum([...rows.values()].map(sum))
@@ -130,7 +100,7 @@ export function withDraft(row: Row, id: string, draft: Draft | undefined): Row {
   return draft?.id === id ? row.map((n, m) => (m === draft.minute ? draft.value : n)) : row
 }
 
-function readRows(value: unknown): Rows | undefined {
+export function readRows(value: unknown): Rows | undefined {
   const isRow = (row: unknown) =>
     Array.isArray(row) && row.length === minutes && row.every((n) => Number.isInteger(n) && n >= 0 && n <= most)
   if (!Array.isArray(value) || !value.every((v) => Array.isArray(v) && isRow(v[1]))) return undefined

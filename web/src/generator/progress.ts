@@ -12,6 +12,7 @@ export type Progress = {
   due: number
   sent: number
   unconfirmed: number // how many likes got no answer and are not repeated: they may or may not have arrived
+  earlier: number // how many likes the run before has left without an answer
   refused: readonly { id: string; why: string }[] // the videos whose likes the API does not take
   failed: number // how many attempts have failed
   rate: number // recent likes per second
@@ -20,7 +21,7 @@ export type Progress = {
 }
 
 export const idle: Progress = {
-  phase: 'idle', passed: 0, planned: 0, due: 0, sent: 0, unconfirmed: 0, refused: [], failed: 0, rate: 0,
+  phase: 'idle', passed: 0, planned: 0, due: 0, sent: 0, unconfirmed: 0, earlier: 0, refused: [], failed: 0, rate: 0,
   trouble: undefined, again: undefined,
 }
 
@@ -29,8 +30,11 @@ export function minuteOf({ phase, passed }: Progress): number {
   return phase === 'running' || phase === 'stopped' ? Math.min(Math.floor(passed), minutes) : 0
 }
 
-/** A like that the API has not confirmed yet. `at` is the time of the first attempt that may have arrived. */
-export type Pending = { id: string; key: string; at?: number | undefined }
+/**
+ * A like that the API has not confirmed yet. `at` is the time of the first attempt that may have arrived.
+ * An `earlier` one is from the run before: it is repeated, but is no part of this run's figures.
+ */
+export type Pending = { id: string; key: string; at?: number | undefined; earlier?: true }
 
 /** A run in the form that survives a reload. */
 export type Kept = {

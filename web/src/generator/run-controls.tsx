@@ -32,24 +32,18 @@ export function RunControls() {
   return (
     <div className="run">
       <div className="run-buttons">
-        <button type="button" className="send" onClick={send} disabled={waiting || (planned === 0 && !typing)} title={other ? waitsForOther : runs ? waits : undefined}>
+        <Control className="send" act={send} off={waiting || (planned === 0 && !typing)} title={other ? waitsForOther : runs ? waits : undefined}>
           {waiting ? 'Wait' : 'Send likes'}
-        </button>
-        {runs && (
-          <button type="button" onClick={() => run.stop()}>
-            Stop
-          </button>
-        )}
-        {progress.phase === 'stopped' && (
-          <button type="button" onClick={() => void generator.resume()} disabled={other !== undefined}>
-            Continue
-          </button>
-        )}
-        {!runs && (
-          <button type="button" onClick={() => generator.clear()} disabled={asked || planned === 0}>
-            Clear
-          </button>
-        )}
+        </Control>
+        <Control act={() => run.stop()} off={!runs}>
+          Stop
+        </Control>
+        <Control act={() => void generator.resume()} off={progress.phase !== 'stopped' || other !== undefined}>
+          Continue
+        </Control>
+        <Control act={() => generator.clear()} off={runs || asked || planned === 0}>
+          Clear
+        </Control>
       </div>
       <div className="run-state">
         <p>{other ? `Another tab is sending a plan · ${number(other.sent)} of ${likes(other.all)} sent` : sentence(progress, all, name)}</p>
@@ -67,11 +61,25 @@ export function RunControls() {
         <div className="run-notes">
           <Failures progress={progress} />
           <Losses progress={progress} />
-          <p className="plan-note">{useStore(generator.note)}</p>
+          <p className="plan-note">
+            {useStore(generator.note)}{' '}
+            {useStore(generator.cleared) && !runs && (
+              <button type="button" className="link" onClick={() => generator.bringBack()}>
+                Bring the cleared plan back
+              </button>
+            )}
+          </p>
         </div>
       </div>
     </div>
   )
+}
+
+type ControlProps = { act: () => void; off: boolean; className?: string; title?: string | undefined; children: string }
+
+/** A button that keeps its place and the focus while it is off, so that a second click never meets another button. */
+function Control({ act, off, ...rest }: ControlProps) {
+  return <button type="button" aria-disabled={off} onClick={off ? undefined : act} {...rest} />
 }
 
 const waits = 'The plan is being sent. It can be sent again once it has finished, or once it is stopped.'
@@ -106,7 +114,7 @@ function Failures({ progress: p }: { progress: Progress }) {
   const { clock } = useServices()
   const { run } = useGenerator()
   useStore(clock.tick)
-  if (p.failed === 0) return <p className="failures">{p.sent > 0 && p.unconfirmed + p.refused.length === 0 && 'No failures.'}</p>
+  if (p.failed === 0) return <p className="failures">{p.sent > 0 && p.unconfirmed + p.earlier + p.refused.length === 0 && 'No failures.'}</p>
   const wait = p.again === undefined ? 0 : Math.ceil((p.again - Date.now()) / 1000)
   return (
     <p className="failures" data-trouble={p.trouble !== undefined}>
@@ -126,7 +134,7 @@ function Failures({ progress: p }: { progress: Progress }) {
 }
 
 /** Names the likes that the run does not send again. */
-function Losses({ progress: { unconfirmed, refused } }: { progress: Progress }) {
+function Losses({ progress: { unconfirmed, earlier, refused } }: { progress: Progress }) {
   const services = useServices()
   const [first, ...others] = refused
   const more = others.length > 0 ? ` and of ${number(others.length)} more ${others.length === 1 ? 'video' : 'videos'}` : ''
@@ -136,6 +144,9 @@ function Losses({ progress: { unconfirmed, refused } }: { progress: Progress }) 
         <p className="losses">
           Unconfirmed: {likes(unconfirmed)} got no answer, and may not have arrived. Another try could count twice.
         </p>
+      )}
+      {earlier > 0 && (
+        <p className="losses">The run before left {likes(earlier)} without an answer. Each counts at most once, perhaps in this run.</p>
       )}
       {first && (
         <p className="losses">

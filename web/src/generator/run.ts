@@ -94,7 +94,12 @@ export class Run {
    */
   start(): void {
     if (this.#p.phase === 'running') return
+    const [flying, waiting, { unconfirmed }] = [this.#flying, this.#waiting, this.#p]
     this.forget()
+    this.#flying = flying
+    this.#waiting = waiting
+    for (const like of [...flying, ...waiting]) like.earlier = true
+    this.#p.earlier = flying.size + waiting.length + unconfirmed
     this.resume()
   }
 
@@ -132,7 +137,7 @@ export class Run {
   begun(): Map<string, number> {
     const begun = new Map(this.#sent)
     for (const [id, likes] of this.#unconfirmed) add(begun, id, likes)
-    for (const { id } of [...this.#flying, ...this.#waiting]) add(begun, id)
+    for (const { id, earlier } of [...this.#flying, ...this.#waiting]) if (!earlier) add(begun, id)
     return begun
   }
 
@@ -255,10 +260,10 @@ export class Run {
   }
 
   #landed(like: Pending, outcome: Outcome): void {
-    // Ignore the outcome if the like belongs to an earlier run.
+    // Ignore the outcome if the like was given up.
     if (!this.#flying.delete(like)) return
     if (outcome.is === 'counted') {
-      this.#confirmed(like.id)
+      if (!like.earlier) this.#confirmed(like.id)
       this.#failures = 0
       this.#p.trouble = undefined
       this.#p.again = undefined
@@ -279,8 +284,8 @@ export class Run {
   }
 
   /** Counts a like that is not repeated as unconfirmed, unless it is certain that it has not arrived. */
-  #giveUp({ id, at }: Pending): void {
-    if (at === undefined) return
+  #giveUp({ id, at, earlier }: Pending): void {
+    if (at === undefined || earlier) return
     add(this.#unconfirmed, id)
     this.#p.unconfirmed++
   }

@@ -1,4 +1,5 @@
 import { useLayoutEffect, useMemo, useState, type ReactNode } from 'react'
+import { readable } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
 import type { Compare } from './earlier'
@@ -7,7 +8,7 @@ import { MostLiked } from './most-liked'
 import type { Period } from './period'
 import { loadRanking, type Ranked } from './ranking'
 import { SectionFilter } from './section-filter'
-import { readable } from './sections'
+import { sectionsLike } from './sections'
 import type { Select } from './selection'
 import { loadFigure, loadSite } from './site'
 import { SiteChart } from './site-chart'
@@ -22,14 +23,16 @@ type Props = { period: Period; section: string; compare: Compare; tz: string; se
  * wait for. While another section loads, the last one's figures are hidden, because the heading has already changed.
  */
 export function Figures({ period, section, compare, tz, select, nameSection }: Props): ReactNode {
-  const ranking = useListing({ period, section, tz }, loadRanking)
+  const videos = useStore(useServices().videos)
+  const listed = useMemo(() => sectionsLike(section, section ? (videos?.map(({ id }) => id) ?? []) : []), [section, videos])
+  const ranking = useListing('The ranking of the period', { period, section, listed, tz }, loadRanking)
   const ranked = ranking.answer?.section === section ? ranking.answer : undefined
   const spelled = !section || ranked !== undefined
   const prefix = ranked ? (ranked.prefix ?? '') : section
   // A section's chart can take long, and the gateway pauses after it. So the number is requested first.
-  const figure = useListing(spelled && prefix ? { period, prefix, tz } : undefined, loadFigure)
+  const figure = useListing('The sum', spelled && prefix ? { period, prefix, tz } : undefined, loadFigure)
   const waits = !spelled || (prefix !== '' && figure.busy)
-  const likes = useListing(waits ? undefined : { period, prefix, compare, tz }, loadSite)
+  const likes = useListing('The chart', waits ? undefined : { period, prefix, compare, tz }, loadSite)
   const site = spelled && likes.answer?.prefix === prefix ? likes.answer : undefined
   const { trouble, busy } = spelled ? { trouble: likes.trouble, busy: waits || likes.busy } : ranking
   const early = prefix && !waits && (busy || !site) ? figure.answer : undefined

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'react'
+import { refusalOf } from '../../client/src/gateway'
 import { countsOf, unexpired } from '../../client/src/page'
 import { reason } from '../format'
 import { useStore } from '../hooks'
@@ -23,10 +24,11 @@ const lastLoaded = new WeakMap<object, Loaded<unknown>>()
 /**
  * Loads what belongs to a choice, and again whenever a window has closed or `version` has changed. While `busy`, the
  * answer is still that of the choice before. After a failure, only an answer for the same choice stays. Without a
- * choice, nothing is requested.
+ * choice, nothing is requested. `part` names what is loaded, among the page's Failures.
  */
-export function useListing<C extends { tz: string }, T>(choice: C | undefined, load: Load<C, T>, version = 0): Loaded<T> & { busy: boolean } {
-  const { address, clock, key } = useServices()
+export function useListing<C extends { tz: string }, T>(part: string, choice: C | undefined, load: Load<C, T>, version = 0): Loaded<T> & { busy: boolean } {
+  const { address, clock, failures, key, returns } = useServices()
+  const returned = useStore(returns)
   const pane = useStore(address.config).windows[0]!.ms
   const secret = useStore(key.value)
   const of = JSON.stringify(choice)
@@ -44,8 +46,7 @@ export function useListing<C extends { tz: string }, T>(choice: C | undefined, l
       const signal = AbortSignal.any?.([left.signal, late]) ?? late // Safari has it since 17.4
       const answer = await fetch(url, { ...unexpired(), headers: secret ? { Authorization: `Bearer ${secret}` } : {}, signal })
       if (answer.ok) return countsOf(answer)
-      if (answer.status === 401 && secret) void key.enter(secret) // a revoked key brings the form back
-      throw new Error(`like counter: ${((await answer.json()) as { detail?: string }).detail ?? answer.status}`)
+      throw await refusalOf(answer)
     }
     const refresh = async () => {
       const version = newest.current
@@ -60,10 +61,12 @@ export function useListing<C extends { tz: string }, T>(choice: C | undefined, l
         loaded = version
         lastLoaded.set(load, { of, answer, version })
         setState({ of, answer, version })
+        failures.report(part)
       } catch (error) {
         if (left.signal.aborted) return
         due = clock.now() + retryAfter
         setState((last) => ({ ...(last.of === of && last), of, trouble: reason(error as Error) }))
+        failures.report(part, error as Error)
       }
     }
     void refresh()
@@ -71,8 +74,9 @@ export function useListing<C extends { tz: string }, T>(choice: C | undefined, l
     return () => {
       left.abort()
       unsubscribe()
+      failures.report(part)
     }
-  }, [address, clock, key, secret, pane, of, load])
+  }, [address, clock, failures, part, returned, secret, pane, of, load])
   const busy = state.of !== of
   return { ...state, trouble: busy ? undefined : state.trouble, busy }
 }

@@ -43,5 +43,5 @@ export default function Overview({ nameSection }: { nameSection: NameSection }):
 }
 
 function FirstVisit({ tz, open }: { tz: string; open: Selected['open'] }): ReactNode {
-  return <Opening {...useListing({ tz }, openingPeriod)} open={open} />
+  return <Opening {...useListing('The overview', { tz }, openingPeriod)} open={open} />
 }

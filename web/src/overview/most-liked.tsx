@@ -1,15 +1,13 @@
 import { useEffect, type CSSProperties, type ReactNode } from 'react'
-import { number } from '../format'
+import { number, readable } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { net } from '../types'
 import { Note } from '../ui/note'
 import { VideoLink } from '../ui/view-link'
-import { textOf } from './period'
+import { rankingFile } from './files'
 import { describe, placesOf, whyEmpty, type Ranked } from './ranking'
-import { fileOfSection, readable } from './sections'
 import { searchOf } from './selection'
-import { asText } from './spreadsheet'
 
 type Props = { answer: Ranked | undefined; trouble: string | undefined; busy: boolean }
 
@@ -20,6 +18,7 @@ export function MostLiked({ answer, trouble, busy }: Props): ReactNode {
   const search = answer && searchOf({ period: answer.period, section: '', tz: answer.moment.tz })
   const places = placesOf(videos.map(net))
   useStore(services.catalog.videos)
+  useStore(services.videos)
   useEffect(() => answer && services.ranked.set(answer.videos.map(({ id }) => id)), [services, answer])
   return (
     <section className="past most-liked" aria-labelledby="most-liked" aria-busy={busy}>
@@ -27,8 +26,7 @@ export function MostLiked({ answer, trouble, busy }: Props): ReactNode {
       <Note
         text={answer ? describe(answer) : 'Ranking the videos…'}
         trouble={trouble}
-        file={answer ? fileOfSection(`most-liked-${textOf(answer.period)}`, answer.prefix ?? '') : ''}
-        rows={answer && [['id', 'likes'], ...videos.map((video) => [asText(video.id), net(video)])]}
+        file={answer && rankingFile(answer, (id) => services.videoOf(id)?.title)}
       />
       <div role="status">{answer && videos.length === 0 && <p className="empty">{whyEmpty(answer)}</p>}</div>
       <ol>

@@ -1,8 +1,8 @@
 import type { Freshness, Ranking } from '../../client/src/gateway'
-import { quoted } from '../format'
+import { quoted, readable } from '../format'
 import type { Get } from './hooks'
 import { daysOf, isPreset, queryOf, rangeOf, textOf, type Moment, type Period, type Range } from './period'
-import { prefixesOf, readable } from './sections'
+import { prefixesOf, sectionsLike } from './sections'
 import { ofSection } from './series'
 import { instantName, periodName, rangeName } from './words'
 import { beginsDay, wallTime } from './zone'
@@ -10,30 +10,39 @@ import { beginsDay, wallTime } from './zone'
 /** The periods that are windows of the gateway. Their rankings never wait for those with dates. */
 const windows = ['1d', '7d', '30d', 'all']
 
-type Choice = { period: Period; section: string }
+/** `listed` has the sections of the list of videos that `section` may mean. */
+type Choice = { period: Period; section: string; listed?: readonly string[] }
 type Response = Ranking & Freshness & { prefix?: string }
 
 export type Ranked = Response & Choice & { moment: Moment }
 
 /** Requests the ranking of a period, with the first of its section's prefixes that has likes. */
-export async function loadRanking(get: Get, { period, section }: Choice, moment: Moment): Promise<Ranked> {
+export async function loadRanking(get: Get, { period, section, listed = [] }: Choice, moment: Moment): Promise<Ranked> {
   const { tz } = moment
   const window = textOf(period)
   if (windows.includes(window)) {
-    const ranking = await rankSection(get, { window, tz }, section)
+    const ranking = await rankSection(get, { window, tz }, section, listed)
     // A window has the gateway's days. With other rules for the zone, these are not the days that the page names.
     if (period.kind === 'all' || beginsDay(Date.parse(ranking.start), tz)) return { ...ranking, period, section, moment }
   }
-  return { ...(await rankSection(get, queryOf(rangeOf(period, moment), tz), section)), period, section, moment }
+  return { ...(await rankSection(get, queryOf(rangeOf(period, moment), tz), section, listed)), period, section, moment }
 }
 
-async function rankSection(get: Get, time: Record<string, string>, section: string): Promise<Response> {
-  const empty: Response[] = []
-  for (const prefix of prefixesOf(section)) {
-    const ranking = await rank(get, time, prefix)
-    if (ranking.videos.length > 0) return ranking
-    empty.push(ranking)
+async function rankSection(get: Get, time: Record<string, string>, section: string, listed: readonly string[]): Promise<Response> {
+  const tried = new Map<string, Response>()
+  const firstLiked = async (prefixes: readonly string[]): Promise<Response | undefined> => {
+    for (const prefix of prefixes.filter((prefix) => !tried.has(prefix))) {
+      tried.set(prefix, await rank(get, time, prefix))
+      if (tried.get(prefix)!.videos.length > 0) return tried.get(prefix)
+    }
+    return undefined
   }
+  // Ids differ in letter case, so the most liked ones must show how the site spells a section that the list lacks.
+  const ofLiked = async (of: Record<string, string>) => sectionsLike(section, (await rank(get, of, '')).videos.map(({ id }) => id))
+  const found = (await firstLiked([...prefixesOf(section), ...listed])) ??
+    (section ? ((await firstLiked(await ofLiked(time))) ?? (await firstLiked(await ofLiked({ window: 'all' })))) : undefined)
+  if (found) return found
+  const empty = [...tried.values()]
   if (empty.length === 1 || time['window'] === 'all') return empty[0]!
   // A section without a ranking may still have unlikes, or likes in the compared period, so its spelling matters.
   for (const ranking of empty) {

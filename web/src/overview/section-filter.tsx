@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useState, type FormEvent, type ReactNode } from 'react'
-import { readable, sectionName, suggestions } from './sections'
+import { readable } from '../format'
+import { sectionName, suggestions } from './sections'
 
 type Props = {
   section: string

@@ -1,6 +1,6 @@
 // A section is the beginning of an id, up to a separator.
 
-import { plain } from '../format'
+import { decoded, readable } from '../format'
 import { addressable } from '../ids'
 
 const origin = /^https?:\/\/[^/]+/i
@@ -29,24 +29,7 @@ function encodings(name: string): string[] {
   return [name, text, text.replace(/[^\p{Cs}%]+/gu, encodeURI), text.normalize('NFD')]
 }
 
-function decoded(path: string): string {
-  try {
-    return decodeURI(path)
-  } catch {
-    return path
-  }
-}
-
-/** Writes an id or a prefix with its letters, as an address bar does: /caf%C3%A9/ becomes /café/. */
-export const readable = (id: string): string => plain(id.replace(/(%[89a-f][\da-f])+/gi, decoded))
-
 export const sectionName = (prefix: string): string => readable(prefix.replace(origin, ''))
-
-/** Adds the words of a prefix to a file's name: likes and /blog/2026/ give likes-blog-2026. */
-export function fileOfSection(name: string, prefix: string): string {
-  if (!prefix) return name
-  return [name, ...(readable(prefix).match(/[\p{L}\p{M}\p{N}]+/gu) ?? ['section'])].join('-')
-}
 
 /** Returns the sections that an id is in, the widest first. Dots divide only an id that has no other separator. */
 function sectionsOf(id: string): string[] {
@@ -76,4 +59,10 @@ export function suggestions(ids: Iterable<string>, chosen: string, typed: string
     .sort((a, b) => related(b) - related(a) || sizes.get(b)! - sizes.get(a)!)
     .slice(0, mostSuggestions)
     .sort((a, b) => readable(a).localeCompare(readable(b), 'en'))
+}
+
+/** Returns the sections of some ids that a typed one may mean, apart from letter case and accents. */
+export function sectionsLike(section: string, ids: readonly string[]): string[] {
+  const wanted = new Set(prefixesOf(section).map(folded))
+  return section ? [...new Set(ids.flatMap(sectionsOf))].filter((prefix) => wanted.has(folded(prefix))) : []
 }

@@ -1,16 +1,15 @@
 import type { ReactNode } from 'react'
-import type { Rows } from '../csv'
 import { number } from '../format'
-import { sum, table } from '../past'
+import { sum } from '../past'
 import { Note } from '../ui/note'
 import { mayLack, siteCaption } from './captions'
 import { Chart } from './chart'
 import type { Compare } from './earlier'
+import { chartFile } from './files'
 import type { Period } from './period'
-import { fileOfSection } from './sections'
 import type { Select } from './selection'
 import type { Figure, Site } from './site'
-import { change, timestamp, unitName, usedRangeName } from './words'
+import { change, usedRangeName } from './words'
 
 type Props = {
   site: Site | undefined
@@ -60,8 +59,7 @@ export function SiteChart({ site, early, trouble, busy, period, compare, select 
       <Note
         text={site ? siteCaption(site) : 'Reading the counts…'}
         trouble={trouble}
-        file={site ? fileOfSection(`likes-per-${unitName(site.unit, site.moment.pane)}`, site.prefix) : ''}
-        rows={site && rowsOf(site)}
+        file={site && chartFile(site, site.shown)}
       />
     </section>
   )
@@ -77,10 +75,4 @@ function Before({ site: { before, unrecorded, moment } }: { site: Site }): React
       <p className="quiet">{usedRangeName(before, moment.tz)}</p>
     </>
   )
-}
-
-function rowsOf({ shown, history, unit, moment: { tz, now } }: Site): Rows {
-  const written = (at: number): string => timestamp(at, tz).slice(0, unit === 'pane' ? undefined : -':00'.length)
-  const begun = table(shown, history).filter(({ start, count }) => start <= now || count)
-  return [[`start (${tz})`, 'likes', 'unlikes', 'net'], ...begun.map((row) => [written(row.start), row.count, row.unlikes, row.gain])]
 }

@@ -1,19 +1,19 @@
 import { useEffect, useMemo, type ReactNode } from 'react'
-import type { Rows } from '../csv'
 import { number } from '../format'
 import { useStore } from '../hooks'
-import { sum, table, type Slot } from '../past'
+import { sum } from '../past'
 import { useServices } from '../services'
 import { Note } from '../ui/note'
 import { useCountsTime } from '../ui/now'
 import { caption, mayLack } from './captions'
 import { Chart } from './chart'
+import { chartFile } from './files'
 import { useListing } from './hooks'
-import { isShort, type Period } from './period'
+import type { Period } from './period'
 import { Opening, PeriodFrame } from './period-frame'
 import { searchOf, selectionOfVideo, useSelection, type Select, type Selected, type Selection } from './selection'
-import { limitsOf, windowOf, type Series } from './series'
-import { finalUntil, loadVideo, openingOfVideo, videoBars } from './video'
+import { limitsOf } from './series'
+import { finalUntil, loadVideo, openCounts, openingOfVideo, videoBars } from './video'
 
 const read = (): Selection => selectionOfVideo(location.search)
 
@@ -33,7 +33,7 @@ export function VideoChart({ id, setSearch }: { id: string; setSearch: (search: 
 }
 
 function PlainAddress({ id, tz, open }: { id: string; tz: string; open: Selected['open'] }): ReactNode {
-  return <Opening {...useListing({ id, tz }, openingOfVideo)} open={open} />
+  return <Opening {...useListing('The chart', { id, tz }, openingOfVideo)} open={open} />
 }
 
 function Likes({ id, period, tz, select }: { id: string; period: Period; tz: string; select: Select }): ReactNode {
@@ -41,13 +41,14 @@ function Likes({ id, period, tz, select }: { id: string; period: Period; tz: str
   const pane = useStore(address.config).windows[0]!.ms
   const counts = useStore(live.of(id))
   const { at: now } = useCountsTime(true)
-  const { answer, version = 0, trouble, busy } = useListing({ id, period, tz }, loadVideo, finalUntil(counts, period, { now, tz, pane }))
+  const { answer, version = 0, trouble, busy } = useListing('The chart', { id, period, tz }, loadVideo, finalUntil(counts, period, { now, tz, pane }))
   const series = answer?.id === id ? answer : undefined // the last answer may be that of another video
 
   // While the counts stand still, the axis follows the history, which knows nothing before its own start.
   const axisTime = Math.max(now - (now % pane), series?.moment.now ?? 0)
   const limits = useMemo(() => series && limitsOf(series, axisTime), [series, axisTime])
-  const shown = series && limits && videoBars(limits, series, { counts, now, requestedAfter: version })
+  const pushed = { counts, now, requestedAfter: version }
+  const shown = series && limits && videoBars(limits, series, pushed)
   return (
     <div className="video-likes" aria-busy={busy}>
       <dl>
@@ -58,23 +59,8 @@ function Likes({ id, period, tz, select }: { id: string; period: Period; tz: str
       <Note
         text={shown ? caption(series, shown) : 'Reading the counts…'}
         trouble={trouble}
-        file={series ? fileName(id, series) : ''}
-        rows={shown && rowsOf(series, shown)}
+        file={shown && chartFile(series, shown, { id, open: openCounts(series, pushed) })}
       />
     </div>
   )
-}
-
-function fileName(id: string, { unit }: Series): string {
-  return `likes-${id.replace(/[^\p{L}\p{M}\p{Nd}.-]/gu, '_')}-${isShort(unit) || unit === 'day' ? windowOf(unit) : unit}`
-}
-
-/** Returns the columns of the gateway's own CSV, with a row for each bar that has begun. */
-function rowsOf({ history }: Series, shown: readonly Slot[]): Rows {
-  const instant = (at: number): string => new Date(at).toISOString().replace('.000', '')
-  const begun = table(shown, history).filter((_, i) => shown[i]!.is !== 'future')
-  return [
-    ['start', 'end', 'count', 'late', 'total', 'unlikes'],
-    ...begun.map((bar) => [instant(bar.start), instant(bar.end), bar.count, bar.late, bar.total, bar.unlikes]),
-  ]
 }

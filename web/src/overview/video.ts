@@ -1,6 +1,6 @@
 // Reads the likes of one video, and completes them with the counts that the gateway pushes.
 
-import { bars, type Slot } from '../past'
+import { bars, type History, type Slot } from '../past'
 import { gain } from '../types'
 import { finished, running, type Counts } from '../windows'
 import { daysBetween } from './dates'
@@ -54,15 +54,32 @@ export function finalUntil(counts: Counts, period: Period, moment: Moment): numb
 /** `requestedAfter` is the result of `finalUntil` at the time when the history was requested. */
 type Pushed = { counts: Counts; now: number; requestedAfter: number }
 
-/** Returns a video's bars. The history has only closed windows, so the last two are added unless it has them. */
-export function videoBars(limits: readonly number[], { history, unit, moment }: Series, { counts, now, requestedAfter }: Pushed): Slot[] {
+/** Returns a measure of the last two windows. The history has only closed ones, so it may lack the one before too. */
+function lastWindows({ history, unit, moment }: Series, { counts, now, requestedAfter }: Pushed, measure: typeof gain) {
   const { row, panes } = pushedFor(unit)
   const at = { now, ms: panes * moment.pane, connected: counts.received }
-  const before = finished(counts, row, at, gain)
+  const before = finished(counts, row, at, measure)
   const readUntil = Math.max(requestedAfter, Date.parse(history.as_of ?? '') || 0)
   const listed = history.counts.some(({ start, end }) => Date.parse(start) === before.start && Date.parse(end) === before.end)
   const lacksBefore = before.end > readUntil && !listed
-  const open = [running(counts, row, at, gain), ...(lacksBefore ? [before] : [])]
+  return { before, lacksBefore, open: [...(lacksBefore ? [before] : []), running(counts, row, at, measure)] }
+}
+
+/** Returns the pushed windows that complete a video's history, in the form of its counts. */
+export function openCounts(series: Series, pushed: Pushed): History['counts'] {
+  const unlikes = lastWindows(series, pushed, ({ unlikes = 0 }) => unlikes).open
+  return lastWindows(series, pushed, ({ count }) => count).open.flatMap(({ start, end, count = 0 }, i) => {
+    const window = { start: new Date(start).toISOString(), end: new Date(end).toISOString(), count, unlikes: unlikes[i]!.count ?? 0 }
+    const isRunning = i === unlikes.length - 1
+    return count || window.unlikes ? [{ ...window, ...(isRunning && pushed.counts.total !== undefined && { total: pushed.counts.total }) }] : []
+  })
+}
+
+/** Returns a video's bars, with the windows that its history lacks. */
+export function videoBars(limits: readonly number[], series: Series, pushed: Pushed): Slot[] {
+  const { history } = series
+  const { now } = pushed
+  const { before, lacksBefore, open } = lastWindows(series, pushed, gain)
   return bars(limits, history, now, open).map((bar) => {
     const unknown = open.some(({ start, end, count }) => count === undefined && start === bar.start && end === bar.end)
     const closing = lacksBefore && !before.settled && bar.end === before.end

@@ -2,6 +2,7 @@ import { useEffect } from 'react'
 import type { Health } from '../api'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
+import { ofList } from '../failures'
 import { past } from '../format'
 
 /** The state of a lamp (a status indicator). `word` is its text, and `why` is a sentence about what is wrong. */
@@ -47,11 +48,14 @@ export function CountsTrouble() {
 }
 
 function useCountsState(): State {
-  const { clock, live } = useServices()
+  const { clock, failures, live, route } = useServices()
+  const inList = useStore(route.view) === 'list'
+  const failed = [...useStore(failures.all)].find(([part]) => inList || !ofList.includes(part))
   const c = useStore(live.connection)
   const now = useStore(clock.roll)
   switch (c.is) {
     case 'live':
+      if (failed) return { tone: 'bad', word: 'Partly out of date', why: `${failed[0]} is not updated: ${failed[1]}. The page keeps trying.` }
       return { tone: 'good', word: c.requested ? 'Updated every 2 s' : 'Live' }
     case 'connecting':
       return { tone: 'waiting', word: 'Connecting' }

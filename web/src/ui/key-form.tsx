@@ -8,7 +8,7 @@ export function KeyForm() {
   const [trouble, setTrouble] = useState<string>()
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    void key.enter(typed.trim()).then(setTrouble)
+    void key.enter(typed).then(setTrouble)
   }
   return (
     <form className="key-form" onSubmit={submit}>

@@ -16,7 +16,7 @@ export function Share({ id, search }: { id: string; search: string }) {
   const badge = address.of(`videos/${segment}/badge.svg${open ? '' : '?ticket=TICKET'}`)
   const attribute = id.replace(/&/g, '&amp;').replace(/"/g, '&quot;')
   const snippet = (element: string, size: string) =>
-    `<script type="module" src="${address.of(`${element}.js`)}"></script>` +
+    `<script type="module" src="${address.of(`${element}.js`)}" onerror="setTimeout(() => import(src + '?' + Date.now()).catch(onerror), 10000)"></script>` +
     `<style>${element} { display: inline-flex; align-items: center; vertical-align: middle; ${size} }</style>` +
     `<${element} video="${attribute}"${!open || (tickets && element === 'like-button') ? ' ticket="TICKET"' : ''}></${element}>`
   const gateway = address.of('.')

@@ -1,9 +1,10 @@
 import { useCallback, useEffect, useState, useSyncExternalStore, type CSSProperties, type FocusEvent } from 'react'
-import { useStore } from '../hooks'
+import { mostLiked } from '../failures'
+import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
 import { likesOf } from '../trending'
 import { periodNames, windowNames, type Trending as Ranking } from '../types'
-import { bounds, dayAndClock, length, number, reason } from '../format'
+import { bounds, dayAndClock, length, number, past } from '../format'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
@@ -15,13 +16,13 @@ export function Trending() {
   const services = useServices()
   const { trending, address, videos } = services
   const { windows } = useStore(address.config)
-  const [row, setRow] = useState(2)
+  const row = useStore(trending.row)
   const [whole, setWhole] = useState(false)
   const [held, hold] = useState<readonly string[]>()
   const newest = useStore(trending.list)
   useStore(videos)
   useStore(services.catalog.videos)
-  const failure = useStore(trending.failure)
+  const failure = useSelected(services.failures.all, (all) => all.get(mostLiked))
   const { at: now } = useCountsTime(true)
   useEffect(() => trending.start(row), [trending, row])
 
@@ -38,10 +39,10 @@ export function Trending() {
   const search = list && searchOf(list, now)
   const none = list && periodNames[list.window] === 'all' ? 'No video has a like yet.' : 'No likes in this time.'
   return (
-    <aside className="trending" aria-labelledby="trending-title" data-whole={whole}>
+    <aside className="trending" aria-labelledby="trending-title" data-whole={whole} data-stale={Boolean(failure)}>
       <div className="heading">
         <h2 id="trending-title">Most liked</h2>
-        <select aria-label="Period" value={row} onChange={(event) => setRow(event.currentTarget.selectedIndex)}>
+        <select aria-label="Period" value={row} onChange={(event) => trending.row.set(event.currentTarget.selectedIndex)}>
           {[...windows.map((w) => length(w.ms)), ...longer].map((name, i) => (
             <option key={name} value={i}>
               {name}
@@ -50,7 +51,7 @@ export function Trending() {
         </select>
       </div>
       <div className="quiet ranks-period">
-        <p>{list && period(list, now)}</p>
+        <p>{list && (failure ? `not updated since ${past(trending.answeredAt, Date.now())}` : period(list, now))}</p>
         {ranked.length > firstPlaces && (
           <button type="button" className="link" aria-expanded={whole} onClick={() => setWhole(!whole)}>
             Top {whole ? firstPlaces : ranked.length}
@@ -66,7 +67,7 @@ export function Trending() {
             ))}
           </ol>
         ) : (
-          <p className="quiet">{failure ? `The ranking is not available: ${reason(failure)}.` : list && none}</p>
+          <p className="quiet">{failure ? `The ranking is not available: ${failure}.` : list && none}</p>
         )}
       </div>
     </aside>
