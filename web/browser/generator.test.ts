@@ -92,7 +92,7 @@ test.for([390, 820, 1440])('%d px: each cell shows its whole number, and has its
   const page = await here.visit({ viewport: { width, height: 900 } }, 'generate')
   await ready(page)
   await plan(page, [Array(10).fill(100_000), Array(10).fill(99_999), quiet])
-  expect(await page.locator('[data-cell], .plan-sums > *').evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).length)).toBe(0)
+  expect(await page.locator('[data-cell], .plan-sums > *').evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.outerHTML))).toEqual([])
   const label = await page.locator('[data-name][data-m="6"]').first().evaluate((e) => getComputedStyle(e, '::before').content)
   expect(label.includes('7')).toBe(!(await page.locator('.plan-names').isVisible()))
 })
