@@ -39,6 +39,14 @@ func curl(s settings.Settings, p stack.Place) string {
 	return "nobody can, since COUNTER_ANONYMOUS is off: set COUNTER_API_KEYS"
 }
 
+// waysIn says how to get more than a stranger may, or returns "" if the settings have a way already.
+func waysIn(s settings.Settings) string {
+	if s.TrialAsked || s.Auth(nil).HasCredentials() {
+		return ""
+	}
+	return "start with COUNTER_TRIAL=on, or with a key from " + counter(os.Args[0]) + " key"
+}
+
 // exampleVideo returns an id that can be liked, as a segment of a path. By default it is "cat", which fits on a narrow
 // terminal. In a demo it is a listed video, since only those have a card.
 func exampleVideo(s settings.Settings, p stack.Place) string {

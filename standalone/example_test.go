@@ -19,6 +19,7 @@ import (
 // logLine has the members of the log that the tests of examples read.
 type logLine struct {
 	Msg, Data, Name string
+	TryAll          string `json:"to_try_all"`
 	Curl            string `json:"count_a_like"`
 }
 
@@ -59,10 +60,11 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		settings, prepare string
 		examples          int
 	}{
-		"defaults": {"", "", 23},
-		"single":   {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
-		"keys":     {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 23},
-		"tokens":   {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
+		"trial":  {"", "", 23},
+		"plain":  {"COUNTER_TRIAL=", "", 13},
+		"single": {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
+		"keys":   {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 23},
+		"tokens": {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
 		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
 			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
 		"listed": {"COUNTER_ANONYMOUS=single COUNTER_LISTED_ONLY=on COUNTER_VIEWERS=off" + keys,
@@ -117,5 +119,25 @@ func TestAStartOnANewFolderSaysSo(t *testing.T) {
 		if says != first {
 			t.Errorf("first start: %t, but the log is %v", first, log)
 		}
+	}
+}
+
+// Only a standalone that allows no more than a stranger may says how to get more, and its advice works.
+func TestAPlainStartSaysHowToTry(t *testing.T) {
+	race.SkipShort(t)
+	advice := func(setting string) (f *fleet, how string) {
+		f = newFleet(t)
+		log, _ := f.startUntilReady(f.command("standalone", setting))
+		for _, line := range log {
+			how += line.TryAll
+		}
+		return f, how
+	}
+	f, how := advice("COUNTER_TRIAL=")
+	f.ask(f.gateway, "GET /videos/trending", "", "need a key")
+	f, again := advice(regexp.MustCompile(`COUNTER_\w+=\w+`).FindString(how))
+	f.ask(f.gateway, "GET /videos/trending", "", `"videos"`)
+	if !strings.Contains(how, "counter key") || again != "" {
+		t.Errorf("a plain start says %q, and a trial %q", how, again)
 	}
 }

@@ -1,6 +1,6 @@
 // Command standalone runs the whole system in one process: the API, a processor, the
 // gateway with its web page, and an embedded Kafka broker. It needs no other software.
-// `make run` starts it.
+// `make run` starts it as a trial.
 //
 // The program prints the URL of the page, and a curl command with which the user can send a
 // like. It shows the counts as a table if its output is a terminal, and as log lines
@@ -48,6 +48,9 @@ func run(ctx context.Context, p *process.Process) error {
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {
 		case <-at.Ready:
+			if how := waysIn(*s); how != "" {
+				p.Log.Info("every caller is a stranger, without rankings, batches or viewers", "to_try_all", how)
+			}
 			p.Log.Info("ready", "open", page(at), "count_a_like", curl(*s, at),
 				"see_the_counts", watch(os.Args[0], at), "health_and_metrics", metrics(at))
 		case <-ctx.Done():

@@ -42,6 +42,9 @@ func newFleetWithKafka(t *testing.T) *fleet {
 }
 
 func (f *fleet) command(name string, environ ...string) *exec.Cmd {
+	if name != "standalone" { // the separate programs run as in production
+		environ = append([]string{"COUNTER_TRIAL="}, environ...)
+	}
 	return command(f.T, name, slices.Concat(f.environ, environ)...)
 }
 

@@ -76,7 +76,7 @@ func head(s settings.Settings, p stack.Place) []string {
 		state = curl(s, p)
 	default:
 	}
-	return []string{
+	lines := []string{
 		fmt.Sprintf("Counting likes in windows of %s, %s and %s.", short(s.Pane), short(5*s.Pane), short(10*s.Pane)),
 		"open the page:   " + page(p),
 		"like a video:    " + state,
@@ -84,6 +84,10 @@ func head(s settings.Settings, p stack.Place) []string {
 		"health, metrics: " + metrics(p),
 		fmt.Sprintf("Kafka listens at %s; the data is in %s; Ctrl-C quits.", p.Kafka[0], s.DataDir),
 	}
+	if how := waysIn(s); how != "" {
+		lines = append(lines, "Every caller is a stranger, without rankings, batches or viewers.", "To try all, "+how+".")
+	}
+	return lines
 }
 
 // short formats a duration as 1m rather than 1m0s.

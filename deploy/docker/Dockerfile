@@ -95,7 +95,8 @@ ENTRYPOINT ["processor"]
 
 FROM base AS functions
 # COUNTER_DRAIN gives load balancers time to stop sending requests before the listener closes.
-ENV COUNTER_DRAIN=5s COUNTER_API_ADDR=:3000
+# COUNTER_TRIAL_PEERS is for MODE=dev: Docker hides that a request comes from the host's loopback.
+ENV COUNTER_DRAIN=5s COUNTER_API_ADDR=:3000 COUNTER_TRIAL_PEERS=any
 COPY --from=functions-build /out/functions /usr/local/bin/
 COPY --from=functions-build /sbom/functions/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["functions", "healthcheck"]
@@ -106,7 +107,7 @@ FROM base AS gateway
 # Unless a volume is mounted at /data, the files there are lost with the container. If /data is read-only, the gateway
 # keeps its counts in memory.
 COPY --from=source --chown=10001:10001 /empty /
-ENV COUNTER_DRAIN=5s COUNTER_GATEWAY_ADDR=:8000 COUNTER_GATEWAY_DIR=/data
+ENV COUNTER_DRAIN=5s COUNTER_GATEWAY_ADDR=:8000 COUNTER_GATEWAY_DIR=/data COUNTER_TRIAL_PEERS=any
 COPY --from=gateway-build /out/gateway /usr/local/bin/
 COPY --from=gateway-build /sbom/gateway/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["gateway", "healthcheck"]
@@ -130,8 +131,8 @@ ENTRYPOINT ["counter-sql"]
 
 FROM base AS standalone
 COPY --from=source --chown=10001:10001 /empty /
-# By default, a trial would listen only inside the container. Publish its ports on loopback: -p 127.0.0.1:8000:8000.
-ENV COUNTER_DATA_DIR=/data COUNTER_API_ADDR=:3000 COUNTER_GATEWAY_ADDR=:8000
+# By default, it would listen only inside the container. Publish the ports of a trial on loopback: -p 127.0.0.1:8000:8000.
+ENV COUNTER_DATA_DIR=/data COUNTER_API_ADDR=:3000 COUNTER_GATEWAY_ADDR=:8000 COUNTER_TRIAL_PEERS=any
 COPY --from=standalone-build /out/standalone /usr/local/bin/
 COPY --from=standalone-build /sbom/standalone/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["standalone", "healthcheck"]

@@ -109,7 +109,7 @@ func New(cfg Config) (*API, error) {
 		return nil, err
 	}
 	return &API{
-		stages: cfg.Stages, cors: cors{remote.NewOrigins(cfg.Origins), access.local}, access: access,
+		stages: cfg.Stages, cors: cors{remote.NewOrigins(cfg.Origins), access.verifier}, access: access,
 		videos:   catalog.NewServer(cfg.Videos),
 		inFlight: semaphore.NewWeighted(int64(cfg.InFlight)), bodies: semaphore.NewWeighted(maxBodies), metrics: m,
 		producer: newProducer(cfg, k), intents: newIntents(cfg, k), answered: cfg.Answered, tracer: cfg.Tracer,

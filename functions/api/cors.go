@@ -32,12 +32,12 @@ var requestHeaders = []string{
 // operators should list the allowed origins instead of using "*".
 type cors struct {
 	origins remote.Origins
-	local   func(*http.Request) *auth.Verifier // see [Config.LocalGuests]
+	trial   *auth.Verifier
 }
 
-// admits reports whether a request's origin is allowed. For local guests, all names of this machine are one host.
+// admits reports whether a request's origin is allowed. In a trial, all names of its machine are one host.
 func (c cors) admits(origin string, r *http.Request) bool {
-	return c.origins.Has(origin) || sameHost(origin, r.Host) || c.local(r) != nil && remote.IsLocalOrigin(origin)
+	return c.origins.Has(origin) || sameHost(origin, r.Host) || c.trial.Trusts(r) && remote.IsLocalOrigin(origin)
 }
 
 // checkWrite refuses a write from a page whose origin is not allowed. The headers of CORS alone would only hide

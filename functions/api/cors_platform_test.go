@@ -38,7 +38,7 @@ func TestTemplatesMatchTheAPI(t *testing.T) {
 		}
 		want := map[string][]string{}
 		for _, path := range []string{"videos/{video_id}/likes", "likes", "videos/metadata", "whoami",
-			"viewers/{viewer}/likes/{video_id}", "viewers/{viewer}", "guests"} {
+			"viewers/{viewer}/likes/{video_id}", "viewers/{viewer}", "guests", "erasures"} {
 			target := "/" + strings.NewReplacer("{video_id}", "x", "{viewer}", "x").Replace(path)
 			w := serve(a, request("OPTIONS", target, "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))
 			want[path] = strings.Split(w.Header().Get("Access-Control-Allow-Methods"), ", ")

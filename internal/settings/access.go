@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +18,7 @@ import (
 func (s Settings) Auth(log *slog.Logger) auth.Config {
 	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
 		Keys: s.TokenKeys, Secret: s.TokenSecret, Anonymous: auth.Anonymous(s.Anonymous), Log: log,
-		Trial: s.Pairs().Trial, TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
+		Trial: s.TrialAsked, TrialAnyPeer: s.TrialAnyPeer, TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
 		Viewer: s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
 		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour}
 	if s.TokenSecretID != "" {
@@ -29,22 +28,6 @@ func (s Settings) Auth(log *slog.Logger) auth.Config {
 		}
 	}
 	return cfg
-}
-
-// Trial reports whether the programs allow their own machine everything: in standalone or with MODE=dev, while there
-// are neither keys nor tokens.
-func (s Settings) Trial() bool { return s.Pairs().Trial && !s.Auth(nil).HasCredentials() }
-
-// The ports at which the API and the gateway listen by default.
-const apiPort, gatewayPort = "3000", "8000"
-
-// ListenAddrs returns the addresses of the API and the gateway. By default, a trial listens only on loopback.
-func (s Settings) ListenAddrs() (api, gateway string) {
-	host := ""
-	if s.Trial() {
-		host = "localhost"
-	}
-	return cmp.Or(s.APIAddr, host+":"+apiPort), cmp.Or(s.GatewayAddr, host+":"+gatewayPort)
 }
 
 // VideoRule returns which ids can be liked. It panics if VideoIDs is a value that [Load] refuses.

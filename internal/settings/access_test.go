@@ -7,7 +7,7 @@ import (
 	"distributed-counter/internal/settings"
 )
 
-func TestOnlyATrialListensOnLoopback(t *testing.T) {
+func TestATrialIsAskedForAndStaysOnLoopback(t *testing.T) {
 	key := " COUNTER_API_KEYS=shop:" + strings.Repeat("ab", 32)
 	for _, tc := range []struct {
 		environ           string
@@ -15,11 +15,15 @@ func TestOnlyATrialListensOnLoopback(t *testing.T) {
 		want              string
 	}{
 		{"", false, false, ":3000 :8000"},
-		{"", true, true, "localhost:3000 localhost:8000"},
+		{"", true, false, "localhost:3000 localhost:8000"},
+		{"COUNTER_TRIAL=on", true, true, "localhost:3000 localhost:8000"},
+		{"COUNTER_TRIAL=on", false, true, "localhost:3000 localhost:8000"},
 		{"MODE=dev", false, true, "localhost:3000 localhost:8000"},
-		{"MODE=dev" + key, false, false, ":3000 :8000"},
+		{"MODE=dev COUNTER_TRIAL=off", false, false, ":3000 :8000"},
+		{"MODE=dev" + key, false, false, "localhost:3000 localhost:8000"},
+		{"COUNTER_TRIAL=on" + key, true, false, "localhost:3000 localhost:8000"},
 		{key, true, false, ":3000 :8000"},
-		{"COUNTER_API_ADDR=:3000", true, true, ":3000 localhost:8000"},
+		{"COUNTER_API_ADDR=:3000", true, false, ":3000 localhost:8000"},
 	} {
 		s, _, err := settings.Load(strings.Fields(tc.environ))
 		if err != nil {

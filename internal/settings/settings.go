@@ -55,6 +55,9 @@ type Settings struct {
 	VideoIDs string // a regular expression that liked ids must match; see VideoRule
 	Listings string // who sees videos that a request does not name: "auto", "public" or "private"
 
+	TrialAsked   bool // see Trial
+	TrialAnyPeer bool // a trial does not test the address from which a connection comes
+
 	TrustedProxies []netip.Prefix // proxies whose entries in an address header are skipped
 
 	Anonymous     string   // what callers without a server key may write: "auto", "open", "single" or "off"

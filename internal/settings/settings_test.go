@@ -27,7 +27,7 @@ func TestDefaults(t *testing.T) {
 		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, PeerAddr: ":0", Standbys: 1,
 		Grace: 5 * time.Second, IdleAfter: 2 * time.Second, LiveInterval: 100 * time.Millisecond,
 		ShortInterval: 50 * time.Millisecond, LiveBudget: 35_000, BacklogBudget: 5000,
-		IngestionRetention: 24 * time.Hour, DevInterval: 20 * time.Second,
+		IngestionRetention: 24 * time.Hour, DevInterval: 20 * time.Second, EraserInterval: 3 * time.Minute,
 		LogLevel: slog.LevelInfo, LogFormat: "auto", KafkaSASL: "none", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094",
 		DataDir: "data", Store: "auto", DiskReserveMiB: 128, DedupeWindow: 10 * time.Minute,
 		Anonymous:   "auto",
@@ -82,6 +82,7 @@ func another(row settings.Setting) string {
 	}
 	special := map[string]string{
 		"COUNTER_COMPRESSION": "lz4", "COUNTER_LISTINGS": "private", "LIKES_TRUSTED_PROXIES": "192.0.2.1, 2001:db8::/32",
+		"COUNTER_ERASER_INTERVAL": "7s", "COUNTER_TRIAL": "on", "COUNTER_TRIAL_PEERS": "any",
 
 		"MODE": "dev", "LOG_LEVEL": "WARNING", "COUNTER_LOG_FORMAT": "json", "COUNTER_EVENT_TIME": "create", "COUNTER_STORE": "memory",
 		"KAFKA_BROKERS": "elsewhere:9092", "COUNTER_GATEWAY_PEERS": "gateways:8000", "COUNTER_API_ORIGINS": "https://example.com", "COUNTER_API_STAGES": "staging",

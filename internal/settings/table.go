@@ -40,6 +40,7 @@ func Table() []Setting {
 	rows = append(rows, timeRows()...)
 	rows = append(rows, apiRows()...)
 	rows = append(rows, accessRows()...)
+	rows = append(rows, trialRows()...)
 	rows = append(rows, viewerRows()...)
 	rows = append(rows, gatewayRows()...)
 	rows = append(rows, traceRows()...)
@@ -51,7 +52,7 @@ func later(*Settings) string { return "" }
 
 func processRows() []Setting {
 	return []Setting{
-		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a control that generates likes, and the API accepts requests from any origin. Without server keys or tokens, it is a trial, which allows its own machine everything (see access.md)",
+		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a control that generates likes, and the API accepts requests from any origin. It also turns COUNTER_TRIAL on",
 			oneOf(func(s *Settings, v string) { s.Dev = v == "dev" }, "prod", "dev")),
 		row("LOG_LEVEL", "info", all, "the lowest level that is logged",
 			level(func(s *Settings) *slog.Level { return &s.LogLevel })),
@@ -72,10 +73,10 @@ func processRows() []Setting {
 			also("KAFKA_GROUP_ID_FOR_WORKDER"),
 		row("COUNTER_API_ADDR", "", api, "the address at which the API listens, outside of Lambda",
 			address(func(s *Settings) *string { return &s.APIAddr })).
-			follows(":"+apiPort+", or localhost:"+apiPort+" in a trial (see access.md)", later),
+			follows(":"+apiPort+", or localhost:"+apiPort+" with COUNTER_TRIAL, and in a standalone without keys or tokens", later),
 		row("COUNTER_GATEWAY_ADDR", "", gateway, "the address at which the gateway listens",
 			address(func(s *Settings) *string { return &s.GatewayAddr })).
-			follows(":"+gatewayPort+", or localhost:"+gatewayPort+" in a trial", later),
+			follows(":"+gatewayPort+", or localhost:"+gatewayPort+" likewise", later),
 		row("COUNTER_ADMIN_ADDR", "localhost:0", servers+", eraser, counter-sql", "the address of /livez, /readyz and /metrics; with port 0, a free port is chosen and logged",
 			address(func(s *Settings) *string { return &s.AdminAddr })),
 		row("COUNTER_PEER_ADDR", ":0", processor, "the address at which other processors connect to this one, so that they notice at once if this processor dies; with off, they notice its death only after COUNTER_SESSION_TIMEOUT. If the value names no host, this processor uses the IP address from which it reaches Kafka. With port 0, a free port is chosen",

@@ -24,9 +24,9 @@ func (s Settings) Pairs() pairs.Config {
 	if v.Standalone {
 		partitions = 3
 	}
-	trial := s.Dev || v.Standalone
+	byDefault := s.Dev || v.Standalone
 	return pairs.Config{
-		On: v.Mode == "on" || v.Mode == "auto" && trial, Trial: trial,
+		On: v.Mode == "on" || v.Mode == "auto" && byDefault, Trial: byDefault || s.TrialAsked,
 		Intents: v.Intents, Likes: v.Likes, Group: s.Group + "-viewer",
 		Partitions: cmp.Or(v.Partitions, partitions), PerHour: v.PerHour, Secret: v.Secret,
 	}

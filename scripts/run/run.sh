@@ -48,6 +48,7 @@ case ${1:-} in
   demo) prepare_demo ;;
   *) die "usage: scripts/run/run.sh [demo]" ;;
 esac
+export COUNTER_TRIAL=${COUNTER_TRIAL:-on}
 # Guests let a like button work without a sign-in. A secret may change with each start, since a guest's id does not
 # depend on it. If tokens of the user's own need a secret, the program asks for that one.
 shopt -s nocasematch

@@ -84,6 +84,15 @@ test_run_and_the_gateway_keep_their_histories_apart() {
   want "off in a container" "$(arrived COUNTER_GATEWAY_DIR)" off
 }
 
+test_make_run_asks_for_a_trial() {
+  machine trial
+  # shellcheck disable=SC2016 # the program expands it
+  printf '#!/bin/sh\necho "$COUNTER_TRIAL"\n' >"$dir/dist/standalone"
+  chmod +x "$dir/dist/standalone"
+  want "by default" "$(script env -u COUNTER_TRIAL scripts/run/run.sh)" "on "
+  want "turned off" "$(script COUNTER_TRIAL=off scripts/run/run.sh)" "off "
+}
+
 test_clean_data_names_what_was_there() {
   machine clean
   want "clean-data without any data" "$(script scripts/run/clean-data.sh)" "*there was no state to remove "

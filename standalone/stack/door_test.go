@@ -70,9 +70,10 @@ func TestTheDoor(t *testing.T) {
 		{"a page in a sandbox", []string{"Origin: null"}, false},
 		{"a foreign name of this machine", []string{"Host: other.example", "Origin: http://other.example"}, false},
 	}
-	for _, environ := range []string{"", "MODE=dev", "COUNTER_API_KEYS=" + entry} {
-		trial := !strings.Contains(environ, "KEYS")
-		at, stop := startInMemory(t, small(t, t.TempDir(), environ, "COUNTER_GUESTS=local",
+	for _, environ := range []string{"", "COUNTER_TRIAL=on", "MODE=dev", "COUNTER_API_KEYS=" + entry} {
+		keyed := strings.Contains(environ, "KEYS")
+		trial := environ != "" && !keyed
+		at, stop := startInMemory(t, small(t, t.TempDir(), "COUNTER_TRIAL=", environ, "COUNTER_GUESTS=local",
 			"COUNTER_API_ORIGINS=*", "COUNTER_GATEWAY_ORIGINS=https://mine.example"))
 		eventually(t, "GET", at.Page+"/videos/cat/likes", 200)
 		checkAllListed(t, at)
@@ -83,7 +84,7 @@ func TestTheDoor(t *testing.T) {
 					t.Errorf("with %.20q, %s from %s is allowed: %v, want %v: %s", environ, route, c.name, got, want, answer)
 				}
 			}
-			if trial || strings.HasSuffix(route, "/guests") {
+			if !keyed || strings.HasSuffix(route, "/guests") {
 				continue
 			}
 			if got, answer := knock(t, at, route, "Host: likes.example", "Authorization: Bearer "+key); !got {

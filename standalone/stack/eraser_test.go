@@ -34,9 +34,9 @@ func TestErasureOutlastsKills(t *testing.T) {
 
 	at, _ := start(t, small(t, dir, "COUNTER_ERASER_INTERVAL=1s"))
 	for path, want := range map[string]string{
-		"/totals?ids=cat,dog":  `"cat":0,"dog":3`,
-		"/viewers/ann/likes":   `"likes":[{"id":"dog"`,
-		"/likes/sum?prefix=ca": `"count":0`,
+		"/totals?ids=cat,dog": `"cat":0,"dog":3`,
+		"/viewers/ann/likes":  `"likes":[{"id":"dog"`,
+		"/likes/sum":          `"likes":3,`,
 	} {
 		for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
 			_, got := ask(t, "GET", at.Page+path)

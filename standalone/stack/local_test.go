@@ -9,7 +9,7 @@ import (
 )
 
 func TestWhoMayBeALocalGuest(t *testing.T) {
-	const local, here = "COUNTER_GUESTS=local ", "localhost:3000"
+	const local, here = "COUNTER_TRIAL=on COUNTER_GUESTS=local ", "localhost:3000"
 	secret := " COUNTER_TOKEN_SECRET=" + strings.Repeat("s", 32)
 	for _, c := range []struct {
 		env, host, header string
@@ -21,6 +21,7 @@ func TestWhoMayBeALocalGuest(t *testing.T) {
 		{local, here, "X-Forwarded-For", false},
 		{local, here, "Forwarded", false},
 		{"", here, "", false},
+		{"COUNTER_GUESTS=local", here, "", false},
 		{"MODE=dev", here, "", false},
 		{local + "COUNTER_VIEWERS=off", here, "", false},
 		{local + "COUNTER_ANONYMOUS=single", here, "", false},

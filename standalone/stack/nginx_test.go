@@ -36,6 +36,31 @@ func TestBehindNginx(t *testing.T) {
 	wantEveryID(t, proxy)
 }
 
+// The plainest recipe writes a local Host, and adds no header. Its visitors are strangers all the same.
+func TestAPlainProxyOpensNoDoor(t *testing.T) {
+	race.SkipShort(t)
+	program, err := exec.LookPath("nginx")
+	if err != nil {
+		tool.Missing(t, "nginx")
+	}
+	t.Parallel()
+	for _, c := range []struct{ trial, version string }{{"", "1.0"}, {"", "1.1"}, {"on", "1.0"}} {
+		at, stop := startInMemory(t, small(t, t.TempDir(), "COUNTER_TRIAL="+c.trial, "COUNTER_GUESTS=local"))
+		eventually(t, "GET", at.Page+"/videos/cat/likes", 200)
+		before := func(addr string) string {
+			return runNginx(t, program, t.TempDir(), fmt.Sprintf(
+				"server { listen 80; location / { proxy_pass http://%s; proxy_http_version %s; proxy_buffering off; } }", addr, c.version))
+		}
+		proxied := stack.Place{API: before(at.API), Page: before(at.Page)}
+		for route, want := range strangersMay {
+			if got, answer := knock(t, proxied, route, "Host: likes.example"); got != want {
+				t.Errorf("%+v: %s is allowed: %v, want %v: %s", c, route, got, want, answer)
+			}
+		}
+		stop()
+	}
+}
+
 // wantEveryID likes and reads awkward ids through a proxy, which has the gateway at /likes and the API at /likes-api.
 func wantEveryID(t *testing.T, proxy string) {
 	t.Helper()
@@ -164,6 +189,16 @@ func startNginx(t *testing.T, program string, place stack.Place) string {
 	dir := t.TempDir()
 	outside, inside, _ := strings.Cut(manualBlock(t, "reference/http.md", "nginx"), "# In the gateway's location:")
 	block := strings.Replace(outside, "/var/cache/likes", dir+"/cache", 1) + manualBlock(t, "running.md", "nginx")
+	block = localized(t, block, map[string]string{
+		"127.0.0.1:8000$": place.Page + "$", "127.0.0.1:3000$": place.API + "$",
+		"location /likes/ {": "location /likes/ {" + inside + "add_header X-Cache $upstream_cache_status;",
+	})
+	return runNginx(t, program, dir, block)
+}
+
+// runNginx starts nginx with a server that listens at port 80, and returns the address that it gets instead.
+func runNginx(t *testing.T, program, dir, block string) string {
+	t.Helper()
 	// nginx inherits the listener, so that nobody else can take the port, and early requests wait in the backlog.
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -176,10 +211,7 @@ func startNginx(t *testing.T, program string, place stack.Place) string {
 	}
 	defer inherited.Close()
 	address := listener.Addr().String()
-	block = localized(t, block, map[string]string{
-		"listen 80;": "listen " + address + ";", "127.0.0.1:8000$": place.Page + "$", "127.0.0.1:3000$": place.API + "$",
-		"location /likes/ {": "location /likes/ {" + inside + "add_header X-Cache $upstream_cache_status;",
-	})
+	block = localized(t, block, map[string]string{"listen 80;": "listen " + address + ";"})
 	// Under root, the worker must stay root to reach the test's folder. Under other users, nginx ignores "user".
 	config := "daemon off; user root; pid pid; events {}\nhttp { access_log off;\n"
 	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {

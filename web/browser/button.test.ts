@@ -9,7 +9,7 @@ import { freePorts, Program } from './program'
 import { card, eventually, ready, total } from './sight'
 import { launch, patience } from './world'
 
-// These tests run `standalone` with its default settings, with which anybody may name any viewer.
+// These tests run `standalone` as a trial, in which this machine may name any viewer.
 
 const shots = new URL('../../dist/screens/', import.meta.url).pathname
 const dir = mkdtempSync(join(tmpdir(), 'like-counter-'))
@@ -22,6 +22,7 @@ beforeAll(async () => {
   const [kafka, api, gateway, admin] = await freePorts(4)
   origin = `http://127.0.0.1:${gateway}`
   standalone = new Program('standalone', admin!, {
+    COUNTER_TRIAL: 'on',
     COUNTER_DATA_DIR: dir,
     COUNTER_KAFKA_ADDR: `127.0.0.1:${kafka}`,
     COUNTER_API_ADDR: `127.0.0.1:${api}`,

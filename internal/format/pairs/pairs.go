@@ -42,7 +42,7 @@ type Config struct {
 	Partitions int    // of new topics
 	PerHour    int    // new likes of one viewer in one hour of the clock; 0 sets no limit
 	Secret     string // what a gateway shows a processor; may be empty only if Trial is set
-	Trial      bool   // standalone or MODE=dev: a program starts without keys and tokens
+	Trial      bool   // a program starts without keys and tokens, as in standalone; it grants nobody anything
 }
 
 // Owner returns the partition of a viewer, among n. Kafka's default partitioner gives the same.

@@ -45,6 +45,8 @@ type Config struct {
 	// Trial makes callers Local if [remote.IsLocal] says so with TrialOrigins. It has no effect beside keys or tokens.
 	Trial        bool
 	TrialOrigins []string
+	// TrialAnyPeer lets a trial trust a request that has not come over loopback, as in a container.
+	TrialAnyPeer bool
 	// Log receives failures to read keys. If nil, nothing is logged.
 	Log *slog.Logger
 }
@@ -131,6 +133,7 @@ type Verifier struct {
 	anonymous Anonymous
 	trial     bool
 	origins   remote.Origins // of the trial
+	anyPeer   bool           // likewise
 }
 
 // New returns a Verifier. It reads a key set from a file at once, and does not wait for one at a URL.
@@ -144,7 +147,8 @@ func New(cfg Config) (*Verifier, error) {
 		return nil, fmt.Errorf("COUNTER_API_KEYS: %w", err)
 	}
 	v := &Verifier{servers: servers, closed: cfg.ClosesViewers(), anonymous: cfg.Anonymous,
-		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins)}
+		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins),
+		anyPeer: cfg.TrialAnyPeer}
 	if cfg.hasTokens() {
 		if v.tokens, err = newTokens(cfg); err != nil {
 			return nil, err

@@ -66,7 +66,9 @@ func (v *Verifier) PermitWrite(c Caller, single bool) error {
 }
 
 // Trusts reports whether this is a trial, and the request comes from its own machine.
-func (v *Verifier) Trusts(r *http.Request) bool { return v.trial && remote.IsLocal(r, v.origins) }
+func (v *Verifier) Trusts(r *http.Request) bool {
+	return v.trial && remote.IsLocal(r, v.origins) && (v.anyPeer || !remote.FromNetwork(r))
+}
 
 // Protects returns an error if viewers are on outside a trial, and anybody could name any viewer, or if
 // guests are on without viewers.

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// IsLocal reports whether a request was made on the server's own machine, and not by a foreign page there: its Host is
-// local, no proxy has forwarded it, and its Origin is absent, local, or named in the list. The peer's address is not
-// tested, because Docker changes it. So only a server that listens on loopback keeps other machines out.
+// IsLocal reports whether a request says that it was made on the server's own machine, and not by a foreign page there:
+// its Host is local, it shows no sign of a proxy, and its Origin is absent, local, or named in the list. A program can
+// forge all that, so see also [FromNetwork].
 func IsLocal(r *http.Request, listed Origins) bool {
 	origin := r.Header.Get("Origin")
 	return ToLocalhost(r) && (origin == "" || IsLocalOrigin(origin) || listed.Names(origin))
@@ -19,7 +19,15 @@ func IsLocal(r *http.Request, listed Origins) bool {
 // ToLocalhost is like [IsLocal], whatever page has sent the request.
 func ToLocalhost(r *http.Request) bool {
 	forwarded := slices.ContainsFunc(proxyHeaders, func(name string) bool { return len(r.Header[name]) > 0 })
-	return !forwarded && IsLocalOrigin("//"+r.Host)
+	// Many a proxy sends a local Host and no such header, but speaks HTTP/1.0, which no browser does.
+	return !forwarded && r.ProtoAtLeast(1, 1) && IsLocalOrigin("//"+r.Host)
+}
+
+// FromNetwork reports whether a request has come over a connection from another address than loopback. The request of
+// a Lambda has no connection.
+func FromNetwork(r *http.Request) bool {
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	return r.Context().Value(http.LocalAddrContextKey) != nil && err == nil && !peer.Addr().IsLoopback()
 }
 
 // proxyHeaders are those by which proxies show themselves. X-Forwarded-Proto is left out, since SAM's emulator sets it.

@@ -15,12 +15,14 @@ import (
 )
 
 // Environ returns variables for free ports and panes of 300 ms, so that several stacks can run at the same time and
-// publish final counts soon. The given variables follow, and override them.
+// publish final counts soon. They ask for a trial, as `make run` does. The given variables follow, and
+// override them.
 func Environ(more ...string) []string {
 	return slices.Concat([]string{
 		"COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_GATEWAY_ADDR=127.0.0.1:0",
 		"COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0",
 		"COUNTER_PANE=300ms", "COUNTER_GRACE=2s", "COUNTER_API_DEADLINE=1900ms", "COUNTER_IDLE_AFTER=100ms",
+		"COUNTER_TRIAL=on",
 	}, more)
 }
 
