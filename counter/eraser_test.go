@@ -334,3 +334,41 @@ func TestEraserBeginsWithTheClosedVideos(t *testing.T) {
 		s.onlyCatIsErased()
 	})
 }
+
+// The permissions of docs/reference/permissions.md are enough, and the health names one that is missing.
+func TestPermissionsOfTheEraser(t *testing.T) {
+	inErasingSite(t, func(s pairSite) {
+		grant := func(acls *kadm.ACLBuilder, operations ...kadm.ACLOperation) {
+			_, err := kadm.NewClient(s.Client).CreateACLs(s.Context(),
+				acls.Allow("User:guest").AllowHosts("*").ResourcePatternType(kadm.ACLPatternLiteral).Operations(operations...))
+			s.Must(err)
+		}
+		names, group := s.topics, s.processor().Group
+		grant(kadm.NewACLs().Topics(names.Ingestion, names.Positions, names.Repartition, names.Resize, names.Dead,
+			pairs.DefaultLikes), kadm.OpRead)
+		grant(kadm.NewACLs().Topics(append(names.Aggregations[:], names.Changelog, names.Live, pairs.DefaultIntents)...),
+			kadm.OpRead, kadm.OpWrite)
+		grant(kadm.NewACLs().Groups(group, group+"-count", group+"-viewer"), kadm.OpDescribe)
+		grant(kadm.NewACLs().TransactionalIDs("*"), kadm.OpWrite)
+		s.set("COUNTER_KAFKA_USER=guest", "COUNTER_KAFKA_PASSWORD=guest")
+		e := s.startEraser(nil)
+		defer e.stop()
+		s.set("COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin")
+		lacks := func(what string) {
+			time.Sleep(time.Minute)
+			if report := e.health.Report(); report.Ready || !strings.Contains(report.Checks[0].Reason, what) {
+				s.Errorf("without a permission for %s: %+v", what, report)
+			}
+		}
+		lacks(names.Erasures)
+		grant(kadm.NewACLs().Topics(names.Erasures), kadm.OpCreate, kadm.OpRead, kadm.OpWrite, kadm.OpDelete)
+		lacks(group + "-eraser")
+		grant(kadm.NewACLs().Groups(group+"-eraser"), kadm.OpRead)
+		s.askToErase("cat")
+		s.onlyCatIsErased()
+		time.Sleep(10 * time.Second)
+		if left := s.read(names.Erasures); len(left) != 1 {
+			s.Errorf("the topic has %d records, want the last mark", len(left))
+		}
+	})
+}

@@ -64,7 +64,7 @@ func (s *sight) erasureProblems(add adder) {
 
 func startEraser(at cluster.Place) string {
 	if at.OneServer {
-		return "run sudo systemctl restart likes-eraser"
+		return "run sudo likes start; if that does not help, read sudo likes logs"
 	}
 	return "start counter eraser: see docs/reference/erasures.md#run-the-eraser"
 }
