@@ -60,15 +60,15 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		settings, prepare string
 		examples          int
 	}{
-		"trial":  {"", "", 23},
+		"trial":  {"", "", 24},
 		"plain":  {"COUNTER_TRIAL=", "", 13},
 		"single": {"COUNTER_ANONYMOUS=single COUNTER_VIDEO_IDS=post/[0-9]+ COUNTER_GATEWAY_HISTORY_MIB=0", "", 13},
-		"keys":   {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 23},
+		"keys":   {"COUNTER_ANONYMOUS=off COUNTER_LISTINGS=private COUNTER_VIDEO_IDS=[0-9]+" + keys, "KEY=" + key, 24},
 		"tokens": {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
 		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
 			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
 		"listed": {"COUNTER_ANONYMOUS=single COUNTER_LISTED_ONLY=on COUNTER_VIEWERS=off" + keys,
-			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 19},
+			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 20},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

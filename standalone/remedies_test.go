@@ -42,7 +42,7 @@ func newFleetWithKafka(t *testing.T) *fleet {
 }
 
 func (f *fleet) command(name string, environ ...string) *exec.Cmd {
-	if name != "standalone" { // the separate programs run as in production
+	if filepath.Base(name) != "standalone" { // the separate programs run as in production
 		environ = append([]string{"COUNTER_TRIAL="}, environ...)
 	}
 	return command(f.T, name, slices.Concat(f.environ, environ)...)
@@ -80,7 +80,7 @@ func (f *fleet) ask(addr, request, key, want string) {
 		}
 		defer conn.Close()
 		_ = conn.SetDeadline(time.Now().Add(time.Minute))
-		fmt.Fprintf(conn, "%s HTTP/1.0\r\nHost: localhost\r\nIdempotency-Key: %s\r\nContent-Length: 0\r\n\r\n", request, key)
+		fmt.Fprintf(conn, "%s HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: %s\r\nContent-Length: 0\r\n\r\n", request, key)
 		answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil {
 			return err.Error()

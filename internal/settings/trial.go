@@ -23,7 +23,7 @@ func trialRows() []Setting {
 	return []Setting{
 		row("COUNTER_TRIAL", "", servers,
 			"asks for a trial, which allows its own machine everything while there are neither keys nor tokens; "+
-				"make run sets it. Never put a proxy before a trial (see access.md)",
+				"never put a proxy before a trial (see access.md)",
 			boolean(func(s *Settings) *bool { return &s.TrialAsked })).
 			follows("on with MODE=dev, and off otherwise", func(s *Settings) string {
 				if s.Dev {
