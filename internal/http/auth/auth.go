@@ -46,6 +46,8 @@ type Config struct {
 	// Trial makes callers Local if [remote.IsLocal] says so with TrialOrigins. It has no effect beside keys or tokens.
 	Trial        bool
 	TrialOrigins []string
+	// TrialAnyPeer lets a trial trust a request that has not come over loopback, as in a container.
+	TrialAnyPeer bool
 	// Tickets, if they are on, limit visitors to the videos for which the site has given them one.
 	Tickets Tickets
 	// Log receives failures to read keys. If nil, nothing is logged.
@@ -144,6 +146,7 @@ type Verifier struct {
 	anonymous Anonymous
 	trial     bool
 	origins   remote.Origins // of the trial
+	anyPeer   bool           // likewise
 }
 
 // New returns a Verifier. It reads a key set from a file at once, and does not wait for one at a URL.
@@ -157,8 +160,8 @@ func New(cfg Config) (*Verifier, error) {
 		return nil, fmt.Errorf("COUNTER_API_KEYS: %w", err)
 	}
 	v := &Verifier{servers: servers, closed: cfg.ClosesViewers(), anonymous: cfg.Anonymous,
-		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins)}
-	v.publicCounts = cfg.Tickets.LikesOnly
+		trial: cfg.Trial && !cfg.HasCredentials(), origins: remote.NewOrigins(cfg.TrialOrigins),
+		anyPeer: cfg.TrialAnyPeer, publicCounts: cfg.Tickets.LikesOnly}
 	if v.tickets, err = cfg.Tickets.keyring(cfg); err != nil {
 		return nil, err
 	}
