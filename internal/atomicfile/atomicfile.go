@@ -74,12 +74,14 @@ func CreateForService(path string) (*File, error) {
 	return d, nil
 }
 
-// openDraft creates the file under its temporary name.
+// openDraft creates the file under its temporary name, and deletes the drafts of killed attempts.
 func (d *File) openDraft(mode fs.FileMode) (err error) {
+	RemoveDrafts(filepath.Dir(d.Target), func(name string) bool { return name == filepath.Base(d.Target) })
 	d.File, err = os.OpenFile(d.Target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return fmt.Errorf("create %s: %w", d.Path, errors.Unwrap(err))
 	}
+	_ = lock(d.File) // where a file system has no locks, RemoveDrafts gets none either
 	return nil
 }
 

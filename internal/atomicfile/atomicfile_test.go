@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 )
@@ -38,5 +39,30 @@ func TestAReplacedFileKeepsItsPermissions(t *testing.T) {
 		if mode, got := write(); mode != want || got != group {
 			t.Errorf("got %v and group %d, want %v and %d", mode, got, want, group)
 		}
+	}
+}
+
+func TestOnlyDraftsOfKilledAttemptsAreDeleted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	begin := func(path string) *File {
+		d, err := Create(path, 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { d.Close() })
+		return d
+	}
+	running, killed, ofAnother := begin("a"), begin("a"), begin("b")
+	killed.Close()
+	ofAnother.Close()
+	if err := os.WriteFile("a.first.part", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	begin("a").Discard()
+	if err := running.Commit(); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := filepath.Glob("*"); !slices.Equal(got, []string{"a", "a.first.part", ofAnother.Name()}) {
+		t.Errorf("the folder has %q", got)
 	}
 }
