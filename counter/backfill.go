@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,8 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"distributed-counter/counter/internal/historycopy"
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/pairfile"
-	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/terminal"
 )
@@ -26,6 +28,7 @@ type backfillFlags struct {
 	pairfile.DatedOptions
 	backfill.Header
 	changeFlags
+	strict bool
 }
 
 func backfillCommand(c *console) *cobra.Command {
@@ -41,8 +44,12 @@ If its columns could mean two things, the command stops, and names the option.
 Counts are added up; pass --cumulative if each is the video's total so far.
 
 The command writes backfill.gz into the gateway's FOLDER, by default that of the settings,
-and waits for the result. With OUT.gz, it only writes that file. A repetition adds nothing.
-The gateway compares the file with the totals, and refuses one that would double the history.
+and waits for the result. A repetition adds nothing. The gateway compares the file with the
+totals, and refuses one that would double the history. It also refuses a file in whose
+period the history has other likes of the same videos, unless you pass --add.
+
+With OUT.gz, the command only writes that file. It never replaces a file of another kind,
+and one with more than twice the likes only with --strict=false.
 
 With --output json, it prints a "result" of backfilled, queued, written or planned,
 the file's "likes", and how many are "added", "known", "open" or have "no_total".
@@ -74,6 +81,8 @@ It exits with 1 if no video has a total. docs/reference/backfill.md has the rule
 	f.BoolVar(&flags.ExactIDs, "exact-ids", false, "take ids as they stand")
 	f.StringVar(&flags.Before, "before", "", "take only the likes before this time")
 	f.BoolVar(&flags.IgnoreTotals, "ignore-totals", false, "also add likes that the totals lack")
+	f.BoolVar(&flags.Add, "add", false, "the file has other likes than the history has in its period: add them")
+	defineStrict(cmd, &flags.strict)
 	f.BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	f.BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	return cmd
@@ -87,21 +96,33 @@ type backfilled struct {
 	Totals  *int64 `json:"totals,omitempty"`
 }
 
+// backfills describes the files that the command writes.
+var backfills = outfile.Kind{Name: `a file of "counter backfill"`, Measure: measureBackfill}
+
+func measureBackfill(_ string, text io.Reader) (c outfile.Contents, ours bool) {
+	_, err := backfill.ReadText(text, func(r backfill.Row) error {
+		c.Likes += float64(r.Count)
+		return nil
+	})
+	return c, !errors.Is(err, backfill.ErrForeign)
+}
+
 // backfillTarget returns the file to write, and whether it is in a gateway's folder.
 func (c *console) backfillTarget(args []string) (path string, inFolder bool, err error) {
 	if path, err = c.gatewayFolder(args); err != nil {
 		return "", false, err
 	}
-	target, err := os.Stat(path)
-	source, _ := os.Stat(args[0]) // a missing file is reported when it is read
-	switch {
-	case err == nil && target.IsDir():
+	if historycopy.HasDatabase(path) {
 		return filepath.Join(path, backfill.FileName), true, nil
-	case os.SameFile(source, target):
-		return "", false, fmt.Errorf("%s would be overwritten: name another file to write", path)
-	case !strings.HasSuffix(path, ".gz"):
-		return "", false, fmt.Errorf("%s is no folder on this machine: name the gateway's folder after the file, "+
-			"or name %s there, and copy that file into the folder", path, backfill.FileName)
+	}
+	if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() {
+		if _, err := backfills.Read(path); err != nil { // before the table, whose check may take long
+			return "", false, err
+		}
+	}
+	if !strings.HasSuffix(path, ".gz") {
+		return "", false, fmt.Errorf("%s is no folder that a gateway has used: start the gateway first, or name its folder "+
+			"after the file. For a gateway elsewhere, name %s there, and copy that file into its folder", path, backfill.FileName)
 	}
 	return path, false, nil
 }
@@ -122,11 +143,16 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 		return err
 	}
 	defer file.Close()
+	if file.Unread != nil && flags.IgnoreTotals { // so nothing can tell the two readings apart
+		name := file.Unread[0].Name
+		return fmt.Errorf("the numbers in %s are not read. If they are each row's likes, pass --count-column %s. "+
+			"If each row is one like, pass --count-column none", terminal.Quote(name), terminal.Argument(name))
+	}
 	c.say(strings.Join(file.Notes, "\n"))
 	if file.Likes == 0 {
 		return errors.New("the file has no dated likes to add")
 	}
-	if inFolder && !flags.dryRun {
+	if !flags.dryRun && (inFolder || isTaken(path)) {
 		if err := c.awaitEarlierBackfill(ctx, path); err != nil {
 			return err
 		}
@@ -139,7 +165,8 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	}
 	// The gateway judges that by the totals, which --ignore-totals rules out.
 	flags.MayBeCumulative = file.MayBeCumulative && !flags.IgnoreTotals
-	modified, err := c.writeBackfill(ctx, path, file, flags.Header)
+	flags.Unread = file.Unread
+	modified, err := c.writeBackfill(ctx, path, file, flags)
 	if err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
@@ -169,14 +196,14 @@ func describeBackfill(f *pairfile.Dated) string {
 // writeBackfill writes the likes to path, where they appear only as a whole file. It returns the file's modification
 // time, which the gateway repeats in its reports to say which file they are about.
 func (c *console) writeBackfill(
-	ctx context.Context, path string, file *pairfile.Dated, h backfill.Header,
+	ctx context.Context, path string, file *pairfile.Dated, flags backfillFlags,
 ) (modified time.Time, err error) {
-	out, err := atomicfile.CreateForService(path)
+	out, err := backfills.CreateForService(path, outfile.Strict(flags.strict))
 	if err != nil {
 		return modified, err
 	}
 	defer out.Discard()
-	w := backfill.NewWriter(out, h)
+	w := backfill.NewWriter(out, flags.Header)
 	report := c.everyFewSeconds()
 	var rows int64
 	err = file.Each(func(r backfill.Row) error {

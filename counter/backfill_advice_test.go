@@ -4,6 +4,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -168,6 +169,41 @@ func TestBackfillStaysAccepted(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A standalone has handed over the only record of a backfill. Since then, one video was merged, and one erased.
+func TestStoredBackfillOpensWhole(t *testing.T) {
+	inBackfillSite(t, func(b *backfillSite) {
+		b.feeds("import", "video,total|old,20|new,20|gone,5", exitGood, "imported")
+		b.works("merge --yes old new")
+		b.works("erase --yes gone")
+		b.gateway.end()
+		b.feeds("backfill", "video,date,count|old,1999-03-01,20|new,1999-03-01,20|gone,1999-03-01,5", exitGood, "the likes wait")
+		path := filepath.Join(b.dir, backfill.FileName)
+		file, err := os.Stat(path)
+		b.Must(err)
+		b.Must(backfill.Report{File: file.ModTime(), Done: true, Accepted: true, Stored: true}.Write(b.dir))
+		draft := path + ".ABCD2345.part"
+		b.Must(os.WriteFile(draft, nil, 0o600))
+		b.startGateway()
+		time.Sleep(time.Minute)
+		b.has("old", 20)
+		b.has("new", 20)
+		b.has("gone", 0)
+		if _, err := os.Stat(draft); err == nil {
+			b.Error("the draft of a killed backfill stays")
+		}
+
+		// The manual's way to add what was left out.
+		kept, _ := filepath.Glob(filepath.Join(b.dir, "set-aside", "*."+backfill.FileName))
+		if len(kept) != 1 {
+			b.Fatalf("set aside are %q, want the file", kept)
+		}
+		rows, err := exec.Command("sh", "-c", `gzip -cd "$0" | awk -F '\t' '$1 == "gone"'`, kept[0]).Output()
+		b.Must(err)
+		b.feeds("backfill --ignore-totals --video-column 1 --time-column 2 --count-column 3", string(rows), exitGood, "added 5 of 5")
+		b.has("gone", 5)
+	})
 }
 
 func TestBackfillAfterOtherChores(t *testing.T) {

@@ -165,19 +165,12 @@ func (o *owner) judge(v verdict) (fate string) {
 
 // repeat backfills the table again, first as it is, and then in another zone. It returns what has become of that.
 func (o *owner) repeat() (fate string) {
-	if v := o.run(); v.ending != "backfilled" || v.Added > 0 || slices.Contains(named(v.advice), "undo both") {
+	if v := o.run(); v.ending != "backfilled" || v.Added > 0 {
 		o.fail(v, "a repetition is not harmless")
 	}
 	v := o.run("--time-zone", "Europe/Berlin")
-	switch {
-	case v.ending == "refused":
-		return "refused"
-	case !slices.Contains(named(v.advice), "undo both"):
-		o.fail(v, "the likes are doubled without a warning")
+	if v.ending != "refused" && v.Added > 0 || !o.isRight() {
+		o.fail(v, "the likes are doubled")
 	}
-	o.b.undo()
-	if v := o.run(); !o.isRight() {
-		o.fail(v, "the undo has led to a wrong history")
-	}
-	return "warned"
+	return v.ending
 }

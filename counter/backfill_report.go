@@ -53,6 +53,12 @@ func (c *console) followBackfill(ctx context.Context, path string, modified time
 	return last, errNoGateway
 }
 
+// isTaken reports whether path is a backfill on which a gateway has reported.
+func isTaken(path string) bool {
+	file, err := os.Stat(path)
+	return err == nil && !backfill.ReadReport(filepath.Dir(path), file.ModTime()).File.IsZero()
+}
+
 // awaitEarlierBackfill waits until the gateway has finished the file that is already at path, if there is one. A folder
 // has room for one such file, and replacing it would stop the earlier backfill halfway.
 func (c *console) awaitEarlierBackfill(ctx context.Context, path string) error {
@@ -119,12 +125,6 @@ func (c *console) printBackfill(r backfill.Report, path string, addsCounts bool)
 		result.History, result.Totals = &history, &b.Totals
 		line += "; it now has " + terminal.Count(history, "like[s]") + " of these videos, " +
 			"whose totals are " + thousands(b.Totals)
-		if b.Overlap > 0 {
-			c.say("Warning: the history already had " + terminal.Count(b.Overlap, "like[s]") +
-				" of these videos in the file's period, at other times. That is right if they are other likes. " +
-				"If an earlier backfill has brought the same likes, as with another --time-zone, " +
-				"undo both backfills, and run only the right one again.")
-		}
 	}
 	if n := r.Excess(); n > 0 {
 		c.say("Warning: the history has " + terminal.Count(n, "like[s]") + " more than the totals. " +

@@ -119,6 +119,10 @@ func TestBackfillOfDailyCounts(t *testing.T) {
 func TestBackfillWithoutAGateway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir, good := t.TempDir(), writeFile(t, "video,time\ncat,1999-01-01 10:05\n")
+		if status, _, errOut := execute(t, nil, "backfill", "--yes", good, dir); status != exitUnknown {
+			t.Errorf("a folder that no gateway has used: exit status %d: %s", status, errOut)
+		}
+		os.Mkdir(filepath.Join(dir, "counts"), 0o700) // as a stopped gateway leaves it
 		for _, step := range []struct {
 			args          []string
 			says          string
@@ -135,7 +139,7 @@ func TestBackfillWithoutAGateway(t *testing.T) {
 		} {
 			status, out, errOut := execute(t, nil, append([]string{"backfill", "--yes", "--output=json"}, step.args...)...)
 			files, _ := os.ReadDir(dir)
-			if status != step.status || !strings.Contains(out+errOut, step.says) || len(files) != step.files {
+			if status != step.status || !strings.Contains(out+errOut, step.says) || len(files) != 1+step.files {
 				t.Errorf("%+v: exit status %d, files %v:\n%s%s", step, status, files, out, errOut)
 			}
 		}

@@ -36,10 +36,11 @@ A fleet with new topics is another fleet.
 A doubtful backup replaces and deletes nothing, and the command exits with 2. It saves
 what it got as FILE.incomplete, or as likes.incomplete in a FOLDER. If that file must be
 spared too, the name gets a number. With --strict=false, it replaces FILE all the same.
+A file that is no backup is never replaced.
 
 A name that ends in .gz is compressed, and "-" is standard output. In a FOLDER, the file
 is named after the time. Many likes are sorted in temporary files in TMPDIR.
-A killed command leaves a file whose name ends in .part, which you may delete. A new
+A killed command leaves a file whose name ends in .part, which the next one deletes. A new
 file is readable only by its owner, and one that is replaced keeps its mode and group.
 
 --keep deletes no backup of another fleet. It also spares the last backup before a great

@@ -158,7 +158,7 @@ func TestBackupOutlastsAGreatDrop(t *testing.T) {
 func TestBackupReplacesWhatHasNoLikes(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inEmptySite(t, func(s *site) {
-		s.Must(os.WriteFile("file", []byte("no backup\n"), 0o600))
+		s.Must(os.WriteFile("file", nil, 0o600))
 		s.ends(exitGood, "backup file")
 		s.ends(exitGood, "backup file")
 		pairSite{s}.loseAllData()
@@ -170,11 +170,10 @@ func TestOnlyOldBackupsOfTheFleetAreDeleted(t *testing.T) {
 	foreign, err := os.ReadFile("internal/backup/testdata/v1.backup")
 	t.Chdir(t.TempDir())
 	inSite(t, func(s *site) {
-		const lost, part = "likes-19990101T000000Z.backup.gz", "likes-19990102T000000Z.backup.gz.X.part"
+		const lost, part = "likes-19990101T000000Z.backup.gz", "likes-19990102T000000Z.backup.gz.ABCD2345.part"
 		s.Must(err)
 		s.Must(os.WriteFile(lost, foreign, 0o600))
 		s.Must(os.WriteFile(part, nil, 0o600))
-		s.Must(os.Chtimes(part, time.Time{}, time.Now().AddDate(0, 0, -1)))
 		for _, args := range []string{"0 .", "-1 .", "1 -", "1 missing"} {
 			s.ends(exitUnknown, "backup --keep "+args)
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,6 +36,28 @@ func TestCheckBackupNeedsNoFleet(t *testing.T) {
 		for _, bad := range []string{"", whole[:len(whole)/2], strings.Replace(whole, "\nother\t", "\nother\tx", 1)} {
 			if out, exit := check(bad, "-"); exit != exitUnknown || strings.Contains(out, "intact") {
 				t.Errorf("%q: exit status %d: %s", bad, exit, out)
+			}
+		}
+	}
+}
+
+func TestCheckOfAHistory(t *testing.T) {
+	paths, _ := filepath.Glob("../gateway/internal/folder/testdata/*.history.gz")
+	if len(paths) == 0 {
+		t.Fatal("no copies are recorded")
+	}
+	for _, path := range paths {
+		if status, out, errOut := execute(t, nil, "check-backup", "-o", "json", path); status != exitGood ||
+			!strings.Contains(out, `"history_rows":6}`) {
+			t.Errorf("%s: exit status %d: %s%s", path, status, out, errOut)
+		}
+		data, _ := os.ReadFile(path)
+		flipped := slices.Clone(data)
+		flipped[len(data)-20] ^= 1
+		for _, bad := range [][]byte{data[:len(data)-1], flipped} {
+			if status, _, errOut := execute(t, nil, "check-backup", writeFile(t, string(bad))); status != exitUnknown ||
+				!strings.Contains(errOut, "damaged") {
+				t.Errorf("%s, damaged: exit status %d: %s", path, status, errOut)
 			}
 		}
 	}

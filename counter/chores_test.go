@@ -191,7 +191,7 @@ func TestUnlikeChoosesAndSaves(t *testing.T) {
 		for _, flags := range []string{"--guests", "--guests --from 1999-07-01T00:00Z", "--from 1999-07-01T00:00Z --to 2001-01-01T00:00Z"} {
 			s.says(exitUnknown, "unlike "+flags, "--video")
 		}
-		s.Must(os.WriteFile("saved.csv", []byte("viewer,video,time\n"), 0o644)) // without the column of the history
+		s.Must(os.WriteFile("saved.csv", []byte("viewer,video,time,in_history\n"), 0o644))
 		s.Must(os.Chmod("saved.csv", 0o640))
 		s.ends(exitGood, "unlike --save saved.csv --video owl")
 		s.says(exitGood, "unlike --save saved.csv --file "+wrong, "1 like stays")

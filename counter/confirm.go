@@ -10,10 +10,17 @@ import (
 	"os"
 	"strconv"
 	"strings"
+
+	"github.com/spf13/cobra"
 )
 
 // changeFlags are the flags of a command that shows a plan before it changes totals.
 type changeFlags struct{ yes, dryRun bool }
+
+// defineStrict gives --strict to a command that writes a file. Package outfile has the rule.
+func defineStrict(cmd *cobra.Command, strict *bool) {
+	cmd.Flags().BoolVar(strict, "strict", true, "spare an older file that may be the last copy of some likes")
+}
 
 // checkInput refuses to read both a file and a confirmation from standard input.
 func (f changeFlags) checkInput(path string) error {

@@ -10,6 +10,7 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/counter/internal/totals"
@@ -20,7 +21,7 @@ import (
 type exportFlags struct {
 	format              string
 	wait, partialImport bool
-	pairs               bool
+	pairs, strict       bool
 }
 
 func exportCommand(c *console) *cobra.Command {
@@ -54,10 +55,13 @@ The export fails, with exit status 2, in these cases:
   not adopted. The message names the remedy.
 
 The instant, the number of rows and a checksum go to standard error, and into a
-small file beside FILE, which "counter import" checks. FILE is replaced only by a
-complete export. A killed one leaves a file whose name ends in .part, which you may
-delete. Many totals are sorted in TMPDIR, which needs the length of the id plus some
-20 bytes for each record of the changelog.
+small file beside FILE, which "counter import" checks. Many totals are sorted in TMPDIR,
+which needs the length of the id plus some 20 bytes for each record of the changelog.
+
+FILE is replaced only by a complete export, and only if it is an export of the same kind.
+The command also spares an export of another fleet, or one with more than twice the
+likes or rows, unless you add --strict=false. A killed export leaves a file whose name
+ends in .part, which the next one deletes.
 
 With --pairs, the command writes who likes what instead: viewer, video and time. These
 are current; --wait first waits for the requests that processors have not handled yet.
@@ -94,11 +98,12 @@ replace "counter backup". docs/reference/files.md describes the files.`,
 	cmd.Flags().BoolVar(&flags.wait, "wait", false, "include every like so far: first wait until they are final")
 	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "do not warn of half an import or merge")
 	cmd.Flags().BoolVar(&flags.pairs, "pairs", false, "write which viewer likes which video, not the totals")
+	defineStrict(cmd, &flags.strict)
 	return cmd
 }
 
 func (c *console) export(ctx context.Context, path string, flags exportFlags) error {
-	w, err := totals.Create(path, c.out, flags.format) // first, so that a wrong path costs no waiting
+	w, err := totals.Create(path, c.out, flags.format, outfile.Strict(flags.strict)) // first: a wrong path costs no wait
 	if err != nil {
 		return err
 	}

@@ -7,20 +7,23 @@ import (
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/terminal"
 )
 
 func (c *console) exportPairs(ctx context.Context, path string, flags exportFlags) error {
-	w, err := pairfile.Create(path, c.out, flags.format) // first, so that a wrong path costs no waiting
+	w, err := pairfile.Create(path, c.out, flags.format, outfile.Strict(flags.strict)) // first: a wrong path costs no wait
 	if err != nil {
 		return err
 	}
 	defer w.Abort()
 	var all *export.Pairs
-	err = c.withViewers(ctx, func(_ *cluster.Cluster, t *viewers.Topics) (err error) {
+	err = c.withViewers(ctx, func(f *cluster.Cluster, t *viewers.Topics) (err error) {
+		w.Fleet, _ = parcels.FleetNames(ctx, f) // the pairs are worth having even if the totals are damaged
 		if flags.wait {
 			if err := t.Drain(ctx); err != nil {
 				return err

@@ -4,7 +4,6 @@ package main
 
 import (
 	"bytes"
-	"compress/gzip"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -61,9 +60,9 @@ func TestHistoryIsSavedAndPlacedUnchanged(t *testing.T) {
 		if status, out, errOut := execute(t, environ, "save-history", "-"); status != exitGood || out != string(data) {
 			t.Errorf("status %d and %d bytes, want %d bytes: %s", status, len(out), len(data), errOut)
 		}
-		execute(t, environ, "save-history", saved)
+		execute(t, environ, "save-history", "--strict=false", saved) // each is of another gateway
 		holdsOnly(t, saved, data)
-		execute(t, nil, "restore-history", saved, folder)
+		execute(t, nil, "restore-history", "--strict=false", saved, folder)
 		holdsOnly(t, placed, data)
 
 		os.Remove(placed)
@@ -89,24 +88,17 @@ func TestFailedSaveKeepsTheEarlierHistory(t *testing.T) {
 			w.Write(data[:len(data)-1])
 		}),
 	} {
-		saved := writeFile(t, "earlier")
+		saved := writeFile(t, string(data))
 		if status, _, errOut := execute(t, environ, "save-history", saved); status != exitUnknown || !strings.Contains(errOut, cause) {
 			t.Errorf("status %d and %q, want a failure with %q", status, errOut, cause)
 		}
-		holdsOnly(t, saved, []byte("earlier"))
+		holdsOnly(t, saved, data)
 	}
 }
 
 func TestBadHistoryIsNotPlaced(t *testing.T) {
 	data, folder := string(recordedHistories(t)[0]), t.TempDir()
 	execute(t, nil, "restore-history", writeFile(t, data), folder)
-	compressed := func(text string) string {
-		var out bytes.Buffer
-		w := gzip.NewWriter(&out)
-		w.Write([]byte(text))
-		w.Close()
-		return out.String()
-	}
 	for _, bad := range []struct{ content, cause string }{
 		{"", "empty"},
 		{data[:5], "cut off"},
@@ -115,9 +107,9 @@ func TestBadHistoryIsNotPlaced(t *testing.T) {
 		{strings.ReplaceAll(data, "\n", "\r\n"), "damaged"},
 		{data + "Session ended.\r\n", "damaged"},
 		{"counter-history\t1\t0\n", "gzip"},
-		{compressed("counter-backup\t1\tas_of\n"), "not a copy"},
-		{compressed(""), "not a copy"},
-		{compressed("counter-history\t1\t0\n00\t") + strings.Repeat(compressed(strings.Repeat("0", 1<<20)), 300), "a line has"},
+		{packed("counter-backup\t1\tas_of\n"), "not a copy"},
+		{packed(""), "not a copy"},
+		{packed("counter-history\t1\t0\n00\t") + strings.Repeat(packed(strings.Repeat("0", 1<<20)), 300), "a line has"},
 	} {
 		status, _, errOut := execute(t, nil, "restore-history", writeFile(t, bad.content), folder)
 		if status != exitUnknown || !strings.Contains(errOut, bad.cause) {

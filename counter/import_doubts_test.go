@@ -142,3 +142,75 @@ func TestImportStopsAtRowsOfNamesWithoutAHeader(t *testing.T) {
 		s.totalsAre("bb-7,2 bb-8,1 cat,7")
 	})
 }
+
+// exportTo does what "counter export >FILE" does, which leaves no manifest.
+func (s *site) exportTo(args ...string) (file string) {
+	s.Helper()
+	status, out, errOut := s.executeApart(append([]string{"export", "--wait"}, args...)...)
+	if status != exitGood {
+		s.Fatal(errOut)
+	}
+	return writeFile(s.T, out)
+}
+
+func TestImportStopsAtTheFleetsOwnTotals(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.likeEach("dog", "eel")
+		own := s.exportTo()
+		s.stopped(own, "--set", "--add")
+		s.like(20)
+		s.totalsAre("cat,27 dog,1 eel,1")
+		s.stopped(own, "--set", "--add")
+		s.ends(exitGood, "import --dry-run "+writeFile(s.T, "cat,500\ndog,1\nfox,9\n")) // an old site's, after the first clicks
+		s.works("import --set " + own)
+		s.totalsAre("cat,7 dog,1 eel,1")
+		s.works("import --add " + own)
+		s.totalsAre("cat,14 dog,2 eel,2")
+	})
+}
+
+func TestErasedViewerStaysAwayFromTheFleetsOwnPairs(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.click(pairs.Like, "dog", "ann", "bob", "cy")
+		own := "--pairs " + s.exportTo("--pairs")
+		s.works("erase --viewer ann")
+		s.expire(pairs.DefaultIntents)
+		s.stopped(own, "--bring-back")
+		s.totalsAre("cat,7 dog,2")
+		s.works("import --bring-back " + own)
+		s.totalsAre("cat,7 dog,3")
+	})
+}
+
+func TestErasedViewerStaysAwayAfterARestore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inPairSite(t, func(s pairSite) {
+		table := "--pairs " + writeFile(s.T, "viewer,video,time\nann,dog,1999-03-01\nbob,dog,1999-03-02\n")
+		s.works("import " + table)
+		s.works("erase --viewer ann")
+		s.works("backup b")
+		s.loseAllData()
+		s.works("restore b")
+		s.stopped(table, "--bring-back")
+		s.totalsAre("cat,7 dog,1")
+		s.works("import --bring-back --pairs " + writeFile(s.T, "viewer,video\nbob,dog\ncy,dog\n"))
+		s.totalsAre("cat,7 dog,2")
+	})
+}
+
+func TestRestoreStopsAtImportedTotals(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inPairSite(t, func(s pairSite) {
+		s.click(pairs.Like, "dog", "ann", "bob")
+		totals, liked := s.exportTo(), s.exportTo("--pairs")
+		s.works("backup b")
+		s.loseAllData()
+		s.works("import --pairs " + liked)
+		s.ends(exitGood, "restore --dry-run b") // a pair counts once
+		s.works("import --set " + totals)
+		s.says(exitUnknown, "restore --yes b", "--add")
+		s.totalsAre("cat,7 dog,2")
+		s.works("restore --add b")
+		s.totalsAre("cat,14 dog,2")
+	})
+}

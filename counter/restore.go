@@ -1,10 +1,10 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -12,12 +12,13 @@ import (
 
 	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/historycopy"
 	"distributed-counter/internal/terminal"
 )
 
 func restoreCommand(c *console) *cobra.Command {
 	var flags changeFlags
-	var onlyPairs bool
+	var onlyPairs, add bool
 	var assume string
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
@@ -28,7 +29,8 @@ checked before anything is written; "-" is standard input. Many likes are sorted
 
 The command refuses a fleet that has the file's likes: the one that wrote it, one that
 goes on from that fleet after a failover, a move or an import of its export, or one that
-has got all or a part of another backup of it.
+has got all or a part of another backup of it. It also stops if the file's videos have
+imported totals, which may be the same likes. If they are others, pass --add.
 
 With --only-pairs, it adds only who likes what, and changes no total. That is for a
 fleet that has lost its pairs, but kept its totals. If a repair has removed the likes
@@ -52,7 +54,7 @@ confirmation first, unless --yes is given.`,
 				if _, err := f.Owners(cmd.Context()); err != nil { // before the file, whose check may take long
 					return err
 				}
-				file, err := c.readBackup(cmd.Context(), args[0], f.Progress)
+				file, err := c.readBackup(cmd.Context(), f, args[0])
 				if err != nil {
 					return err
 				}
@@ -61,7 +63,7 @@ confirmation first, unless --yes is given.`,
 				if onlyPairs {
 					err = c.restorePairs(cmd.Context(), f, file, assume, flags)
 				} else {
-					err = c.restore(cmd.Context(), f, file, flags)
+					err = c.restore(cmd.Context(), f, file, add, flags)
 				}
 				if errors.Is(err, errDryRun) {
 					return c.printLine(restored{&file.Summary, "planned"}, err.Error())
@@ -72,6 +74,7 @@ confirmation first, unless --yes is given.`,
 	}
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
+	cmd.Flags().BoolVar(&add, "add", false, "add the backup's likes to the totals that were imported before")
 	cmd.Flags().BoolVar(&onlyPairs, "only-pairs", false, "add only the pairs, and keep the totals as they are")
 	cmd.Flags().StringVar(&assume, "assume", "",
 		"with --only-pairs, where nothing shows it: the likes of missing pairs were kept, or removed")
@@ -87,27 +90,31 @@ type restored struct {
 	Result string `json:"result"` // restored, repeated or planned
 }
 
-func (c *console) readBackup(
-	ctx context.Context, path string, progress func(verb string, done, all int64, things string),
-) (*backup.File, error) {
-	if path == "-" {
-		return backup.Read(ctx, c.in, progress)
-	}
-	file, err := os.Open(path)
+func (c *console) readBackup(ctx context.Context, f *cluster.Cluster, path string) (*backup.File, error) {
+	source, err := c.open(path)
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
-	return backup.Read(ctx, file, progress)
+	defer source.Close()
+	in := bufio.NewReader(source)
+	if historycopy.Begins(in) {
+		return nil, errors.New(`the file is a copy of a history, and no backup: use "counter restore-history"`)
+	}
+	return backup.Read(ctx, in, f.Progress)
 }
 
-func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {
+func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.File, add bool, flags changeFlags) error {
 	switch done, err := file.Check(ctx, f); {
 	case err != nil:
 		return err
 	case done:
 		return c.printLine(restored{&file.Summary, "repeated"},
 			"this backup was restored before, so nothing was changed")
+	}
+	if !add {
+		if err := file.CheckImported(ctx, f); err != nil {
+			return err
+		}
 	}
 	plan := "This adds " + describeBackup(&file.Summary) + ". No window changes." + erasureWarning(file)
 	if err := c.approve(ctx, plan, flags); err != nil {

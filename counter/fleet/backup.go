@@ -33,7 +33,8 @@ func (f *Fleet) Backup(ctx context.Context, w io.Writer) error {
 	return nil
 }
 
-// Restore adds what Backup wrote, unless the fleet has these likes. If it is interrupted, call it again.
+// Restore adds what Backup wrote, unless the fleet has these likes. It also refuses if the videos have imported totals,
+// unless the Fleet is from [Fleet.Force]. If it is interrupted, call it again.
 func (f *Fleet) Restore(ctx context.Context, r io.Reader) error {
 	file, err := backup.Read(ctx, r, f.c.Progress)
 	if err != nil {
@@ -41,6 +42,11 @@ func (f *Fleet) Restore(ctx context.Context, r io.Reader) error {
 	}
 	defer file.Close()
 	f.warn(ctx, file.Warnings)
+	if !f.force {
+		if err := file.CheckImported(ctx, f.c); err != nil {
+			return fmt.Errorf("%w (in Go, Fleet.Force stands for --add)", err)
+		}
+	}
 	return file.Restore(ctx, f.c)
 }
 

@@ -4,7 +4,6 @@
 package text
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"unicode/utf8"
@@ -23,16 +22,14 @@ type Error struct {
 func (e *Error) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Cause) }
 
 // NewReader returns a reader of the text in r, as UTF-8 without a byte order mark. The text is in UTF-8, with or
-// without a mark, or in UTF-16 with a mark. Line ends stay as they are. At a NUL or at a damaged character, the reader
-// returns an [*Error], after all the text before it. NewReader waits for the first byte.
+// without a mark, or in UTF-16 with a mark. Line ends stay as they are. At a NUL or at bytes that are not UTF-8, the
+// reader returns an [*Error], after all the text before it. Half of a character in UTF-16 becomes U+FFFD.
 func NewReader(r io.Reader) io.Reader { return NewLenientReader(r, nil) }
 
-// NewLenientReader is like [NewReader], but replaces a damaged character by U+FFFD, and passes the [*Error] to warn.
+// NewLenientReader is like [NewReader], but replaces bytes that are not UTF-8 by U+FFFD, and tells warn.
 func NewLenientReader(r io.Reader, warn func(error)) io.Reader {
-	in := bufio.NewReader(r)
-	first, _ := in.Peek(1) // the next read meets the error again
-	check := &checker{line: 1, warn: warn, wide: string(first) >= "\xfe"}
-	return transform.NewReader(transform.NewReader(in, unicode.BOMOverride(transform.Nop)), check)
+	decoded := transform.NewReader(r, unicode.BOMOverride(transform.Nop))
+	return transform.NewReader(decoded, &checker{line: 1, warn: warn})
 }
 
 // A checker copies decoded text, and names the line of a fault, which the decoder does not do.
@@ -40,7 +37,6 @@ type checker struct {
 	transform.NopResetter
 	line int
 	warn func(error) // nil unless the reader is lenient
-	wide bool        // the text was UTF-16, whose decoder writes U+FFFD for half of a character
 }
 
 func (c *checker) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
@@ -58,8 +54,6 @@ func (c *checker) Transform(dst, src []byte, atEOF bool) (written, read int, err
 			return written, read, transform.ErrShortSrc
 		case size == 1:
 			err = c.damaged(fmt.Sprintf("the byte 0x%02X is not UTF-8, but perhaps Windows-1252", src[read]))
-		case c.wide:
-			err = c.damaged("half of a UTF-16 character, or U+FFFD in its place")
 		}
 		if err != nil {
 			break

@@ -25,7 +25,7 @@ func inUTF16(order binary.AppendByteOrder, s string) string {
 // Every encoding gives the same text, however the input is cut into reads.
 func TestEncodings(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		part := rapid.StringOf(rapid.RuneFrom([]rune("a\r\né猫🐱"))).Draw(t, "part")
+		part := rapid.StringOf(rapid.RuneFrom([]rune("a\r\né猫🐱\ufffd"))).Draw(t, "part")
 		want := strings.Repeat(part, rapid.SampledFrom([]int{1, 300}).Draw(t, "times"))
 		for _, saved := range []string{want, "\ufeff" + want, inUTF16(binary.LittleEndian, want), inUTF16(binary.BigEndian, want)} {
 			for _, cut := range []func(io.Reader) io.Reader{iotest.OneByteReader, iotest.HalfReader, iotest.DataErrReader} {
@@ -37,9 +37,14 @@ func TestEncodings(t *testing.T) {
 	})
 }
 
-func TestReplacementCharacterIsTextInUTF8(t *testing.T) {
-	if got, err := io.ReadAll(text.NewReader(strings.NewReader("\ufeffa\ufffd"))); string(got) != "a\ufffd" || err != nil {
-		t.Errorf("got %q, %v", got, err)
+// Whoever reads an id from the text refuses that character.
+func TestHalfOfACharacterInUTF16(t *testing.T) {
+	for saved, want := range map[string]string{
+		"\xff\xfe\n\x00a": "\n\ufffd", "\xff\xfe\x3d\xd8a\x00": "\ufffda", "\xfe\xff\xd8\x3d": "\ufffd",
+	} {
+		if got, err := io.ReadAll(text.NewReader(strings.NewReader(saved))); string(got) != want || err != nil {
+			t.Errorf("%q: %q, %v; want %q", saved, got, err, want)
+		}
 	}
 }
 
@@ -53,9 +58,6 @@ func TestWhatIsNotText(t *testing.T) {
 		{strings.Repeat("a\n", 5000) + "\xe7\x8c", strings.Repeat("a\n", 5000), 5001, "0xE7"},
 		{"\xed\xa0\xbd", "", 1, "0xED"},
 		{"a\x00b\x00", "a", 1, "UTF-16 without a byte order mark"},
-		{"\xff\xfe\n\x00a", "\n", 2, "half of a UTF-16"},
-		{"\xff\xfe\x3d\xd8a\x00", "", 1, "half of a UTF-16"},
-		{"\xfe\xff\xd8\x3d", "", 1, "half of a UTF-16"},
 		{"\xff\xfe\x00\x00a\x00\x00\x00", "", 1, "UTF-32"},
 	} {
 		got, err := io.ReadAll(text.NewReader(strings.NewReader(tc.saved)))

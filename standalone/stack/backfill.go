@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
@@ -13,11 +14,13 @@ import (
 )
 
 // handOverBackfill moves a backfill from the data folder into the gateway's. Releases up to 0.14.0 keep their only copy
-// of the backfilled likes there, and so does "counter backfill" before the gateway's folder exists.
+// of the backfilled likes there.
 func handOverBackfill(p *process.Process) error {
 	from, to := p.Settings.DataDir, p.Settings.GatewayFolder()
+	atomicfile.RemoveDrafts(from, func(name string) bool { return name == backfill.FileName || name == backfill.ReportName })
 	path := filepath.Join(from, backfill.FileName)
-	if _, err := os.Stat(path); err != nil {
+	file, err := os.Stat(path)
+	if err != nil {
 		return nil
 	}
 	if to == "" {
@@ -28,13 +31,27 @@ func handOverBackfill(p *process.Process) error {
 	if _, err := os.Stat(filepath.Join(to, backfill.FileName)); err == nil {
 		return nil
 	}
-	// The report goes first. Without it, a file that was accepted long ago could be refused for today's totals.
-	for _, name := range []string{backfill.ReportName, backfill.FileName} {
-		err := move(filepath.Join(from, name), filepath.Join(to, name))
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("move a backfill into the gateway's folder: check COUNTER_GATEWAY_DIR and its disk: %w", err)
+	if err := moveBackfill(from, to, file.ModTime()); err != nil {
+		return fmt.Errorf("move a backfill into the gateway's folder: check COUNTER_GATEWAY_DIR and its disk: %w", err)
+	}
+	return nil
+}
+
+func moveBackfill(from, to string, modified time.Time) error {
+	if err := os.MkdirAll(to, 0o755); err != nil {
+		return err
+	}
+	// The report goes first. Without it, a file that was accepted long ago would be judged by today's totals.
+	if r := backfill.ReadReport(from, modified); r.WasAccepted() {
+		r.Stored = true
+		if err := r.Write(to); err != nil {
+			return err
 		}
 	}
+	if err := move(filepath.Join(from, backfill.FileName), filepath.Join(to, backfill.FileName)); err != nil {
+		return err
+	}
+	_ = os.Remove(filepath.Join(from, backfill.ReportName)) // without its file, it means nothing
 	return nil
 }
 
@@ -46,7 +63,7 @@ func move(from, to string) error {
 	}
 	defer source.Close()
 	info, err := source.Stat()
-	if err := errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755)); err != nil {
+	if err != nil {
 		return err
 	}
 	if os.Rename(from, to) == nil {

@@ -34,6 +34,9 @@ func TestBackfillOfAnEarlierRelease(t *testing.T) {
 				}
 				stop()
 			}
+			if kept, _ := filepath.Glob(filepath.Join(s.GatewayFolder(), "set-aside", "*.backfill.gz")); len(kept) != 1 {
+				t.Errorf("set aside are %q, want the file", kept)
+			}
 			for _, dir := range []string{dir, s.GatewayFolder()} {
 				if _, err := os.Stat(filepath.Join(dir, "backfill.gz")); err == nil {
 					t.Errorf("%s still has the file", dir)

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,8 +9,11 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/importid"
 	"distributed-counter/counter/internal/imports"
+	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/format/pairs"
+	"distributed-counter/processor/window"
 )
 
 // Check returns an error unless the file can be restored into a fleet. It reports whether that is done already.
@@ -32,6 +36,23 @@ func (f *File) prepare(ctx context.Context, c *cluster.Cluster) (*parcels.Plan, 
 		return plan, parcels.Running(ctx, c)
 	}
 	return plan, checkViewers(ctx, c)
+}
+
+// CheckImported returns an error if the fleet may have the file's likes from a table, which names no fleet.
+func (f *File) CheckImported(ctx context.Context, c *cluster.Cluster) error {
+	if begun, err := parcels.HasClaimed(ctx, c, f.Fleet, f.digest); begun || err != nil {
+		return err // the first run has passed this check
+	}
+	var likes pairfile.Tally
+	defer likes.Close()
+	err := cmp.Or(
+		f.eachPair(func(r pairs.Row) error { return cmp.Or(likes.Add(r.Video), ctx.Err()) }),
+		f.eachOther(func(t window.ImportedTotal) error { return likes.AddMany(t.ID, max(t.Total, 0)) }),
+	)
+	if err != nil {
+		return err
+	}
+	return imports.CheckRestore(ctx, c, likes.Each, importid.OfFile(f.digest))
 }
 
 // checkViewers returns an error unless a fleet can take pairs now.

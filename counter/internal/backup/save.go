@@ -6,15 +6,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/internal/atomicfile"
 )
@@ -30,30 +32,30 @@ const datedName = "likes-20060102T150405Z.backup.gz"
 func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*Summary, error) {
 	stem := path
 	if IsFolder(path) {
-		removeParts(path)
+		atomicfile.RemoveDrafts(path, isDated)
 		stem = filepath.Join(path, "likes")
 		path = filepath.Join(path, time.Now().UTC().Format(datedName))
 	}
-	file, err := atomicfile.Create(path, 0o600) // pairs are personal data
-	if err != nil {
+	file, err := kind.Create(path, 0o600, outfile.Strict(strict)) // pairs are personal data
+	if errors.As(err, new(syscall.Errno)) {
 		return nil, fmt.Errorf(`%w: name a place that may be written, or "-" for standard output`, err)
+	} else if err != nil {
+		return nil, err
 	}
 	defer file.Discard()
 	s, err := writeDraft(ctx, c, file)
 	if err != nil {
 		return nil, err
 	}
-	s.File = path
-	aside := s.aside(stem)
-	if strict && file.Target != "" {
-		if why := s.whySpare(path); why != "" {
-			s.warnf("%s %s: if likes were lost, bring them back from it (docs/backup.md#restore); "+
-				"otherwise move it away, or add --strict=false", path, why)
-		}
-		if len(s.Warnings) > 0 {
-			s.File, file.Target = aside, aside
-		}
+	if why := file.WhySpare(); why != nil {
+		s.warnf("%v", why)
 	}
+	aside := s.aside(stem)
+	if strict && file.Target != "" && len(s.Warnings) > 0 {
+		s.File = aside
+		return s, file.CommitAside(aside)
+	}
+	s.File = path
 	if err := file.Commit(); err != nil {
 		return nil, err
 	}
@@ -67,23 +69,15 @@ func Save(ctx context.Context, c *cluster.Cluster, path string, strict bool) (*S
 // the disk.
 func (s *Summary) aside(stem string) string {
 	name := stem + ".incomplete"
-	for n := 2; s.whySpare(name) != ""; n++ {
+	for n := 2; kind.WhySpare(name, s.contents()) != nil; n++ {
 		name = fmt.Sprintf("%s.%d.incomplete", stem, n)
 	}
 	return name
 }
 
-// whySpare returns why the file at path may be the last copy of some likes, or "" if s may replace it.
-func (s *Summary) whySpare(path string) string {
-	switch old := sizeOf(path); {
-	case old == size{}: // missing, empty, or no backup
-		return ""
-	case !s.supersedes(path):
-		return "is a backup of another fleet, or from before this one got new topics"
-	case old.farAbove(s.size()):
-		return "has more than twice the likes or pairs of this backup"
-	}
-	return ""
+func isDated(name string) bool {
+	_, err := time.Parse(datedName, name)
+	return err == nil
 }
 
 // IsFolder reports whether path names a folder that exists.
@@ -92,24 +86,13 @@ func IsFolder(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-func writeDraft(ctx context.Context, c *cluster.Cluster, file *atomicfile.File) (*Summary, error) {
+func writeDraft(ctx context.Context, c *cluster.Cluster, file *outfile.File) (*Summary, error) {
 	if !strings.HasSuffix(strings.ToLower(file.Path), ".gz") {
 		return Write(ctx, c, file)
 	}
 	packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
 	s, err := Write(ctx, c, packed)
 	return s, cmp.Or(err, packed.Close())
-}
-
-// removeParts frees the space that killed commands have left in a folder. A recent file may still be written.
-func removeParts(folder string) {
-	names, _ := fs.Glob(os.DirFS(folder), "likes-*.backup.gz.*.part") // the pattern is valid
-	for _, name := range names {
-		path := filepath.Join(folder, name)
-		if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()) > 12*time.Hour {
-			_ = os.Remove(path)
-		}
-	}
 }
 
 // Prune deletes the oldest of the dated backups that s supersedes in its folder, until keep are left, s included.
@@ -119,17 +102,18 @@ func removeParts(folder string) {
 func (s *Summary) Prune(keep int) error {
 	folder := filepath.Dir(s.File)
 	entries, err := os.ReadDir(folder)
-	most := s.size()
+	most := s.contents()
 	for _, entry := range slices.Backward(entries) {
 		path := filepath.Join(folder, entry.Name())
-		if _, other := time.Parse(datedName, entry.Name()); other != nil || path >= s.File || !s.supersedes(path) {
+		if !isDated(entry.Name()) || path >= s.File || !s.supersedes(path) {
 			continue
 		}
 		if keep--; keep > 0 {
 			continue
 		}
-		if old := sizeOf(path); old.farAbove(most) {
-			s.Spared, most = append(s.Spared, path), size{max(old.pairs, most.pairs), max(old.likes, most.likes)}
+		if old, _ := kind.Read(path); old.FarAbove(most) { // supersedes has read its header
+			s.Spared = append(s.Spared, path)
+			most.Likes, most.Rows = max(old.Likes, most.Likes), max(old.Rows, most.Rows)
 		} else {
 			err = errors.Join(err, os.Remove(path))
 		}
@@ -137,55 +121,42 @@ func (s *Summary) Prune(keep int) error {
 	return err
 }
 
-// size is roughly how much a backup has. The likes include those of the pairs.
-type size struct{ pairs, likes float64 }
+// kind describes backups. Their rows are the pairs, and their likes include those of the pairs.
+var kind = outfile.Kind{Name: "a backup", Source: "fleet", Measure: measure}
 
-func (s *Summary) size() size {
+func (s *Summary) contents() outfile.Contents {
 	other, _ := s.Other.Float64()
-	return size{float64(s.Pairs), float64(s.Pairs) + other}
+	return outfile.Contents{Origins: parcels.Origins(s.Fleet), Likes: float64(s.Pairs) + other, Rows: float64(s.Pairs)}
 }
 
-func (a size) farAbove(b size) bool { return farMore(a.pairs, b.pairs) || farMore(a.likes, b.likes) }
-
-func farMore(a, b float64) bool {
-	const few = 10
-	return a > 2*b && a >= b+few
-}
-
-// sizeOf adds up a backup, as far as it can be read.
-func sizeOf(path string) (n size) {
-	peek(path, func(_ Header, lines *scanner) {
-		for lines.next() {
-			if strings.HasPrefix(lines.line, "pair\t") {
-				n.pairs++
-			} else if strings.HasPrefix(lines.line, "other\t") {
-				other, _ := strconv.ParseFloat(lines.line[strings.LastIndexByte(lines.line, '\t')+1:], 64)
-				n.likes += other
-			}
+func measure(_ string, r io.Reader) (c outfile.Contents, ours bool) {
+	var f File
+	lines, err := f.begin(r)
+	if err != nil {
+		return c, false
+	}
+	c.Origins = parcels.Origins(f.Fleet)
+	for lines.next() {
+		if strings.HasPrefix(lines.line, "pair\t") {
+			c.Rows++
+		} else if strings.HasPrefix(lines.line, "other\t") {
+			other, _ := strconv.ParseFloat(lines.line[strings.LastIndexByte(lines.line, '\t')+1:], 64)
+			c.Likes += other
 		}
-	})
-	n.likes += n.pairs
-	return n
+	}
+	c.Likes += c.Rows
+	return c, true
 }
 
 // supersedes reports whether path is a backup of the same fleet, or of one that it goes on from. After Kafka is lost,
 // the new and empty fleet has flawless backups, which must not push out those that have the likes.
-func (s *Summary) supersedes(path string) (same bool) {
-	peek(path, func(old Header, _ *scanner) {
-		same = slices.ContainsFunc(old.Fleet, func(n parcels.FleetName) bool { return slices.Contains(s.Fleet, n) })
-	})
-	return same
-}
-
-// peek calls see with the header and the further lines of a file, if that is a backup.
-func peek(path string, see func(Header, *scanner)) {
+func (s *Summary) supersedes(path string) bool {
 	file, err := os.Open(path)
 	if err != nil {
-		return
+		return false
 	}
 	defer file.Close()
 	var old File
-	if lines, err := old.begin(file); err == nil {
-		see(old.Header, lines)
-	}
+	_, err = old.begin(file)
+	return err == nil && s.contents().GoesOnFrom(outfile.Contents{Origins: parcels.Origins(old.Fleet)})
 }

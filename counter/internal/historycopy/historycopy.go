@@ -3,7 +3,6 @@
 package historycopy
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,15 +15,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klauspost/compress/gzip"
-
-	"distributed-counter/internal/atomicfile"
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/internal/format/backfill"
-	"distributed-counter/internal/kv"
 )
 
 const (
-	magic        = "counter-history\t"  // the beginning of a copy, once it is decompressed
 	restoreName  = "restore.history.gz" // a gateway restores this file at its start
 	databaseName = "counts"             // the folder in which a gateway keeps its history
 )
@@ -86,9 +81,9 @@ func loopbackFor(host string) net.Addr {
 	return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
 }
 
-// Save is like [Fetch], but writes a file, which is replaced only by a whole copy.
-func Save(ctx context.Context, adminAddr, path string) error {
-	file, err := atomicfile.Create(path, 0o600)
+// Save is like [Fetch], but writes a file, which is replaced only by a whole copy, and as package outfile says.
+func Save(ctx context.Context, adminAddr, path string, options ...outfile.Option) error {
+	file, err := kind.Create(path, 0o600, options...)
 	if err != nil {
 		return err
 	}
@@ -97,8 +92,8 @@ func Save(ctx context.Context, adminAddr, path string) error {
 
 // Place puts a copy where the gateway with this folder looks for one at its start, and returns that path. A copy that
 // is not whole changes nothing.
-func Place(ctx context.Context, r io.Reader, folder string) (path string, err error) {
-	file, err := atomicfile.CreateForService(filepath.Join(folder, restoreName))
+func Place(ctx context.Context, r io.Reader, folder string, options ...outfile.Option) (path string, err error) {
+	file, err := kind.CreateForService(filepath.Join(folder, restoreName), options...)
 	if err != nil {
 		return "", err
 	}
@@ -139,7 +134,7 @@ func HasDatabase(folder string) bool {
 }
 
 // write gives a file its name, if fill succeeds.
-func write(file *atomicfile.File, fill func() error) error {
+func write(file *outfile.File, fill func() error) error {
 	defer file.Discard()
 	if err := fill(); err != nil {
 		return err
@@ -147,29 +142,7 @@ func write(file *atomicfile.File, fill func() error) error {
 	return file.Commit()
 }
 
-// check returns an error unless r has a whole copy of a history. It reads all of r, because gzip's checksum is at the
-// end. Callers store the bytes meanwhile, through an io.TeeReader.
 func check(ctx context.Context, r io.Reader) error {
-	text, err := gzip.NewReader(r)
-	if errors.Is(err, io.EOF) {
-		return errors.New("the copy is empty: docker and kubectl pass on standard input only with -i")
-	}
-	var head []byte
-	if err == nil {
-		head, err = io.ReadAll(io.LimitReader(text, int64(len(magic))))
-	}
-	if errors.Is(err, gzip.ErrHeader) || err == nil && string(head) != magic {
-		return errors.New(`this is not a copy of a history as "counter save-history" writes it, compressed with gzip`)
-	}
-	for lines := kv.LimitLines(text); err == nil; {
-		_, err = io.CopyN(io.Discard, lines, 1<<20)
-		err = cmp.Or(err, ctx.Err())
-	}
-	switch {
-	case errors.Is(err, io.EOF):
-		return nil
-	case errors.As(err, new(*os.PathError)), errors.Is(err, context.Canceled):
-		return err
-	}
-	return fmt.Errorf("the copy is cut off or damaged: %w", err)
+	_, err := Check(ctx, r)
+	return err
 }

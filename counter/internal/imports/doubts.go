@@ -35,14 +35,48 @@ type doubt struct {
 	applies      func(a audit.Account, n int64) bool
 	what, advice string
 	settled      bool // so it is only noted
+	// only, if set, limits the doubt to some files.
+	only func(overlap) bool
 }
+
+// overlap says how much of a file the fleet could have already. That is the only sign of the fleet's own export if it
+// has no manifest, as after "counter export >totals.csv".
+type overlap struct {
+	likes, inTotals, inPairs float64 // the file's likes, and those of them for which the videos have as many
+	videos, equal            int64   // the file's videos, and those that have exactly its number
+}
+
+func (o *overlap) add(a audit.Account, n int64) {
+	if n <= 0 {
+		return
+	}
+	o.likes += float64(n)
+	o.inTotals += float64(min(n, max(a.Total, 0)))
+	o.inPairs += float64(min(n, a.Pairs))
+	o.videos++
+	if n == a.Total {
+		o.equal++
+	}
+}
+
+// ofTotals reports whether the totals could include the file. Totals grow after an export, and fall only a little,
+// unless a few videos lose the likes of a bot.
+func (o overlap) ofTotals() bool { return 10*o.inTotals >= 9*o.likes || 2*o.equal > o.videos }
+
+// ofPairs reports whether the fleet could have most of the file's pairs.
+func (o overlap) ofPairs() bool { return 2*o.inPairs >= o.likes }
 
 func erased(settled bool) doubt {
 	return doubt{
-		func(a audit.Account, _ int64) bool { return a.WasErased },
-		"were erased", "Leave their rows out, or pass --bring-back if their likes are to return", settled,
+		applies: func(a audit.Account, _ int64) bool { return a.WasErased }, what: "were erased",
+		advice: "Leave their rows out, or pass --bring-back if their likes are to return", settled: settled,
 	}
 }
+
+func isImported(a audit.Account, _ int64) bool { return a.Imported > 0 }
+
+// isClicked reports whether a video has likes, none of which is imported.
+func isClicked(a audit.Account, _ int64) bool { return a.Total > 0 && a.Imported <= 0 }
 
 // CheckTotals compares totals that are about to be added with those of the fleet. It returns notes for the plan, or an
 // error with each doubt that the answers leave.
@@ -57,11 +91,28 @@ func CheckTotals(
 			return nil, err
 		}
 	}
-	return compare(ctx, c, nil, each, erased(answers.BringBack), doubt{
-		func(a audit.Account, _ int64) bool { return a.Imported > 0 },
-		"have imported likes already",
-		"If the file corrects or includes those likes, pass --set. If it has other likes, pass --add", answers.Add,
+	imported := doubt{
+		applies: isImported, what: "have imported likes already", settled: answers.Add,
+		advice: "If the file corrects or includes those likes, pass --set. If it has other likes, pass --add",
+	}
+	clicked := imported
+	clicked.applies, clicked.only = isClicked, overlap.ofTotals
+	clicked.what = "may have the file's likes already, as if it were this fleet's export"
+	return compare(ctx, c, nil, each, erased(answers.BringBack), imported, clicked)
+}
+
+// CheckRestore is like [CheckTotals], for the likes of a backup that is about to be restored with this id.
+func CheckRestore(ctx context.Context, c *cluster.Cluster, each EachTotal, id window.ImportID) error {
+	plan, err := parcels.Prepare(ctx, c, id)
+	if err != nil || plan.Begun {
+		return err
+	}
+	_, err = compare(ctx, c, nil, each, doubt{
+		applies: func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) },
+		what:    "have imported totals already",
+		advice:  "If these include the backup's likes, restore into a new fleet. If they are other likes, pass --add",
 	})
+	return err
 }
 
 var errQueued = errors.New("other totals wait in Kafka, and the file cannot be compared with them. " +
@@ -119,17 +170,17 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 		return nil, unchecked(err)
 	}
 	totals := doubt{
-		func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
-		"may have imported totals, or likes whose pairs are lost",
-		"If the totals include all of the file's likes, pass --keep-totals. " +
-			"If they are other likes, or only those of an earlier import of pairs, pass --add", answers.Add,
+		applies: func(a audit.Account, _ int64) bool { return hasImportedTotal(a, plan.Follows) || a.Share > a.Pairs },
+		what:    "may have imported totals, or likes whose pairs are lost", settled: answers.Add,
+		advice: "If the totals include all of the file's likes, pass --keep-totals. " +
+			"If they are other likes, or only those of an earlier import of pairs, pass --add",
 	}
 	if answers.KeepTotals {
 		totals = doubt{
-			func(a audit.Account, n int64) bool { return n > a.Total },
-			"have fewer likes than the file has pairs",
-			"If the totals lack the file's likes, leave out --keep-totals. " +
-				"If viewers have only taken some back, keep it, and add --every-row", answers.EveryRow,
+			applies: func(a audit.Account, n int64) bool { return n > a.Total },
+			what:    "have fewer likes than the file has pairs", settled: answers.EveryRow,
+			advice: "If the totals lack the file's likes, leave out --keep-totals. " +
+				"If viewers have only taken some back, keep it, and add --every-row",
 		}
 	}
 	if file.Oldest >= until {
@@ -137,12 +188,14 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	}
 	forgotten := "the fleet has forgotten the unlikes and erasures from before " +
 		time.UnixMilli(until).UTC().Format(time.RFC3339)
-	notes, err := compare(ctx, t.Cluster, t, file.EachTotal, erased(answers.BringBack), totals, doubt{
-		func(a audit.Account, _ int64) bool { return a.Imported > 0 },
-		"have imported likes, although " + forgotten,
-		"Leave out the rows of viewers who were erased or took their likes back, and then pass --bring-back",
-		answers.BringBack,
-	})
+	imported := doubt{
+		applies: isImported, what: "have imported likes, although " + forgotten, settled: answers.BringBack,
+		advice: "Leave out the rows of viewers who were erased or took their likes back, and then pass --bring-back",
+	}
+	clicked := imported
+	clicked.applies, clicked.only = isClicked, overlap.ofPairs
+	clicked.what = "may have the file's pairs already, although " + forgotten
+	notes, err := compare(ctx, t.Cluster, t, file.EachTotal, erased(answers.BringBack), totals, imported, clicked)
 	return append(notes, "Note: "+forgotten+". If the file still has such pairs, they return."), err
 }
 
@@ -164,8 +217,10 @@ func compare(
 	defer b.Close()
 	videos, first := make([]int64, len(doubts)), make([]string, len(doubts))
 	var unmatched Unmatched
+	var common overlap
 	err = b.Join(each, func(a audit.Account, n int64) error {
 		unmatched.Add(a, 1)
+		common.add(a, n)
 		for i, d := range doubts {
 			if n == 0 || !d.applies(a, n) {
 				continue
@@ -183,7 +238,7 @@ func compare(
 	notes = unmatched.Lines()
 	for i, d := range doubts {
 		switch found := fmt.Sprintf("videos that %s: %d, such as %s.", d.what, videos[i], first[i]); {
-		case videos[i] == 0:
+		case videos[i] == 0, d.only != nil && !d.only(common):
 		case d.settled:
 			notes = append(notes, "Note: "+found)
 		default:
@@ -197,17 +252,22 @@ func unchecked(err error) error {
 	return fmt.Errorf("check whether the file repeats imported likes, or brings erased ones back: %w", err)
 }
 
-// forgottenUntil returns the time before which Kafka has deleted intents, in Unix milliseconds, or 0.
+// forgottenUntil returns the time before which the fleet lacks intents, in Unix milliseconds, or 0. Either Kafka has
+// deleted them, or the fleet's likes are older than its topics, as after a restore.
 func forgottenUntil(ctx context.Context, t *viewers.Topics) (int64, error) {
 	c, topic := t.Cluster, t.Pairs.Intents
 	firsts, err := kclient.CheckedOffsets(c.List.Since(ctx, 0, topic))
 	if err != nil {
 		return 0, err
 	}
+	inherits, err := parcels.Inherits(ctx, c)
+	if err != nil {
+		return 0, err
+	}
 	var until int64
 	for _, first := range firsts[topic] {
 		switch {
-		case first.Offset <= 0: // nothing was deleted
+		case first.Offset <= 0 && !inherits: // nothing is missing
 		case first.Timestamp < 0: // nothing is left
 			until = time.Now().UnixMilli()
 		default:

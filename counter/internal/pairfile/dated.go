@@ -42,13 +42,13 @@ func (o *DatedOptions) datedColumns() (viewer, video, at table.Column) {
 	viewer, video, at = columns[0], columns[1], columns[2]
 	others := slices.Concat(slices.Concat(viewer.Names, countNames)...)
 	// A table of only dates and counts has no videos. Without this check, its counts could be taken for ids.
-	video.Doubt = func(found table.Head, _ []table.Head) string {
+	video.Doubt = func(found table.Head, all []table.Head) string {
 		bare := table.Head{Name: tableName.ReplaceAllString(found.Name, "")}
 		counts := namesLikes(found.Name) || bare.Is(slices.Concat(countNames...)...)
 		if found.Is(others...) || counts && found.First.Numeric() {
 			return fmt.Sprintf("the column %q does not seem to hold videos", found.Name)
 		}
-		return ""
+		return doubtVideo(found, all)
 	}
 	at.Optional = false
 	at.Sparse = true

@@ -42,6 +42,7 @@ type otherColumn struct {
 	cells          int64 // the sampled cells, none of which is null
 	numbers, ones  int64 // whole numbers, and how many of them are 1
 	last, numbered int64 // the last number, and how many numbers were their predecessor plus one
+	sum            int64 // of the numbers in all rows, up to table.MaxNumber
 	days, hours    period
 	far            int64 // times that are more than a week and a day from that of their row
 
@@ -75,12 +76,15 @@ func (c *datedChecker) watchOthers(video []byte, at int64, timeCell table.Cell) 
 			return
 		}
 		o.follow(video, cell)
-		if o.cells == watched {
-			return
+		if o.cells < watched {
+			o.cells++
+			if !o.seeTime(cell, c.clock, at, timeCell) {
+				o.seeNumber(cell)
+			}
 		}
-		o.cells++
-		if !o.seeTime(cell, c.clock, at, timeCell) {
-			o.seeNumber(cell)
+		if c.count < 0 && most(o.numbers, o.cells) && (c.dated.before == 0 || at < c.dated.before) {
+			n, _ := cell.Number() // 0 for anything else
+			o.sum = min(o.sum+max(n.Value, 0), table.MaxNumber)
 		}
 	})
 }

@@ -21,6 +21,8 @@ type Dated struct {
 	AddsCounts bool
 	// MayBeCumulative says that these counts could also be snapshots of totals.
 	MayBeCumulative bool
+	// Unread has the sums of the columns that may have the likes of each row, although each row is read as one like.
+	Unread []backfill.Column
 
 	cumulative      bool
 	shape           shape

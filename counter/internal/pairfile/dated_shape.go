@@ -152,6 +152,9 @@ func (c *datedChecker) checkCountColumn(options DatedOptions) error {
 		}
 		worst = max(worst, v)
 		names = append(names, strconv.Quote(o.Name))
+		if !o.describesRows() && (o.varies || c.dated.shape.steps == 0) {
+			c.dated.Unread = append(c.dated.Unread, backfill.Column{Name: o.Name, Sum: o.sum})
+		}
 		if namesLikes(o.Name) {
 			ofLikes = append(ofLikes, terminal.Argument(o.Name))
 		}

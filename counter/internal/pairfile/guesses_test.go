@@ -45,6 +45,10 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"deletedAt":1}`, options{}, "1>2 1>3", `--every-row: the column "deletedAt"`},
 		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"time":{"$date":"2024-01-31T23:59:00Z"}}`, options{}, "1>2 1>3", "--time-column"},
 		{`{"user":1,"video":2,"time":1706745540}` + "\n" + `{"user":1,"video":3}`, options{}, "1>2" + at + " 1>3", "rows without a time"},
+		{`{"user":1,"video":2}` + "\n" + `{"user":1,"video":3,"off":true}`, options{}, "1>2 1>3", `--every-row: the column "off"`},
+		{"user,video,x\n1,a,true\n1,b,TRUE\n1,c,True\n1,d,t\n1,e,f\n", options{}, "1>a 1>b 1>c 1>d 1>e", `--every-row: the column "x"`},
+		{",user,video\n0,ann,cat\n1,bob,cat\n", options{}, "ann>cat bob>cat", ""},
+		{"user,post_id,video\nann,7,cat.mp4\n", options{VideoColumn: "post_id"}, "ann>7", ""},
 		{"userId,videoId\nObjectId(" + oid + "),cat\n", options{}, oid + ">cat", "ObjectId()"},
 		{`{"user":{"$oid":"` + oid + `"},"video":"cat","createdAt":{"$date":{"$numberLong":"1706745540000"}}}`, options{}, oid + ">cat" + at, ""},
 		{`{"user":"ann","video":"cat","createdAt":{"_seconds":1706745540,"_nanoseconds":25000000}}`, options{}, "ann>cat@1706745540025", ""},
@@ -73,6 +77,8 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		"who,what\nann,cat\n":                 `choose by its names, and otherwise by number. The columns begin with:` + "\n" + `  1: "who", "ann"`,
 		"\"user\",\"video\"\nNA,\"cat\"\n":    "missing value",
 		"viewer,video,time\na,b,01/02/2024\n": "--date-order",
+		"user,post_id,video\nann,7,cat.mp4\n": "--video-column",
+		"user,video\nann,caf\ufffd\n":         "--exact-ids",
 		"COPY public.likes (id, user_id, video_id, created_at) FROM stdin;\n1\t17\tcat\t\\N\n": "pg_dump",
 	} {
 		if got, _, err := read(t, text, options{}); err == nil || !strings.Contains(err.Error(), says) {
@@ -117,6 +123,18 @@ func TestColumnThatSaysTheKindOfRow(t *testing.T) {
 		{"content_type_id", "7", "7", false},
 		{"reaction", "like", "Like", false},
 		{"status", "Canceled", "Canceled", true},
+		{"upvoted", "true", "false", true},
+		{"upvoted", "false", "false", true},
+		{"gefällt", "WAHR", "FALSCH", true},
+		{"x", "0", "1", true},
+		{"x", "1.0", "NaN", true},
+		{"withdrawn", "", "t", true},
+		{"is_mobile", "yes", "no", true},
+		{"is_mobile", "no", "no", false},
+		{"is_mobile", "yes", "Y", false},
+		{"country", "no", "se", false},
+		{"seconds", "0", "2", false},
+		{"parent_id", "", "1", false},
 	} {
 		text := "user_id," + tc.name + ",video_id\n5," + tc.first + ",1\n6," + tc.second + ",1\n"
 		var o options

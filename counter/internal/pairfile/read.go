@@ -46,8 +46,8 @@ func (o *Options) columns() []table.Column {
 			{"viewer", "viewerid", "vieweruuid", "user", "userid", "useruuid"},
 			{"accountid", "memberid", "profileid", "customerid", "likedby", "username"},
 		}},
-		{Flag: "--video-column", Choice: o.VideoColumn, Names: [][]string{
-			{"video", "videoid", "videouuid"}, {"postid", "itemid", "contentid", "mediaid", "slug"},
+		{Flag: "--video-column", Choice: o.VideoColumn, Doubt: doubtVideo, Names: [][]string{
+			{"video", "videoid", "videouuid"}, append([]string{"slug"}, table.PostKeys...),
 		}},
 	}
 	if o.TimeColumn == "none" {
@@ -58,6 +58,8 @@ func (o *Options) columns() []table.Column {
 		{"time", "timestamp", "datetime", "at"}, {"date"},
 	}})
 }
+
+func doubtVideo(found table.Head, all []table.Head) string { return table.DoubtAttachment(found, all) }
 
 // Clock returns what the options say about times.
 func (o *Options) Clock() (table.Clock, error) {
@@ -84,7 +86,7 @@ type File struct {
 	Pairs, Viewers, Videos int64
 	Oldest                 int64 // the earliest time of a pair, in Unix milliseconds; 0 if one has none
 	Dated                  bool  // some pair has a time
-	Saved                  bool  // the file has the [HistoryColumn], so counter unlike has written it
+	Saved                  bool  // the file has the [table.HistoryColumn], so counter unlike has written it
 	Windowed               int64 // the pairs that are [pairs.Row.Windowed]
 	// Digest covers the sorted pairs without their times, so it is independent of spelling, order and time zone.
 	// No file of totals has the same.
@@ -106,7 +108,7 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 		return nil, err
 	}
 	defer in.Close()
-	f := &File{Saved: in.Also(HistoryColumn)}
+	f := &File{Saved: in.Also(table.HistoryColumn)}
 	if m := in.Manifest; m != nil {
 		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
 	}
@@ -165,6 +167,7 @@ func (c *checker) read(ctx context.Context, in *table.Reader) error {
 }
 
 func (c *checker) eachRow(ctx context.Context, in *table.Reader, see func(line int64, cells []table.Cell) error) error {
+	c.viewers.Exported, c.videos.Exported = in.Manifest != nil, in.Manifest != nil
 	for {
 		cells, err := in.Next()
 		if errors.Is(err, io.EOF) {
@@ -224,7 +227,7 @@ func (c *checker) row(line int64, cells []table.Cell) error {
 func isYes(cell table.Cell) (bool, error) {
 	word := strings.ToLower(strings.TrimSpace(string(cell.Text)))
 	if word != "yes" && word != "no" && !cell.Null() {
-		return false, fmt.Errorf("the column %s has %.40q: write yes or no", HistoryColumn, cell.Text)
+		return false, fmt.Errorf("the column %s has %.40q: write yes or no", table.HistoryColumn, cell.Text)
 	}
 	return word == "yes", nil
 }

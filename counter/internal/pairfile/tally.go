@@ -17,11 +17,15 @@ type Tally struct {
 }
 
 // Add counts a pair.
-func (t *Tally) Add(video string) error {
+func (t *Tally) Add(video string) error { return t.AddMany(video, 1) }
+
+// AddMany counts n likes, which must not be negative.
+func (t *Tally) AddMany(video string, n int64) error {
 	if t.counts == nil {
 		t.counts = make(map[string]int64)
 	}
-	if t.counts[video]++; len(t.counts) == countedIDs {
+	t.counts[video] += n
+	if len(t.counts) == countedIDs {
 		return t.flush()
 	}
 	return nil

@@ -3,16 +3,20 @@ package pairfile
 import (
 	"io"
 
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/format/pairs"
 )
 
-// HistoryColumn is the fourth column of a file that counter unlike has saved. It has "yes" for a pair that is
-// [pairs.Row.Windowed], and "no" for the others.
-const HistoryColumn = "in_history"
-
 // private is the mode of a new file that names viewers.
 const private = 0o600
+
+var (
+	exported = table.Layout{Name: "an export of pairs", Columns: []string{"viewer", "video", "time"}, Mode: private}
+	saved    = table.Layout{
+		Name: "a file of saved pairs", Columns: []string{"viewer", "video", "time", table.HistoryColumn}, Mode: private,
+	}
+)
 
 // A Writer writes pairs, and ends with Finish or Abort.
 type Writer struct {
@@ -20,15 +24,15 @@ type Writer struct {
 	saves bool
 }
 
-// Create begins an export, as [table.Create] does. Only its owner may read a new file.
-func Create(path string, stdout io.Writer, format string) (Writer, error) {
-	t, err := table.Create(path, stdout, format, private, "viewer", "video", "time")
+// Create begins an export, as [table.Layout.Create] does. Only its owner may read a new file.
+func Create(path string, stdout io.Writer, format string, options ...outfile.Option) (Writer, error) {
+	t, err := exported.Create(path, stdout, format, options...)
 	return Writer{Writer: t}, err
 }
 
-// Save is like [Create], for a CSV file with the [HistoryColumn].
+// Save is like [Create], for a CSV file with the [table.HistoryColumn].
 func Save(path string) (Writer, error) {
-	t, err := table.Create(path, nil, "csv", private, "viewer", "video", "time", HistoryColumn)
+	t, err := saved.Create(path, nil, "csv")
 	return Writer{t, true}, err
 }
 

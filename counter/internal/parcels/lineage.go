@@ -33,6 +33,14 @@ func (n *FleetName) UnmarshalText(text []byte) error {
 	return nil
 }
 
+// Origins returns the names of a fleet as text, or nil if there are none.
+func Origins(names []FleetName) (origins []string) {
+	for _, n := range names {
+		origins = append(origins, hex.EncodeToString(n[:]))
+	}
+	return origins
+}
+
 // source is the beginning of the hash of the file from which a fleet has a name. It is zero if there was no file.
 type source [5]byte
 
@@ -75,6 +83,19 @@ func FleetNames(ctx context.Context, c *cluster.Cluster) ([]FleetName, error) {
 	return slices.SortedFunc(maps.Keys(all), func(a, b FleetName) int { return bytes.Compare(a[:], b[:]) }), err
 }
 
+// Inherits reports whether a fleet has got likes or pairs from a backup, from another fleet's export, or from a copy of
+// its topics.
+func Inherits(ctx context.Context, c *cluster.Cluster) (bool, error) {
+	positions, err := c.Positions(ctx)
+	inherits := func(r window.Receipt) bool {
+		kind := importid.Parse(r.Import).Kind
+		return kind == importid.Fleet || kind == importid.Journal
+	}
+	return slices.ContainsFunc(positions, func(pos *window.Position) bool {
+		return pos != nil && slices.ContainsFunc(pos.Imports.Receipts, inherits)
+	}), err
+}
+
 // ErrKnownLikes is the error for a file whose likes a fleet has.
 var ErrKnownLikes = errors.New("this fleet has the file's likes already, so they would count twice: it has written the " +
 	"file, goes on from the fleet that has, or has got another file of that fleet")
@@ -88,6 +109,12 @@ func CheckLineage(ctx context.Context, c *cluster.Cluster, names []FleetName, di
 		}
 	}
 	return err
+}
+
+// HasClaimed reports whether [ClaimLineage] has run for a file, so that the fleet may have some of its likes.
+func HasClaimed(ctx context.Context, c *cluster.Cluster, names []FleetName, digest [32]byte) (bool, error) {
+	all, err := sources(ctx, c)
+	return slices.ContainsFunc(names, func(n FleetName) bool { return slices.Contains(all[n], source(digest[:])) }), err
 }
 
 // ClaimLineage gives the fleet the names of a file, before that file's likes are added.

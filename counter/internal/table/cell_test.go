@@ -88,7 +88,7 @@ func TestID(t *testing.T) {
 func TestUUIDsAreWrittenAsTheyAre(t *testing.T) {
 	const id = "543e7460-7968-8025-3549-760311654037"
 	var out strings.Builder
-	w, err := table.Create("-", &out, "csv", 0, "video")
+	w, err := table.Layout{Columns: []string{"video"}}.Create("-", &out, "csv")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -54,7 +54,7 @@ func (r *Reader) finishColumns() {
 		r.notef("ignored columns: %s", strings.Join(names, ", "))
 	}
 	for _, c := range r.ignored {
-		switch marks := c.marksOtherRows(r.Totals); {
+		switch marks := c.marksOtherRows(r.rows, r.Totals); {
 		case marks && r.Totals: // it usually describes the video, whose total is right all the same
 			r.notef("Note: "+others+".", c.describe())
 		case marks:

@@ -106,7 +106,7 @@ func roundTrip(t *testing.T, format string, columns []table.Column, write func(*
 		names = append(names, c.Names[0][0])
 	}
 	var file strings.Builder
-	w, err := table.Create("-", &file, format, 0, names...)
+	w, err := table.Layout{Columns: names}.Create("-", &file, format)
 	check(t, err)
 	for range 2 {
 		write(w)

@@ -1,6 +1,11 @@
 package table
 
-import "fmt"
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"unicode/utf8"
+)
 
 const (
 	// Ids pass for cut off once they have this many suspicious zeros, and no long id has kept its digits.
@@ -23,7 +28,8 @@ func (s *Sighting) See(line int64, text []byte) {
 
 // IDs reads a column of ids, and notices what a spreadsheet has done to them.
 type IDs struct {
-	Exact bool // take ids as they stand
+	Exact    bool // take ids as they stand
+	Exported bool // a manifest vouches for the file
 
 	changed, zeros Sighting
 	lost           int  // digits in zeros
@@ -52,6 +58,9 @@ func (c *IDs) Check(line int64, cell Cell, id ID) error {
 	if cell.Kind == bare && inApostrophes(id.Text) {
 		return fmt.Errorf("the id %q stands in single quotes: remove them or, if they are part of the id, pass --exact-ids", id.Text)
 	}
+	if isDamaged(id.Text) && !c.Exported {
+		return fmt.Errorf("the id %q has U+FFFD, which stands for a damaged character: correct it or, if the id is right, pass --exact-ids", id.Text)
+	}
 	if what := Mangled(id.Text); what != "" {
 		return fmt.Errorf("the id %q looks like %s that a spreadsheet made of it: %s", id.Text, what, asText)
 	}
@@ -63,6 +72,8 @@ func (c *IDs) Check(line int64, cell Cell, id ID) error {
 	}
 	return nil
 }
+
+func isDamaged(id []byte) bool { return bytes.Contains(id, []byte(string(utf8.RuneError))) }
 
 func inApostrophes(id []byte) bool { return len(id) > 2 && id[0] == '\'' && id[len(id)-1] == '\'' }
 
@@ -83,4 +94,17 @@ func (c *IDs) Finish() (notes []string, err error) {
 func NoVideos(guessed Head) error {
 	return fmt.Errorf("values such as %.40q would be read as videos, but look like times or counts. "+
 		"If the table has no column of videos, add one. If they are ids, name their column with --video-column", guessed.First.Text)
+}
+
+// PostKeys are the names under which other tables refer to what is liked, in the form of [Column.Names].
+var PostKeys = []string{"postid", "itemid", "contentid", "mediaid"}
+
+// DoubtAttachment doubts a column named video that says whether a post has a video, or where its file is, while
+// another column may name the post: one of [PostKeys], a slug, or one with another of the given names.
+func DoubtAttachment(found Head, all []Head, names ...string) string {
+	i := slices.IndexFunc(all, func(h Head) bool { return h.Is(PostKeys...) || h.Is("slug") || h.Is(names...) })
+	if i < 0 || !found.Is("video") || !found.Truths && !found.Files {
+		return ""
+	}
+	return fmt.Sprintf("the column %.40q seems to hold flags or files, and %.40q may name the video", found.Name, all[i].Name)
 }

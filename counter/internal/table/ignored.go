@@ -8,9 +8,13 @@ import (
 )
 
 const (
-	mostIgnored = 100 // columns that are watched
-	keptValues  = 4   // of each
+	mostColumns = 2000 // that are watched or listed; PostgreSQL allows 1,600
+	keptValues  = 4    // of each
 )
+
+// HistoryColumn is the fourth column of a file that counter unlike has saved. It has "yes" for a pair whose removal has
+// counted in the history, and "no" for the others. Both are likes.
+const HistoryColumn = "in_history"
 
 // ignored is a column that is not read. It is watched, because it may change what the rows mean.
 type ignored struct {
@@ -18,19 +22,23 @@ type ignored struct {
 	values []Cell // the first different ones that are not null
 	nulls  bool   // some cells are null
 	cell   Cell   // that of the current row
+	truths truths
 }
 
 // ignore notes a cell of a column that is not read.
 func (r *Reader) ignore(name []byte, value Cell) {
 	column := r.byName[string(name)]
 	if column == nil {
-		if len(r.ignored) == mostIgnored {
+		if len(r.ignored) == mostColumns {
 			return
 		}
 		column = &ignored{name: string(name)}
+		index := r.header != nil && column.name == "1" // pandas numbers the rows in a first column without a name
+		column.truths.other = index || Head{Name: column.name}.IsKey() || column.name == HistoryColumn
 		r.byName[column.name], r.ignored = column, append(r.ignored, column)
 	}
 	column.cell = value
+	column.truths.see(value)
 	if len(column.values) == keptValues {
 		return
 	}
@@ -53,11 +61,13 @@ func (r *Reader) EachIgnored(see func(index int, name string, cell Cell)) {
 	}
 }
 
+const likeWords = `liked?|up|upvoted?|active`
+
 var (
 	// removalName matches a column that is false or empty for a like.
 	removalName = regexp.MustCompile(`dislike|unlike|downvote|delete|remove|discard|revoke|cancel`)
-	// kindName matches a column that says what a row is, or whether it counts.
-	kindName = regexp.MustCompile(`^(is)?(active|enabled|liked?|up|upvote|positive)$|^(like|vote|reaction|rating)?(flag|value|weight)$|` +
+	// kindName matches a column that says what a row is. It also tells liked from deleted if all rows are false.
+	kindName = regexp.MustCompile(`^(is)?(` + likeWords + `)$|^(like|vote|reaction|rating)?(flag|value|weight)$|` +
 		`^(score|vote|rating|direction|action|event|verb|entity|table)$|(type|kind|class|model|state|status|reaction|emoji)(id|name)?$`)
 	// countsName matches a column such as "Dislikes", which counts something beside a video's total.
 	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$`)
@@ -68,18 +78,20 @@ var (
 	otherAction = action(`dislike|repost|reblog|retweet|in.?reply.?to|(mention|bookmark).of`)
 
 	// falseValue also matches what programs write for a missing time.
-	falseValue = regexp.MustCompile(`^(f|false|falsch|faux|falso|n|no|off|0([.,]0+)?|none|null|na[nt]?|<na>|` +
-		`(0000-00-00|0001-01-01|1970-01-01)[ t0:.+z]*)$`)
-	likeValue = regexp.MustCompile(`^(t|true|y|yes|on|\+?1([.,]0+)?|liked?|up|upvote|active|video)$`)
-	voidValue = regexp.MustCompile(removalName.String() + `|inactive|disabled|rejected|spam|^-\d`)
+	falseValue = regexp.MustCompile(`^(` + falseWords + `|` + missingWords + `|(0000-00-00|0001-01-01|1970-01-01)[ t0:.+z]*)$`)
+	likeValue  = regexp.MustCompile(`^(` + trueWords + `|` + likeWords + `|video)$`)
+	voidValue  = regexp.MustCompile(removalName.String() + `|inactive|disabled|rejected|spam|^-\d`)
 )
 
 func action(verbs string) *regexp.Regexp {
 	return regexp.MustCompile(`^(?i)(\S*[.:#_])?(` + verbs + `)([-_ ]?(of|action|event))?$`)
 }
 
-// marksOtherRows reports whether the column's values suggest that some rows are no likes.
-func (c *ignored) marksOtherRows(totals bool) bool {
+// marksOtherRows reports whether the column's values suggest that some of so many rows are no likes.
+func (c *ignored) marksOtherRows(rows int64, totals bool) bool {
+	if c.truths.divide(rows) && !totals {
+		return true
+	}
 	name := normal(c.name)
 	counts := totals && countsName.MatchString(name)
 	unseen := len(c.values) == keptValues // there may be more values

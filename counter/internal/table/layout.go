@@ -32,6 +32,9 @@ type Head struct {
 	Name    string
 	First   Cell
 	Numbers bool // one of the first rows has a number in it
+	Truths  bool // the first rows have nothing but truth values
+	Divides bool // and they are true in only some of these rows
+	Files   bool // one of the first rows has a path or a file's name in it
 }
 
 // Is reports whether the column has one of the names, which are in the form of [Column.Names].
@@ -51,11 +54,25 @@ func heads(header []Cell, rows []sampled, width int) []Head {
 		if len(rows) > 0 && i < len(rows[0].cells) {
 			all[i].First = rows[0].cells[i]
 		}
-		all[i].Numbers = slices.ContainsFunc(rows, func(r sampled) bool {
-			return i < len(r.cells) && !r.cells[i].Null() && r.cells[i].Numeric()
-		})
+		all[i].sample(rows, i)
 	}
 	return all
+}
+
+var fileName = regexp.MustCompile(`[/\\]|\.[A-Za-z]\w{1,3}$`)
+
+// sample notes what the first rows have in a place.
+func (h *Head) sample(rows []sampled, place int) {
+	var t truths
+	for _, r := range rows {
+		if place < len(r.cells) {
+			c := r.cells[place]
+			t.see(c)
+			h.Numbers = h.Numbers || !c.Null() && c.Numeric()
+			h.Files = h.Files || fileName.Match(trim(c.Text))
+		}
+	}
+	h.Truths, h.Divides = !t.other && len(rows) > 0, t.divide(int64(len(rows)))
 }
 
 // normal returns a name in the form of [Column.Names].
@@ -322,12 +339,11 @@ func title(header []Cell, place int) string {
 
 // listed shows the columns with their first values, a line each.
 func listed(header []Cell, rows []sampled, width int) string {
-	const most = 30
 	text, shown := "The columns are:", 2
 	if header == nil {
 		text, shown = "If the first row is a header, choose by its names, and otherwise by number. The columns begin with:", 3
 	}
-	for i := range min(width, most) {
+	for i := range min(width, mostColumns) {
 		var values []string
 		for _, r := range rows[:min(shown, len(rows))] {
 			if i < len(r.cells) {
@@ -336,7 +352,7 @@ func listed(header []Cell, rows []sampled, width int) string {
 		}
 		text += "\n  " + title(header, i) + ": " + strings.Join(values, ", ")
 	}
-	if width > most {
+	if width > mostColumns {
 		text += "\n  …"
 	}
 	return text

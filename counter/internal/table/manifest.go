@@ -24,7 +24,7 @@ type Manifest struct {
 	AsOf     time.Time `json:"as_of"`
 	Rows     int64     `json:"rows"`
 	Checksum string    `json:"checksum"` // "sha256:" and the hash of the file's bytes
-	// Fleet has the names of the fleet that wrote an export of totals.
+	// Fleet has the names of the fleet that wrote an export.
 	Fleet []parcels.FleetName `json:"fleet,omitempty"`
 }
 

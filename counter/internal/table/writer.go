@@ -19,8 +19,8 @@ import (
 	"time"
 	"unicode"
 
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/parcels"
-	"distributed-counter/internal/atomicfile"
 )
 
 // A Writer writes CSV or JSON Lines. A file appears under its name only when it is complete.
@@ -36,20 +36,20 @@ type Writer struct {
 	out  *bufio.Writer
 	gzip *gzip.Writer // or nil
 	hash hash.Hash
-	file *atomicfile.File // nil for stdout
+	file *outfile.File // nil for stdout
 }
 
-// Create begins a table with the given columns. The paths "" and "-" mean stdout. The format is "csv",
-// "jsonl", or "" to follow the extension. A path that ends in .gz is compressed.
-func Create(path string, stdout io.Writer, format string, mode fs.FileMode, names ...string) (*Writer, error) {
+// Create begins a table of this layout. The paths "" and "-" mean stdout. The format is "csv", "jsonl", or "" to
+// follow the extension. A path that ends in .gz is compressed.
+func (l Layout) Create(path string, stdout io.Writer, format string, options ...outfile.Option) (*Writer, error) {
 	name, packed := strings.CutSuffix(strings.ToLower(path), ".gz")
-	w := &Writer{names: names, hash: sha256.New()}
+	w := &Writer{names: l.Columns, hash: sha256.New()}
 	var err error
 	if w.json, err = isJSON(format, filepath.Ext(name)); err != nil {
 		return nil, err
 	}
 	if path != "" && path != "-" {
-		if w.file, err = atomicfile.Create(path, mode); err != nil {
+		if w.file, err = l.kind().Create(path, l.Mode, options...); err != nil {
 			return nil, err
 		}
 		stdout = w.file
@@ -61,7 +61,7 @@ func Create(path string, stdout io.Writer, format string, mode fs.FileMode, name
 	}
 	w.out = bufio.NewWriterSize(to, 256<<10)
 	if !w.json {
-		_, _ = w.out.WriteString(strings.Join(names, ",") + "\n") // Flush returns the error
+		_, _ = w.out.WriteString(strings.Join(w.names, ",") + "\n") // Flush returns the error
 	}
 	return w, nil
 }
@@ -142,7 +142,7 @@ func (w *Writer) Finish(asOf time.Time) (Manifest, error) {
 }
 
 func (w *Writer) publish(m Manifest) error {
-	beside, err := atomicfile.Create(ManifestPath(w.file.Path), 0o666)
+	beside, err := manifests.Create(ManifestPath(w.file.Path), 0o666)
 	if err != nil {
 		return err
 	}
@@ -150,11 +150,15 @@ func (w *Writer) publish(m Manifest) error {
 	if err := errors.Join(json.NewEncoder(beside).Encode(m), beside.Sync(), w.file.Sync()); err != nil {
 		return err
 	}
+	w.file.Origins = parcels.Origins(m.Fleet)
 	// The old manifest goes first: a crash may leave a file without one, but never with a wrong one.
-	if err := os.Remove(beside.Target); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if err := w.file.Commit(); err != nil {
+	err = w.file.CommitAfter(func() error {
+		if err := os.Remove(beside.Target); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return nil
+	})
+	if err != nil {
 		return err
 	}
 	return beside.Commit()
@@ -170,7 +174,7 @@ func (w *Writer) Abort() {
 // appendCSV appends an id so that [Cell.ID] returns it, and a spreadsheet takes it for text.
 func appendCSV(to, id []byte) []byte {
 	if !needsMark(id) && converted(id) {
-		return append(append(append(to, `"=""`...), id...), `"""`...)
+		return append(append(append(to, `"=""`...), bytes.ReplaceAll(id, []byte(`"`), []byte(`""""`))...), `"""`...)
 	}
 	// Other separators are quoted too: a spreadsheet may split at them, and find a formula behind.
 	quote := bytes.ContainsAny(id, "\",;|#\\ ") || len(trim(id)) != len(id) || missing(id) || isObjectID(id) ||
@@ -205,14 +209,14 @@ var (
 )
 
 // converted reports whether a spreadsheet may take an id for a number, a date or a truth value, and save it in another
-// spelling. Such an id has no quotes. It is written as ="id", since no further ids may get the mark of [needsMark].
-// So is a blank id, whose row could pass for an empty one.
+// spelling. It is written as ="id", since no further ids may get the mark of [needsMark]. So is a blank id, whose row
+// could pass for an empty one, and one that could pass for damaged.
 func converted(id []byte) bool {
 	const shown = 11 // digits; Excel saves a longer number as 1.23E+11
 	switch {
 	case digits(id):
 		return len(id) > shown
-	case len(trim(id)) == 0:
+	case len(trim(id)) == 0, isDamaged(id):
 		return true
 	case bytes.ContainsFunc(id, unicode.IsDigit):
 		return id[0] != '/' && numberOrDate.Match(id) && !uuid.Match(id)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math/big"
 	"strings"
 
 	"distributed-counter/counter/internal/table"
@@ -31,6 +32,13 @@ type shown struct {
 	total table.Number
 }
 
+// end is a row that may be the sum of the others.
+type end struct {
+	line  int64 // 0 if the id is marked as text
+	video []byte
+	total int64 // of all rows of the video
+}
+
 // A checker adds rows to a File, and judges what only the whole file can tell.
 type checker struct {
 	file         *File
@@ -41,15 +49,15 @@ type checker struct {
 	point, comma mark
 	first        []shown
 	sumRow       *shown
-	// ends are the first and the last row, where a sum would stand. A row whose id is marked as text has no line.
-	ends [2]shown
+	liked        int64  // the videos whose totals are not 0
+	ends         [2]end // the first and the last row, where a sum would stand
 
 	ids              table.IDs
 	nulls, negatives table.Sighting
 }
 
 func newChecker(f *File, in *table.Reader, o Options) *checker {
-	return &checker{file: f, in: in, options: o, ids: table.IDs{Exact: o.ExactIDs},
+	return &checker{file: f, in: in, options: o, ids: table.IDs{Exact: o.ExactIDs, Exported: in.Manifest != nil},
 		point: mark{name: "point"}, comma: mark{name: "comma"}}
 }
 
@@ -99,13 +107,13 @@ func (c *checker) row(line int64, video, total table.Cell) error {
 		c.mark(n.Doubt).sum += n.Value
 	}
 	c.added++
-	c.ends[1] = shown{total: n}
-	if !id.Marked {
-		c.ends[1].line = line
+	last := &c.ends[1]
+	last.line, last.video = line, append(last.video[:0], id.Text...)
+	if id.Marked {
+		last.line = 0
 	}
 	if c.added == 1 {
-		c.ends[0] = c.ends[1]
-		c.ends[0].video = string(id.Text)
+		c.ends[0] = end{line: last.line, video: bytes.Clone(id.Text)}
 	}
 	if c.added <= shownRows {
 		c.first = append(c.first, shown{line, string(id.Text), n})
@@ -207,12 +215,11 @@ func (c *checker) chooseDecimal(commas bool) error {
 // checkSumRow accepts a row without a video only if it adds up the others.
 func (c *checker) checkSumRow() error {
 	r, f := c.sumRow, c.file
-	sum := c.sum + f.settle(table.Number{Value: c.point.sum, Doubt: '.'}) +
-		f.settle(table.Number{Value: c.comma.sum, Doubt: ','})
 	if r == nil {
-		c.doubtEnds(sum)
 		return nil
 	}
+	sum := c.sum + f.settle(table.Number{Value: c.point.sum, Doubt: '.'}) +
+		f.settle(table.Number{Value: c.comma.sum, Doubt: ','})
 	if f.settle(r.total) == sum && c.added > 0 {
 		f.notef("skipped as the sum of the other rows: line %d", r.line)
 		return nil
@@ -225,16 +232,32 @@ func (c *checker) checkSumRow() error {
 		r.line, unnamed(r.video), sum, f.settle(r.total), remedy)
 }
 
+// see takes the total of a video, after its rows were merged.
+func (c *checker) see(video []byte, total int64) {
+	if total != 0 {
+		c.liked++
+	}
+	for i := range c.ends {
+		if bytes.Equal(video, c.ends[i].video) {
+			c.ends[i].total = total
+		}
+	}
+}
+
 // doubtEnds looks for a first or last row that adds up the others, whatever its label. It may also be a video's, so it
-// is not skipped.
-func (c *checker) doubtEnds(sum int64) {
-	for _, r := range c.ends {
-		total := c.file.settle(r.total)
+// is not skipped. Two small totals often add up to a third by chance, so that is only noted.
+func (c *checker) doubtEnds() {
+	const several = 3
+	for i, r := range c.ends {
+		addsUp := r.total > 0 && c.file.Sum.Cmp(big.NewInt(2*r.total)) == 0
 		switch {
-		case r.line == 0:
-		case table.SumLabel([]byte(strings.ReplaceAll(r.video, softHyphen, ""))):
+		case r.line == 0, i > 0 && bytes.Equal(r.video, c.ends[0].video):
+		case table.SumLabel(bytes.ReplaceAll(r.video, []byte(softHyphen), nil)):
 			c.in.Doubt("line %d is named like a row of sums. If it is one, delete it", r.line)
-		case c.added > 2 && total > 0 && sum == 2*total:
+		case addsUp && c.liked > several:
+			c.in.Doubt("line %d has the video %.40q, whose total is the sum of all others. If it is a row of sums, delete it",
+				r.line, r.video)
+		case addsUp && c.file.Videos > 2:
 			c.file.notef("Note: line %d is read as a video, but its total is the sum of all other rows. "+
 				"If it is a row of sums, delete it.", r.line)
 		}

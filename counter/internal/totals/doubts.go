@@ -13,20 +13,24 @@ import (
 var owners = []string{"userid", "authorid", "ownerid", "creatorid", "uploaderid", "accountid", "channelid",
 	"categoryid", "playlistid", "tenantid", "siteid"}
 
-// doubtVideo doubts a column named id if another could name the video. In a table of counters, id only numbers the
+// doubtVideo doubts a column if another could name the video. In a table of counters, id only numbers the
 // rows. A table with titles is one of videos, so there it is the video's.
 func (o *Options) doubtVideo(found table.Head, all []table.Head) string {
-	if !found.Is("id", "uuid") {
-		return ""
+	titled := slices.ContainsFunc(all, func(h table.Head) bool { return h.Is("title", "name") })
+	switch {
+	case found.Is("id", "uuid"):
+	case titled && o.TotalColumn != "none", found.Divides:
+		return table.DoubtAttachment(found, all, "id", "uuid")
+	default:
+		return table.DoubtAttachment(found, all)
 	}
 	if o.TotalColumn == "none" && !slices.ContainsFunc(all, func(h table.Head) bool { return h.Is("none") }) {
 		return fmt.Sprintf("the column %.40q may only number the likes", found.Name)
 	}
-	titled := slices.ContainsFunc(all, func(h table.Head) bool { return h.Is("title", "name") })
 	for _, h := range all {
 		address := h.Is("url", "path", "page", "permalink", "link", "key")
 		rival := h.IsKey() && !h.Is(owners...) || address && found.First.Numeric()
-		if h.Name != found.Name && (rival && !titled || h.Is("postid", "itemid", "contentid", "mediaid")) {
+		if h.Name != found.Name && (rival && !titled || h.Is(table.PostKeys...)) {
 			return fmt.Sprintf("the column %.40q may only number the rows, and %.40q name the video", found.Name, h.Name)
 		}
 	}

@@ -1,8 +1,11 @@
 package totals_test
 
 import (
+	"encoding/binary"
+	"fmt"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"distributed-counter/counter/internal/totals"
 )
@@ -16,6 +19,11 @@ const drawn = `+----------+-------------------+-------+
 | 猫|犬    | 猫と犬            |     7 |
 +----------+-------------------+-------+
 `
+
+func inUTF16(text string) string {
+	b, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+text)))
+	return string(b)
+}
 
 func TestWhatDatabasesWrite(t *testing.T) {
 	for _, tc := range []struct{ text, flags, want string }{
@@ -38,6 +46,12 @@ func TestWhatDatabasesWrite(t *testing.T) {
 		{"COPY public.likes (video, likes) FROM stdin;\ncat\t5\n\\.\n", "", "cat=5"},
 		{"video,total\n\"NA\",5\n", "", "NA=5"},
 		{"video,likes,2024\ncat,5,3\n", "", "cat=5"},
+		{"id,title,video,likes\n1,A cat,cat,5\n", "", "cat=5"},
+		{"id,video,likes\n1,/blog/cat.html,5\n", "", "/blog/cat.html=5"},
+		{"id,video,likes\n1,1,5\n", "", "1=5"},
+		{"video,likes,is_public\ncat,5,true\ndog,7,false\n", "", "cat=5 dog=7"},
+		{"video,likes\ncat,3\ndog,2\neel,1\nfox,0\n", "", "cat=3 dog=2 eel=1 fox=0"},
+		{inUTF16("video,title,likes\ncat,Caf\ufffd,5\n"), "", "cat=5"},
 	} {
 		if got, err := read(t, tc.text, tc.flags); err != nil || got != tc.want {
 			t.Errorf("%q %s: %q, %v; want %q", tc.text, tc.flags, got, err, tc.want)
@@ -60,6 +74,14 @@ func TestTwoReadingsAreRefused(t *testing.T) {
 		{`{"video":"cat","dislikes":5}`, "--total-column", "--total-column dislikes", "cat=5"},
 		{"video,likes\nGe\u00adsamt,65\ncat,10\n", "--every-row", "--every-row", "Ge\u00adsamt=65 cat=10"},
 		{"cat,20,video\nlikes,22,video\n7,23,video\n", "--video-column", "--video-column 1 --total-column 2", "7=23 cat=20 likes=22"},
+		{"id,title,video,likes\n7,A cat,uploads/cat.mp4,5\n", "--video-column", "--video-column id", "7=5"},
+		{"id,title,video,likes\n7,A cat,,5\n8,A dog,dog.webm,3\n", "--video-column", "--video-column id", "7=5 8=3"},
+		{"id,video,likes\n7,0,5\n8,1,3\n9,0,2\n", "--video-column", "--video-column id", "7=5 8=3 9=2"},
+		{"post_id,video,likes\n7,False,5\n", "--video-column", "--video-column post_id", "7=5"},
+		{`{"id":7,"title":"A cat","video":0,"likes":5}`, "--video-column", "--video-column id", "7=5"},
+		{"video,likes\na,10\nb,20\nc,30\nAll,60\n", "--every-row", "--every-row", "All=60 a=10 b=20 c=30"},
+		{"video,likes\n合計,60\na,10\nb,20\nc,30\n", "--every-row", "--every-row", "a=10 b=20 c=30 合計=60"},
+		{inUTF16("video,likes\ncaf\ufffd,5\n"), "--exact-ids", "--exact-ids", "caf\ufffd=5"},
 		{"id,video_id\n1,cat\n", "--pairs", "", ""},
 		{"video,created_at\ncat,1706745540\n", "--pairs", "", ""},
 		{"1017,cat\n1018,cat\n", "--pairs", "", ""},
@@ -262,5 +284,31 @@ func TestTablesOfTotalsAreNoLogs(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "none") {
 			t.Errorf("%q: got %v, want %q, and no advice to count rows", text, err, says)
 		}
+	}
+}
+
+func TestSumOfEachDay(t *testing.T) {
+	const text = "video,day,likes\na,1,1\nb,1,2\nc,1,4\nAll,1,7\na,2,5\nAll,2,5\n"
+	if got, err := read(t, text, "--duplicates sum"); err == nil || !strings.Contains(err.Error(), `"All"`) {
+		t.Errorf("got %q, %v; want a refusal that names the sum", got, err)
+	}
+}
+
+func TestWideTable(t *testing.T) {
+	header, row := "video", "cat"
+	for i := 2; i <= 150; i++ {
+		header += fmt.Sprint(",c", i)
+		row += fmt.Sprint(",", i)
+	}
+	text := header + "\n" + row + "\n"
+	if _, err := read(t, text, ""); err == nil || !strings.Contains(err.Error(), `150 ("c150")`) {
+		t.Errorf("the question lacks the last column: %v", err)
+	}
+	if got, err := read(t, text, "--total-column c150"); got != "cat=150" {
+		t.Errorf("got %q, %v", got, err)
+	}
+	log := header + ",up\n" + row + ",true\n" + row + ",false\n"
+	if got, err := read(t, log, "--total-column none"); err == nil || !strings.Contains(err.Error(), `"up"`) {
+		t.Errorf("got %q, %v; want a doubt about the last column", got, err)
 	}
 }

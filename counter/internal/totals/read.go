@@ -152,7 +152,7 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 	if err := errors.Join(report(), c.finish()); err != nil {
 		return err
 	}
-	if err := f.summarize(report); err != nil {
+	if err := f.summarize(c.see, report); err != nil {
 		return err
 	}
 	if merged := c.added - f.Videos; merged > 0 && in.Totals {
@@ -160,6 +160,8 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 	}
 	if !in.Totals {
 		doubtUnreadTotals(in)
+	} else if c.sumRow == nil && in.Manifest == nil { // an export has no row of sums
+		c.doubtEnds()
 	}
 	notes, err := in.Finish()
 	f.Notes = append(notes, f.Notes...)
@@ -167,11 +169,12 @@ func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
 }
 
 // summarize sets Videos, Sum and Digest. Systems remember digests, so the hashed text must never change.
-func (f *File) summarize(report func() error) error {
+func (f *File) summarize(see func(video []byte, total int64), report func() error) error {
 	h := sha256.New()
 	w := bufio.NewWriter(h)
 	var n big.Int
 	err := f.Each(func(video []byte, total int64) error {
+		see(video, total)
 		f.Sum.Add(f.Sum, n.SetInt64(total))
 		line := append(append(w.AvailableBuffer(), video...), '\t')
 		_, _ = w.Write(append(strconv.AppendInt(line, total, 10), '\n')) // a hash never fails

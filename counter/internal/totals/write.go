@@ -5,18 +5,21 @@ import (
 	"io"
 	"time"
 
+	"distributed-counter/counter/internal/outfile"
 	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/likes"
 )
+
+var layout = table.Layout{Name: "an export of totals", Columns: []string{"video", "total"}, Totals: true, Mode: 0o666}
 
 // A Writer writes an export, which ends with Finish or Abort.
 type Writer struct{ table *table.Writer }
 
 // Create begins an export. The paths "" and "-" mean stdout. The format is "csv", "jsonl", or "" to follow the
 // extension. A path that ends in .gz is compressed.
-func Create(path string, stdout io.Writer, format string) (*Writer, error) {
-	t, err := table.Create(path, stdout, format, 0o666, "video", "total")
+func Create(path string, stdout io.Writer, format string, options ...outfile.Option) (*Writer, error) {
+	t, err := layout.Create(path, stdout, format, options...)
 	if err != nil {
 		return nil, err
 	}

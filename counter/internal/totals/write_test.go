@@ -29,7 +29,7 @@ func all(f *totals.File) map[string]int64 {
 }
 
 // constant matches the only formula that an export may have.
-var constant = regexp.MustCompile(`^="[^"]*"$`)
+var constant = regexp.MustCompile(`^="([^"]|"")*"$`)
 
 func TestAnyIDRoundTripsAndStaysText(t *testing.T) {
 	piece := rapid.OneOf(rapid.StringN(1, 2, -1), rapid.SampledFrom([]string{

@@ -5,7 +5,6 @@
 package unlike
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -219,6 +218,11 @@ func (p *Plan) remaining(ctx context.Context, t *viewers.Topics) (n int64, _ err
 
 // save keeps the pairs that the file has already, since a killed run may have removed them from the fleet.
 func (p *Plan) save(ctx context.Context, path string) error {
+	w, err := pairfile.Save(path)
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
 	var all viewers.Rows
 	defer all.Close()
 	if err := readSaved(ctx, path, all.Put); err != nil {
@@ -227,11 +231,6 @@ func (p *Plan) save(ctx context.Context, path string) error {
 	if err := p.rows.Live(all.Put); err != nil {
 		return err
 	}
-	w, err := pairfile.Save(path)
-	if err != nil {
-		return err
-	}
-	defer w.Abort()
 	if err := all.Live(w.Write); err != nil {
 		return err
 	}
@@ -239,27 +238,15 @@ func (p *Plan) save(ctx context.Context, path string) error {
 	return err
 }
 
-// readSaved passes the pairs of a file to see, if it exists. It refuses a file that would lose columns in a rewrite.
+// readSaved passes the pairs of a file to see, if it has any.
 func readSaved(ctx context.Context, path string, see func(pairs.Row) error) error {
-	const columns = "viewer,video,time"
-	file, err := os.Open(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if info, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 {
 		return nil
-	} else if err != nil {
-		return err
-	}
-	defer file.Close()
-	header, _ := bufio.NewReader(file).ReadSlice('\n')
-	if string(header) != columns+"\n" && string(header) != columns+","+pairfile.HistoryColumn+"\n" {
-		return errors.New("it exists, and is no file of saved pairs")
 	}
 	saved, err := pairfile.Read(ctx, path, nil, pairfile.Options{})
 	if err != nil {
 		return err
 	}
 	defer saved.Close()
-	return saved.Each(func(row pairs.Row) error {
-		row.Windowed = row.Windowed || !saved.Saved // without the column of the history, each removal has counted
-		return see(row)
-	})
+	return saved.Each(see)
 }

@@ -265,7 +265,9 @@ func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if now.Video == "" {
 		return false, nil
 	}
-	if mayInclude(now.Total, all) {
+	// A stored backfill has passed this check in its time. A merge since then has left a total of 0, and changes no
+	// history. An erasure leaves no total at all.
+	if mayInclude(now.Total, all) || p.stored && now.Total == 0 {
 		return true, nil
 	}
 	sum, err := p.history.Sum(id, time.UnixMilli(0), p.closed, p.closed)

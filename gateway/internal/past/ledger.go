@@ -8,6 +8,7 @@ type ledger struct {
 	totals, unlikes int64 // their totals, and the unlikes that the history has of them
 	file, known     int64 // the file's likes in closed windows: all, and those where the history has a count
 	ever, inPeriod  share // the history's likes: all, and those between the file's first and last time
+	nearby          share // those up to the greatest offset of a time zone from there, if the file has times of day
 
 	// These cover all videos of the file that have a total, even one that seems too low, since snapshots that are added
 	// up make every total seem too low. They are the sums of the videos' totals, of all their counts, and of each
@@ -47,34 +48,40 @@ func (l *ledger) isCumulative() bool {
 	return near && 2*c.sum >= 3*c.totals || !mayInclude(c.totals, c.sum)
 }
 
+// fitsBetter reports whether the totals are nearer to the sum of an unread column than to the number of the rows. For
+// example, three rows with 20, 5 and 30 in a column are 55 likes if the total is 50, and three likes if it is 4.
+func (l *ledger) fitsBetter(sum, rows int64) bool {
+	distance := func(n int64) int64 { return max(n-l.counts.totals, l.counts.totals-n) }
+	return l.counts.totals > 0 && distance(sum) < distance(rows)
+}
+
 // mayInclude reports whether a total may stand for so many likes. Half of them is enough, because a site's counts may
 // include likes that were taken back before the import.
 func mayInclude(total, likes int64) bool { return 2*total >= likes }
 
-// doubles reports whether the history has the file's likes already, but at other times, as after a backfill with the
-// wrong time zone. Such likes are not recognized window by window, and would count twice.
-//
-// Too many likes alone are no proof, since an earlier file may have had likes that were taken back. So each video must
-// also have about as many likes in the history as in the file, or the file must contain them, as a longer export does.
-func (l *ledger) doubles(afterBackfill bool) bool {
-	added := l.file - l.known
-	excess := l.ever.likes + added - l.unlikes - l.totals
-	other := l.inPeriod.likes - l.known // if the file repeats these, they are all too many
-	contains := 10*l.inPeriod.common >= 9*l.inPeriod.likes && 2*other >= l.file && 10*excess >= 9*other
-	// Likes outside the file's period count only after an earlier backfill. Without one, they are the fleet's own, and
-	// an excess has other causes, such as spam that an operator has taken off the totals.
-	moved := afterBackfill && l.ever.equals(l.file)
-	repeats := l.inPeriod.equals(l.file) || contains || moved
-	return repeats && added > 0 && 2*min(added, excess) >= l.file
-}
-
-// overlap returns the likes that the history has in the file's period, apart from those that the file repeats window by
-// window. They may be the file's own at other times, which the totals cannot show if they include undated likes. It
-// returns 0 if the file adds nothing, or if they are slight.
-func (l *ledger) overlap() int64 {
+// overlap returns the likes that the history has at the file's time, apart from those that the file repeats window by
+// window. They may be the file's own at other times, as after a backfill with the wrong time zone, and would count
+// twice. The totals cannot show that if they include undated likes. It returns 0 if the file adds nothing, or if these
+// likes are slight.
+func (l *ledger) overlap(afterBackfill bool) int64 {
 	added, other := l.file-l.known, l.inPeriod.likes-l.known
+	// Another zone can move a short file out of its own period.
+	if afterBackfill && l.nearby.equals(l.file) {
+		other = max(other, l.nearby.likes-l.known)
+	}
 	if added == 0 || backfill.IsSlight(other, added) {
 		return 0
 	}
 	return other
+}
+
+// doubles reports whether an earlier backfill has put the file's likes into another period, as from a wrong column.
+//
+// Too many likes alone are no proof, since an earlier file may have had likes that were taken back. So each video must
+// also have about as many likes in the history as in the file. Without an earlier backfill, those are the fleet's own,
+// and an excess has other causes, such as spam that an operator has taken off the totals.
+func (l *ledger) doubles(afterBackfill bool) bool {
+	added := l.file - l.known
+	excess := l.ever.likes + added - l.unlikes - l.totals
+	return afterBackfill && l.ever.equals(l.file) && added > 0 && 2*min(added, excess) >= l.file
 }

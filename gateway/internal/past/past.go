@@ -27,6 +27,7 @@ import (
 	"distributed-counter/gateway/internal/counts"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/status"
+	"distributed-counter/internal/atomicfile"
 	"distributed-counter/internal/format/backfill"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/wait"
@@ -65,6 +66,7 @@ func (c *Config) has(file fs.FileInfo) bool {
 
 // Watch handles each file that appears in cfg.Dir, one at a time, until ctx is done.
 func Watch(ctx context.Context, cfg Config) {
+	atomicfile.RemoveDrafts(cfg.Dir, func(string) bool { return true }) // all files there are the gateway's
 	var taken fs.FileInfo
 	added := false
 	// Look first and sleep afterwards, so that no sum is called fresh while a file is waiting at the start.
@@ -75,8 +77,8 @@ func Watch(ctx context.Context, cfg Config) {
 		if err != nil {
 			taken = nil
 		} else if due && cfg.Folder.IsOpen() {
-			accepted := backfill.ReadReport(cfg.Dir, file.ModTime()).WasAccepted()
-			j := &job{Config: cfg, file: file, addedBefore: added, accepted: accepted}
+			last := backfill.ReadReport(cfg.Dir, file.ModTime())
+			j := &job{Config: cfg, file: file, addedBefore: added, accepted: last.WasAccepted(), stored: last.Stored}
 			j.supervise(ctx)
 			taken = file
 			added = added || j.outcome.Added > 0
@@ -100,6 +102,7 @@ type job struct {
 	balance   *backfill.Balance
 	refused   bool // the file contradicts the totals
 	accepted  bool // as in backfill.Report
+	stored    bool // likewise
 }
 
 func (j *job) publish(r backfill.Report) {
@@ -107,6 +110,7 @@ func (j *job) publish(r backfill.Report) {
 	r.Outcome = j.outcome
 	r.Balance = j.balance
 	r.Accepted = j.accepted
+	r.Stored = j.stored
 	j.report.Store(&r)
 }
 
@@ -157,11 +161,26 @@ func (j *job) finish(r *backfill.Report) {
 	// A file that contradicts the totals is deleted too. Otherwise a later start, with other totals, could add it when
 	// nobody expects that.
 	if (r.Refusal == "" || j.refused) && j.has(j.file) {
-		err = os.Remove(j.path())
+		err = j.remove()
 	}
 	if err := errors.Join(err, r.Write(j.Dir)); err != nil {
 		j.Log.Warn("cannot delete the file of a backfill, or report on it", "err", err)
 	}
+}
+
+// remove deletes the file. It only sets a stored one aside, since the table from which that was made may be long gone.
+func (j *job) remove() error {
+	if !j.stored {
+		return os.Remove(j.path())
+	}
+	if err := os.MkdirAll(filepath.Dir(j.aside()), 0o755); err != nil {
+		return err
+	}
+	return os.Rename(j.path(), j.aside())
+}
+
+func (j *job) aside() string {
+	return filepath.Join(j.Dir, kv.SetAside(j.file.ModTime())+"."+backfill.FileName)
 }
 
 // warn logs the doubts that the command prints, for an operator who has copied the file into the folder by hand.
@@ -171,9 +190,9 @@ func (j *job) warn(r *backfill.Report) {
 		j.Log.Warn("after the backfill, the history has more likes than the totals: unless they were taken back, undo it, "+
 			"and check the file's columns, its time zone, and whether it needs --cumulative", "excess", n)
 	}
-	if b := r.Balance; b != nil && b.Overlap > 0 {
-		j.Log.Warn("the history already had other likes in the period of the backfill: if an earlier backfill has "+
-			"brought the same likes with other times, undo both, and run only the right one again", "likes", b.Overlap)
+	if j.stored && r.NoTotal > 0 {
+		j.Log.Warn("the history lacks some likes of a stored backfill, because their videos were erased, or their totals "+
+			"are too low: see docs/reference/backfill.md", "likes", r.NoTotal, "video", r.FirstNoTotal, "file", j.aside())
 	}
 }
 

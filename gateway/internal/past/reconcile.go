@@ -14,33 +14,71 @@ import (
 	"distributed-counter/likes"
 )
 
-// refusal is the error of a file that contradicts the totals.
+// greatestOffset is how far a time zone can be from UTC.
+const greatestOffset = 14 * time.Hour
+
+// refusal is the error of a file that contradicts the totals or the history.
 type refusal struct{ error }
 
 // reconcile compares the file with the totals, and adds nothing. It returns a [refusal] if the two contradict each
 // other. Otherwise it notes the balance for the report.
 func (p *pass) reconcile(ctx context.Context) error {
 	l, err := p.survey(ctx)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	// An earlier start has accepted the file. The totals may have changed since, and must not undo that decision.
-	case p.accepted, p.header.IgnoreTotals:
+	}
+	// An earlier start may have accepted the file. The totals may have changed since, and must not undo that decision.
+	if !p.accepted {
+		if err := p.judge(&l); err != nil {
+			return refusal{err}
+		}
+	}
+	// If all likes are left out, as before the import, there was nothing to compare, and nothing is decided.
+	p.accepted = p.accepted || l.file > 0
+	p.balance = &backfill.Balance{Before: l.ever.likes - l.unlikes, Totals: l.totals}
+	return nil
+}
+
+// judge returns why the file may be misread, or may count likes twice.
+func (p *pass) judge(l *ledger) error {
+	afterBackfill := p.addedBefore || p.lastCopy() != ""
+	if !p.header.IgnoreTotals {
+		if err := p.judgeByTotals(l, afterBackfill); err != nil {
+			return err
+		}
+	}
+	if other := l.overlap(afterBackfill); other > 0 && !p.header.Add {
+		return fmt.Errorf("the history already has %s of its videos in or near its period, at other times, so nothing "+
+			"was added. If an earlier backfill has brought the same likes, as with another --time-zone, %s. "+
+			"If the fleet has counted them itself, pass --before. If the file has other likes, pass --add",
+			terminal.Count(other, "like[s]"), p.undo())
+	}
+	return nil
+}
+
+func (p *pass) judgeByTotals(l *ledger, afterBackfill bool) error {
+	totals := terminal.Count(l.counts.totals, "like[s]")
+	for _, column := range p.header.Unread {
+		if l.fitsBetter(column.Sum, p.outcome.Likes) {
+			return fmt.Errorf("each row was read as one like, but the totals of its videos are %s, and the column %s adds "+
+				"up to %s, so nothing was added. If it has each row's likes, pass --count-column %s. "+
+				"If each row is one like, pass --count-column none",
+				totals, terminal.Quote(column.Name), terminal.Thousands(column.Sum), terminal.Argument(column.Name))
+		}
+	}
+	switch {
 	case p.header.MayBeCumulative && l.isCumulative():
-		return refusal{fmt.Errorf("its counts add up to %s, but the totals of its videos are %s, so nothing was added. "+
+		return fmt.Errorf("its counts add up to %s, but the totals of its videos are %s, so nothing was added. "+
 			"If each count is the total so far, pass --cumulative. If each has only new likes, pass --cumulative=false",
-			terminal.Count(l.counts.sum, "like[s]"), terminal.Count(l.counts.totals, "like[s]"))}
-	case l.doubles(p.addedBefore || p.lastCopy() != ""):
-		return refusal{fmt.Errorf("it would add %s to the %s that the history has of its videos, whose totals are only "+
+			terminal.Count(l.counts.sum, "like[s]"), totals)
+	case l.doubles(afterBackfill):
+		return fmt.Errorf("it would add %s to the %s that the history has of its videos, whose totals are only "+
 			"%s, so nothing was added. If an earlier backfill has brought the same likes with other times, %s. "+
 			"If each count is the total so far, pass --cumulative. If these likes were never imported, import them first. "+
 			"If the history should have more likes than the totals, add --ignore-totals",
 			terminal.Count(l.file-l.known, "like[s]"),
-			terminal.Count(l.ever.likes-l.unlikes, "like[s]"), terminal.Count(l.totals, "like[s]"), p.undo())}
+			terminal.Count(l.ever.likes-l.unlikes, "like[s]"), terminal.Count(l.totals, "like[s]"), p.undo())
 	}
-	// If all likes are left out, as before the import, there was nothing to compare, and nothing is decided.
-	p.accepted = p.accepted || l.file > 0
-	p.balance = &backfill.Balance{Before: l.ever.likes - l.unlikes, Totals: l.totals, Overlap: l.overlap()}
 	return nil
 }
 
@@ -65,6 +103,7 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 	inFile := make(map[uint64]int64) // the likes of each video; hashes need less memory than ids
 	from, to := int64(math.MaxInt64), int64(0)
 	var highest int64 // of the current video
+	timed := false    // the rows have times of day, which a zone moves
 	err = dry.eachWindow(ctx, func(w *window) error {
 		first := w.Video != dry.video
 		admitted, err := dry.admits(w)
@@ -90,6 +129,7 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 		}
 		inFile[id] += w.Likes()
 		from, to = min(from, w.From), max(to, w.To)
+		timed = timed || w.From == w.Start
 		l.file += w.Likes()
 		known, err := dry.history.Knows(&w.Past)
 		if known {
@@ -116,6 +156,13 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 		period, err = p.scan(ctx, first, time.UnixMilli(to).Truncate(day), likesInFile)
 	}
 	l.inPeriod = period.share
+	if err != nil || !timed {
+		return l, err
+	}
+	nearby, err := p.scan(ctx, time.UnixMilli(from).Add(-greatestOffset), time.UnixMilli(to).Add(greatestOffset), likesInFile)
+	if !nearby.widened {
+		l.nearby = nearby.share
+	}
 	return l, err
 }
 

@@ -32,6 +32,15 @@ type Header struct {
 	IgnoreTotals bool `json:"ignore_totals,omitempty"` // add the likes even if the totals lack them
 	// MayBeCumulative asks the gateway to refuse the file if the totals show that its counts are snapshots of them.
 	MayBeCumulative bool `json:"may_be_cumulative,omitempty"`
+	// Unread asks it to refuse the file if the totals show that one of these columns has the likes of each row.
+	Unread []Column `json:"unread,omitempty"`
+	Add    bool     `json:"add,omitempty"` // the file has other likes than the history has in its period
+}
+
+// Column is a column of numbers in the user's table.
+type Column struct {
+	Name string `json:"name"`
+	Sum  int64  `json:"sum"`
 }
 
 // Row has the likes of a video at one time.
@@ -56,7 +65,7 @@ type Writer struct {
 func NewWriter(to io.Writer, h Header) *Writer {
 	packed, _ := gzip.NewWriterLevel(to, gzip.BestSpeed) // the level is valid
 	w := &Writer{text: bufio.NewWriter(packed), packed: packed}
-	header, _ := json.Marshal(h) // a struct of booleans always encodes
+	header, _ := json.Marshal(h) // no field can fail
 	fmt.Fprintf(w.text, "%s%s\n", magic, header)
 	return w
 }
@@ -74,20 +83,26 @@ func (w *Writer) Write(r Row) error {
 // Close ends the file with its checksum.
 func (w *Writer) Close() error { return cmp.Or(w.text.Flush(), w.packed.Close()) }
 
-var errForeign = errors.New(`"counter backfill" has not written the file, or a newer version has`)
+// ErrForeign is the error for a file of another kind.
+var ErrForeign = errors.New(`"counter backfill" has not written the file, or a newer version has`)
 
 // Read passes the rows of a file to see. The checksum comes after the last row, so a caller that must not act on a
 // damaged file has to read it twice.
-func Read(from io.Reader, see func(Row) error) (h Header, err error) {
+func Read(from io.Reader, see func(Row) error) (Header, error) {
 	text, err := gzip.NewReader(from)
 	if err != nil {
-		return h, fmt.Errorf("%w: %w", errForeign, err)
+		return Header{}, fmt.Errorf("%w: %w", ErrForeign, err)
 	}
+	return ReadText(text, see)
+}
+
+// ReadText is like [Read], for a file that is unpacked already.
+func ReadText(text io.Reader, see func(Row) error) (h Header, err error) {
 	lines := bufio.NewScanner(text)
 	lines.Scan()
 	header, ours := strings.CutPrefix(lines.Text(), magic)
 	if !ours || json.Unmarshal([]byte(header), &h) != nil {
-		return h, errForeign
+		return h, ErrForeign
 	}
 	var last Row
 	for line := 2; lines.Scan(); line++ {

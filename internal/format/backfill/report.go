@@ -26,6 +26,9 @@ type Report struct {
 	// Accepted says that the file has passed the comparison with the totals, now or at an earlier start of the gateway.
 	// Every later report repeats it, so that it outlasts a gateway that is killed while it adds the file again.
 	Accepted bool `json:"accepted,omitempty"`
+	// Stored says that the file was the only record of a backfill, in a standalone without a folder for its history.
+	// Every later report repeats it.
+	Stored bool `json:"stored,omitempty"`
 }
 
 // WasAccepted reports whether a gateway has accepted the file. A stored report may lack Accepted, and show it only by
@@ -53,9 +56,6 @@ func IsSlight(some, of int64) bool { return some <= of/20 }
 type Balance struct {
 	Before int64 `json:"before"` // the history's likes minus its unlikes, before the file's were added
 	Totals int64 `json:"totals"`
-	// Overlap has the likes that the history had in the file's period, at other times than the file's, unless they are
-	// slight.
-	Overlap int64 `json:"overlap,omitempty"`
 }
 
 // Outcome says what has become of the likes so far.
