@@ -48,6 +48,9 @@ confirmation first, unless --yes is given.`,
 				if cmd.Flags().Changed("assume") && (!onlyPairs || assume != likesKept && assume != likesRemoved) {
 					return errors.New("--assume needs --only-pairs, and is either kept or removed")
 				}
+				if add && onlyPairs {
+					return errors.New("--add does not go with --only-pairs, which changes no total")
+				}
 				if err := flags.checkInput(args[0]); err != nil {
 					return err
 				}

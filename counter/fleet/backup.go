@@ -42,6 +42,9 @@ func (f *Fleet) Restore(ctx context.Context, r io.Reader) error {
 	}
 	defer file.Close()
 	f.warn(ctx, file.Warnings)
+	if done, err := file.Check(ctx, f.c); done || err != nil {
+		return err
+	}
 	if !f.force {
 		if err := file.CheckImported(ctx, f.c); err != nil {
 			return fmt.Errorf("%w (in Go, Fleet.Force stands for --add)", err)

@@ -41,9 +41,10 @@ func moveBackfill(from, to string, modified time.Time) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
 	}
-	// The report goes first. Without it, a file that was accepted long ago would be judged by today's totals.
-	if r := backfill.ReadReport(from, modified); r.WasAccepted() {
-		r.Stored = true
+	// The report goes first. Without it, a file that was accepted long ago would be judged by today's totals. Any report
+	// shows a stored file, even if a copy of the folder has changed the time by which the report names it.
+	if _, err := os.Stat(filepath.Join(from, backfill.ReportName)); err == nil {
+		r := backfill.Report{File: modified, Accepted: backfill.ReadReport(from, modified).WasAccepted(), Stored: true}
 		if err := r.Write(to); err != nil {
 			return err
 		}

@@ -24,11 +24,7 @@ func TestBackfillOfAnEarlierRelease(t *testing.T) {
 			s := small(t, dir, "COUNTER_PANE=1s", "COUNTER_GATEWAY_DIR="+folder(t), "COUNTER_DISK_RESERVE_MIB=1")
 			for range 2 {
 				place, stop := start(t, s)
-				var sum string
-				for end := time.Now().Add(time.Minute); !strings.Contains(sum, `"stale":false`) && time.Now().Before(end); {
-					time.Sleep(100 * time.Millisecond)
-					_, sum = request(t, "GET", place.Page+"/likes/sum?from=2019-03-01&to=2019-04-01", "")
-				}
+				sum := freshSum(t, place.Page, "from=2019-03-01&to=2019-04-01")
 				if !strings.Contains(sum, `"likes":208,`) {
 					t.Errorf("the sum is %s, want 208 likes", sum)
 				}
@@ -44,6 +40,27 @@ func TestBackfillOfAnEarlierRelease(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Release 0.14.0 has recorded testdata/backfilled-merged.tar.gz: a backfill of 20 likes each for old and new, and of 5
+// for gone. Then old was merged into new, and gone was erased. The archive has rounded the files' times.
+func TestBackfillOfAMergedVideo(t *testing.T) {
+	race.SkipShort(t)
+	t.Parallel()
+	place, _ := start(t, small(t, untar(t, "testdata/backfilled-merged.tar.gz"), "COUNTER_PANE=1s", "COUNTER_DISK_RESERVE_MIB=1",
+		"VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=1", "VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=1"))
+	if sum := freshSum(t, place.Page, "from=2025-01-01&to=2026-01-01"); !strings.Contains(sum, `"likes":40,`) {
+		t.Errorf("the sum is %s, want 40 likes", sum)
+	}
+}
+
+// freshSum returns the site's sum of a period, once that is not stale.
+func freshSum(t *testing.T, gateway, period string) (sum string) {
+	for end := time.Now().Add(time.Minute); !strings.Contains(sum, `"stale":false`) && time.Now().Before(end); {
+		time.Sleep(100 * time.Millisecond)
+		_, sum = request(t, "GET", gateway+"/likes/sum?"+period, "")
+	}
+	return sum
 }
 
 // onAnotherDisk returns a new folder, which is in memory on Linux, or on the disk if temporary files are in memory.

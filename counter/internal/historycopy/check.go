@@ -32,12 +32,16 @@ type Summary struct {
 var kind = outfile.Kind{Name: "a copy of a history", Source: "history", Measure: measure}
 
 func measure(_ string, text io.Reader) (c outfile.Contents, ours bool) {
-	s, err := summarize(context.Background(), text)
+	in := bufio.NewReader(text)
+	if head, _ := in.Peek(len(magic)); string(head) != magic {
+		return c, false
+	}
+	s, _ := summarize(context.Background(), in)
 	if !s.Began.IsZero() {
 		c.Origins = []string{s.Began.String()}
 	}
 	c.Rows = float64(s.Rows)
-	return c, !errors.Is(err, errForeign)
+	return c, true
 }
 
 // Begins reports whether what comes next in r begins as a copy does. It consumes nothing.
@@ -74,7 +78,7 @@ func summarize(ctx context.Context, text io.Reader) (s Summary, err error) {
 	lines := bufio.NewReaderSize(kv.LimitLines(text), 64<<10)
 	header, err := lines.ReadSlice('\n')
 	switch {
-	case err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) && len(header) < len(magic):
+	case err != nil && !errors.Is(err, io.EOF) && len(header) < len(magic):
 		return s, err
 	case !bytes.HasPrefix(header, []byte(magic)):
 		return s, errForeign

@@ -265,8 +265,8 @@ func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if now.Video == "" {
 		return false, nil
 	}
-	// A stored backfill has passed this check in its time. A merge since then has left a total of 0, and changes no
-	// history. An erasure leaves no total at all.
+	// A stored backfill may be older than a merge, which changes no history, but leaves a total of 0. An erasure leaves
+	// no total at all.
 	if mayInclude(now.Total, all) || p.stored && now.Total == 0 {
 		return true, nil
 	}
