@@ -165,7 +165,7 @@ func (c *console) backfill(ctx context.Context, args []string, flags backfillFla
 	}
 	// The gateway judges that by the totals, which --ignore-totals rules out.
 	flags.MayBeCumulative = file.MayBeCumulative && !flags.IgnoreTotals
-	flags.Unread = file.Unread
+	flags.Unread, flags.Local = file.Unread, file.Local
 	modified, err := c.writeBackfill(ctx, path, file, flags)
 	if err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)

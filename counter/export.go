@@ -103,7 +103,8 @@ replace "counter backup". docs/reference/files.md describes the files.`,
 }
 
 func (c *console) export(ctx context.Context, path string, flags exportFlags) error {
-	w, err := totals.Create(path, c.out, flags.format, outfile.Strict(flags.strict)) // first: a wrong path costs no wait
+	// This comes first, so that a wrong path costs no waiting.
+	w, err := totals.Create(path, c.out, flags.format, outfile.Strict(flags.strict))
 	if err != nil {
 		return err
 	}

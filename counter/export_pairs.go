@@ -16,7 +16,8 @@ import (
 )
 
 func (c *console) exportPairs(ctx context.Context, path string, flags exportFlags) error {
-	w, err := pairfile.Create(path, c.out, flags.format, outfile.Strict(flags.strict)) // first: a wrong path costs no wait
+	// This comes first, so that a wrong path costs no waiting.
+	w, err := pairfile.Create(path, c.out, flags.format, outfile.Strict(flags.strict))
 	if err != nil {
 		return err
 	}

@@ -106,7 +106,9 @@ func (c *console) readBackup(ctx context.Context, f *cluster.Cluster, path strin
 	return backup.Read(ctx, in, f.Progress)
 }
 
-func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.File, add bool, flags changeFlags) error {
+func (c *console) restore(
+	ctx context.Context, f *cluster.Cluster, file *backup.File, add bool, flags changeFlags,
+) error {
 	switch done, err := file.Check(ctx, f); {
 	case err != nil:
 		return err

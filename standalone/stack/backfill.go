@@ -17,7 +17,9 @@ import (
 // of the backfilled likes there.
 func handOverBackfill(p *process.Process) error {
 	from, to := p.Settings.DataDir, p.Settings.GatewayFolder()
-	atomicfile.RemoveDrafts(from, func(name string) bool { return name == backfill.FileName || name == backfill.ReportName })
+	atomicfile.RemoveDrafts(from, func(name string) bool {
+		return name == backfill.FileName || name == backfill.ReportName
+	})
 	path := filepath.Join(from, backfill.FileName)
 	file, err := os.Stat(path)
 	if err != nil {
@@ -41,8 +43,8 @@ func moveBackfill(from, to string, modified time.Time) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
 	}
-	// The report goes first. Without it, a file that was accepted long ago would be judged by today's totals. Any report
-	// shows a stored file, even if a copy of the folder has changed the time by which the report names it.
+	// The report goes first. Without it, a file that was accepted long ago would be judged by today's totals. Any
+	// report shows a stored file, even if a copy of the folder has changed the time by which the report names it.
 	if _, err := os.Stat(filepath.Join(from, backfill.ReportName)); err == nil {
 		r := backfill.Report{File: modified, Accepted: backfill.ReadReport(from, modified).WasAccepted(), Stored: true}
 		if err := r.Write(to); err != nil {

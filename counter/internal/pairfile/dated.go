@@ -229,6 +229,7 @@ func (c *datedChecker) finish(ctx context.Context) error {
 		return err
 	}
 	f, d := c.file, c.dated
+	d.Local = c.local.Count > 0
 	d.hourly = d.wholeHours && c.count >= 0
 	// Times such as 2024-03-31T00:00+02:00 stand for whole days, but are recognized as days only if they are midnights
 	// in UTC or in --time-zone. Otherwise the gateway would look for the fleet's own counts in just the first hour of

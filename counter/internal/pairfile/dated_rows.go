@@ -21,6 +21,7 @@ type Dated struct {
 	AddsCounts bool
 	// MayBeCumulative says that these counts could also be snapshots of totals.
 	MayBeCumulative bool
+	Local           bool // some times name no zone
 	// Unread has the sums of the columns that may have the likes of each row, although each row is read as one like.
 	Unread []backfill.Column
 

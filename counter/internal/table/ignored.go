@@ -78,9 +78,10 @@ var (
 	otherAction = action(`dislike|repost|reblog|retweet|in.?reply.?to|(mention|bookmark).of`)
 
 	// falseValue also matches what programs write for a missing time.
-	falseValue = regexp.MustCompile(`^(` + falseWords + `|` + missingWords + `|(0000-00-00|0001-01-01|1970-01-01)[ t0:.+z]*)$`)
-	likeValue  = regexp.MustCompile(`^(` + trueWords + `|` + likeWords + `|video)$`)
-	voidValue  = regexp.MustCompile(removalName.String() + `|inactive|disabled|rejected|spam|^-\d`)
+	falseValue = regexp.MustCompile(`^(` + falseWords + `|` + missingWords +
+		`|(0000-00-00|0001-01-01|1970-01-01)[ t0:.+z]*)$`)
+	likeValue = regexp.MustCompile(`^(` + trueWords + `|` + likeWords + `|video)$`)
+	voidValue = regexp.MustCompile(removalName.String() + `|inactive|disabled|rejected|spam|^-\d`)
 )
 
 func action(verbs string) *regexp.Regexp {

@@ -114,7 +114,8 @@ func unwrap(c Cell) Cell {
 	inner, nanos, known := c, 0, true
 	err := eachMember(c.Text, func(name []byte, value Cell) error {
 		switch string(name) {
-		case "$oid", "$uuid", "$date", "$numberInt", "$numberLong", "iso", "objectId", "S", "N", "BOOL", "_seconds", "seconds":
+		case "$oid", "$uuid", "$date", "$numberInt", "$numberLong", "iso", "objectId",
+			"S", "N", "BOOL", "_seconds", "seconds":
 			inner = value
 		case "$numberDouble", "$numberDecimal": // its point is a decimal point
 			inner = Cell{value.Text, jsonOther}

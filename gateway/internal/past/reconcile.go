@@ -156,10 +156,11 @@ func (p *pass) survey(ctx context.Context) (l ledger, err error) {
 		period, err = p.scan(ctx, first, time.UnixMilli(to).Truncate(day), likesInFile)
 	}
 	l.inPeriod = period.share
-	if err != nil || !timed {
+	if err != nil || !timed || !p.header.Local {
 		return l, err
 	}
-	nearby, err := p.scan(ctx, time.UnixMilli(from).Add(-greatestOffset), time.UnixMilli(to).Add(greatestOffset), likesInFile)
+	margin := greatestOffset.Milliseconds()
+	nearby, err := p.scan(ctx, time.UnixMilli(from-margin), time.UnixMilli(to+margin), likesInFile)
 	if !nearby.widened {
 		l.nearby = nearby.share
 	}

@@ -83,7 +83,7 @@ func TestBackfillsThatMeetWithinADay(t *testing.T) {
 				rows = append(rows, backfill.Row{Video: owl, At: at.UnixMilli(), Count: 1, All: 12})
 			}
 			w.handOver(fileOf(t, backfill.Header{}, rows...))
-			if r := w.lastReport(); r.Added != 12 || r.Balance.Overlap != 0 {
+			if r := w.lastReport(); r.Added != 12 || r.Refusal != "" {
 				t.Errorf("the file from %d:00 gives %+v, %+v", hour, r, r.Balance)
 			}
 		}

@@ -35,6 +35,8 @@ type Header struct {
 	// Unread asks it to refuse the file if the totals show that one of these columns has the likes of each row.
 	Unread []Column `json:"unread,omitempty"`
 	Add    bool     `json:"add,omitempty"` // the file has other likes than the history has in its period
+	// Local says that the table's times name no zone, so an earlier backfill may have read them in another.
+	Local bool `json:"local,omitempty"`
 }
 
 // Column is a column of numbers in the user's table.
