@@ -8,7 +8,7 @@ type ledger struct {
 	totals, unlikes int64 // their totals, and the unlikes that the history has of them
 	file, known     int64 // the file's likes in closed windows: all, and those where the history has a count
 	ever, inPeriod  share // the history's likes: all, and those between the file's first and last time
-	nearby          share // those up to the greatest offset of a time zone from there, if the file has local times of day
+	nearby          share // those within a zone's offset from there, if the file has local times of day
 
 	// These cover all videos of the file that have a total, even one that seems too low, since snapshots that are added
 	// up make every total seem too low. They are the sums of the videos' totals, of all their counts, and of each
