@@ -265,7 +265,9 @@ func (p *pass) totalIncludes(id likes.VideoID, all int64) (bool, error) {
 	if now.Video == "" {
 		return false, nil
 	}
-	if mayInclude(now.Total, all) {
+	// A stored backfill may be older than a merge, which changes no history, but leaves a total of 0. An erasure leaves
+	// no total at all.
+	if mayInclude(now.Total, all) || p.stored && now.Total == 0 {
 		return true, nil
 	}
 	sum, err := p.history.Sum(id, time.UnixMilli(0), p.closed, p.closed)
