@@ -28,29 +28,53 @@ var errReplaced = errors.New("the topic no longer continues what the table holds
 // keep keeps a mirror up to date whenever this instance leads, until ctx ends. It logs a failure and tries again, so
 // that final counts flow while the topic is being replaced, or while a permission is missing.
 func (s *sink) keep(ctx context.Context, m mirror, st *status) {
+	absent := false // is checked once each time that this instance leads, because a look locks readers out of DuckDB
 	for ; ctx.Err() == nil; wait.Sleep(ctx, s.beat) {
-		if !s.leads.Load() {
-			if !s.finals.isHeldUp() { // the table is another instance's work
+		if !s.leads.Load() || s.refused.Load() != nil {
+			absent = false
+			if !s.finals.isHeldUp() && s.refused.Load() == nil { // the table is another instance's work
 				st.current(time.Now())
 			}
 			continue
 		}
-		err := s.copyMirror(ctx, m, st)
+		var err error
+		if !absent {
+			absent, err = m.isAbsent(ctx, s.db, st)
+		}
+		if absent {
+			st.hide()
+			continue
+		}
+		if err == nil {
+			st.show(s.health)
+			err = s.copyMirror(ctx, &m, st)
+		}
 		if err == nil || ctx.Err() != nil || errors.Is(err, errReplaced) {
 			continue
 		}
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
-			err = fmt.Errorf("grant this program's Kafka user Read on the topic %s: %w", m.topic, err)
+			err = s.denial(ctx, &m, st, err)
 		}
 		st.failed(err)
 		wait.Sleep(ctx, checkEvery*s.beat)
 	}
 }
 
+// denial describes a missing permission. That makes the program unready only if the table has rows, which are getting
+// old, since an operator who wants only final counts need not grant the other topics.
+func (s *sink) denial(ctx context.Context, m *mirror, st *status, cause error) error {
+	denied := fmt.Errorf("grant this program's Kafka user Read on the topic %s: %w", m.topic, cause)
+	rows, err := s.db.transact(ctx, st, verbatim(m.anyRow()))
+	if len(rows) > 0 {
+		return refusef("%v", denied)
+	}
+	return errors.Join(denied, err)
+}
+
 // copier copies one topic into its mirror. After an error it is discarded, since its progress may not be stored.
 type copier struct {
 	*sink
-	mirror
+	*mirror
 	status   *status
 	client   *kgo.Client
 	progress progress
@@ -62,7 +86,7 @@ type copier struct {
 }
 
 // copyMirror copies a mirror's topic until this instance no longer leads, or until something fails.
-func (s *sink) copyMirror(ctx context.Context, m mirror, st *status) error {
+func (s *sink) copyMirror(ctx context.Context, m *mirror, st *status) error {
 	client, err := kclient.New(append(slices.Clip(s.kafka),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.KeepControlRecords(), // a partition ends with one
@@ -75,7 +99,7 @@ func (s *sink) copyMirror(ctx context.Context, m mirror, st *status) error {
 	defer client.Close()
 	c := &copier{sink: s, mirror: m, status: st, client: client}
 	err = c.resume(ctx)
-	for err == nil && s.leads.Load() {
+	for err == nil && s.leads.Load() && s.refused.Load() == nil {
 		if err = c.copyBatch(ctx); err == nil {
 			err = c.check(ctx)
 		}

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -31,16 +33,18 @@ type database struct {
 	begin   func(limit time.Duration) string // returns the statements that begin a transaction
 	commit  string                           // ends a transaction, and the script
 	index   string                           // selects a row if the index exists that the literal %s names
-	private string                           // takes from other roles their rights on the new table %s
+	place   string                           // selects what tells our tables from a copy; empty for a file
+	hex     string                           // is the text of the column %s in hex
 	files   []string                         // those that may hold rows
 	hasWAL  bool                             // it is SQLite's file, which can have a write-ahead log
 	columns string                           // selects the literal %s with each column of the table that it names
 	server  bool                             // it is no file, so a failover can undo transactions
 
 	otherSchemas   string        // is [postgresOtherSchemas], or empty if there is no doubt about the schema
-	columnar       bool          // it skips the blocks of other times without the index of windows
+	columnar       bool          // it needs no index for a range of values
 	mayQuoteSecret bool          // the client may take a part of a password for a name, and quote it in an error
 	limit          time.Duration // of a transaction's first attempt
+	mustExist      atomic.Bool   // its file is not to be created
 	one            sync.Mutex    // makes transactions take turns: there is one connection, and DuckDB locks its file
 }
 
@@ -125,14 +129,46 @@ func (db *database) transactInClient(ctx context.Context, limit time.Duration, w
 	return db.runClient(ctx, db.begin(limit)+work.withLiterals()+db.commit)
 }
 
+// hasFile reports whether the database is a file that exists.
+func (db *database) hasFile() bool { return !db.server && exists(db.files[0]) }
+
+// command returns the client's command.
+func (db *database) command(ctx context.Context) (*exec.Cmd, error) {
+	words := slices.Clone(db.client)
+	if db.mustExist.Load() && !db.server {
+		if !db.hasFile() {
+			return nil, vanished("the file " + db.files[0])
+		}
+		if db.hasWAL { // the file may vanish before the client opens it
+			words[len(words)-1] = withoutCreating(words[len(words)-1])
+		}
+	}
+	command := exec.CommandContext(ctx, words[0], words[1:]...)
+	command.Env = append(command.Environ(), db.env...)
+	command.WaitDelay = 5 * time.Second // if the client is a wrapper, its child keeps the pipes open
+	return command, nil
+}
+
+// withoutCreating returns the URL by which SQLite opens a file only if that exists.
+func withoutCreating(name string) string {
+	switch {
+	case !strings.HasPrefix(name, "file:"):
+		return "file:" + encode(name) + "?mode=rw"
+	case strings.Contains(name, "?"):
+		return name + "&mode=rw"
+	}
+	return name + "?mode=rw"
+}
+
 // runClient runs SQL in the client, and returns the rows that it selects. When ctx ends, it kills the client.
 func (db *database) runClient(ctx context.Context, sql string) ([]row, error) {
 	var problem bytes.Buffer
-	command := exec.CommandContext(ctx, db.client[0], db.client[1:]...)
-	command.Env = append(command.Environ(), db.env...)
+	command, err := db.command(ctx)
+	if err != nil {
+		return nil, err
+	}
 	command.Stdin = strings.NewReader(db.setup + sql)
 	command.Stderr = &problem
-	command.WaitDelay = 5 * time.Second // if the client is a wrapper, its child keeps the pipes open
 	out, err := command.Output()
 	if err != nil {
 		return nil, db.clientError(err, problem.String())

@@ -42,7 +42,7 @@ func TestRoleWithPassword(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, grant, _ := strings.Cut(string(manual), "    GRANT ")
+	_, grant, _ := strings.Cut(section(t, "A role of its own"), "    GRANT ")
 	grant, _, _ = strings.Cut(grant, "\n")
 	must(owner, "GRANT "+grant)
 

@@ -26,12 +26,8 @@ WHERE relname = 'likes_offsets' AND nspname <> current_schema()
 AND (current_schema() = current_user OR nspname = ANY (current_schemas(false)));
 `
 
-// postgresPrivate revokes what default privileges have granted on a table. On Supabase, they let anybody write to it.
-const postgresPrivate = `DO $$ DECLARE other text; BEGIN
-FOR other IN SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
-FROM pg_class, aclexplode(relacl) WHERE oid = '%s'::regclass AND grantee <> relowner
-LOOP EXECUTE 'REVOKE ALL ON %[1]s FROM ' || other; END LOOP; END $$;
-`
+// postgresPlace selects the ids of the database and of a table. Replicas have the same ones, and restored dumps others.
+const postgresPlace = "SELECT oid, 'likes_offsets'::regclass::oid FROM pg_database WHERE datname = current_database();\n"
 
 // environ returns the variables that psql gets beside the URL.
 func (c *connection) environ() []string {
@@ -67,7 +63,8 @@ func postgres(c connection) *database {
 		commit:         "COMMIT;\n",
 		index:          "SELECT 1 WHERE to_regclass(quote_ident(current_schema()) || '.' || %s) IS NOT NULL;\n",
 		server:         true,
-		private:        postgresPrivate,
+		place:          postgresPlace,
+		hex:            "encode(convert_to(%s::text, current_setting('server_encoding')), 'hex')",
 		mayQuoteSecret: c.mayQuoteSecret || passwordWord.MatchString(url),
 	}
 	if c.schema == "" {
@@ -103,6 +100,7 @@ func sqlite(path string) *database {
 		index:   "SELECT 1 FROM sqlite_master WHERE name = %s;\n",
 		files:   []string{path, path + "-wal", path + "-shm", path + "-journal"},
 		hasWAL:  true,
+		hex:     "hex(%s)",
 	}
 }
 
@@ -116,5 +114,6 @@ func duckDB(path string) *database {
 		index:    "SELECT 1 FROM duckdb_indexes() WHERE index_name = %s AND schema_name = current_schema();\n",
 		files:    []string{path, path + ".wal"},
 		columnar: true,
+		hex:      "hex(CAST(%s AS text))",
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -23,10 +22,16 @@ var obeyed = map[string]string{
 }
 
 var (
-	// libpqVariable matches the other variables that some version of libpq may read. It leaves out those that
-	// Kubernetes makes for a service, such as PGBOUNCER_PORT.
-	libpqVariable  = regexp.MustCompile(`^PG[A-Z]+$`)
-	plainVariables = []string{"PGDATA", "PGTZ", "PGDATESTYLE"} // these do not concern a connection
+	// unheededVariables are the other variables that concern a connection, in libpq up to version 18.
+	unheededVariables = strings.Fields(`PGHOSTADDR PGSERVICE PGLOADBALANCEHOSTS PGREQUIRESSL PGREQUIREAUTH PGREQUIREPEER
+		PGKRBSRVNAME PGGSSLIB PGGSSDELEGATION PGMINPROTOCOLVERSION PGMAXPROTOCOLVERSION PGOAUTHCAFILE
+		PGSSLNEGOTIATION PGSSLCOMPRESSION PGSSLCERTMODE PGSSLCRL PGSSLCRLDIR PGSSLSNI
+		PGSSLMINPROTOCOLVERSION PGSSLMAXPROTOCOLVERSION`)
+
+	// needless are the parameters that detect a dead connection, which the time limit of each transaction does too, and
+	// one that the program's own name replaces.
+	needless = strings.Fields(`keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout
+		fallback_application_name`)
 
 	// homeFiles are the defaults of parameters.
 	homeFiles = map[string]string{
@@ -66,13 +71,18 @@ func (c *connection) settings() *libpqSettings {
 // driverURL returns the URL for pgx, with what that would not find by itself. It has the password.
 func (s *libpqSettings) driverURL() string {
 	c := s.connection
-	c.parameters = slices.Clone(c.parameters)
+	c.parameters = slices.DeleteFunc(slices.Clone(c.parameters), func(parameter string) bool {
+		name, _, _ := strings.Cut(parameter, "=")
+		return slices.Contains(needless, name)
+	})
+	c.protect.asked = maps.Clone(c.protect.asked)
+	delete(c.protect.asked, "gssencmode") // prefer is libpq's default, and pgx never has a ticket of Kerberos
 	for _, name := range []string{"password", "connect_timeout", "passfile", "sslrootcert", "sslcert", "sslkey"} {
 		if value := s.values[name]; value != "" {
 			c.parameters = append(c.parameters, name+"="+encode(value))
 		}
 	}
-	c.parameters = append(c.parameters, "fallback_application_name=counter-sql")
+	c.parameters = append(c.parameters, "fallback_application_name=counter-sql", "gssencmode=disable")
 	return c.url()
 }
 
@@ -82,12 +92,12 @@ func (s *libpqSettings) check(db *database) error {
 		return &databaseError{message: "cannot connect because of " + db.withoutSecrets(cause) + ": " + remedy}
 	}
 	remove := "remove it if you can do without it, or " + db.psqlRemedy()
-	known := slices.Collect(maps.Values(obeyed))
+	known := slices.AppendSeq(slices.Clone(needless), maps.Values(obeyed))
 	for _, name := range slices.Sorted(maps.Keys(s.values)) {
 		switch value := s.values[name]; {
 		case name == "sslcrl":
 			return refuse(fmt.Sprintf("the revocation list %q", value), remove)
-		case !slices.Contains(known, name), name == "gssencmode" && value != "disable",
+		case !slices.Contains(known, name), name == "gssencmode" && value != "disable" && value != "prefer",
 			name == "client_encoding" && value == "auto":
 			return refuse(fmt.Sprintf("the parameter %q", name), remove)
 		}
@@ -100,10 +110,8 @@ func (s *libpqSettings) check(db *database) error {
 	case s.values["sslcert"] != "" && !isPrivate(s.values["sslkey"]):
 		return refuse("a client's key that is missing, or open to others", keyRemedy) // psql would refuse it too
 	}
-	for _, variable := range os.Environ() {
-		name, value, _ := strings.Cut(variable, "=")
-		isKnown := obeyed[name] != "" || slices.Contains(plainVariables, name)
-		if value != "" && libpqVariable.MatchString(name) && !isKnown {
+	for _, name := range unheededVariables {
+		if os.Getenv(name) != "" {
 			return refuse("the variable "+name, remove)
 		}
 	}

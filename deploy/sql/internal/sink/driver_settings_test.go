@@ -150,6 +150,8 @@ func TestFormsAsInPsql(t *testing.T) {
 	c.expect(byDriver, "ANN", "pgbouncer=true connection_limit=1 schema=public", "PGPASSWORD=wrong", "user=unencrypted",
 		"options=-c%20work_mem%3D1MB", "PGOPTIONS=-cwork_mem=1MB", "channel_binding=require", "dbname=template1",
 		"application_name=a connect_timeout=30", "PGDATA=data PGBOUNCER_PORT=1 PGTZ=UTC", "OPENSSL_CONF=empty", "KRB5CCNAME=missing",
+		"PGID=1000 PGADMIN=a", "gssencmode=prefer", "PGGSSENCMODE=prefer", "fallback_application_name=a",
+		"keepalives=1 keepalives_idle=30 keepalives_interval=10 keepalives_count=5 tcp_user_timeout=9000",
 
 		"user=holder sslcert=cert sslkey=key", "user=holder PGSSLCERT=cert PGSSLKEY=key",
 		"user=holder .postgresql/postgresql.crt=cert .postgresql/postgresql.key=key")

@@ -25,6 +25,17 @@ func (e *databaseError) Error() string { return e.message }
 
 var errSilent = &databaseError{message: "the database is busy or does not answer", outage: true}
 
+// refusef returns the reason why nothing may be written for now. Like an outage, it makes the program unready, and
+// ends without a restart once its cause is gone.
+func refusef(format string, values ...any) *databaseError {
+	return &databaseError{message: fmt.Sprintf(format, values...), outage: true}
+}
+
+func vanished(what string) error {
+	return refusef("%s has vanished, and is not created again, since a restore may be under way: "+
+		"put it back, or restart this program to begin anew", what)
+}
+
 func isDatabaseError(err error) bool {
 	_, is := errors.AsType[*databaseError](err)
 	return is

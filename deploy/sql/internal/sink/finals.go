@@ -43,7 +43,8 @@ WHERE (SELECT count(*) FROM likes_offsets WHERE %s) <> %d;
 // in a database that takes no writes. It deletes no offsets, because the role may lack that right. It selects a row
 // if counts will be copied a second time.
 func rewindIfEmpty(wanted bool) string {
-	empty := fmt.Sprintf("%t AND NOT EXISTS (SELECT 1 FROM likes)", wanted)
+	empty := fmt.Sprintf(`%t AND NOT EXISTS (SELECT 1 FROM likes) AND NOT EXISTS (SELECT 1 FROM likes_offset_times t
+WHERE t.topic = likes_offsets.topic AND t.part = likes_offsets.part AND newest = %d)`, wanted, nothingRead)
 	return fmt.Sprintf(`SELECT 1 FROM likes_offsets WHERE next_offset > 0 AND %s LIMIT 1;
 UPDATE likes_offsets SET next_offset = 0 WHERE %[1]s;
 `, empty)
@@ -68,6 +69,9 @@ func statements(records []*kgo.Record, topics likes.Topics) (script, error) {
 	for _, r := range records {
 		p := partition{r.Topic, r.Partition}
 		newest[p] = max(newest[p], r.Timestamp.UnixMilli())
+		if r.Attrs.IsControl() { // its offset is stored too, or its expiry would look like a gap
+			continue
+		}
 		if r.Value == nil { // an operator has erased the video
 			if likes.CheckVideoID(r.Key) != nil {
 				continue // no row has this key, and it cannot be quoted

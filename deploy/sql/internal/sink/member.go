@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/kafka/kclient"
 )
 
@@ -45,6 +43,9 @@ func (s *sink) copyFinals(ctx context.Context) error {
 		return fmt.Errorf("connect to Kafka: %w", err)
 	}
 	defer requests.Close()
+	if err := s.admit(ctx, requests); err != nil {
+		return err
+	}
 	m := &member{
 		sink: s, requests: requests, admin: kadm.NewClient(requests), checked: time.Now(),
 		stored: make(map[partition]int64), next: make(map[partition]int64),
@@ -56,6 +57,8 @@ func (s *sink) copyFinals(ctx context.Context) error {
 		// The group serves only to divide the work among instances of this program. The offsets come
 		// from the database, not from the group.
 		kgo.ConsumerGroup(s.group),
+		kgo.ClientID(clientPrefix+s.id),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()), // the client would pass over expired counts in silence
 		kgo.DisableAutoCommit(),
 		kgo.AdjustFetchOffsetsFn(m.resume),
 		kgo.BlockRebalanceOnPoll(), // a partition moves to another instance only between two transactions
@@ -72,7 +75,33 @@ func (s *sink) copyFinals(ctx context.Context) error {
 			return err
 		}
 		client.AllowRebalance()
-		m.check(ctx)
+		if err := m.check(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// admit finds out whether this instance may write, before it is ready or joins the group. If Kafka is away, an earlier
+// refusal stands. Without one, the member goes on, and checks again before it writes.
+func (s *sink) admit(ctx context.Context, client *kgo.Client) error {
+	if err := s.checkGap(ctx); err != nil {
+		return err
+	}
+	_, err := s.checkOrigins(ctx, client, s.finals)
+	switch refusal := s.refused.Load(); {
+	case isDatabaseError(err):
+		return err
+	case err != nil && refusal != nil:
+		return refusal
+	case err == nil:
+		s.refused.Store(nil)
+		if err := s.checkGroup(ctx, client, false); err != nil {
+			return err
+		}
+	}
+	if !s.finals.isFailing() { // otherwise, only a write proves that the database is back
+		s.finals.stored()
 	}
 	return nil
 }
@@ -91,7 +120,10 @@ func (m *member) copyBatch(ctx context.Context, client *kgo.Client) error {
 			return fmt.Errorf("read final counts: %w", failed.Err)
 		}
 	}
-	counts := slices.DeleteFunc(fetches.Records(), func(r *kgo.Record) bool { return r.Attrs.IsControl() })
+	if refusal := m.refused.Load(); refusal != nil {
+		return refusal
+	}
+	counts := fetches.Records()
 	// A file has no failover, and opening it locks readers out of DuckDB.
 	worthChecking := m.db.server && m.joined.Load() || m.finals.isFailing()
 	if len(counts) > 0 || polling.Err() != nil && worthChecking {
@@ -109,9 +141,10 @@ func isDropped(err error) bool {
 	return errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.IllegalGeneration)
 }
 
-// isForgotten reports whether Kafka has lost a topic or the group. A new member then finds out what has replaced them.
+// isForgotten reports whether Kafka has lost records, a topic or the group. A new member then finds out what is left.
 func isForgotten(err error) bool {
-	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.GroupIDNotFound)
+	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.GroupIDNotFound) ||
+		errors.Is(err, kerr.OffsetOutOfRange)
 }
 
 // isDisconnected reports whether the client has lost its group or a broker, as when brokers move, elect a leader, or
@@ -133,16 +166,20 @@ func (m *member) store(ctx context.Context, records []*kgo.Record) error {
 	if err != nil {
 		return err
 	}
-	m.mu.Lock()
-	guard := expectOffsets(m.stored)
-	m.mu.Unlock()
 	m.finals.waits(records)
-	if _, err := m.db.transact(ctx, m.finals, append(guard, changes...)); err != nil {
+	if _, err := m.db.transact(ctx, m.finals, append(m.guard(), changes...)); err != nil {
 		return fmt.Errorf("store final counts: %w", err)
 	}
 	m.remember(nextOffsets(records))
 	m.finals.stored()
 	return nil
+}
+
+// guard returns the script that fails unless the database has the offsets that this member has stored.
+func (m *member) guard() script {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return expectOffsets(m.stored)
 }
 
 func (m *member) remember(stored map[partition]int64) {
@@ -190,45 +227,4 @@ func (m *member) dropOut(ctx context.Context, client *kgo.Client, share map[stri
 // Their topics stay out of the group, so that a missing permission or a resize cannot disturb it.
 func (m *member) includesLead(moved map[string][]int32) bool {
 	return slices.Contains(moved[m.topics.Aggregations[0]], 0)
-}
-
-// resume replaces each offset in the given map with the offset that the database has stored, and returns the map.
-// If the database has no offset for a partition, the map's entry stays unchanged. If new records have taken offsets
-// that were read, the entry is the first of them.
-func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
-	if _, err := m.checkOrigins(ctx, m.requests, m.finals); err != nil {
-		return nil, err
-	}
-	rows, err := m.db.transact(ctx, m.finals, verbatim(`SELECT topic, part, next_offset, coalesce(newest, 0)
-FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
-`))
-	if err != nil {
-		return nil, fmt.Errorf("read offsets: %w", err)
-	}
-	for _, row := range rows {
-		var part int32
-		var next, newest int64
-		if len(row) != 4 {
-			return nil, fmt.Errorf("read offsets: got %q, expected a topic, a partition, an offset and a time", row)
-		}
-		if _, err := fmt.Sscan(strings.Join(row[1:], " "), &part, &next, &newest); err != nil {
-			return nil, fmt.Errorf("read offsets: got %q: %w", row, err)
-		}
-		if _, assigned := from[row[0]][part]; !assigned {
-			continue
-		}
-		m.remember(map[partition]int64{{row[0], part}: next})
-		if newest > 0 {
-			lost, err := follow.Rewritten(ctx, m.requests, row[0], map[int32]int64{part: next}, newest)
-			if err != nil {
-				return nil, err
-			}
-			if first, is := lost[part]; is {
-				next = first
-			}
-		}
-		from[row[0]][part] = kgo.NewOffset().At(next)
-		m.moveTo(partition{row[0], part}, next)
-	}
-	return from, nil
 }

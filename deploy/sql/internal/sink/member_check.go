@@ -20,11 +20,11 @@ type goal struct {
 }
 
 // check notes whether the table is current. A poll cannot show that, since it is as silent in an outage as in a quiet
-// hour.
-func (m *member) check(ctx context.Context) {
+// hour. It returns an error if the member must leave.
+func (m *member) check(ctx context.Context) error {
 	m.confirm()
 	if time.Since(m.checked) < checkEvery*m.beat {
-		return
+		return nil
 	}
 	newest, err := m.listGoal(ctx)
 	m.checked = time.Now()
@@ -44,6 +44,15 @@ func (m *member) check(ctx context.Context) {
 		m.goal = newest
 		m.confirm()
 	}
+	if m.finals.isIncomplete() {
+		if err := m.checkGap(ctx); err != nil {
+			return err
+		}
+	}
+	if err != nil {
+		return nil
+	}
+	return m.checkGroup(ctx, m.requests, true)
 }
 
 // isNew reports whether nothing shows that the topics have ever existed. Otherwise, they are lost, or this is the wrong

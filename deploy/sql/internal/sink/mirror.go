@@ -22,6 +22,8 @@ type mirror struct {
 	origin       string // a topic that a resize keeps, so that it gets a new id only if likes may be lost
 	keys, values []column
 	index        *index        // nil if the primary key suffices
+	ifPresent    bool          // the table is not created, but kept up to date if it exists
+	created      bool          // the table and its index were set up, which happens only once
 	tombstones   time.Duration // how long the mirror relies on tombstones at most, whatever the topic's setting
 	// row returns a record's columns. For a tombstone, values is nil; a nil key skips the record.
 	row func(r *kgo.Record, partitions int) (key, values []string, err error)
@@ -29,7 +31,7 @@ type mirror struct {
 	settles func(r *kgo.Record, partitions int) bool
 }
 
-func (m *mirror) layout() layout {
+func (m mirror) layout() layout {
 	return layout{name: m.table, keys: m.keys, values: append(slices.Clip(m.values), column{"pass", "bigint"})}
 }
 
@@ -70,20 +72,33 @@ func (p *progress) fits(t extent) bool {
 	return p.Source == t.source && len(p.Next) == len(t.starts)
 }
 
-// load creates the mirror's tables if they are missing, and returns its progress. That of an empty table fits no
-// topic, since somebody may have dropped or emptied the table.
+// isAbsent reports whether nobody has asked for the table, neither with an option nor by leaving it in the database.
+func (m *mirror) isAbsent(ctx context.Context, db *database, st *status) (bool, error) {
+	if !m.ifPresent {
+		return false, nil
+	}
+	ours, err := db.ownTables(ctx, st, m.layout())
+	return err == nil && len(ours) == 0, err
+}
+
+// load creates the mirror's tables the first time, if they are missing, and returns its progress. That of an empty table
+// fits no topic, since somebody may have dropped or emptied the table.
 func (m *mirror) load(ctx context.Context, db *database, st *status) (progress, error) {
 	missing, err := db.missingTables(ctx, st, m.layout(), progressTable)
 	if err != nil {
 		return progress{}, err
 	}
+	if m.created && len(missing) > 0 {
+		return progress{}, vanished("the table " + missing[0].name)
+	}
 	rows, err := db.createTables(ctx, st, missing, m.anyRow())
-	if err == nil && m.index != nil {
+	if err == nil && m.index != nil && !m.created {
 		err = db.createIndex(ctx, st, *m.index)
 	}
 	if err != nil {
 		return progress{}, err
 	}
+	m.created = true
 	p, err := m.storedProgress(ctx, db, st)
 	if len(rows) == 0 {
 		p.Source = ""
@@ -142,7 +157,7 @@ func (m *mirror) changes(records []*kgo.Record, p *progress) (script, error) {
 		p.Moving = p.Moving && !m.settles(r, len(p.Next))
 		keys, values, err := m.row(r, len(p.Next))
 		if err != nil {
-			return nil, fmt.Errorf("partition %d, offset %d: %w", r.Partition, r.Offset, err)
+			return nil, refusef("the topic %s cannot be copied beyond partition %d, offset %d: %v", m.topic, r.Partition, r.Offset, err)
 		}
 		if keys == nil {
 			continue

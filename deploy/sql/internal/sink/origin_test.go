@@ -1,9 +1,7 @@
 package sink
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -37,17 +35,13 @@ func (k *kafka) fullSink(db *database) *sink {
 
 // startDoomed starts a sink. The function that it returns waits for a refusal, and returns the statement in its remedy.
 func (k *kafka) startDoomed(s *sink) (refusal func() string) {
-	ctx, cancel := context.WithTimeout(k.Context(), 2*time.Minute)
-	ended := make(chan error, 1)
-	go func() { ended <- s.follow(ctx) }()
+	stop := k.start(s)
 	return func() string {
 		k.Helper()
-		defer cancel()
-		err := <-ended
-		if !errors.Is(err, errLastCopy) {
-			k.Fatalf("the program ended with %v, want a refusal", err)
-		}
-		return regexp.MustCompile(`run "(.+?)"`).FindStringSubmatch(err.Error())[1] + ";"
+		defer stop()
+		k.refusal(s, lastCopy)
+		k.eventually(func() string { return cmp.Diff(true, s.finals.isFailing()) })
+		return statementIn(k.refusal(s, lastCopy))
 	}
 }
 
@@ -142,6 +136,33 @@ func TestRowsOutlastTheirTopics(t *testing.T) {
 	}
 }
 
+// An uptime monitor must not see a moment of health. The remedy needs no restart.
+func TestRefusalIsNeverReady(t *testing.T) {
+	race.SkipShort(t)
+	s := newSite(t)
+	s.fill()
+	s.replace(s.topics.Aggregations[0])
+	instance, log := s.fullSink(s.db), new(logged)
+	instance.log = slog.New(slog.NewTextHandler(log, nil))
+	opened := make(chan struct{})
+	instance.opened = func() { close(opened) }
+	s.start(instance)
+	<-opened
+	for refusals := 0; refusals < 5 && !t.Failed(); time.Sleep(time.Millisecond) {
+		if instance.health.Report().Ready {
+			t.Fatal("it is ready")
+		}
+		if log.has(lastCopy) {
+			refusals++
+			log.Clear()
+		}
+	}
+	mustRun(t, s.db, statementIn(s.refusal(instance, lastCopy)))
+	s.likes("bob", "dog")
+	s.holds(s.db, map[string]int64{"cat": 1, "dog": 1})
+	s.isReady(instance)
+}
+
 func TestEmptyTablesFollowNewTopics(t *testing.T) {
 	race.SkipShort(t)
 	s := newSite(t)
@@ -211,7 +232,7 @@ func TestLikesComeBackFromTheTables(t *testing.T) {
 	_, section, _ := strings.Cut(string(manual), "# Bring likes back from the tables\n")
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1)
 	save, add, raise, addPairs := blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1]
-	bin := program.Build(t, "./counter")
+	bin := program.Build(t, "./counter", "./deploy/sql/counter-sql")
 
 	// The ids include those that CSV or an import could change.
 	totals, liked := map[string]int64{"cat": 8, "debt": -2}, []pairs.Row{pair("ann", "cat")}
@@ -223,15 +244,20 @@ func TestLikesComeBackFromTheTables(t *testing.T) {
 	}
 
 	for _, tc := range []struct {
-		database, client string
-		restored         bool
+		database string
+		restored bool
 	}{
-		{"postgres", "", false},
-		{"sqlite", "sqlite3 -csv -header", true},
-		{"duckdb", "duckdb -csv", false},
+		{"postgres", false},
+		{"psql", false},
+		{"sqlite", true},
+		{"duckdb", false},
 	} {
 		t.Run(tc.database, func(t *testing.T) {
 			url, dir := databases[tc.database](t), t.TempDir()
+			if tc.database == "postgres" {
+				mustRun(t, mustOpen(t, url), "CREATE SCHEMA counts; ALTER ROLE likes SET search_path = counts;")
+				url += "&schema=counts"
+			}
 			db, old := mustOpen(t, url), startFleet(t, bin)
 			if err := os.WriteFile(dir+"/newer.jsonl", []byte(newer.String()), 0o600); err != nil {
 				t.Fatal(err)
@@ -251,10 +277,10 @@ func TestLikesComeBackFromTheTables(t *testing.T) {
 			f, want := startFleet(t, bin), maps.Clone(totals)
 			remedy := f.startDoomed(f.fullSink(db))()
 			save := save
-			if tc.client != "" {
-				save = strings.ReplaceAll(save, `psql --csv "$DATABASE_URL" -c`, tc.client+" "+url)
+			if tc.database == "psql" {
+				save = strings.ReplaceAll(save, "--csv", "--psql --csv")
 			}
-			f.environ = append(f.environ, "DATABASE_URL="+url)
+			f.environ = append(f.environ, "DATABASE_URL="+url, "PGOPTIONS=-csearch_path=public")
 			f.run(dir, save)
 			if tc.restored {
 				f.run(dir, "counter restore --yes likes.backup\n"+raise)

@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"fmt"
 	"os"
 	"syscall"
 )
@@ -16,4 +17,13 @@ func belongsToRoot(file os.FileInfo) bool {
 func createPrivately() bool {
 	syscall.Umask(0o077)
 	return true
+}
+
+// inode returns what tells a file from its copies, or "".
+func inode(path string) string {
+	info, err := os.Stat(path)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprint(info.Sys().(*syscall.Stat_t).Ino)
 }

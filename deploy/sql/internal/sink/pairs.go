@@ -8,6 +8,8 @@ import (
 	"distributed-counter/internal/format/pairs"
 )
 
+const pairsTable = "viewer_likes"
+
 // viewerLikes returns the mirror of which viewer likes which video.
 //
 // A resize writes a pair to its new partition, and a tombstone to its old one, and a reader gets the two partitions in
@@ -15,10 +17,10 @@ import (
 // which the rows of the last one stay.
 func viewerLikes(topic string) mirror {
 	return mirror{
-		topic: topic, origin: topic, table: "viewer_likes", tombstones: 7 * 24 * time.Hour / 2,
+		topic: topic, origin: topic, table: pairsTable, tombstones: 7 * 24 * time.Hour / 2,
 		keys:   []column{{"viewer", "text"}, {"video", "text"}},
 		values: []column{{"liked_at", "timestamptz"}},
-		index:  &index{"viewer_likes_video", "viewer_likes (video)"},
+		index:  &index{name: "viewer_likes_video", on: "viewer_likes (video)"},
 		row:    pairRow, settles: endsResize,
 	}
 }

@@ -27,7 +27,7 @@ func TestFilesWithPairsAreHiddenFromOthers(t *testing.T) {
 				url := databases[name](t)
 				db, k := mustOpen(t, url), newViewers(t)
 				if before != 0 {
-					mustRun(t, db, "CREATE TABLE own (id int);")
+					mustRun(t, db, tables)
 					if err := os.Chmod(db.files[0], before); err != nil {
 						t.Fatal(err)
 					}
@@ -52,7 +52,7 @@ func TestFilesWithPairsAreHiddenFromOthers(t *testing.T) {
 	}
 }
 
-func TestOtherRolesGetOnlyWhatIsGranted(t *testing.T) {
+func TestVisitorsGetNoRights(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
 	manual, err := os.ReadFile("../../../../docs/reference/sql.md")
@@ -62,8 +62,9 @@ func TestOtherRolesGetOnlyWhatIsGranted(t *testing.T) {
 	for _, name := range []string{"postgres", "psql"} {
 		t.Run(name, func(t *testing.T) {
 			db, k := mustOpen(t, databases[name](t)), newViewers(t)
-			mustRun(t, db, `CREATE ROLE reader; CREATE ROLE "Web Anon";
-				ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO "Web Anon", PUBLIC;`)
+			mustRun(t, db, `CREATE ROLE reader; CREATE ROLE "Web Anon"; CREATE ROLE authenticated;
+				CREATE ROLE authenticator LOGIN NOINHERIT IN ROLE "Web Anon";
+				ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO "Web Anon", authenticated, PUBLIC;`)
 			k.addVideo(1)
 			_, stop := k.startAll(db)
 			k.eachHas(db, 1)

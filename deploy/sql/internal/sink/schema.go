@@ -26,11 +26,24 @@ func (db *database) warnOfOtherSchemas(ctx context.Context, st *status) {
 	}
 }
 
-// missingTables returns those of our tables that do not exist. It refuses a table that has the name of one of ours, but
-// lacks one of its columns. One to which the user has added columns passes.
-func (db *database) missingTables(ctx context.Context, st *status, ours ...layout) (missing []layout, err error) {
+// checkEncoding refuses a database that would garble ids. SQL_ASCII keeps any bytes as they are.
+func (db *database) checkEncoding(ctx context.Context, st *status) error {
+	if !db.server {
+		return nil
+	}
+	const query = "SELECT setting FROM current_setting('server_encoding') setting WHERE setting NOT IN ('UTF8', 'SQL_ASCII');\n"
+	rows, err := db.transact(ctx, st, verbatim(query))
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	return fmt.Errorf("the database has the encoding %s, which cannot hold every id: "+
+		`run "CREATE DATABASE likes ENCODING 'UTF8' LOCALE 'C' TEMPLATE template0", and name that one in DATABASE_URL`, rows[0][0])
+}
+
+// columnsOf returns the names of the columns of those tables that exist.
+func (db *database) columnsOf(ctx context.Context, st *status, tables []layout) (map[string][]string, error) {
 	var query strings.Builder
-	for _, l := range ours {
+	for _, l := range tables {
 		fmt.Fprintf(&query, db.columns, quote(l.name))
 	}
 	rows, err := db.transact(ctx, st, verbatim(query.String()))
@@ -40,6 +53,32 @@ func (db *database) missingTables(ctx context.Context, st *status, ours ...layou
 	found := make(map[string][]string)
 	for _, row := range rows {
 		found[row[0]] = append(found[row[0]], row[1:]...)
+	}
+	return found, nil
+}
+
+// lacks returns a column of the table that is not among the given ones, or "". The user may have added others.
+func (l layout) lacks(has []string) string {
+	for _, c := range l.columns() {
+		if !slices.Contains(has, c.name) {
+			return c.name
+		}
+	}
+	return ""
+}
+
+// ownTables returns those of the tables that exist, and are not another program's.
+func (db *database) ownTables(ctx context.Context, st *status, tables ...layout) ([]layout, error) {
+	found, err := db.columnsOf(ctx, st, tables)
+	return slices.DeleteFunc(slices.Clone(tables), func(l layout) bool { return l.lacks(found[l.name]) != "" }), err
+}
+
+// missingTables returns those of our tables that do not exist. It refuses a table that has the name of one of ours, but
+// lacks one of its columns.
+func (db *database) missingTables(ctx context.Context, st *status, ours ...layout) (missing []layout, err error) {
+	found, err := db.columnsOf(ctx, st, ours)
+	if err != nil {
+		return nil, err
 	}
 	remedy := "name another file in DATABASE_URL"
 	if db.server {
@@ -51,11 +90,9 @@ func (db *database) missingTables(ctx context.Context, st *status, ours ...layou
 			missing = append(missing, l)
 			continue
 		}
-		for _, c := range l.columns() {
-			if !slices.Contains(has, c.name) {
-				return nil, fmt.Errorf("the table %s belongs to another program, since it has no column %s: %s",
-					l.name, c.name, remedy)
-			}
+		if name := l.lacks(has); name != "" {
+			return nil, fmt.Errorf("the table %s belongs to another program, since it has no column %s: %s",
+				l.name, name, remedy)
 		}
 	}
 	return missing, nil
@@ -66,10 +103,7 @@ func (db *database) missingTables(ctx context.Context, st *status, ours ...layou
 func (db *database) createTables(ctx context.Context, st *status, missing []layout, then string) ([]row, error) {
 	var create strings.Builder
 	for _, l := range missing {
-		create.WriteString(l.create())
-		if db.private != "" {
-			fmt.Fprintf(&create, db.private, l.name)
-		}
+		create.WriteString(l.create() + db.rightsOfNew(l))
 	}
 	rows, err := db.transact(ctx, st, verbatim(create.String()+then))
 	switch {
@@ -101,6 +135,9 @@ func (db *database) hideFiles(log *slog.Logger) {
 
 // createIndex creates an index if it is missing. Copying needs none, so a role that may not create it only warns.
 func (db *database) createIndex(ctx context.Context, st *status, i index) error {
+	if i.forRanges && db.columnar {
+		return nil
+	}
 	// In PostgreSQL, only the table's owner may even say CREATE INDEX IF NOT EXISTS.
 	found, err := db.transact(ctx, st, verbatim(fmt.Sprintf(db.index, quote(i.name))))
 	if err == nil && len(found) == 0 {

@@ -63,9 +63,6 @@ func TestLostTablesAreFilledAgain(t *testing.T) {
 					}
 				}
 			}
-			mustRun(t, db, drop) // while it runs
-			k.addVideo(5)
-			k.eachHas(db, 5)
 		})
 	}
 }
@@ -143,7 +140,7 @@ func TestRoleThatOnlyWritesRows(t *testing.T) {
 			}
 			copies(owner, false)
 			mustRun(t, owner, "CREATE ROLE counter LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC;"+
-				string(regexp.MustCompile(`GRANT SELECT[^;]*;`).Find(manual)))
+				string(regexp.MustCompile(`GRANT SELECT, INSERT[^;]*;`).Find(manual)))
 			copies(role, false)
 			mustRun(t, owner, "TRUNCATE likes, likes_totals, viewer_likes; REVOKE DELETE ON likes_offsets FROM counter;")
 			copies(role, true)

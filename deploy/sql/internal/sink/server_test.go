@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	onlyPsql    = "keepalives_idle=60" // a parameter that needs --psql
+	onlyPsql    = "krbsrvname=postgres" // a parameter that needs --psql
 	endSessions = "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'counter-sql';"
 )
 

@@ -12,7 +12,10 @@
 // topics has a number, and the column pass has that of the last reading that saw the row.
 //
 // Those two tables may be the last copy of likes that Kafka has lost. So likes_progress also has the id of a topic that
-// lasts as long as the fleet's likes do, and the program ends if that id changes.
+// lasts as long as the fleet's likes do, and the program writes nothing while that id differs.
+//
+// A program that must not write stays up, is not ready, and tries again. It creates files and tables only at its start,
+// because one that vanishes later may be on its way back from a backup.
 //
 // A failover of the database can lose the newest transactions. So each transaction checks the stored offsets, and an
 // idle program checks those in PostgreSQL every ten seconds. A transaction that starts from outdated offsets fails,
@@ -26,10 +29,8 @@ package sink
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -40,7 +41,6 @@ import (
 
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kafka/reach"
-	"distributed-counter/internal/process"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
@@ -51,55 +51,6 @@ const (
 	// leaveTimeout is how long a stopping instance tries to leave its group. Docker kills it after ten seconds.
 	leaveTimeout = 9 * time.Second
 )
-
-const usage = `counter-sql copies final counts into the table likes, and totals into the table likes_totals.
-DATABASE_URL names the database:
-
-  DATABASE_URL=postgres://localhost/likes counter-sql
-  DATABASE_URL=likes.db counter-sql                      # needs sqlite3
-  DATABASE_URL=likes.duckdb counter-sql                  # needs duckdb
-
-With --pairs, it also copies which viewer likes which video, into the table viewer_likes.
-With --psql, it starts psql for each transaction, instead of connecting to PostgreSQL itself.
-
-`
-
-// Main runs the program counter-sql.
-func Main() {
-	if len(os.Args) > 1 && slices.Contains([]string{"-h", "-help", "--help", "help"}, os.Args[1]) {
-		fmt.Fprint(os.Stdout, usage) // process.Main adds the settings that all programs share
-	}
-	withPairs, usePsql := takeOption("pairs"), takeOption("psql")
-	process.Main(process.Program{Name: "counter-sql", Run: func(ctx context.Context, p *process.Process) error {
-		return run(ctx, p, withPairs, usePsql)
-	}})
-}
-
-// takeOption reports whether an option is given, and removes it: process.Main refuses those that it does not know.
-func takeOption(name string) bool {
-	before := len(os.Args)
-	os.Args = slices.DeleteFunc(os.Args, func(arg string) bool { return arg == "--"+name || arg == "-"+name })
-	return len(os.Args) < before
-}
-
-func run(ctx context.Context, p *process.Process, withPairs, usePsql bool) error {
-	db, err := open(os.Getenv("DATABASE_URL"), usePsql)
-	if err != nil {
-		return err
-	}
-	s := &sink{
-		db: db, log: p.Log, topics: p.Settings.Topics, group: p.Settings.Prefix + groupName,
-		kafka:   append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...),
-		mirrors: []mirror{totals(p.Settings.Topics)},
-		beat:    time.Second,
-		health:  p.Health, metrics: p.Registry, opened: p.Opened,
-	}
-	if withPairs {
-		db.hideFiles(p.Log)
-		s.mirrors = append(s.mirrors, viewerLikes(p.Settings.Pairs().Likes))
-	}
-	return s.follow(ctx)
-}
 
 // sink is one instance of the program.
 type sink struct {
@@ -117,13 +68,14 @@ type sink struct {
 	finals  *status     // of the table likes
 	leads   atomic.Bool // whether it is this instance that writes the mirrors
 	release func()      // ends the client of [database.keepOpen]; nil if there is none
-	filling bool        // the offsets are known to belong to the table likes, even if that is empty
+	filling bool        // the tables were set up, and the offsets belong to the table likes, even if that is empty
+	id      string      // see [database.identify]
 
-	halt context.CancelCauseFunc // makes [sink.follow] return
+	refused atomic.Pointer[databaseError] // a refusal of [sink.checkOrigins], until Kafka has shown that it is over
 }
 
 // follow copies what is in Kafka, and then what arrives. It returns when ctx ends, when the database is unusable from
-// the start, when final counts cannot be read, or with [errLastCopy].
+// the start, or when final counts cannot be read.
 func (s *sink) follow(ctx context.Context) error {
 	disconnect, err := s.connect(ctx)
 	if err != nil {
@@ -133,14 +85,18 @@ func (s *sink) follow(ctx context.Context) error {
 	defer s.db.disconnect()
 	var mirrors sync.WaitGroup
 	defer mirrors.Wait()
-	ctx, s.halt = context.WithCancelCause(ctx)
-	defer s.halt(nil)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	defer s.closeFile()
 
 	s.finals = s.newStatus(likesTable.name)
+	s.finals.show(s.health)
 	all := []*status{s.finals}
 	for _, m := range s.mirrors {
 		st := s.newStatus(m.table, "topic", m.topic)
+		if !m.ifPresent {
+			st.show(s.health)
+		}
 		all = append(all, st)
 		mirrors.Go(func() { s.keep(ctx, m, st) })
 	}
@@ -152,9 +108,8 @@ func (s *sink) follow(ctx context.Context) error {
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	s.finals.stored()
 	mayPass := func(err error) bool { return isDatabaseError(err) || isForgotten(err) }
-	err = s.retry(ctx, mayPass, func(ctx context.Context) error {
+	return s.retry(ctx, mayPass, func(ctx context.Context) error {
 		// An instance that cannot reach the database stays out of the group, so that the others get its partitions.
 		if s.finals.isFailing() {
 			if err := s.prepare(ctx); err != nil {
@@ -163,10 +118,6 @@ func (s *sink) follow(ctx context.Context) error {
 		}
 		return s.copyFinals(ctx)
 	})
-	if cause := context.Cause(ctx); errors.Is(cause, errLastCopy) {
-		return cause
-	}
-	return err
 }
 
 // connect adds to the options of the clients, so that they avoid silent brokers, and do not wait for an absent Kafka
@@ -192,7 +143,7 @@ func (s *sink) connect(ctx context.Context) (disconnect func(), err error) {
 
 func (s *sink) newStatus(table string, details ...any) *status {
 	log := s.log.With("table", table).With(details...)
-	return &status{log: log, check: s.health.Check("table " + table), confirmed: time.Now()}
+	return &status{log: log, table: table, confirmed: time.Now()}
 }
 
 // retry repeats an attempt for as long as it fails with errors that may pass. It returns nil when ctx ends.
@@ -216,34 +167,20 @@ func (s *sink) retry(ctx context.Context, mayPass func(error) bool, attempt func
 	}
 }
 
-// prepare checks that no table is another program's, and then sets the database up for final counts.
+// prepare sets the database up for final counts at the start, and later checks that it is still usable.
 func (s *sink) prepare(ctx context.Context) error {
-	s.closeFile() // it may have been deleted, and its log does not fit a new one
-	missing, err := s.db.missingTables(ctx, s.finals, likesTable, offsetsTable, timesTable)
+	s.closeFile() // it may have been replaced, and its log does not fit a new one
+	missing, err := s.inspect(ctx)
 	if err != nil {
 		return err
 	}
-	ofMirrors := []layout{progressTable}
-	for _, m := range s.mirrors {
-		ofMirrors = append(ofMirrors, m.layout())
-	}
-	if _, err := s.db.missingTables(ctx, s.finals, ofMirrors...); err != nil {
-		return err
+	if s.filling && len(missing) > 0 {
+		return vanished("the table " + missing[0].name)
 	}
 	if s.db.hasWAL {
-		err := s.db.useWAL(ctx, s.finals)
-		if err == nil {
-			s.release, err = s.db.keepOpen(ctx)
+		if s.release, err = s.db.openWAL(ctx, s.finals, s.filling); err != nil {
+			return err
 		}
-		if err != nil {
-			return fmt.Errorf("set up the write-ahead log: %w", err)
-		}
-	}
-	if len(missing) > 0 {
-		s.filling = false
-	}
-	if !s.filling {
-		s.db.warnOfOtherSchemas(ctx, s.finals)
 	}
 	// Rewinding makes the other instances fail and prepare. If they rewound too, that would never end.
 	rewound, err := s.db.createTables(ctx, s.finals, missing, rewindIfEmpty(!s.filling))
@@ -253,11 +190,47 @@ func (s *sink) prepare(ctx context.Context) error {
 	if len(rewound) > 0 {
 		s.finals.log.Warn(refilling)
 	}
-	s.filling = true
-	if s.db.columnar {
-		return nil
+	if !s.filling {
+		if err := s.settleIn(ctx); err != nil {
+			return err
+		}
 	}
-	return s.db.createIndex(ctx, s.finals, windowIndex)
+	s.id, err = s.db.identify(ctx, s.finals)
+	return err
+}
+
+// inspect returns the missing tables of final counts. It fails if ids would be garbled, or if a table is another
+// program's.
+func (s *sink) inspect(ctx context.Context) (missing []layout, err error) {
+	missing, err = s.db.missingTables(ctx, s.finals, likesTable, offsetsTable, timesTable)
+	if err != nil {
+		return nil, err
+	}
+	ofMirrors := []layout{progressTable}
+	for _, m := range s.mirrors {
+		if !m.ifPresent {
+			ofMirrors = append(ofMirrors, m.layout())
+		}
+	}
+	if _, err := s.db.missingTables(ctx, s.finals, ofMirrors...); err != nil {
+		return nil, err
+	}
+	return missing, s.db.checkEncoding(ctx, s.finals)
+}
+
+// settleIn does what is done only at the start, once the tables exist.
+func (s *sink) settleIn(ctx context.Context) error {
+	s.db.warnOfOtherSchemas(ctx, s.finals)
+	s.db.warnOfStrangeOwner(ctx, s.finals)
+	if err := s.db.shareOldTables(ctx, s.finals); err != nil {
+		return fmt.Errorf("let dumps read the tables: %w", err)
+	}
+	if err := s.db.createIndex(ctx, s.finals, windowIndex); err != nil {
+		return err
+	}
+	s.filling = true
+	s.db.mustExist.Store(s.db.hasFile())
+	return nil
 }
 
 func (s *sink) closeFile() {

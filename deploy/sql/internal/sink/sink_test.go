@@ -148,7 +148,7 @@ func TestProgramIsReady(t *testing.T) {
 	p.Kafka = newKafka(t).opts
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- p.Run(ctx, func(ctx context.Context) error { return run(ctx, p, false, false) }) }()
+	go func() { ended <- p.Run(ctx, func(ctx context.Context) error { return options{}.run(ctx, p) }) }()
 	for until := time.Now().Add(10 * time.Second); !p.Health.Report().Ready; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(until) {
 			t.Fatalf("not ready after ten seconds: %+v", p.Health.Report())

@@ -16,15 +16,55 @@ import (
 // It is safe for concurrent use.
 type status struct {
 	log      *slog.Logger
-	check    *admin.Check
+	table    string
 	awaiting sync.Once
 
 	mu        sync.Mutex
-	since     time.Time // since when something waits for the database; zero if nothing does
-	failing   bool      // the database has failed, and has stored nothing since
-	confirmed time.Time // when Kafka last showed the table to be current, or else the program's start
-	doubt     string    // why the table may lack later records; only a confirmation ends it
-	warned    bool      // the log has a failure, but not its end
+	check     *admin.Check // nil while the table is not shown
+	gap       string       // why the table lacks rows for good, until an operator accepts that
+	since     time.Time    // since when something waits for the database; zero if nothing does
+	failing   bool         // the database has failed, and has stored nothing since
+	confirmed time.Time    // when Kafka last showed the table to be current, or else the program's start
+	doubt     string       // why the table may lack later records; only a confirmation ends it
+	warned    bool         // the log has a failure, but not its end
+}
+
+// show adds the table to /readyz.
+func (st *status) show(health *admin.Health) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	if st.check == nil {
+		st.check = health.Check("table " + st.table)
+	}
+}
+
+// hide notes that there is no such table, which is no lag.
+func (st *status) hide() {
+	st.current(time.Now())
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.check.Remove()
+	st.check = nil
+}
+
+// lacks notes why the table is not whole, or with "" that it is. The program is unready meanwhile, but copies on.
+func (st *status) lacks(reason string) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	if reason == st.gap {
+		return
+	}
+	if reason != "" {
+		st.log.Warn("a table is not whole", "err", reason)
+	}
+	st.gap = reason
+	st.report()
+}
+
+func (st *status) isIncomplete() bool {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	return st.gap != ""
 }
 
 // waits notes that records are about to be stored.
@@ -38,8 +78,8 @@ func (st *status) waits(records []*kgo.Record) {
 	}
 }
 
-// failed reports a failure that will be retried. Only one of the database makes the program unready, since an operator
-// who wants only final counts need not grant the other topics.
+// failed reports a failure that will be retried. A refusal or a failure of the database makes the program unready. An
+// outage of Kafka does not, as in the other programs.
 func (st *status) failed(err error) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
@@ -91,6 +131,8 @@ func (st *status) current(at time.Time) {
 func (st *status) awaitsTopics() {
 	const note = "waiting for a processor to create the topics"
 	st.current(time.Now())
+	st.mu.Lock()
+	defer st.mu.Unlock()
 	st.check.ReadyWith(note)
 	st.awaiting.Do(func() { st.log.Info(note) })
 }
@@ -100,7 +142,11 @@ func (st *status) report() {
 	if st.failing {
 		return
 	}
-	st.check.ReadyWith(st.doubt)
+	if st.gap != "" {
+		st.check.NotReady(st.gap)
+	} else {
+		st.check.ReadyWith(st.doubt)
+	}
 	if st.warned && st.doubt == "" {
 		st.warned = false
 		st.log.Info("a table is no longer held up")

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"distributed-counter/likes"
 )
 
 // layout describes a table. Its keys are the primary key.
@@ -34,11 +36,32 @@ var (
 	}
 )
 
+// allTables are all that the program may create.
+var allTables = []layout{
+	likesTable, offsetsTable, timesTable, progressTable, totals(likes.Topics{}).layout(), viewerLikes("").layout(),
+}
+
+func isOurTable(name string) bool {
+	return slices.ContainsFunc(allTables, func(l layout) bool { return l.name == name })
+}
+
+// tableNames returns the names of all tables as a list of literals.
+func tableNames() string {
+	var list []string
+	for _, l := range allTables {
+		list = append(list, quote(l.name))
+	}
+	return strings.Join(list, ", ")
+}
+
 // index describes an index that only users' queries need.
-type index struct{ name, on string }
+type index struct {
+	name, on  string
+	forRanges bool
+}
 
 // windowIndex serves the queries for all videos of a time, since the primary key begins with the video.
-var windowIndex = index{"likes_size_window_start", "likes (size, window_start)"}
+var windowIndex = index{name: "likes_size_window_start", on: "likes (size, window_start)", forRanges: true}
 
 func (i index) create() string { return "CREATE INDEX IF NOT EXISTS " + i.name + " ON " + i.on + ";" }
 

@@ -115,15 +115,29 @@ INSERT INTO viewer_likes (viewer, video) VALUES ('ann', 'cat');
 			db := mustOpen(t, start(t))
 			mustRun(t, db, firstRelease+laterReleases+rows)
 			mustPrepare(t, db)
+			m := totals(likes.DefaultTopics())
+			if _, err := m.load(t.Context(), db, unwatched()); err != nil {
+				t.Fatal(err)
+			}
+			mustRun(t, db, indented(section(t, "Totals")))
 			var plans string
+			feeds, sorts := 0, regexp.MustCompile(`Sort|TEMP B-TREE`)
 			for _, query := range regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(string(manual), -1) {
 				if len(mustRun(t, db, query[1])) == 0 {
 					t.Errorf("no rows from %s", query[1])
 				}
-				plans += fmt.Sprintln(mustRun(t, db, explain[name]+query[1]))
+				plan := fmt.Sprintln(mustRun(t, db, explain[name]+query[1]))
+				plans += plan
+				if explain[name] == "" || !strings.Contains(query[1], "ORDER BY likes_totals.total") {
+					continue
+				}
+				feeds++
+				if !strings.Contains(plan, m.index.name) || !strings.Contains(plan, "posts_id_text") || sorts.MatchString(plan) {
+					t.Errorf("the feed reads more than its rows:\n%s", plan)
+				}
 			}
 			joinByKey := regexp.MustCompile(`SEARCH likes_totals|likes_totals_pkey`)
-			if explain[name] != "" && (strings.Count(plans, windowIndex.name) != 2 || !joinByKey.MatchString(plans)) {
+			if explain[name] != "" && (feeds != 1 || strings.Count(plans, windowIndex.name) != 2 || !joinByKey.MatchString(plans)) {
 				t.Errorf("an index is not used:\n%s", plans)
 			}
 		})

@@ -14,6 +14,7 @@ func totals(topics likes.Topics) mirror {
 		topic: topics.Live, origin: topics.Aggregations[0], table: "likes_totals", tombstones: 12 * time.Hour,
 		keys:   []column{{"video", "text"}},
 		values: []column{{"total", "bigint"}},
+		index:  &index{name: "likes_totals_total", on: "likes_totals (total)", forRanges: true},
 		row: func(r *kgo.Record, _ int) (key, values []string, err error) {
 			if err := likes.CheckVideoID(r.Key); err != nil {
 				return nil, nil, err

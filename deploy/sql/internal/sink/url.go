@@ -39,7 +39,8 @@ func parseURL(value string) (*database, error) {
 	case strings.HasPrefix(text, "file:"): // the clients read these URLs themselves
 		db := byExtension(text)
 		db.mayQuoteSecret = otherNotation.MatchString(text)
-		_, parameters, _ := strings.Cut(text, "?")
+		path, parameters, _ := strings.Cut(strings.TrimPrefix(text, "file:"), "?")
+		db.files = byExtension(decode(strings.TrimPrefix(path, "//localhost"))).files
 		return db, checkSecrecy(parameters)
 	case fileScheme.MatchString(text):
 		return parseFileURL(text)

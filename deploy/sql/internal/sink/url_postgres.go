@@ -13,7 +13,8 @@ import (
 var keywords = strings.Fields(`host hostaddr port dbname user password passfile service options application_name
 	connect_timeout client_encoding target_session_attrs channel_binding sslmode sslcert sslkey sslrootcert
 	sslpassword sslcertmode sslcrl sslcrldir sslsni sslnegotiation ssl_min_protocol_version ssl_max_protocol_version
-	requiressl requirepeer require_auth gssencmode krbsrvname gsslib gssdelegation`)
+	requiressl requirepeer require_auth gssencmode krbsrvname gsslib gssdelegation
+	keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout`)
 
 // driverParameters tune the pools and sessions of other tools, and psql would refuse them. None concerns security.
 var driverParameters = strings.Fields(`pgbouncer connection_limit pool_timeout socket_timeout statement_cache_size

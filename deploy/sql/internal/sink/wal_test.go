@@ -38,20 +38,9 @@ func TestWriterLocksNoReaderOut(t *testing.T) {
 
 func TestFileOfAnotherProgramKeepsItsMode(t *testing.T) {
 	db := mustOpen(t, inFile(t, "sqlite3", "site.db"))
-	mustRun(t, db, "CREATE TABLE posts (id int);")
+	mustRun(t, db, tables+"CREATE TABLE posts (id int);")
 	mustPrepare(t, db)
 	if mode := mustRun(t, db, "PRAGMA journal_mode;")[0][0]; mode != "delete" {
 		t.Errorf("the mode is %s", mode)
 	}
-}
-
-func TestDeletedFileIsFilledAgain(t *testing.T) {
-	file := inFile(t, "sqlite3", "likes.db")
-	r := newTrial(t, file)
-	r.start(r.sink)
-	r.like()
-	r.endsExact()
-	r.move(file, file+".old")
-	r.like()
-	r.endsExact()
 }
