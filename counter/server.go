@@ -19,9 +19,9 @@ func serverCommand(c *console) *cobra.Command {
 		Use:               "server",
 		Short:             `The inner parts of the command "likes"`,
 		Hidden:            true,
-		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // they need no settings
+		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // most need no settings
 	}
-	cmd.AddCommand(serverSettingsCommand(c), &cobra.Command{
+	cmd.AddCommand(serverSettingsCommand(c), serverBackupCommand(c), &cobra.Command{
 		Use:   "problems",
 		Short: "Print why /health fails",
 		Args:  cobra.NoArgs,

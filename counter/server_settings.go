@@ -26,7 +26,7 @@ var scriptSettings = []struct{ name, fallback, pattern, expected string }{
 	{"LIKES_HOST", "", `((https?://)?[\pL\d.*:_\[\]-]+(,? +|$))+`, "a host name, such as likes.example.com"},
 	{"LIKES_RUNNER", "", `systemd|compose`, "systemd or compose"},
 	{"LIKES_PROXY", "caddy", `caddy|own`, "caddy or own"},
-	{"LIKES_BACKUP_DAYS", "14", `\d{1,9}`, "a number of days"},
+	{"LIKES_BACKUP_DAYS", defaultBackupDays, `\d{1,9}`, "a number of days"},
 	// By a value in checked.env, setup.sh knows that the server does not rely on an earlier default, which was open.
 	{"COUNTER_ANONYMOUS", "auto", `.*`, ""},
 }
@@ -35,8 +35,11 @@ var scriptSettings = []struct{ name, fallback, pattern, expected string }{
 var addressSettings = []struct{ name, pattern, expected string }{
 	{"LIKES_BACKUP_REMOTE", `[^/]*:.*`, "a remote of rclone and a folder, such as store:bucket/likes"},
 	// The path becomes part of a unit of systemd, or of a volume of Compose.
-	{"LIKES_DATABASE_URL", `postgres(ql)?://.*|(/[\w.@+-]+){2,}`,
+	{"LIKES_DATABASE_URL", `postgres(ql)?://.*|[a-z_]+ *=.*|(/[\w.@+-]+){2,}`,
 		"postgres://user:password@host/database, or the absolute path of a SQLite file, with no special characters"},
+	// The options become arguments in a shell, or in Compose.
+	{"LIKES_DATABASE_OPTIONS", `((--pairs|--psql|--group[= ][\w.-]+)( +|$))+`,
+		"some of --pairs, --psql and --group=NAME, with spaces between them"},
 }
 
 func serverSettingsCommand(c *console) *cobra.Command {
@@ -152,6 +155,10 @@ func checkForPrograms(file *envfile.File) error {
 		return err
 	}
 	warnOfDisagreement(file, s)
+	options := file.Get("LIKES_DATABASE_OPTIONS")
+	if file.Get("LIKES_DATABASE_URL").Value != "" && strings.Contains(options.Value, "--pairs") && !s.Pairs().On {
+		file.Warn(options.Line, "LIKES_DATABASE_OPTIONS has --pairs, but without COUNTER_VIEWERS there are none to copy")
+	}
 	if v := s.Pairs(); v.On && !v.Trial && v.Secret == "" {
 		return errors.New("COUNTER_VIEWERS_SECRET is not set: give it a random text of 32 bytes or more")
 	}

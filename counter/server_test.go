@@ -48,6 +48,7 @@ func TestServerSettingsKeepAddressesAsTheyAre(t *testing.T) {
 	for _, line := range []string{
 		`LIKES_BACKUP_REMOTE="Store:Bucket/likes"`, `LIKES_BACKUP_REMOTE=":s3,secret_access_key=Hu/sh:bucket"`,
 		`LIKES_DATABASE_URL="postgres://ann:Hush@db/site?schema=counts"`, `LIKES_DATABASE_URL="/srv/Site/site.db"`,
+		`LIKES_DATABASE_URL="host=db password=Hush"`, `LIKES_DATABASE_OPTIONS="--pairs --psql --group=Reports"`,
 	} {
 		if checked, messages, _ := checkServerFile(t, serverFile(t)+line); messages != "" || !strings.Contains(checked, line) {
 			t.Errorf("%s: got %s%s", line, messages, checked)
@@ -66,6 +67,7 @@ func TestServerSettingsNameTheLine(t *testing.T) {
 			"LIKES_HOST=", "LIKES_HOST=a.example,b.example", "LIKES_PROXY=nginx", "LIKES_BACKUP_DAYS=2 weeks",
 			"LIKES_BACKUP_REMOTE=/mnt/hush", "LIKES_BACKUP_REMOTE=hush",
 			"LIKES_DATABASE_URL=hush.db", "LIKES_DATABASE_URL=mysql://ann:hush@db/site", "LIKES_DATABASE_URL='/srv/a b/hush.db'",
+			"LIKES_DATABASE_OPTIONS=on", "LIKES_DATABASE_OPTIONS='--pairs; hush'",
 			"LIKES_TRUSTED_PROXIES=cdn.example", "LIKES_TRUSTED_PROXIES=0.0.0.0/0"},
 	} {
 		for _, line := range lines {

@@ -63,6 +63,11 @@ services:
     command: /opt/likes/bin/gateway
     environment: {COUNTER_ADMIN_ADDR: "127.0.0.1:9312", GOMEMLIMIT: 256MiB}
 
+  eraser:
+    <<: *program
+    command: /opt/likes/bin/counter eraser
+    environment: {COUNTER_ADMIN_ADDR: "127.0.0.1:9315", GOMEMLIMIT: 200MiB}
+
   health:
     <<: *program
     command: /opt/likes/bin/counter server health 127.0.0.1:9313
@@ -71,13 +76,15 @@ services:
   sql:
     <<: *program
     profiles: [sql]
-    command: /opt/likes/bin/counter-sql
+    command: /opt/likes/bin/counter-sql ${LIKES_DATABASE_OPTIONS:-}
     user: ${LIKES_SQLITE_USER:-$LIKES_USER}
     environment:
       COUNTER_ADMIN_ADDR: "127.0.0.1:9314"
       DATABASE_URL: "${LIKES_DATABASE_URL:-}"
       # With SQLite, the program runs as the site's user, who can read its environment.
       COUNTER_API_KEYS: ""
+      COUNTER_TICKET_SECRET: ""
+      COUNTER_TICKET_SECRET_OLD: ""
       COUNTER_TOKEN_SECRET: ""
       COUNTER_TOKEN_SECOND_SECRET: ""
       COUNTER_VIEWERS_SECRET: ""
@@ -102,7 +109,7 @@ services:
       - /opt/likes/Caddyfile:/opt/likes/Caddyfile:ro
       - /var/lib/likes/caddy:/var/lib/likes/caddy
 
-  # Sleeps until 03:00 UTC, makes a backup, and begins again.
+  # Sleeps until 03:00 UTC, makes a backup, and begins again. "likes backup" runs in this container too.
   backup:
     <<: *program
     command:

@@ -7,9 +7,11 @@ umask 022
 
 usage='Usage: sudo setup.sh [OPTIONS] HOST ORIGINS    the first time
        sudo setup.sh                           to upgrade, or if /etc/likes/settings.env exists
+       sudo setup.sh --settings-of BACKUP      on a new server, with the settings and files of an old one
 
   HOST            the name of this server, such as likes.example.com
   ORIGINS         the sites that show the button, such as https://example.com,https://www.example.com
+  BACKUP          a file likes-….backup.gz, with the other files of that backup beside it
   --compose       run the programs with Docker Compose, instead of systemd
   --behind-proxy  install no Caddy, and print a block for your nginx'
 
@@ -26,6 +28,23 @@ new_settings() {
   # Data that has lost its settings may be from a release that made three partitions.
   [ ! -e /var/lib/likes/kafka/video_clicks_partitioned-2 ] || text=${text//_PARTITIONS=1/_PARTITIONS=3}
   printf '%s\n' "${text//@VIEWERS_SECRET@/$(secret)}"
+}
+
+add_user() {
+  id likes >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/likes --shell /usr/sbin/nologin likes
+}
+
+# take_settings BACKUP puts the settings of a backup in place, and the files that were beside them. It replaces no file.
+take_settings() {
+  local stem=${1%.backup.gz}
+  [ -f "$stem.env" ] || die "There is no file $stem.env. $usage"
+  [ ! -e $settings ] || cmp -s "$stem.env" $settings ||
+    die "This server has other settings. To keep them, run setup.sh without arguments. Otherwise move $settings away."
+  add_user
+  install -d /etc/likes
+  [ ! -e "$stem.files.tar.gz" ] ||
+    tar --extract --gzip --skip-old-files --no-same-permissions --directory /etc/likes <"$stem.files.tar.gz"
+  [ -e $settings ] || install -m 600 "$stem.env" $settings
 }
 
 # need_ports REMEDY PORT… ends the script if one of the ports is taken.
@@ -86,6 +105,11 @@ settings=/etc/likes/settings.env checked=/etc/likes/checked.env
 programs=$here/../..
 [ -f "$programs/processor" ] || programs=$programs/dist
 
+backup=""
+if [[ $# = 2 && $1 = --settings-of ]]; then
+  backup=$2
+  set --
+fi
 runner=systemd proxy=caddy names=()
 for argument; do
   case $argument in
@@ -98,18 +122,21 @@ if [ ${#names[@]} = 2 ]; then
   set -- "${names[@]}"
   [[ $1 =~ ^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+$ ]] || die "$1 is not a host name. $usage"
   [[ ,$2 =~ ^(,https?://[A-Za-z0-9.*:-]+/?)+$ ]] || die "$2 is not a list of origins. $usage"
-elif [ $# != 0 ] || [ ! -e $settings ]; then
+elif [[ $# != 0 || ! -e $settings && -z $backup ]]; then
   die "$usage"
 fi
 [ "$(id -u)" = 0 ] || die "Only root can install the programs. $usage"
 [ -f "$programs/processor" ] || die 'The programs are missing. In a clone, run "make build" first.'
 "$programs/processor" --version >/dev/null || die "The programs in $programs do not run on this server."
 
-# Check everything that can be checked, before anything changes.
+[ -z "$backup" ] || take_settings "$backup"
+
+# Check everything that can be checked, before anything else changes.
 cd /
 if [ -e $settings ]; then text=$(<$settings); else text=$(new_settings "$1" "$2"); fi
 ! was_open || text+=$'\n'COUNTER_ANONYMOUS=open
-values=$("$programs/counter" server settings <<<"$text") || die "Nothing was changed."
+values=$("$programs/counter" server settings <<<"$text") ||
+  die "Nothing was installed. Correct the settings, or put back a file that they name, and run setup.sh again."
 eval "${values//\`/\\\`}" # each value is in double quotes, where only a backtick still needs an escape
 [ $# = 0 ] || [ "${1,,} $2 $runner $proxy" = "$LIKES_HOST ${COUNTER_API_ORIGINS:-} $LIKES_RUNNER $LIKES_PROXY" ] ||
   die "$settings has another host, other origins, runner or proxy. Edit it, and run setup.sh without arguments."
@@ -119,6 +146,8 @@ eval "${values//\`/\\\`}" # each value is in double quotes, where only a backtic
   need_ports "Stop it, or keep it as the proxy: add --behind-proxy, or LIKES_PROXY=own to existing settings." 80 443
 [ -e /opt/likes/likes ] || need_ports "The counter needs that port." 9093 9094 9300 9301 9310 9311 9312
 [[ -e /opt/likes/likes && -e $checked ]] || need_ports "The counter needs that port." 9313
+[[ -e /etc/systemd/system/likes-eraser.service ]] || grep -qs 9315 /opt/likes/compose.yml ||
+  need_ports "The counter needs that port." 9315
 case $LIKES_RUNNER in
   systemd)
     [ ! -e /opt/likes/compose.yml ] || die "This server was set up with Compose. Set LIKES_RUNNER=compose."
@@ -137,7 +166,7 @@ case $LIKES_RUNNER in
     ;;
 esac
 
-id likes >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/likes --shell /usr/sbin/nologin likes
+add_user
 install -d /etc/likes /opt/likes/bin
 [ -e $settings ] || save $settings "$text"
 ! was_open || keep_open

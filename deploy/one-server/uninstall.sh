@@ -19,7 +19,7 @@ if [ -e /opt/likes/compose.yml ]; then
   docker compose --progress quiet --project-name likes down --volumes
 else
   cd /etc/systemd/system
-  units=(likes.target likes-backup.timer likes-{kafka,processor,api,gateway,health,sql,caddy,backup}.service)
+  units=(likes.target likes-backup.timer likes-{kafka,processor,api,gateway,eraser,health,sql,caddy,backup}.service)
   systemctl stop "${units[@]}"
   systemctl --quiet disable likes.target
   rm -rf "${units[@]}" likes-.service.d likes-sql.service.d/sqlite.conf /var/lib/systemd/timers/stamp-likes-backup.timer

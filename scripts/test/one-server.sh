@@ -14,7 +14,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 runner=${1:-systemd} debian=${DEBIAN:-trixie}
 kept=$PWD/dist/one-server # what is fetched or compiled; delete it to take newer packages
-release=82bfbe39 # from which a server is upgraded; setup.sh has to adapt its settings and its Kafka
+stories=${STORIES:-caddy nginx database last-release upgrade}
+# Servers are upgraded from these releases. For the older one, setup.sh has to adapt its settings and its Kafka.
+last=686fcfa2 old=82bfbe39 releases=()
+[[ $stories != *last-release* ]] || releases+=("$last")
+[[ $stories != *upgrade* ]] || releases+=("$old")
 site=http://site.localhost:8080 counter=https://likes.localhost
 export CURL_CA_BUNDLE
 
@@ -27,7 +31,7 @@ compile() {
 
 # prepare fetches all that the servers would fetch. It leaves Debian's packages for setup.sh to install.
 prepare() {
-  local image images mirror
+  local image images mirror release
   [ "$(id -u)" = 0 ] || die "this test boots containers, so it needs root"
   become_root
   type -P mmdebstrap systemd-nspawn mvn chromium curl ss rclone >/dev/null ||
@@ -35,23 +39,24 @@ prepare() {
   need_node
   (cd web && need_packages "the packages that test the page")
   compile . "$kept/programs"
-  if [ ! -e "$kept/$release/programs/counter" ]; then
-    git archive --prefix $release/ $release | tar -x -C "$kept"
+  for release in "${releases[@]}"; do
+    [ ! -e "$kept/$release/programs/counter" ] || continue
+    git archive --prefix "$release/" "$release" | tar -x -C "$kept"
     compile "$kept/$release" programs
-  fi
+  done
   local packages=systemd-sysv,dbus,sudo,curl,ca-certificates fetch=(caddy default-jre-headless maven nginx)
   local tools=(rclone sqlite3 postgresql openssh-server)
   if [ "$runner" = compose ]; then
     packages+=,docker.io fetch=(nginx)
     [ "$debian" = bookworm ] || packages+=,docker-cli
     docker compose version >/dev/null || die "this test needs Docker with its plugin for Compose"
-    mapfile -t images < <(sed -n 's/^ *image: //p' {.,"$kept/$release"}/deploy/one-server/compose.yml)
+    mapfile -t images < <(sed -n 's/^ *image: //p' {.,"$kept"/*}/deploy/one-server/compose.yml 2>/dev/null | sort -u)
     for image in "${images[@]}"; do docker image inspect "$image" >/dev/null || docker pull "$image"; done
     docker save --output "$kept/images.tar" "${images[@]}"
     cp "$(docker info --format '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}')" "$kept/"
   else
     deploy/one-server/fetch-kafka.sh "$kept/kafka"
-    "$kept/$release/deploy/one-server/fetch-kafka.sh" "$kept/$release/kafka"
+    for release in "${releases[@]}"; do "$kept/$release/deploy/one-server/fetch-kafka.sh" "$kept/$release/kafka"; done
   fi
   [ ! -e "$kept/$debian-$runner.tar" ] || return 0
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' | sed -n 1p)
@@ -92,6 +97,7 @@ eventually() {
 
 same() { [ "$2" = "$3" ] || die "$1: got \"$2\", want \"$3\""; }
 refused() { ! "${@:2}" >"$work/try" 2>&1 && grep -q "$1" "$work/try" || die "not refused for \"$1\": $(cat "$work/try")"; }
+refused_by_check() { ! on likes check >"$work/check" 2>&1 && grep "$1" "$work/check"; }
 status() { curl --silent --output /dev/null --write-out '%{http_code}\n' "$@"; }
 healthy() { curl --silent --show-error --fail --output /dev/null $counter/health; }
 
@@ -149,6 +155,15 @@ new_server() {
   fi
 }
 
+# set_up_release RELEASE sets the server up as that release does.
+set_up_release() {
+  say "== Set up $1"
+  cp -r "$kept/$1/programs" "$server/root/old"
+  cp -r "$kept/$1/deploy" "$server/root/old"
+  give_jars "$kept/$1/kafka"
+  on sh -c "cd old && $(block "Set it up" sh)"
+}
+
 # block HEADING LANGUAGE prints the code of a section of the manual, with the names of this test.
 block() {
   local flag=""
@@ -164,6 +179,34 @@ follow() {
   commands=$(block "$1" sh)
   on bash -euo pipefail -c "$commands"
 }
+
+postgres() { on sudo -u postgres env --chdir / psql --quiet --tuples-only --no-align --set ON_ERROR_STOP=1 "$@"; }
+in_postgres() { postgres site --command "$1"; }
+posts="CREATE TABLE posts (id integer PRIMARY KEY, title text); INSERT INTO posts VALUES (1, 'one'), (2, 'two'), (3, 'three')"
+
+# sorted CLIENT ROWS fails unless the guide's query yields these rows. Those of posts without likes do not count.
+sorted() { diff <("$1" "$(block "Counts in your database" sql)" | grep -v '|0$' | xargs) <(echo "$2"); }
+
+liked_by() { diff <(in_postgres "SELECT viewer FROM viewer_likes WHERE video = '$1' ORDER BY 1" | xargs) <(echo "$2"); }
+
+# as_site COMMAND… runs a client of PostgreSQL as the owner of the site's database.
+as_site() { on env PGHOST=127.0.0.1 PGUSER=site PGPASSWORD="$password" "$@"; }
+
+# erases VIDEO has the eraser erase a video, as a site's backend does. It leaves a further key in the settings.
+erases() {
+  local key request=(--json "{\"videos\":[\"$1\"]}" "$counter/api/erasures")
+  say "== Erase a video through the API"
+  key=$(on likes counter key backend --output json)
+  echo "COUNTER_API_KEYS=$(grep -Po '"entry":"\K[^"]*' <<<"$key")" >>"$settings"
+  on likes restart
+  same "a like of the video" "$(like ann "$1")" 202
+  eventually "the video has likes" total_is "$1" '[1-9][0-9]*'
+  same "an erasure without a key" "$(status "${request[@]}")" 401
+  same "an erasure" "$(status --oauth2-bearer "$(grep -Po '"key":"\K[^"]*' <<<"$key")" "${request[@]}")" 202
+  eventually "the video is erased" total_is "$1" 0
+}
+
+total_is() { curl --silent "$counter/totals?id=$1" | grep -E "\"$1\":$2[,}]"; }
 
 # visit ARGUMENT… lets the one guest of this test visit the site: see visit.mjs.
 visit() { node web/browser/visit.mjs "$work/guest.json" $site "$(block "Set it up" html)" "$@"; }
@@ -241,7 +284,7 @@ behind_a_cdn() {
   cat "$work/settings" >"$settings"
 }
 
-for story in ${STORIES:-caddy nginx database upgrade}; do
+for story in $stories; do
   # shellcheck source=/dev/null
   . "scripts/test/one-server/$story.sh"
 done

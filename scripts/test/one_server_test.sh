@@ -146,7 +146,7 @@ back_up() {
   done
   sleep 1 # names have whole seconds
   sed "s|/var/backups/likes|$tmp/server/backups|; s|/var/lib/likes/backup\\b|$tmp/server/state|; s|/etc/likes|$tmp/server|
-    s|/opt/likes/bin|$tmp|; s|/9312|/${gateway_admin#*:}|" $files/backup.sh >"$tmp/server/backup.sh"
+    s|/opt/likes/bin|$tmp|; s|:9312|:${gateway_admin#*:}|" $files/backup.sh >"$tmp/server/backup.sh"
   LIKES_BACKUP_DAYS=010 COUNTER_VIEWERS=off bash "$tmp/server/backup.sh" >"$tmp/server/output" 2>&1 || cat "$tmp/server/output"
   for kind in backup.gz env history.gz; do find "$tmp/server/backups" -name "*.$kind" | wc -l; done | xargs
   grep -hs ^Warning "$tmp"/server/state/{log,new-history} || true
@@ -161,7 +161,7 @@ test_backups_delete_only_what_they_supersede() {
   start_empty standalone
   start_empty gateway
   want "the first backup" "$(back_up 0)" "1 1 1"
-  want "its summary" "$(cat "$tmp/server/output")" "*Pairs: 0. Other likes: 0.*$(echo "$tmp"/server/backups/*.backup.gz)"
+  want "its summary" "$(xargs <"$tmp/server/output")" "*0 pairs*0 other likes*$(echo "$tmp"/server/backups/*.backup.gz)"
   want "the settings' name" "$(basename "$tmp"/server/backups/*.env .env)" "$(basename "$tmp"/server/backups/*.backup.gz .backup.gz)"
   want "the saved settings" "$(cat "$tmp"/server/backups/*.env)" running
   want "after 6 days" "$(back_up 6)" "2 2 2"
@@ -201,15 +201,8 @@ test_a_copy_deletes_only_what_the_backup_has_superseded() {
   want "an emptied folder" "$(back_up 20) $(ls "$store" | wc -l)" "1 1 1 9"
 
   good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
-  mkdir "$tmp/server/bin"
-  ln -s /bin/false "$tmp/server/bin/gzip"
-  PATH=$tmp/server/bin:$PATH back_up 20 >/dev/null
-  want "a new backup that cannot be read" "$(ls "$good" "$tmp/server/state" 2>&1)" "$good*failed*"
-  want "the backup after it" "$(back_up 20)" "1 1 1"
-
-  good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
   LIKES_BACKUP_REMOTE=missing:likes back_up 0 >/dev/null
-  want "a failed copy" "$(cat "$tmp/server/state/failed")" "*Copying*config file*"
+  want "a failed copy" "$(cat "$tmp/server/state/failed")" "*Copying*config file*likes rclone config*"
   start_empty standalone
   want "an emptied fleet" "$(back_up 20)" "3 3 *"
   want "the last good backup" "$(ls "$good" "$tmp/server/state")" "$good*copied?log*"

@@ -40,7 +40,7 @@ func Installed(withDatabase bool) Server {
 	s := Server{
 		Programs: []Program{
 			{"processor", "http://127.0.0.1:9310"}, {api, "http://127.0.0.1:9311"},
-			{gateway, "http://127.0.0.1:9312"},
+			{gateway, "http://127.0.0.1:9312"}, {"eraser", "http://127.0.0.1:9315"},
 		},
 		Folders:      []string{"/var/lib/likes", "/var/lib/likes/kafka", "/var/backups/likes"},
 		FailedBackup: "/var/lib/likes/backup/failed",
@@ -63,7 +63,7 @@ func (s Server) Problems(ctx context.Context) []Problem {
 	var all []Problem
 	for _, p := range s.Programs {
 		if _, err := get(ctx, p.URL+"/readyz"); err != nil {
-			all = append(all, Problem{"the " + p.Name + " is not ready", err.Error()})
+			all = append(all, Problem{"the " + p.Name + " is not ready", err.Error() + "\nSee: sudo likes logs"})
 		}
 		switch p.Name {
 		case api:

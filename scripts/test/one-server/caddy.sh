@@ -158,6 +158,8 @@ password=Hush-$RANDOM
 rclone serve webdav --quiet --config /dev/null --addr 127.0.0.1:18080 --user ann --pass "$password" "$work/store" &
 store=$!
 add_packages rclone
+printf '%s\n' cat dog >"$server/etc/likes/videos.txt"
+echo COUNTER_VIDEOS_FILE=/etc/likes/videos.txt >>"$settings"
 password=wrong add_store likes rclone
 refused Unauthorized follow "Copy the backups"
 refused "No backup was copied" on likes check
@@ -194,18 +196,17 @@ new_server second
 rm -r --one-file-system "${work:?}/first"
 add_packages rclone
 add_store rclone
+old=$(ls "$work"/store/bucket/likes/*)
+xargs touch --date "20 days ago" <<<"$old"
 follow "Restore on a new server"
 eventually "the new server is healthy" healthy
+same "the restored list" "$(on sudo -u likes xargs -a /etc/likes/videos.txt) $(like ann eel)" "cat dog 404"
 same "the restored likes" "$(state)" "$before"
 minutes_have 3
 same "a token of the old server" "$(like ann cat)" 202
 visit "true 3" "false 2"
 
 say "== The new server deletes nothing of the old one"
-old=$(ls "$work"/store/bucket/likes/*)
-xargs touch --date "20 days ago" <<<"$old"
-refused "No backup was copied" on likes check
-add_store likes rclone
 nightly
 same "the old server's files in the store" "$(xargs ls <<<"$old")" "$old"
 on likes counter check-backup - <"$(find "$work/store" -name '*.backup.gz' | sort | tail -n 1)"

@@ -1,13 +1,11 @@
 # shellcheck shell=bash
-# A story of one-server.sh: a server puts its counts into the site's PostgreSQL, and then into its SQLite file.
+# A story of one-server.sh: a server puts its counts into the site's PostgreSQL, and then into a SQLite file.
 # It also lets another machine read Kafka.
 # Needs Linux.
-postgres() { on sudo -u postgres env --chdir / psql --quiet --tuples-only --no-align --set ON_ERROR_STOP=1 "$@"; }
-in_postgres() { postgres site --command "$1"; }
-in_sqlite() { on sudo -u site sqlite3 -init /dev/null -cmd '.timeout 9000' /home/site/data/site.db "$1"; }
-
-# sorted CLIENT ROWS fails unless the guide's query yields these rows.
-sorted() { diff <("$1" "$(block "Counts in your database" sql)" | xargs) <(echo "$2"); }
+in_sqlite() {
+  on sudo -u site sqlite3 -init /dev/null -cmd '.timeout 9000' /home/site/data/site.db \
+    "ATTACH '/home/site/data/likes.db' AS counts; $1"
+}
 
 use_database() {
   sed -i /^LIKES_DATABASE_URL=/d "$settings"
@@ -15,7 +13,6 @@ use_database() {
   on likes restart
 }
 
-posts="CREATE TABLE posts (id integer PRIMARY KEY, title text); INSERT INTO posts VALUES (1, 'one'), (2, 'two'), (3, 'three')"
 password='Hush$'$RANDOM
 new_server site
 add_packages postgresql sqlite3 openssh-server
@@ -26,12 +23,14 @@ tokens[cyd]=$(on likes counter token cyd)
 same "the first likes" "$(like ann 2) $(like bob 2) $(like ann 3)" "202 202 202"
 
 say "== PostgreSQL"
-postgres --command "CREATE ROLE counter LOGIN PASSWORD '$password'" --command "CREATE DATABASE site"
-in_postgres "$posts; GRANT USAGE, CREATE ON SCHEMA public TO counter"
-use_database "postgres://counter:${password}x@127.0.0.1/site"
+postgres --command "CREATE ROLE site LOGIN PASSWORD '$password'" --command "CREATE DATABASE site OWNER site"
+as_site psql --quiet --command "$posts"
+use_database "postgres://site:${password}x@127.0.0.1/site"
 refused "SQL sink is not ready" on likes check
-keeping_kafka use_database "postgres://counter:$password@127.0.0.1/site"
-eventually "the posts are sorted" sorted in_postgres "two|2 three|1 one|0"
+keeping_kafka use_database "postgres://site:$password@127.0.0.1/site"
+eventually "the posts are sorted" sorted in_postgres "two|2 three|1"
+eventually "the site knows who likes a post" liked_by 2 "ann bob"
+as_site pg_dump --format custom --file site.dump
 eventually "the check passes" on likes check
 same "the password in processes and logs" \
   "$({ on sh -c 'cat /proc/[0-9]*/cmdline' | tr '\0' ' '; on systemctl show --property Exec{Start,Condition} likes-sql; logs; } 2>&1 | grep -cF "$password")" 0
@@ -43,25 +42,33 @@ same "a like meanwhile" "$(like ann 1)" 202
 refused "SQL sink is not ready" on likes check
 on systemctl start postgresql
 same "a further like" "$(like bob 1) $(like ann 3 --request DELETE) $(like bob 2 --request DELETE)" "202 202 202"
-eventually "the posts are sorted again" sorted in_postgres "one|2 two|1 three|0"
+eventually "the posts are sorted again" sorted in_postgres "one|2 two|1"
 eventually "the check passes" on likes check
 
-say "== The tables are newer than a restored backup"
-on likes counter backup old.backup
-same "likes after the backup" "$(like ann 3) $(like bob 3) $(like cyd 3)" "202 202 202"
+say "== The site restores an older dump"
+as_site pg_restore --clean --single-transaction --dbname site site.dump
+eventually "the table has caught up" sorted in_postgres "one|2 two|1"
+eventually "the check passes" on likes check
+
+say "== The tables are newer than any backup"
+same "further likes" "$(like ann 3) $(like bob 3) $(like cyd 3)" "202 202 202"
 eventually "the table has them" sorted in_postgres "three|3 one|2 two|1"
+eventually "the table has their viewers" liked_by 3 "ann bob cyd"
+before=$(state)
 on sh -ec 'likes stop; rm -r /var/lib/likes/kafka/* /var/lib/likes/processor/* /var/lib/likes/gateway/*; likes start'
-on likes counter restore --yes old.backup
-eventually "the sink refuses" sh -c "! curl --silent --fail $counter/health"
-refused "SQL sink is not ready" on likes check
+eventually "the sink refuses" refused_by_check "last copy of some likes"
+same "/health while the sink refuses" "$(for _ in {1..100}; do status $counter/health; sleep 0.1; done | sort -u)" 503
 sorted in_postgres "three|3 one|2 two|1"
-postgres site --csv --command 'SELECT video, total FROM likes_totals' | sed 1ivideo,total >"$server/root/totals.csv"
-on likes counter import --yes --exact-ids --set --only-raise totals.csv
+follow "Restore from your database"
 in_postgres "DELETE FROM likes_progress"
 eventually "the check passes" on likes check
-same "the raised total" "$(curl --silent "$counter/totals?id=3" | grep -o '"3":[0-9]*')" '"3":3'
-on likes counter erase --yes 3
-eventually "the table follows the new fleet" sorted in_postgres "one|2 two|1 three|0"
+same "the restored likes" "$(state)" "$before"
+same "a second click" "$(like cyd 3)" 202
+on likes counter audit --viewers
+same "the likes after a second click" "$(state)" "$before"
+erases 3
+eventually "the table follows the new fleet" sorted in_postgres "one|2 two|1"
+eventually "the table has lost the video's viewers" liked_by 3 ""
 
 say "== Read Kafka from another machine"
 on sh -ec 'useradd -m -p "*" reader; mkdir -p /home/reader/.ssh /run/sshd .ssh; ssh-keygen -q -N "" -f .ssh/id_rsa -t rsa'
@@ -81,19 +88,20 @@ printf '%s\n' 'StrictHostKeyChecking no' 'ProxyCommand nsenter --net=/proc/1/ns/
 
 say "== SQLite"
 on useradd --create-home site
-use_database /home/site/data/site.db
+use_database /home/site/data/likes.db
 refused "SQL sink is not ready" on likes check
 on sudo -u site mkdir -m 700 /home/site/data
-in_sqlite "PRAGMA journal_mode = WAL; $posts" >/dev/null
+on sudo -u site sqlite3 -init /dev/null /home/site/data/site.db "$posts"
 on likes restart
-eventually "the posts are sorted" sorted in_sqlite "one|2 two|1 three|0"
+eventually "the posts are sorted" sorted in_sqlite "one|2 two|1"
 same "files of other users" "$(on find /home/site/data ! -user site)" ""
+same "the pairs as CSV" "$(on likes csv viewer_likes | cut -d , -f 1,2 | sort | xargs)" "ann,1 ann,2 bob,1 viewer,video"
 in_sqlite "DELETE FROM posts WHERE id = 3"
 power_off
 boot
 eventually "the server is healthy again" healthy
 same "a like after the reboot" "$(like ann 2 --request DELETE)" 202
-eventually "the posts are sorted again" sorted in_sqlite "one|2 two|0"
+eventually "the posts are sorted again" sorted in_sqlite "one|2"
 
 say "== A file of root"
 on sh -ec 'likes stop; chown -R root: /home/site/data; likes start'

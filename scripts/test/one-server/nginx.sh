@@ -29,6 +29,7 @@ visit "false 0" "true 1"
 sign_in
 same "an id with slashes" "$(like ann %2Fblog%2Fa%2F)" 202
 same "a WebSocket" "$(websocket)" 101
+erases doomed
 behind_a_cdn
 on systemctl stop nginx
 refused "Visitors cannot reach" on likes check

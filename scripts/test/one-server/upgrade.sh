@@ -2,11 +2,7 @@
 # A story of one-server.sh: a server of an earlier release, with settings of its owner, is upgraded.
 # Needs Linux.
 new_server old
-say "== Set up $release"
-cp -r "$kept/$release/programs" "$server/root/old"
-cp -r "$kept/$release/deploy" "$server/root/old"
-give_jars "$kept/$release/kafka"
-on sh -c "cd old && $(block "Set it up" sh)"
+set_up_release "$old"
 
 # systemd and Compose read most of these differently.
 cat >>"$settings" <<'END'
