@@ -64,9 +64,9 @@ func TestRoleWithPassword(t *testing.T) {
 	must(owner, "CREATE ROLE anon; GRANT USAGE ON SCHEMA public TO anon;"+
 		"ALTER DEFAULT PRIVILEGES FOR ROLE counter GRANT SELECT ON TABLES TO anon;"+
 		strings.Join(regexp.MustCompile(`(?m)^    .*SCHEMA counts.*;$`).FindAllString(string(manual), -1), ""))
-	pairs := viewerLikes("viewer_likes")
 	for _, schema := range []string{"public", "counts"} {
 		db := as("user=counter password=se@cret dbname=postgres host=" + folder + " schema=" + schema)
+		pairs := viewerLikes("viewer_likes")
 		if _, err := pairs.load(t.Context(), db, unwatched()); err != nil {
 			t.Fatal(err)
 		}
