@@ -83,8 +83,6 @@ services:
       DATABASE_URL: "${LIKES_DATABASE_URL:-}"
       # With SQLite, the program runs as the site's user, who can read its environment.
       COUNTER_API_KEYS: ""
-      COUNTER_TICKET_SECRET: ""
-      COUNTER_TICKET_SECRET_OLD: ""
       COUNTER_TOKEN_SECRET: ""
       COUNTER_TOKEN_SECOND_SECRET: ""
       COUNTER_VIEWERS_SECRET: ""
