@@ -145,7 +145,7 @@ back_up() {
     [ ! -e "$file" ] || touch --reference "$file" --date "-$1 days" "$file"
   done
   sleep 1 # names have whole seconds
-  sed "s|/var/backups/likes|$tmp/server/backups|; s|/var/lib/likes/backup\\b|$tmp/server/state|; s|/etc/likes|$tmp/server|
+  sed "s|/var/backups/likes|$tmp/server/backups|; s|/var/lib/likes/backup\\b|$tmp/server/state|; s|/etc/likes|$tmp/server/etc|
     s|/opt/likes/bin|$tmp|; s|:9312|:${gateway_admin#*:}|" $files/backup.sh >"$tmp/server/backup.sh"
   LIKES_BACKUP_DAYS=010 COUNTER_VIEWERS=off bash "$tmp/server/backup.sh" >"$tmp/server/output" 2>&1 || cat "$tmp/server/output"
   for kind in backup.gz env history.gz; do find "$tmp/server/backups" -name "*.$kind" | wc -l; done | xargs
@@ -155,9 +155,9 @@ back_up() {
 test_backups_delete_only_what_they_supersede() {
   local RUN=$tmp/run gateway_admin good
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
-  mkdir -p "$tmp"/server/{backups,state}
-  echo running >"$tmp/server/accepted.env"
-  echo edited >"$tmp/server/settings.env"
+  mkdir -p "$tmp"/server/{backups,state,etc}
+  echo running >"$tmp/server/etc/accepted.env"
+  echo edited >"$tmp/server/etc/settings.env"
   start_empty standalone
   start_empty gateway
   want "the first backup" "$(back_up 0)" "1 1 1"
@@ -184,8 +184,8 @@ test_a_copy_deletes_only_what_the_backup_has_superseded() {
   local RUN=$tmp/run gateway_admin good store=$tmp/store
   local -x LIKES_BACKUP_REMOTE=elsewhere:$store
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
-  mkdir -p "$tmp"/server/{backups,state}
-  echo running >"$tmp/server/accepted.env"
+  mkdir -p "$tmp"/server/{backups,state,etc}
+  echo running >"$tmp/server/etc/accepted.env"
   printf '[elsewhere]\ntype = local\n' >"$tmp/server/state/rclone.conf"
   start_empty standalone
   start_empty gateway
