@@ -158,8 +158,9 @@ password=Hush-$RANDOM
 rclone serve webdav --quiet --config /dev/null --addr 127.0.0.1:18080 --user ann --pass "$password" "$work/store" &
 store=$!
 add_packages rclone
-printf '%s\n' cat dog >"$server/etc/likes/videos.txt"
-echo COUNTER_VIDEOS_FILE=/etc/likes/videos.txt >>"$settings"
+videos='[{"unique_identifier":"cat","title":"Cat"},{"unique_identifier":"dog","title":"Dog"}]'
+echo "$videos" >"$server/etc/likes/videos.json"
+printf '%s\n' COUNTER_VIDEOS_FILE=/etc/likes/videos.json COUNTER_LISTED_ONLY=on >>"$settings"
 password=wrong add_store likes rclone
 refused Unauthorized follow "Copy the backups"
 refused "No backup was copied" on likes check
@@ -200,7 +201,7 @@ old=$(ls "$work"/store/bucket/likes/*)
 xargs touch --date "20 days ago" <<<"$old"
 follow "Restore on a new server"
 eventually "the new server is healthy" healthy
-same "the restored list" "$(on sudo -u likes xargs -a /etc/likes/videos.txt) $(like ann eel)" "cat dog 404"
+same "the restored list" "$(on sudo -u likes cat /etc/likes/videos.json) $(like ann eel)" "$videos 404"
 same "the restored likes" "$(state)" "$before"
 minutes_have 3
 same "a token of the old server" "$(like ann cat)" 202
