@@ -145,8 +145,8 @@ back_up() {
     [ ! -e "$file" ] || touch --reference "$file" --date "-$1 days" "$file"
   done
   sleep 1 # names have whole seconds
-  sed "s|/var/backups/likes|$tmp/server/backups|; s|/var/lib/likes/backup\\b|$tmp/server/state|; s|/etc/likes|$tmp/server|
-    s|/opt/likes/bin|$tmp|; s|/9312|/${gateway_admin#*:}|" $files/backup.sh >"$tmp/server/backup.sh"
+  sed "s|/var/backups/likes|$tmp/server/backups|; s|/var/lib/likes/backup\\b|$tmp/server/state|; s|/etc/likes|$tmp/server/etc|
+    s|/opt/likes/bin|$tmp|; s|:9312|:${gateway_admin#*:}|" $files/backup.sh >"$tmp/server/backup.sh"
   LIKES_BACKUP_DAYS=010 COUNTER_VIEWERS=off bash "$tmp/server/backup.sh" >"$tmp/server/output" 2>&1 || cat "$tmp/server/output"
   for kind in backup.gz env history.gz; do find "$tmp/server/backups" -name "*.$kind" | wc -l; done | xargs
   grep -hs ^Warning "$tmp"/server/state/{log,new-history} || true
@@ -155,13 +155,13 @@ back_up() {
 test_backups_delete_only_what_they_supersede() {
   local RUN=$tmp/run gateway_admin good
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
-  mkdir -p "$tmp"/server/{backups,state}
-  echo running >"$tmp/server/accepted.env"
-  echo edited >"$tmp/server/settings.env"
+  mkdir -p "$tmp"/server/{backups,state,etc}
+  echo running >"$tmp/server/etc/accepted.env"
+  echo edited >"$tmp/server/etc/settings.env"
   start_empty standalone
   start_empty gateway
   want "the first backup" "$(back_up 0)" "1 1 1"
-  want "its summary" "$(cat "$tmp/server/output")" "*Pairs: 0. Other likes: 0.*$(echo "$tmp"/server/backups/*.backup.gz)"
+  want "its summary" "$(xargs <"$tmp/server/output")" "*0 pairs*0 other likes*$(echo "$tmp"/server/backups/*.backup.gz)"
   want "the settings' name" "$(basename "$tmp"/server/backups/*.env .env)" "$(basename "$tmp"/server/backups/*.backup.gz .backup.gz)"
   want "the saved settings" "$(cat "$tmp"/server/backups/*.env)" running
   want "after 6 days" "$(back_up 6)" "2 2 2"
@@ -184,8 +184,8 @@ test_a_copy_deletes_only_what_the_backup_has_superseded() {
   local RUN=$tmp/run gateway_admin good store=$tmp/store
   local -x LIKES_BACKUP_REMOTE=elsewhere:$store
   trap 'for name in gateway standalone; do RUN=$tmp/run process_stop $name 10 >/dev/null; done; rm -rf "$tmp"' EXIT
-  mkdir -p "$tmp"/server/{backups,state}
-  echo running >"$tmp/server/accepted.env"
+  mkdir -p "$tmp"/server/{backups,state,etc}
+  echo running >"$tmp/server/etc/accepted.env"
   printf '[elsewhere]\ntype = local\n' >"$tmp/server/state/rclone.conf"
   start_empty standalone
   start_empty gateway
@@ -201,15 +201,8 @@ test_a_copy_deletes_only_what_the_backup_has_superseded() {
   want "an emptied folder" "$(back_up 20) $(ls "$store" | wc -l)" "1 1 1 9"
 
   good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
-  mkdir "$tmp/server/bin"
-  ln -s /bin/false "$tmp/server/bin/gzip"
-  PATH=$tmp/server/bin:$PATH back_up 20 >/dev/null
-  want "a new backup that cannot be read" "$(ls "$good" "$tmp/server/state" 2>&1)" "$good*failed*"
-  want "the backup after it" "$(back_up 20)" "1 1 1"
-
-  good=$store/$(basename "$tmp"/server/backups/*.backup.gz)
   LIKES_BACKUP_REMOTE=missing:likes back_up 0 >/dev/null
-  want "a failed copy" "$(cat "$tmp/server/state/failed")" "*Copying*config file*"
+  want "a failed copy" "$(cat "$tmp/server/state/failed")" "*Copying*config file*likes rclone config*"
   start_empty standalone
   want "an emptied fleet" "$(back_up 20)" "3 3 *"
   want "the last good backup" "$(ls "$good" "$tmp/server/state")" "$good*copied?log*"

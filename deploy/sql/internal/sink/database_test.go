@@ -42,7 +42,7 @@ func TestRoleWithPassword(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, grant, _ := strings.Cut(string(manual), "    GRANT ")
+	_, grant, _ := strings.Cut(section(t, "A role of its own"), "    GRANT ")
 	grant, _, _ = strings.Cut(grant, "\n")
 	must(owner, "GRANT "+grant)
 
@@ -64,9 +64,9 @@ func TestRoleWithPassword(t *testing.T) {
 	must(owner, "CREATE ROLE anon; GRANT USAGE ON SCHEMA public TO anon;"+
 		"ALTER DEFAULT PRIVILEGES FOR ROLE counter GRANT SELECT ON TABLES TO anon;"+
 		strings.Join(regexp.MustCompile(`(?m)^    .*SCHEMA counts.*;$`).FindAllString(string(manual), -1), ""))
-	pairs := viewerLikes("viewer_likes")
 	for _, schema := range []string{"public", "counts"} {
 		db := as("user=counter password=se@cret dbname=postgres host=" + folder + " schema=" + schema)
+		pairs := viewerLikes("viewer_likes")
 		if _, err := pairs.load(t.Context(), db, unwatched()); err != nil {
 			t.Fatal(err)
 		}
