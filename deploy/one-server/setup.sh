@@ -200,7 +200,7 @@ certificate="Caddy has its certificate"
 cat <<END
 The counter runs. Its settings and secrets are in $settings. Add a button to your pages:
 
-    <script type="module" async src="https://$LIKES_HOST/like-button.js"></script>
+    <script type="module" async src="https://$LIKES_HOST/like-button.js" onerror="setTimeout(() => import(src + '?' + Date.now()).catch(onerror), 10000)"></script>
     <style>like-button { display: inline-flex; align-items: center; vertical-align: middle; min-width: 11em; min-height: 2.5em }</style>
     <like-button video="cat"></like-button>
 

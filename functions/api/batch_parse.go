@@ -75,9 +75,14 @@ func decodeJSON(body []byte) ([]byte, error) {
 	if utf8.Valid(body) && rawjson.Valid(body) {
 		return body, nil
 	}
+	wasUTF8 := utf8.Valid(body)
 	body, err := io.ReadAll(text.NewReader(bytes.NewReader(body)))
 	if err != nil {
 		return nil, fmt.Errorf("the body is not UTF-8: %w", err)
+	}
+	// UTF-16's decoder writes it for half of a character, so two ids could become one. A body has no other free text.
+	if !wasUTF8 && bytes.ContainsRune(body, utf8.RuneError) {
+		return nil, errors.New("an id has U+FFFD, or half of a character; if that is meant, send UTF-8")
 	}
 	if err := rawjson.SyntaxError(body); err != nil {
 		return nil, fmt.Errorf("the body is not JSON: %w", err)

@@ -127,6 +127,7 @@ func TestBadBatches(t *testing.T) {
 		{"the line of a bad byte", "{\"likes\":[\r\n{\"video\":\"caf\xe9\"}]}", 400, "line 2: the byte 0xE9", nil},
 		{"the line of a comma", "{\"likes\":[\n" + good + ",\n]}", 400, "line 3: an extra comma", nil},
 		{"the line of an item", inUTF16("{\"likes\":[\n" + good + ",\n{}]}"), 400, "line 3: empty video id", []int{1}},
+		{"U+FFFD in UTF-16", inUTF16("{\"likes\":[" + good + ",{\"video\":\"caf\ufffd\"}]}"), 400, "U+FFFD", nil},
 		{"ids that are not integers", `{"likes":[{"video":1e3},{"video":1.5},{"video":1.0}]}`, 400, "in quotes", []int{0, 1, 2}},
 		{"an array", `[` + good + `]`, 400, "not an object", nil},
 		{"null", `null`, 400, "not an object", nil},
