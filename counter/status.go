@@ -123,8 +123,8 @@ func statusLines(st *status.Status, s terminal.Screen) []string {
 		lines = append(lines, "", "pairs of viewer and video: "+thousands(st.Viewers.Pairs))
 	}
 	if e := st.Erasures; e != nil && e.Videos > 0 {
-		lines = append(lines, "",
-			fmt.Sprintf("videos that wait for erasure: %s, since %s", thousands(int64(e.Videos)), timeAndAge(e.Since, st.At)))
+		waiting := thousands(int64(e.Videos)) + ", since " + timeAndAge(e.Since, st.At)
+		lines = append(lines, "", "videos that wait for erasure: "+waiting)
 	}
 	return lines
 }

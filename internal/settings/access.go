@@ -18,8 +18,9 @@ import (
 func (s Settings) Auth(log *slog.Logger) auth.Config {
 	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
 		Keys: s.TokenKeys, Secret: s.TokenSecret, Anonymous: auth.Anonymous(s.Anonymous), Log: log,
-		Trial: s.TrialAsked, TrialAnyPeer: s.TrialAnyPeer, TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
-		Viewer: s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
+		Trial: s.TrialAsked, TrialAnyPeer: s.TrialAnyPeer,
+		TrialOrigins: slices.Concat(s.API.Origins, s.Gateway.Origins),
+		Viewer:       s.TokenViewer, SecondSecret: s.TokenSecondSecret, SecretIssuer: s.TokenSecretIssuer,
 		Guests: s.Guests, GuestsPerHour: s.GuestsPerHour}
 	if s.TokenSecretID != "" {
 		cfg.ReadSecret = func(ctx context.Context) (string, error) {
