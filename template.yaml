@@ -609,13 +609,13 @@ Resources:
                   Action: ["kafka-cluster:DescribeTopic", "kafka-cluster:WriteData"]
                   # The topics of …:cluster/NAME/ID have the ARNs …:topic/NAME/ID/TOPIC.
                   Resource: !Sub
-                    - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}
+                    - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}-erasures
                     - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
                       Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
                 - Effect: Allow
                   Action: ["kafka-cluster:DescribeTopic", "kafka-cluster:WriteData"]
                   Resource: !Sub
-                    - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}-erasures
+                    - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}
                     - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
                       Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
                 - !If

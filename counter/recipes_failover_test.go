@@ -197,7 +197,8 @@ func (r *running) runPrograms(ctx context.Context, more func(context.Context, *p
 	if err != nil {
 		return err
 	}
-	s.Viewers.Standalone, s.Viewers.Secret = true, strings.Repeat("s", 32) // anybody may name any viewer
+	s.Viewers.Standalone, s.Viewers.Secret = true, strings.Repeat("s", 32)
+	s.TrialAsked = true // the test may name any viewer
 	s.Replication, s.ShortInterval = 1, 0
 	log := slog.New(slog.NewTextHandler(r.t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))
 	return fleettest.RunProcessor(ctx, s, log, more)

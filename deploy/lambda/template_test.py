@@ -284,7 +284,7 @@ class Template(unittest.TestCase):
         variables = off.function()["Environment"]["Variables"]
         self.assertEqual([variables["COUNTER_VIEWERS"], variables["MODE"]], ["off", "prod"])
         self.assertEqual(on.function()["Environment"]["Variables"], variables | {"COUNTER_VIEWERS": "on"})
-        always = ["video_clicks_ingestion", "video_clicks_ingestion-erasures"]
+        always = ["video_clicks_ingestion-erasures", "video_clicks_ingestion"]
         for stack, topics in (off, always), (on, [*always, "viewer_intents"]):
             granted = re.findall(r'"arn:aws:kafka:eu-central-1:1:topic/likes/a/staging\.([\w-]+)"', json.dumps(stack.of_type("AWS::IAM::Role")))
             self.assertEqual(granted, topics)
