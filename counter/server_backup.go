@@ -38,7 +38,9 @@ func serverBackupCommand(c *console) *cobra.Command {
 				return c.saveServersLikes(ctx, job.Folder)
 			}
 			if c.settings.GatewayFolder() != "" && c.settings.GatewayHistoryMiB > 0 {
-				job.SaveHistory = func(ctx context.Context, path string) error { return historycopy.Save(ctx, args[3], path) }
+				job.SaveHistory = func(ctx context.Context, path string) error {
+					return historycopy.Save(ctx, args[3], path)
+				}
 			}
 			return job.Run(cmd.Context())
 		},

@@ -32,8 +32,7 @@ func (j *Job) saveSettings(stem string) error {
 	if err != nil {
 		return err
 	}
-	folder := os.DirFS(j.Settings)
-	names, err := ownersFiles(folder)
+	names, err := ownersFiles(os.DirFS(j.Settings))
 	if err != nil || len(names) == 0 {
 		return err
 	}
@@ -41,7 +40,7 @@ func (j *Job) saveSettings(stem string) error {
 		packed := gzip.NewWriter(w)
 		archive := tar.NewWriter(packed)
 		for _, name := range names {
-			if err := addFile(archive, folder, name); err != nil {
+			if err := addFile(archive, j.Settings, name); err != nil {
 				return err
 			}
 		}
@@ -75,8 +74,8 @@ func isReadable(folder fs.FS, name string) bool {
 }
 
 // addFile adds a file, or the one that a link leads to, so that the user likes can read it on another server too.
-func addFile(archive *tar.Writer, folder fs.FS, name string) error {
-	f, err := folder.Open(name)
+func addFile(archive *tar.Writer, folder, name string) error {
+	f, err := os.Open(filepath.Join(folder, name))
 	if err != nil {
 		return err
 	}

@@ -81,8 +81,8 @@ func (m *mirror) isAbsent(ctx context.Context, db *database, st *status) (bool, 
 	return err == nil && len(ours) == 0, err
 }
 
-// load creates the mirror's tables the first time, if they are missing, and returns its progress. That of an empty table
-// fits no topic, since somebody may have dropped or emptied the table.
+// load creates the mirror's tables the first time, if they are missing, and returns its progress. That of an empty
+// table fits no topic, since somebody may have dropped or emptied the table.
 func (m *mirror) load(ctx context.Context, db *database, st *status) (progress, error) {
 	missing, err := db.missingTables(ctx, st, m.layout(), progressTable)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"distributed-counter/internal/kafka/follow"
 )
 
-// nothingRead is the time in likes_offset_times of a partition from which no record was read yet. Every record is later.
+// nothingRead is the time in likes_offset_times of a partition that has not been read yet. Every record is later.
 const nothingRead = 1
 
 // storedOffset is what the database has stored for a partition of final counts.
@@ -69,7 +69,8 @@ func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
 	if len(begun) == 0 {
 		return from, nil
 	}
-	work := slices.Concat(m.guard(), offsetsTable.upsert(partitionRows(begun)), timesTable.upsert(partitionRows(unread)))
+	work := slices.Concat(m.guard(),
+		offsetsTable.upsert(partitionRows(begun)), timesTable.upsert(partitionRows(unread)))
 	if missed {
 		work = append(work, verbatim(addNote(gap, time.Now().UnixMilli()))...)
 	}

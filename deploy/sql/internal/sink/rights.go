@@ -15,7 +15,8 @@ UNION SELECT roleid FROM pg_auth_members JOIN pg_roles r ON r.oid = member WHERE
 // anybody write to it.
 const revokeFromVisitors = `DO $$ DECLARE other text; BEGIN
 FOR other IN SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
-FROM pg_class, aclexplode(relacl) WHERE oid = '%s'::regclass AND grantee <> relowner AND grantee IN (` + visitorsRoles + `)
+FROM pg_class, aclexplode(relacl) WHERE oid = '%s'::regclass AND grantee <> relowner
+AND grantee IN (` + visitorsRoles + `)
 LOOP EXECUTE 'REVOKE ALL ON %[1]s FROM ' || other; END LOOP; END $$;
 `
 
