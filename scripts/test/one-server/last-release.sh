@@ -4,7 +4,7 @@
 password=Hush-$RANDOM
 new_server last
 add_packages postgresql rclone openssh-server
-set_up_release "$last"
+set_up_release "$last_release"
 eventually "the server is healthy" healthy
 sign_in
 same "the first likes" "$(like ann 2) $(like bob 2) $(like ann 3)" "202 202 202"

@@ -2,7 +2,7 @@
 # A story of one-server.sh: a server of an earlier release, with settings of its owner, is upgraded.
 # Needs Linux.
 new_server old
-set_up_release "$old"
+set_up_release "$old_release"
 
 # systemd and Compose read most of these differently.
 cat >>"$settings" <<'END'
