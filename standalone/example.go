@@ -25,16 +25,24 @@ func curl(s settings.Settings, p stack.Place) string {
 	video, access := exampleVideo(s, p), s.Auth(nil)
 	_, cannotSign := access.Sign("ann", time.Now())
 	viewers := s.Pairs().On && !access.ClosesViewers()
+	var ticket string
+	if s.TicketSecret != "" {
+		id, _ := url.QueryUnescape(video)
+		if id != video { // a shell might not read it as one word
+			id, video = "$VIDEO", "$VIDEO"
+		}
+		ticket = fmt.Sprintf("'?ticket='$(%s ticket %s)", counter(os.Args[0]), id)
+	}
 	switch {
 	case auth.Anonymous(s.Anonymous) != auth.Off:
-		return fmt.Sprintf("curl -X POST %s/videos/%s/likes", api, video)
+		return fmt.Sprintf("curl -X POST %s/videos/%s/likes%s", api, video, ticket)
 	case viewers && cannotSign == nil:
-		return fmt.Sprintf("curl -X PUT --oauth2-bearer $(%s token ann) %s/viewers/me/likes/%s",
-			counter(os.Args[0]), api, video)
+		return fmt.Sprintf("curl -X PUT --oauth2-bearer $(%s token ann) %s/viewers/me/likes/%s%s",
+			counter(os.Args[0]), api, video, ticket)
 	case len(s.APIKeys) > 0:
 		return fmt.Sprintf("curl -X POST --oauth2-bearer $KEY %s/videos/%s/likes", api, video)
 	case viewers:
-		return fmt.Sprintf("curl -X PUT --oauth2-bearer $TOKEN %s/viewers/me/likes/%s", api, video)
+		return fmt.Sprintf("curl -X PUT --oauth2-bearer $TOKEN %s/viewers/me/likes/%s%s", api, video, ticket)
 	}
 	return "nobody can, since COUNTER_ANONYMOUS is off: set COUNTER_API_KEYS"
 }

@@ -67,6 +67,8 @@ func TestExamplesRunAsPrinted(t *testing.T) {
 		"tokens": {"COUNTER_ANONYMOUS=off" + tokens, "TOKEN=$(" + program.Shared(t, "./counter") + "/counter token bob)", 16},
 		"guests": {"COUNTER_ANONYMOUS=off COUNTER_GUESTS=on COUNTER_LISTINGS=private" + secret,
 			`TOKEN=$(command curl -s -X POST $COUNTER_API_ADDR/guests | cut -d'"' -f4)`, 16},
+		"tickets": {"COUNTER_ANONYMOUS=single COUNTER_VIEWERS=off COUNTER_TICKET_FOR=likes COUNTER_TICKET_SECRET=" +
+			strings.Repeat("t", 32) + keys, "KEY=" + key, 20},
 		"listed": {"COUNTER_ANONYMOUS=single COUNTER_LISTED_ONLY=on COUNTER_VIEWERS=off" + keys,
 			"VIDEO=00000000-0000-4000-8000-000000000001 KEY=" + key, 20},
 	} {

@@ -34,7 +34,9 @@ type subject int
 const (
 	ofNothing subject = iota
 	ofCount
-	ofState // whether the video is liked afterwards
+	ofState    // whether the video is liked afterwards
+	ofOpposite // whether it is not
+	ofTitle    // people's text, which may be any word
 	ofKey
 	ofMethod
 	ofVideo
@@ -46,11 +48,19 @@ const (
 var subjects = map[string]subject{
 	"count": ofCount, "likes": ofCount, "amount": ofCount, "delta": ofCount, "increment": ofCount, "quantity": ofCount,
 	"like": ofState, "liked": ofState,
+	"unlike": ofOpposite, "unliked": ofOpposite, "dislike": ofOpposite, "disliked": ofOpposite,
+	"title": ofTitle, "videotitle": ofTitle,
 	"key": ofKey, "idempotencykey": ofKey, "xidempotencykey": ofKey,
 	"method": ofMethod, "xhttpmethod": ofMethod, "xhttpmethodoverride": ofMethod, "xmethodoverride": ofMethod,
 	"video": ofVideo, "videos": ofVideo, "videoid": ofVideo, "videoids": ofVideo,
 	"viewer": ofViewer, "viewerid": ofViewer,
 	"secret": ofSecret,
+}
+
+// truths has the words that clearly say yes or no.
+var truths = map[string]bool{
+	"true": true, "t": true, "1": true, "yes": true, "on": true,
+	"false": false, "f": false, "0": false, "no": false, "off": false, "-1": false, "unlike": false, "dislike": false,
 }
 
 var remedies = map[subject]string{
@@ -87,10 +97,17 @@ func (d deed) contradiction(name, value string) subject {
 		}
 	case about == ofCount:
 		n, _ := strconv.ParseFloat(word, 64)
-		agrees = n == 1 || n == -1 && takesBack
+		agrees = n == 1 || n == -1 && takesBack || word == "true" && !takesBack
 	case about == ofState:
-		liked, err := strconv.ParseBool(word)
-		agrees = value == d.video || err == nil && liked != takesBack
+		liked, plain := truths[word]
+		agrees = value == d.video || !plain || liked != takesBack
+		if _, err := strconv.ParseFloat(word, 64); err == nil && !plain && value != d.video {
+			return ofCount
+		}
+	case about == ofOpposite:
+		if !takesBack && (truths[word] || value == d.video) {
+			return ofState
+		}
 	case about == ofKey:
 		agrees = d.named || strings.Trim(value, `"`) == d.key
 	case about == ofMethod: // method=click says nothing of HTTP
@@ -173,7 +190,11 @@ func (d deed) checkBody(body []byte) error {
 		_ = decoder.Decode(&value) // it is valid
 		return d.checkJSON("", value)
 	}
-	for _, member := range looseMember.FindAllStringSubmatch(string(body), -1) {
+	loose := string(body)
+	if strings.ContainsAny(d.video, `"',}`) { // these would end the id early
+		loose = strings.ReplaceAll(loose, d.video, url.QueryEscape(d.video))
+	}
+	for _, member := range looseMember.FindAllStringSubmatch(loose, -1) {
 		err := d.judge("field", member[1], member[2])
 		if decoded, _ := url.QueryUnescape(member[2]); err != nil && d.contradiction(member[1], decoded) != ofNothing {
 			return err
@@ -214,7 +235,7 @@ func checkErasure(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	said := "a body"
-	if name := respond.UnknownParameter(r.URL.RawQuery); name != "" {
+	if name, _, _ := strings.Cut(r.URL.RawQuery, "="); r.URL.RawQuery != "" {
 		said = "the parameter '" + name[:min(len(name), 40)] + "'"
 	} else if saysNothing(body) {
 		return nil

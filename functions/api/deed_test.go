@@ -34,6 +34,9 @@ func TestWriteObeysOrRefuses(t *testing.T) {
 			{"count", "1", "yyyy"}, {"count", "1.0", "yyyy"}, {"count", "5", "----"}, {"Count", `"5"`, "----"},
 			{"count", "0", "----"}, {"count", "-1", "-y-y"}, {"delta", "-1", "-y-y"}, {"amount", "3", "----"},
 			{"liked", "true", "y-y-"}, {"liked", "false", "-y-y"}, {"like", "0", "-y-y"},
+			{"liked", `"yes"`, "y-y-"}, {"like", `"on"`, "y-y-"}, {"like", `"Like"`, "yyyy"}, {"like", "5", "----"},
+			{"increment", "true", "y-y-"}, {"title", `"Dislike"`, "yyyy"},
+			{"unlike", "true", "-y-y"}, {"disliked", "1", "-y-y"}, {"disliked", "false", "yyyy"},
 			{"action", `"like"`, "yyyy"}, {"action", `"unlike"`, "-y-y"}, {"_method", `"DELETE"`, "-y-y"},
 			{"idempotency_key", `"k"`, "--yy"}, {"idempotencyKey", `"k"`, "--yy"},
 			{"video", `"cat"`, "yyyy"}, {"videoId", `"dog"`, "----"}, {"video", `"unlike"`, "----"},
@@ -62,7 +65,9 @@ func TestWriteObeysOrRefuses(t *testing.T) {
 		try("POST", like, `{"key":"k"}`, true, "X-Idempotency-Key", "k", "Idempotency-Key", `"k"`)
 		try("POST", "/videos/a%2Fb/likes", "video=a%2Fb", true)
 		try("POST", "/likes", `{"likes":[{"video":"cat"}]}`, false, "X-Idempotency-Key", "k")
-		try("DELETE", "/viewers/ann?_=1", "{}", true)
+		try("POST", "/videos/it's,a/likes", "video=it's,a", true)
+		try("DELETE", "/viewers/ann", "{}", true)
+		try("DELETE", "/viewers/ann?v=cat", "", false)
 		try("DELETE", "/viewers/ann?before=2020", "", false)
 		try("DELETE", "/viewers/ann", `{"post":7}`, false)
 		if got := stored(kafka) + int(storedIntents(kafka)); got != accepted {

@@ -17,8 +17,8 @@ import (
 
 // Size limits of a request to erase videos.
 const (
-	maxErased      = 1000      // videos
-	maxErasureBody = 256 << 10 // bytes; enough for maxErased of the longest ids
+	maxErased      = 1000    // videos
+	maxErasureBody = 1 << 20 // bytes; enough for maxErased of the longest ids, even if JSON escapes every byte
 )
 
 var (

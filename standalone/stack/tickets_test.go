@@ -57,6 +57,8 @@ func (op operation) usual(viewer, video, ticket string) (url, body string) {
 		return url, `{"likes":[{"video":"` + video + `","ticket":"` + ticket + `"}]}`
 	case "API POST /erasures":
 		return op.url + "?", `{"videos":["never-liked"]}`
+	case "API DELETE /viewers/{viewer}":
+		return strings.TrimSuffix(url, "_=1"), ""
 	case "API POST /guests":
 		body = `{"secret":"` + strings.Repeat("5", 32) + `","like":"` + video + `"}`
 	}
@@ -177,6 +179,8 @@ func TestEveryRouteChecksTickets(t *testing.T) {
 	}{
 		{"PUT", at.API + "/viewers/me/likes/dog" + move, user, 202},
 		{"POST", at.API + "/videos/dog/likes" + move, user, 403},
+		// A guest could renew the ticket for ever, and so bring an erased video back.
+		{"PUT", at.API + "/viewers/me/likes/dog" + move, "Authorization: Bearer " + guest.Token, 403},
 		{"GET", at.Page + "/videos/dog/likes" + move, user, 403},
 		{"GET", list + "&counts=1", "Authorization: Bearer " + guest.Token, 403},
 	} {

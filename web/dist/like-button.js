@@ -1754,7 +1754,7 @@ function uh() {
 async function dh(e, t = cm) {
 	let n = await m(K, this).adoptGuest(async (t, n) => {
 		if (e !== m(K, this).who) throw m(K, this).gone();
-		let r = await m(q, this).write("PUT", t, n ?? this.counter.tickets.of(t)).catch((e) => e.status === 404 || i(e) ? void 0 : g(e));
+		let r = await m(q, this).write("PUT", t, e !== "\0guest" && n || this.counter.tickets.of(t)).catch((e) => e.status === 404 || i(e) ? void 0 : g(e));
 		if (!r) return !1;
 		p(X, this, fh).call(this, t, { receipt: r }), p(X, this, ph).call(this, t, { receipt: r });
 		let { liked: a } = await m(q, this).check([t], r);

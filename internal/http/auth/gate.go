@@ -16,9 +16,18 @@ type Use int
 // These are the uses that may need a ticket. Taking one's own like back needs none.
 const (
 	Read          Use = iota // of its counts
-	AnonymousLike            // or an anonymous unlike
-	ViewersLike
+	AnonymousLike            // or an anonymous unlike, or a guest's like
+	UsersLike
 )
+
+// LikeBy returns the use of a viewer's like. Only a user may bring a [Verifier.MoveTicket], since a guest would get a
+// new one for it, without end.
+func LikeBy(viewer string) Use {
+	if isGuestID(viewer) {
+		return AnonymousLike
+	}
+	return UsersLike
+}
 
 // Admitted is a video that has passed a [Gate]. Code that takes this type cannot be reached without the check.
 type Admitted struct {

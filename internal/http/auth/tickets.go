@@ -165,7 +165,7 @@ const (
 	wrongTicket   ticketFault = "is not for this video, or is not signed with COUNTER_TICKET_SECRET: sign EXPIRY.ID, and send tickets in the order of the ids"
 	expiredTicket ticketFault = "has expired: get a new one from the site"
 	notInSeconds  ticketFault = "has an expiry after the year 2286: write it in seconds, not in milliseconds"
-	onlyMoves     ticketFault = "only moves a guest's like to another viewer: get one from the site"
+	onlyMoves     ticketFault = "only moves a guest's like to a user: get one from the site"
 )
 
 var ticketForm = regexp.MustCompile(`^m?[0-9]+\.[\w-]{43}=?$`)
@@ -180,7 +180,7 @@ func (s *keySet) verifyTicket(video likes.VideoID, ticket string, use Use, now i
 		return 0, notInSeconds
 	case t.expiry != 0 && t.expiry <= now:
 		return 0, expiredTicket
-	case t.moves && use != ViewersLike:
+	case t.moves && use != UsersLike:
 		return 0, onlyMoves
 	}
 	return t.expiry, noFault

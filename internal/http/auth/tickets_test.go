@@ -68,11 +68,11 @@ func TestTicketFaults(t *testing.T) {
 			{auth.SignAnyExpiry(ticketSecret, fmt.Sprint(soon.UnixMilli()), "cat"), "milliseconds"},
 			{move, "only moves"},
 		} {
-			for _, use := range []auth.Use{auth.Read, auth.AnonymousLike, auth.ViewersLike} {
+			for _, use := range []auth.Use{auth.Read, auth.AnonymousLike, auth.UsersLike} {
 				gate, _ := v.Gate(t.Context(), auth.Caller{Viewer: "ann", Local: true}, use)
 				_, err := gate.Admit("cat", c.ticket)
 				want := c.fault
-				if c.ticket == move && use == auth.ViewersLike {
+				if c.ticket == move && use == auth.UsersLike {
 					want = ""
 				}
 				if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -107,7 +107,7 @@ func TestWhoNeedsTickets(t *testing.T) {
 		{all, auth.Caller{Server: "shop"}, false, false},
 		{ofLikes, auth.Caller{}, false, true},
 	} {
-		for use, want := range map[auth.Use]bool{auth.Read: c.read, auth.AnonymousLike: c.like, auth.ViewersLike: c.like} {
+		for use, want := range map[auth.Use]bool{auth.Read: c.read, auth.AnonymousLike: c.like, auth.UsersLike: c.like} {
 			gate, _ := ticketVerifier(t, c.tickets).Gate(t.Context(), c.caller, use)
 			if _, err := gate.Admit("cat", ""); (err != nil) != want {
 				t.Errorf("%+v, use %d: got %v", c, use, err)

@@ -319,7 +319,7 @@ export class Viewer {
   async #adoptGuest(who: string, pause = moveAgain): Promise<void> {
     const take = async (id: string, ticket: string | undefined) => {
       if (who !== this.#session.who) throw this.#session.gone()
-      const receipt = await this.#pairs.write('PUT', id, ticket ?? this.counter.tickets.of(id))
+      const receipt = await this.#pairs.write('PUT', id, (who !== guest && ticket) || this.counter.tickets.of(id))
         .catch((error: LikeError) => (error.status === 404 || isOfTicket(error) ? undefined : raise(error)))
       if (!receipt) return false // the site no longer has that video, or does not let it be liked
       this.#tell(id, { receipt })
