@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -87,9 +88,18 @@ func (w *world) start(topics ...string) *kfake.Cluster {
 // hang delays each produce request by d, or until the test ends.
 func (w *world) hang(c *kfake.Cluster, d time.Duration) {
 	ended := make(chan struct{})
-	w.t.Cleanup(func() { close(ended) })
+	// No request may sleep while kfake closes: it would keep a lock, and a wait for a lock stops the fake clock.
+	w.t.Cleanup(func() {
+		close(ended)
+		synctest.Wait()
+	})
 	c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
 		c.KeepControl()
+		select {
+		case <-ended:
+			return nil, nil, false
+		default:
+		}
 		c.SleepControl(func() {
 			select {
 			case <-time.After(d):
