@@ -48,7 +48,7 @@ func TestBackendPage(t *testing.T) {
 	needTools(t, "python3", "sqlite3")
 	setUp, page := blocksOf(t, "backend.md", "sh")
 	python, _ := blocksOf(t, "backend.md", "python")
-	story, err := os.ReadFile("testdata/backend_story.py")
+	story, err := os.ReadFile("testdata/backend_test.py")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -70,7 +70,7 @@ func TestReference(t *testing.T) {
 				check(write[0], write[1], "")
 				check(write[0], write[1], "", "Origin", "https://foreign.example")
 			}
-			for _, body := range []string{`{"videos":["cat",7]}`, "{}", strings.Repeat(" ", 256<<10+1)} {
+			for _, body := range []string{`{"videos":["cat",7]}`, "{}", strings.Repeat(" ", 1<<20+1)} {
 				check("POST", "/erasures", body, "Authorization", server)
 			}
 			check("POST", "/erasures", "")
