@@ -47,7 +47,8 @@ var selecting = func() map[string]string {
 		ofVideos = "; for several videos, use /totals with 'ids', or /likes/sum with 'id' or 'prefix'"
 	)
 	names := map[string]string{"viewer": "; for the likes of a viewer, use /viewers/{viewer}/likes"}
-	for _, name := range slices.Concat([]string{"from", "to", "window", "date", "day", "days", "month", "year", "range"},
+	for _, name := range slices.Concat(
+		[]string{"from", "to", "window", "date", "day", "days", "month", "year", "range"},
 		fromSynonyms, toParameter.Synonyms, windowSynonyms) {
 		names[name] = ofPeriod
 	}

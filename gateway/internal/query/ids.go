@@ -157,7 +157,8 @@ func (l IDList) ResolveBy(tickets []string, signed func(likes.VideoID, string) b
 func (q Args) Tickets() (tickets []string) {
 	for _, a := range q {
 		if a.Name == "ticket" {
-			tickets = slices.AppendSeq(slices.Grow(tickets, strings.Count(a.Value, ",")+1), strings.SplitSeq(a.Value, ","))
+			tickets = slices.Grow(tickets, strings.Count(a.Value, ",")+1)
+			tickets = slices.AppendSeq(tickets, strings.SplitSeq(a.Value, ","))
 		}
 	}
 	return tickets

@@ -48,8 +48,8 @@ type Gate struct {
 	now     int64
 }
 
-var errNoTicketSecret = Refusal{Status: http.StatusServiceUnavailable, Detail: "the secret for tickets cannot be read, " +
-	"so nothing was done: try again later; the server's log has the cause"}
+var errNoTicketSecret = Refusal{Status: http.StatusServiceUnavailable,
+	Detail: "the secret for tickets cannot be read, so nothing was done: try again later; the server's log has the cause"}
 
 // Guards reports whether callers without a key need tickets for a use.
 func (v *Verifier) Guards(use Use) bool {
