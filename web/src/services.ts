@@ -179,9 +179,16 @@ export class Services {
   /** Keeps the search in the address of the list, where it outlasts a reload. */
   #keepSearch(): void {
     const { search } = this.listing
-    if (this.route.view.get() === 'list') search.set(this.route.parameter('q'))
     const write = () => this.route.view.get() === 'list' && this.route.setParameter('q', search.get())
-    for (const each of [search, this.route.view]) each.subscribe(write)
+    // After a reload of another view, only the address that Back returns to still has the search.
+    const enter = () => {
+      const q = this.route.view.get() === 'list' && this.route.parameter('q')
+      if (q) search.set(q)
+      else write()
+    }
+    enter()
+    search.subscribe(write)
+    this.route.view.subscribe(enter)
   }
 
   #announceSearches(): void {
