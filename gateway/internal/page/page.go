@@ -121,7 +121,7 @@ func (p *Files) Has(path string) bool {
 func (p *Files) Redirect(path string) string {
 	if id, ofVideo := strings.CutPrefix(path, "/v/"); ofVideo && strings.Contains(id, "/") && p.files[videoFile] != nil {
 		up := strings.Repeat("../", strings.Count(id, "/"))
-		if !strings.HasPrefix(id, "/") { // an id that is a path keeps its final slash
+		if !strings.HasPrefix(id, "/") && !strings.Contains(id, "://") { // an id that is a path or a URL keeps its final slash
 			id = strings.TrimSuffix(id, "/")
 		}
 		return up + strings.ReplaceAll(id, "/", "%2F")

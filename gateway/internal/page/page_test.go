@@ -20,6 +20,8 @@ func TestTypedAddresses(t *testing.T) {
 		"/v/recipes/pie/": "/v/recipes%2Fpie",
 		"/v//blog/a%20b/": "/v/%2Fblog%2Fa%20b%2F",
 		"/v/news:a/b":     "/v/news:a%2Fb",
+
+		"/v/https://example.com/blog/a/": "/v/https:%2F%2Fexample.com%2Fblog%2Fa%2F",
 	} {
 		base, _ := url.Parse("https://example.com/likes" + typed)
 		if got, err := base.Parse(files.Redirect(typed)); err != nil || got.String() != "https://example.com/likes"+want {
