@@ -64,9 +64,11 @@ export function useListing<C extends { tz: string }, T>(part: string, choice: C 
         failures.report(part)
       } catch (error) {
         if (left.signal.aborted) return
-        due = clock.now() + retryAfter
+        const { cause } = error as Error
+        const wrongInput = cause instanceof Response && cause.status === 400 // no outage, and another try cannot help
+        due = wrongInput ? Infinity : clock.now() + retryAfter
         setState((last) => ({ ...(last.of === of && last), of, trouble: reason(error as Error) }))
-        failures.report(part, error as Error)
+        failures.report(part, wrongInput ? undefined : (error as Error))
       }
     }
     void refresh()
