@@ -31,12 +31,13 @@ describe('pasting', () => {
     ['a column in which one number has thousands', '1 500\n30', [[1500], [30]]],
     ['two columns, by a number that has no thousands', '10 100\n20 3', [[10, 100], [20, 3]]],
     ['thousands in a list', '1,500 2,500\n1,000, 20', [[1500, 2500], [1000, 20]]],
+    ['spaces in the thousands of a list', '1 500, 2 300', [[1500, 2300]]],
     ['semicolons', '1,000;2 000', [[1000, 2000]]],
     ['CSV', '10,200\n100,200,300', [[10, 200], [100, 200, 300]]],
     ['empty cells', '\t1\t\t3\n\n4\t\n', [[0, 1, 0, 3], [0], [4, 0]]],
   ])('%s', (_, text, rows) => expect(readPaste(text)).toEqual({ rows }))
 
-  test.each(['', '1\n1,000,000', '1,000,2,000', '12,5\n7'])('%j is refused', (text) => expect(readPaste(text)).toHaveProperty('wrong'))
+  test.each(['', '1\n1,000,000', '1,000,2,000', '1 2 3, 4', '12,5\n7'])('%j is refused', (text) => expect(readPaste(text)).toHaveProperty('wrong'))
 
   test.each(['12,5\n7,25', '1 500\n2 300', '10,200\n20,300', '10,20'])('%j is asked about', (text) => {
     expect(readPaste(text)).toEqual({ wrong: expect.stringContaining('one number or two?') })

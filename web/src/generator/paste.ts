@@ -41,7 +41,8 @@ function cellsOf(lines: readonly string[]): string[][] | undefined {
     return filled.length === 0 || filled.some((line) => /^\d+$|\D0\d\d$|[\u00a0\u202f]/.test(line)) ? lines.map((line) => [line]) : undefined
   }
   return lines.map((line) => {
-    const cells = line.trim().split(/\S +\S/.test(line) ? /,? +/ : ',')
+    const text = line.trim()
+    const cells = text.split([/, +/, / +/].find((sign) => sign.test(text)) ?? ',')
     return cells.some((cell) => /^0\d\d$/.test(cell)) ? [line] : cells
   })
 }
