@@ -319,7 +319,7 @@ test('a new run repeats the unanswered likes of the run before, and says so', as
   w.run.start()
   await vi.advanceTimersByTimeAsync(10 * minute + 1000)
   const keys = new Set(w.sent.slice(from).map(({ key }) => key))
-  expect(w.run.progress.get()).toMatchObject({ phase: 'finished', sent: 60, earlier: left.size })
+  expect(w.run.progress.get()).toMatchObject({ phase: 'finished', sent: 60, earlier: 0, confirmedEarlier: left.size })
   expect([left.size > 0, [...left].every((key) => keys.has(key)), keys.size]).toEqual([true, true, 60 + left.size])
   w.end()
 })

@@ -14,6 +14,7 @@ export function LedgerTable() {
   const videos = useSelected(plan.rows, (rows) => rows.size)
   const book = useStore(ledger.book)
   const unconfirmed = useSelected(run.progress, (p) => p.unconfirmed + p.earlier)
+  const confirmedEarlier = useSelected(run.progress, (p) => p.confirmedEarlier)
 
   const [row, setRow] = useState(0)
   const lines = [...(book.lines[row] ?? [])].reverse()
@@ -31,7 +32,7 @@ export function LedgerTable() {
       <p className="quiet">
         {videos > maxRooms
           ? `A page can receive the counts of only ${number(maxRooms)} videos at a time, but the plan has ${number(videos)}. So the counted likes are not added up.`
-          : verdict(book, unconfirmed)}
+          : verdict(book, unconfirmed, confirmedEarlier)}
       </p>
       <div className="ledger-lines" tabIndex={0} role="group" aria-label="Window by window">
         <table>
@@ -84,11 +85,11 @@ const WindowLine = memo(function WindowLine({ line }: { line: Line }) {
   )
 })
 
-function verdict({ sent, counted }: Book, unconfirmed: number): string {
+function verdict({ sent, counted }: Book, unconfirmed: number, confirmedEarlier: number): string {
   if (counted === undefined) return 'The counts from before the run are not known yet. They are filled in once a window with likes has closed.'
   if (counted < sent) return `The total is ${number(sent - counted)} below the number sent. Some likes are still on their way, or were taken back.`
   if (counted === 0) return 'No like has been sent or counted.'
   if (counted === sent) return 'Every like that was sent is counted, once.'
-  const sources = `${unconfirmed > 0 ? 'the likes without an answer, ' : ''}the heart buttons or from other senders`
+  const sources = `${confirmedEarlier > 0 ? 'the run before, ' : ''}${unconfirmed > 0 ? 'the likes without an answer, ' : ''}the heart buttons or from other senders`
   return `Every like that was sent is counted; ${number(counted - sent)} more came from ${sources}.`
 }

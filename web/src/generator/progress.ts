@@ -12,7 +12,8 @@ export type Progress = {
   due: number
   sent: number
   unconfirmed: number // how many likes got no answer and are not repeated: they may or may not have arrived
-  earlier: number // how many likes the run before has left without an answer
+  earlier: number // how many likes the run before has left without an answer, and that still have none
+  confirmedEarlier: number // how many likes of the run before were confirmed in this one
   refused: readonly { id: string; why: string }[] // the videos whose likes the API does not take
   failed: number // how many attempts have failed
   rate: number // recent likes per second
@@ -21,8 +22,8 @@ export type Progress = {
 }
 
 export const idle: Progress = {
-  phase: 'idle', passed: 0, planned: 0, due: 0, sent: 0, unconfirmed: 0, earlier: 0, refused: [], failed: 0, rate: 0,
-  trouble: undefined, again: undefined,
+  phase: 'idle', passed: 0, planned: 0, due: 0, sent: 0, unconfirmed: 0, earlier: 0, confirmedEarlier: 0, refused: [],
+  failed: 0, rate: 0, trouble: undefined, again: undefined,
 }
 
 /** Returns the minute of the plan whose likes are being sent. */

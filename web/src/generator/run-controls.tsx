@@ -133,8 +133,8 @@ function Failures({ progress: p }: { progress: Progress }) {
   )
 }
 
-/** Names the likes that the run does not send again. */
-function Losses({ progress: { unconfirmed, earlier, refused } }: { progress: Progress }) {
+/** Names the likes that the run does not send again, and those of the run before. */
+function Losses({ progress: { unconfirmed, earlier, confirmedEarlier, refused } }: { progress: Progress }) {
   const services = useServices()
   const [first, ...others] = refused
   const more = others.length > 0 ? ` and of ${number(others.length)} more ${others.length === 1 ? 'video' : 'videos'}` : ''
@@ -147,6 +147,9 @@ function Losses({ progress: { unconfirmed, earlier, refused } }: { progress: Pro
       )}
       {earlier > 0 && (
         <p className="losses">The run before left {likes(earlier)} without an answer. Each counts at most once, perhaps in this run.</p>
+      )}
+      {confirmedEarlier > 0 && (
+        <p className="losses">{likes(confirmedEarlier)} of the run before {confirmedEarlier === 1 ? 'was' : 'were'} confirmed in this one.</p>
       )}
       {first && (
         <p className="losses">

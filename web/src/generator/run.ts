@@ -263,7 +263,12 @@ export class Run {
     // Ignore the outcome if the like was given up.
     if (!this.#flying.delete(like)) return
     if (outcome.is === 'counted') {
-      if (!like.earlier) this.#confirmed(like.id)
+      if (like.earlier) {
+        this.#p.earlier--
+        this.#p.confirmedEarlier++
+      } else {
+        this.#confirmed(like.id)
+      }
       this.#failures = 0
       this.#p.trouble = undefined
       this.#p.again = undefined
