@@ -7,6 +7,7 @@ import { Plan, sum } from '../src/generator/plan'
 import { minuteOf } from '../src/generator/progress'
 import { Run } from '../src/generator/run'
 import { windowNames } from '../src/types'
+import { nothingKnown } from '../src/windows'
 
 const minute = 60_000
 const windows = [1, 5, 10].map((n) => ({ event: `live_aggregations_${n}`, ms: n * minute }))
@@ -343,4 +344,44 @@ test('after an outage, the history fills in the closed windows and the totals be
   const { lines, counted } = ledger.book.get()
   expect([lines[0]!.map((line) => [line.counted, line.settled]), counted]).toEqual([[[27, true], [0, true], [3, true]], 30])
   expect(history).toHaveBeenCalledTimes(2)
+})
+
+/** Returns the ledger of a run that begins at 10:03:30 without a connection, which is back a minute later. */
+async function beginsInOutage(finals: [minutes: number, count: number, total: number][], total: number | undefined, completeSince = -60) {
+  const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: true }, new Clock())
+  const listens = vi.spyOn(live, 'listen')
+  const start = Date.now()
+  const at = (minutes: number) => new Date(start + minutes * minute).toISOString()
+  const counts = finals.map(([n, count, total]) => ({ start: at(n), end: at(n + 1), count, late: 0, total }))
+  const history = async (_: string, window: string, from: number) =>
+    ({ as_of: at(4), complete_since: at(completeSince), counts: counts.filter((f) => window === '1min' && Date.parse(f.start) >= from) }) as never
+  const ledger = new Ledger(live, () => windows.map((w) => w.ms), Date.now, () => false, history)
+  await vi.advanceTimersByTimeAsync(3.5 * minute)
+  ledger.follow('a')
+  ledger.planned(23, Date.now())
+  await vi.advanceTimersByTimeAsync(minute)
+  vi.spyOn(live, 'newest').mockReturnValue({ ...nothingKnown, received: true, total })
+  const count = sum(finals.map(([, count]) => count))
+  const running = [{ start: start + 4 * minute, end: start + 5 * minute, count: 0 }, ...[5, 10].map((n) => ({ start, end: start + n * minute, count }))]
+  if (total) listens.mock.calls[0]![0].running!({ id: 'a', total, windows: running, asOf: Date.now() })
+  await vi.advanceTimersByTimeAsync(1000)
+  const before = ledger.book.get()
+  live.connection.set({ is: 'live' })
+  await vi.advanceTimersByTimeAsync(12_000)
+  return { start, before, book: ledger.book.get() }
+}
+
+test('a run that begins in an outage leaves earlier minutes out of the longer windows, and says since when it counts', async () => {
+  const { start, before, book } = await beginsInOutage([[1, 40, 140], [3, 25, 165]], 165)
+  expect(before.lines.map(([line]) => line!.counted)).toEqual([0, undefined, undefined])
+  expect(book.lines.map(([line]) => line!.counted)).toEqual([25, 25, 25])
+  expect(book).toMatchObject({ counted: 25, since: start + 3 * minute })
+})
+
+test.each([100, undefined])('a video with the total %s that gets no like after an outage counts as 0', async (total) => {
+  expect((await beginsInOutage([], total)).book).toMatchObject({ counted: 0, since: undefined })
+})
+
+test('a history with a gap does not tell the total before the run', async () => {
+  expect((await beginsInOutage([], 100, 4)).book.counted).toBeUndefined()
 })

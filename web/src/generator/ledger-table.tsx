@@ -1,7 +1,7 @@
 import { memo, useState } from 'react'
 import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
-import { bounds, length, number } from '../format'
+import { bounds, length, number, time } from '../format'
 import { Choice } from '../ui/choice'
 import { useGenerator } from './generator'
 import type { Book, Line } from './ledger'
@@ -85,11 +85,14 @@ const WindowLine = memo(function WindowLine({ line }: { line: Line }) {
   )
 })
 
-function verdict({ sent, counted }: Book, unconfirmed: number, confirmedEarlier: number): string {
+function verdict({ sent, counted, since }: Book, unconfirmed: number, confirmedEarlier: number): string {
   if (counted === undefined) return 'The counts from before the run are not known yet. They are filled in once a window with likes has closed.'
   if (counted < sent) return `The total is ${number(sent - counted)} below the number sent. Some likes are still on their way, or were taken back.`
   if (counted === 0) return 'No like has been sent or counted.'
   if (counted === sent) return 'Every like that was sent is counted, once.'
+  if (since !== undefined) {
+    return `The total is ${number(counted - sent)} above the number sent. It includes likes since ${time(since)}, before the run began.`
+  }
   const sources = `${confirmedEarlier > 0 ? 'the run before, ' : ''}${unconfirmed > 0 ? 'the likes without an answer, ' : ''}the heart buttons or from other senders`
   return `Every like that was sent is counted; ${number(counted - sent)} more came from ${sources}.`
 }

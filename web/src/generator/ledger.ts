@@ -19,8 +19,17 @@ export type Line = {
   least: boolean
 }
 
-/** The lines for each window length, oldest first, and the sums over the whole run. */
-export type Book = { lines: readonly (readonly Line[])[]; planned: number; sent: number; counted: number | undefined }
+/**
+ * The lines for each window length, oldest first, and the sums over the whole run. If `counted` begins before the run,
+ * `since` is its beginning: a short window cannot be split afterward.
+ */
+export type Book = {
+  lines: readonly (readonly Line[])[]
+  planned: number
+  sent: number
+  counted: number | undefined
+  since?: number | undefined
+}
 
 /**
  * What is recorded of one window. `counted` and `settled` are keyed by video id. `read` is set once the histories were
@@ -28,8 +37,11 @@ export type Book = { lines: readonly (readonly Line[])[]; planned: number; sent:
  */
 type Page = { planned: number; sent: number; counted: Map<string, number>; settled: Set<string>; read?: 'whole' | 'partly' }
 
-/** What a video had before the run. If `total` is worked out from a final count, `by` is the end of that window. */
-type Before = { total: number | undefined; windows: Map<string, number>; by?: number }
+/**
+ * What a video had before the run. If `total` is worked out from a final count, `by` is the end of that window.
+ * `unread` is true if the page had no counts of the video then, until the history has replaced them.
+ */
+type Before = { total: number | undefined; windows: Map<string, number>; by?: number; unread?: boolean }
 
 /** Requests a video's final counts between two instants. */
 type ReadHistory = (id: string, window: WindowName, from: number, to: number) => Promise<History>
@@ -40,6 +52,7 @@ type Sums = { planned: number; sent: number; from: number; to: number }
 const empty: Book = { lines: [[], [], []], planned: 0, sent: 0, counted: undefined }
 const noSums: Sums = { planned: 0, sent: 0, from: Number.MAX_SAFE_INTEGER, to: 0 }
 const keptPages = 64 // the most lines that are kept for each window length; the oldest lines are dropped first
+const mostWindows = 1400 // in one request for a history; a gateway allows 1,500
 const lag = 5000 // a like may be counted up to this many milliseconds after it was sent
 const drawEvery = 200 // milliseconds
 const fillEvery = 5000 // milliseconds between two attempts to read what an outage has hidden
@@ -108,7 +121,8 @@ export class Ledger {
     const c = this.#live.newest(id)
     const windows = new Map(c.running.flatMap((w, row) => (w ? [[`${row} ${w.start}`, w.count] as const] : [])))
     // `received` means that the gateway has sent the video's current counts. If it sent no total, the video has no likes.
-    this.#before.set(id, { total: c.total ?? (c.received ? 0 : undefined), windows })
+    const total = c.total ?? (c.received ? 0 : undefined)
+    this.#before.set(id, { total, windows, unread: total === undefined })
   }
 
   planned(likes: number, at: number): void {
@@ -138,7 +152,7 @@ export class Ledger {
     try {
       const { pages, before, sums } = kept as {
         pages: [number, { planned: number; sent: number; counted: [string, number][]; settled: string[] }][][]
-        before: [string, { total?: number; by?: number; windows: [string, number][] }][]
+        before: [string, { total?: number; by?: number; unread?: boolean; windows: [string, number][] }][]
         sums: Sums
       }
       this.#pages = pages.map(
@@ -182,15 +196,48 @@ export class Ledger {
       const line = this.#line(row, start, page)
       return !page.read && this.#now() > line.end + closingTime && !(line.settled && this.#heardAll(line))
     }))
-    if (gaps.flat().length === 0) return
+    if (gaps.flat().length === 0 && ![...this.#before.values()].some((b) => b.unread)) return
     this.#filling = true
-    const failure = await Promise.all(gaps.map((pages, row) => pages.length > 0 && this.#fillRow(row, pages))).then(() => undefined, (error: Error) => error)
+    const reads = [this.#fillBefore(), ...gaps.map((pages, row) => pages.length > 0 && this.#fillRow(row, pages))]
+    const failure = await Promise.all(reads).then(() => undefined, (error: Error) => error)
     if (failure?.cause instanceof Response && failure.cause.status === 404) return // this gateway keeps no history
     this.#change()
     setTimeout(() => {
       this.#filling = false
       this.#change()
     }, fillEvery)
+  }
+
+  /** Works out what the videos had before a run that began without their counts, as during an outage. */
+  async #fillBefore(): Promise<void> {
+    const [run, connected, lengths] = [this.#before, this.#completeSince, this.#lengths()]
+    const starts = lengths.map((ms) => windowAt(this.#sums.from, ms).start)
+    const [ms, first, from] = [lengths[0]!, starts[0]!, Math.min(...starts)]
+    const heard = Math.max(first, windowAt(connected, ms).start) // the page has the running counts from here on
+    const to = Math.min(heard, from + mostWindows * ms)
+    for (const [id, before] of [...run]) {
+      if (!before.unread || !this.#live.newest(id).received) continue
+      const history = await this.#history!(id, windowNames[0]!, from, to + ms)
+      if (run !== this.#before || connected !== this.#completeSince || (Date.parse(history.as_of ?? '') || 0) < to) return
+      before.unread = false
+      for (const f of history.counts) {
+        const [start, end] = [Date.parse(f.start), Date.parse(f.end)]
+        if (start >= first) this.#final(id, 0, { ...f, start, end })
+        else starts.forEach((longer, row) => start >= longer && this.#leaveOut(id, row, longer, f.count))
+      }
+      // A video without likes since the run's start gets no final count that would tell its total.
+      const { running, ended, total } = this.#live.newest(id)
+      const liked = [running[0], ended[0]].some((w) => w && w.end > first && (w.count > 0 || w.unlikes))
+      if (!liked && to === heard && Date.parse(history.complete_since) <= first) before.total ??= total ?? 0
+    }
+  }
+
+  /** Takes likes from before the run out of a window's count. */
+  #leaveOut(id: string, row: number, start: number, likes: number): void {
+    const { windows } = this.#before.get(id)!
+    windows.set(`${row} ${start}`, (windows.get(`${row} ${start}`) ?? 0) + likes)
+    const counted = this.#pages[row]!.get(start)?.counted
+    if (counted?.has(id)) counted.set(id, counted.get(id)! - likes)
   }
 
   async #fillRow(row: number, pages: readonly [number, Page][]): Promise<void> {
@@ -246,14 +293,21 @@ export class Ledger {
         .map(([start, p]) => sameLine(before.get(start), this.#line(row, start, p)))
         .sort((a, b) => a.start - b.start)
     })
-    const { planned, sent } = this.#sums
-    return { lines, planned, sent, counted: this.#countedInAll() }
+    const { planned, sent, from } = this.#sums
+    const first = windowAt(from, this.#lengths()[0]!)
+    const early = first.start < from && [...this.#before.values()].some(({ by }) => by === first.end)
+    return { lines, planned, sent, counted: this.#countedInAll(), since: early ? first.start : undefined }
   }
 
   #line(row: number, start: number, { planned, sent, counted, settled, read }: Page): Line {
     let sum = 0
     for (const likes of counted.values()) sum += likes
     const end = start + this.#lengths()[row]!
+    // A longer window that began before the run may still include likes from before it.
+    const early = start < windowAt(this.#sums.from, this.#lengths()[0]!).start
+    if (early && [...counted.keys()].some((id) => this.#before.get(id)?.unread)) {
+      return { start, end, planned, sent, counted: undefined, settled: false, least: false }
+    }
     const closed = this.#now() > end + closingTime
     // If no count has come for a closed window, and the page has missed no count, then the window had no likes.
     const live = this.#live.connection.get().is === 'live'
