@@ -119,9 +119,10 @@ func (p *Files) Has(path string) bool {
 // Redirect returns the address of a page whose escaped path was typed with a final slash, or with plain slashes in a
 // video's id, and otherwise "". The address is relative, since a proxy may serve the gateway under a prefix.
 func (p *Files) Redirect(path string) string {
-	if id, ofVideo := strings.CutPrefix(path, "/v/"); ofVideo && strings.Contains(id, "/") && p.files[videoFile] != nil {
+	id, ofVideo := strings.CutPrefix(path, "/v/")
+	if ofVideo && strings.Contains(id, "/") && p.files[videoFile] != nil {
 		up := strings.Repeat("../", strings.Count(id, "/"))
-		if !strings.HasPrefix(id, "/") && !strings.Contains(id, "://") { // an id that is a path or a URL keeps its final slash
+		if !strings.HasPrefix(id, "/") && !strings.Contains(id, "://") { // a path or a URL keeps its final slash
 			id = strings.TrimSuffix(id, "/")
 		}
 		return up + strings.ReplaceAll(id, "/", "%2F")
