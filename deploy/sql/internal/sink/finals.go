@@ -29,6 +29,15 @@ func partitionRows(numbers map[partition]int64) []row {
 	return rows
 }
 
+// storeOffsets returns the script that stores the next offsets, and the latest timestamps before them.
+func storeOffsets(next, newest map[partition]int64) script {
+	times := partitionRows(newest)
+	for p, n := range next {
+		times = append(times, row{withMarkers + p.topic, number(p.part), number(n)})
+	}
+	return slices.Concat(offsetsTable.upsert(partitionRows(next)), timesTable.upsert(times))
+}
+
 // expectOffsets returns a script that fails unless the database has the given offsets. So a writer can neither skip
 // counts that a failover has lost, nor bring back those that its successor has erased.
 func expectOffsets(next map[partition]int64) script {
@@ -104,8 +113,7 @@ func statements(records []*kgo.Record, topics likes.Topics) (script, error) {
 	}
 	// A statement for each row would cost a round trip each, which a distant server cannot do within the time limit.
 	return slices.Concat(
-		offsetsTable.upsert(partitionRows(nextOffsets(records))),
-		timesTable.upsert(partitionRows(newest)),
+		storeOffsets(nextOffsets(records), newest),
 		likesTable.remove(likesTable.keys[:2], erased),
 		likesTable.upsert(rows),
 	), nil

@@ -8,6 +8,10 @@ const (
 	gap      = "gap"       // has the time in milliseconds at which the program found that counts had expired unread
 )
 
+// withMarkers precedes a topic's name in the rows of likes_offset_times that repeat the offsets which this release has
+// stored. Releases up to 0.15.0 store an offset before the last transactions' markers, and leave these rows alone.
+const withMarkers = "with markers: "
+
 func whereNote(name string) string { return "WHERE topic = " + quote(name) + " AND part = -1" }
 
 // addNote returns the statement that stores a note, unless it exists.

@@ -20,6 +20,7 @@ const nothingRead = 1
 type storedOffset struct {
 	next   int64 // the offset to read
 	newest int64 // the latest timestamp before it, in Unix milliseconds; 0 if unknown
+	marked int64 // the offset that was last stored [withMarkers]; -1 if none
 }
 
 // isRewound reports whether the table was empty, and is to be filled with whatever Kafka has.
@@ -28,6 +29,10 @@ func (p storedOffset) isRewound() bool { return p.next == 0 && p.newest != nothi
 // hasMissed reports whether counts have expired unread, given the partition's first offset. A single offset is the
 // marker of the last transaction that was read.
 func (p storedOffset) hasMissed(start int64) bool { return start > p.next+1 }
+
+// isUnsure reports whether offsets have expired unread that may all have been markers. Transactions interleave, so any
+// number of those can follow the last count.
+func (p storedOffset) isUnsure(start int64) bool { return p.marked != p.next && start > p.next }
 
 // resume replaces each offset in the given map with the one at which to read on, and returns the map.
 func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
@@ -53,8 +58,14 @@ func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
 				m.remember(map[partition]int64{p: at.next})
 			}
 			// Without a stored offset, counts could expire unnoticed while the program is stopped.
-			if at.isRewound() || at.hasMissed(start) {
-				missed = missed || !at.isRewound()
+			if at.isRewound() || at.isUnsure(start) || at.hasMissed(start) {
+				switch {
+				case at.isRewound():
+				case at.isUnsure(start):
+					m.finals.log.Warn(unsureOfGap, "topic", topic, "partition", part)
+				default:
+					missed = true
+				}
 				at = storedOffset{next: start, newest: nothingRead}
 				begun[p], unread[p] = start, nothingRead
 			}
@@ -69,8 +80,7 @@ func (m *member) resume(ctx context.Context, from offsets) (offsets, error) {
 	if len(begun) == 0 {
 		return from, nil
 	}
-	work := slices.Concat(m.guard(),
-		offsetsTable.upsert(partitionRows(begun)), timesTable.upsert(partitionRows(unread)))
+	work := slices.Concat(m.guard(), storeOffsets(begun, unread))
 	if missed {
 		work = append(work, verbatim(addNote(gap, time.Now().UnixMilli()))...)
 	}
@@ -100,7 +110,9 @@ func (m *member) nextOffset(ctx context.Context, p partition, at storedOffset, s
 }
 
 func (m *member) storedOffsets(ctx context.Context) (map[partition]storedOffset, error) {
-	rows, err := m.db.transact(ctx, m.finals, verbatim(`SELECT topic, part, next_offset, coalesce(newest, 0)
+	rows, err := m.db.transact(ctx, m.finals, verbatim(`SELECT topic, part, next_offset, coalesce(newest, 0),
+coalesce((SELECT m.newest FROM likes_offset_times m
+  WHERE m.topic = '`+withMarkers+`' || likes_offsets.topic AND m.part = likes_offsets.part), -1)
 FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
 `))
 	if err != nil {
@@ -110,13 +122,17 @@ FROM likes_offsets LEFT JOIN likes_offset_times USING (topic, part);
 	for _, r := range rows {
 		var p partition
 		var at storedOffset
-		if _, err := fmt.Sscan(strings.Join(r, " "), &p.topic, &p.part, &at.next, &at.newest); err != nil {
+		_, err := fmt.Sscan(strings.Join(r, " "), &p.topic, &p.part, &at.next, &at.newest, &at.marked)
+		if err != nil {
 			return nil, errors.Join(errors.New("read offsets: got "+strings.Join(r, ", ")), err)
 		}
 		stored[p] = at
 	}
 	return stored, nil
 }
+
+const unsureOfGap = "Kafka has deleted records after an offset that an earlier release has stored: " +
+	"the table lacks windows only if counter-sql was stopped for about a week or more"
 
 const gapReason = "the table lacks windows, because Kafka has deleted final counts before they were copied; " +
 	"totals and newer windows are copied as usual: to accept the gap, " +

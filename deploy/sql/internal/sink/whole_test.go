@@ -18,6 +18,7 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/likes"
 )
 
 // These tests check that a table is whole and current, or that the program is unready and says why.
@@ -251,20 +252,53 @@ func TestCountsExpireWhileItRuns(t *testing.T) {
 	})
 }
 
-// A stored offset may be that of the marker after the last count, whose expiry is no gap.
-func TestExpiredMarker(t *testing.T) {
+// Release 0.15.0 stores the offset after the last count, which the markers of several transactions may follow. Their
+// expiry is no gap, whether the release ran before the first upgrade or after a rollback.
+func TestExpiredMarkers(t *testing.T) {
 	race.SkipShort(t)
-	r := newTrial(t, inFile(t, "sqlite3", "likes.db"))
-	r.sink.db.limit = firstLimit
-	r.like()
-	stop := r.start(r.sink)
-	r.endsExact()
-	stop()
-	mustRun(t, r.sink.db, "UPDATE likes_offsets SET next_offset = 1 WHERE next_offset > 1;")
-	r.expire(r.admin())
-	r.restart()
-	r.like()
-	r.endsExact()
+	t.Parallel()
+	for name, notes := range map[string]string{
+		"upgrade":  "DELETE FROM likes_offset_times WHERE topic NOT IN (SELECT topic FROM likes_offsets);",
+		"rollback": "UPDATE likes_offset_times SET newest = 0 WHERE topic LIKE '" + withMarkers + "%';",
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newTrial(t, inFile(t, "sqlite3", "likes.db"))
+			db := r.sink.db
+			db.limit = firstLimit
+			var open []*kgo.Client
+			for _, video := range []likes.VideoID{"ant", "bee", "cow"} {
+				client, err := kgo.NewClient(append(r.opts, kgo.TransactionalID(string(video)),
+					kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+				r.must(err)
+				defer client.Close()
+				r.must(client.BeginTransaction())
+				r.must(client.ProduceSync(t.Context(), r.final(video, 0, 0, 0)).FirstErr())
+				open = append(open, client)
+			}
+			for _, client := range open {
+				r.must(client.EndTransaction(t.Context(), kgo.TryCommit))
+			}
+			stop := r.start(r.sink)
+			r.eventually(func() string {
+				got, _ := db.run(t.Context(), "SELECT max(next_offset) FROM likes_offsets;")
+				return cmp.Diff([][]string{{"6"}}, got)
+			})
+			stop()
+			mustRun(t, db, "UPDATE likes_offsets SET next_offset = 3 WHERE next_offset = 6;"+notes)
+			r.expire(r.admin())
+			stop = r.restart()
+			r.like()
+			r.endsExact()
+
+			// A later gap is noticed.
+			stop()
+			r.like()
+			r.like()
+			r.expire(r.admin())
+			r.restart()
+			r.refusal(r.sink, "lacks windows")
+		})
+	}
 }
 
 func TestOptions(t *testing.T) {
