@@ -96,7 +96,7 @@ func (s *sink) admit(ctx context.Context, client *kgo.Client) error {
 		return refusal
 	case err == nil:
 		s.refused.Store(nil)
-		if err := s.checkGroup(ctx, client, false); err != nil {
+		if err := s.checkGroup(ctx, client); err != nil {
 			return err
 		}
 	}

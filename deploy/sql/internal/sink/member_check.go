@@ -52,7 +52,7 @@ func (m *member) check(ctx context.Context) error {
 	if err != nil {
 		return nil
 	}
-	return m.checkGroup(ctx, m.requests, true)
+	return m.checkGroup(ctx, m.requests)
 }
 
 // isNew reports whether nothing shows that the topics have ever existed. Otherwise, they are lost, or this is the wrong

@@ -93,14 +93,20 @@ func TestSecondDatabase(t *testing.T) {
 				mustRun(t, mustOpen(t, url+"&dbname=template1"), "CREATE DATABASE copy TEMPLATE postgres;")
 				copied = url + "&dbname=copy"
 			}
+			// It takes the group while the first one's program is stopped, but has to give it back.
+			second := &trial{kafka: r.kafka, sink: r.kafka.sink(mustOpen(t, copied)), likes: r.likes}
+			stop = r.start(second.sink)
+			r.eventually(func() string { return cmp.Diff(true, second.sink.leads.Load()) })
 			r.restart()
+			r.refusal(second.sink, "another database")
+			stop()
 			twin := r.kafka.sink(mustOpen(t, url))
 			r.start(twin)
 			r.isReady(twin)
 			r.like()
 			r.endsExact()
 
-			second := &trial{kafka: r.kafka, sink: r.kafka.sink(mustOpen(t, copied))}
+			second.sink = r.kafka.sink(second.sink.db)
 			stop = r.start(second.sink)
 			remedy := r.refusal(second.sink, "another database")
 			r.like()
