@@ -119,6 +119,7 @@ AND relname IN (`+tableNames()+`) AND has_table_privilege(rolname, relname::text
 
 func TestDumpsWithTheSitesRole(t *testing.T) {
 	h := newHosted(t)
+	mustRun(t, h.as("site"), "ALTER DEFAULT PRIVILEGES IN SCHEMA public REVOKE SELECT ON TABLES FROM web_anon;")
 	if h.copies("site", 1).has("WARN") {
 		t.Error("it warns")
 	}
@@ -126,6 +127,41 @@ func TestDumpsWithTheSitesRole(t *testing.T) {
 	h.restores(h.dumps("site", "backup"))
 	h.k.addVideo(2)
 	h.copies("site", 2)
+}
+
+func TestDefaultPrivilegesReachNoVisitor(t *testing.T) {
+	h := newHosted(t)
+	h.sql(`CREATE ROLE readers; CREATE ROLE near IN ROLE readers ROLE anon;
+CREATE ROLE rest_anon; CREATE ROLE authenticator LOGIN IN ROLE rest_anon; CREATE ROLE new_anon; CREATE ROLE new LOGIN;
+DO $$ BEGIN EXECUTE CASE WHEN current_setting('server_version_num')::int < 160000 THEN 'GRANT new_anon TO api'
+ELSE 'GRANT new_anon TO new WITH INHERIT FALSE' END; END $$;`)
+	mustRun(t, h.as("site"), "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO readers, rest_anon, new_anon, backup;")
+	if !h.copies("site", 1).has(`roles="[backup site]"`) {
+		t.Error("the log does not say who can read viewers")
+	}
+	h.hidesFromVisitors()
+	got := mustRun(t, h.as("likes"), `SELECT DISTINCT grantee, privilege_type FROM information_schema.table_privileges
+WHERE table_name IN (`+tableNames()+`) AND grantee <> 'site';`)
+	if diff := cmp.Diff([][]string{{"backup", "SELECT"}}, got); diff != "" {
+		t.Errorf("rights (-want +got):\n%s", diff)
+	}
+}
+
+func TestDumpersThatLookLikeVisitors(t *testing.T) {
+	h := newHosted(t)
+	h.sql("CREATE ROLE ops LOGIN NOINHERIT IN ROLE backup;")
+	log := h.copies("site", 1)
+	for _, l := range allTables {
+		grant := "GRANT SELECT ON " + l.name + " TO backup"
+		if !log.has(grant) {
+			t.Errorf("no warning has %q", grant)
+		}
+		mustRun(t, h.as("site"), grant+";")
+	}
+	if log.has("TO anon") {
+		t.Error("a warning offers rights to anon")
+	}
+	h.dumps("backup")
 }
 
 func TestDumpsWithARoleOfItsOwn(t *testing.T) {

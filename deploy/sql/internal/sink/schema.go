@@ -108,6 +108,7 @@ func (db *database) createTables(ctx context.Context, st *status, missing []layo
 	rows, err := db.transact(ctx, st, verbatim(create.String()+then))
 	switch {
 	case err == nil:
+		db.reportRights(ctx, st, missing)
 		return rows, nil
 	case lacksSchema(err):
 		return nil, fmt.Errorf("create the schema that DATABASE_URL names, and grant USAGE and CREATE on it: %w", err)
