@@ -69,7 +69,13 @@ func (l *ledger) overlap(afterBackfill bool) int64 {
 	if afterBackfill && l.nearby.equals(l.file) {
 		other = max(other, l.nearby.likes-l.known)
 	}
-	if added == 0 || backfill.IsSlight(other, added) {
+	// A rerun adds only the last few likes, beside which any click would seem much. Its known windows show that its
+	// times are right, so the whole file is the measure.
+	measure := added
+	if l.known > added {
+		measure = l.file
+	}
+	if added == 0 || backfill.IsSlight(other, measure) {
 		return 0
 	}
 	return other

@@ -58,6 +58,8 @@ func TestRepeatedLikes(t *testing.T) {
 		{"too many likes, after a small source", []video{{total: 2800, file: 5000, inPeriod: 300}}, false, asks},
 		{"an afternoon in another zone", []video{{total: 900, file: 100, outside: 400, near: 100}}, false, asks},
 		{"the next day's log", []video{{total: 900, file: 100, outside: 400, near: 60}}, false, added},
+		{"a rerun for the last window", []video{{total: 1003, file: 1001, known: 1000, inPeriod: 1002}}, false, added},
+		{"a rerun, beside many clicks", []video{{total: 1101, file: 1001, known: 1000, inPeriod: 1100}}, false, asks},
 		{"a few likes at the cut-over", []video{{total: 1000, file: 990, inPeriod: 10}}, true, added},
 	} {
 		l, got := ledgerOf(tc.videos), added
