@@ -67,7 +67,8 @@ var (
 	// removalName matches a column that is false or empty for a like.
 	removalName = regexp.MustCompile(`dislike|unlike|downvote|delete|remove|discard|revoke|cancel`)
 	// kindName matches a column that says what a row is. It also tells liked from deleted if all rows are false.
-	kindName = regexp.MustCompile(`^(is)?(` + likeWords + `)$|^(like|vote|reaction|rating)?(flag|value|weight)$|` +
+	kindName = regexp.MustCompile(`^(is)?(` + likeWords + `|enabled|positive)$|` +
+		`^(like|vote|reaction|rating)?(flag|value|weight)$|` +
 		`^(score|vote|rating|direction|action|event|verb|entity|table)$|(type|kind|class|model|state|status|reaction|emoji)(id|name)?$`)
 	// countsName matches a column such as "Dislikes", which counts something beside a video's total.
 	countsName    = regexp.MustCompile(`(dislike|unlike|downvote)(s|count)$`)
