@@ -34,7 +34,8 @@ type Head struct {
 	Numbers bool // one of the first rows has a number in it
 	Truths  bool // the first rows have nothing but truth values
 	Divides bool // and they are true in only some of these rows
-	Files   bool // one of the first rows has a path or a file's name in it
+	Files   bool // one of the first rows has a path or a file's name in it, other than a page's
+	Media   bool // and that of a film, a sound or a picture
 }
 
 // Is reports whether the column has one of the names, which are in the form of [Column.Names].
@@ -59,7 +60,13 @@ func heads(header []Cell, rows []sampled, width int) []Head {
 	return all
 }
 
-var fileName = regexp.MustCompile(`[/\\]|\.[A-Za-z]\w{1,3}$`)
+var (
+	fileName = regexp.MustCompile(`[/\\]|\.[A-Za-z]\w{1,3}$`)
+	// pagePath matches the ids that a site gives its pages, such as /blog/a/.
+	pagePath  = regexp.MustCompile(`^/(.*/)?[^./]*(\.html?|\.php)?$`)
+	mediaName = regexp.MustCompile(
+		`(?i)\.(mp[34]|m4[av]|m3u8|mpe?g|mov|mkv|avi|wmv|flv|3gp|web[mp]|og[gv]|wav|gif|jpe?g|png)(\?.*)?$`)
+)
 
 // sample notes what the first rows have in a place.
 func (h *Head) sample(rows []sampled, place int) {
@@ -69,7 +76,9 @@ func (h *Head) sample(rows []sampled, place int) {
 			c := r.cells[place]
 			t.see(c)
 			h.Numbers = h.Numbers || !c.Null() && c.Numeric()
-			h.Files = h.Files || fileName.Match(trim(c.Text))
+			text := trim(c.Text)
+			h.Media = h.Media || mediaName.Match(text)
+			h.Files = h.Files || h.Media || fileName.Match(text) && !pagePath.Match(text)
 		}
 	}
 	h.Truths, h.Divides = !t.other && len(rows) > 0, t.divide(int64(len(rows)))

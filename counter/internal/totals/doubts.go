@@ -14,12 +14,12 @@ var owners = []string{"userid", "authorid", "ownerid", "creatorid", "uploaderid"
 	"categoryid", "playlistid", "tenantid", "siteid"}
 
 // doubtVideo doubts a column if another could name the video. In a table of counters, id only numbers the
-// rows. A table with titles is one of videos, so there it is the video's.
+// rows. A table with titles or media files is one of videos, so there it is the video's.
 func (o *Options) doubtVideo(found table.Head, all []table.Head) string {
 	titled := slices.ContainsFunc(all, func(h table.Head) bool { return h.Is("title", "name") })
 	switch {
 	case found.Is("id", "uuid"):
-	case titled && o.TotalColumn != "none", found.Divides:
+	case (titled || found.Media) && o.TotalColumn != "none", found.Divides:
 		return table.DoubtAttachment(found, all, "id", "uuid")
 	default:
 		return table.DoubtAttachment(found, all)
