@@ -160,7 +160,7 @@ func TestImportStopsAtTheFleetsOwnTotals(t *testing.T) {
 		s.stopped(own, "--set", "--add")
 		s.like(20)
 		s.totalsAre("cat,27 dog,1 eel,1")
-		s.stopped(own, "--set", "--add")
+		s.stopped(own, "nothing to import", "--add", "--set only to take the totals back")
 		s.ends(exitGood, "import --dry-run "+writeFile(s.T, "cat,500\ndog,1\nfox,9\n")) // an old site's, after the first clicks
 		s.works("import --set " + own)
 		s.totalsAre("cat,7 dog,1 eel,1")

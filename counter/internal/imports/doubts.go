@@ -95,9 +95,12 @@ func CheckTotals(
 		applies: isImported, what: "have imported likes already", settled: answers.Add,
 		advice: "If the file corrects or includes those likes, pass --set. If it has other likes, pass --add",
 	}
-	clicked := imported
-	clicked.applies, clicked.only = isClicked, overlap.ofTotals
-	clicked.what = "may have the file's likes already, as if it were this fleet's export"
+	clicked := doubt{
+		applies: isClicked, only: overlap.ofTotals, settled: answers.Add,
+		what: "may have the file's likes already, as if it were this fleet's export",
+		advice: "If the fleet has counted these likes, there is nothing to import. If they are other likes, " +
+			"pass --add. Pass --set only to take the totals back to the file's, which removes the likes beyond them",
+	}
 	return compare(ctx, c, nil, each, erased(answers.BringBack), imported, clicked)
 }
 
