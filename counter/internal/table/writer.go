@@ -48,7 +48,8 @@ func (l Layout) Create(path string, stdout io.Writer, format string, options ...
 	if w.json, err = isJSON(format, filepath.Ext(name)); err != nil {
 		return nil, err
 	}
-	if path != "" && path != "-" {
+	// If the shell has redirected /dev/stdout, it leads to a file that is not ours to replace, such as a log.
+	if path != "" && path != "-" && (path != "/dev/stdout" || stdout == nil) {
 		if w.file, err = l.kind().Create(path, l.Mode, options...); err != nil {
 			return nil, err
 		}

@@ -98,6 +98,17 @@ func TestVersion1(t *testing.T) {
 	}
 }
 
+func TestDevStdoutIsStandardOutput(t *testing.T) {
+	var out bytes.Buffer
+	w, err := totals.Create("/dev/stdout", &out, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.Finish(asOf); err != nil || out.String() != "video,total\n" {
+		t.Errorf("wrote %q, %v", &out, err)
+	}
+}
+
 func TestAFileIsWholeOrRefused(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "totals.csv")
