@@ -24,7 +24,7 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 	defer w.Abort()
 	var all *export.Pairs
 	err = c.withViewers(ctx, func(f *cluster.Cluster, t *viewers.Topics) (err error) {
-		w.Fleet, _ = parcels.FleetNames(ctx, f) // the pairs are worth having even if the totals are damaged
+		w.Fleet, _ = parcels.PairNames(ctx, f) // the pairs are worth having even if the totals are damaged
 		if flags.wait {
 			if err := t.Drain(ctx); err != nil {
 				return err

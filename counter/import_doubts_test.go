@@ -198,6 +198,30 @@ func TestErasedViewerStaysAwayAfterARestore(t *testing.T) {
 	})
 }
 
+func TestErasedViewerStaysAwayAfterAMoveByExport(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inPairSite(t, func(s pairSite) {
+		table := "--pairs " + writeFile(s.T, "viewer,video,time\nann,dog,1999-03-01\nbob,dog,1999-03-02\n")
+		s.works("import " + table)
+		s.works("erase --viewer ann")
+		s.works("export --wait --pairs pairs.csv")
+		s.works("export --wait totals.csv")
+		s.works("backup b")
+		s.loseAllData()
+		s.works("import --pairs pairs.csv")
+		s.ends(exitGood, "import --yes --pairs pairs.csv")
+		s.stopped(table, "--bring-back")
+		s.totalsAre("dog,1")
+		s.works("export --wait --pairs pairs.csv")
+
+		// The pairs are not all of the old fleet's likes.
+		s.says(exitUnknown, "export --wait totals.csv", "another fleet")
+		s.ends(exitGood, "import --dry-run --add totals.csv")
+		s.works("restore b")
+		s.totalsAre("cat,7 dog,1")
+	})
+}
+
 func TestRestoreStopsAtImportedTotals(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inPairSite(t, func(s pairSite) {

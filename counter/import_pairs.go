@@ -13,6 +13,7 @@ import (
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
 )
@@ -114,6 +115,9 @@ func (c *console) addPairs(ctx context.Context, t *viewers.Topics, file *pairfil
 	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
 		return c.printImport(result, "planned", err.Error())
 	} else if err != nil {
+		return err
+	}
+	if err := parcels.ClaimPairs(ctx, t.Cluster, file.Fleet, file.Digest); err != nil {
 		return err
 	}
 	show, end := c.progressOrLines("sent", "pairs")

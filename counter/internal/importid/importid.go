@@ -9,10 +9,11 @@
 //	Merge        videos (3) | serial (3) | likes, signed (7) | "\xffmg"
 //	SharesKnown  "shares known" | "\xfftag"
 //	Fleet        "f" | name (6) | source (5) | "\xfftag"
+//	Pairs        "p" | name (6) | source (5) | "\xfftag"
 //	Journal      "jn1" | state (1) | serial (8) | "\xfftag"
 //
 // Processors know only the [window.Purpose], by which a Merge is an import of totals. A new fact is a tag that begins
-// like none of these, so not with "f". A hash can end like another kind, which one file in 16 million does.
+// like none of these, so not with "f" or "p". A hash can end like another kind, which one file in 16 million does.
 //
 // A Merge of no likes is a merge's lock. Until the merge ends, the field Through of its receipt has the
 // two videos' ids with a tab between them. If they are too long for that, each has a lock of its own.
@@ -36,6 +37,7 @@ const (
 	Merge                   // moves likes from one video to another, or is the lock of a merge
 	SharesKnown             // states that the viewers' shares include the pairs that are older than the shares
 	Fleet                   // states that the fleet has the likes of another: see package parcels
+	Pairs                   // states that the fleet has got an export of another's pairs
 	Journal                 // states what a restore or repair has done: see package parcels
 	UnknownTag              // states a fact of a later release
 )
@@ -50,8 +52,8 @@ type ID struct {
 	Videos [3]byte // Merge: the beginning of the SHA-256 of the two ids with a tab between them
 	Likes  int64   // Merge
 
-	Name   [6]byte // Fleet: the beginning of the id of one of the other fleet's topics
-	Source [5]byte // Fleet: the beginning of the hash of the file that has brought the likes, or zero
+	Name   [6]byte // Fleet, Pairs: the beginning of the id of one of the other fleet's topics
+	Source [5]byte // Fleet, Pairs: the beginning of the hash of the file that has brought the likes, or zero
 
 	State  byte   // Journal
 	Serial uint64 // Journal: the greatest is the newest; Merge: its last three bytes tell equal merges apart
@@ -61,6 +63,7 @@ const (
 	mergeSuffix   = "\xffmg"
 	sharesKnown   = "shares known"
 	fleetPrefix   = "f"
+	pairsPrefix   = "p"
 	journalPrefix = "jn1"
 )
 
@@ -79,6 +82,8 @@ func (id ID) Encode() window.ImportID {
 		return tag([]byte(sharesKnown))
 	case Fleet:
 		return tag([]byte(fleetPrefix), id.Name[:], id.Source[:])
+	case Pairs:
+		return tag([]byte(pairsPrefix), id.Name[:], id.Source[:])
 	case Journal:
 		return tag([]byte(journalPrefix), []byte{id.State}, lastBytes(8, id.Serial))
 	default:
@@ -112,6 +117,9 @@ func parseTag(name []byte) ID {
 	}
 	if rest, ok := bytes.CutPrefix(name, []byte(fleetPrefix)); ok {
 		return ID{Kind: Fleet, Name: [6]byte(rest), Source: [5]byte(rest[6:])}
+	}
+	if rest, ok := bytes.CutPrefix(name, []byte(pairsPrefix)); ok {
+		return ID{Kind: Pairs, Name: [6]byte(rest), Source: [5]byte(rest[6:])}
 	}
 	if rest, ok := bytes.CutPrefix(name, []byte(journalPrefix)); ok {
 		return ID{Kind: Journal, State: rest[0], Serial: binary.BigEndian.Uint64(rest[1:])}

@@ -35,6 +35,8 @@ var recorded = []struct {
 	{"negative merge", unhex("f1dc9e000102e0000000000000ff6d67"), ID{Kind: Merge, Videos: oldToNew, Serial: 258, Likes: -window.MaxImported}},
 	{"shares", []byte("shares known\xfftag"), ID{Kind: SharesKnown}},
 	{"journal", []byte("jn1k\x00\x00\x00\x00\x00\x00\x01\x02\xfftag"), ID{Kind: Journal, State: 'k', Serial: 258}},
+	{"pairs", []byte("pfleet1hash1\xfftag"),
+		ID{Kind: Pairs, Name: [6]byte([]byte("fleet1")), Source: [5]byte([]byte("hash1"))}},
 	{"later tag", []byte("jn2 is newer\xfftag"), ID{Kind: UnknownTag, Opaque: [12]byte([]byte("jn2 is newer"))}},
 	{"hash that begins like a tag", []byte("shares known, no"), ID{Kind: Totals, Hash: [16]byte([]byte("shares known, no"))}},
 }

@@ -168,7 +168,7 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	if err != nil {
 		return nil, unchecked(err)
 	}
-	until, err := forgottenUntil(ctx, t)
+	until, err := forgottenUntil(ctx, t, file)
 	if err != nil {
 		return nil, unchecked(err)
 	}
@@ -257,13 +257,13 @@ func unchecked(err error) error {
 
 // forgottenUntil returns the time before which the fleet lacks intents, in Unix milliseconds, or 0. Either Kafka has
 // deleted them, or the fleet's likes are older than its topics, as after a restore.
-func forgottenUntil(ctx context.Context, t *viewers.Topics) (int64, error) {
+func forgottenUntil(ctx context.Context, t *viewers.Topics, file *pairfile.File) (int64, error) {
 	c, topic := t.Cluster, t.Pairs.Intents
 	firsts, err := kclient.CheckedOffsets(c.List.Since(ctx, 0, topic))
 	if err != nil {
 		return 0, err
 	}
-	inherits, err := parcels.Inherits(ctx, c)
+	inherits, err := parcels.Inherits(ctx, c, file.Digest)
 	if err != nil {
 		return 0, err
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/counter/internal/parcels"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/spool"
@@ -92,6 +93,8 @@ type File struct {
 	// No file of totals has the same.
 	Digest [32]byte
 	Notes  []string // how the file was read, for people; text from the file is quoted
+	// Fleet has the names in the manifest, if the file is an export.
+	Fleet []parcels.FleetName
 
 	rows   spool.Sorter // by the key of the row; the value is the time, the line, and a byte more if it is windowed
 	totals Tally
@@ -110,6 +113,7 @@ func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, 
 	defer in.Close()
 	f := &File{Saved: in.Also(table.HistoryColumn)}
 	if m := in.Manifest; m != nil {
+		f.Fleet = m.Fleet
 		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
 	}
 	if err := newChecker(f, clock, o).read(ctx, in); err != nil {

@@ -53,8 +53,8 @@ func AdoptedReceipt(topic window.TopicID) window.Receipt {
 	return window.Receipt{Import: lineageTag(FleetName(topic[:]), source{}), Partitions: 1, Through: window.AllVideos}
 }
 
-// sources returns the names of a fleet, and where it has each from.
-func sources(ctx context.Context, c *cluster.Cluster) (map[FleetName][]source, error) {
+// sources returns the names of a fleet, and where it has each from. It also takes names from the given kinds of tags.
+func sources(ctx context.Context, c *cluster.Cluster, also ...importid.Kind) (map[FleetName][]source, error) {
 	positions, err := c.Positions(ctx)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func sources(ctx context.Context, c *cluster.Cluster) (map[FleetName][]source, e
 	}
 	for _, pos := range slices.DeleteFunc(positions, func(pos *window.Position) bool { return pos == nil }) {
 		for _, r := range pos.Imports.Receipts {
-			if id := importid.Parse(r.Import); id.Kind == importid.Fleet {
+			if id := importid.Parse(r.Import); id.Kind == importid.Fleet || slices.Contains(also, id.Kind) {
 				all[id.Name] = append(all[id.Name], id.Source)
 			}
 		}
@@ -80,16 +80,42 @@ func sources(ctx context.Context, c *cluster.Cluster) (map[FleetName][]source, e
 // FleetNames returns the names of a fleet.
 func FleetNames(ctx context.Context, c *cluster.Cluster) ([]FleetName, error) {
 	all, err := sources(ctx, c)
-	return slices.SortedFunc(maps.Keys(all), func(a, b FleetName) int { return bytes.Compare(a[:], b[:]) }), err
+	return sortedNames(all), err
+}
+
+// PairNames returns the names of a fleet, and those of the fleets whose exports of pairs it has imported.
+func PairNames(ctx context.Context, c *cluster.Cluster) ([]FleetName, error) {
+	all, err := sources(ctx, c, importid.Pairs)
+	return sortedNames(all), err
+}
+
+func sortedNames(all map[FleetName][]source) []FleetName {
+	return slices.SortedFunc(maps.Keys(all), func(a, b FleetName) int { return bytes.Compare(a[:], b[:]) })
+}
+
+// ClaimPairs adds the names of an export of pairs to the [PairNames], before its pairs are added. They do not become
+// [FleetNames]: the fleet still lacks the other likes, so a backup or the totals of that fleet may follow.
+func ClaimPairs(ctx context.Context, c *cluster.Cluster, names []FleetName, digest [32]byte) error {
+	if len(names) == 0 {
+		return nil
+	}
+	known, err := PairNames(ctx, c)
+	for _, n := range names {
+		if err == nil && !slices.Contains(known, n) {
+			err = Seal(ctx, c, importid.ID{Kind: importid.Pairs, Name: n, Source: source(digest[:])}.Encode())
+		}
+	}
+	return err
 }
 
 // Inherits reports whether a fleet has got likes or pairs from a backup, from another fleet's export, or from a copy of
-// its topics.
-func Inherits(ctx context.Context, c *cluster.Cluster) (bool, error) {
+// its topics. The export of pairs with the given digest does not count, so that its import can be repeated.
+func Inherits(ctx context.Context, c *cluster.Cluster, digest [32]byte) (bool, error) {
 	positions, err := c.Positions(ctx)
 	inherits := func(r window.Receipt) bool {
-		kind := importid.Parse(r.Import).Kind
-		return kind == importid.Fleet || kind == importid.Journal
+		id := importid.Parse(r.Import)
+		return id.Kind == importid.Fleet || id.Kind == importid.Journal ||
+			id.Kind == importid.Pairs && id.Source != source(digest[:])
 	}
 	return slices.ContainsFunc(positions, func(pos *window.Position) bool {
 		return pos != nil && slices.ContainsFunc(pos.Imports.Receipts, inherits)
