@@ -176,6 +176,21 @@ func TestNoVerbReplacesAFileOfAnotherKind(t *testing.T) {
 	})
 }
 
+func TestExportSparesATableWithItsColumns(t *testing.T) {
+	own := map[string]string{"totals": "video,total\nfox,5\n", "pairs": "viewer,video,time\nann,fox,\n"}
+	inWriting(t, func(w *writing) {
+		for _, v := range fileWriters {
+			if table, ok := own[v.kind]; ok {
+				folder := w.TempDir()
+				w.Must(os.WriteFile(filepath.Join(folder, v.name), []byte(table), 0o600))
+				w.keeps(v, folder, "", "no manifest")
+				w.writes(v, folder, "--strict=false")
+				w.writes(v, folder, "")
+			}
+		}
+	})
+}
+
 func TestNoVerbReplacesABetterFile(t *testing.T) {
 	for name, lose := range map[string]func(*writing){
 		"a great drop": func(w *writing) {

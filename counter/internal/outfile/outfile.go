@@ -32,6 +32,8 @@ type Contents struct {
 	// Origins has the names of the file's source, and of those that this source goes on from. It is nil if unknown.
 	Origins     []string
 	Likes, Rows float64
+	// Unmarked is true for a table without a manifest, which a person may have written.
+	Unmarked bool
 }
 
 // GoesOnFrom reports whether two files have an origin in common.
@@ -95,6 +97,9 @@ func (k Kind) compare(path string, old, now Contents) error {
 	const remedy = "if likes were lost, bring them back from it; otherwise move it away, or add --strict=false"
 	switch {
 	case old.Likes == 0 && old.Rows == 0:
+	case old.Unmarked:
+		return fmt.Errorf("%s has no manifest, so it may be your own table: "+
+			"name another file, move that one away, or add --strict=false", path)
 	case old.Origins != nil && now.Origins != nil && !now.GoesOnFrom(old):
 		return fmt.Errorf("%s is from another %s, or from before this one began anew: %s", path, k.Source, remedy)
 	case old.FarAbove(now):

@@ -12,8 +12,10 @@ import (
 const private = 0o600
 
 var (
-	exported = table.Layout{Name: "an export of pairs", Columns: []string{"viewer", "video", "time"}, Mode: private}
-	saved    = table.Layout{
+	exported = table.Layout{
+		Name: "an export of pairs", Columns: []string{"viewer", "video", "time"}, Usual: true, Mode: private,
+	}
+	saved = table.Layout{
 		Name: "a file of saved pairs", Columns: []string{"viewer", "video", "time", table.HistoryColumn}, Mode: private,
 	}
 )

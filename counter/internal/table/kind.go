@@ -21,6 +21,7 @@ type Layout struct {
 	Name    string // as in [outfile.Kind]
 	Columns []string
 	Totals  bool        // the last column has each row's likes
+	Usual   bool        // people's own tables have these columns too, so only a manifest marks a file
 	Mode    fs.FileMode // of a new file
 }
 
@@ -56,6 +57,8 @@ func (l Layout) measure(path string, r io.Reader) (c outfile.Contents, ours bool
 	var m Manifest
 	if data, err := os.ReadFile(ManifestPath(path)); err == nil && json.Unmarshal(data, &m) == nil {
 		c.Origins = parcels.Origins(m.Fleet)
+	} else {
+		c.Unmarked = l.Usual
 	}
 	return c, true
 }

@@ -11,7 +11,9 @@ import (
 	"distributed-counter/likes"
 )
 
-var layout = table.Layout{Name: "an export of totals", Columns: []string{"video", "total"}, Totals: true, Mode: 0o666}
+var layout = table.Layout{
+	Name: "an export of totals", Columns: []string{"video", "total"}, Totals: true, Usual: true, Mode: 0o666,
+}
 
 // A Writer writes an export, which ends with Finish or Abort.
 type Writer struct{ table *table.Writer }
