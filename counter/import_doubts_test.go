@@ -160,7 +160,7 @@ func TestImportStopsAtTheFleetsOwnTotals(t *testing.T) {
 		s.stopped(own, "--set", "--add")
 		s.like(20)
 		s.totalsAre("cat,27 dog,1 eel,1")
-		s.stopped(own, "--set", "--add")
+		s.stopped(own, "nothing to import", "--add", "--set only to take the totals back")
 		s.ends(exitGood, "import --dry-run "+writeFile(s.T, "cat,500\ndog,1\nfox,9\n")) // an old site's, after the first clicks
 		s.works("import --set " + own)
 		s.totalsAre("cat,7 dog,1 eel,1")
@@ -195,6 +195,30 @@ func TestErasedViewerStaysAwayAfterARestore(t *testing.T) {
 		s.totalsAre("cat,7 dog,1")
 		s.works("import --bring-back --pairs " + writeFile(s.T, "viewer,video\nbob,dog\ncy,dog\n"))
 		s.totalsAre("cat,7 dog,2")
+	})
+}
+
+func TestErasedViewerStaysAwayAfterAMoveByExport(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inPairSite(t, func(s pairSite) {
+		table := "--pairs " + writeFile(s.T, "viewer,video,time\nann,dog,1999-03-01\nbob,dog,1999-03-02\n")
+		s.works("import " + table)
+		s.works("erase --viewer ann")
+		s.works("export --wait --pairs pairs.csv")
+		s.works("export --wait totals.csv")
+		s.works("backup b")
+		s.loseAllData()
+		s.works("import --pairs pairs.csv")
+		s.ends(exitGood, "import --yes --pairs pairs.csv")
+		s.stopped(table, "--bring-back")
+		s.totalsAre("dog,1")
+		s.works("export --wait --pairs pairs.csv")
+
+		// The pairs are not all of the old fleet's likes.
+		s.says(exitUnknown, "export --wait totals.csv", "another fleet")
+		s.ends(exitGood, "import --dry-run --add totals.csv")
+		s.works("restore b")
+		s.totalsAre("cat,7 dog,1")
 	})
 }
 

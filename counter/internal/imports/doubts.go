@@ -95,9 +95,12 @@ func CheckTotals(
 		applies: isImported, what: "have imported likes already", settled: answers.Add,
 		advice: "If the file corrects or includes those likes, pass --set. If it has other likes, pass --add",
 	}
-	clicked := imported
-	clicked.applies, clicked.only = isClicked, overlap.ofTotals
-	clicked.what = "may have the file's likes already, as if it were this fleet's export"
+	clicked := doubt{
+		applies: isClicked, only: overlap.ofTotals, settled: answers.Add,
+		what: "may have the file's likes already, as if it were this fleet's export",
+		advice: "If the fleet has counted these likes, there is nothing to import. If they are other likes, " +
+			"pass --add. Pass --set only to take the totals back to the file's, which removes the likes beyond them",
+	}
 	return compare(ctx, c, nil, each, erased(answers.BringBack), imported, clicked)
 }
 
@@ -165,7 +168,7 @@ func CheckPairs(ctx context.Context, t *viewers.Topics, file *pairfile.File, ans
 	if err != nil {
 		return nil, unchecked(err)
 	}
-	until, err := forgottenUntil(ctx, t)
+	until, err := forgottenUntil(ctx, t, file)
 	if err != nil {
 		return nil, unchecked(err)
 	}
@@ -254,13 +257,13 @@ func unchecked(err error) error {
 
 // forgottenUntil returns the time before which the fleet lacks intents, in Unix milliseconds, or 0. Either Kafka has
 // deleted them, or the fleet's likes are older than its topics, as after a restore.
-func forgottenUntil(ctx context.Context, t *viewers.Topics) (int64, error) {
+func forgottenUntil(ctx context.Context, t *viewers.Topics, file *pairfile.File) (int64, error) {
 	c, topic := t.Cluster, t.Pairs.Intents
 	firsts, err := kclient.CheckedOffsets(c.List.Since(ctx, 0, topic))
 	if err != nil {
 		return 0, err
 	}
-	inherits, err := parcels.Inherits(ctx, c)
+	inherits, err := parcels.Inherits(ctx, c, file.Digest)
 	if err != nil {
 		return 0, err
 	}
