@@ -229,7 +229,8 @@ class Template(unittest.TestCase):
             "Guests": "COUNTER_GUESTS",
         }
         default = Stack().function()["Environment"]["Variables"]
-        self.assertEqual([default[each] for each in names.values()], ["auto", "", "", "", "", "", "", "sub", "off"])
+        want = ["auto", "", "", "", "", "", "", "all", "", "sub", "off"]
+        self.assertEqual([default[each] for each in names.values()], want)
         variables = Stack(**{name: name.lower() for name in names}).function()["Environment"]["Variables"]
         self.assertEqual([variables[each] for each in names.values()], [name.lower() for name in names])
         self.assertEqual(variables["COUNTER_TOKEN_SECRET"], "")
