@@ -30,7 +30,8 @@ describe('mistakes of the original page that must not return', () => {
     const page = await here.open()
     let tries = 0
     let shown = false
-    await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // only the socket can bring counts
+    await page.route(/\/videos\/likes/, (route) => route.abort()) // only the socket can bring counts
+    await page.route(/\/videos\/trending/, (route) => (shown ? route.continue() : route.abort())) // "Live" needs the ranking too
     await page.routeWebSocket(/socket\.io/, (socket) => {
       tries++
       if (tries <= 3 || !shown) void socket.close()
