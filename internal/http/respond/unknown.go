@@ -41,18 +41,18 @@ func UnknownParameters(rawQuery string, known ...string) iter.Seq2[string, strin
 	}
 }
 
-// UnknownParameter returns the first of the [UnknownParameters], or "" if there is none.
-func UnknownParameter(rawQuery string, known ...string) string {
+// firstUnknown returns the first of the [UnknownParameters], or "" if there is none.
+func firstUnknown(rawQuery string, known ...string) string {
 	for name := range UnknownParameters(rawQuery, known...) {
 		return name
 	}
 	return ""
 }
 
-// WarnOfUnknown warns of the result of [UnknownParameter]. A later call of [Warn] replaces this warning, since it
+// WarnOfUnknown warns of the result of [firstUnknown]. A later call of [Warn] replaces this warning, since it
 // knows more.
 func WarnOfUnknown(h http.Header, rawQuery string, known ...string) {
-	name := UnknownParameter(rawQuery, known...)
+	name := firstUnknown(rawQuery, known...)
 	if name == "" {
 		return
 	}
