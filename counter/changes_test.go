@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	gateway "distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
+	"distributed-counter/test/fleettest"
 )
 
 // changing is a site with a processor and a gateway, whose brokers change.

@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/test/fleettest"
 )
 
 func isProduce(request []byte) bool {

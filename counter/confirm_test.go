@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/test/fleettest"
 )
 
 // Ctrl-C ends a command that waits for an answer.

@@ -26,8 +26,8 @@ import (
 	"distributed-counter/internal/format/erasures"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/http/auth"
-	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/apitest"
 )
 
 // inErasingSite runs a test in a site where cat, dog and owl have anonymous likes and those of viewers.

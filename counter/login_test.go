@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/test/fleettest"
 )
 
 // A broker that demands a login closes the connection, as a proxy does during a restart.

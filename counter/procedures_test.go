@@ -12,8 +12,8 @@ import (
 
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/procedure"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/test/fleettest"
 )
 
 // stepsOf returns the numbered steps of the procedure that a message names, with the message's values filled in.

@@ -13,9 +13,9 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/status"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/tool"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 var clients = flag.Bool("clients", false, "run the examples of docs/reference/topics.md: see scripts/test/topic-clients.sh")

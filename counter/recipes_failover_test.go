@@ -28,11 +28,11 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest"
 )
 
 // Each case fails over to its own copy of one cluster, which lacks some of the last clicks.

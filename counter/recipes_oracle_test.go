@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // The crowd has this many viewers, and clicks on these videos. Only the first two get anonymous likes.

@@ -23,7 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/testing/apitest"
+	"distributed-counter/test/apitest"
 )
 
 const likeCat = "/videos/cat/likes"

@@ -16,8 +16,8 @@ import (
 	gateway "distributed-counter/gateway/server"
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/kv/kvtest"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
+	"distributed-counter/test/gatewaytest"
 )
 
 // viewer is a client of a gateway that runs against the Kafka cluster of a [site].

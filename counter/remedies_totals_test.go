@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
+	"distributed-counter/test/fleettest"
 )
 
 // The changelog and the newest stores are lost, and the likes have expired. Only the running counts have the totals.

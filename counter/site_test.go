@@ -22,13 +22,13 @@ import (
 
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/outage"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/window"
+	"distributed-counter/test/fleettest"
 )
 
 // site is a Kafka cluster with processors, all under fake time. Tests use it to try the remedies

@@ -20,11 +20,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/outage"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
+	"distributed-counter/test/fleettest"
 )
 
 var (

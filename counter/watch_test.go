@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/drill"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/drill"
 )
 
 func TestWatchThroughOutagesOfKafka(t *testing.T) {

@@ -26,11 +26,11 @@ import (
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/testing/faketime"
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/sockettest"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/gatewaytest"
 )
 
 func TestMain(m *testing.M) { faketime.Main(m) }

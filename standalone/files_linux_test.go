@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"testing"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // With more streams than the limit on open files allows, the surplus is refused, and all else goes on.

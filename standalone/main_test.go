@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"distributed-counter/internal/process"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // This is how the program runs on Windows.

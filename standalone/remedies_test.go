@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // fleet holds the settings that the programs of one test share.

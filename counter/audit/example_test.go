@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"distributed-counter/counter/audit"
-	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // Both audits of a fleet in which two viewers like a video. Your program would call check(os.Environ()).

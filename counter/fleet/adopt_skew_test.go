@@ -17,11 +17,11 @@ import (
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/adopt"
 	"distributed-counter/counter/internal/reader"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
+	"distributed-counter/test/fleettest"
 )
 
 // logs holds the committed records of topics, by partition.

@@ -13,9 +13,9 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/fleettest"
 )
 
 // site is a Kafka cluster, and a processor that has no store yet.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"distributed-counter/counter/fleet"
-	"distributed-counter/internal/testing/fleettest/stacktest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // A backup of a fleet in which two viewers like a video. Your program would call backUp(os.Environ()).

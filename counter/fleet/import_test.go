@@ -23,11 +23,11 @@ import (
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/format/record"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
+	"distributed-counter/test/fleettest"
 )
 
 // importSite is a site with the totals that it must have.

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/test/fleettest"
 )
 
 // watchLog returns the log of the processors that start from now on.

@@ -23,9 +23,9 @@ import (
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/internal/format/record"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/test/fleettest"
 )
 
 // pairSite is a site with viewers, and the pairs that it must have.

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/likes"
+	"distributed-counter/test/apitest"
 )
 
 const cat = "93f98662-8907-4f43-bb4c-280501481046"

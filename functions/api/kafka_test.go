@@ -14,8 +14,8 @@ import (
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/catalog"
-	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/internal/testing/kafkatest"
+	"distributed-counter/test/apitest"
 )
 
 const topic = "video_clicks_ingestion"

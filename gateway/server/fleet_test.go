@@ -17,10 +17,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
+	"distributed-counter/test/gatewaytest"
 )
 
 // fleet is a number of gateways behind a balancer, on real connections.

@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/likes"
+	"distributed-counter/test/gatewaytest"
 )
 
 // likesAnswer is the documented response to GET /videos/{id}/likes.

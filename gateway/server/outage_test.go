@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/fleettest/drill"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
+	"distributed-counter/test/fleettest/drill"
+	"distributed-counter/test/gatewaytest"
 )
 
 func TestOutagesOfKafka(t *testing.T) {

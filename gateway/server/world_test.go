@@ -21,10 +21,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/likes"
+	"distributed-counter/test/gatewaytest"
 )
 
 const (

@@ -8,11 +8,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/drill"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/drill"
 )
 
 func TestOutagesOfKafka(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // ask sends a request without credentials, and returns the answer's status and body.

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/internal/wait"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 const (

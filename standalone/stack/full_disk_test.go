@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // try sends a like and returns the status.

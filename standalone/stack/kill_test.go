@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 var (

@@ -12,10 +12,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // The broker can work without any file, as it does on Windows. The counts then begin at zero

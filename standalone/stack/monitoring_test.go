@@ -16,10 +16,10 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"distributed-counter/internal/process"
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // deploy is the folder with the alerts and the dashboards.

@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/sockettest"
 	"distributed-counter/internal/testing/tool"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // The manual's configuration of nginx delivers every id as it was sent, to the API and to the gateway. Its

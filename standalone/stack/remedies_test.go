@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // attempt holds the data folder and the additional settings with which a test starts a stack.

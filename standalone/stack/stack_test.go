@@ -16,11 +16,11 @@ import (
 
 	"distributed-counter/internal/kafka/follow"
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/fleettest"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/stack"
+	"distributed-counter/test/fleettest"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 // small returns settings with free ports and short panes.

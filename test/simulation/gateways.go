@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
+	"distributed-counter/test/gatewaytest"
 )
 
 // gatewayHost is a machine on which gateways run one after the other.

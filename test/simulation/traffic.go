@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/internal/testing/apitest"
+	"distributed-counter/test/apitest"
 )
 
 // crowd sends likes, both through the API and with a plain Kafka producer. It keeps track of

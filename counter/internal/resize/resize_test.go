@@ -16,9 +16,9 @@ import (
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/resize"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/processor/window"
+	"distributed-counter/test/fleettest"
 )
 
 // The test changes the number of partitions several times. To imitate kill -9, it cuts the

@@ -15,11 +15,11 @@ import (
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/internal/contact"
 	"distributed-counter/internal/admin"
-	"distributed-counter/internal/testing/apitest"
 	"distributed-counter/internal/testing/faketime"
-	"distributed-counter/internal/testing/fleettest/drill"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
+	"distributed-counter/test/apitest"
+	"distributed-counter/test/fleettest/drill"
 )
 
 func TestMain(m *testing.M) { faketime.Main(m) }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
+	"distributed-counter/test/fleettest"
 )
 
 // With real processors, a sum has each like before its AsOf, and that follows the minutes, also while nobody likes.

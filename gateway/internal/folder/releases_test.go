@@ -27,9 +27,9 @@ import (
 	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/server"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
+	"distributed-counter/test/gatewaytest"
 )
 
 var (

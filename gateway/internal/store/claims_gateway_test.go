@@ -23,8 +23,8 @@ import (
 	"distributed-counter/gateway/internal/store"
 	"distributed-counter/gateway/server"
 	"distributed-counter/internal/kv"
-	"distributed-counter/internal/testing/gatewaytest"
 	"distributed-counter/internal/testing/sockettest"
+	"distributed-counter/test/gatewaytest"
 )
 
 // faultyDisk is a file system that can be full, or keep a gateway from opening what is on it.

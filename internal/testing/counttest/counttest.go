@@ -14,8 +14,8 @@ import (
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/likes"
+	"distributed-counter/test/fleettest"
 )
 
 const (

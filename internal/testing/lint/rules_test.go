@@ -31,7 +31,7 @@ const (
 )
 
 // fleettest runs whole programs inside tests, so it may wire them as a main function does.
-const fleettest = "internal/testing/fleettest"
+const fleettest = "test/fleettest"
 
 var rules = []rule{
 	{
@@ -159,7 +159,7 @@ var rules = []rule{
 		example: example{"counter", ours + "/standalone/internal/show"},
 	},
 	{
-		text:    "Only tests and their harnesses import `internal/testing/fleettest`, since it links kfake.",
+		text:    "Only tests and their harnesses import `test/fleettest`, since it links kfake.",
 		but:     []string{fleettest, harness, "internal/testing/counttest"},
 		never:   []string{ours + "/" + fleettest},
 		example: example{"processor/pipeline", ours + "/" + fleettest},

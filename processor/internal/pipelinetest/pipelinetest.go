@@ -13,9 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/test/fleettest"
 )
 
 // These names come from package fleettest, so that the test of a stage needs only one of the two packages.

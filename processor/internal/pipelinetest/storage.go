@@ -13,10 +13,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/testing/fleettest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/test/fleettest"
 )
 
 // Storage is a test setup of three parts: a Kafka whose disk can lose records

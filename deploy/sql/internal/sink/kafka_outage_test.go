@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/internal/testing/fleettest/drill"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
+	"distributed-counter/test/fleettest/drill"
 )
 
 func TestOutagesOfKafka(t *testing.T) {

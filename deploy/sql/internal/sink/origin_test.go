@@ -17,10 +17,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
-	"distributed-counter/internal/testing/fleettest/stacktest"
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
+	"distributed-counter/test/fleettest/stacktest"
 )
 
 const allRows = allCounts + `SELECT video, total FROM likes_totals ORDER BY video;
