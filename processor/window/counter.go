@@ -154,11 +154,15 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 		folded.Likes += n.Likes
 		folded.Late += n.Late
 		folded.Unlikes += n.Unlikes
-		t := c.videos.get(d.hash, d.ID)
+		t := c.tallyOf(d.hash, d.ID)
 		if c.videos.add(t, p, n, by) {
 			current.add(t)
 		}
-		c.queues.add(t, d.Likes+d.Unlikes)
+		if d.Kind.InWindows() {
+			c.queues.add(t, d.Likes+d.Unlikes)
+		} else {
+			c.queues.addLast(t)
+		}
 	}
 	c.videos.shed()
 	c.folded += b.sum
@@ -247,6 +251,7 @@ func (c *Counter) publish(pos Position) {
 			name(c.pos.Published), c.pos.Cursor, c.pos.Replay, name(pos.Published), pos.Cursor, pos.Replay))
 	}
 	c.pos = pos
+	c.dropPacked()
 	for _, p := range c.panes.removeBefore(pos.Published) {
 		c.drop(p.videos)
 	}

@@ -2,6 +2,8 @@ package window
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"distributed-counter/likes"
@@ -27,8 +29,19 @@ func (c *Counter) String() string {
 	}
 	for _, p := range c.panes.byNumber {
 		fmt.Fprintf(&b, "pane %d:", p.number)
-		for _, t := range p.ordered() {
-			fmt.Fprintf(&b, " %s=%v", t.id(), t.in(p.number))
+		counts := make(map[string]Count)
+		for _, t := range p.videos {
+			counts[t.id()] = t.in(p.number)
+		}
+		if packed := c.videos.packed.find(p.number); packed != nil {
+			for _, block := range packed.blocks {
+				for e := range block.each {
+					counts[string(e.id(new(idBuffer)))] = e.count(p.number).Count
+				}
+			}
+		}
+		for _, id := range slices.Sorted(maps.Keys(counts)) {
+			fmt.Fprintf(&b, " %s=%v", id, counts[id])
 		}
 		b.WriteByte('\n')
 	}

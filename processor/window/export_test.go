@@ -44,6 +44,11 @@ const VideoBytes = videoBytes + detailsBytes
 // RecountedMemory is like Memory, but adds up the memory of all videos anew.
 func (c *Counter) RecountedMemory() int {
 	sum := c.videos.byID.grownBy()
+	for _, p := range c.videos.packed {
+		for _, b := range p.blocks {
+			sum += packedOverhead + len(b.last) + cap(b.entries)
+		}
+	}
 	for _, s := range c.videos.byID.slots {
 		if s.t == nil {
 			continue

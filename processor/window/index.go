@@ -49,6 +49,13 @@ func newIndex() index {
 	return index{seed: maphash.MakeSeed(), slots: make([]indexSlot, leastSlots)}
 }
 
+// reset empties the index, and returns its old slots. Their hashes stay valid.
+func (x *index) reset() []indexSlot {
+	old := x.slots
+	x.slots, x.used = make([]indexSlot, leastSlots), 0
+	return old
+}
+
 func (x *index) hash(id []byte) uint64 { return maphash.Bytes(x.seed, id) }
 
 // hashOf returns the hash of a tally's id.

@@ -58,7 +58,10 @@ func (w *world) stepMember(m *member) bool {
 		}
 		return w.stepTxn(m)
 	}
-	if m.counter.Full() {
+	if m.counter.Full() && m.counter.Pack() {
+		w.note("member %d packs its videos", m.name)
+		w.Packs++
+	} else if m.counter.Full() {
 		if next := m.counter.Successor(); next != nil {
 			w.note("member %d replaces its full counter; the new one begins to fold at offset %d", m.name, next.Next())
 			w.Parts++

@@ -131,7 +131,7 @@ type tally struct {
 	Chunks, Splits, Late, Nights, Zombies, LostAnswers, Aborts, CombinerAborts int
 	MidTxnCrashes, LostStores, Compactions, Truncations, Restarts, RunningSent int
 	FoldedInPart, FollowedAhead, Grown, Cut, Recreated, Shrunk, Unlikes, Parts int
-	Together, ViewerTimes, Shares, Quiet, LeftOut                              int
+	Together, ViewerTimes, Shares, Quiet, LeftOut, Packs                       int
 }
 
 func (a *tally) add(b *tally) {
@@ -167,7 +167,7 @@ func (a *tally) all() []namedInt {
 		{"partial counters", &a.Parts}, {"chunks of several panes", &a.Together},
 		{"partitions that are gone", &a.Shrunk}, {"unlikes", &a.Unlikes}, {"sums of viewers", &a.ViewerTimes},
 		{"records with a share", &a.Shares}, {"records of a pane without a count", &a.Quiet},
-		{"commits that leave the partition out", &a.LeftOut},
+		{"commits that leave the partition out", &a.LeftOut}, {"counters that packed their videos", &a.Packs},
 	}
 }
 

@@ -79,29 +79,23 @@ type pane struct {
 	from int64
 	at   Progress // the progress before that record
 
-	videos []*tally
-	sorted bool // by id
+	videos []*tally // those that are not packed
+	sorted int      // how many of the first videos are in the order of their ids
 }
 
-func (p *pane) add(t *tally) {
-	p.videos = append(p.videos, t)
-	p.sorted = false
-}
+func (p *pane) add(t *tally) { p.videos = append(p.videos, t) }
 
-// ordered returns the videos in the order of their ids' bytes. A pane that is
-// due gets no more videos, so its videos are sorted only once.
+// ordered returns the videos in the order of their ids' bytes. It sorts only those that were added since the last call.
+// A pane that is due gets no more videos, apart from those that are unpacked.
 func (p *pane) ordered() []*tally {
-	if p.sorted {
-		return p.videos
-	}
 	// The first eight bytes of an id decide most comparisons. Keeping them
 	// as an integer next to the pointer saves a memory access to the id.
 	type key struct {
 		head uint64
 		t    *tally
 	}
-	keys := make([]key, len(p.videos))
-	for i, t := range p.videos {
+	keys := make([]key, len(p.videos)-p.sorted)
+	for i, t := range p.videos[p.sorted:] {
 		keys[i] = key{head(t.id()), t}
 	}
 	slices.SortFunc(keys, func(a, b key) int {
@@ -110,10 +104,16 @@ func (p *pane) ordered() []*tally {
 		}
 		return cmp.Compare(a.t.id(), b.t.id())
 	})
-	for i, k := range keys {
-		p.videos[i] = k.t
+	old := p.videos[:p.sorted] // those that have not moved to their new places yet
+	for i, k := range slices.Backward(keys) {
+		at := len(old)
+		if at > 0 && old[at-1].id() > k.t.id() {
+			at = sort.Search(at, func(j int) bool { return old[j].id() > k.t.id() })
+			copy(p.videos[at+i+1:], old[at:])
+		}
+		p.videos[at+i], old = k.t, old[:at]
 	}
-	p.sorted = true
+	p.sorted = len(p.videos)
 	return p.videos
 }
 
@@ -128,6 +128,6 @@ func head(id string) uint64 {
 func (p *pane) upTo(last string) []*tally {
 	videos := p.ordered()
 	n := sort.Search(len(videos), func(i int) bool { return videos[i].id() > last })
-	p.videos = videos[n:]
+	p.videos, p.sorted = videos[n:], len(videos)-n
 	return videos[:n]
 }

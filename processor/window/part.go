@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// The open panes may have more videos than there is memory for. Then the videos are counted in parts, each
+// The open panes may have more videos than there is memory for, even packed. Then they are counted in parts, each
 // of which is a range of ids. A partial counter folds the repartition topic from the position's replay
 // offset like any counter, but holds only the videos of its range. It publishes the counts that these videos
 // have in the first due pane. That pane is then partly published, and the position's cursor is the last id
@@ -40,13 +40,13 @@ func (c *Counter) Partial() bool { return c.part.limited }
 func (c *Counter) Limit(bytes int) { c.videos.setLimit(bytes) }
 
 // Full reports whether the counter has reached its limit, or has published its
-// part. Then its [Counter.Successor] should take over.
+// part. Then it needs [Counter.Pack].
 func (c *Counter) Full() bool { return c.part.done || c.videos.full() }
 
 // Memory returns how many bytes the counter's videos and their counts take.
 func (c *Counter) Memory() int { return c.videos.memory() }
 
-// Successor returns a new counter that continues at the position of c. The counter c must be full. The new counter
+// Successor returns a new counter that continues at the position of c. Pack must have failed. The new counter
 // starts to fold at [Position.Replay] again. If the videos of c cannot be divided, Successor returns nil, and c goes on
 // without a limit. Successor must not be called between Plan and Apply.
 func (c *Counter) Successor() *Counter {
@@ -77,9 +77,10 @@ func (c *Counter) split() (last string, ok bool) {
 			ids = append(ids, s.t.id())
 		}
 	}
-	if len(ids) < 2 {
+	ids = c.videos.packed.appendSample(ids, c.pos.Cursor)
+	slices.Sort(ids)
+	if ids = slices.Compact(ids); len(ids) < 2 {
 		return c.part.last, c.pos.Cursor > c.part.after // the same part, without the videos up to the cursor
 	}
-	slices.Sort(ids)
 	return strings.Clone(ids[len(ids)/2-1]), true
 }

@@ -210,14 +210,19 @@ func longestEnding(p likes.Pane) likes.Pane {
 func (c *Counter) fill(
 	chunk *Chunk, published Table, number likes.Pane, limit int, end string,
 ) (last string, more bool, err error) {
+	most := limit/2 + 1 // of the pane's own videos: each takes two records or more, its state and a count
+	packed := ""        // the first video that the merge lacks
+	if own := c.panes.find(number); own != nil {
+		packed = c.unpackFirst(own, most)
+	}
 	m := c.newMerge(chunk, published, number, c.pos.after(number))
 	defer func() {
 		if e := m.close(); err == nil {
 			err = e
 		}
 	}()
-	p := chunk.addPane(number, min(len(m.videos), limit/2+1)) // a video takes two records or more: state, final count
-	for m.next() && (end == "" || m.id <= end) {
+	p := chunk.addPane(number, min(len(m.videos), most))
+	for m.next() && (end == "" || m.id <= end) && (packed == "" || m.id < packed) {
 		if last != "" && chunk.Records() > limit {
 			return last, true, nil
 		}
@@ -238,7 +243,7 @@ func (c *Counter) fill(
 			}
 		}
 	}
-	return last, false, nil
+	return last, packed != "", nil
 }
 
 // publishOwn adds the merge's current video to the chunk, and returns the total for its final counts. The video must
@@ -261,7 +266,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 	// crash, the replay finds its likes again. A partial counter sends no other running counts, so it must not wait.
 	again := len(next) > 0 && next[0].pane < c.progress.Frontier
 	sent := uint16(0)
-	if t.rank > 0 && (!again || c.Partial()) {
+	if t.unsent > 0 && (!again || c.Partial()) {
 		sent = min(t.unsent, maxUnsent-1)
 		chunk.Running = append(chunk.Running, c.running(id, &video, next))
 		chunk.records++

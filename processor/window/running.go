@@ -24,14 +24,18 @@ type RunningCounts struct {
 // the most new likes. Up to a quarter goes to the videos that began to wait most recently, so that
 // a burst of many videos does not delay later likes. The rest goes to the videos that have waited
 // longest, so that no video waits forever. But while videos begin to wait about as fast as they are taken,
-// most calls take only those that have waited longest. The returned ids are valid until the next call of Fold.
+// most calls take only those that have waited longest. Videos that have only got likes outside of windows, as from
+// an import, are sure of an eighth of the limit, and otherwise come last.
+//
+// The returned ids are valid until the next call of Fold or Pack.
 //
 // The argument published is the task's store. It must be up to date with the counter's position, and not ahead of it.
 //
 // The returned videos no longer wait. So if the transaction with their
 // counts is not known to have committed, the caller must drop the counter.
 func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, error) {
-	c.queues.queues[0].mark(c.next)
+	c.unpackWaiting(limit)
+	c.queues.mark(c.next, c.videos.packed.waiting())
 	picked := c.queues.pick(limit)
 	if len(picked) == 0 {
 		return nil, nil
@@ -60,6 +64,8 @@ func (c *Counter) RunningOf(published []Value) []RunningCounts {
 		var open paneCounts
 		if t := c.videos.byID.find(c.videos.byID.hash([]byte(v.ID)), []byte(v.ID)); t != nil {
 			open = t.panes(&buffer)
+		} else if len(c.videos.packed) > 0 {
+			open = c.videos.packed.counts(v.ID)
 		}
 		running[i] = c.running(v.ID, &v.Video, open)
 	}
@@ -72,10 +78,10 @@ func (c *Counter) AllRunningSent(topic TopicID) { c.pos.Running = topic }
 
 // Taken returns an offset before which no like waits for its running counts, or 0. It follows the video that has
 // waited longest, as of the last call of TakeRunning.
-func (c *Counter) Taken() int64 { return c.queues.queues[0].passed }
+func (c *Counter) Taken() int64 { return c.queues.passed() }
 
 // HasRunning reports whether TakeRunning may return anything.
-func (c *Counter) HasRunning() bool { return c.queues.any() }
+func (c *Counter) HasRunning() bool { return c.queues.any() || c.videos.packed.waiting() }
 
 // lookUp returns the published state of each of the given videos. It reads the table only for videos whose tally has no
 // up-to-date copy of that state. The videos must be in the order of their ids. The result is valid until the next call

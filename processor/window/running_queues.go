@@ -10,6 +10,10 @@ import (
 // rank r when it has at least 2^(r−1) new likes and unlikes.
 const ranks = 15
 
+// lastRank is the rank of a waiting video whose news are only likes that count in no window, or that was packed.
+// Nobody has just clicked on it, and an import brings a million, so it must not stand in the way of other videos.
+const lastRank = 0
+
 func rankOf(likes uint16) uint8 { return uint8(min(bits.Len16(likes), ranks)) }
 
 // runningQueues holds the videos that wait for their running counts to be taken, in one queue per
@@ -18,7 +22,7 @@ func rankOf(likes uint16) uint8 { return uint8(min(bits.Len16(likes), ranks)) }
 // from its old queues; pick skips it there later. So adding a like never requires a search through a queue. A video is
 // never in one queue twice, so the number of videos with unpublished likes bounds the length of each queue.
 type runningQueues struct {
-	queues [ranks]queue
+	queues [ranks + 1]queue // by rank
 	// latest has the videos that began to wait most recently, with the newest at the end. Some may no longer
 	// wait.
 	latest []*tally
@@ -80,7 +84,34 @@ func (q *queue) pop(n int) {
 	}
 }
 
-func (a *runningQueues) any() bool { return len(a.queues[0].tallies) > 0 }
+func (a *runningQueues) any() bool {
+	return len(a.queues[1].tallies)+len(a.queues[lastRank].tallies) > 0
+}
+
+// mark notes that the queues have all videos with likes before an offset, unless some are missing because they are
+// packed. Those will enter the last queue.
+func (a *runningQueues) mark(next int64, missing bool) {
+	a.queues[1].mark(next)
+	if !missing {
+		a.queues[lastRank].mark(next)
+	}
+}
+
+// noteMissing notes that waiting videos have left the queues, because they were packed.
+func (a *runningQueues) noteMissing() {
+	last := &a.queues[lastRank]
+	last.marks, last.passed = nil, a.passed()
+}
+
+// passed returns an offset before which no like waits.
+func (a *runningQueues) passed() int64 { return min(a.queues[1].passed, a.queues[lastRank].passed) }
+
+// addLast notes a change of a video that does not raise its rank.
+func (a *runningQueues) addLast(t *tally) {
+	if t.unsent = min(t.unsent, maxUnsent-1) + 1; t.rank == lastRank {
+		a.queues[lastRank].push(t, lastRank)
+	}
+}
 
 // add notes new likes and unlikes of a video.
 func (a *runningQueues) add(t *tally, n uint64) {
@@ -97,9 +128,9 @@ func (a *runningQueues) add(t *tally, n uint64) {
 		a.latest = append(a.latest, t)
 	}
 	t.rank = rank
-	a.queues[0].push(t, 1)
+	a.queues[1].push(t, 1)
 	if rank > 1 {
-		a.queues[rank-1].push(t, rank)
+		a.queues[rank].push(t, rank)
 	}
 }
 
@@ -160,15 +191,15 @@ func (q *queue) compact(rank uint8) {
 // compact removes the videos that no longer wait from all queues.
 func (a *runningQueues) compact() {
 	for i := range a.queues {
-		a.queues[i].compact(uint8(i + 1))
+		a.queues[i].compact(uint8(i))
 	}
 }
 
-// stayOrLeave reports whether a video still waits in the queue of a rank. The queue of rank 1 keeps
-// every waiting video. Any other queue keeps a video only while the video has the queue's rank. If
+// stayOrLeave reports whether a video still waits in the queue of a rank. The two lowest queues keep
+// it even if its rank rises, since their marks must not pass it. Any other keeps it only while it has that rank. If
 // the video no longer waits there, stayOrLeave marks the video as removed from that queue.
 func (t *tally) stayOrLeave(rank uint8) bool {
-	if t.rank == rank || rank == 1 && t.rank > 0 {
+	if t.unsent > 0 && (t.rank == rank || rank <= 1 && t.rank > rank) {
 		return true
 	}
 	t.queued &^= 1 << rank
@@ -179,7 +210,7 @@ func (t *tally) stayOrLeave(rank uint8) bool {
 func (a *runningQueues) pick(limit int) []*tally {
 	var picked []*tally
 	take := func(rank uint8, upTo int) {
-		q := &a.queues[rank-1]
+		q := &a.queues[rank]
 		n := 0
 		for ; n < len(q.tallies) && len(picked) < upTo; n++ {
 			t := q.tallies[n]
@@ -198,8 +229,10 @@ func (a *runningQueues) pick(limit int) []*tally {
 		}
 		picked = a.pickLatest(picked, len(picked)+limit/4)
 	}
+	take(lastRank, len(picked)+limit/8)
 	take(1, limit)
-	if !a.any() {
+	take(lastRank, limit)
+	if len(a.queues[1].tallies) == 0 {
 		a.latest = slices.Delete(a.latest, 0, len(a.latest))
 	}
 	return picked

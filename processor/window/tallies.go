@@ -13,8 +13,9 @@ const maxIdle = 1 << 15
 // published recently.
 type tallies struct {
 	byID     index
-	idle     []*tally // oldest first; forget skips a tally that got new likes after it became idle
-	mostIdle int      // upper bound of the lengths of the fields idle, free and freeDetails
+	packed   packedPanes // the videos that have unpublished likes, but no tally
+	idle     []*tally    // oldest first; forget skips a tally that got new likes after it became idle
+	mostIdle int         // upper bound of the lengths of the fields idle, free and freeDetails
 
 	limit  int  // memory in bytes; 0 means no limit
 	extra  int  // bytes taken by counts, details and long ids
@@ -25,11 +26,8 @@ type tallies struct {
 	loaded      uint64     // keeps the compiler from removing the loads in prefetch.go
 }
 
-// get returns the tally of a video, and creates it if there is none.
-func (s *tallies) get(hash uint64, id []byte) *tally {
-	if t := s.byID.find(hash, id); t != nil {
-		return t
-	}
+// create returns a new tally for a video that has none.
+func (s *tallies) create(hash uint64, id []byte) *tally {
 	t := s.newTally()
 	if len(id) <= shortID {
 		t.length = uint8(copy(t.short[:], id))
@@ -89,23 +87,26 @@ func (s *tallies) widen(t *tally) {
 // dropOldest removes a video's count in its oldest pane, once that count is published. If the video has no
 // other count, it becomes idle. The caller calls [tallies.forget] afterwards.
 func (s *tallies) dropOldest(t *tally) {
-	s.extra -= countBytes
-	if !t.wide {
-		t.small.dropOldest()
-	} else {
-		t.details.panes.dropOldest()
-		s.extra -= wideBytes
-		if t.wide = len(t.details.panes) > 0; !t.wide {
-			s.keepIfRoomy(t)
-		}
-	}
-	if t.hasCounts() {
+	if s.dropCount(t); t.hasCounts() {
 		return
 	}
 	t.allSent() // its running counts were sent with the publication
 	if !t.idle {
 		t.idle = true
 		s.idle = append(s.idle, t)
+	}
+}
+
+func (s *tallies) dropCount(t *tally) {
+	s.extra -= countBytes
+	if !t.wide {
+		t.small.dropOldest()
+		return
+	}
+	t.details.panes.dropOldest()
+	s.extra -= wideBytes
+	if t.wide = len(t.details.panes) > 0; !t.wide {
+		s.keepIfRoomy(t)
 	}
 }
 
@@ -122,10 +123,35 @@ func (s *tallies) forget() {
 			continue
 		}
 		s.byID.remove(s.byID.hashOf(oldest), oldest)
-		s.releaseDetails(oldest)
-		loan.End(oldest.short[:])
-		if len(s.free) < s.mostIdle {
-			s.free = append(s.free, oldest)
+		s.release(oldest)
+	}
+}
+
+// keepOnly forgets all tallies but those that stay, even if they have counts.
+func (s *tallies) keepOnly(stays func(*tally) bool) {
+	s.idle = nil
+	for _, slot := range s.byID.reset() {
+		t := slot.t
+		if t == nil {
+			continue
 		}
+		if t.idle = false; stays(t) && t.hasCounts() {
+			s.byID.insert(slot.hash, t)
+			continue
+		}
+		for t.hasCounts() {
+			s.dropCount(t)
+		}
+		t.allSent()
+		s.release(t)
+	}
+}
+
+// release frees a tally that has no counts, and is no longer in the index.
+func (s *tallies) release(t *tally) {
+	s.releaseDetails(t)
+	loan.End(t.short[:])
+	if len(s.free) < s.mostIdle {
+		s.free = append(s.free, t)
 	}
 }

@@ -16,7 +16,9 @@ const (
 )
 
 // memory returns how many bytes the videos and their counts take.
-func (s *tallies) memory() int { return s.byID.used*videoBytes + s.byID.grownBy() + s.extra }
+func (s *tallies) memory() int {
+	return s.byID.used*videoBytes + s.byID.grownBy() + s.extra + s.packed.memory()
+}
 
 // setLimit sets the limit on the memory, in bytes. The value 0 means no limit. Idle videos, which have no
 // unpublished likes, may take an eighth of the limit.

@@ -19,9 +19,9 @@ type tally struct {
 	length uint8         // length of the id in the field short; 0 if the id is in the details
 	wide   bool          // the counts are in the details, and the field small is unused
 	idle   bool          // the tally is in tallies.idle
-	rank   uint8         // highest rank of the runningQueues in which the video waits; 0 if it waits in none
+	rank   uint8         // highest rank of the runningQueues in which the video waits, or 0
 	queued uint16        // bit r is set if the tally is in the queue of rank r
-	unsent uint16        // likes and unlikes that no running count has included yet, up to maxUnsent
+	unsent uint16        // likes and unlikes that no running count has included, up to maxUnsent; 0 unless it waits
 
 	small   smallCounts
 	details *details // nil for most videos

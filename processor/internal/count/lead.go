@@ -106,7 +106,7 @@ func (c *countRun) lead(ctx context.Context) error {
 
 // takeTurn begins the transaction that the schedule asks for, if any. It returns how long running counts have to wait.
 func (c *countRun) takeTurn(ctx context.Context) (wait time.Duration, err error) {
-	if c.counter.Full() {
+	if c.counter.Full() && !c.counter.Pack() {
 		c.nextPart()
 	}
 	if err := c.task.CheckHold(); err != nil {
