@@ -48,6 +48,11 @@ bench-transfer: build ## 1,000,000 and 10,000,000 totals: the time and memory of
 	@$(GO) build -o dist/bench-transfer ./test/bench/transfer
 	@scripts/bench/bench.sh bench-transfer $(BENCH)
 
+.PHONY: bench-verbs
+bench-verbs: build ## 1,000,000 videos: how long each verb of counter takes, and how late a visitor's like shows meanwhile
+	@$(GO) build -o dist/bench-verbs ./test/bench/verbs
+	@scripts/bench/bench.sh bench-verbs $(BENCH)
+
 .PHONY: bench-pairs
 bench-pairs: build ## one like per viewer: a backlog of 10,000,000 likes, HTTP and latency; with PEERS=1 also PostgreSQL and Redis
 	@$(GO) build -o dist/bench-pairs ./test/bench/pairs

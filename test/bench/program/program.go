@@ -20,6 +20,7 @@ import (
 // Config describes the program to run.
 type Config struct {
 	Path string   // the program
+	Args []string // its arguments
 	Env  []string // settings that are added to the inherited environment
 	Log  string   // the file for the program's output; Start creates or replaces the file
 	// Namespace is the Linux network namespace to run the program in, and Host
@@ -57,7 +58,7 @@ func Start(ctx context.Context, cfg Config) (*Program, error) {
 		command = []string{"ip", "netns", "exec", cfg.Namespace, cfg.Path}
 		admin = strings.Replace(admin, "127.0.0.1", cfg.Host, 1)
 	}
-	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd := exec.CommandContext(ctx, command[0], append(command[1:], cfg.Args...)...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = stopWithin
 	cmd.Env = append(append(os.Environ(), cfg.Env...), "COUNTER_ADMIN_ADDR="+admin)
