@@ -5,9 +5,9 @@ import (
 	"sort"
 )
 
-// A tally is quick to change, but takes over 300 bytes once its video has a viewer's like. An import brings a million
-// such videos, and most get nothing more until their pane is published. So a counter that is full packs its videos:
-// it moves their counts into the sorted blocks of a [packedPane], and forgets their tallies.
+// A tally is quick to change, but takes over 100 bytes, and over 300 with an unlike. An import brings a million videos,
+// and most get nothing more until their pane is published. So a counter that is full packs its videos: it moves their
+// counts into the sorted blocks of a [packedPane], and forgets their tallies.
 //
 // A video has either a tally or packed counts, never both. It is unpacked when it gets another like, and just before
 // its running counts are taken or its pane is published. So all counting is done on tallies, and no count depends on
@@ -98,8 +98,16 @@ func (c *Counter) unpack(e entry) {
 	c.moveCounts(c.videos.create(c.videos.byID.hash(id), id))
 }
 
-// unpackFirst sees to it that the first n videos of a pane have tallies. It returns the least id of the pane that is
-// still packed, or "".
+// atOnce returns how many of n videos may be unpacked at once. Their tallies get the eighth that Pack has freed.
+func (c *Counter) atOnce(n int) int {
+	if c.videos.limit == 0 {
+		return n
+	}
+	return min(n, 1+c.videos.limit/8/(videoBytes+detailsBytes+wideBytes))
+}
+
+// unpackFirst sees to it that the first n videos of a pane have tallies, or as many as there is room for. It returns
+// the least id of the pane that is still packed, or "".
 func (c *Counter) unpackFirst(p *pane, n int) string {
 	packed := c.videos.packed.find(p.number)
 	if packed == nil || packed.first() == nil {
@@ -107,7 +115,7 @@ func (c *Counter) unpackFirst(p *pane, n int) string {
 	}
 	var buffer idBuffer
 	first, videos := string(packed.first().id(&buffer)), p.ordered()
-	n -= sort.Search(len(videos), func(i int) bool { return videos[i].id() > first })
+	n = c.atOnce(n) - sort.Search(len(videos), func(i int) bool { return videos[i].id() > first })
 	for e := packed.first(); e != nil; e = packed.first() {
 		if n--; n < 0 {
 			return string(e.id(&buffer))
@@ -117,10 +125,10 @@ func (c *Counter) unpackFirst(p *pane, n int) string {
 	return ""
 }
 
-// unpackWaiting unpacks videos that wait for their running counts, until n wait in the last queue.
+// unpackWaiting unpacks videos that wait for their running counts, until up to n wait in the last queue.
 func (c *Counter) unpackWaiting(n int) {
 	for _, p := range c.videos.packed {
-		for p.waiting > 0 && len(c.queues.queues[lastRank].tallies) < n {
+		for p.waiting > 0 && len(c.queues.queues[lastRank].tallies) < c.atOnce(n) {
 			c.unpack(p.firstWaiting())
 		}
 	}

@@ -188,7 +188,7 @@ func TestPackingChangesNoCount(t *testing.T) {
 				t.Errorf("seed %d: the %s differ", seed, what)
 			}
 		}
-		if packing.packs < 5 || len(plain.finals) == 0 {
+		if packing.packs < 3 || len(plain.finals) == 0 {
 			t.Errorf("seed %d: only %d packs and %d final counts", seed, packing.packs, len(plain.finals))
 		}
 	}

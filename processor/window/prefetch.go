@@ -87,7 +87,7 @@ func (s *tallies) prefetchSlots(videos []*tally) {
 // loadOpen loads the part of a tally that has the id and the unpublished likes.
 func (t *tally) loadOpen() uint64 {
 	sum := uint64(t.short[0])
-	if t.details != nil && t.wide {
+	if t.details != nil && t.wide() {
 		sum += t.details.panes[0].Likes
 	}
 	return sum

@@ -54,8 +54,8 @@ func (s *tallies) newTally() *tally {
 // add adds a count to a video, and reports whether this is the video's first count in pane p.
 func (s *tallies) add(t *tally, p likes.Pane, c Count, by shift) (first bool) {
 	fits := false
-	if !t.wide && by == (shift{}) && c.Likes > 0 {
-		first, fits = t.small.add(p, c)
+	if !t.wide() {
+		first, fits = t.addSmall(p, c, by)
 	}
 	if !fits {
 		s.widen(t)
@@ -71,7 +71,7 @@ func (s *tallies) add(t *tally, p likes.Pane, c Count, by shift) (first bool) {
 
 // widen moves the counts of a tally to the tally's [details], unless the counts are there already.
 func (s *tallies) widen(t *tally) {
-	if t.wide {
+	if t.wide() {
 		return
 	}
 	var buffer [2]paneCount
@@ -81,7 +81,7 @@ func (s *tallies) widen(t *tally) {
 	}
 	d.panes = append(d.panes, t.panes(&buffer)...)
 	s.extra += len(d.panes) * wideBytes
-	t.wide, t.small = true, smallCounts{}
+	t.kind, t.small = wideKind, smallCounts{}
 }
 
 // dropOldest removes a video's count in its oldest pane, once that count is published. If the video has no
@@ -99,13 +99,14 @@ func (s *tallies) dropOldest(t *tally) {
 
 func (s *tallies) dropCount(t *tally) {
 	s.extra -= countBytes
-	if !t.wide {
+	if !t.wide() {
 		t.small.dropOldest()
 		return
 	}
 	t.details.panes.dropOldest()
 	s.extra -= wideBytes
-	if t.wide = len(t.details.panes) > 0; !t.wide {
+	if len(t.details.panes) == 0 {
+		t.kind = likes.Other
 		s.keepIfRoomy(t)
 	}
 }

@@ -67,7 +67,7 @@ func (s *tallies) shed() {
 	}
 	s.cached = false
 	for _, slot := range s.byID.slots {
-		if t := slot.t; t != nil && !t.wide && t.length > 0 {
+		if t := slot.t; t != nil && !t.wide() && t.length > 0 {
 			s.releaseDetails(t)
 		}
 	}
@@ -87,8 +87,7 @@ func (s *tallies) detailsOf(t *tally) *details {
 	return t.details
 }
 
-// releaseDetails takes the details away from a tally, if it has any. The details must hold no counts: t.wide must
-// be false.
+// releaseDetails takes the details away from a tally, if it has any. The tally must not be wide.
 func (s *tallies) releaseDetails(t *tally) {
 	d := t.details
 	if d == nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // tally holds the unpublished likes of one video. A counter may have a million tallies, so a tally has room only
-// for the usual case: an id no longer than a UUID, and plain likes in at most two panes. Everything else is in
+// for the usual case: an id no longer than a UUID, and likes of one kind in at most two panes. Everything else is in
 // the tally's [details]. A tally takes 64 bytes, which is one cache line.
 //
 // A plain list of likes without an index would be smaller, but could give no running counts. An array for each field
@@ -17,7 +17,7 @@ import (
 type tally struct {
 	short  [shortID]byte // the id, if it fits
 	length uint8         // length of the id in the field short; 0 if the id is in the details
-	wide   bool          // the counts are in the details, and the field small is unused
+	kind   likes.Kind    // of all likes in the field small, or wideKind
 	idle   bool          // the tally is in tallies.idle
 	rank   uint8         // highest rank of the runningQueues in which the video waits, or 0
 	queued uint16        // bit r is set if the tally is in the queue of rank r
@@ -26,6 +26,11 @@ type tally struct {
 	small   smallCounts
 	details *details // nil for most videos
 }
+
+// wideKind says that a tally is wide: its counts are in its details, and its field small is unused.
+const wideKind likes.Kind = math.MaxUint8
+
+func (t *tally) wide() bool { return t.kind == wideKind }
 
 // shortID is the length of the longest id that fits into a tally. It is the length of a UUID.
 const shortID = 36
@@ -57,18 +62,19 @@ func (t *tally) id() string {
 }
 
 // hasCounts reports whether the video has unpublished likes or unlikes.
-func (t *tally) hasCounts() bool { return t.wide || t.small.likes[0] > 0 }
+func (t *tally) hasCounts() bool { return t.wide() || t.small.likes[0] > 0 }
 
 // panes returns the video's unpublished counts. The result may point into the buffer.
 func (t *tally) panes(buffer *[2]paneCount) paneCounts {
-	if t.wide {
+	if t.wide() {
 		return t.details.panes
 	}
 	for i, n := range t.small.likes {
 		if n == 0 {
 			return buffer[:i]
 		}
-		buffer[i] = paneCount{pane: likes.Pane(t.small.panes[i]), Likes: uint64(n)}
+		buffer[i].pane = likes.Pane(t.small.panes[i])
+		buffer[i].Count, buffer[i].shift = Count{Likes: uint64(n)}.split(t.kind)
 	}
 	return buffer[:]
 }
@@ -83,10 +89,38 @@ func (t *tally) in(p likes.Pane) Count {
 	return Count{}
 }
 
-// add adds a count to pane p, and reports whether the count fits. If it does not fit, nothing
+// addSmall adds a count to pane p in the field small, and reports whether the count fits. If it does not fit, nothing
 // changes. The result named first is true if pane p had no count before.
-func (s *smallCounts) add(p likes.Pane, c Count) (first, fits bool) {
-	if c.Late|c.Unlikes != 0 || uint64(p) > math.MaxUint32 {
+func (t *tally) addSmall(p likes.Pane, c Count, by shift) (first, fits bool) {
+	kind, n := kindOf(c, by)
+	if n == 0 || kind != t.kind && t.hasCounts() {
+		return false, false
+	}
+	if first, fits = t.small.add(p, n); fits {
+		t.kind = kind
+	}
+	return first, fits
+}
+
+// kindOf undoes [Count.split] for likes that are not late. For anything else, n is 0.
+func kindOf(c Count, by shift) (kind likes.Kind, n uint64) {
+	switch {
+	case c.Late|c.Unlikes != 0 || by.share < 0:
+		return 0, 0
+	case by == shift{}:
+		return likes.Other, c.Likes
+	}
+	for kind := likes.Clicked; kind <= likes.Moved; kind++ {
+		if splitCount, splitBy := (Count{Likes: uint64(by.share)}).split(kind); splitCount == c && splitBy == by {
+			return kind, uint64(by.share)
+		}
+	}
+	return 0, 0
+}
+
+// add is like [tally.addSmall], for n likes.
+func (s *smallCounts) add(p likes.Pane, n uint64) (first, fits bool) {
+	if uint64(p) > math.MaxUint32 {
 		return false, false
 	}
 	pane, i := uint32(p), 0
@@ -94,11 +128,11 @@ func (s *smallCounts) add(p likes.Pane, c Count) (first, fits bool) {
 		i = 1
 	}
 	first = s.likes[i] == 0
-	if !first && s.panes[i] != pane || c.Likes > uint64(math.MaxUint16-s.likes[i]) {
+	if !first && s.panes[i] != pane || n > uint64(math.MaxUint16-s.likes[i]) {
 		return false, false
 	}
 	s.panes[i] = pane
-	s.likes[i] += uint16(c.Likes)
+	s.likes[i] += uint16(n)
 	if pane < s.panes[0] {
 		s.panes[0], s.panes[1] = s.panes[1], s.panes[0]
 		s.likes[0], s.likes[1] = s.likes[1], s.likes[0]

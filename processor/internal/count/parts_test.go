@@ -22,7 +22,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		cfg, kafka := pipelinetest.New(t)
-		cfg.Memory.Videos = 3 * 15_000
+		cfg.Memory.Videos = 3 * 5_000
 		health := pipelinetest.WatchHealth(&cfg)
 		stop := pipelinetest.Start(t, cfg)
 		time.Sleep(10 * time.Second)
@@ -96,5 +96,48 @@ func TestPartWaitsForItsPane(t *testing.T) {
 			t.Errorf("%v final counts, want %d", n, videos)
 		}
 		stop()
+	})
+}
+
+// An import of pairs brings four times as many videos as have room for a tally, and more than the budget of running
+// counts allows. Every like of a visitor is in a running count within a second all the same.
+func TestImportDelaysNoLike(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		const steps, imported, step = 40, 200, 250 * time.Millisecond
+		cfg, kafka := pipelinetest.New(t)
+		cfg.Memory.Videos, cfg.LiveBudget = steps*imported/4*150, 100
+		defer pipelinetest.Start(t, cfg)()
+		time.Sleep(10 * time.Second)
+		cl := kafka.Client(kgo.ConsumeTopics(cfg.Topics.Live), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+		time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(time.Minute)))
+		like := func(video string, kind likes.Kind) {
+			header := kgo.RecordHeader{Key: likes.KindHeader, Value: []byte(kind.String())}
+			rec := &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(video), Headers: []kgo.RecordHeader{header}}
+			cl.Produce(t.Context(), rec, nil)
+		}
+		clicked := make(map[string]time.Time)
+		for i := range steps {
+			for j := range imported {
+				like(fmt.Sprint("old ", j, " ", i), likes.Imported)
+			}
+			video := fmt.Sprint("visited ", i)
+			like(video, likes.Clicked)
+			clicked[video] = time.Now()
+			time.Sleep(step)
+		}
+		for seen := make(map[string]bool); len(seen) < steps*(imported+1); {
+			cl.PollFetches(t.Context()).EachRecord(func(r *kgo.Record) {
+				counts, err := likes.ParseRunningCounts(r.Value)
+				if err != nil || counts.Total != 1 {
+					t.Fatalf("running counts %s, error %v; want a total of 1", r.Value, err)
+				}
+				video := string(r.Key)
+				if at, is := clicked[video]; is && !seen[video] && r.Timestamp.Sub(at) > time.Second {
+					t.Errorf("the like of %s was in a running count after %v", video, r.Timestamp.Sub(at))
+				}
+				seen[video] = true
+			})
+		}
 	})
 }

@@ -169,7 +169,7 @@ func (s *site) videoBytes() float64 {
 
 func TestCountingInPartsEnds(t *testing.T) {
 	withTask(t, func(s *site) {
-		s.stage.Videos = 10_000
+		s.stage.Videos = 4_000
 		stop := s.lead()
 		for videos := range slices.Chunk(manyVideos(600), 100) {
 			s.Write(s.Topics.Repartition, s.sums(0, videos...))

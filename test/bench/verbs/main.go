@@ -72,7 +72,8 @@ func (o *options) measure(ctx context.Context, who string, chosen []verb) (err e
 	if err := errors.Join(s.writeFiles(), s.start(ctx)); err != nil {
 		return err
 	}
-	fmt.Printf("\n%-16s %8s %8s %8s %10s %10s %8s\n", who, "seconds", "watched", "likes", "p50 ms", "latest ms", "peak MB")
+	fmt.Printf("\n%-16s %8s %8s %8s %10s %10s %8s %8s\n",
+		who, "seconds", "watched", "likes", "p50 ms", "latest ms", "CPU s", "peak MB")
 	for _, v := range chosen {
 		if err := s.measure(ctx, v); err != nil {
 			return fmt.Errorf("%s: %s: %w", who, v.name, err)
@@ -81,14 +82,16 @@ func (o *options) measure(ctx context.Context, who string, chosen []verb) (err e
 	return nil
 }
 
-// measure runs a verb beside visitors, and prints a row. The peak is that of the processor, or of standalone.
+// measure runs a verb beside visitors, and prints a row. CPU and memory are those of the processor, or standalone.
 func (s *site) measure(ctx context.Context, v verb) error {
 	if v.prepare != nil {
 		if err := v.prepare(s, ctx); err != nil {
 			return err
 		}
 	}
-	if err := program.ForgetPeak(s.processor.PID()); err != nil {
+	pid := s.processor.PID()
+	before := program.CPU(pid)
+	if err := program.ForgetPeak(pid); err != nil {
 		return err
 	}
 	var took, watched time.Duration
@@ -106,8 +109,8 @@ func (s *site) measure(ctx context.Context, v verb) error {
 	}
 	delays.Sort()
 	middle, latest := delays.At(.5).Milliseconds(), delays.At(1).Milliseconds()
-	fmt.Printf("%-16s %8.1f %8.1f %8d %10d %10d %8d\n", v.name, took.Seconds(), watched.Seconds(), len(delays),
-		middle, latest, program.Peak(s.processor.PID())>>20)
+	fmt.Printf("%-16s %8.1f %8.1f %8d %10d %10d %8.1f %8d\n", v.name, took.Seconds(), watched.Seconds(), len(delays),
+		middle, latest, (program.CPU(pid) - before).Seconds(), program.Peak(pid)>>20)
 	program.PrintLine(os.Stdout, fmt.Sprintf("Verbs/who=%s/verb=%s", s.who, v.name),
 		program.Value{N: took.Seconds(), Unit: "s"}, program.Value{N: float64(latest), Unit: "latest-ms"})
 	return nil

@@ -96,7 +96,8 @@ func (s *site) startEraser(ctx context.Context) error {
 	if s.who == "standalone" { // it has its own
 		return nil
 	}
-	eraser, err := s.Launch(ctx, program.Config{Path: s.path("counter"), Args: []string{"eraser"}, Log: s.Path("eraser.log")})
+	cfg := program.Config{Path: s.path("counter"), Args: []string{"eraser"}, Log: s.Path("eraser.log")}
+	eraser, err := s.Launch(ctx, cfg)
 	if err == nil {
 		_, err = eraser.Ready(ctx)
 	}
