@@ -17,7 +17,7 @@ import (
 func findViewers(ctx context.Context, f *cluster.Cluster, cfg *audit.Config) error {
 	t, err := viewers.Find(ctx, f)
 	if t != nil {
-		cfg.Topics.Intents, cfg.Topics.Pairs = t.Pairs.Intents, t.Pairs.Likes
+		cfg.Topics.Intents, cfg.Topics.Pairs = t.Config.Intents, t.Config.Pairs
 	}
 	return err
 }
@@ -28,7 +28,7 @@ func (c *console) auditViewers(ctx context.Context, f *cluster.Cluster, cfg audi
 	}
 	if cfg.Topics.Pairs == "" {
 		return fmt.Errorf("there are no topics of viewers: processors create %s and %s if COUNTER_VIEWERS is on",
-			c.settings.Viewers.Intents, c.settings.Viewers.Likes)
+			c.settings.Viewers.Intents, c.settings.Viewers.Pairs)
 	}
 	show, end := c.progress()
 	cfg.Progress = show

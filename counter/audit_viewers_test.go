@@ -52,7 +52,7 @@ func (s pairSite) launchWithViewers(commitInterval time.Duration) {
 	cfg := s.processor()
 	cfg.Viewers, cfg.CommitInterval = v.Pairs(), commitInterval
 	cfg.PairStores = s.pairStores
-	cfg.Viewers.On, cfg.Viewers.Trial = true, true
+	cfg.Viewers.On, cfg.Viewers.NeedsNoCredentials = true, true
 	s.launch(cfg)
 }
 
@@ -220,11 +220,11 @@ func TestAuditOfViewersFindsFaults(t *testing.T) {
 		s.prints("audit --viewers", "counter repair")
 
 		s.stop()
-		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: pairs.Owner("ann", pairOwners), Key: []byte("ann\teel")})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Partition: pairs.Owner("ann", pairOwners), Key: []byte("ann\teel")})
 		s.finds(
 			audit.Finding{What: audit.TallyOff, Viewer: "ann", By: 1}, doubled,
 			audit.Finding{What: audit.PairsOff, Video: "eel", By: 1},
-			audit.Finding{What: audit.PositionOff, Video: fmt.Sprint(pairs.DefaultLikes, "/", pairs.Owner("ann", pairOwners)), By: 1},
+			audit.Finding{What: audit.PositionOff, Video: fmt.Sprint(pairs.DefaultPairs, "/", pairs.Owner("ann", pairOwners)), By: 1},
 		)
 	})
 }
@@ -288,7 +288,7 @@ func TestStatusOfViewers(t *testing.T) {
 
 		s.stop()
 		admin := kadm.NewClient(s.Client)
-		_, err := admin.AlterTopicConfigs(s.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, pairs.DefaultLikes)
+		_, err := admin.AlterTopicConfigs(s.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, pairs.DefaultPairs)
 		s.Must(err)
 		s.prints("settings --check", "topic viewer_likes has cleanup.policy=delete")
 		_, err = admin.CreatePartitions(s.Context(), 1, pairs.DefaultIntents)
@@ -296,7 +296,7 @@ func TestStatusOfViewers(t *testing.T) {
 		for _, command := range []string{"status", "settings --check"} {
 			s.prints(command, "counter resize --viewers 3")
 		}
-		s.deleteTopic(pairs.DefaultLikes)
+		s.deleteTopic(pairs.DefaultPairs)
 		for _, command := range []string{"status", "settings --check"} {
 			s.prints(command, "topic viewer_likes is missing")
 		}

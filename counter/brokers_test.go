@@ -201,7 +201,7 @@ func TestEraseViewerPromisesOnlyWhatTheTopicsSay(t *testing.T) {
 		if days := time.Until(got.GoneBy) / (24 * time.Hour); days != 9 {
 			s.Errorf("promised %d days, want 9: %s", days, printed)
 		}
-		configs, err := kadm.NewClient(s.Client).DescribeTopicConfigs(s.Context(), pairs.DefaultLikes)
+		configs, err := kadm.NewClient(s.Client).DescribeTopicConfigs(s.Context(), pairs.DefaultPairs)
 		s.Must(err)
 		for _, key := range []string{"segment.ms", "max.compaction.lag.ms"} {
 			for why, change := range map[string]func(*setting){
@@ -216,7 +216,7 @@ func TestEraseViewerPromisesOnlyWhatTheTopicsSay(t *testing.T) {
 				change(&settings[slices.IndexFunc(settings, func(c setting) bool { return c.Name == key })])
 				s.Kafka.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 					asked := r.(*kmsg.DescribeConfigsRequest).Resources
-					if len(asked) != 1 || asked[0].ResourceName != pairs.DefaultLikes {
+					if len(asked) != 1 || asked[0].ResourceName != pairs.DefaultPairs {
 						return nil, nil, false
 					}
 					resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)

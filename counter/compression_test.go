@@ -58,7 +58,7 @@ func TestReadersOfCompressedTopics(t *testing.T) {
 	var fetched lz4Topics
 	// Without its folder, the gateway reads all counts again.
 	r = startStackIn(t, dir, []kgo.Opt{kgo.WithHooks(&fetched)}, "COUNTER_GATEWAY_DIR=off")
-	for _, topic := range []string{topics.Live, topics.Aggregations[0], pairs.DefaultLikes} {
+	for _, topic := range []string{topics.Live, topics.Aggregations[0], pairs.DefaultPairs} {
 		r.eventually("lz4 is fetched from "+topic, func() bool { return fetched.have(topic) })
 	}
 	// The first click counts only if VIEWER has lost the pair.

@@ -345,7 +345,7 @@ func TestPermissionsOfTheEraser(t *testing.T) {
 		}
 		names, group := s.topics, s.processor().Group
 		grant(kadm.NewACLs().Topics(names.Ingestion, names.Positions, names.Repartition, names.Resize, names.Dead,
-			pairs.DefaultLikes), kadm.OpRead)
+			pairs.DefaultPairs), kadm.OpRead)
 		grant(kadm.NewACLs().Topics(append(names.Aggregations[:], names.Changelog, names.Live, pairs.DefaultIntents)...),
 			kadm.OpRead, kadm.OpWrite)
 		grant(kadm.NewACLs().Groups(group, group+"-count", group+"-viewer"), kadm.OpDescribe)

@@ -68,10 +68,10 @@ func TestLifeCycleOfPairs(t *testing.T) {
 // A resize is killed after it has moved some rows, and finished with another number. No pair is lost or doubled.
 func TestKilledResizeOfViewers(t *testing.T) {
 	race.SkipShort(t)
-	kafka := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes),
+	kafka := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultPairs),
 		kfake.SeedTopics(2, "video_clicks_ingestion"))
 	s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + kafka.ListenAddrs()[0]}}
-	cl := kafka.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes),
+	cl := kafka.Client(kgo.DefaultProduceTopic(pairs.DefaultPairs),
 		kgo.MetadataMinAge(10*time.Millisecond))
 	const n = 16_000 // two thirds of them move, which takes two transactions
 	var records []*kgo.Record
@@ -84,7 +84,7 @@ func TestKilledResizeOfViewers(t *testing.T) {
 	s.must(exitUnknown, "nothing was changed", "resize", "--viewers", "3")
 
 	f, err := cluster.Open(cluster.Config{Brokers: kafka.ListenAddrs(),
-		Viewers: pairs.Config{Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g"}})
+		Viewers: pairs.Config{Intents: pairs.DefaultIntents, Pairs: pairs.DefaultPairs, Group: "g"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,9 +151,9 @@ func TestExportPassesOverEarlierPositions(t *testing.T) {
 		"at offset 1":             []byte("of another program"),
 	} {
 		t.Run(refusal, func(t *testing.T) {
-			kafka := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes))
+			kafka := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultPairs))
 			s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + kafka.ListenAddrs()[0]}}
-			cl := kafka.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes))
+			cl := kafka.Client(kgo.DefaultProduceTopic(pairs.DefaultPairs))
 			key := []byte(pairs.PositionKey)
 			kafkatest.Produce(t, cl, kgo.KeyStringRecord("ann\tcat", "1000"), kgo.KeySliceRecord(key, earlier))
 			s.must(exitUnknown, refusal, "export", "--pairs")
@@ -187,7 +187,7 @@ func TestExportComparesPairsWithPositions(t *testing.T) {
 			}
 		}
 		write := func(partition int32, key string, value []byte) {
-			s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: partition, Key: []byte(key), Value: value})
+			s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Partition: partition, Key: []byte(key), Value: value})
 		}
 		exports(7)
 
@@ -207,7 +207,7 @@ func TestExportComparesPairsWithPositions(t *testing.T) {
 		}
 		write(other, stranger+"\tcat", []byte("1000"))
 		warning := func(p int32) string {
-			return fmt.Sprintf("in %s/%d, but its position says %d,", pairs.DefaultLikes, p, positions[p].Pairs)
+			return fmt.Sprintf("in %s/%d, but its position says %d,", pairs.DefaultPairs, p, positions[p].Pairs)
 		}
 		exports(5, warning(own), warning(other))
 

@@ -153,10 +153,10 @@ func TestProcedureForMisplacedPairs(t *testing.T) {
 // strandPairs moves the pairs of partition 1 to partition 0, and gives their viewers tallies there.
 func (s pairSite) strandPairs() {
 	write := func(p int32, key, value []byte) {
-		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: p, Key: key, Value: value})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Partition: p, Key: key, Value: value})
 	}
 	positions, tallies := s.positions(), make(map[string]int32)
-	for _, rec := range s.read(pairs.DefaultLikes) {
+	for _, rec := range s.read(pairs.DefaultPairs) {
 		row, err := pairs.ParseRow(rec.Key, rec.Value)
 		if err != nil || rec.Partition != 1 || row.IsTally() {
 			continue
@@ -180,7 +180,7 @@ func TestProcedureForANewTopicOfPairs(t *testing.T) {
 		s.restartWithViewers(time.Second)
 		s.likedBy("cat", 6)
 		s.stop()
-		s.deleteTopic(pairs.DefaultLikes)
+		s.deleteTopic(pairs.DefaultPairs)
 		s.deleteTopic(pairs.DefaultIntents)
 		s.launchWithViewers(time.Second)
 		time.Sleep(time.Minute)
@@ -204,7 +204,7 @@ func TestRepairDistrustsRowsThatContradictTheirPosition(t *testing.T) {
 				deleted := []string{"u0", "u1", "u2"}
 				for _, viewer := range deleted {
 					s.Produce(&kgo.Record{
-						Topic: pairs.DefaultLikes, Partition: pairs.Owner(viewer, pairOwners), Key: []byte(viewer + "\tcat"),
+						Topic: pairs.DefaultPairs, Partition: pairs.Owner(viewer, pairOwners), Key: []byte(viewer + "\tcat"),
 					})
 				}
 				s.likedBy("dog", 4)

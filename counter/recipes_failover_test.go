@@ -54,7 +54,7 @@ func TestRecipeFailover(t *testing.T) {
 
 	steps, names := recipes(t, "reference/failover.md", "Fail over"), likes.DefaultTopics()
 	for name, lags := range map[string]map[string]float64{
-		"pairs lag": {pairs.DefaultLikes: 0.5, names.Changelog: 0.5},
+		"pairs lag": {pairs.DefaultPairs: 0.5, names.Changelog: 0.5},
 		"totals lag": {
 			names.Ingestion: 0.5, names.Changelog: 1, names.Aggregations[0]: 1, names.Aggregations[1]: 1, names.Aggregations[2]: 1,
 		},
@@ -84,7 +84,7 @@ func TestRecipeFailover(t *testing.T) {
 	t.Run("intents copied", func(t *testing.T) {
 		t.Parallel()
 		all := maps.Clone(late)
-		all[pairs.DefaultIntents] = make([][]*kgo.Record, len(late[pairs.DefaultLikes]))
+		all[pairs.DefaultIntents] = make([][]*kgo.Record, len(late[pairs.DefaultPairs]))
 		all[pairs.DefaultIntents][0] = []*kgo.Record{{Topic: pairs.DefaultIntents, Key: []byte("ann"), Value: []byte("-fox")}}
 		sh, standby := newShell(t), newStandby(t, primary, all)
 		standby.askForAdoption()
@@ -102,7 +102,7 @@ func TestRecipeFailover(t *testing.T) {
 	t.Run("pairs not copied", func(t *testing.T) {
 		t.Parallel()
 		others := maps.Clone(late)
-		delete(others, pairs.DefaultLikes)
+		delete(others, pairs.DefaultPairs)
 		sh, standby := newShell(t), newStandby(t, primary, others)
 		standby.askForAdoption()
 		if out := sh.run(standby, steps[0]); !strings.Contains(out, "counter restore --only-pairs") {
@@ -171,7 +171,7 @@ func newStandby(t *testing.T, primary *running, m mirror) *running {
 	var copies []*kgo.Record
 	for topic, partitions := range m {
 		policy := "delete"
-		if topic == pairs.DefaultLikes || topic == likes.DefaultTopics().Changelog {
+		if topic == pairs.DefaultPairs || topic == likes.DefaultTopics().Changelog {
 			policy = "compact"
 		}
 		if err := kafka.CreateTopic(topic, int32(len(partitions)), map[string]string{"cleanup.policy": policy}); err != nil {

@@ -47,7 +47,7 @@ func (s pairSite) losePairs() (backup string) {
 	s.like(20)
 	s.likedBy("cat", 12)
 	s.stop()
-	s.deleteTopic(pairs.DefaultLikes)
+	s.deleteTopic(pairs.DefaultPairs)
 	s.expire(pairs.DefaultIntents)
 	v, _, err := settings.Load(s.environ)
 	s.Must(err)
@@ -88,7 +88,7 @@ func TestRepeatedLikeOfALostPairCountsTwice(t *testing.T) {
 		s.likedBy("dog", 1)
 		s.totalsAre("cat,7 dog,1")
 		s.stop()
-		s.deleteTopic(pairs.DefaultLikes)
+		s.deleteTopic(pairs.DefaultPairs)
 		v, _, err := settings.Load(s.environ)
 		s.Must(err)
 		s.deleteGroup(v.Pairs().Group)
@@ -114,7 +114,7 @@ func (s pairSite) loseOldPairs() (backup string) {
 	}
 	time.Sleep(20 * time.Second)
 	s.stop()
-	s.deleteTopic(pairs.DefaultLikes)
+	s.deleteTopic(pairs.DefaultPairs)
 	v, _, err := settings.Load(s.environ)
 	s.Must(err)
 	s.deleteGroup(v.Pairs().Group)
@@ -125,7 +125,7 @@ func (s pairSite) loseOldPairs() (backup string) {
 
 // positions returns the last position of each task of VIEWER.
 func (s pairSite) positions() (last [pairOwners]pairs.Position) {
-	for _, r := range s.read(pairs.DefaultLikes) {
+	for _, r := range s.read(pairs.DefaultPairs) {
 		if pos, err := pairs.ParsePosition(r.Value); err == nil && string(r.Key) == pairs.PositionKey {
 			last[r.Partition] = pos
 		}
@@ -138,7 +138,7 @@ func (s pairSite) forgetShares() {
 	s.stop()
 	for p, pos := range s.positions() {
 		pos.Shares = ""
-		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: int32(p), Key: []byte(pairs.PositionKey), Value: pos.Encode()})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Partition: int32(p), Key: []byte(pairs.PositionKey), Value: pos.Encode()})
 	}
 	s.launchWithViewers(time.Second)
 	time.Sleep(10 * time.Second)
@@ -200,7 +200,7 @@ func TestReplayInventsNoShares(t *testing.T) {
 		s.forgetShares()
 		s.likedBy("cat", 12)
 		s.stop()
-		s.deleteTopic(pairs.DefaultLikes)
+		s.deleteTopic(pairs.DefaultPairs)
 		s.launchWithViewers(time.Second)
 		s.awaitPairs(12)
 		s.works("backup -")
@@ -246,14 +246,14 @@ func TestRemedyForPairsWithoutAStore(t *testing.T) {
 			inPairSite(t, func(s pairSite) {
 				backup := filepath.Join(s.TempDir(), "likes.backup")
 				s.likedBy("cat", 4)
-				early := s.read(pairs.DefaultLikes)
+				early := s.read(pairs.DefaultPairs)
 				s.likedBy("dog", 6)
 				s.works("backup " + backup)
 				s.stop()
 				if loss == "the topic" {
-					s.deleteTopic(pairs.DefaultLikes)
+					s.deleteTopic(pairs.DefaultPairs)
 				} else { // to a task without a store, this looks like a lost end
-					s.expire(pairs.DefaultLikes)
+					s.expire(pairs.DefaultPairs)
 					for _, r := range early {
 						s.Produce(&kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value})
 					}
@@ -286,7 +286,7 @@ func TestNothingTrustsHalfARefill(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		s.restart() // without VIEWER
 		pos := pairs.Position{Owners: pairOwners, Shares: pairs.Always, Refill: true}
-		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte(pairs.PositionKey), Value: pos.Encode()})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Key: []byte(pairs.PositionKey), Value: pos.Encode()})
 		for _, command := range []string{"status", "audit --viewers", "repair --force"} {
 			if status, printed := s.execute(command); status == exitGood || !strings.Contains(printed, "from its store") {
 				s.Errorf("%s: status %d, want a failure that names the refill: %s", command, status, printed)

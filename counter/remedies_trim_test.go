@@ -24,7 +24,7 @@ func TestRemedyForLostPairsMayComeLate(t *testing.T) {
 		backup := filepath.Join(s.TempDir(), "likes.backup")
 		s.works("backup " + backup)
 		s.stop()
-		s.deleteTopic(pairs.DefaultLikes)
+		s.deleteTopic(pairs.DefaultPairs)
 		s.launchWithViewers(time.Second)
 		s.likeEach("eel", "eel", "eel", "eel", "eel", "eel")
 		time.Sleep(3 * keep)

@@ -159,10 +159,10 @@ func checkForPrograms(file *envfile.File) error {
 	if file.Get("LIKES_DATABASE_URL").Value != "" && strings.Contains(options.Value, "--pairs") && !s.Pairs().On {
 		file.Warn(options.Line, "LIKES_DATABASE_OPTIONS has --pairs, but without COUNTER_VIEWERS there are none to copy")
 	}
-	if v := s.Pairs(); v.On && !v.Trial && v.Secret == "" {
+	if v := s.Pairs(); v.On && !v.NeedsNoCredentials && v.Secret == "" {
 		return errors.New("COUNTER_VIEWERS_SECRET is not set: give it a random text of 32 bytes or more")
 	}
-	if v := s.Pairs(); v.On && !v.Trial && auth.Anonymous(s.Anonymous) == auth.Auto {
+	if v := s.Pairs(); v.On && !v.NeedsNoCredentials && auth.Anonymous(s.Anonymous) == auth.Auto {
 		return errors.New("COUNTER_ANONYMOUS is not set: write off, or single if your site also sends anonymous likes")
 	}
 	quiet := slog.New(slog.DiscardHandler)

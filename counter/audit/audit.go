@@ -54,7 +54,7 @@ func ConfigFromEnv(environ []string) (Config, error) {
 		return Config{}, err
 	}
 	topics := cluster.AuditTopics(s)
-	topics.Intents, topics.Pairs = s.Viewers.Intents, s.Viewers.Likes
+	topics.Intents, topics.Pairs = s.Viewers.Intents, s.Viewers.Pairs
 	return Config{
 		Brokers: s.Brokers, Kafka: kafka, Topics: topics, Keys: s.DedupeWindow, Trims: cluster.AuditTrims(s),
 	}, nil

@@ -57,7 +57,7 @@ func (s *site) copy(to *site, topic string, without int) {
 	listed, err := kadm.NewClient(s.Client).ListTopics(s.Context(), topic)
 	s.Must(err)
 	policy := "delete"
-	if topic == s.Cfg.Topics.Changelog || topic == s.Cfg.Viewers.Likes {
+	if topic == s.Cfg.Topics.Changelog || topic == s.Cfg.Viewers.Pairs {
 		policy = "compact"
 	}
 	config := map[string]*string{"cleanup.policy": &policy}

@@ -21,7 +21,7 @@ func (f *Fleet) Backup(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if f.c.Viewers.Likes == "" { // totals whose shares are not recorded do not show that there are pairs
+	if f.c.Viewers.Pairs == "" { // totals whose shares are not recorded do not show that there are pairs
 		if _, err := viewers.FindInUse(ctx, f.c); err != nil {
 			s.Warnings = append(s.Warnings, "pairs may be missing: "+err.Error())
 		}

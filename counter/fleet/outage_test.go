@@ -38,7 +38,7 @@ func (s *pairSite) outage() clicks {
 // stallViewer keeps VIEWER from committing, until the fault is removed.
 func (s *pairSite) stallViewer() (remove func()) {
 	return s.Kafka.Fault(kfake.Fault{
-		Keys: []kmsg.Key{kmsg.Produce}, Topic: s.Cfg.Viewers.Likes, Err: kerr.TopicAuthorizationFailed, Count: -1,
+		Keys: []kmsg.Key{kmsg.Produce}, Topic: s.Cfg.Viewers.Pairs, Err: kerr.TopicAuthorizationFailed, Count: -1,
 	}).Remove
 }
 

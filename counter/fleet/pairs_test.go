@@ -46,7 +46,7 @@ func newPairSite(t *testing.T) *pairSite {
 	s := &pairSite{&importSite{site: newSite(t), want: map[string]int64{}}, map[[2]string]bool{}, map[[2]string]bool{}}
 	s.Cfg.Pane, s.Cfg.Grace = 2*time.Second, time.Second
 	s.Cfg.CommitInterval, s.Cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
-	s.Cfg.Viewers = pairs.Config{On: true, Trial: true, Intents: "intents", Likes: "likes", Group: "g-viewer", Partitions: 2}
+	s.Cfg.Viewers = pairs.Config{On: true, NeedsNoCredentials: true, Intents: "intents", Pairs: "likes", Group: "g-viewer", Partitions: 2}
 	s.Cfg.PairStores = pipeline.NewMemoryPairStores()
 	s.fleet = s.open()
 	return s
@@ -107,7 +107,7 @@ func (s *pairSite) check() {
 func (s *pairSite) auditPairs() *audit.ViewersReport {
 	s.Helper()
 	cfg := s.audit()
-	cfg.Topics.Intents, cfg.Topics.Pairs = s.Cfg.Viewers.Intents, s.Cfg.Viewers.Likes
+	cfg.Topics.Intents, cfg.Topics.Pairs = s.Cfg.Viewers.Intents, s.Cfg.Viewers.Pairs
 	r, err := audit.Viewers(s.Context(), cfg)
 	s.Must(err)
 	return r

@@ -113,7 +113,7 @@ func TestAuditOfViewersNeedsAllPairs(t *testing.T) {
 			}
 		}
 		finds("without the topic of pairs", 1)
-		cfg.Topics.Intents, cfg.Topics.Pairs = s.Cfg.Viewers.Intents, s.Cfg.Viewers.Likes
+		cfg.Topics.Intents, cfg.Topics.Pairs = s.Cfg.Viewers.Intents, s.Cfg.Viewers.Pairs
 		finds("with it", 0)
 		s.Must(parcels.WriteJournal(s.Context(), s.topics().Cluster, parcels.Keeping))
 		finds("during a restore", 1)

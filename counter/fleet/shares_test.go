@@ -173,7 +173,7 @@ func (s *pairSite) beginAsEarlierRelease() (stop func()) {
 	state, err := s.topics().State(s.Context())
 	s.Must(err)
 	for p, pos := range state {
-		pos.Shares, pos.Likes = "", ""
+		pos.Shares, pos.PairsID = "", ""
 		s.Produce(&kgo.Record{Topic: "likes", Partition: int32(p), Key: []byte(pairs.PositionKey), Value: pos.Encode()})
 	}
 	return s.start()

@@ -24,6 +24,7 @@ import (
 	"distributed-counter/internal/http/remote"
 	"distributed-counter/internal/http/respond"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/openfiles"
 )
 
@@ -103,7 +104,7 @@ func (c *Config) needs() reach.Needs {
 	needs := reach.Needs{Topics: append([]string{c.Topics.Live}, c.Topics.Aggregations[:]...)}
 	if c.Group != "" {
 		needs.Topics = append(needs.Topics, c.Topics.Ingestion, c.Topics.Repartition)
-		needs.Groups = []string{c.Group, c.Group + "-count"}
+		needs.Groups = []string{c.Group, schema.CountGroup(c.Group)}
 	}
 	if c.Viewers.On {
 		needs.Topics = append(needs.Topics, c.Viewers.Intents)

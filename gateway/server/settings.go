@@ -12,7 +12,7 @@ import (
 func CheckSettings(s settings.Settings) error {
 	viewers := s.Pairs()
 	err := s.Auth(nil).Protects(viewers)
-	if viewers.On && !viewers.Trial && viewers.Secret == "" {
+	if viewers.On && !viewers.NeedsNoCredentials && viewers.Secret == "" {
 		err = errors.Join(err, errors.New("COUNTER_VIEWERS is on, but COUNTER_VIEWERS_SECRET is not set: give processors and gateways the same random text, such as that of `openssl rand -hex 32`"))
 	}
 	return err

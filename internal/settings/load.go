@@ -226,7 +226,7 @@ func check(s *Settings) []error {
 		{"LIKES_5_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[1]},
 		{"LIKES_10_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[2]},
 		{"VIDEO_LIKES_LIVE_TOPIC_NAME", t.Live}, {"VIDEO_CLICKS_DEAD_TOPIC_NAME", t.Dead},
-		{"VIEWER_INTENTS_TOPIC_NAME", s.Viewers.Intents}, {"VIEWER_LIKES_TOPIC_NAME", s.Viewers.Likes},
+		{"VIEWER_INTENTS_TOPIC_NAME", s.Viewers.Intents}, {"VIEWER_LIKES_TOPIC_NAME", s.Viewers.Pairs},
 	} {
 		// Kafka refuses topics that differ only in dots and underscores, since its metrics
 		// write a dot as an underscore.

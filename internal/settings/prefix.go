@@ -38,7 +38,7 @@ func applyPrefix(s *Settings) (faults []error) {
 		{"VIDEO_LIKES_LIVE_TOPIC_NAME", &t.Live, usual.Live, longestTopic},
 		{"VIDEO_CLICKS_DEAD_TOPIC_NAME", &t.Dead, usual.Dead, longestTopic},
 		{"VIEWER_INTENTS_TOPIC_NAME", &s.Viewers.Intents, pairs.DefaultIntents, longestTopic},
-		{"VIEWER_LIKES_TOPIC_NAME", &s.Viewers.Likes, pairs.DefaultLikes, longestSuffixed},
+		{"VIEWER_LIKES_TOPIC_NAME", &s.Viewers.Pairs, pairs.DefaultPairs, longestSuffixed},
 	} {
 		// Logs and Kafka's tools show full names. Prefixing one again would start a fleet without its totals.
 		if rest, twice := strings.CutPrefix(*n.name, s.Prefix); twice && *n.name != n.usual {

@@ -67,7 +67,7 @@ func TestPrefixGoesBeforeEveryName(t *testing.T) {
 		}
 		for value, want := range map[string]string{"": "p." + row.Default, "mine": "p.mine"} {
 			s, _, err := settings.Load([]string{"COUNTER_PREFIX=p.", row.Name + "=" + value})
-			names := strings.Fields(strings.NewReplacer("{", "", "}", "", "[", "", "]", "").Replace(fmt.Sprintln(s.Group, s.Topics, s.Viewers.Intents, s.Viewers.Likes, s.Pairs().Group)))
+			names := strings.Fields(strings.NewReplacer("{", "", "}", "", "[", "", "]", "").Replace(fmt.Sprintln(s.Group, s.Topics, s.Viewers.Intents, s.Viewers.Pairs, s.Pairs().Group)))
 			if err != nil || !slices.Contains(names, want) || slices.ContainsFunc(names, func(n string) bool { return !strings.HasPrefix(n, "p.") }) {
 				t.Errorf("%s=%s: names %q, error %v; want %s, and the prefix before each", row.Name, value, names, err, want)
 			}

@@ -5,13 +5,14 @@ import (
 	"strings"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // Viewers holds the settings of "one like per viewer". Programs use [Settings.Pairs].
 type Viewers struct {
 	Mode       string // "auto", "on" or "off"
 	Intents    string // the topic of intents
-	Likes      string // the topic of pairs
+	Pairs      string // the topic of pairs
 	Partitions int    // of both topics; 0: not set
 	PerHour    int    // new likes of one viewer in an hour; 0 sets no limit
 	Secret     string // between gateways and processors
@@ -26,8 +27,8 @@ func (s Settings) Pairs() pairs.Config {
 	}
 	byDefault := s.Dev || v.Standalone
 	return pairs.Config{
-		On: v.Mode == "on" || v.Mode == "auto" && byDefault, Trial: byDefault || s.TrialAsked,
-		Intents: v.Intents, Likes: v.Likes, Group: s.Group + "-viewer",
+		On: v.Mode == "on" || v.Mode == "auto" && byDefault, NeedsNoCredentials: byDefault || s.TrialAsked,
+		Intents: v.Intents, Pairs: v.Pairs, Group: schema.ViewerGroup(s.Group),
 		Partitions: cmp.Or(v.Partitions, partitions), PerHour: v.PerHour, Secret: v.Secret,
 	}
 }
@@ -51,9 +52,9 @@ func viewerRows() []Setting {
 			"the number of partitions of both topics of viewers; once they exist, use `counter resize` to raise it",
 			integer(func(s *Settings) *int { return &s.Viewers.Partitions }, 1, 1000)).
 			follows("12, or 3 in standalone", later),
-		row("VIEWER_LIKES_TOPIC_NAME", pairs.DefaultLikes, processor,
+		row("VIEWER_LIKES_TOPIC_NAME", pairs.DefaultPairs, processor,
 			"the topic that says which viewer likes which video",
-			topic(func(s *Settings) *string { return &s.Viewers.Likes }, longestSuffixed)),
+			topic(func(s *Settings) *string { return &s.Viewers.Pairs }, longestSuffixed)),
 	}
 }
 

@@ -96,7 +96,7 @@ func NewMemoryPairStores() PairStores { return pairstore.NewMemory() }
 
 // validate checks what package settings cannot, since only a processor needs it.
 func (c *Config) validate() error {
-	if v := &c.Viewers; v.On && c.Serve != nil && v.Secret == "" && !v.Trial {
+	if v := &c.Viewers; v.On && c.Serve != nil && v.Secret == "" && !v.NeedsNoCredentials {
 		return errors.New("processor configuration: COUNTER_VIEWERS is on, so set COUNTER_VIEWERS_SECRET, " +
 			"to the same long random text in all processors and gateways")
 	}

@@ -16,8 +16,8 @@ import "slices"
 // A commit that could break the last three rules writes to all partitions, and so levels the chains.
 //
 // Say a partition got its last sums when the task had read up to offset 100, and gets the next ones at 250. That batch
-// then covers 100 to 250. A task also levels the chains when it starts, stops or is handed over, and after rare events
-// such as a dead letter. At a hand-over, the processor waits up to two seconds for that commit.
+// then covers 100 to 250. A task also levels the chains when it starts or stops, and after rare events such as a dead
+// letter.
 
 // FlushSparse is like Flush, but returns no batch for a repartition partition without sums, unless that partition has
 // to learn something else. The transaction must also store [Combiner.Lags], for CombinerConfig.Lags of a successor.

@@ -56,7 +56,7 @@ func (w *world) intrude(rng random) {
 		id = fmt.Sprintf("%s/%d", w.topics.Positions, rng.IntN(w.plan.ingestionPartitions))
 	}
 	if w.aimsAtViewer(rng) {
-		id = fmt.Sprintf("%s/%d", w.cfg.Viewers.Likes, rng.IntN(w.plan.viewerPartitions))
+		id = fmt.Sprintf("%s/%d", w.cfg.Viewers.Pairs, rng.IntN(w.plan.viewerPartitions))
 	}
 	w.note("another producer fences %s", id)
 	w.counters.add("fences by another producer")

@@ -139,7 +139,7 @@ func (o *careless) secondFleet(group string) {
 		o.note("a second fleet in group %s has the topics %v", group, topics)
 		o.misrun([]*host{h}, func(c *pipeline.Config, _ *wire) {
 			c.Group, c.Topics = group, topics.WithInternal()
-			c.Viewers.Group, c.Viewers.Intents, c.Viewers.Likes = group+"-viewer", intents, pairTopic
+			c.Viewers.Group, c.Viewers.Intents, c.Viewers.Pairs = group+"-viewer", intents, pairTopic
 		})
 	}
 	if o.rng.oneIn(2) {
@@ -151,7 +151,7 @@ func (o *careless) secondFleet(group string) {
 			func() { topics.Repartition = o.topics.Repartition },
 			func() { topics.Live = o.topics.Live },
 			func() { intents = pairs.DefaultIntents },
-			func() { pairTopic = pairs.DefaultLikes },
+			func() { pairTopic = pairs.DefaultPairs },
 			func() { topics.Aggregations = o.topics.Aggregations },
 		})()
 	}
@@ -176,7 +176,7 @@ func (o *careless) misspell(setting string) {
 	}
 	o.misrun(hosts, func(c *pipeline.Config, _ *wire) {
 		v := s.Pairs()
-		c.Group, c.Topics, c.Viewers.Group, c.Viewers.Intents, c.Viewers.Likes = s.Group, s.Topics, v.Group, v.Intents, v.Likes
+		c.Group, c.Topics, c.Viewers.Group, c.Viewers.Intents, c.Viewers.Pairs = s.Group, s.Topics, v.Group, v.Intents, v.Pairs
 		if c.Topics.Ingestion != o.topics.Ingestion {
 			c.IngestionPartitions += 2 // a task of a partition that the right topic lacks has no position there
 		}

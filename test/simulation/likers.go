@@ -72,7 +72,7 @@ func (w *world) viewersConfig() pairs.Config {
 		return pairs.Config{}
 	}
 	return pairs.Config{
-		On: true, Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: w.cfg.Group + "-viewer",
+		On: true, Intents: pairs.DefaultIntents, Pairs: pairs.DefaultPairs, Group: w.cfg.Group + "-viewer",
 		Partitions: w.plan.viewerPartitions, PerHour: w.plan.perHour, Secret: secret,
 	}
 }
@@ -82,7 +82,7 @@ func (w *world) viewerTopics() []string {
 	if w.plan.likers == 0 {
 		return nil
 	}
-	return []string{pairs.DefaultIntents, pairs.DefaultLikes}
+	return []string{pairs.DefaultIntents, pairs.DefaultPairs}
 }
 
 func liker(n int) string { return fmt.Sprintf("liker-%d", n) }

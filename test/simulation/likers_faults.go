@@ -21,10 +21,10 @@ var (
 
 // viewerRefusals are the errors that the fault "refuse" has for the topics of viewers.
 var viewerRefusals = []kfake.Fault{
-	{Keys: []kmsg.Key{kmsg.Produce}, Topic: pairs.DefaultLikes, Err: kerr.NotLeaderForPartition},
-	{Keys: []kmsg.Key{kmsg.Produce}, Topic: pairs.DefaultLikes, Err: kerr.UnknownServerError},
-	{Keys: []kmsg.Key{kmsg.Produce}, Topic: pairs.DefaultLikes, Err: kerr.NotEnoughReplicasAfterAppend},
-	{Keys: []kmsg.Key{kmsg.Fetch}, Topic: pairs.DefaultLikes, Err: kerr.LeaderNotAvailable},
+	{Keys: []kmsg.Key{kmsg.Produce}, Topic: pairs.DefaultPairs, Err: kerr.NotLeaderForPartition},
+	{Keys: []kmsg.Key{kmsg.Produce}, Topic: pairs.DefaultPairs, Err: kerr.UnknownServerError},
+	{Keys: []kmsg.Key{kmsg.Produce}, Topic: pairs.DefaultPairs, Err: kerr.NotEnoughReplicasAfterAppend},
+	{Keys: []kmsg.Key{kmsg.Fetch}, Topic: pairs.DefaultPairs, Err: kerr.LeaderNotAvailable},
 	{Keys: []kmsg.Key{kmsg.Fetch}, Topic: pairs.DefaultIntents, Err: kerr.LeaderNotAvailable},
 }
 
@@ -35,7 +35,7 @@ var viewerHoldUps = []holdUp{
 	{"no-leader-of-pairs", "leader", sparesOthers(func(w *world) func() {
 		// The partition may own no liker, and a task notices only when it has to write.
 		defer w.crowd.send(0, pairs.Intent{Op: pairs.Open, Video: doomed})
-		return w.leaderless(pairs.DefaultLikes)
+		return w.leaderless(pairs.DefaultPairs)
 	})},
 }
 
@@ -59,7 +59,7 @@ var pairLosses = []string{"running", "stopped", "diskless"}
 func (w *world) losePairs(how string, rng random) {
 	w.note("the topic of pairs loses its end; the processors are %s", how)
 	w.counters.add("losses of pairs")
-	lose := func() { w.loseEndsOf([]string{pairs.DefaultLikes}, rng) }
+	lose := func() { w.loseEndsOf([]string{pairs.DefaultPairs}, rng) }
 	switch how {
 	case "running":
 		lose()
@@ -93,7 +93,7 @@ func (w *world) losePairs(how string, rng random) {
 // firstPosition returns the offset after the first position in a partition of the pairs, and 0 for other topics.
 // No loss goes back further: a task without any position may hold, and wait for an operator.
 func (w *world) firstPosition(at topicPartition) int64 {
-	if at.topic != pairs.DefaultLikes {
+	if at.topic != pairs.DefaultPairs {
 		return 0
 	}
 	for _, r := range w.observer.snapshot().read(at) {

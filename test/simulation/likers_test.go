@@ -76,7 +76,7 @@ func TestMutationNoFenceOfViewer(t *testing.T) {
 		}},
 		sign: "I12",
 		mutate: func(*world) func(*life, *frame) {
-			return func(l *life, f *frame) { suffixTransactionalID(f, pairs.DefaultLikes, "@"+l.h.name) }
+			return func(l *life, f *frame) { suffixTransactionalID(f, pairs.DefaultPairs, "@"+l.h.name) }
 		},
 	}.run(t)
 }

@@ -77,7 +77,7 @@ func (w *world) adopt(rng random) {
 
 // copyPairs replaces the topic of pairs by a copy that may end anywhere. The intents are not copied.
 func (w *world) copyPairs(rng random) {
-	w.copyTopic(pairs.DefaultLikes, func(n int) int { return rng.IntN(n/2 + 1) })
+	w.copyTopic(pairs.DefaultPairs, func(n int) int { return rng.IntN(n/2 + 1) })
 	w.deleteTopic(pairs.DefaultIntents)
 	w.mu.Lock()
 	defer w.mu.Unlock()

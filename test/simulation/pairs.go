@@ -103,7 +103,7 @@ type pairTopic struct {
 
 // follow reads the records that Kafka has not lost, and returns the first violation.
 func (t *pairTopic) follow() error {
-	for _, r := range t.snapshot.read(topicPartition{pairs.DefaultLikes, t.oracle.partition}) {
+	for _, r := range t.snapshot.read(topicPartition{pairs.DefaultPairs, t.oracle.partition}) {
 		switch {
 		case r.cut, isStrangers(r):
 		case r.copied:

@@ -43,15 +43,15 @@ const waiting = "waiting"
 // then handles those seconds' intents again, and counts them twice if their sums were deleted.
 func (w *world) losePairsAndWait(rng random) {
 	w.counters.add("waits of VIEWER longer than the retention")
-	kept := w.cluster.PartitionInfos(pairs.DefaultLikes)
+	kept := w.cluster.PartitionInfos(pairs.DefaultPairs)
 	time.Sleep(5 * time.Second)
 	for _, l := range w.running() {
 		l.h.kill(restart{store: emptyStores})
 	}
-	w.cutEnds([]string{pairs.DefaultLikes}, rng, func(at topicPartition, _ *kfake.PartitionInfo) int64 {
+	w.cutEnds([]string{pairs.DefaultPairs}, rng, func(at topicPartition, _ *kfake.PartitionInfo) int64 {
 		return kept[at.partition].HighWatermark
 	})
-	defer w.leaderless(pairs.DefaultLikes)()
+	defer w.leaderless(pairs.DefaultPairs)()
 	for end := time.Now().Add(3 * w.plan.retention); time.Now().Before(end); time.Sleep(time.Second) {
 		w.revive()
 	}

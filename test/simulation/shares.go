@@ -55,7 +55,7 @@ func (j *judge) books() map[string]account {
 // liked returns the pairs at the end, by liker and video.
 func (j *judge) liked() map[string]map[string]int64 {
 	t := pairTopic{liked: map[string]map[string]int64{}, tallies: map[string]int{}}
-	for _, r := range j.snapshot.topic(pairs.DefaultLikes) {
+	for _, r := range j.snapshot.topic(pairs.DefaultPairs) {
 		if !r.cut && !isStrangers(r) && r.Key[0] != 0 {
 			t.row(r)
 		}

@@ -24,17 +24,17 @@ type copiedPairs struct {
 // findPairs finds out whether the pairs are a copy.
 func (c *copies) findPairs(ctx context.Context) error {
 	t, err := viewers.Find(ctx, c.Cluster)
-	if c.plan.WithoutPairs = t != nil || c.Viewers.On; t == nil || len(t.Likes.Partitions) == 0 {
+	if c.plan.WithoutPairs = t != nil || c.Viewers.On; t == nil || len(t.Pairs.Partitions) == 0 {
 		return err
 	}
 	positions, err := t.Positions(ctx)
 	if err != nil {
 		return err
 	}
-	own := hex.EncodeToString(t.Likes.ID[:])
+	own := hex.EncodeToString(t.Pairs.ID[:])
 	for p, pos := range positions {
 		// A position without Likes names only the topic of intents.
-		if pos != nil && pos.Likes != own && (pos.Likes != "" || pos.Topic != t.IntentsID()) {
+		if pos != nil && pos.PairsID != own && (pos.PairsID != "" || pos.Topic != t.IntentsID()) {
 			c.pairs = &copiedPairs{t, positions, *pos}
 		} else if pos != nil && pos.Pairs == 0 {
 			positions[p] = nil // a processor has found the partition empty
@@ -44,9 +44,9 @@ func (c *copies) findPairs(ctx context.Context) error {
 	if c.pairs == nil {
 		return nil
 	}
-	c.plan.topics, c.plan.closed = append(c.plan.topics, t.Pairs.Likes), []string{t.Pairs.Likes}
+	c.plan.topics, c.plan.closed = append(c.plan.topics, t.Config.Pairs), []string{t.Config.Pairs}
 	if err := t.BothExist(); err != nil {
-		return fmt.Errorf("there is no topic %s: start a processor with COUNTER_VIEWERS=on, which creates it, and try again", t.Pairs.Intents)
+		return fmt.Errorf("there is no topic %s: start a processor with COUNTER_VIEWERS=on, which creates it, and try again", t.Config.Intents)
 	}
 	return c.checkIntents(ctx)
 }
@@ -58,7 +58,7 @@ func (c *copies) checkIntents(ctx context.Context) error {
 	if c.pairs.first.Topic == t.IntentsID() {
 		return nil
 	}
-	ranges, err := c.Ranges(ctx, t.Pairs.Intents, len(t.Intents.Partitions))
+	ranges, err := c.Ranges(ctx, t.Config.Intents, len(t.Intents.Partitions))
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (c *copies) planPairs(ctx context.Context) error {
 		if copied != nil {
 			pos = *copied
 		} else {
-			c.plan.riskf("%s/%d has no position from the original, so its pairs may be missing, and a repair would remove their likes: copy the whole topic", t.Pairs.Likes, p)
+			c.plan.riskf("%s/%d has no position from the original, so its pairs may be missing, and a repair would remove their likes: copy the whole topic", t.Config.Pairs, p)
 		}
 		if copied == nil || pos.Topic != t.IntentsID() {
 			pos.Mark = pairs.Mark{Topic: t.IntentsID(), Partition: p, Epoch: -1}
@@ -99,15 +99,15 @@ func (c *copies) planPairs(ctx context.Context) error {
 			return err
 		}
 		*c.plan.Pairs += pos.Pairs
-		pos.Group, pos.Likes = t.Pairs.Group, hex.EncodeToString(t.Likes.ID[:])
-		c.write(t.Pairs.Likes, p, pairs.PositionKey, pos.Encode())
+		pos.Group, pos.PairsID = t.Config.Group, hex.EncodeToString(t.Pairs.ID[:])
+		c.write(t.Config.Pairs, p, pairs.PositionKey, pos.Encode())
 	}
 	return nil
 }
 
 // recount returns the number of pairs in a partition, and corrects the tallies that differ from them.
 func (c *copies) recount(ctx context.Context, p int32) (all int64, err error) {
-	topic := c.Viewers.Likes
+	topic := c.Viewers.Pairs
 	var rows viewers.Rows
 	defer rows.Close()
 	r := reader.Range{Topic: topic, Partition: p, From: c.starts[topic][p].Offset, To: c.plan.ends[topic][p].Offset}

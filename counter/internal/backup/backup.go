@@ -167,7 +167,7 @@ func (s *Summary) writeOthers(
 	case differ == 0:
 	case t == nil:
 		s.warnf("%s viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s",
-			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Likes)
+			terminal.Count(differ, "video[s] [has|have]"), c.Viewers.Pairs)
 	case balance.Lost():
 		s.warnf("%s: %s", balance.Loss(), audit.BringPairsBack)
 	default:

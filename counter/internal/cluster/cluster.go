@@ -21,6 +21,7 @@ import (
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/reach"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
@@ -115,7 +116,7 @@ func (c *Cluster) Progress(verb string, done, all int64, things string) {
 }
 
 // CountGroup returns the consumer group of COUNT.
-func (c *Cluster) CountGroup() string { return c.Group + "-count" }
+func (c *Cluster) CountGroup() string { return schema.CountGroup(c.Group) }
 
 // Members returns the members of a consumer group, which need not exist.
 func (c *Cluster) Members(ctx context.Context, group string) ([]kadm.DescribedGroupMember, error) {
@@ -154,7 +155,7 @@ type Config struct {
 	Brokers []string
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  likes.Topics
-	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
+	Group   string // the consumer group of PARTITION, which names the fleet
 	// Pane, Grace and IdleAfter are the settings of the processors. They determine the
 	// time by which a window should be final. A window is overdue if it is still open after that time.
 	// Read them and TransactionTimeout through [Cluster.Noted].

@@ -219,7 +219,7 @@ func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 		return 0, err
 	}
 	// A tombstone has the id in its key. It waits for one cleaning to start its clock, and for another to go.
-	likes, err := sumLimits(ctx, t.Cluster, t.Pairs.Likes,
+	likes, err := sumLimits(ctx, t.Cluster, t.Config.Pairs,
 		"max.compaction.lag.ms", "delete.retention.ms", "max.compaction.lag.ms")
 	if err != nil {
 		return 0, err
@@ -229,7 +229,7 @@ func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
 
 // keepsIntents returns for how long the topic of intents holds a record, whether Kafka deletes it or processors do.
 func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
-	c, topic := t.Cluster, t.Pairs.Intents
+	c, topic := t.Cluster, t.Config.Intents
 	configs, err := c.Admin.DescribeTopicConfigs(ctx, topic)
 	if err != nil {
 		return 0, fmt.Errorf("describe topic %s: %w", topic, c.Explain(ctx, err, kmsg.DescribeConfigs))
@@ -238,9 +238,9 @@ func keepsIntents(ctx context.Context, t *viewers.Topics) (time.Duration, error)
 	if !trimmed {
 		return sumLimits(ctx, c, topic, "segment.ms", "retention.ms")
 	}
-	offsets, err := offsetmeta.Fetch(ctx, c.Admin, t.Pairs.Group)
+	offsets, err := offsetmeta.Fetch(ctx, c.Admin, t.Config.Group)
 	if err != nil {
-		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Pairs.Group, err)
+		return 0, fmt.Errorf("fetch offsets of group %s: %w", t.Config.Group, err)
 	}
 	noted := offsetmeta.Parse(offsets[topic][0].Metadata)
 	keep, trims := noted.Duration(retention.Setting)

@@ -56,10 +56,10 @@ func (s *Pairs) Close() { s.rows.Close() }
 // ReadPairs reads all pairs, while VIEWER goes on. It needs only the topic of likes, which may be a copy. The function
 // progress gets the number of offsets read so far, and the number known to exist.
 func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all int64)) (_ *Pairs, err error) {
-	if len(t.Likes.Partitions) == 0 {
+	if len(t.Pairs.Partitions) == 0 {
 		return nil, t.BothExist()
 	}
-	s := &Pairs{AsOf: time.Now(), State: make(viewers.State, len(t.Likes.Partitions)), topic: t.Pairs.Likes}
+	s := &Pairs{AsOf: time.Now(), State: make(viewers.State, len(t.Pairs.Partitions)), topic: t.Config.Pairs}
 	defer func() {
 		if err != nil {
 			s.Close()
@@ -79,8 +79,8 @@ func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all i
 	if err != nil {
 		return nil, err
 	}
-	if now == nil || now.Likes.ID != t.Likes.ID || len(now.Likes.Partitions) != len(ranges) {
-		return nil, fmt.Errorf("topic %s was replaced or got more partitions while it was read: try again", t.Pairs.Likes)
+	if now == nil || now.Pairs.ID != t.Pairs.ID || len(now.Pairs.Partitions) != len(ranges) {
+		return nil, fmt.Errorf("topic %s was replaced or got more partitions while it was read: try again", t.Config.Pairs)
 	}
 	return s, t.Settled(s.State, len(ranges))
 }
@@ -94,7 +94,7 @@ func readPairsOf(
 ) (pos *pairs.Position, _ error) {
 	// A resize leaves tombstones, which must not hide the rows in their new partitions.
 	owned := func(row pairs.Row) bool {
-		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == r.Partition
+		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Pairs.Partitions)) == r.Partition
 	}
 	var unusable error // of the last position; a later one ends a refill, or replaces a foreign record
 	for range maxRounds {

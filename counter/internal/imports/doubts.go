@@ -258,7 +258,7 @@ func unchecked(err error) error {
 // forgottenUntil returns the time before which the fleet lacks intents, in Unix milliseconds, or 0. Either Kafka has
 // deleted them, or the fleet's likes are older than its topics, as after a restore.
 func forgottenUntil(ctx context.Context, t *viewers.Topics, file *pairfile.File) (int64, error) {
-	c, topic := t.Cluster, t.Pairs.Intents
+	c, topic := t.Cluster, t.Config.Intents
 	firsts, err := kclient.CheckedOffsets(c.List.Since(ctx, 0, topic))
 	if err != nil {
 		return 0, err

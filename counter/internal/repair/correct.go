@@ -53,7 +53,7 @@ func ReadBooks(
 		Progress: func(done, all int64) { c.Progress("read", done, all, "records") },
 	}
 	if t != nil {
-		cfg.Topics.Intents, cfg.Topics.Pairs = t.Pairs.Intents, t.Pairs.Likes
+		cfg.Topics.Intents, cfg.Topics.Pairs = t.Config.Intents, t.Config.Pairs
 	}
 	return audit.ReadBooks(ctx, cfg, onPair)
 }

@@ -47,7 +47,7 @@ func resizable(ctx context.Context, t *viewers.Topics, n int) (viewers.State, er
 	if err := t.BothExist(); err != nil {
 		return nil, err
 	}
-	if least := max(len(t.Intents.Partitions), len(t.Likes.Partitions)); n < least || n > maxOwners {
+	if least := max(len(t.Intents.Partitions), len(t.Pairs.Partitions)); n < least || n > maxOwners {
 		return nil, fmt.Errorf("choose %d to %d partitions: for fewer, export the pairs into a new fleet", least, maxOwners)
 	}
 	positions, err := t.Positions(ctx)
@@ -62,10 +62,10 @@ func resizable(ctx context.Context, t *viewers.Topics, n int) (viewers.State, er
 	s := viewers.State(positions)
 	switch {
 	case len(s) < s[0].Owners:
-		return nil, fmt.Errorf(`topic %s has fewer partitions than its positions say: "counter status" shows what to do`, t.Pairs.Likes)
+		return nil, fmt.Errorf(`topic %s has fewer partitions than its positions say: "counter status" shows what to do`, t.Config.Pairs)
 	case resized(t, s, n):
 		return s, nil
-	case len(t.Intents.Partitions) > s[0].Owners || len(t.Likes.Partitions) > s[0].Owners:
+	case len(t.Intents.Partitions) > s[0].Owners || len(t.Pairs.Partitions) > s[0].Owners:
 		// Tasks hold until the resize is done, so nothing else could be finished first.
 	case len(s.Closed()) > 0:
 		return nil, fmt.Errorf("the erasure of video %q is unfinished: run counter erase again first", s.Closed()[0])
@@ -141,7 +141,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 func grow(ctx context.Context, t *viewers.Topics, n int) error {
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
-	for _, topic := range []kadm.TopicDetail{t.Likes, t.Intents} {
+	for _, topic := range []kadm.TopicDetail{t.Pairs, t.Intents} {
 		if len(topic.Partitions) == n {
 			continue
 		}
@@ -153,9 +153,9 @@ func grow(ctx context.Context, t *viewers.Topics, n int) error {
 	}
 	for {
 		now, err := viewers.Find(ctx, t.Cluster)
-		if err == nil && now != nil && len(now.Likes.Partitions) == n && len(now.Intents.Partitions) == n {
+		if err == nil && now != nil && len(now.Pairs.Partitions) == n && len(now.Intents.Partitions) == n {
 			if _, err = now.Committed(ctx); err == nil {
-				t.Intents, t.Likes = now.Intents, now.Likes
+				t.Intents, t.Pairs = now.Intents, now.Pairs
 				return nil
 			}
 		}
@@ -173,7 +173,7 @@ func fenceAll(ctx context.Context, t *viewers.Topics, n int) (p *cluster.Produce
 			p.Close()
 		}
 		fencing, cancel := context.WithTimeout(ctx, 2*cluster.FencePatience)
-		id := window.TransactionalID(t.Pairs.Likes, i)
+		id := window.TransactionalID(t.Config.Pairs, i)
 		p, err = cluster.NewProducer(fencing, t.Cluster.Options(), id, resizeTimeout)
 		cancel()
 	}
@@ -242,7 +242,7 @@ func (m *mover) moveFrom(ctx context.Context, r reader.Range, meter *viewers.Met
 }
 
 func (m *mover) write(p int32, key, value []byte) {
-	m.records = append(m.records, &kgo.Record{Topic: m.t.Pairs.Likes, Partition: p, Key: key, Value: value})
+	m.records = append(m.records, &kgo.Record{Topic: m.t.Config.Pairs, Partition: p, Key: key, Value: value})
 	m.touched[p] = true
 }
 
@@ -259,7 +259,7 @@ func (m *mover) commit(ctx context.Context) error {
 	m.records = nil
 	clear(m.touched)
 	if err != nil {
-		return fmt.Errorf("write to %s: %w", m.t.Pairs.Likes, err)
+		return fmt.Errorf("write to %s: %w", m.t.Config.Pairs, err)
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ func (m *mover) recount(ctx context.Context, progress func(done, all int64)) err
 	if err := m.commit(ctx); err != nil {
 		return err
 	}
-	if _, err := m.t.Cluster.SettledEnds(ctx, m.t.Pairs.Likes); err != nil {
+	if _, err := m.t.Cluster.SettledEnds(ctx, m.t.Config.Pairs); err != nil {
 		return err
 	}
 	ranges, err := m.t.Committed(ctx)

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 )
 
@@ -22,7 +23,7 @@ type Config struct {
 	Brokers []string
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  likes.Topics
-	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
+	Group   string // the consumer group of PARTITION, which names the fleet
 	User    string // the operator's name; if the resize is interrupted, the next command shows this name
 	// Fence ends whatever transaction the owner of a transactional id has open,
 	// and takes the id from the owner.
@@ -177,7 +178,7 @@ func (r *Resizer) tryLook(ctx context.Context, l *lock) (*found, error) {
 // members returns the members of the processors' groups.
 func (r *Resizer) members(ctx context.Context) (all []string, err error) {
 	described, err := kclient.AskAgain(func() (kadm.DescribedGroups, error) {
-		return r.admin.DescribeGroups(ctx, r.cfg.Group, r.cfg.Group+"-count")
+		return r.admin.DescribeGroups(ctx, r.cfg.Group, schema.CountGroup(r.cfg.Group))
 	})
 	if err != nil {
 		return nil, fmt.Errorf("describe groups: %w", err)

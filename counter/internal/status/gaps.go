@@ -64,7 +64,7 @@ func (f observer) excuseSpare(ctx context.Context, s *sight) []Problem {
 	}
 	needs := reach.Needs{
 		Topics:    s.details.Names(),
-		Positions: []string{f.Topics.Positions, f.Topics.Changelog, f.Viewers.Likes}, TaskID: window.TransactionalID,
+		Positions: []string{f.Topics.Positions, f.Topics.Changelog, f.Viewers.Pairs}, TaskID: window.TransactionalID,
 	}
 	for _, stage := range s.stages {
 		needs.Groups = append(needs.Groups, stage.group)

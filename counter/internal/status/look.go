@@ -230,7 +230,7 @@ func (f observer) groups(ctx context.Context, s *sight) {
 		{name: StageCount, topic: f.Topics.Repartition, group: f.CountGroup()},
 	}
 	if v := s.viewers; v != nil {
-		s.stages = append(s.stages, stage{name: StageViewer, topic: v.Pairs.Intents, group: v.Pairs.Group})
+		s.stages = append(s.stages, stage{name: StageViewer, topic: v.Config.Intents, group: v.Config.Group})
 	}
 	ctx, cancel := context.WithTimeout(ctx, questionWithin)
 	defer cancel()

@@ -186,7 +186,7 @@ func TestWaitingIntents(t *testing.T) {
 		s := healthy()
 		one := kadm.TopicDetail{Partitions: kadm.PartitionDetails{0: {}}}
 		s.viewers = &viewerSight{
-			Topics: &viewers.Topics{Pairs: pairs.Config{Intents: "in"}, Intents: one, Likes: one},
+			Topics: &viewers.Topics{Config: pairs.Config{Intents: "in"}, Intents: one, Pairs: one},
 			tasks:  []viewerTask{{oldest: now.Add(-tc.waited)}},
 		}
 		s.stages = append(s.stages, stage{name: StageViewer, state: "Stable", members: 1})

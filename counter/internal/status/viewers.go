@@ -45,12 +45,12 @@ func (f observer) findViewers(ctx context.Context, s *sight) error {
 	if t == nil {
 		return err
 	}
-	s.viewers = &viewerSight{Topics: t, tasks: make([]viewerTask, len(t.Likes.Partitions))}
+	s.viewers = &viewerSight{Topics: t, tasks: make([]viewerTask, len(t.Pairs.Partitions))}
 	if len(t.Intents.Partitions) > 0 {
 		s.details[t.Intents.Topic] = t.Intents
 	}
-	if len(t.Likes.Partitions) > 0 {
-		s.details[t.Likes.Topic] = t.Likes
+	if len(t.Pairs.Partitions) > 0 {
+		s.details[t.Pairs.Topic] = t.Pairs
 	}
 	s.Topics += len(t.Names())
 	return nil
@@ -67,10 +67,10 @@ func (f observer) viewerProgress(ctx context.Context, s *sight) error {
 	for p := range int32(len(v.tasks)) {
 		reading.Go(func() (err error) {
 			t := &v.tasks[p]
-			if *t, err = f.viewerTask(ctx, s.readable(v.Pairs.Likes, p)); err != nil {
+			if *t, err = f.viewerTask(ctx, s.readable(v.Config.Pairs, p)); err != nil {
 				return err
 			}
-			waiting := s.readable(v.Pairs.Intents, p)
+			waiting := s.readable(v.Config.Intents, p)
 			if next, known := v.next(p); known {
 				waiting.From = max(waiting.From, next)
 			} else if s.partial {
@@ -150,36 +150,36 @@ func (v *viewerSight) summary() *Viewers {
 
 // misfit returns what keeps tasks from working in the topics as they are, or nil.
 func (v *viewerSight) misfit() *Problem {
-	intents, likes := len(v.Intents.Partitions), len(v.Likes.Partitions)
+	intents, likes := len(v.Intents.Partitions), len(v.Pairs.Partitions)
 	resize := fmt.Sprintf("stop the processors, and run counter resize --viewers %d", max(intents, likes))
 	switch {
 	case intents == 0:
 		return &Problem{
-			fmt.Sprintf("topic %s is missing, so viewers cannot like", v.Pairs.Intents),
+			fmt.Sprintf("topic %s is missing, so viewers cannot like", v.Config.Intents),
 			"start or restart a processor with COUNTER_VIEWERS=on, which creates it; intents that were waiting are lost",
 		}
 	case likes == 0:
 		return &Problem{
-			fmt.Sprintf("topic %s is missing, which says who likes what", v.Pairs.Likes),
-			"keep " + v.Pairs.Intents + " and the data folders, and start the processors with COUNTER_VIEWERS=on: they write the pairs back from their stores",
+			fmt.Sprintf("topic %s is missing, which says who likes what", v.Config.Pairs),
+			"keep " + v.Config.Intents + " and the data folders, and start the processors with COUNTER_VIEWERS=on: they write the pairs back from their stores",
 		}
 	case intents != likes:
 		return &Problem{fmt.Sprintf("topics %s and %s have %d and %d partitions, so intents wait: a resize is unfinished, or somebody has added partitions",
-			v.Pairs.Intents, v.Pairs.Likes, intents, likes), resize}
+			v.Config.Intents, v.Config.Pairs, intents, likes), resize}
 	}
 	for _, t := range v.tasks {
 		if t.unreadable != nil {
 			return unusable(t.unreadable)
 		}
-		if t.position != nil && t.position.Likes != "" && t.position.Likes != hex.EncodeToString(v.Likes.ID[:]) {
+		if t.position != nil && t.position.PairsID != "" && t.position.PairsID != hex.EncodeToString(v.Pairs.ID[:]) {
 			return &Problem{
-				fmt.Sprintf("topic %s is a copy of another topic, so intents wait", v.Pairs.Likes),
+				fmt.Sprintf("topic %s is a copy of another topic, so intents wait", v.Config.Pairs),
 				"stop the copying and all processors, and run counter adopt",
 			}
 		}
 		if t.position != nil && t.position.Owners != likes {
 			return &Problem{fmt.Sprintf("topic %s has %d partitions, but its pairs are spread over %d, so intents wait: a resize is unfinished, or somebody has added partitions",
-				v.Pairs.Likes, likes, t.position.Owners), resize}
+				v.Config.Pairs, likes, t.position.Owners), resize}
 		}
 	}
 	return nil
@@ -224,7 +224,7 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 		warn(switchOn+", unless viewers are meant to be off", "no processor handles viewers' likes")
 	case overdue && !explained:
 		add("read the log of its processor, which may be restoring pairs; if intents come faster than they are handled, add processors",
-			"viewers' likes in %s/%d have waited since %s", v.Pairs.Intents, partition, clock(oldest))
+			"viewers' likes in %s/%d have waited since %s", v.Config.Intents, partition, clock(oldest))
 	}
 }
 

@@ -95,21 +95,21 @@ func (s *sight) lostEnd() *Problem {
 	for p := range int32(len(v.tasks)) {
 		if pos := v.tasks[p].position; pos != nil && pos.Refill {
 			return &Problem{
-				fmt.Sprintf("a processor has not finished writing the pairs of %s/%d back from its store", v.Pairs.Likes, p),
+				fmt.Sprintf("a processor has not finished writing the pairs of %s/%d back from its store", v.Config.Pairs, p),
 				"wait; if that processor has stopped, start it again with the same COUNTER_DATA_DIR",
 			}
 		}
 		// The group's offset follows the commit of the position, but a missing leader or marker may hide that position.
-		end, listed := s.end[v.Pairs.Likes][p]
-		seen := listed && end.Err == nil && s.readable(v.Pairs.Likes, p).To >= end.Offset
+		end, listed := s.end[v.Config.Pairs][p]
+		seen := listed && end.Err == nil && s.readable(v.Config.Pairs, p).To >= end.Offset
 		handled := s.stages[len(s.stages)-1].committed[p]
 		if next, known := v.next(p); seen && (known || !s.partial) &&
 			handled.At > next && offsetmeta.Parse(handled.Metadata).Topic == v.IntentsID() {
 			return &Problem{
-				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Pairs.Likes, p),
+				fmt.Sprintf("%s/%d has lost pairs, so its viewers' likes wait", v.Config.Pairs, p),
 				fmt.Sprintf("keep %s and the data folders, and start the processor that has the folder viewers/pairs-%d, which writes them back; "+
 					"only if no processor has the pairs, stop all processors, delete the consumer group %s, start them again, and %s",
-					v.Pairs.Intents, p, v.Pairs.Group, audit.BringPairsBack),
+					v.Config.Intents, p, v.Config.Group, audit.BringPairsBack),
 			}
 		}
 	}

@@ -27,7 +27,7 @@ func OutcomeOf(ctx context.Context, c *cluster.Cluster, t *Transaction) (markers
 	}
 	var config pairs.Config
 	if v != nil {
-		config = pairs.Config{On: true, Likes: v.Pairs.Likes}
+		config = pairs.Config{On: true, Pairs: v.Config.Pairs}
 	}
 	guard := markers.Guard{Client: c.Client, Options: c.Options(), Topics: markers.Witnesses(c.Topics, config)}
 	if home, _, ok := markers.Home(t.ID); t.ID != "" && (!ok || !slices.Contains(guard.Topics, home)) {

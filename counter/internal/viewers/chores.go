@@ -79,7 +79,7 @@ func (t *Topics) readIntents(
 	ctx context.Context, next []int64, wanted func(*kgo.Record) bool, see func(*kgo.Record, pairs.Intent) error,
 ) error {
 	c := t.Cluster
-	ranges, err := c.Ranges(ctx, t.Pairs.Intents, len(next))
+	ranges, err := c.Ranges(ctx, t.Config.Intents, len(next))
 	if err != nil {
 		return err
 	}

@@ -28,9 +28,9 @@ func (t *Topics) State(ctx context.Context) (State, error) {
 
 // BothExist returns an error unless both topics exist.
 func (t *Topics) BothExist() error {
-	missing := t.Pairs.Intents
-	if len(t.Likes.Partitions) == 0 {
-		missing = t.Pairs.Likes
+	missing := t.Config.Intents
+	if len(t.Pairs.Partitions) == 0 {
+		missing = t.Config.Pairs
 	} else if len(t.Intents.Partitions) > 0 {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (t *Topics) Settled(positions []*pairs.Position, n int) error {
 
 // NoPosition returns the error for a partition without a position.
 func (t *Topics) NoPosition(p int) error {
-	return fmt.Errorf(`%s/%d has no position: start the processors with COUNTER_VIEWERS=on; if they run, "counter status" shows the reason`, t.Pairs.Likes, p)
+	return fmt.Errorf(`%s/%d has no position: start the processors with COUNTER_VIEWERS=on; if they run, "counter status" shows the reason`, t.Config.Pairs, p)
 }
 
 // Pairs returns how many pairs there are.

@@ -19,7 +19,7 @@ var ErrStopped = errors.New("no processor handles viewers' likes: start the proc
 
 // Running returns [ErrStopped] if VIEWER's group has no member.
 func (t *Topics) Running(ctx context.Context) error {
-	members, err := t.Cluster.Members(ctx, t.Pairs.Group)
+	members, err := t.Cluster.Members(ctx, t.Config.Group)
 	if err == nil && len(members) == 0 {
 		return ErrStopped
 	}
@@ -31,7 +31,7 @@ func (t *Topics) IntentsID() string { return hex.EncodeToString(t.Intents.ID[:])
 
 // Record returns the record of an intent in a partition.
 func (t *Topics) Record(p int, in pairs.Intent) *kgo.Record {
-	rec := &kgo.Record{Topic: t.Pairs.Intents, Partition: int32(p), Value: in.AppendValue(nil)}
+	rec := &kgo.Record{Topic: t.Config.Intents, Partition: int32(p), Value: in.AppendValue(nil)}
 	if in.Viewer != "" {
 		rec.Key = []byte(in.Viewer)
 	}
@@ -43,7 +43,7 @@ func (t *Topics) Record(p int, in pairs.Intent) *kgo.Record {
 
 // Ask writes intents, waits until VIEWER has handled them, and returns the state after that.
 func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) {
-	if err := t.Cluster.Produce(ctx, t.Pairs.Intents, records); err != nil {
+	if err := t.Cluster.Produce(ctx, t.Config.Intents, records); err != nil {
 		return nil, err
 	}
 	next := make(map[int32]int64)
@@ -59,8 +59,8 @@ func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) 
 // await waits until the position of each listed partition has reached an offset of the intents.
 func (t *Topics) await(ctx context.Context, next map[int32]int64) error {
 	for _, p := range slices.Sorted(maps.Keys(next)) {
-		goal := kadm.ListedOffset{Topic: t.Pairs.Intents, Partition: p, Offset: next[p]}
-		err := t.Cluster.Await(ctx, t.Pairs.Group, ErrStopped, goal, func() (int64, error) { return t.handled(ctx, p) })
+		goal := kadm.ListedOffset{Topic: t.Config.Intents, Partition: p, Offset: next[p]}
+		err := t.Cluster.Await(ctx, t.Config.Group, ErrStopped, goal, func() (int64, error) { return t.handled(ctx, p) })
 		if err != nil {
 			return err
 		}
@@ -102,10 +102,10 @@ func (t *Topics) LastIntents(ctx context.Context) (map[int32]int64, error) {
 		return nil, nil
 	}
 	// Tasks forward in transactions, and an open one hides the intents behind it.
-	if _, err := t.Cluster.SettledEnds(ctx, t.Pairs.Intents); err != nil {
+	if _, err := t.Cluster.SettledEnds(ctx, t.Config.Intents); err != nil {
 		return nil, err
 	}
-	ranges, err := t.Cluster.Ranges(ctx, t.Pairs.Intents, len(t.Intents.Partitions))
+	ranges, err := t.Cluster.Ranges(ctx, t.Config.Intents, len(t.Intents.Partitions))
 	if err != nil {
 		return nil, err
 	}

@@ -22,33 +22,33 @@ import (
 // Topics are the two topics as [Find] saw them.
 type Topics struct {
 	Cluster *cluster.Cluster
-	Pairs   pairs.Config
-	// Intents and Likes have no partitions if only the other topic exists.
-	Intents, Likes kadm.TopicDetail
+	Config  pairs.Config
+	// Intents and Pairs have no partitions if only the other topic exists.
+	Intents, Pairs kadm.TopicDetail
 }
 
 // Find returns the topics, or nil if neither exists. Unless viewers are on, topics that this user may not
 // describe count as absent: a site without viewers grants no rights to them.
 func Find(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
-	if c.Viewers.Intents == "" || c.Viewers.Likes == "" {
+	if c.Viewers.Intents == "" || c.Viewers.Pairs == "" {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
-	listed, err := c.List.Topics(ctx, c.Viewers.Intents, c.Viewers.Likes)
+	listed, err := c.List.Topics(ctx, c.Viewers.Intents, c.Viewers.Pairs)
 	if errors.Is(err, kerr.TopicAuthorizationFailed) && !c.Viewers.On {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list topics %s and %s: %w", c.Viewers.Intents, c.Viewers.Likes, err)
+		return nil, fmt.Errorf("list topics %s and %s: %w", c.Viewers.Intents, c.Viewers.Pairs, err)
 	}
-	t := &Topics{Cluster: c, Pairs: c.Viewers, Intents: listed[c.Viewers.Intents], Likes: listed[c.Viewers.Likes]}
-	for _, d := range []kadm.TopicDetail{t.Intents, t.Likes} {
+	t := &Topics{Cluster: c, Config: c.Viewers, Intents: listed[c.Viewers.Intents], Pairs: listed[c.Viewers.Pairs]}
+	for _, d := range []kadm.TopicDetail{t.Intents, t.Pairs} {
 		if d.Err != nil && !errors.Is(d.Err, kerr.UnknownTopicOrPartition) {
 			return nil, fmt.Errorf("list topic %s: %w", d.Topic, d.Err)
 		}
 	}
-	if len(t.Intents.Partitions)+len(t.Likes.Partitions) == 0 {
+	if len(t.Intents.Partitions)+len(t.Pairs.Partitions) == 0 {
 		return nil, nil
 	}
 	return t, nil
@@ -81,7 +81,7 @@ func Need(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
 	t, err := Find(ctx, c)
 	if t == nil && err == nil {
 		err = fmt.Errorf("there is no topic %s, or this user may not see it: start the processors with COUNTER_VIEWERS=on",
-			c.Viewers.Likes)
+			c.Viewers.Pairs)
 	}
 	return t, err
 }
@@ -91,8 +91,8 @@ func (t *Topics) Names() (names []string) {
 	if t != nil && len(t.Intents.Partitions) > 0 {
 		names = append(names, t.Intents.Topic)
 	}
-	if t != nil && len(t.Likes.Partitions) > 0 {
-		names = append(names, t.Likes.Topic)
+	if t != nil && len(t.Pairs.Partitions) > 0 {
+		names = append(names, t.Pairs.Topic)
 	}
 	return names
 }
@@ -150,5 +150,5 @@ func ParsePosition(rec *kgo.Record) (*pairs.Position, error) {
 
 // Committed returns the range of each partition of the likes, from its start to its last stable offset.
 func (t *Topics) Committed(ctx context.Context) ([]reader.Range, error) {
-	return t.Cluster.Ranges(ctx, t.Pairs.Likes, len(t.Likes.Partitions))
+	return t.Cluster.Ranges(ctx, t.Config.Pairs, len(t.Pairs.Partitions))
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/kv"
 	"distributed-counter/internal/kv/kvtest"
 	"distributed-counter/internal/testing/race"
@@ -206,11 +208,8 @@ func TestDaysNeedOnlyTheLongestWindows(t *testing.T) {
 		f, stop := w.feed()
 		defer stop()
 		time.Sleep(10 * time.Second)
-		var bounds []time.Time
-		for n := range days + 1 {
-			bounds = append(bounds, w.start.Add(time.Duration(n)*day))
-		}
-		got, err := f.History().SumsIn(time.UTC, "cat", bounds, time.Now())
+		chart := history.Chart{From: w.start, To: w.start.Add(days * day), Unit: calendar.Day, Zone: time.UTC}
+		got, err := f.History().Chart("cat", chart, time.Now())
 		if err != nil || len(got.Counts) != days || got.CompleteSince.After(w.start) {
 			t.Fatalf("got %d days, complete since %v, %v, want all %d", len(got.Counts), got.CompleteSince, err, days)
 		}

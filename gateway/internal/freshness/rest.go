@@ -9,6 +9,7 @@ import (
 
 	"distributed-counter/internal/kafka/features"
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/internal/kafka/schema"
 )
 
 const (
@@ -32,7 +33,7 @@ func (p *sampler) nextSample(ctx context.Context, last observation) (s observati
 	}
 	grew := last.repartition != nil && !last.repartition.Cover(s.repartition)
 	if s.repartition != nil && !grew && (!s.staffed || s.at.Sub(s.askedAt) >= membersEvery) {
-		s.staffed, s.askedAt = haveMembers(ctx, p.kafka, p.Group, p.Group+"-count"), s.at
+		s.staffed, s.askedAt = haveMembers(ctx, p.kafka, p.Group, schema.CountGroup(p.Group)), s.at
 	}
 	return s, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/internal/kafka/schema"
 )
 
 // sampler asks Kafka for the offsets of a sample.
@@ -71,7 +72,7 @@ func (p *sampler) takeSample(ctx context.Context) (observation, error) {
 		return err
 	})
 	processors.Go(func() (err error) {
-		s.counted, countNotes, err = committed(ctx, p.kafka, p.Group+"-count", p.Topics.Repartition)
+		s.counted, countNotes, err = committed(ctx, p.kafka, schema.CountGroup(p.Group), p.Topics.Repartition)
 		return err
 	})
 	noViewers := p.sampleViewers(ctx, &s.sample)
@@ -102,7 +103,7 @@ func (p *sampler) takeSample(ctx context.Context) (observation, error) {
 // addNewGroups gives empty offsets to the groups of a fleet that has members, but has not committed yet. All likes then
 // wait for them. Without any members, or with those of another fleet, the gateway may just have the wrong names.
 func (p *sampler) addNewGroups(ctx context.Context, s *sample) {
-	groups := map[string]*kclient.Offsets{p.Group: &s.partitioned, p.Group + "-count": &s.counted}
+	groups := map[string]*kclient.Offsets{p.Group: &s.partitioned, schema.CountGroup(p.Group): &s.counted}
 	if p.Viewers.On {
 		groups[p.Viewers.Group] = &s.applied
 	}
@@ -113,7 +114,7 @@ func (p *sampler) addNewGroups(ctx context.Context, s *sample) {
 			delete(described, group)
 		}
 	}
-	running := len(described[p.Group].Members)+len(described[p.Group+"-count"].Members) > 0
+	running := len(described[p.Group].Members)+len(described[schema.CountGroup(p.Group)].Members) > 0
 	for group, committed := range groups {
 		expected := running && committed != &s.applied // the processors may run without VIEWER
 		if *committed == nil && (expected || len(described[group].Members) > 0) {

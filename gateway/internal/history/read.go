@@ -76,14 +76,10 @@ func (h *History) sumOf(rows rowSource, id likes.VideoID, selected Selection, no
 	return s, err
 }
 
-// SumsIn returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
+// sumsOf returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
 // a window whose details are gone moves to the end of that window.
 //
 // The zone is as in [Selection.In].
-func (h *History) SumsIn(zone *time.Location, id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
-	return h.sumsOf(h.lookUp, zone, id, bounds, now)
-}
-
 func (h *History) sumsOf(
 	lookUp rowSource, zone *time.Location, id likes.VideoID, bounds []time.Time, now time.Time,
 ) (Series, error) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/gateway/internal/folder"
 	"distributed-counter/gateway/internal/history"
 	"distributed-counter/gateway/internal/store"
@@ -164,11 +165,16 @@ func dayAt(day int) time.Time { return firstDay.Add(time.Duration(day) * oneDay)
 
 // checkSums compares the sums of a video in consecutive steps from firstDay.
 func (y *year) checkSums(id likes.VideoID, step time.Duration, want []uint64) {
-	var bounds []time.Time
-	for i := range len(want) + 1 {
-		bounds = append(bounds, firstDay.Add(time.Duration(i)*step))
+	chart := history.Chart{
+		From: firstDay, To: firstDay.Add(time.Duration(len(want)) * step), Unit: calendar.Day, Zone: time.UTC,
 	}
-	series, err := y.history.SumsIn(time.UTC, id, bounds, dayAt(allDays+1))
+	switch step {
+	case time.Hour:
+		chart.Unit = calendar.Hour
+	case time.Minute:
+		chart.Unit = 0
+	}
+	series, err := y.history.Chart(id, chart, dayAt(allDays+1))
 	must(y.t, err)
 	got := make([]uint64, len(want))
 	for _, c := range series.Counts {

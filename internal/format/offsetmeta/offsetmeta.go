@@ -45,7 +45,7 @@ type Fleet [names]string
 func NewFleet(group string, t likes.Topics, v pairs.Config) Fleet {
 	f := Fleet{group, t.Ingestion, t.Repartition, t.Live, t.Aggregations[0], t.Aggregations[1], t.Aggregations[2]}
 	if v.On {
-		f[Intents], f[Likes] = v.Intents, v.Likes
+		f[Intents], f[Likes] = v.Intents, v.Pairs
 	}
 	return f
 }

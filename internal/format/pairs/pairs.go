@@ -30,19 +30,21 @@ const (
 // The default names of the topics.
 const (
 	DefaultIntents = "viewer_intents"
-	DefaultLikes   = "viewer_likes"
+	DefaultPairs   = "viewer_likes"
 )
 
 // Config is what the programs share about viewers. The zero Config switches viewers off.
 type Config struct {
 	On         bool
 	Intents    string // the topic of intents
-	Likes      string // the topic of rows and positions
+	Pairs      string // the topic of rows and positions
 	Group      string // the consumer group of VIEWER
 	Partitions int    // of new topics
 	PerHour    int    // new likes of one viewer in one hour of the clock; 0 sets no limit
-	Secret     string // what a gateway shows a processor; may be empty only if Trial is set
-	Trial      bool   // a program starts without keys and tokens, as in standalone; it grants nobody anything
+	Secret     string // what a gateway shows a processor; may be empty only with NeedsNoCredentials
+
+	// NeedsNoCredentials lets a program start without keys and tokens, as standalone does. It grants nobody anything.
+	NeedsNoCredentials bool
 }
 
 // Owner returns the partition of a viewer, among n. Kafka's default partitioner gives the same.

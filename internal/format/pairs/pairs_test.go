@@ -121,7 +121,7 @@ func TestRecordedPosition(t *testing.T) {
 	}
 	const second = `{"version":2,"group":"g","owners":1,"ingestion":0,"topic":"ab","partition":0,"next":7,"epoch":0,` +
 		`"pairs":9,"added":4,"shares":"since","likes":"ef"}`
-	shared := pairs.Position{Group: "g", Owners: 1, Topic: "ab", Next: 7, Pairs: 9, Added: 4, Shares: pairs.Since, Likes: "ef"}
+	shared := pairs.Position{Group: "g", Owners: 1, Topic: "ab", Next: 7, Pairs: 9, Added: 4, Shares: pairs.Since, PairsID: "ef"}
 	if got, err := pairs.ParsePosition([]byte(second)); err != nil || !reflect.DeepEqual(got, shared) || string(shared.Encode()) != second {
 		t.Errorf("got %+v, %v, want %+v, which is written as %s", got, err, shared, shared.Encode())
 	}

@@ -10,7 +10,8 @@ import (
 // PositionKey is the key of a position in the topic of likes. A position is the last record of each transaction.
 const PositionKey = "\x00p"
 
-// version is the newest. A position has the lowest that it can, for earlier releases: 3 with Refill, 2 with Shares.
+// version is the newest. A position has the lowest that it can: 3 with Refill, 2 with Shares. The audit and the judge
+// take version 3 itself for the sign that rows are missing.
 const version = 3
 
 // MaxImports is the most imports of release bbed283f that a position remembers, and MaxClosed the most videos that
@@ -32,7 +33,7 @@ type Position struct {
 	Imports []Imported `json:"imports,omitempty"` // those that release bbed283f has begun
 	Added   int64      `json:"added,omitempty"`   // how many pairs imports have added
 	Shares  Shares     `json:"shares,omitempty"`
-	Likes   string     `json:"likes,omitempty"` // the id of the topic of likes, in hex; in a copy, that of the original
+	PairsID string     `json:"likes,omitempty"` // the id of the topic of pairs, in hex; in a copy, that of the original
 	// Refill is set while a task writes the rows again from its store. Until it has finished, some are missing.
 	Refill bool `json:"refill,omitempty"`
 }

@@ -76,7 +76,7 @@ func (c Config) Protects(viewers pairs.Config) error {
 	if c.Guests && !viewers.On {
 		return errors.New("COUNTER_GUESTS is on, but guests are viewers, and those are off: set COUNTER_VIEWERS to on")
 	}
-	if !viewers.On || viewers.Trial || c.HasCredentials() {
+	if !viewers.On || viewers.NeedsNoCredentials || c.HasCredentials() {
 		return nil
 	}
 	return errors.New("COUNTER_VIEWERS is on, but anybody could act for any viewer: " + setCredentials)

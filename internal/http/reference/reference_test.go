@@ -91,7 +91,7 @@ func TestTopics(t *testing.T) {
 	for _, channel := range reference.Events()["channels"].(map[string]any) {
 		described[channel.(map[string]any)["address"].(string)] = true
 	}
-	for _, name := range append(topics.Aggregations[:], topics.Ingestion, topics.Live, topics.Dead, pairs.DefaultIntents, pairs.DefaultLikes) {
+	for _, name := range append(topics.Aggregations[:], topics.Ingestion, topics.Live, topics.Dead, pairs.DefaultIntents, pairs.DefaultPairs) {
 		if !described[name] {
 			t.Errorf("topic %s is not described", name)
 		}

@@ -70,7 +70,7 @@ func Home(id string) (topic string, partition int32, ok bool) {
 func Witnesses(t likes.Topics, viewers pairs.Config) []string {
 	all := []string{t.Positions, t.Changelog, t.Repartition}
 	if viewers.On {
-		all = append(all, viewers.Likes)
+		all = append(all, viewers.Pairs)
 	}
 	return append(append(all, t.Aggregations[:]...), t.Live, t.Ingestion)
 }

@@ -174,7 +174,7 @@ func (t *Topic) setCopies(n int) {
 func (c *Config) viewerTopics() []Topic {
 	v := &c.Viewers
 	return []Topic{
-		{Name: v.Likes, Setting: "VIEWER_LIKES_TOPIC", Partitions: v.Partitions, Viewers: true, State: true,
+		{Name: v.Pairs, Setting: "VIEWER_LIKES_TOPIC", Partitions: v.Partitions, Viewers: true, State: true,
 			Settings: map[string]string{
 				"cleanup.policy": compact, "segment.bytes": size(256 << 20), "segment.ms": ms(time.Hour),
 				"min.compaction.lag.ms":  ms(time.Hour), // the audit reads the records of single transactions

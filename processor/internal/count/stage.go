@@ -24,6 +24,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -88,7 +89,7 @@ type stage struct {
 // New returns the stage COUNT.
 func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
-		Name: "count", ConsumerGroup: e.Group + "-count", Topic: e.Topics.Repartition, Positions: e.Topics.Changelog,
+		Name: "count", ConsumerGroup: schema.CountGroup(e.Group), Topic: e.Topics.Repartition, Positions: e.Topics.Changelog,
 	}
 	return &stage{Info: info, Env: e, Options: o, scrubTurn: make(chan struct{}, 1)}
 }

@@ -61,41 +61,12 @@ type runningTask struct {
 // The successor could tell the task to stop, but that would save only one request, and would need a new protocol.
 //
 // All tasks also stop at once if their processor has no peer, or has failed.
-func (r *runningTask) handOver() yielding {
-	ready := r.task.Yield()
+func (r *runningTask) handOver() {
+	r.task.Yields.Store(true)
 	if r.task.Working.Load() {
 		time.AfterFunc(health.HandOverTimeout, r.stop)
 	} else {
 		r.stop() // a task that kept running could finish its restore, and fence its successor
-		ready = nil
-	}
-	return yielding{ready, r.done}
-}
-
-// yielding is a task that is being handed over.
-type yielding struct {
-	ready <-chan struct{} // see [task.Task.Yield]
-	done  <-chan struct{}
-}
-
-// yieldTimeout bounds how long successors wait for the last commits of the tasks. It allows for a transaction that is
-// under way, and one more.
-const yieldTimeout = 2 * health.HandOverTimeout
-
-// awaitReady waits until successors may fence the tasks. The caller must not hold mu, which the tasks need.
-func awaitReady(tasks []yielding) {
-	timeout := time.NewTimer(yieldTimeout)
-	defer timeout.Stop()
-	for _, y := range tasks {
-		if y.ready == nil {
-			continue
-		}
-		select {
-		case <-y.ready:
-		case <-y.done:
-		case <-timeout.C:
-			return
-		}
 	}
 }
 
@@ -146,7 +117,7 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 			m.assigned(ctx, got[s.Topic])
 		}),
 		kgo.OnPartitionsRevoked(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) {
-			awaitReady(m.revoked(lost[s.Topic])) // the group assigns the partitions only after this callback
+			m.revoked(lost[s.Topic])
 		}),
 		kgo.OnPartitionsLost(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) { m.lost(lost[s.Topic]) }),
 	)...)
@@ -219,20 +190,19 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task.Task)) {
 
 // revoked hands partitions over to the members that the group gives them to next.
 // Once the successor of a task has fenced it, Kafka refuses what the task still writes.
-func (m *member) revoked(partitions []int32) (tasks []yielding) {
+func (m *member) revoked(partitions []int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.leaving {
-		return nil // member.leave takes care of the tasks
+		return // member.leave takes care of the tasks
 	}
 	for _, p := range partitions {
 		if r := m.running[p]; r != nil {
 			r.revoked = true
-			tasks = append(tasks, r.handOver())
+			r.handOver()
 			m.env.Metrics.Tasks.Forget(m.info.Name, p)
 		}
 	}
-	return tasks
 }
 
 // lost handles partitions that were lost because the group has removed this
@@ -281,19 +251,17 @@ func (m *member) leave() {
 	alone := m.group.Alone()
 	m.mu.Lock()
 	m.leaving = true
-	var tasks []yielding
 	for p, r := range m.running {
 		if alone {
 			r.stop()
 		} else {
-			tasks = append(tasks, r.handOver())
+			r.handOver()
 		}
 		m.env.Metrics.Tasks.Forget(m.info.Name, p)
 	}
 	m.mu.Unlock()
 	ended := make(chan struct{})
 	go func() { m.tasks.Wait(); close(ended) }()
-	awaitReady(tasks)
 	id, generation := m.cl.GroupMetadata()
 	if !alone {
 		m.commitLast(ctx, id, generation)

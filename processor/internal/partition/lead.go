@@ -36,7 +36,6 @@ func (r *partitionRun) read(ctx context.Context) error {
 	timer := time.NewTimer(0) // fires when a commit that is due may begin
 	defer timer.Stop()
 	for {
-		r.reportLeveled()
 		r.followViewer()
 		wait, err := r.commitIfDue(ctx)
 		if err != nil {
@@ -65,7 +64,6 @@ func (r *partitionRun) read(ctx context.Context) error {
 		case l, clicked := <-r.hold.looks:
 			r.seeViewer(l, clicked)
 		case <-timer.C:
-		case <-r.yielding:
 		case <-r.Kafka.LikesReader.Done:
 			return r.finish(ctx)
 		}
@@ -84,7 +82,7 @@ func (r *partitionRun) commitIfDue(ctx context.Context) (wait time.Duration, err
 	if r.txn.done != nil || !r.due() {
 		return 0, nil
 	}
-	if wait := r.untilCommit(); wait > 0 && !r.full() && !r.holdsUpSuccessor() {
+	if wait := r.untilCommit(); wait > 0 && !r.full() {
 		return wait, nil
 	}
 	if err := r.CheckHold(); err != nil {
@@ -106,9 +104,6 @@ func (r *partitionRun) untilCommit() time.Duration {
 
 // due reports whether the task has to commit. Without likes, that is once a pane.
 func (r *partitionRun) due() bool {
-	if r.holdsUpSuccessor() {
-		return true
-	}
 	return r.combiner.Due() || len(r.dead.letters) > 0 || r.combiner.Dirty() && !r.lastCommitStands()
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // mostDense is the greatest number of repartition partitions for which each commit writes to all. Sparse commits would
-// save little there, and an earlier release's "counter resize" refuses the chains that they leave after a kill.
+// save little there.
 const mostDense = 12
 
 // flush returns what the next transaction writes.
@@ -26,7 +26,7 @@ func (r *partitionRun) mustLevel() bool {
 	switch {
 	case r.RepartitionPartitions <= mostDense:
 		return true
-	case r.Yields.Load(): // a successor of an earlier release would have to search for the ends of the chains
+	case r.Yields.Load(): // any commit may be the last
 		return true
 	case len(r.dead.letters) > 0: // a rebuild begins at the earliest end, and would write these letters again
 		return true
@@ -76,34 +76,6 @@ func (r *partitionRun) locate() {
 	r.written.positionsEnd = r.written.position.Offset + 2 // the last record, and its transaction's marker
 	if r.combiner.Lags() != nil {
 		r.written.position.Offset-- // the lags follow it
-	}
-}
-
-// Yielding makes the successor wait until the chains are level. It implements task.Yielder.
-func (t *partitionTask) Yielding() <-chan struct{} {
-	if t.RepartitionPartitions <= mostDense {
-		return nil
-	}
-	select {
-	case t.yielding <- struct{}{}:
-	default:
-	}
-	return t.leveled
-}
-
-// holdsUpSuccessor reports whether a successor waits for a commit that levels the chains.
-func (r *partitionRun) holdsUpSuccessor() bool { return r.Yields.Load() && r.combiner.Lags() != nil }
-
-// reportLeveled lets the successor come once the task yields and has committed level chains. They stay level, because
-// a task that yields writes to all partitions.
-func (r *partitionRun) reportLeveled() {
-	if !r.Yields.Load() || r.txn.done != nil || r.combiner.Lags() != nil {
-		return
-	}
-	select {
-	case <-r.leveled:
-	default:
-		close(r.leveled)
 	}
 }
 

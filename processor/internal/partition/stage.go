@@ -75,7 +75,7 @@ func (s *stage) hasSpace() bool {
 }
 
 func (s *stage) NewWork(t *task.Task) task.Work {
-	return &partitionTask{Task: t, stage: s, yielding: make(chan struct{}, 1), leveled: make(chan struct{})}
+	return &partitionTask{Task: t, stage: s}
 }
 
 // partitionTask is a task of PARTITION.
@@ -86,8 +86,6 @@ type partitionTask struct {
 	shortAt       time.Time // when the window for keys was last seen to be shortened
 	deadLogged    health.Reminder
 	suspectLogged health.Reminders
-	yielding      chan struct{} // wakes the task when it has to yield
-	leveled       chan struct{} // closed once the task yields, and its chains are level for good
 }
 
 func (*partitionTask) Inherit(task.Work) {}

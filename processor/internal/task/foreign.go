@@ -61,7 +61,7 @@ func (e *Env) DamagedAt(topic string, partition int32, offset int64, reason erro
 
 // rebuildRemedy returns what an operator should do if an internal topic cannot be read.
 func (e *Env) rebuildRemedy(topic string) string {
-	if topic == e.TopicSet.Viewers.Likes {
+	if topic == e.TopicSet.Viewers.Pairs {
 		return e.RestorePairs()
 	}
 	return procedure.RebuildTopics.With(e.Deleting(topic))
@@ -69,7 +69,7 @@ func (e *Env) rebuildRemedy(topic string) string {
 
 // RestorePairs returns what an operator should do if the topic of viewers' likes cannot be used.
 func (e *Env) RestorePairs() string {
-	values := procedure.Values{Broker: e.Brokers[0], Topics: []string{e.TopicSet.Viewers.Likes}}
+	values := procedure.Values{Broker: e.Brokers[0], Topics: []string{e.TopicSet.Viewers.Pairs}}
 	return procedure.RewritePairs.With(values)
 }
 

@@ -65,13 +65,6 @@ type Work interface {
 	Ended()
 }
 
-// A Yielder is a [Work] that may have something to commit before a successor fences it.
-type Yielder interface {
-	// Yielding is called, by another goroutine, after Task.Yields was set. It must not wait. It returns a channel that
-	// is closed once the successor may come, or nil if the successor may come at once.
-	Yielding() <-chan struct{}
-}
-
 // A Roller is a [Work] whose trimmed input must leave the brokers' disks in a known time. Kafka keeps the last segment
 // of a partition, with its deleted records, until a later record has begun a new one.
 type Roller interface {

@@ -107,15 +107,6 @@ func (t *Task) TakeOver() {
 	close(t.Lead)
 }
 
-// Yield tells the task that another process is taking over. It returns what [Yielder.Yielding] returns, or else nil.
-func (t *Task) Yield() <-chan struct{} {
-	t.Yields.Store(true)
-	if y, ok := t.work.(Yielder); ok {
-		return y.Yielding()
-	}
-	return nil
-}
-
 // Run works until ctx is done or another process has taken over; in both cases it returns nil. If an attempt fails and
 // trying again would change nothing, run returns the error. After any other failure (an interruption), the work starts
 // over from the state in Kafka: no cached offset is trusted. After the first interruption, the task begins again almost

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/processor/internal/trim"
 )
 
@@ -40,7 +41,7 @@ func (t *Task) trimFacts(ctx context.Context) (f trim.Facts, start, end int64, e
 // finalUntil returns the instant before which all partitions of COUNT have published their panes, or zero if one of
 // them has not noted that.
 func (t *Task) finalUntil(ctx context.Context) (until time.Time, err error) {
-	offsets, err := t.offsetsOf(ctx, t.Group+"-count")
+	offsets, err := t.offsetsOf(ctx, schema.CountGroup(t.Group))
 	if err != nil {
 		return time.Time{}, err
 	}

@@ -40,7 +40,7 @@ func (t *Set) checkPartitions(listed kadm.TopicDetails) error {
 	if have := t.viewerPartitions(listed); t.Viewers.On && have > 0 && have != t.Viewers.Partitions &&
 		t.logged.Changed("viewer partitions", strconv.Itoa(have)) {
 		t.Log.Warn("the topics of viewers keep their number of partitions: set VIEWER_INTENTS_TOPIC_PARTITIONS to it, since memory is divided by that setting, or raise it with counter resize --viewers",
-			"topic", t.Viewers.Intents, "pairs_topic", t.Viewers.Likes,
+			"topic", t.Viewers.Intents, "pairs_topic", t.Viewers.Pairs,
 			"partitions", have, "setting", t.Viewers.Partitions)
 	}
 	for _, topic := range []string{t.Topics.Repartition, t.Topics.Changelog} {

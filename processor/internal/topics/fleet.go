@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/internal/format/offsetmeta"
+	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 )
@@ -27,7 +28,7 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 		return nil
 	}
 	own := t.Fleet[offsetmeta.Group]
-	groups := []string{own + "-count", own + "-viewer"}
+	groups := []string{schema.CountGroup(own), schema.ViewerGroup(own)}
 	for _, group := range groups {
 		if err := t.checkGroup(ctx, group); err != nil {
 			return err
@@ -39,8 +40,7 @@ func (t *Set) checkFleet(ctx context.Context, listed kadm.TopicDetails) error {
 	ctx, cancel = context.WithTimeout(ctx, othersWithin)
 	defer cancel()
 	for _, group := range others.Groups() {
-		ofStage := strings.HasSuffix(group, "-count") || strings.HasSuffix(group, "-viewer")
-		if !ofStage || slices.Contains(groups, group) {
+		if !schema.IsStageGroup(group) || slices.Contains(groups, group) {
 			continue
 		}
 		if stop, ok := errors.AsType[*health.StopError](t.checkGroup(ctx, group)); ok {

@@ -64,7 +64,7 @@ func TestIAMPolicyOfTheManual(t *testing.T) {
 		s := pipelinetest.NewStorageWith(t, broker, kgo.SASL(plain.Auth{User: "role", Pass: "r"}.AsMechanism()))
 		s.Cfg.Client = append(s.Cfg.Client, s.Login...)
 		s.Cfg.Group = "distirbuted-video-clicks-counter"
-		s.Cfg.Viewers = pairs.Config{On: true, Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: s.Cfg.Group + "-viewer", Partitions: 1, Secret: "secret"}
+		s.Cfg.Viewers = pairs.Config{On: true, Intents: pairs.DefaultIntents, Pairs: pairs.DefaultPairs, Group: s.Cfg.Group + "-viewer", Partitions: 1, Secret: "secret"}
 		s.Start()
 		s.Like("cat", 2)
 		s.Produce(&kgo.Record{Topic: pairs.DefaultIntents, Key: []byte("ann"), Value: []byte("+cat")})

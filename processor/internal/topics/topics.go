@@ -180,7 +180,7 @@ func (t *Set) tryTopics(ctx context.Context) error {
 
 // viewerPartitions returns the number of partitions of the viewers' topics, or 0 if neither exists.
 func (t *Set) viewerPartitions(listed kadm.TopicDetails) int {
-	return max(len(listed[t.Viewers.Intents].Partitions), len(listed[t.Viewers.Likes].Partitions))
+	return max(len(listed[t.Viewers.Intents].Partitions), len(listed[t.Viewers.Pairs].Partitions))
 }
 
 func NamesOf(specs []schema.Topic) []string {

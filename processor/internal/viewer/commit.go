@@ -80,7 +80,7 @@ func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, erro
 	}
 	r.began = time.Now()
 	txn := r.producer.Begin()
-	changelog := r.ToPublic(txn, r.likes, r.Partition)
+	changelog := r.ToPublic(txn, r.pairs, r.Partition)
 	// A position after a hole would hide the lost rows for good.
 	changelog.After(r.written)
 	var rec kgo.Record
@@ -103,7 +103,7 @@ func (r *leader) send(ctx context.Context, c *ledger.Changes) (*kgo.Record, erro
 		})
 	}
 	position := &kgo.Record{
-		Topic: r.likes, Partition: r.Partition, Key: []byte(pairs.PositionKey), Value: c.Position.Encode(),
+		Topic: r.pairs, Partition: r.Partition, Key: []byte(pairs.PositionKey), Value: c.Position.Encode(),
 	}
 	changelog.AddRecord(position)
 	records, size := txn.Len(), txn.Size()

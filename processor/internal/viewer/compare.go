@@ -47,12 +47,12 @@ func (t *viewerTask) lostEnd(ctx context.Context, h pairstore.Head, last *kgo.Re
 	if h.Next-1 > last.Offset {
 		return true, nil
 	}
-	start, err := t.Offset(ctx, fetch.AtStart, t.likes)
+	start, err := t.Offset(ctx, fetch.AtStart, t.pairs)
 	if err != nil {
 		return false, err
 	}
 	// The record is better evidence than the epoch, of which a leader knows only a lower bound.
-	r, err := t.stage.first(ctx, at(t.likes, t.Partition), max(h.Next-1, start), h.Next)
+	r, err := t.stage.first(ctx, at(t.pairs, t.Partition), max(h.Next-1, start), h.Next)
 	switch t.epoch = h.Epoch; {
 	case r != nil && h.Position != nil:
 		t.epoch = r.LeaderEpoch
@@ -60,14 +60,14 @@ func (t *viewerTask) lostEnd(ctx context.Context, h pairstore.Head, last *kgo.Re
 	case err != nil || h.Epoch == window.NoEpoch:
 		return false, err
 	}
-	end, err := t.EpochEnd(ctx, t.likes, h.Epoch)
+	end, err := t.EpochEnd(ctx, t.pairs, h.Epoch)
 	return end >= 0 && end < h.Next, err
 }
 
 // checkDeleted holds the task unless the present topic has replaced the one from which the store was filled. The id
 // of the intents shows that cluster and fleet are the same. If they were deleted too, only the operator knows.
 func (t *viewerTask) checkDeleted(ctx context.Context, h pairstore.Head, stored *pairs.Position) error {
-	if slices.Contains(t.TopicSet.NewNames, t.likes) {
+	if slices.Contains(t.TopicSet.NewNames, t.pairs) {
 		return nil
 	}
 	name, err := t.nameOf(ctx, fmt.Sprintf("%x", h.Topic))
@@ -79,7 +79,7 @@ func (t *viewerTask) checkDeleted(ctx context.Context, h pairstore.Head, stored 
 
 func (t *viewerTask) otherTopic() error {
 	return health.Holdf("this processor's store of pairs for partition %d was filled from another topic than the present %s, and may be the last copy of its pairs: %s",
-		t.Partition, t.likes, procedure.FillNewTopic.With(procedure.Values{Topics: []string{t.likes}}))
+		t.Partition, t.pairs, procedure.FillNewTopic.With(procedure.Values{Topics: []string{t.pairs}}))
 }
 
 // nameOf returns the name of the topic with an id, or "".
@@ -105,13 +105,13 @@ func (t *viewerTask) setAside(why string) error {
 	}
 	folder, err := pairstore.SetAside(t.stage.DataDir, t.Partition)
 	if errors.Is(err, fs.ErrNotExist) {
-		t.Log.Warn("the store of pairs in memory is emptied, and restored from Kafka", "topic", t.likes, "cause", why)
+		t.Log.Warn("the store of pairs in memory is emptied, and restored from Kafka", "topic", t.pairs, "cause", why)
 		return cmp.Or(t.destroyStore(), t.openStore())
 	}
 	if err != nil {
 		return err
 	}
 	t.Log.Warn("a store of pairs was set aside: delete its folder once you have seen that the pairs are right",
-		"topic", t.likes, "cause", why, "folder", folder)
+		"topic", t.pairs, "cause", why, "folder", folder)
 	return t.openStore()
 }

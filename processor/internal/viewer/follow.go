@@ -53,12 +53,12 @@ func (t *viewerTask) follow(last *kgo.Record, start int64) (*follower, *fetch.Su
 	f.head.Epoch = t.epoch
 	from := kgo.NewOffset().At(f.head.Next).WithEpoch(f.head.Epoch)
 	if f.head.Next == 0 {
-		f.head = pairstore.Head{Topic: t.TopicID(t.likes), Epoch: window.NoEpoch, Current: time.Now().UnixMilli()}
+		f.head = pairstore.Head{Topic: t.TopicID(t.pairs), Epoch: window.NoEpoch, Current: time.Now().UnixMilli()}
 	}
 	if f.head.Next <= start {
 		from = kgo.NewOffset().At(start)
 	}
-	return f, t.stage.Readers.Reader.Subscribe(t.likes, t.Partition, from)
+	return f, t.stage.Readers.Reader.Subscribe(t.pairs, t.Partition, from)
 }
 
 // see takes a committed record of the changelog.
@@ -151,11 +151,11 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 		return err
 	}
 	head, goal := t.store.Head(), health.EndOffset{Time: time.Now()}
-	if head.Topic != t.TopicID(t.likes) {
+	if head.Topic != t.TopicID(t.pairs) {
 		head.Epoch = window.NoEpoch
 	}
 	var err error
-	if goal.Offset, err = t.OffsetSince(ctx, fetch.AtEnd, t.likes, head.Epoch); err != nil {
+	if goal.Offset, err = t.OffsetSince(ctx, fetch.AtEnd, t.pairs, head.Epoch); err != nil {
 		return err
 	}
 	last, err := t.stage.lastPosition(ctx, t.Partition, goal.Offset)
@@ -168,7 +168,7 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 	}
 	f, sub := t.follow(last, s.oldest)
 	defer sub.Close()
-	t.Log.Info("following the changelog as a standby", "topic", t.likes, "from", f.head.Next)
+	t.Log.Info("following the changelog as a standby", "topic", t.pairs, "from", f.head.Next)
 	t.Standby.Next.Store(f.head.Next)
 	return f.run(ctx, sub, goal)
 }
@@ -221,7 +221,7 @@ func (f *follower) take(sub *fetch.Subscription) error {
 		f.Standby.Next.Store(r.Offset + 1)
 	}
 	if b := got.Unreadable; b != nil {
-		if err := f.PassBatch(f.likes, b); err != nil {
+		if err := f.PassBatch(f.pairs, b); err != nil {
 			return err
 		}
 		f.Standby.Next.Store(b.Next)

@@ -44,13 +44,13 @@ func TestOtherNamesAreRefusedBeforeAnyWrite(t *testing.T) {
 		before, right := s.ends(), s.Cfg
 		for name, slip := range map[string]func(*pipeline.Config){
 			"VIEWER_INTENTS_TOPIC_NAME":          func(c *pipeline.Config) { c.Viewers.Intents += "x" },
-			"VIEWER_LIKES_TOPIC_NAME":            func(c *pipeline.Config) { c.Viewers.Likes += "x" },
+			"VIEWER_LIKES_TOPIC_NAME":            func(c *pipeline.Config) { c.Viewers.Pairs += "x" },
 			"LIKES_5_MIN_AGGREGATION_TOPIC_NAME": func(c *pipeline.Config) { c.Topics.Aggregations[1] += "x" },
 			"VIDEO_EVENTS_INGESTION_TOPIC_NAME":  func(c *pipeline.Config) { c.Topics.Ingestion += "x"; c.Topics = c.Topics.WithInternal() },
 			"COUNTER_PREFIX":                     staging,
 			"KAFKA_GROUP_ID_FOR_WORKER": func(c *pipeline.Config) {
 				staging(c)
-				c.Group, c.Viewers.Group, c.Viewers.Likes = "s", "s-viewer", "s-likes" // only the intents are shared
+				c.Group, c.Viewers.Group, c.Viewers.Pairs = "s", "s-viewer", "s-likes" // only the intents are shared
 			},
 		} {
 			slip(&s.Cfg)
@@ -155,9 +155,9 @@ func TestQuietPartitionIsWritten(t *testing.T) {
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		s.Start()
 		s.click("ann", "+cat", "x")
-		before := s.ends()[pairs.DefaultLikes]
+		before := s.ends()[pairs.DefaultPairs]
 		time.Sleep(pairs.WriteEvery + 10*time.Second)
-		if after := s.ends()[pairs.DefaultLikes]; after != before+2 {
+		if after := s.ends()[pairs.DefaultPairs]; after != before+2 {
 			t.Errorf("the topic has grown from %d to %d, want one position and its marker", before, after)
 		}
 	})
@@ -170,7 +170,7 @@ func TestStoreOlderThanTheTombstones(t *testing.T) {
 			s.Start()
 			s.click("ann", "+cat")
 			s.Stop()
-			s.Alter(pairs.DefaultLikes, "delete.retention.ms", retention)
+			s.Alter(pairs.DefaultPairs, "delete.retention.ms", retention)
 			time.Sleep(11 * time.Minute)
 			s.Start()
 			s.wantLiked("ann", "cat")

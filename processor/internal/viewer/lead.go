@@ -170,8 +170,8 @@ func (r *leader) step(ctx context.Context) (more bool, err error) {
 // tick is called once a second, with the end of the intents.
 func (r *leader) tick(ctx context.Context, end health.EndOffset) error {
 	if l := r.Kafka.LastSnapshot.Load(); l != nil && l.Time.After(r.writtenAt) {
-		if end, ok := health.OffsetOf(l.Ends, r.likes, r.Partition); ok && end <= r.written {
-			return fmt.Errorf("%s/%d: %w", r.likes, r.Partition, transaction.ErrLostEnd)
+		if end, ok := health.OffsetOf(l.Ends, r.pairs, r.Partition); ok && end <= r.written {
+			return fmt.Errorf("%s/%d: %w", r.pairs, r.Partition, transaction.ErrLostEnd)
 		}
 	}
 	if r.goal.Time.IsZero() || end.Offset < r.goal.Offset {

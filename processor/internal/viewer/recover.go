@@ -80,12 +80,12 @@ func (s *restorer) begin() (err error) {
 		recovery.Standby:        s.leader == nil,
 		recovery.Blank:          usable && stored.Pairs == 0,
 		recovery.Partial:        !usable,
-		recovery.OtherChangelog: s.head.Topic != s.TopicID(s.likes),
+		recovery.OtherChangelog: s.head.Topic != s.TopicID(s.pairs),
 		recovery.OtherIntents:   stored.Topic != s.stage.idOf(s.intents),
 		recovery.NoPosition:     s.last == nil,
 		recovery.Unfinished:     kafka.Refill,
 		recovery.Complete:       s.last != nil && !kafka.Refill,
-		recovery.Mirrored:       kafka.Likes != s.stage.idOf(s.likes),
+		recovery.Mirrored:       kafka.PairsID != s.stage.idOf(s.pairs),
 		recovery.Overtaken:      !s.stage.further(&stored, &kafka),
 	}
 	return nil
@@ -97,9 +97,9 @@ func (s *restorer) gather(ctx context.Context, fact recovery.Fact) (isTrue bool,
 	case recovery.Differs:
 		return s.differs(ctx)
 	case recovery.TooOld:
-		s.oldest, err = s.Offset(ctx, fetch.AtStart, s.likes)
+		s.oldest, err = s.Offset(ctx, fetch.AtStart, s.pairs)
 		head := s.store.Head()
-		reliable := kclient.TombstonesReliable(s.TopicSet.Configs(), s.likes, oldestStore)
+		reliable := kclient.TombstonesReliable(s.TopicSet.Configs(), s.pairs, oldestStore)
 		return head.Next > 0 && time.Since(time.UnixMilli(head.Current)) > reliable, err
 	case recovery.PutBack:
 		return s.PutBack(ctx, s.barrier, s.head.Epoch, task.Input{
@@ -112,7 +112,7 @@ func (s *restorer) gather(ctx context.Context, fact recovery.Fact) (isTrue bool,
 		s.refusal = s.checkDeleted(ctx, s.head, &s.stored)
 	case recovery.OtherSettings: // the store is ahead, so the task would lead from the store's position
 		s.pos = s.stored
-		s.pos.Likes = s.stage.idOf(s.likes)
+		s.pos.PairsID = s.stage.idOf(s.pairs)
 		s.refusal = s.checkPosition(&s.pos, s.owners)
 	case recovery.InputGone:
 		s.refusal = s.findInput(ctx)
@@ -164,7 +164,7 @@ var causes = map[recovery.Fact]string{
 func (s *restorer) explain(cause recovery.Fact) error {
 	switch cause {
 	case recovery.Standby:
-		return health.Holdf("%s/%d has lost pairs that this standby's store has, so the store is kept as it is: see the log of the partition's leader", s.likes, s.Partition)
+		return health.Holdf("%s/%d has lost pairs that this standby's store has, so the store is kept as it is: see the log of the partition's leader", s.pairs, s.Partition)
 	case recovery.Unfinished:
 		return s.incomplete("is incomplete, because a processor has not finished refilling it")
 	case recovery.Mirrored:

@@ -45,8 +45,8 @@ func otherGroup(m *mismatch)   { m.stored.Group = "other" }
 func noPairs(m *mismatch)      { m.stored.Pairs = 0 }
 func partial(m *mismatch)      { m.stored = nil }
 func moreIntents(m *mismatch)  { m.stored.Next++ }
-func deleted(m *mismatch)      { m.DeleteTopic(pairs.DefaultLikes) }
-func emptied(m *mismatch)      { m.Truncate(pairs.DefaultLikes, 0, 2) } // only the first barrier is left
+func deleted(m *mismatch)      { m.DeleteTopic(pairs.DefaultPairs) }
+func emptied(m *mismatch)      { m.Truncate(pairs.DefaultPairs, 0, 2) } // only the first barrier is left
 
 func lostRecords(m *mismatch) {
 	m.head.Next += 1000
@@ -67,7 +67,7 @@ func intentsExpired(m *mismatch) {
 func lastPosition(change func(*pairs.Position)) func(*mismatch) {
 	return func(m *mismatch) {
 		change(&m.kafka)
-		m.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte(pairs.PositionKey), Value: m.kafka.Encode()})
+		m.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Key: []byte(pairs.PositionKey), Value: m.kafka.Encode()})
 	}
 }
 
@@ -81,7 +81,7 @@ func standby(m *mismatch) {
 func TestStoreThatDoesNotFit(t *testing.T) {
 	type changes []func(*mismatch)
 	otherFleet := lastPosition(func(p *pairs.Position) { p.Group = "other" })
-	unproven := lastPosition(func(p *pairs.Position) { p.Likes = "" })
+	unproven := lastPosition(func(p *pairs.Position) { p.PairsID = "" })
 	for name, tt := range map[string]struct {
 		changes  changes
 		setAside bool

@@ -20,7 +20,7 @@ import (
 // It writes a tombstone for each row that only the topic has, and then every row of the store.
 func (r *leader) refill(ctx context.Context, pos *pairs.Position) error {
 	r.Log.Error("the topic has lost pairs: writing them again from the store; if other topics have lost records too, run counter audit --viewers afterwards",
-		"topic", r.likes, "pairs", pos.Pairs)
+		"topic", r.pairs, "pairs", pos.Pairs)
 	c := ledger.Changes{Position: *pos}
 	c.Position.Refill = true
 	pos.Pairs = 0
@@ -49,20 +49,20 @@ func (r *leader) refill(ctx context.Context, pos *pairs.Position) error {
 			err = add(rows...)
 		}
 		if err != nil {
-			return fmt.Errorf("refill %s from the store: %w", r.likes, err)
+			return fmt.Errorf("refill %s from the store: %w", r.pairs, err)
 		}
 	}
 	c.Position = *pos
 	if err := r.write(ctx, &c); err != nil {
 		return err
 	}
-	r.Log.Info("the topic is complete again", "topic", r.likes)
+	r.Log.Info("the topic is complete again", "topic", r.pairs)
 	return nil
 }
 
 // findRemoved passes on a tombstone for each row of the changelog that the store lacks: its removal was lost.
 func (r *leader) findRemoved(ctx context.Context, add func(...pairs.Row) error) error {
-	start, err := r.Offset(ctx, fetch.AtStart, r.likes)
+	start, err := r.Offset(ctx, fetch.AtStart, r.pairs)
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (r *leader) findRemoved(ctx context.Context, add func(...pairs.Row) error) 
 		rows = rows[:0]
 		return err
 	}
-	err = r.stage.Readers.ReadRange(ctx, at(r.likes, r.Partition), start, r.written, func(rec *kgo.Record) error {
+	err = r.stage.Readers.ReadRange(ctx, at(r.pairs, r.Partition), start, r.written, func(rec *kgo.Record) error {
 		if row, _ := pairs.ParseRow(rec.Key, rec.Value); row.Exists {
 			rows = append(rows, row)
 		}
@@ -94,9 +94,9 @@ func (r *leader) findRemoved(ctx context.Context, add func(...pairs.Row) error) 
 }
 
 func (r *leader) noteRefill(offset int64) {
-	r.Progress.NoteRestore(r.likes, offset, offset+1, r.written+1)
+	r.Progress.NoteRestore(r.pairs, offset, offset+1, r.written+1)
 	if time.Since(r.logged) >= progressEvery {
 		r.logged = time.Now()
-		r.Log.Info("refilling the topic from the store", "topic", r.likes, "offset", offset)
+		r.Log.Info("refilling the topic from the store", "topic", r.pairs, "offset", offset)
 	}
 }

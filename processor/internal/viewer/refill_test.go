@@ -25,8 +25,8 @@ import (
 // wait.
 func afterLoss(t *testing.T, test func(*testing.T, *viewerSite)) {
 	for name, lose := range map[string]func(*viewerSite){
-		"deleted":   func(s *viewerSite) { s.DeleteTopic(pairs.DefaultLikes) },
-		"truncated": func(s *viewerSite) { s.Truncate(pairs.DefaultLikes, 0, 6) }, // ann still likes cat
+		"deleted":   func(s *viewerSite) { s.DeleteTopic(pairs.DefaultPairs) },
+		"truncated": func(s *viewerSite) { s.Truncate(pairs.DefaultPairs, 0, 6) }, // ann still likes cat
 	} {
 		t.Run(name, func(t *testing.T) {
 			withViewers(t, func(t *testing.T, s *viewerSite) {
@@ -101,7 +101,7 @@ func TestIntentsRebuildADeletedTopic(t *testing.T) {
 		s.Start()
 		s.click("ann", "+cat", "+dog")
 		s.Stop()
-		s.DeleteTopic(pairs.DefaultLikes)
+		s.DeleteTopic(pairs.DefaultPairs)
 		s.Start()
 		s.wantPairs(map[string]int64{"cat": 1, "dog": 1})
 	})
@@ -112,17 +112,17 @@ func TestTopicsAreDeletedWhileInUse(t *testing.T) {
 		s.Start()
 		s.click("ann", "+cat")
 		s.expireIntents(1)
-		s.DeleteTopic(pairs.DefaultLikes)
+		s.DeleteTopic(pairs.DefaultPairs)
 		s.click("ann", "+dog")
 		time.Sleep(time.Minute)
 		s.wantPairs(map[string]int64{"cat": 1, "dog": 1})
 
-		s.DeleteTopic(pairs.DefaultLikes)
+		s.DeleteTopic(pairs.DefaultPairs)
 		s.DeleteTopic(pairs.DefaultIntents)
 		time.Sleep(time.Minute)
 		s.wantHeld(string(procedure.FillNewTopic))
 		s.Stop()
-		s.Cfg.NewNames = []string{pairs.DefaultLikes}
+		s.Cfg.NewNames = []string{pairs.DefaultPairs}
 		s.Start()
 		s.wantLiked("ann", "cat", "dog")
 	})
@@ -157,7 +157,7 @@ func TestHalfARefillIsNotTakenForAll(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		s.Stop()
-		s.DeleteTopic(pairs.DefaultLikes)
+		s.DeleteTopic(pairs.DefaultPairs)
 		stores := s.Cfg.PairStores
 		s.Cfg.PairStores = halfScanned{PairStores: stores}
 		s.Start()
@@ -207,7 +207,7 @@ func TestKafkaIsPutBack(t *testing.T) {
 			like("dog", 0, 6)
 			if restartedTwice {
 				topics := likes.DefaultTopics()
-				for _, topic := range []string{topics.Ingestion, topics.Changelog, pairs.DefaultIntents, pairs.DefaultLikes} {
+				for _, topic := range []string{topics.Ingestion, topics.Changelog, pairs.DefaultIntents, pairs.DefaultPairs} {
 					s.Kafka.MoveTopicPartition(topic, 0, 0)
 				}
 			}

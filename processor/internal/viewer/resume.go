@@ -30,7 +30,7 @@ func (t *viewerTask) lead(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	producer, barrier, err := t.Fence(ctx, t.likes)
+	producer, barrier, err := t.Fence(ctx, t.pairs)
 	if err != nil {
 		return err
 	}
@@ -49,24 +49,24 @@ func (t *viewerTask) lead(ctx context.Context) error {
 // checkOwners returns the number of partitions, if all agree on it. It comes before the fence, so that a task does
 // not disturb `counter resize`, which writes the position of partition 0 last.
 func (t *viewerTask) checkOwners(ctx context.Context) (int, error) {
-	if err := t.TopicSet.Unsafe(t.intents, t.likes); err != nil {
+	if err := t.TopicSet.Unsafe(t.intents, t.pairs); err != nil {
 		return 0, err
 	}
 	asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 	defer cancel()
-	listed, err := t.Kafka.Admin.ListTopics(asked, t.intents, t.likes)
+	listed, err := t.Kafka.Admin.ListTopics(asked, t.intents, t.pairs)
 	if err == nil {
 		err = listed.Error()
 	}
 	if err != nil {
-		return 0, fmt.Errorf("list the topics of viewers, %s and %s: %w", t.intents, t.likes, err)
+		return 0, fmt.Errorf("list the topics of viewers, %s and %s: %w", t.intents, t.pairs, err)
 	}
-	intents, likes := len(listed[t.intents].Partitions), len(listed[t.likes].Partitions)
+	intents, rows := len(listed[t.intents].Partitions), len(listed[t.pairs].Partitions)
 	last, err := t.stage.lastStable(ctx, 0)
 	if err != nil {
 		return 0, err
 	}
-	owners := likes
+	owners := rows
 	if last != nil {
 		pos, err := pairs.ParsePosition(last.Value)
 		if err != nil {
@@ -74,19 +74,19 @@ func (t *viewerTask) checkOwners(ctx context.Context) (int, error) {
 		}
 		owners = pos.Owners
 	}
-	if last == nil && likes < intents {
+	if last == nil && rows < intents {
 		return 0, health.Holdf("%s is new, and has fewer partitions than %s: add the missing ones with kafka-topics.sh --bootstrap-server %s --alter --topic %[1]s --partitions %[4]d",
-			t.likes, t.intents, t.Brokers[0], intents)
+			t.pairs, t.intents, t.Brokers[0], intents)
 	}
-	if intents != likes || owners != likes {
-		return 0, t.otherOwners(intents, likes, owners)
+	if intents != rows || owners != rows {
+		return 0, t.otherOwners(intents, rows, owners)
 	}
 	return owners, nil
 }
 
-func (t *viewerTask) otherOwners(intents, likes, owners int) error {
+func (t *viewerTask) otherOwners(intents, rows, owners int) error {
 	return health.Holdf("%s has %d partitions and %s has %d, and the viewers are spread over %d: stop all processors, and run counter resize --viewers %d",
-		t.intents, intents, t.likes, likes, owners, max(intents, likes, owners))
+		t.intents, intents, t.pairs, rows, owners, max(intents, rows, owners))
 }
 
 // restore brings the store up to the barrier, and gives the leader its ledger.
@@ -105,7 +105,7 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	}
 	if action == recovery.Rewrite {
 		r.follower = &follower{viewerTask: t, logged: time.Now()}
-		r.head = pairstore.Head{Topic: t.TopicID(t.likes), Current: t.Fenced.UnixMilli()}
+		r.head = pairstore.Head{Topic: t.TopicID(t.pairs), Current: t.Fenced.UnixMilli()}
 		err = r.refill(ctx, &s.pos)
 	} else {
 		err = r.catchUp(ctx, &s)
@@ -129,7 +129,7 @@ func (r *leader) catchUp(ctx context.Context, s *restorer) error {
 		return err
 	}
 	if empty && s.last != nil {
-		s.Log.Info("restored from the changelog", "topic", s.likes, "pairs", s.pos.Pairs)
+		s.Log.Info("restored from the changelog", "topic", s.pairs, "pairs", s.pos.Pairs)
 	}
 	// No position follows these rows: they are a part of a transaction whose end was lost, or another program wrote
 	// them. What the store has for their keys takes their place.
@@ -153,18 +153,18 @@ func (r *leader) catchUp(ctx context.Context, s *restorer) error {
 
 // position returns the position that the changelog gives, and whether it differs from the last one, which may be nil.
 func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position, changed bool, err error) {
-	own := t.stage.idOf(t.likes)
+	own := t.stage.idOf(t.pairs)
 	if last == nil {
 		return pairs.Position{
 			Group: t.stage.Viewers.Group, Owners: owners, Ingestion: t.Partition % int32(t.TopicSet.Summed()),
-			Mark: t.start(), Shares: pairs.Always, Likes: own,
+			Mark: t.start(), Shares: pairs.Always, PairsID: own,
 		}, true, nil
 	}
 	if pos, err = pairs.ParsePosition(last.Value); err != nil {
 		return pos, false, t.UnknownRecord(last, err)
 	}
-	if pos.Likes == "" {
-		pos.Likes, changed = own, true
+	if pos.PairsID == "" {
+		pos.PairsID, changed = own, true
 	}
 	return pos, changed, t.checkPosition(&pos, owners)
 }
@@ -176,11 +176,11 @@ func (t *viewerTask) start() pairs.Mark {
 func (t *viewerTask) checkPosition(pos *pairs.Position, owners int) error {
 	switch group := t.stage.Viewers.Group; {
 	case pos.Group != group:
-		return health.Holdf("%s was written by group %q, but this processor is in group %q: correct KAFKA_GROUP_ID_FOR_WORKER, or give this fleet topics of its own", t.PositionIn(t.likes), pos.Group, group)
+		return health.Holdf("%s was written by group %q, but this processor is in group %q: correct KAFKA_GROUP_ID_FOR_WORKER, or give this fleet topics of its own", t.PositionIn(t.pairs), pos.Group, group)
 	case pos.Owners != owners:
 		return t.otherOwners(owners, owners, pos.Owners)
-	case pos.Likes != t.stage.idOf(t.likes):
-		return health.Holdf("topic %s is a copy of another topic: stop the copying and all processors, and run counter adopt", t.likes)
+	case pos.PairsID != t.stage.idOf(t.pairs):
+		return health.Holdf("topic %s is a copy of another topic: stop the copying and all processors, and run counter adopt", t.pairs)
 	}
 	return nil
 }
@@ -209,7 +209,7 @@ func (t *viewerTask) checkIntentsGone(ctx context.Context, id string) error {
 	name, err := t.nameOf(ctx, id)
 	if name != "" && name != t.intents && !slices.Contains(t.TopicSet.NewNames, t.intents) {
 		return health.Holdf("the pairs in %s come from the intents in %s, but this processor is set to %s: correct VIEWER_INTENTS_TOPIC_NAME; to change that name for good, start all processors with COUNTER_NEW_NAMES=%[3]s",
-			t.likes, name, t.intents)
+			t.pairs, name, t.intents)
 	}
 	return err
 }
@@ -231,7 +231,7 @@ func (r *leader) findReplay(
 	}
 	if err == nil && replay.Next > 0 {
 		t.Log.Error("the topic has lost its end: intents are applied again, without counting their likes twice if Kafka still has all intents and sums",
-			"topic", t.likes, "from", pos.Next, "to", replay.Next)
+			"topic", t.pairs, "from", pos.Next, "to", replay.Next)
 	}
 	return replay, err
 }
@@ -285,7 +285,7 @@ func (t *viewerTask) checkNothingLost(ctx context.Context, pos *pairs.Position, 
 		return err
 	}
 	return health.Holdf("%s/%d was deleted or has lost its end, and the intents cannot bring its pairs back: %s; if no processor has them, stop all processors, delete the consumer group %s, start them again, and load the last backup with counter restore --only-pairs",
-		t.likes, t.Partition, t.useOtherStore(), pos.Group)
+		t.pairs, t.Partition, t.useOtherStore(), pos.Group)
 }
 
 // hasAllIntents reports whether the task's partition has all intents of its viewers. After `counter resize`, the
@@ -313,5 +313,5 @@ func (t *viewerTask) useOtherStore() string {
 
 func (t *viewerTask) incomplete(how string) error {
 	return health.Holdf("%s/%d %s: %s; if no processor has them, %s",
-		t.likes, t.Partition, how, t.useOtherStore(), t.RestorePairs())
+		t.pairs, t.Partition, how, t.useOtherStore(), t.RestorePairs())
 }

@@ -54,7 +54,7 @@ func (s *stage) last(
 
 // lastPosition returns the record of the last position before an offset of the changelog, or nil.
 func (s *stage) lastPosition(ctx context.Context, partition int32, end int64) (*kgo.Record, error) {
-	return s.last(ctx, at(s.Viewers.Likes, partition), fetch.AtStart, end, func(r *kgo.Record) bool {
+	return s.last(ctx, at(s.Viewers.Pairs, partition), fetch.AtStart, end, func(r *kgo.Record) bool {
 		if string(r.Key) != pairs.PositionKey {
 			return false
 		}
@@ -65,7 +65,7 @@ func (s *stage) lastPosition(ctx context.Context, partition int32, end int64) (*
 
 // lastStable is like lastPosition, and waits for no open transaction.
 func (s *stage) lastStable(ctx context.Context, partition int32) (*kgo.Record, error) {
-	stable, err := s.Readers.Offset(ctx, fetch.AtStable, at(s.Viewers.Likes, partition), window.NoEpoch)
+	stable, err := s.Readers.Offset(ctx, fetch.AtStable, at(s.Viewers.Pairs, partition), window.NoEpoch)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (s *stage) lastMark(ctx context.Context, pos *pairs.Position, since time.Ti
 
 // passBatch lets a search skip a batch that cannot be read, unless the batch may have had rows.
 func (s *stage) passBatch(in health.TopicPartition, b *fetch.UnreadableBatch) error {
-	if in.Topic == s.Viewers.Likes && !b.Intact {
+	if in.Topic == s.Viewers.Pairs && !b.Intact {
 		return s.DamagedAt(in.Topic, in.Partition, b.First, b.Reason)
 	}
 	return nil

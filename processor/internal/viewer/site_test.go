@@ -32,7 +32,7 @@ type viewerSite struct {
 func newViewerSite(t *testing.T) *viewerSite {
 	s := &viewerSite{Storage: pipelinetest.NewStorage(t), parts: new(pipelinetest.Health)}
 	s.Cfg.IngestionPartitions, s.Cfg.RepartitionPartitions = 1, 1
-	s.Cfg.Viewers = pairs.Config{On: true, Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g-viewer", Partitions: 1, Secret: "secret"}
+	s.Cfg.Viewers = pairs.Config{On: true, Intents: pairs.DefaultIntents, Pairs: pairs.DefaultPairs, Group: "g-viewer", Partitions: 1, Secret: "secret"}
 	s.Cfg.PairStores, s.Cfg.AdminAddr, s.Cfg.Health = pipeline.NewMemoryPairStores(), "first:9100", s.parts
 	s.Cfg.Serve = func(_ string, h http.Handler) { s.handler.Store(h) }
 	return s
@@ -114,7 +114,7 @@ func (s *viewerSite) wantPairs(want map[string]int64) {
 		s.T.Errorf("the totals are %v, want %v", got, want)
 	}
 	rows, got := make(map[string]pairs.Row), make(map[string]int64)
-	s.Read(pairs.DefaultLikes, func(r *kgo.Record) { rows[string(r.Key)], _ = pairs.ParseRow(r.Key, r.Value) })
+	s.Read(pairs.DefaultPairs, func(r *kgo.Record) { rows[string(r.Key)], _ = pairs.ParseRow(r.Key, r.Value) })
 	for _, r := range rows {
 		if r.Exists && !r.IsTally() {
 			got[r.Video]++

@@ -1,4 +1,4 @@
-// Package viewer is the stage VIEWER. It turns the intents of one partition into rows in the topic of likes, which
+// Package viewer is the stage VIEWER. It turns the intents of one partition into rows in the topic of pairs, which
 // is its changelog, and into sums in the ingestion topic. Package ledger makes the decisions. A standby follows the
 // changelog, and the leader answers reads from its store.
 //
@@ -50,11 +50,11 @@ type stage struct {
 // New returns the stage VIEWER.
 func New(e *task.Env, o Options) task.Stage {
 	v := o.Viewers
-	for _, topic := range []string{v.Intents, v.Likes} {
+	for _, topic := range []string{v.Intents, v.Pairs} {
 		e.Metrics.PassedOver.WithLabelValues(topic) // from 0, so that an alert sees the first increase
 	}
 	info := task.Info{
-		Name: "viewer", ConsumerGroup: v.Group, Topic: v.Intents, Positions: v.Likes, Optional: true, Reads: true,
+		Name: "viewer", ConsumerGroup: v.Group, Topic: v.Intents, Positions: v.Pairs, Optional: true, Reads: true,
 		Trims: true,
 		Same: []offsetmeta.Setting{
 			offsetmeta.Same("COUNTER_VIEWERS_SECRET", offsetmeta.Fingerprint(v.Secret)),
@@ -75,7 +75,7 @@ func (s *stage) Start() (err error) {
 		s.inUse.Found(p)
 	}
 	cfg := s.Kafka.Config
-	cfg.Ingestion, cfg.Internal, cfg.OffBeat = s.Viewers.Intents, []string{s.Viewers.Likes}, true
+	cfg.Ingestion, cfg.Internal, cfg.OffBeat = s.Viewers.Intents, []string{s.Viewers.Pairs}, true
 	cfg.Sizes.Fetches, cfg.OnUnreadable = s.Fetches, s.passBatch
 	// Each partition holds up to three fetches, and the client's records take several times their size.
 	cfg.Sizes.Fetch = int32(min(int64(cfg.Sizes.Fetch), max(s.Fetches/int64(4*max(s.Viewers.Partitions, 1)), 32<<10)))
@@ -111,7 +111,7 @@ func (s *stage) discard(partition int32, last []byte) error {
 		h := store.Head()
 		stored, usable := complete(h.Position)
 		kafka, whole := complete(last)
-		foreign := h.Next > 0 && h.Topic != s.TopicID(s.Viewers.Likes) && (!usable || stored.Pairs > 0)
+		foreign := h.Next > 0 && h.Topic != s.TopicID(s.Viewers.Pairs) && (!usable || stored.Pairs > 0)
 		if err = store.Close(); foreign || !whole || s.further(&stored, &kafka) {
 			return errors.New("it may have pairs that Kafka lacks: delete its folder once you have seen that the pairs are right")
 		}
@@ -124,14 +124,14 @@ func (s *stage) discard(partition int32, last []byte) error {
 
 func (s *stage) NewWork(t *task.Task) task.Work {
 	t.Size.Most = s.Transaction
-	return &viewerTask{Task: t, stage: s, intents: s.Viewers.Intents, likes: s.Viewers.Likes}
+	return &viewerTask{Task: t, stage: s, intents: s.Viewers.Intents, pairs: s.Viewers.Pairs}
 }
 
 // viewerTask is a task of VIEWER.
 type viewerTask struct {
 	*task.Task
 	stage          *stage
-	intents, likes string // the topics
+	intents, pairs string // the topics
 	started        bool
 	// store stays open from one attempt to the next, so that reads are answered while commits fail. It may be nil.
 	store pairstore.Store

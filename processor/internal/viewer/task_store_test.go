@@ -107,10 +107,10 @@ func TestPositionIsCheckedAndBroughtUpToDate(t *testing.T) {
 		change func(*pairs.Position)
 		waits  string
 	}{
-		"of an earlier release":           {func(p *pairs.Position) { p.Likes = "" }, ""},
+		"of an earlier release":           {func(p *pairs.Position) { p.PairsID = "" }, ""},
 		"its ingestion partition is gone": {func(p *pairs.Position) { p.Ingestion = 1 }, ""},
 		"its intents are gone":            {func(p *pairs.Position) { p.Topic = "01" }, ""},
-		"a copy":                          {func(p *pairs.Position) { p.Likes = "01" }, "counter adopt"},
+		"a copy":                          {func(p *pairs.Position) { p.PairsID = "01" }, "counter adopt"},
 		"other partitions":                {func(p *pairs.Position) { p.Owners = 2 }, "counter resize"},
 		"an unfinished refill":            {func(p *pairs.Position) { p.Refill = true }, "not finished refilling"},
 	} {

@@ -13,7 +13,7 @@ import (
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
 )
 
-const intentsTopic, likesTopic = pairs.DefaultIntents, pairs.DefaultLikes
+const intentsTopic, likesTopic = pairs.DefaultIntents, pairs.DefaultPairs
 
 // site has one task of VIEWER. The files task_*_test.go test it without a group, and without the other stages.
 type site struct {

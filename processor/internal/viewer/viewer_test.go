@@ -75,10 +75,10 @@ func TestViewerRestarts(t *testing.T) {
 		s.Start()
 		s.click("ann", "+cat", "cat", "+dog")
 		s.click("bob", "+cat", "+dog", "+eel")
-		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("ann"), Value: []byte("junk")})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("ann"), Value: []byte("junk")})
 		s.Stop()
 		s.send("bob", "-dog")
-		s.Produce(&kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("ann\tfox"), Value: []byte("1")})
+		s.Produce(&kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("ann\tfox"), Value: []byte("1")})
 		s.Start()
 		s.click("ann", "+cat", "x", "+eel")
 		s.Stop()
@@ -122,10 +122,10 @@ func TestViewerIsFenced(t *testing.T) {
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		s.Start()
 		s.click("ann", "+cat")
-		zombie := s.NewClient(kgo.TransactionalID(window.TransactionalID(pairs.DefaultLikes, 0)), kgo.TransactionTimeout(time.Minute))
+		zombie := s.NewClient(kgo.TransactionalID(window.TransactionalID(pairs.DefaultPairs, 0)), kgo.TransactionTimeout(time.Minute))
 		defer zombie.Close()
 		zombie.BeginTransaction()
-		err := zombie.ProduceSync(t.Context(), &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("ann\tdog"), Value: []byte("1")},
+		err := zombie.ProduceSync(t.Context(), &kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("ann\tdog"), Value: []byte("1")},
 			&kgo.Record{Topic: s.Cfg.Topics.Ingestion, Value: []byte("dog")}).FirstErr()
 		if err != nil {
 			t.Fatal(err)
@@ -153,7 +153,7 @@ func TestViewerChangelogLosesItsEnd(t *testing.T) {
 				if leader != "idle" && leader != "busy" {
 					s.Stop()
 				}
-				s.Truncate(pairs.DefaultLikes, 0, 6) // the barrier, the first position and one like, with their markers
+				s.Truncate(pairs.DefaultPairs, 0, 6) // the barrier, the first position and one like, with their markers
 				if leader == "busy" {
 					// Without end offsets, only the next write can show the loss.
 					s.Kafka.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
@@ -220,7 +220,7 @@ func (s *viewerSite) expireIntents(before int64) {
 func TestViewerHoldsForOtherPartitions(t *testing.T) {
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		s.Start()
-		for _, topic := range []string{pairs.DefaultIntents, pairs.DefaultLikes} {
+		for _, topic := range []string{pairs.DefaultIntents, pairs.DefaultPairs} {
 			s.Stop()
 			if _, err := kadm.NewClient(s.Client).UpdatePartitions(t.Context(), 2, topic); err != nil {
 				t.Fatal(err)
@@ -236,10 +236,10 @@ func TestViewerHoldsForADangerousSetting(t *testing.T) {
 	withViewers(t, func(t *testing.T, s *viewerSite) {
 		s.Start()
 		s.Stop()
-		s.Alter(pairs.DefaultLikes, "cleanup.policy", "delete")
+		s.Alter(pairs.DefaultPairs, "cleanup.policy", "delete")
 		s.Start()
 		s.wantHeld("--add-config cleanup.policy=compact")
-		s.Alter(pairs.DefaultLikes, "cleanup.policy", "compact")
+		s.Alter(pairs.DefaultPairs, "cleanup.policy", "compact")
 		time.Sleep(time.Minute)
 		s.click("ann", "+cat")
 		s.wantLiked("ann", "cat")

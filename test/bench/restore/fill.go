@@ -133,16 +133,12 @@ type logLine struct {
 	Took      duration  `json:"took"`
 }
 
-// duration is a duration in a log: a text such as "1.5s" or, in logs of older
-// processors, a number of nanoseconds.
+// duration is a duration in a log, such as "1.5s".
 type duration time.Duration
 
-// UnmarshalJSON implements json.Unmarshaler.
-func (d *duration) UnmarshalJSON(b []byte) error {
-	if b[0] != '"' {
-		return json.Unmarshal(b, (*time.Duration)(d))
-	}
-	parsed, err := time.ParseDuration(string(bytes.Trim(b, `"`)))
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (d *duration) UnmarshalText(b []byte) error {
+	parsed, err := time.ParseDuration(string(b))
 	*d = duration(parsed)
 	return err
 }

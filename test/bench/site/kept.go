@@ -23,7 +23,7 @@ const (
 )
 
 // lasting are the topics that keep a record of each video or pair for good.
-var lasting = []string{topics.Live, topics.Changelog, pairs.DefaultLikes}
+var lasting = []string{topics.Live, topics.Changelog, pairs.DefaultPairs}
 
 // kept prints the bytes that stay in Kafka after compaction: for a like of a new video that comes alone, and for an
 // imported video. The first site must be parts.

@@ -91,7 +91,7 @@ func (o options) run(ctx context.Context, p *process.Process) error {
 	if o.pairs {
 		db.hideFiles(p.Log)
 	}
-	pairs := viewerLikes(p.Settings.Pairs().Likes)
+	pairs := viewerLikes(p.Settings.Pairs().Pairs)
 	pairs.ifPresent = !o.pairs
 	s := &sink{
 		db: db, log: p.Log, topics: p.Settings.Topics, group: p.Settings.Prefix + cmp.Or(o.group, groupName),

@@ -29,7 +29,7 @@ SELECT viewer, video, liked_at FROM viewer_likes ORDER BY viewer, video;
 
 func (k *kafka) fullSink(db *database) *sink {
 	s := k.sink(db)
-	s.mirrors = append(s.mirrors, viewerLikes(pairs.DefaultLikes))
+	s.mirrors = append(s.mirrors, viewerLikes(pairs.DefaultPairs))
 	return s
 }
 
@@ -103,7 +103,7 @@ func TestRowsOutlastTheirTopics(t *testing.T) {
 	names := likes.DefaultTopics()
 	counts := append(names.Aggregations[:], names.Live)
 	for name, lost := range map[string][]string{
-		"all": append(counts, pairs.DefaultLikes), "counts": counts, "pairs": {pairs.DefaultLikes},
+		"all": append(counts, pairs.DefaultPairs), "counts": counts, "pairs": {pairs.DefaultPairs},
 	} {
 		t.Run(name+" while it runs", func(t *testing.T) {
 			s := newSite(t)
@@ -168,7 +168,7 @@ func TestEmptyTablesFollowNewTopics(t *testing.T) {
 	s := newSite(t)
 	s.fill()
 	mustRun(t, s.db, "DELETE FROM likes_totals; DELETE FROM viewer_likes;")
-	s.replace(append(s.topics.Aggregations[:], s.topics.Live, pairs.DefaultLikes)...)
+	s.replace(append(s.topics.Aggregations[:], s.topics.Live, pairs.DefaultPairs)...)
 	s.likes("bob", "dog")
 	defer s.start(s.fullSink(s.db))()
 	s.holds(s.db, map[string]int64{"dog": 1})

@@ -28,8 +28,8 @@ func TestPairs(t *testing.T) {
 			}
 			want = append(want, pair(strings.Repeat("x", pairs.MaxViewer), "cat"))
 			tally := pairs.Row{Viewer: "ann", Exists: true, At: likedAt, Pairs: 1}
-			barrier := &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("\x00b"), Value: []byte("any")}
-			foreign := &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("eve\tcat"), Value: []byte("yesterday")}
+			barrier := &kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("\x00b"), Value: []byte("any")}
+			foreign := &kgo.Record{Topic: pairs.DefaultPairs, Key: []byte("eve\tcat"), Value: []byte("yesterday")}
 			k.write(kgo.TryCommit, append(rows(2, append(want, tally)...), barrier, foreign, position(2))...)
 			k.write(kgo.TryAbort, rows(2, pair("bob", "cat"), gone(want[0]))...)
 			stop := k.start(k.pairSink(db))
@@ -102,7 +102,7 @@ CREATE TRIGGER watch AFTER DELETE ON viewer_likes BEGIN INSERT INTO deleted VALU
 
 // Neither a tombstone nor the question "who liked this video?" makes SQLite read the whole table.
 func TestPairsAreFoundByIndex(t *testing.T) {
-	db, m := mustOpen(t, databases["sqlite"](t)), viewerLikes(pairs.DefaultLikes)
+	db, m := mustOpen(t, databases["sqlite"](t)), viewerLikes(pairs.DefaultPairs)
 	if _, err := m.load(t.Context(), db, unwatched()); err != nil {
 		t.Fatal(err)
 	}
@@ -118,19 +118,19 @@ func TestPairsAreFoundByIndex(t *testing.T) {
 }
 
 func newViewers(t *testing.T) *kafka {
-	k := newKafka(t, kfake.SeedTopics(2, pairs.DefaultLikes))
+	k := newKafka(t, kfake.SeedTopics(2, pairs.DefaultPairs))
 	k.opts = slices.Clip(append(k.opts, kgo.RecordPartitioner(kgo.ManualPartitioner())))
 	return k
 }
 
 func (k *kafka) pairSink(db *database) *sink {
 	s := k.sink(db)
-	s.mirrors = []mirror{viewerLikes(pairs.DefaultLikes)}
+	s.mirrors = []mirror{viewerLikes(pairs.DefaultPairs)}
 	return s
 }
 
 func (k *kafka) addPartition() {
-	added, err := k.admin().CreatePartitions(k.Context(), 1, pairs.DefaultLikes)
+	added, err := k.admin().CreatePartitions(k.Context(), 1, pairs.DefaultPairs)
 	if err != nil || added.Error() != nil {
 		k.Fatal(err, added.Error())
 	}
@@ -146,7 +146,7 @@ func gone(r pairs.Row) pairs.Row { return pairs.Row{Viewer: r.Viewer, Video: r.V
 func rows(partitions int, all ...pairs.Row) (records []*kgo.Record) {
 	for _, r := range all {
 		records = append(records, &kgo.Record{
-			Topic: pairs.DefaultLikes, Partition: pairs.Owner(r.Viewer, partitions), Key: r.AppendKey(nil), Value: r.AppendValue(nil),
+			Topic: pairs.DefaultPairs, Partition: pairs.Owner(r.Viewer, partitions), Key: r.AppendKey(nil), Value: r.AppendValue(nil),
 		})
 	}
 	return records
@@ -163,7 +163,7 @@ func moves(all []pairs.Row) (records []*kgo.Record) {
 }
 
 func position(owners int) *kgo.Record {
-	return &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte(pairs.PositionKey), Value: pairs.Position{Owners: owners}.Encode()}
+	return &kgo.Record{Topic: pairs.DefaultPairs, Key: []byte(pairs.PositionKey), Value: pairs.Position{Owners: owners}.Encode()}
 }
 
 // holdsPairs waits until the table has exactly the wanted pairs.

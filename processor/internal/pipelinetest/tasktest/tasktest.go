@@ -77,7 +77,7 @@ func (s *Site) wire(partitions int) {
 		Log: slog.New(slog.NewTextHandler(&s.reports, nil)),
 	}
 	viewers := pairs.Config{
-		On: true, Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g-viewer", Partitions: partitions,
+		On: true, Intents: pairs.DefaultIntents, Pairs: pairs.DefaultPairs, Group: "g-viewer", Partitions: partitions,
 	}
 	e.Producers = &commit.Producers{
 		Topics: s.Topics, ClientOptions: options, Admin: admin, Clock: e.Clock, Log: e.Log, Adopted: new(atomic.Int64),
