@@ -118,7 +118,7 @@ type Memory struct {
 	// Sums bounds the number of sums that a task of PARTITION holds between two transactions.
 	Sums int
 	// Videos bounds the memory for videos with unpublished likes, in all tasks of
-	// COUNT together. If the videos need more, they are counted in several parts. Zero means no limit.
+	// COUNT together. If the videos need more even packed, they are counted in parts. Zero means no limit.
 	Videos int
 	// Restore is the size of the changes that a task of COUNT collects from the changelog before it applies them
 	// to its store. Large batches make a restore faster. Whatever this size is, a batch holds at least 10,000

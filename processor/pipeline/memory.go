@@ -46,7 +46,7 @@ const (
 //	1/16  sums that wait for the next transaction, divided among the ingestion partitions
 //	1/16  transactions that are being written, divided among the repartition partitions
 //	1/16  recent publications that RocksDB does not have yet, divided among the repartition partitions
-//	15/64 videos with unpublished likes; at 512 MiB, that is about a million videos
+//	15/64 videos with unpublished likes; at 512 MiB, that is about a million videos, or four million packed
 //
 // What remains is for the program itself, and for Go's garbage collector. The
 // parts are seldom full at the same time.

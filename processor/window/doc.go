@@ -37,6 +37,9 @@
 //		for each record read at c.Next() or after {
 //			c.Fold(offset, value) // on an error, go on with the next record
 //		}
+//		if c.Full() && !c.Pack() {
+//			go on with c.Successor()
+//		}
 //		if chunk, _ := c.Plan(table, limit); chunk != nil {
 //			write chunk.Panes, .Running and .Position in one transaction;
 //			unless it is known to have committed, drop c and start over

@@ -239,27 +239,37 @@ func TestImportWaitsForLikes(t *testing.T) {
 	}
 }
 
-// One server gives its only counter 61 MiB. The manual promises two million clicked videos for that.
-func TestTwoMillionClickedVideosFit(t *testing.T) {
+// The manual says how many videos fit into the 61 MiB that one server has for them. This is a tenth of both.
+func TestPackedVideosFit(t *testing.T) {
 	race.SkipSlow(t)
-	const videos, limit = 2_000_000, 61 << 20
-	var log [][]byte
-	s := newSums(t)
-	for some := range slices.Chunk(uuids(videos), 10_000) {
-		for _, id := range some {
-			s.add(0, id, likes.Clicked, 1)
-		}
-		log = append(log, s.flush()...)
+	const limit = 61 << 20 / 10
+	others := uuids(110_000)
+	for _, id := range others {
+		id[8] = '_'
 	}
-	before, l := heap(), newLeader(t, limit)
-	for b := range slices.Chunk(log, 1) {
-		l.fold(b)
-		l.makeRoom()
+	for name, ids := range map[string][][]byte{"UUIDs": uuids(220_000), "other ids": others} {
+		t.Run(name, func(t *testing.T) {
+			var log [][]byte
+			s := newSums(t)
+			for some := range slices.Chunk(ids, 1000) {
+				for _, id := range some {
+					s.add(0, id, likes.Clicked, 1)
+				}
+				log = append(log, s.flush()...)
+			}
+			before, l := heap(), newLeader(t, limit)
+			for b := range slices.Chunk(log, 1) {
+				l.fold(b)
+				l.makeRoom()
+			}
+			if !l.Pack() {
+				t.Errorf("the packed videos take %d KiB, which leaves no room in %d KiB", l.Memory()>>10, limit>>10)
+			}
+			took := heap() - before
+			if t.Logf("a video takes %d bytes", l.Memory()/len(ids)); took > limit*11/10 {
+				t.Errorf("the counter takes %d KiB of the heap, but its limit is %d KiB", took>>10, limit>>10)
+			}
+			runtime.KeepAlive([]any{l, log, s})
+		})
 	}
-	l.Pack()
-	took := heap() - before
-	if t.Logf("after %d packs, a video takes %d bytes", l.packs, l.Memory()/videos); took > limit*11/10 {
-		t.Errorf("the counter takes %d KiB of the heap, but its limit is %d KiB", took>>10, limit>>10)
-	}
-	runtime.KeepAlive([]any{l, log, s})
 }

@@ -167,6 +167,8 @@ type Config struct {
 	TransactionTimeout time.Duration
 	// EraserInterval is the least time between two rounds of the eraser. Zero means three minutes.
 	EraserInterval time.Duration
+	// CommitInterval is that of the processors. Only the speed of an import depends on it.
+	CommitInterval time.Duration
 	// AdminPort is the port on which to request the health of a process that has not
 	// published its admin address. It is empty if there is no such port.
 	AdminPort string

@@ -31,7 +31,7 @@ func ConfigFrom(s settings.Settings, kafka []kgo.Opt) Config {
 	return Config{
 		Brokers: s.Brokers, Kafka: kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
-		IngestionRetention: s.IngestionRetention, EraserInterval: s.EraserInterval,
+		IngestionRetention: s.IngestionRetention, EraserInterval: s.EraserInterval, CommitInterval: s.CommitInterval,
 		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
 	}
 }

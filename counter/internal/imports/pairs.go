@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -77,8 +78,12 @@ func Pairs(
 	return after.Added() - before.Added(), c.AwaitSummed(ctx)
 }
 
-// roundParcels is how many parcels are sent before they must be applied. Viewers' likes wait behind them.
-const roundParcels = 50
+// roundParcels returns how many parcels are sent before they must be applied. Viewers' likes wait behind them, so a
+// round is small. But each round waits for a commit, so a long commit interval needs larger ones.
+func roundParcels(commitInterval time.Duration) int {
+	const least, most, each = 24, 50, 10 * time.Millisecond
+	return min(max(least, int(commitInterval/each)), most)
+}
 
 // load is a parcel on its way.
 type load struct {
@@ -112,7 +117,7 @@ func ship(
 		if *rows = append(*rows, row); len(*rows) == pairs.MaxParcel {
 			seal(p, rows, false)
 		}
-		if done++; len(round) < roundParcels {
+		if done++; len(round) < roundParcels(t.Cluster.CommitInterval) {
 			return nil
 		}
 		defer func() { round = nil; progress(done) }()
