@@ -14,8 +14,8 @@ import (
 // of a real processor, since a world has far fewer likes than a real installation.
 const (
 	fetchMemory = 1 << 20
-	// videoMemory is enough for all videos of a world. tightMemory is enough for about 130 videos.
-	videoMemory, tightMemory = 1 << 20, 12 << 10
+	// videoMemory is enough for all videos of a world. tightMemory is enough for about 40 videos, or 200 packed ones.
+	videoMemory, tightMemory = 1 << 20, 4 << 10
 	// tightSums limits the number of sums in a batch while memory is tight. A task checks its memory only after a whole
 	// batch, so a large batch would take the task far beyond its limit.
 	tightSums = 8
