@@ -236,7 +236,7 @@ func (r *repair) tooManyKeys() string {
 // processor then has enough memory.
 func (r *repair) tooManyVideos(follow func()) func() {
 	const videos = 300
-	r.Cfg.Memory.Videos = 3 * 1_000
+	r.Cfg.Memory.Videos = 3 * 1_500
 	r.restart()
 	go func() {
 		for i := 0; r.T.Context().Err() == nil; time.Sleep(time.Second) {
