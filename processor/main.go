@@ -14,13 +14,14 @@ import (
 
 	"distributed-counter/internal/process"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/rocksdb"
 	"distributed-counter/processor/state"
 )
 
 func main() { process.Main(process.Program{Name: "processor", Run: run}) }
 
 func run(ctx context.Context, p *process.Process) (err error) {
-	dir, err := state.OpenDir(p.Settings.DataDir, pipeline.StoreConfig(p.Settings))
+	dir, err := state.OpenDir(p.Settings.DataDir, pipeline.StoreConfig(p.Settings, rocksdb.Engine()))
 	if err != nil {
 		return err
 	}
@@ -32,7 +33,7 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	if dir.Kind() != state.InMemory {
 		guard = pipeline.DiskGuard(p, nil)
 	}
-	cfg := pipeline.ConfigFrom(p, dir, guard)
+	cfg := pipeline.ConfigFrom(p, dir, guard, rocksdb.Engine())
 	p.Opened()
 	p.Log.Info("processor starts", "member", cfg.Member, "brokers", cfg.Brokers, "group", cfg.Group, "data",
 		p.Settings.DataDir)

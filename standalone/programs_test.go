@@ -15,6 +15,7 @@ import (
 	"distributed-counter/internal/testing/program"
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/internal/testing/tool"
+	"distributed-counter/processor/rocksdb"
 	"distributed-counter/processor/state"
 )
 
@@ -119,7 +120,7 @@ func TestStartOnFullDisk(t *testing.T) {
 // keepsStateOnDisk reports whether the programs were built with RocksDB.
 func keepsStateOnDisk(t *testing.T) bool {
 	t.Helper()
-	dir, err := state.OpenDir(t.TempDir(), state.Config{})
+	dir, err := state.OpenDir(t.TempDir(), state.Config{RocksDB: rocksdb.Engine().Counts})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/counttest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/counttest"
 )
 
 // Two fleets like the same video on one broker. Each counts its own likes, and uses no name without its prefix.

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/counttest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/counttest"
 )
 
 // If the settings for the login contradict each other, the error names a remedy. Once the

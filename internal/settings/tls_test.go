@@ -15,9 +15,9 @@ import (
 
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/settings"
-	"distributed-counter/internal/testing/counttest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/counttest"
 )
 
 func tlsEnviron(ca, cert, key string) []string {

@@ -38,6 +38,8 @@
 //
 // # Goroutines
 //
+// Package every lists their periodic work.
+//
 //   - per process: [Run]; member.Groups.watch, which lists end offsets once a second;
 //     WatchSettings and WatchIdentity, which look for topics that were changed or
 //     deleted; watchOutputs and watchMarks, which look for open transactions and other fleets in the topics of counts;

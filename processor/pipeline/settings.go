@@ -8,12 +8,19 @@ import (
 	"distributed-counter/processor/window"
 )
 
+// An Engine keeps stores on a disk. Package rocksdb has one. The zero Engine is that of a program without RocksDB.
+type Engine struct {
+	Counts func(dir string, c state.Config) state.Folder
+	Pairs  pairstore.Engine
+}
+
 // StoreConfig returns the configuration of a process's stores: whether they are in
 // RocksDB or in memory, and how much memory they may use if they are in RocksDB.
-func StoreConfig(s settings.Settings) state.Config {
+func StoreConfig(s settings.Settings, e Engine) state.Config {
 	m := divide(s)
 	return state.Config{
-		Kind: state.Kind(s.Store), CacheBytes: m.cache, WriteBufferBytes: m.writeBuffer, WriteBackBytes: m.writeBack,
+		Kind: state.Kind(s.Store), RocksDB: e.Counts,
+		CacheBytes: m.cache, WriteBufferBytes: m.writeBuffer, WriteBackBytes: m.writeBack,
 	}
 }
 
@@ -31,7 +38,7 @@ func DiskGuard(p *process.Process, free func(dir string) (uint64, error)) *state
 // processor runs, and the guard must watch the disk that holds dir. If state is kept in memory, the guard is not used,
 // since the stores write nothing to the disk. Keeping state in memory makes each start slow if there are many videos.
 // So whenever state is kept in memory, ConfigFrom logs a note, and adds a health check with the same note.
-func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
+func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard, e Engine) Config {
 	s, memory := p.Settings, divide(p.Settings)
 	var stores state.Stores = dir
 	var space func() error
@@ -49,7 +56,7 @@ func ConfigFrom(p *process.Process, dir *state.Dir, guard *state.Guard) Config {
 	}
 	var pairStores PairStores
 	if s.Pairs().On {
-		pairStores = pairstore.Open(dir, pairstore.Config{Memory: memory.pairs, Guard: guard})
+		pairStores = pairstore.Open(dir, e.Pairs, pairstore.Config{Memory: memory.pairs, Guard: guard})
 	}
 	return Config{
 		Shared:    s.Shared,

@@ -16,6 +16,7 @@ import (
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/process"
 	"distributed-counter/internal/settings"
+	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 )
@@ -33,7 +34,7 @@ func loggedConfig(t *testing.T, log io.Writer, environ ...string) (pipeline.Conf
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, err := state.OpenDir(t.TempDir(), pipeline.StoreConfig(s))
+	dir, err := state.OpenDir(t.TempDir(), pipeline.StoreConfig(s, engine))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,7 @@ func loggedConfig(t *testing.T, log io.Writer, environ ...string) (pipeline.Conf
 		Registry: prometheus.NewRegistry(), Health: new(admin.Health),
 	}
 	guard := state.NewGuard(state.GuardConfig{Dir: t.TempDir(), Metrics: p.Registry, Log: p.Log})
-	return pipeline.ConfigFrom(p, dir, guard), p.Health
+	return pipeline.ConfigFrom(p, dir, guard, engine), p.Health
 }
 
 // A field that is added to pipeline.Config, but not set by pipeline.ConfigFrom, would be zero in every process. This test
@@ -129,3 +130,13 @@ func TestStateInMemoryIsReported(t *testing.T) {
 		t.Errorf("checks %+v, want %+v among them", got, want)
 	}
 }
+
+// engine stands in for RocksDB. These tests open no store.
+var engine = pipeline.Engine{
+	Counts: func(string, state.Config) state.Folder { return emptyFolder{} },
+	Pairs:  func(string, pairstore.Config) pairstore.Stores { return pairstore.NewMemory() },
+}
+
+type emptyFolder struct{ state.Folder }
+
+func (emptyFolder) Free() {}

@@ -118,7 +118,7 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 		if c == (window.Count{}) {
 			continue
 		}
-		b.scratch = appendRowKey(b.scratch[:0], p, id)
+		b.scratch = AppendRowKey(b.scratch[:0], p, id)
 		n := len(b.scratch)
 		b.scratch = appendRow(b.scratch, c, v.PublishedTotal(p))
 		run := &b.single[uint64(p)%uint64(len(b.single))]
@@ -135,10 +135,10 @@ func (b *WriteBatch) Erase(id string, before likes.Pane) {
 	b.open()
 	b.endSingles() // the deletions must come after these rows
 	b.follows = true
-	b.scratch = appendVideoKey(b.scratch[:0], id)
+	b.scratch = AppendVideoKey(b.scratch[:0], id)
 	b.delete(b.scratch)
 	for i := range likes.Pane(likes.LongestWindow) { // older rows are deleted with their panes
-		b.scratch = appendRowKey(b.scratch[:0], before-1-i, id)
+		b.scratch = AppendRowKey(b.scratch[:0], before-1-i, id)
 		b.delete(b.scratch)
 	}
 }
@@ -155,7 +155,7 @@ func (b *WriteBatch) video(id string, v *window.Video) {
 	}
 	b.open()
 	b.videos++
-	b.scratch = appendVideoKey(b.scratch[:0], id)
+	b.scratch = AppendVideoKey(b.scratch[:0], id)
 	n := len(b.scratch)
 	b.scratch = v.Append(b.scratch)
 	b.put(b.scratch[:n], b.scratch[n:])
@@ -255,14 +255,14 @@ func appendRecord(rep []byte, kind byte, key, value []byte) []byte {
 // noRows is the oldest pane of a store without rows.
 const noRows likes.Pane = math.MaxInt64
 
-// seal completes the batch for a store. The argument oldest is the oldest pane in which the store may have rows. seal
+// Seal completes the batch for a store. The argument oldest is the oldest pane in which the store may have rows. Seal
 // returns the encoded batch, and the store's oldest pane afterwards.
 //
 // When a batch deletes old rows, the deleted range begins at the pane in the argument oldest. If each batch with a
 // position deleted everything up to some pane, RocksDB would accumulate deleted ranges that all begin at the same key,
 // and the cost of each read would grow with the square of the number of ranges. So each deletion begins where the
 // previous one ended, and most batches have no deletion.
-func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {
+func (b *WriteBatch) Seal(oldest likes.Pane) ([]byte, likes.Pane) {
 	if b.head == nil {
 		panic("state: a write batch was applied without a call of SetHead or SetChangelog")
 	}
@@ -285,9 +285,9 @@ func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {
 		}
 		if keep := b.head.FirstKept(); oldest < keep {
 			n++
-			b.scratch = appendRowKey(b.scratch[:0], oldest, "")
+			b.scratch = AppendRowKey(b.scratch[:0], oldest, "")
 			from := len(b.scratch)
-			b.scratch = appendRowKey(b.scratch, keep, "")
+			b.scratch = AppendRowKey(b.scratch, keep, "")
 			rep = appendRecord(rep, recordDeleteRange, b.scratch[:from], b.scratch[from:])
 			oldest = keep
 		}

@@ -7,22 +7,22 @@ import (
 
 var errBatch = errors.New("corrupt write batch")
 
-// change is one record of a batch. Its slices point into the batch.
-type change struct {
+// Change is one record of a batch. Its slices point into the batch.
+type Change struct {
 	kind  byte
-	key   []byte
-	value []byte // for a put, the value; for a range deletion, the end key (exclusive)
+	Key   []byte
+	Value []byte // for a put, the value; for a range deletion, the end key (exclusive)
 }
 
 // parseBatch reads the whole encoding that [WriteBatch] describes, as RocksDB
 // does. It accepts only the kinds of records that a WriteBatch writes.
-func parseBatch(rep []byte) ([]change, error) {
+func parseBatch(rep []byte) ([]Change, error) {
 	if len(rep) < batchHeader {
 		return nil, errBatch
 	}
 	n := int(binary.LittleEndian.Uint32(rep[8:]))
 	rep = rep[batchHeader:]
-	changes := make([]change, 0, min(n, len(rep)/2))
+	changes := make([]Change, 0, min(n, len(rep)/2))
 	for range n {
 		c, rest, ok := cutChange(rep)
 		if !ok {
@@ -37,16 +37,16 @@ func parseBatch(rep []byte) ([]change, error) {
 }
 
 // cutChange cuts one record off the front. It returns false if the record is malformed.
-func cutChange(rep []byte) (c change, rest []byte, ok bool) {
+func cutChange(rep []byte) (c Change, rest []byte, ok bool) {
 	if len(rep) == 0 {
-		return change{}, nil, false
+		return Change{}, nil, false
 	}
 	c.kind = rep[0]
-	c.key, rest, ok = cutBytes(rep[1:])
+	c.Key, rest, ok = cutBytes(rep[1:])
 	switch {
 	case !ok, c.kind == recordDelete:
 	case c.kind == recordPut, c.kind == recordDeleteRange:
-		c.value, rest, ok = cutBytes(rest)
+		c.Value, rest, ok = cutBytes(rest)
 	default:
 		ok = false
 	}
@@ -62,3 +62,6 @@ func cutBytes(rep []byte) (b, rest []byte, ok bool) {
 	rep = rep[n:]
 	return rep[:length:length], rep[length:], true
 }
+
+// Deletes reports whether the change deletes its key.
+func (c Change) Deletes() bool { return c.kind == recordDelete }

@@ -24,19 +24,19 @@ func TestSortBatch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		keys := rapid.SliceOfN(key, 0, 40).Draw(t, "keys")
 		rep := binary.LittleEndian.AppendUint32(make([]byte, 8), uint32(len(keys)))
-		last := make(map[string]state.Change)
+		last := make(map[string]state.Text)
 		for i, k := range keys {
-			last[k] = state.Change{Kind: put, Key: k, Value: strconv.Itoa(i)}
+			last[k] = state.Text{Kind: put, Key: k, Value: strconv.Itoa(i)}
 			if rapid.Bool().Draw(t, "delete") {
-				last[k] = state.Change{Kind: remove, Key: k}
+				last[k] = state.Text{Kind: remove, Key: k}
 			}
 			rep = state.AppendChange(rep, last[k])
 		}
-		want := slices.SortedFunc(maps.Values(last), func(a, b state.Change) int { return strings.Compare(a.Key, b.Key) })
-		if got, ok := state.SortBatch(rep); !ok || !slices.Equal(got, want) {
+		want := slices.SortedFunc(maps.Values(last), func(a, b state.Text) int { return strings.Compare(a.Key, b.Key) })
+		if got, ok := state.SortedTexts(rep); !ok || !slices.Equal(got, want) {
 			t.Errorf("got %q, %v, want %q", got, ok, want)
 		}
-		if _, ok := state.SortBatch(state.AppendChange(rep, state.Change{Kind: removeRange, Key: "a", Value: "b"})); ok {
+		if _, ok := state.SortedTexts(state.AppendChange(rep, state.Text{Kind: removeRange, Key: "a", Value: "b"})); ok {
 			t.Error("a batch that deletes a range was sorted")
 		}
 	})

@@ -38,7 +38,7 @@ type blockWriter struct {
 func (w *blockWriter) add(p likes.Pane, id string, c window.Count, total int64) {
 	if len(w.key) == 0 {
 		w.pane = p
-		w.key = appendRowKey(w.key, p, id)
+		w.key = AppendRowKey(w.key, p, id)
 		w.value = appendRow(w.value, c, total)
 	} else {
 		w.value = appendNextRow(w.value, id, c, total)
@@ -53,32 +53,33 @@ func (w *blockWriter) takes(p likes.Pane) bool {
 
 func (w *blockWriter) reset() { w.key, w.value = w.key[:0], w.value[:0] }
 
-// blockReader reads the rows of a block. Their ids point into its key and
+// BlockReader reads the rows of a block. Their ids point into its key and
 // value.
-type blockReader struct {
+type BlockReader struct {
 	row  window.Row
 	rest []byte // what follows the row
 }
 
-// lend returns a row whose id is valid until the book ends its loans.
-func lend(ids *loan.Book, row window.Row) window.Row {
+// Row returns the present row. Its id is valid until the book ends its loans.
+func (r *BlockReader) Row(ids *loan.Book) window.Row {
+	row := r.row
 	row.ID = ids.Bytes(row.ID)
 	return row
 }
 
-// begin reads the first row of a block.
-func (r *blockReader) begin(key, value []byte) error {
+// Begin reads the first row of a block.
+func (r *BlockReader) Begin(key, value []byte) error {
 	if len(key) <= rowPrefix || key[0] != tagRow {
 		return fmt.Errorf("parse block of rows %q: %w", key, ErrDamaged)
 	}
 	return r.parse(key[rowPrefix:], value)
 }
 
-// more reports whether there is another row.
-func (r *blockReader) more() bool { return len(r.rest) > 0 }
+// More reports whether there is another row.
+func (r *BlockReader) More() bool { return len(r.rest) > 0 }
 
-// next reads the next row. The caller has checked that there is one.
-func (r *blockReader) next() error {
+// Next reads the next row. The caller has checked that there is one.
+func (r *BlockReader) Next() error {
 	id, rest, ok := cutBytes(r.rest)
 	if !ok || bytes.Compare(id, r.row.ID) <= 0 {
 		return fmt.Errorf("parse the stored row that follows video %q: %w", r.row.ID, ErrDamaged)
@@ -86,15 +87,15 @@ func (r *blockReader) next() error {
 	return r.parse(id, rest)
 }
 
-// skip reads a block from its start, and skips all rows with ids up to and including the given id. The block's first
+// Skip reads a block from its start, and skips all rows with ids up to and including the given id. The block's first
 // row must be among the skipped rows. A call of the method next then reads the first row with a greater id.
-func (r *blockReader) skip(key, value []byte, after string) error {
-	if err := r.begin(key, value); err != nil {
+func (r *BlockReader) Skip(key, value []byte, after string) error {
+	if err := r.Begin(key, value); err != nil {
 		return err
 	}
-	for r.more() {
+	for r.More() {
 		here := *r
-		if err := r.next(); err != nil {
+		if err := r.Next(); err != nil {
 			return err
 		}
 		if string(r.row.ID) > after {
@@ -105,7 +106,7 @@ func (r *blockReader) skip(key, value []byte, after string) error {
 	return nil
 }
 
-func (r *blockReader) parse(id, b []byte) error {
+func (r *BlockReader) parse(id, b []byte) error {
 	r.row.ID = id
 	count, b, ok := window.CutCount(b)
 	total, n := binary.Varint(b)

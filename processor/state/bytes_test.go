@@ -19,6 +19,7 @@ import (
 	"pgregory.net/rapid"
 
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -235,7 +236,7 @@ func TestReusedBatchStaysSmall(t *testing.T) {
 		b.Reset()
 		var v window.Video
 		v.Add(p, window.Count{Likes: 1})
-		for _, id := range benchVideos(1000) {
+		for _, id := range statetest.VideoIDs(1000) {
 			b.Put(id, &v, p)
 		}
 		b.SetHead(state.Head{})

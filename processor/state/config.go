@@ -7,6 +7,8 @@ import "errors"
 type Config struct {
 	// Kind selects where the stores are kept. The default is [Auto].
 	Kind Kind
+	// RocksDB returns the stores below a directory. It is nil in a program without RocksDB.
+	RocksDB func(dir string, c Config) Folder
 	// CacheBytes is the size of the cache of blocks, indexes and filters that
 	// all stores share.
 	CacheBytes int
@@ -39,16 +41,12 @@ const (
 	Auto Kind = "auto"
 )
 
-// rocksDB returns the stores below a directory. It is nil in a program that was
-// built without cgo.
-var rocksDB func(dir string, c Config) stores
-
 // kind returns the kind that c selects, never Auto.
 func (c Config) kind() (Kind, error) {
 	switch {
-	case c.Kind == InMemory, c.Kind != InRocksDB && rocksDB == nil:
+	case c.Kind == InMemory, c.Kind != InRocksDB && c.RocksDB == nil:
 		return InMemory, nil
-	case rocksDB == nil:
+	case c.RocksDB == nil:
 		return "", errors.New("this program was built without RocksDB: set COUNTER_STORE to memory or auto, " +
 			"or build it with CGO_ENABLED=1 where RocksDB is installed")
 	}
@@ -56,9 +54,9 @@ func (c Config) kind() (Kind, error) {
 }
 
 // newStores returns the stores of a process. RocksDB stores are kept in the directory dir.
-func newStores(k Kind, dir string, c Config) stores {
+func newStores(k Kind, dir string, c Config) Folder {
 	if k == InMemory {
 		return &memoryDisks{byPartition: make(map[int]*Disk)}
 	}
-	return rocksDB(dir, c)
+	return c.RocksDB(dir, c)
 }

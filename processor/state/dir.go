@@ -29,7 +29,7 @@ import (
 // Dir leaves anything else in the directory alone, such as the files changelog-*
 // that package pipeline writes.
 type Dir struct {
-	stores
+	stores Folder
 	path   string
 	kind   Kind
 	member string
@@ -40,12 +40,12 @@ type Dir struct {
 	closed bool
 }
 
-// stores are the [Stores] of a Dir.
-type stores interface {
+// A Folder holds the [Stores] of a Dir.
+type Folder interface {
 	Stores
 
-	interrupt() // makes long calls of Open fail with ErrInterrupted, from now on
-	free()      // frees the memory that the stores share; all stores must be closed
+	Interrupt() // makes long calls of Open fail with ErrInterrupted, from now on
+	Free()      // frees the memory that the stores share; all stores must be closed
 }
 
 // OpenDir locks the directory, and creates it if it is missing. If the path ends
@@ -134,19 +134,25 @@ func (d *Dir) Open(partition int) (Store, error) {
 	return &dirStore{Store: s, closed: sync.OnceFunc(d.end)}, nil
 }
 
-// folderPrefix begins the name of each store's folder.
-const folderPrefix = "count-"
+// Destroy implements [Stores].
+func (d *Dir) Destroy(partition int) error { return d.stores.Destroy(partition) }
+
+// Partitions implements [Stores].
+func (d *Dir) Partitions() ([]int, error) { return d.stores.Partitions() }
+
+// FolderPrefix begins the name of each store's folder.
+const FolderPrefix = "count-"
 
 // SetAside moves the closed store of a partition into a new folder below set-aside, and returns its
 // new path. Only an operator deletes it there. The stores must be in RocksDB.
 func (d *Dir) SetAside(partition int) (string, error) {
-	return aside.Move(d.path, filepath.Join(d.path, folderPrefix+strconv.Itoa(partition)))
+	return aside.Move(d.path, filepath.Join(d.path, FolderPrefix+strconv.Itoa(partition)))
 }
 
 // Interrupt stops calls of Open that are reading a whole store to check it for damage. Call it when the
 // process is about to end. The interruption does not damage the store: the next
 // process reads the store again.
-func (d *Dir) Interrupt() { d.interrupt() }
+func (d *Dir) Interrupt() { d.stores.Interrupt() }
 
 // Close frees what the stores shared, and unlocks the directory. If a store is
 // still open or being opened, Close frees nothing and returns an error, because that
@@ -158,7 +164,7 @@ func (d *Dir) Close() error {
 		return fmt.Errorf("close data directory %s: %d stores are still open, or being opened", d.path, d.open)
 	}
 	d.closed = true
-	d.stores.free()
+	d.stores.Free()
 	if err := d.lock.Close(); err != nil {
 		return fmt.Errorf("unlock data directory %s: %w", d.path, err)
 	}

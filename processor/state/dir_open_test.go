@@ -7,7 +7,7 @@ import (
 
 // slowStores is a set of stores whose method Open blocks until the test closes the channel end.
 type slowStores struct {
-	stores
+	Folder
 	began, end chan struct{}
 	freed      bool
 }
@@ -21,7 +21,7 @@ func (s *slowStores) Open(int) (Store, error) {
 	return (&Disk{}).Open()
 }
 
-func (s *slowStores) free() { s.freed = true }
+func (s *slowStores) Free() { s.freed = true }
 
 // If a process ends while it is opening a store, it must not free the memory that the store uses.
 // Otherwise RocksDB would crash.
@@ -30,7 +30,7 @@ func TestDirCloseWhileOpening(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	slow := &slowStores{stores: d.stores, began: make(chan struct{}), end: make(chan struct{})}
+	slow := &slowStores{Folder: d.stores, began: make(chan struct{}), end: make(chan struct{})}
 	d.stores = slow
 	opened := make(chan error, 1)
 	var s Store

@@ -19,28 +19,6 @@ func openDir(t testing.TB, path string) *state.Dir {
 	return d
 }
 
-// Other folders in a data directory do not count as stores.
-func TestDirKeepsStores(t *testing.T) {
-	path := t.TempDir()
-	if err := os.Mkdir(filepath.Join(path, "kafka"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	d := openDir(t, path)
-	for _, p := range []int{0, 12} {
-		s, err := d.Open(p)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := s.Close(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	wantPartitions(t, d, 0, 12)
-	if err := d.Close(); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // Only one process can use a directory. Any other process gets an error that names the lock's holder. A lock belongs to
 // an open file, not to a process, so this test can imitate a second process by opening the directory twice.
 func TestDirIsLocked(t *testing.T) {
@@ -112,30 +90,6 @@ func TestLockNamesItsHolder(t *testing.T) {
 				t.Errorf("second process: %v, want %q", err, want)
 			}
 		})
-	}
-}
-
-// Close frees nothing while a store is open.
-func TestDirCloseWithOpenStores(t *testing.T) {
-	d := openDir(t, t.TempDir())
-	s, err := d.Open(0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := d.Close(); err == nil {
-		t.Error("Close with an open store: got no error")
-	}
-	if _, _, err := s.Head(); err != nil {
-		t.Errorf("the open store after a failed Close of the directory: %v", err)
-	}
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Close(); err == nil {
-		t.Error("second Close of a store: got no error")
-	}
-	if err := d.Close(); err != nil {
-		t.Errorf("Close without open stores: %v", err)
 	}
 }
 

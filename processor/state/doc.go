@@ -1,14 +1,10 @@
 // Package state stores the counts that one COUNT task has published for its partition of the repartition topic. A store
-// is kept on disk in RocksDB, or in memory. [OpenDir] opens the stores of a process; a [Disk] is a memory store that
+// is kept in memory, or on disk by package rocks. [OpenDir] opens the stores of a process; a [Disk] is a memory store that
 // outlives a simulated process and fails on demand. All stores take the same write batches, and one
 // test suite (package statetest) checks that they all behave alike.
 //
-// Callers need not care how RocksDB is tuned, what its errors mean, which
-// memory belongs to C, or how keys and values are laid out (see below). The stores
-// of viewers' likes have a layout of their own, and build on [DB].
-//
-// To write less to RocksDB, a store packs rows into blocks (see below), buffers recent publications (writeback.go), and
-// ingests large write batches as sorted tables (rocksdb_ingest.go).
+// This package lays out the keys and values (see below), and needs no cgo. To write less to RocksDB, a store packs rows
+// into blocks, and buffers recent publications (writeback.go).
 //
 // # What survives
 //
@@ -22,13 +18,6 @@
 // A store is a copy of the changelog, and the last one if Kafka loses that. If a store is damaged, or has a layout
 // that this program cannot read, it is reported as [ErrDamaged]; the caller destroys it and
 // restores it from the changelog. For another layout, see [LayoutError].
-//
-// Some corruption makes RocksDB abort the process instead of returning an error. Before each
-// opening, the files are searched for the known kinds of such corruption (rocksdb_tables.go). To
-// catch the other kinds, a store that was not closed cleanly is read in full at the next start;
-// an open marker (rocksdb_marker.go) shows how the store was left. If the process ends during
-// this check three times in a row, the store is treated as damaged. A process that is merely
-// killed leaves intact stores: the next start reads them once, and need not restore them.
 //
 // # Layout
 //

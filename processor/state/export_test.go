@@ -9,72 +9,67 @@ import (
 
 // Seal returns the encoded batch for a store that has no rows before the given pane.
 func Seal(b *WriteBatch, oldest likes.Pane) []byte {
-	rep, _ := b.seal(oldest)
+	rep, _ := b.Seal(oldest)
 	return rep
 }
 
-type Change struct {
+type Text struct {
 	Kind       byte
 	Key, Value string
 }
 
-func ParseBatch(rep []byte) ([]Change, error) {
+func ParseBatch(rep []byte) ([]Text, error) {
 	changes, err := parseBatch(rep)
-	var all []Change
+	var all []Text
 	for _, c := range changes {
-		all = append(all, Change{c.kind, string(c.key), string(c.value)})
+		all = append(all, Text{c.kind, string(c.Key), string(c.Value)})
 	}
 	return all, err
 }
 
-// SortBatch returns the result of sortBatch as a slice.
-func SortBatch(rep []byte) (all []Change, ok bool) {
-	changes, ok := sortBatch(rep)
+// SortBatch returns the result of SortBatch as a slice.
+func SortedTexts(rep []byte) (all []Text, ok bool) {
+	changes, ok := SortBatch(rep)
 	if ok {
 		for c := range changes {
-			all = append(all, Change{c.kind, string(c.key), string(c.value)})
+			all = append(all, Text{c.kind, string(c.Key), string(c.Value)})
 		}
 	}
 	return all, ok
 }
 
-func AppendChange(rep []byte, c Change) []byte {
+func AppendChange(rep []byte, c Text) []byte {
 	return appendRecord(rep, c.Kind, []byte(c.Key), []byte(c.Value))
 }
 
 // ParseRows returns the rows of a block.
 func ParseRows(key, value []byte) ([]window.Row, error) {
-	var r blockReader
-	err := r.begin(key, value)
+	var r BlockReader
+	err := r.Begin(key, value)
 	var rows []window.Row
 	for err == nil {
-		if rows = append(rows, r.row); !r.more() {
+		if rows = append(rows, r.row); !r.More() {
 			break
 		}
-		err = r.next()
+		err = r.Next()
 	}
 	return rows, err
 }
 
 // SkipRows returns how many rows of a block come after an id.
 func SkipRows(key, value []byte, after string) (int, error) {
-	var r blockReader
-	n, err := 0, r.skip(key, value, after)
-	for ; err == nil && r.more(); n++ {
-		err = r.next()
+	var r BlockReader
+	n, err := 0, r.Skip(key, value, after)
+	for ; err == nil && r.More(); n++ {
+		err = r.Next()
 	}
 	return n, err
 }
 
 var (
-	NewWriteBack  = newWriteBack
 	AppendRow     = appendRow
 	AppendNextRow = appendNextRow
-	AppendRowKey  = appendRowKey
-	AfterPane     = afterPane
 	AfterID       = afterID
-	ReadHead      = readHead
-	ParseVideo    = parseVideo
 )
 
 // Capacity returns the memory that a batch holds for its changes, in bytes.

@@ -8,10 +8,10 @@ import (
 	"syscall"
 )
 
-// tryLock locks an open file until the file is closed. It takes an advisory lock that
+// TryLock locks an open file until the file is closed. It takes an advisory lock that
 // belongs to the open file. It returns [ErrLocked] if another open file holds
 // the lock.
-func tryLock(f *os.File) error {
+func TryLock(f *os.File) error {
 	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
 		return ErrLocked

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -58,7 +59,7 @@ func (l *leader) publish(t *rapid.T) {
 			break
 		}
 	}
-	pos := historyHead(0).Position
+	pos := statetest.HistoryHead(0).Position
 	pos.Published, pos.Cursor = l.pane, last
 	if last == l.cursor || rapid.Bool().Draw(t, "pane ends") {
 		l.pane, last = l.pane+1, ""

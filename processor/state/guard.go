@@ -13,6 +13,7 @@ import (
 
 	"distributed-counter/internal/admin"
 	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/every"
 )
 
 // GuardConfig configures a [Guard]. Every field is required unless its comment states
@@ -30,10 +31,6 @@ type GuardConfig struct {
 }
 
 const (
-	// lookEvery bounds how long it takes until the health check and the metrics show a
-	// full disk. The free space is also measured whenever a store is opened or a
-	// write batch is applied.
-	lookEvery = time.Second
 	// refusalHolds is how long a disk counts as full after a write has failed for lack of
 	// space although the disk seemed to have space. That can happen on a disk with quotas.
 	refusalHolds = 5 * time.Second
@@ -83,7 +80,7 @@ func NewGuard(cfg GuardConfig) *Guard {
 // Run keeps health and metrics up to date until ctx is done.
 func (g *Guard) Run(ctx context.Context) {
 	_ = g.Err()
-	for wait.Sleep(ctx, lookEvery) {
+	for wait.Sleep(ctx, every.DiskCheck) {
 		_ = g.Err()
 	}
 }

@@ -15,7 +15,7 @@ const (
 	tagChangelog = 'c'
 	tagPosition  = 'p'
 	tagRow       = 'r'
-	tagVideo     = 'v'
+	TagVideo     = 'v'
 )
 
 // layoutVersion is the version of everything in a store, including its keys. versionWithoutEpoch
@@ -25,37 +25,37 @@ const (
 	versionWithoutEpoch = 3
 )
 
-func appendVideoKey(dst []byte, id string) []byte {
-	return append(append(dst, tagVideo), id...)
+func AppendVideoKey(dst []byte, id string) []byte {
+	return append(append(dst, TagVideo), id...)
 }
 
 const rowPrefix = 1 + 8 // length of a block's key before the id
 
-// appendRowKey appends the key of a block of rows whose first row has the given
+// AppendRowKey appends the key of a block of rows whose first row has the given
 // id. With an empty id it appends the prefix of the keys of all blocks of the
 // pane.
-func appendRowKey(dst []byte, p likes.Pane, id string) []byte {
+func AppendRowKey(dst []byte, p likes.Pane, id string) []byte {
 	dst = append(dst, tagRow)
 	dst = binary.BigEndian.AppendUint64(dst, uint64(p)^1<<63)
 	return append(dst, id...)
 }
 
-// afterPane appends the least key that is greater than all keys of the pane.
-func afterPane(dst []byte, p likes.Pane) []byte {
+// AfterPane appends the least key that is greater than all keys of the pane.
+func AfterPane(dst []byte, p likes.Pane) []byte {
 	if p == math.MaxInt64 {
 		return append(dst, tagRow+1)
 	}
-	return appendRowKey(dst, p+1, "")
+	return AppendRowKey(dst, p+1, "")
 }
 
 // afterID appends the least possible key for a block of pane p that begins after the given id.
 func afterID(dst []byte, p likes.Pane, id string) []byte {
-	return append(appendRowKey(dst, p, id), 0)
+	return append(AppendRowKey(dst, p, id), 0)
 }
 
-// parseVideo parses the value of a video. A nil value means that the video was never
+// ParseVideo parses the value of a video. A nil value means that the video was never
 // published.
-func parseVideo(id string, value []byte) (window.Video, error) {
+func ParseVideo(id string, value []byte) (window.Video, error) {
 	if value == nil {
 		return window.Video{}, nil
 	}
@@ -66,11 +66,11 @@ func parseVideo(id string, value []byte) (window.Video, error) {
 	return v, nil
 }
 
-// appendListed parses a video from its key and value, and appends it to
+// AppendListed parses a video from its key and value, and appends it to
 // the list. The list keeps no reference to the key or the value.
-func appendListed(list []window.Value, key, value []byte) ([]window.Value, error) {
+func AppendListed(list []window.Value, key, value []byte) ([]window.Value, error) {
 	id := string(key[1:])
-	v, err := parseVideo(id, value)
+	v, err := ParseVideo(id, value)
 	return append(list, window.Value{ID: id, Video: v}), err
 }
 
@@ -106,9 +106,9 @@ func parseChangelog(value []byte) (offset int64, epoch int32, err error) {
 	return int64(next), int32(e), nil
 }
 
-// readHead reads the head with the function get, which returns the value of a key or nil.
+// ReadHead reads the head with the function get, which returns the value of a key or nil.
 // It returns false if there is no head.
-func readHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
+func ReadHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 	value, err := get([]byte{tagChangelog})
 	if err != nil || value == nil {
 		return Head{}, false, err
@@ -135,10 +135,10 @@ func readHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 	return h, true, nil
 }
 
-// oldestPane returns the oldest pane in which a newly opened store may have rows.
+// OldestPane returns the oldest pane in which a newly opened store may have rows.
 // [WriteBatch.seal] needs that pane. A store that has a head may have rows of any pane,
 // however old. A store without a head has no rows.
-func oldestPane(head bool) likes.Pane {
+func OldestPane(head bool) likes.Pane {
 	if head {
 		return likes.Never
 	}

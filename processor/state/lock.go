@@ -19,7 +19,7 @@ func lockFile(dir string) (*os.File, error) {
 	if err != nil {
 		return nil, unusable(dir, err)
 	}
-	err = tryLock(f)
+	err = TryLock(f)
 	switch {
 	case errors.Is(err, ErrLocked):
 		err = inUse(fmt.Sprintf("data directory %s is in use%s: end that process, or set COUNTER_DATA_DIR to another folder", dir, holder(f)))

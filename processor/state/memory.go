@@ -23,7 +23,7 @@ func (m *memoryStore) use(f func(d *Disk) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.open != m {
-		return errClosed
+		return ErrClosed
 	}
 	return f(d)
 }
@@ -31,7 +31,7 @@ func (m *memoryStore) use(f func(d *Disk) error) error {
 // Head implements [Store].
 func (m *memoryStore) Head() (h Head, ok bool, err error) {
 	err = m.use(func(d *Disk) (err error) {
-		h, ok, err = readHead(d.content.find)
+		h, ok, err = ReadHead(d.content.find)
 		return err
 	})
 	if err != nil {
@@ -42,7 +42,7 @@ func (m *memoryStore) Head() (h Head, ok bool, err error) {
 
 // Apply implements [Store].
 func (m *memoryStore) Apply(b *WriteBatch) error {
-	rep, oldest := b.seal(m.oldest)
+	rep, oldest := b.Seal(m.oldest)
 	changes, err := parseBatch(rep)
 	if err == nil {
 		err = m.use(func(d *Disk) error {
@@ -87,8 +87,8 @@ func (m *memoryStore) Close() error {
 func (m *memoryStore) Videos(ids []string, videos []window.Video) error {
 	err := m.use(func(d *Disk) (err error) {
 		for i := 0; i < len(ids) && err == nil; i++ {
-			m.key = appendVideoKey(m.key[:0], ids[i])
-			videos[i], err = parseVideo(ids[i], d.content.get(m.key))
+			m.key = AppendVideoKey(m.key[:0], ids[i])
+			videos[i], err = ParseVideo(ids[i], d.content.get(m.key))
 		}
 		return err
 	})
@@ -102,11 +102,11 @@ func (m *memoryStore) Videos(ids []string, videos []window.Video) error {
 func (m *memoryStore) List(after string, limit int) ([]window.Value, error) {
 	var list []window.Value
 	err := m.use(func(d *Disk) (err error) {
-		d.content.tree.Ascend(atKey(append(appendVideoKey(nil, after), 0)), func(e entry) bool {
-			if len(list) == limit || e.key()[0] != tagVideo {
+		d.content.tree.Ascend(atKey(append(AppendVideoKey(nil, after), 0)), func(e entry) bool {
+			if len(list) == limit || e.key()[0] != TagVideo {
 				return false
 			}
-			list, err = appendListed(list, e.key(), e.value())
+			list, err = AppendListed(list, e.key(), e.value())
 			return err == nil
 		})
 		return err

@@ -47,7 +47,7 @@ func (c content) get(key []byte) []byte {
 	return e.value()
 }
 
-// find is the method get with the signature that readHead needs.
+// find is the method get with the signature that ReadHead needs.
 func (c content) find(key []byte) ([]byte, error) { return c.get(key), nil }
 
 // lastUpTo returns the last entry whose key is not greater than the given one.
@@ -60,15 +60,15 @@ func (c content) lastUpTo(key []byte) (last entry, ok bool) {
 }
 
 // apply makes the changes in order. It copies the keys and values that it stores.
-func (c content) apply(changes []change) {
+func (c content) apply(changes []Change) {
 	for _, change := range changes {
 		switch change.kind {
 		case recordPut:
-			c.tree.Set(newEntry(change.key, change.value))
+			c.tree.Set(newEntry(change.Key, change.Value))
 		case recordDelete:
-			c.tree.Delete(atKey(change.key))
+			c.tree.Delete(atKey(change.Key))
 		case recordDeleteRange:
-			c.deleteRange(change.key, change.value)
+			c.deleteRange(change.Key, change.Value)
 		}
 	}
 }

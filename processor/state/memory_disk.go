@@ -42,11 +42,11 @@ func (d *Disk) Open() (*memoryStore, error) {
 	if d.content.tree == nil {
 		d.content = newContent()
 	}
-	_, ok, err := readHead(d.content.find)
+	_, ok, err := ReadHead(d.content.find)
 	if err != nil {
 		return nil, fmt.Errorf("open memory store: %w", err)
 	}
-	d.open = &memoryStore{disk: d, oldest: oldestPane(ok)}
+	d.open = &memoryStore{disk: d, oldest: OldestPane(ok)}
 	return d.open, nil
 }
 

@@ -49,6 +49,6 @@ func (d *memoryDisks) Partitions() ([]int, error) {
 	return slices.Sorted(maps.Keys(d.byPartition)), nil
 }
 
-func (d *memoryDisks) interrupt() {}
+func (d *memoryDisks) Interrupt() {}
 
-func (d *memoryDisks) free() {}
+func (d *memoryDisks) Free() {}

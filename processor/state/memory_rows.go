@@ -13,7 +13,7 @@ import (
 
 // memoryRows are the rows of a pane in a snapshot.
 type memoryRows struct {
-	block blockReader
+	block BlockReader
 	it    btree.IterG[entry] // points to the next block, unless the field done is true
 	done  bool
 	end   []byte // the least key after the pane
@@ -29,9 +29,9 @@ func (m *memoryStore) Pane(p likes.Pane, after string) window.Rows {
 		return nil
 	})
 	if err != nil {
-		return failedRows{fmt.Errorf("read pane %d: %w", p, err)}
+		return FailedRows{Err: fmt.Errorf("read pane %d: %w", p, err)}
 	}
-	r := &memoryRows{it: c.tree.Iter(), end: afterPane(nil, p)}
+	r := &memoryRows{it: c.tree.Iter(), end: AfterPane(nil, p)}
 	if after != "" {
 		r.skipTo(c, p, after)
 	}
@@ -42,9 +42,9 @@ func (m *memoryStore) Pane(p likes.Pane, after string) window.Rows {
 // skipTo skips the rows up to and including the given id. The first row to
 // return may be in the middle of a block that begins at or before that id.
 func (r *memoryRows) skipTo(c content, p likes.Pane, after string) {
-	e, ok := c.lastUpTo(appendRowKey(nil, p, after))
-	if ok && bytes.HasPrefix(e.key(), appendRowKey(nil, p, "")) {
-		r.err = r.block.skip(e.key(), e.value(), after)
+	e, ok := c.lastUpTo(AppendRowKey(nil, p, after))
+	if ok && bytes.HasPrefix(e.key(), AppendRowKey(nil, p, "")) {
+		r.err = r.block.Skip(e.key(), e.value(), after)
 	}
 }
 
@@ -58,22 +58,22 @@ func (r *memoryRows) Next() bool {
 	switch {
 	case r.err != nil:
 		return false
-	case r.block.more():
-		r.err = r.block.next()
+	case r.block.More():
+		r.err = r.block.Next()
 	case r.done:
 		return false
 	default:
-		r.err = r.block.begin(r.it.Item().key(), r.it.Item().value())
+		r.err = r.block.Begin(r.it.Item().key(), r.it.Item().value())
 		r.at(r.it.Next())
 	}
 	return r.err == nil
 }
 
-func (r *memoryRows) Row() window.Row { return lend(&r.ids, r.block.row) }
+func (r *memoryRows) Row() window.Row { return r.block.Row(&r.ids) }
 
 func (r *memoryRows) Close() error {
 	r.ids.End()
 	r.it.Release()
-	r.done, r.block = true, blockReader{}
+	r.done, r.block = true, BlockReader{}
 	return r.err
 }

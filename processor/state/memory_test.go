@@ -7,6 +7,7 @@ import (
 
 	"distributed-counter/internal/testing/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/statetest"
 	"distributed-counter/processor/state"
 )
 
@@ -30,7 +31,7 @@ func TestDiskKill(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := writeHistory(old, 0, tt.batches); err != nil {
+			if err := statetest.WriteHistory(old, 0, tt.batches); err != nil {
 				t.Fatal(err)
 			}
 			if got := d.Kill(tt.lose); got != tt.wantLost {
@@ -40,13 +41,13 @@ func TestDiskKill(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := writeHistory(old, tt.batches, tt.batches+1); err == nil {
+			if err := statetest.WriteHistory(old, tt.batches, tt.batches+1); err == nil {
 				t.Error("a killed process could still write to the store")
 			}
 			if err := old.Close(); err == nil {
 				t.Error("a killed process closed the store")
 			}
-			if n, err := readHistory(s); n != tt.wantOf || err != nil {
+			if n, err := statetest.ReadHistory(s); n != tt.wantOf || err != nil {
 				t.Errorf("the store still has %d batches, %v, want %d", n, err, tt.wantOf)
 			}
 		})
@@ -58,7 +59,7 @@ func TestDiskKillAfterClose(t *testing.T) {
 	var d state.Disk
 	s, err := d.Open()
 	if err == nil {
-		err = errors.Join(writeHistory(s, 0, 3), s.Close())
+		err = errors.Join(statetest.WriteHistory(s, 0, 3), s.Close())
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +85,7 @@ func TestDiskDamage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n, err := readHistory(s); n != 0 || err != nil {
+	if n, err := statetest.ReadHistory(s); n != 0 || err != nil {
 		t.Errorf("after Destroy: got %d batches, %v, want none", n, err)
 	}
 }
@@ -102,16 +103,16 @@ func TestBatchCostDoesNotDependOnStoreSize(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ids := benchVideos(videos)
+		ids := statetest.VideoIDs(videos)
 		var b state.WriteBatch
-		fillPane(&b, ids, 1)
+		statetest.FillPane(&b, ids, 1)
 		if err := s.Apply(&b); err != nil {
 			t.Fatal(err)
 		}
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		for i := range batches {
-			fillPane(&b, ids[i:i+1], 2)
+			statetest.FillPane(&b, ids[i:i+1], 2)
 			if err := s.Apply(&b); err != nil {
 				t.Fatal(err)
 			}
@@ -129,7 +130,7 @@ func TestBatchCostDoesNotDependOnStoreSize(t *testing.T) {
 // The rows of old panes are freed. So a store does not grow if the same videos are published for hours.
 func TestMemoryIsBounded(t *testing.T) {
 	race.SkipSlow(t)
-	ids := benchVideos(2_000)
+	ids := statetest.VideoIDs(2_000)
 	s, err := openMemory(t).Open(0)
 	if err != nil {
 		t.Fatal(err)
@@ -138,7 +139,7 @@ func TestMemoryIsBounded(t *testing.T) {
 	var b state.WriteBatch
 	publish := func(from, to likes.Pane) int64 {
 		for p := from; p < to; p++ {
-			fillPane(&b, ids, p)
+			statetest.FillPane(&b, ids, p)
 			if err := s.Apply(&b); err != nil {
 				t.Fatal(err)
 			}

@@ -49,7 +49,7 @@ func (o *overlay) apply(b *WriteBatch) {
 		ids, values = ids[:0], values[:0]
 	}
 	for key, value := range b.puts() {
-		if key[0] != tagVideo {
+		if key[0] != TagVideo {
 			o.putBlock(block{bytes.Clone(key), bytes.Clone(value)})
 			continue
 		}
@@ -103,7 +103,7 @@ func (o *overlay) batch() (*WriteBatch, error) {
 		b.has(p)
 	}
 	for id, value := range o.videos.ascending() {
-		b.scratch = append(append(b.scratch[:0], tagVideo), id...)
+		b.scratch = append(append(b.scratch[:0], TagVideo), id...)
 		b.put(b.scratch, value)
 		b.videos++
 	}
@@ -115,7 +115,7 @@ func (o *overlay) batch() (*WriteBatch, error) {
 // blockRows are the rows of some blocks of a pane.
 type blockRows struct {
 	blocks []block // the blocks after the current one
-	block  blockReader
+	block  BlockReader
 	err    error
 }
 
@@ -123,7 +123,7 @@ func newBlockRows(blocks []block, after string) *blockRows {
 	n := sort.Search(len(blocks), func(i int) bool { return string(blocks[i].key[rowPrefix:]) > after })
 	r := &blockRows{blocks: blocks[n:]}
 	if n > 0 {
-		r.err = r.block.skip(blocks[n-1].key, blocks[n-1].value, after)
+		r.err = r.block.Skip(blocks[n-1].key, blocks[n-1].value, after)
 	}
 	return r
 }
@@ -132,12 +132,12 @@ func (r *blockRows) next() bool {
 	switch {
 	case r.err != nil:
 		return false
-	case r.block.more():
-		r.err = r.block.next()
+	case r.block.More():
+		r.err = r.block.Next()
 	case len(r.blocks) == 0:
 		return false
 	default:
-		r.err = r.block.begin(r.blocks[0].key, r.blocks[0].value)
+		r.err = r.block.Begin(r.blocks[0].key, r.blocks[0].value)
 		r.blocks = r.blocks[1:]
 	}
 	return r.err == nil
@@ -181,7 +181,7 @@ func (r *mergedRows) Row() window.Row {
 	if r.order < 0 {
 		return r.older.Row()
 	}
-	return lend(&r.ids, r.newer.block.row)
+	return r.newer.block.Row(&r.ids)
 }
 
 func (r *mergedRows) Close() error {

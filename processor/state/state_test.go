@@ -9,7 +9,7 @@ import (
 )
 
 func TestMemory(t *testing.T) {
-	statetest.Run(t, func(testing.TB) statetest.Disk { return memoryDisk{new(state.Disk)} })
+	statetest.Run(t, func(testing.TB) statetest.Disk { return statetest.InMemory() })
 }
 
 // The memory stores of a process pass the suite that TestMemory runs on a simulated disk.
@@ -22,11 +22,7 @@ func TestMemoryOfProcess(t *testing.T) {
 	})
 }
 
-// memoryDisk and ofProcess implement statetest.Disk.
-type memoryDisk struct{ *state.Disk }
-
-func (d memoryDisk) Open() (state.Store, error) { return d.Disk.Open() }
-
+// ofProcess implements statetest.Disk.
 type ofProcess struct {
 	dir       *state.Dir
 	partition int

@@ -75,8 +75,8 @@ var (
 	// store is not damaged, but must be closed, and opened again once there is
 	// space.
 	ErrNoSpace = errors.New("no space on the disk")
-
-	errClosed = errors.New("store is closed")
+	// ErrClosed means that a store was used after Close.
+	ErrClosed = errors.New("store is closed")
 )
 
 // LayoutError is the [ErrDamaged] of a store whose layout this program cannot read. The store is
@@ -94,9 +94,9 @@ func (e *LayoutError) Error() string {
 // Unwrap returns [ErrDamaged].
 func (e *LayoutError) Unwrap() error { return ErrDamaged }
 
-// failedRows are the rows of a pane that could not be read at all.
-type failedRows struct{ err error }
+// FailedRows are the rows of a pane that could not be read at all.
+type FailedRows struct{ Err error }
 
-func (f failedRows) Next() bool      { return false }
-func (f failedRows) Row() window.Row { return window.Row{} }
-func (f failedRows) Close() error    { return f.err }
+func (f FailedRows) Next() bool      { return false }
+func (f FailedRows) Row() window.Row { return window.Row{} }
+func (f FailedRows) Close() error    { return f.Err }

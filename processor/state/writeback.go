@@ -36,8 +36,8 @@ type writeBack struct {
 	videos  []window.Video
 }
 
-// newWriteBack returns a writeBack in front of a store. If it fails, it closes that store.
-func newWriteBack(disk Store, limit int, turn *sync.Mutex) (Store, error) {
+// NewWriteBack returns a writeBack in front of a store. If it fails, it closes that store.
+func NewWriteBack(disk Store, limit int, turn *sync.Mutex) (Store, error) {
 	first, err := disk.List("", 1)
 	if err != nil {
 		return nil, errors.Join(err, disk.Close())
@@ -145,7 +145,7 @@ func (w *writeBack) Head() (Head, bool, error) {
 // Videos implements [window.Table].
 func (w *writeBack) Videos(ids []string, videos []window.Video) (err error) {
 	if w.closed {
-		return fmt.Errorf("read videos: %w", errClosed)
+		return fmt.Errorf("read videos: %w", ErrClosed)
 	}
 	w.missing, w.ids = w.missing[:0], w.ids[:0]
 	for i, id := range ids {
@@ -160,7 +160,7 @@ func (w *writeBack) Videos(ids []string, videos []window.Video) (err error) {
 		}
 		if value == nil && !w.bare {
 			w.missing, w.ids = append(w.missing, i), append(w.ids, id)
-		} else if videos[i], err = parseVideo(id, value); err != nil {
+		} else if videos[i], err = ParseVideo(id, value); err != nil {
 			return err
 		}
 	}
@@ -179,7 +179,7 @@ func (w *writeBack) Videos(ids []string, videos []window.Video) (err error) {
 // Pane implements [window.Table].
 func (w *writeBack) Pane(p likes.Pane, after string) window.Rows {
 	if w.hasDropped(p) {
-		return failedRows{} // no rows, and no error
+		return FailedRows{} // no rows, and no error
 	}
 	rows := w.disk.Pane(p, after)
 	for _, o := range [...]*overlay{w.writing, w.recent} {

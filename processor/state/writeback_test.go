@@ -16,28 +16,13 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// behindWriteBack is a statetest.Disk whose stores have a write-back buffer.
-// The field limit is the buffer's size in bytes.
-type behindWriteBack struct {
-	statetest.Disk
-	limit int
-}
-
-func (d behindWriteBack) Open() (state.Store, error) {
-	s, err := d.Disk.Open()
-	if err != nil {
-		return nil, err
-	}
-	return state.NewWriteBack(s, d.limit, new(sync.Mutex))
-}
-
 // With the small limit, each publication is written at once. With the large
 // limit, publications stay in memory until the store is listed or closed.
 func TestWriteBack(t *testing.T) {
 	race.SkipSlow(t)
 	for _, limit := range []int{1, 64 << 20} {
 		t.Run(fmt.Sprint(limit), func(t *testing.T) {
-			statetest.Run(t, func(testing.TB) statetest.Disk { return behindWriteBack{memoryDisk{new(state.Disk)}, limit} })
+			statetest.Run(t, func(testing.TB) statetest.Disk { return statetest.BehindWriteBack(statetest.InMemory(), limit) })
 		})
 	}
 }
@@ -193,7 +178,7 @@ func TestWriteBackReportsAFailedWrite(t *testing.T) {
 // A store that is closed because its disk is nearly full must not use up the remaining space. So after Discard, Close
 // does not write the recent publications.
 func TestDiscardLeavesTheDiskAsItIs(t *testing.T) {
-	disk := behindWriteBack{memoryDisk{new(state.Disk)}, 64 << 20}
+	disk := statetest.BehindWriteBack(statetest.InMemory(), 64<<20)
 	p := newPublisher()
 	for _, discard := range []bool{false, true, false} {
 		s, err := disk.Open()

@@ -1,9 +1,10 @@
 package window_test
 
 import (
+	"strings"
+
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
-	"strings"
 )
 
 // change is a record of the changelog. A change without a key is a position.

@@ -30,7 +30,7 @@ test_each_binding_builds_from_its_own_go_mod() {
     want "changes in go.sum other than the binding $tag" "$(diff <(grep -v grocksdb go.sum) <(grep -v grocksdb "$tmp/$tag/go.sum"))" ""
     [ "$tag" != "$(rocksdb_in_go_mod)" ] || want "go.sum of $tag" "$(diff go.sum "$tmp/$tag/go.sum")" ""
     want "binding used by the go.mod for $tag" "$(go list -mod=readonly -modfile="$tmp/$tag/go.mod" -deps \
-      -f '{{with .Module}}{{if eq .Path "github.com/linxGnu/grocksdb"}}{{.Version}}{{end}}{{end}}' ./processor/state 2>&1 | grep -v '^go: downloading' | sort -u | tr -d '\n')" "$tag"
+      -f '{{with .Module}}{{if eq .Path "github.com/linxGnu/grocksdb"}}{{.Version}}{{end}}{{end}}' ./processor/rocksdb 2>&1 | grep -v '^go: downloading' | sort -u | tr -d '\n')" "$tag"
   done < <(grep '^[0-9]' $rocksdb_table)
 }
 

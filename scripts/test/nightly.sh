@@ -16,7 +16,7 @@ run() {
   case $1 in
     tests) # with new cases for the property tests, and new kinds of damage to stores
       RAPID_SEED=0 make test-all &&
-        scripts/build/go.sh go test -tags checkloans ./processor/state -run '^TestDamageIsDetected$' -args -damageseed "$first"
+        scripts/build/go.sh go test -tags checkloans ./processor/internal/rocks -run '^TestDamageIsDetected$' -args -damageseed "$first"
       ;;
     nocgo) scripts/test/check-nocgo.sh ;;
     clients) make test-clients ;;

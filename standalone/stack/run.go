@@ -22,6 +22,7 @@ import (
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/rocksdb"
 	"distributed-counter/processor/state"
 	"distributed-counter/standalone/internal/broker"
 	"distributed-counter/web"
@@ -73,7 +74,7 @@ func Run(ctx context.Context, cfg Config) error {
 		// Files would keep their counts after the broker has lost its topics.
 		s.Store, s.GatewayDir = "memory", "off"
 	}
-	dir, err := state.OpenDir(s.DataDir, pipeline.StoreConfig(*s))
+	dir, err := state.OpenDir(s.DataDir, pipeline.StoreConfig(*s, rocksdb.Engine()))
 	if err != nil {
 		return err
 	}
@@ -154,7 +155,7 @@ func (c *Config) run(
 	if apiConfig.LocalGuests, err = localGuests(p.Settings); err != nil {
 		return err
 	}
-	counter := pipeline.ConfigFrom(p, dir, guard)
+	counter := pipeline.ConfigFrom(p, dir, guard, rocksdb.Engine())
 	// Counting must wait while the disk is full, even with stores in memory, because the embedded broker
 	// writes to that disk.
 	counter.Hold = guard.Err

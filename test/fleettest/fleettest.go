@@ -116,12 +116,12 @@ func RunProcessor(ctx context.Context, s settings.Settings, log *slog.Logger,
 		return err
 	}
 	return p.Run(ctx, func(ctx context.Context) error {
-		dir, err := state.OpenDir(s.DataDir, pipeline.StoreConfig(s))
+		dir, err := state.OpenDir(s.DataDir, pipeline.StoreConfig(s, pipeline.Engine{}))
 		if err != nil {
 			return err
 		}
 		defer func() { _ = dir.Close() }() // the stores are in memory
-		cfg := pipeline.ConfigFrom(p, dir, nil)
+		cfg := pipeline.ConfigFrom(p, dir, nil, pipeline.Engine{})
 		p.Opened()
 		parts, ctx := errgroup.WithContext(ctx)
 		parts.Go(func() error { return pipeline.Run(ctx, cfg) })

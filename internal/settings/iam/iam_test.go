@@ -28,9 +28,9 @@ import (
 
 	"distributed-counter/internal/settings"
 	"distributed-counter/internal/settings/iam"
-	"distributed-counter/internal/testing/counttest"
 	"distributed-counter/internal/testing/kafkatest"
 	"distributed-counter/internal/testing/race"
+	"distributed-counter/test/counttest"
 )
 
 const region = "eu-central-1"

@@ -13,8 +13,8 @@ var goAPI = []string{"counter/audit", "counter/fleet", "likes"}
 // unpromised lists the other packages that other modules could import, besides the harnesses. Another of our programs
 // or the simulation needs them, and they may change in any release.
 var unpromised = []string{
-	"functions/api", "gateway/server", "processor/pipeline", "processor/state", "processor/window",
-	"standalone/stack", "web",
+	"functions/api", "gateway/server", "processor/pipeline", "processor/rocksdb", "processor/state",
+	"processor/window", "standalone/stack", "web",
 }
 
 func TestImportablePackagesAreListed(t *testing.T) {

@@ -6,10 +6,13 @@ const rooms = "processor/internal/"
 
 // The packages in processor/internal that are no stage, from the bottom up. Any other package there is a stage,
 // except for the harness.
-var layers = []string{"group", "recovery", "pace", "health", "commit", "schedule", "fetch", "topics", "trim", "task", "member"}
+var layers = []string{"every", "group", "recovery", "pace", "health", "commit", "schedule", "fetch", "topics", "trim", "task", "member"}
 
-// The parts of VIEWER that are packages of their own.
-var parts = []string{ours + "/" + rooms + "pairstore", ours + "/" + rooms + "viewer/ledger"}
+// The stores, and the core of VIEWER.
+var parts = []string{
+	ours + "/" + rooms + "rocks", ours + "/" + rooms + "pairstore", ours + "/" + rooms + "pairrocks",
+	ours + "/" + rooms + "viewer/ledger",
+}
 
 // The harness runs whole processors for the tests of each package, so it stands above them all.
 const harness = rooms + "pipelinetest"

@@ -58,12 +58,25 @@ var rules = []rule{
 		example: example{"processor/window", "log/slog"},
 	},
 	{
-		text:    "Only `processor/state` and `processor/internal/pairstore` import RocksDB.",
-		alone:   "processor/state",
-		but:     []string{"processor/internal/pairstore"},
+		text:    "Only `processor/internal/rocks` and `processor/internal/pairrocks` import RocksDB.",
+		but:     []string{rooms + "rocks", rooms + "pairrocks"},
 		never:   []string{"github.com/linxGnu/grocksdb"},
 		example: example{"processor/pipeline", "github.com/linxGnu/grocksdb"},
 		tests:   true,
+	},
+	{
+		text:    "Linking RocksDB takes long, so only `processor/rocksdb` imports the stores that need it, even in tests.",
+		but:     []string{"processor/rocksdb", rooms + "rocks", rooms + "pairrocks"},
+		never:   []string{ours + "/" + rooms + "rocks", ours + "/" + rooms + "pairrocks"},
+		example: example{"processor/pipeline", ours + "/" + rooms + "rocks"},
+		tests:   true,
+	},
+	{
+		text:    "Nothing in `internal/` imports a program; its tests may.",
+		in:      []string{"internal"},
+		never:   []string{ours},
+		may:     []string{ours + "/internal", ours + "/likes"},
+		example: example{"internal/testing/kafkatest", ours + "/processor/pipeline"},
 	},
 	{
 		text:    "Only `gateway/internal/store` imports Pebble.",
@@ -107,7 +120,7 @@ var rules = []rule{
 	},
 	{
 		text:    "`settings` is read where programs are wired: in mains, `internal/process`, `functions/api`, `processor/pipeline`, `gateway/server`, `counter/internal/cluster`, `standalone` and the harnesses. Stages get their settings from `task.Env`, and every other package gets a Config.",
-		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/cluster", "internal/testing", rooms + "task", harness},
+		but:     []string{"internal/settings", "standalone", "test/simulation", "internal/process", "functions/api", "processor/pipeline", "gateway/server", "counter/internal/cluster", "internal/testing", fleettest, "test/counttest", "test/apitest", "test/gatewaytest", rooms + "task", harness},
 		mains:   true,
 		never:   []string{ours + "/internal/settings"},
 		example: example{"functions/internal/catalog", ours + "/internal/settings"},
@@ -160,7 +173,7 @@ var rules = []rule{
 	},
 	{
 		text:    "Only tests and their harnesses import `test/fleettest`, since it links kfake.",
-		but:     []string{fleettest, harness, "internal/testing/counttest"},
+		but:     []string{fleettest, harness, "test/counttest"},
 		never:   []string{ours + "/" + fleettest},
 		example: example{"processor/pipeline", ours + "/" + fleettest},
 	},

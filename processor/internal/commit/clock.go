@@ -3,6 +3,8 @@ package commit
 import (
 	"sync"
 	"time"
+
+	"distributed-counter/processor/internal/every"
 )
 
 // Clock converts between this machine's clock, "ours", and the brokers'
@@ -31,8 +33,6 @@ type Clock struct {
 }
 
 const (
-	// ClockInterval is the least time that a task waits before it compares the two clocks again.
-	ClockInterval = 10 * time.Second
 	// believeAfter is how long a jump ahead must have lasted to be accepted.
 	believeAfter = 5 * time.Minute
 	// MaxSkew is how far our clock may be wrong before that is logged.
@@ -100,11 +100,11 @@ func (c *Clock) ToOurs(t time.Time) time.Time {
 }
 
 // ClaimComparison lets a task compare the clocks now, or returns false if others have done so lately. A few
-// comparisons in a [ClockInterval] serve all tasks of a process, and each interrupts the fetches of the others.
+// comparisons in a [every.ClockCheck] serve all tasks of a process, and each interrupts the fetches of the others.
 func (c *Clock) ClaimComparison(now time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if now.Sub(c.compared[0]) < ClockInterval {
+	if now.Sub(c.compared[0]) < every.ClockCheck {
 		return false
 	}
 	c.compared = [...]time.Time{c.compared[1], c.compared[2], now}

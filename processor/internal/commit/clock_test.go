@@ -5,6 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 	"unsafe"
+
+	"distributed-counter/processor/internal/every"
 )
 
 // A processor accepts a change of the brokers' clock at once, unless the clock jumps ahead. Such a jump is
@@ -43,12 +45,12 @@ func TestBrokerClock(t *testing.T) {
 		for range 29 {
 			look(24 * time.Hour)
 			check("right after a jump", time.Minute-took)
-			time.Sleep(ClockInterval)
+			time.Sleep(every.ClockCheck)
 		}
 		look(time.Minute)
 		for range 29 {
 			look(24 * time.Hour)
-			time.Sleep(ClockInterval)
+			time.Sleep(every.ClockCheck)
 		}
 		check("after two jumps that did not last", time.Minute-took)
 		time.Sleep(believeAfter)
@@ -68,7 +70,7 @@ func TestOurClockIsSet(t *testing.T) {
 		var c Clock
 		now := time.Now()
 		c.Learn(now, now, now, MinJump)
-		later := now.Add(ClockInterval)
+		later := now.Add(every.ClockCheck)
 		set := withWallClockSet(t, later, step)
 		if earliest, latest, _ := c.At(set); latest.Sub(earliest) != step.Abs() {
 			t.Fatalf("a step of %v leaves the brokers' time between %v and %v", step, earliest, latest)

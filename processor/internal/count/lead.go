@@ -9,7 +9,7 @@ import (
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
-	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/internal/schedule"
 	"distributed-counter/processor/internal/task"
@@ -68,7 +68,7 @@ func (c *countRun) lead(ctx context.Context) error {
 			ready = nil // folding pauses until a pane is published or the transaction under way has ended
 		}
 		ticks := tick.C
-		if min(time.Since(c.txn.began), time.Since(foldedAt)) > health.EndsInterval && len(c.in.gaps) == 0 {
+		if min(time.Since(c.txn.began), time.Since(foldedAt)) > every.EndOffsets && len(c.in.gaps) == 0 {
 			ticks = nil // the end offsets wake an idle task often enough
 		}
 		select {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -15,9 +14,9 @@ import (
 	"distributed-counter/internal/kafka/kclient"
 	"distributed-counter/internal/kafka/transaction"
 	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
-	"distributed-counter/processor/internal/topics"
 	"distributed-counter/processor/window"
 )
 
@@ -169,7 +168,7 @@ func (s *stage) lastMark(ctx context.Context, at health.TopicPartition) (last ma
 // watchMarks reports another fleet that began on the same empty topics. The processor goes on counting:
 // its changelog is not affected, and the other fleet may be the intruder.
 func (s *stage) watchMarks(ctx context.Context) {
-	for shared := false; wait.Sleep(ctx, topics.SettingsInterval); {
+	for shared := false; wait.Sleep(ctx, every.SettingsCheck); {
 		var other error
 		for _, at := range s.outputs(0) {
 			m, _ := s.lastMark(ctx, at) // the tasks report what is wrong with Kafka
@@ -187,9 +186,6 @@ func (s *stage) watchMarks(ctx context.Context) {
 	}
 }
 
-// outputsInterval is the time between two checks of the topics of final and running counts.
-const outputsInterval = 3 * time.Second
-
 // watchOutputs looks for a transaction that another program has left open in a topic of
 // final or running counts. Tasks can still write there. But readers of committed records
 // get none of the new counts, so watchOutputs reports the transaction.
@@ -198,7 +194,7 @@ func (s *stage) watchOutputs(ctx context.Context) {
 	var last health.OffsetSnapshot
 	var logged health.Reminders // by topic
 	topics := append([]string{s.Topics.Live}, s.Topics.Aggregations[:]...)
-	for wait.Sleep(ctx, outputsInterval) {
+	for wait.Sleep(ctx, every.OutputCheck) {
 		ask, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 		l, err := s.Kafka.Refresh(ask, last, topics...)
 		cancel()

@@ -13,6 +13,7 @@ import (
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -23,8 +24,6 @@ const (
 	// scrubAfter is the time from a takeover to the first round of a scrub. It is also
 	// the time until a scrub tries again after an error.
 	scrubAfter = time.Minute
-	// scrubRest is the time between two rounds. A round reads the partition once.
-	scrubRest = time.Hour
 	// scrubBytes is how much a scrub asks for at once. The broker still sends at least one whole batch.
 	scrubBytes = 64 << 10
 	// After each response from a broker, all scrubs of the process pause for scrubPause, plus
@@ -77,7 +76,7 @@ func (s *scrub) run(ctx context.Context) {
 		switch err := s.round(ctx); {
 		case err == nil:
 			s.t.Metrics.Scrubs.Inc()
-			s.next, pause = -1, scrubRest
+			s.next, pause = -1, every.Scrub
 		case errors.As(err, &damage):
 			if !s.damaged {
 				s.damaged = true

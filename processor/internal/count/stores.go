@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/internal/procedure"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
@@ -34,7 +35,7 @@ func (s *stage) deleteUnused(ctx context.Context, joined bool) {
 		return
 	}
 	s.Background(func() {
-		ctx, cancel := context.WithTimeout(ctx, task.UnusedCheckInterval)
+		ctx, cancel := context.WithTimeout(ctx, every.UnusedCheck)
 		defer cancel()
 		for p, since := range expired {
 			// "counter resize" may have removed partition p, and moved its counts to the remaining partitions.

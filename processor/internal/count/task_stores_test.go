@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
@@ -102,7 +103,7 @@ func TestUnusedStoreIsDeletedAfterALaterPublication(t *testing.T) {
 			s.Want("stores", s.stage.Kept(), []int{0})
 			s.Write(s.Topics.Changelog, positionRecord(pos))
 			s.stage.Tick(s.Context(), true)
-			s.Pass(task.UnusedCheckInterval)
+			s.Pass(every.UnusedCheck)
 		}
 		s.Want("stores deleted", s.disk.destroyed, 1)
 	})

@@ -1,6 +1,10 @@
 package group
 
-import "time"
+import (
+	"time"
+
+	"distributed-counter/processor/internal/every"
+)
 
 const (
 	// removalInterval is the shortest time between two removals by this process.
@@ -113,7 +117,7 @@ func (d *detector) answered(id ID) {
 // beat notes that this process has just sent a heartbeat. The argument last is the time
 // of the previous heartbeat.
 func (d *detector) beat(last, now time.Time) {
-	if now.Sub(last) > heartbeatInterval+maxDelay {
+	if now.Sub(last) > every.PeerHeartbeat+maxDelay {
 		d.slow = now
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"distributed-counter/processor/internal/every"
 )
 
 // Some rules of the detector can be tested without a network.
@@ -35,7 +37,7 @@ func TestDetector(t *testing.T) {
 			return d.unreachable(at(0), at(dialTimeout), id(0), false)
 		}, true},
 		{"the peer falls silent while this process is slow", func(d *detector) bool {
-			d.beat(at(0), at(heartbeatInterval+2*maxDelay))
+			d.beat(at(0), at(every.PeerHeartbeat+2*maxDelay))
 			d.broken(id(0), false)
 			return d.unreachable(at(time.Second), at(time.Second+dialTimeout), id(0), false)
 		}, false},
@@ -44,7 +46,7 @@ func TestDetector(t *testing.T) {
 			return d.unreachable(at(0), at(time.Minute), id(0), false)
 		}, false},
 		{"the peer is killed while this process is slow", func(d *detector) bool {
-			d.beat(at(0), at(heartbeatInterval+2*maxDelay))
+			d.beat(at(0), at(every.PeerHeartbeat+2*maxDelay))
 			d.broken(id(0), true)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(0), true)
 		}, true},

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/every"
 )
 
 // redialInterval is the time between two attempts to connect to a peer. When a connection
@@ -107,7 +108,7 @@ func (p *Peers) talk(ctx context.Context, l *link, conn net.Conn) error {
 // send sends heartbeats and notices until ctx is done. Its writes need no deadline: if the peer stops
 // reading, it also stops answering. Then the read in [Peers.talk] times out, and the connection is closed.
 func (p *Peers) send(ctx context.Context, l *link, conn net.Conn) {
-	beat, last := time.NewTicker(heartbeatInterval), time.Now()
+	beat, last := time.NewTicker(every.PeerHeartbeat), time.Now()
 	defer beat.Stop()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	for {

@@ -33,7 +33,6 @@ const (
 const magic = "LIKE"
 
 const (
-	heartbeatInterval = 200 * time.Millisecond
 	// silence is how long a peer may send nothing before the connection to it counts as broken.
 	silence = time.Second
 	// dialTimeout bounds the time until a new connection is open and the peer has

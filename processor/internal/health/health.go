@@ -30,9 +30,6 @@ const (
 	// MinBackoff and MaxBackoff bound the pause before a failed request is sent again.
 	MinBackoff = 50 * time.Millisecond
 	MaxBackoff = 2 * time.Second
-	// EndsInterval is the time between two requests for the end offsets of the
-	// partitions that tasks read.
-	EndsInterval = time.Second
 )
 
 // Reporter receives the health of the processor's components, from several goroutines.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/state"
 )
@@ -23,7 +24,7 @@ import (
 const (
 	LateAfter = 20 * time.Second
 	ExitAfter = 60 * time.Second
-	maxUnseen = 2 * EndsInterval
+	maxUnseen = 2 * every.EndOffsets
 	// settledAfter is how long an attempt with nothing to commit must work
 	// before it counts as successful.
 	settledAfter = 2 * time.Second

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"distributed-counter/processor/internal/every"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
@@ -43,8 +45,8 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 				d := Progress{done: time.Now()}
 				tc.before(&d)
 				var stuck time.Duration
-				for range 2 * ExitAfter / EndsInterval {
-					time.Sleep(EndsInterval)
+				for range 2 * ExitAfter / every.EndOffsets {
+					time.Sleep(every.EndOffsets)
 					stuck = d.Observe(topic, func(name string) (int64, bool) { return tc.end, name == topic && tc.end >= 0 })
 				}
 				if exits := stuck > ExitAfter; exits != tc.exits {

@@ -19,6 +19,7 @@ import (
 	"distributed-counter/internal/kafka/reach"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -26,8 +27,7 @@ import (
 
 const (
 	// sessionTimeout is the shortest session timeout that brokers accept by default.
-	sessionTimeout    = 6 * time.Second
-	heartbeatInterval = time.Second
+	sessionTimeout = 6 * time.Second
 	// rebalanceTimeout bounds how long a rebalance waits for a member that does
 	// not join it. Nothing slow runs in a group callback, so a live member joins
 	// at its next heartbeat. rebalanceTimeout also bounds how long a join that is
@@ -201,7 +201,7 @@ func (g *Groups) watch(ctx context.Context, members []*member, fatal chan<- erro
 		for _, m := range members {
 			m.stage.Tick(ctx, joined)
 		}
-		if !wait.Sleep(ctx, health.EndsInterval) {
+		if !wait.Sleep(ctx, every.EndOffsets) {
 			return
 		}
 	}

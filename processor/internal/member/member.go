@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafka/kclient"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/group"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -105,7 +106,7 @@ func (g *Groups) join(ctx context.Context, of task.Stage, fatal chan<- error) (*
 		kgo.ConsumeTopics(s.Topic),
 		kgo.Balancers(m.group.Balancer()),
 		kgo.SessionTimeout(session),
-		kgo.HeartbeatInterval(min(max(heartbeatInterval, 2*g.Leisure), session/3)),
+		kgo.HeartbeatInterval(min(max(every.GroupHeartbeat, 2*g.Leisure), session/3)),
 		kgo.RebalanceTimeout(rebalanceTimeout),
 		// While a follower is down, a heartbeat fails only after five seconds. The next one has a second to arrive.
 		kgo.RetryBackoffFn(func(tries int) time.Duration {

@@ -15,17 +15,9 @@ import (
 	"distributed-counter/internal/format/offsetmeta"
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
-)
-
-const (
-	// offsetsInterval is the least time between two commits of the group's offsets while
-	// the offsets change. Tools that measure lag read the offsets, and gateways use them to decide
-	// whether counts are fresh. Unchanged offsets are committed again after offsetsAgain, in
-	// case Kafka has lost them.
-	offsetsInterval = 500 * time.Millisecond
-	offsetsAgain    = time.Minute
 )
 
 // offsets returns the next offset of each task that no other process has taken over.
@@ -155,16 +147,16 @@ func (m *member) changingNotes() string {
 	return all.String()
 }
 
-// run commits the offsets whenever they, their notes or the group have changed, and otherwise once per offsetsAgain.
+// run commits the offsets whenever they, their notes or the group have changed, and otherwise at [every.OffsetRefresh].
 // It returns when ctx is done.
 func (m *member) run(ctx context.Context) {
 	var last string  // describes the last commit
 	var at time.Time // when that was
-	for wait.Sleep(ctx, max(offsetsInterval, m.groups.Leisure)) {
+	for wait.Sleep(ctx, max(every.OffsetCommit, m.groups.Leisure)) {
 		offsets := m.offsets()
 		id, generation := m.cl.GroupMetadata()
 		now := fmt.Sprint(id, generation, offsets, m.changingNotes())
-		if now == last && time.Since(at) < offsetsAgain {
+		if now == last && time.Since(at) < every.OffsetRefresh {
 			continue
 		}
 		if err := m.commitOffsets(ctx, offsets); err != nil {

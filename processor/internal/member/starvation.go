@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/task"
 )
 
@@ -14,8 +15,6 @@ import (
 // its time it loses to late timers, and then treats itself like a processor with a cut link (probation.go). Work does
 // not make a timer late, since Go runs the woken goroutine next.
 const (
-	// pulse is the length of each timer. A longer one would sleep through most of the waits for a CPU.
-	pulse = 200 * time.Millisecond
 	// tolerated is a mean lateness, at which about 30 % of the time is lost. A container at its CPU quota stays below
 	// it, since it runs again every 100 ms.
 	tolerated = 80 * time.Millisecond
@@ -62,9 +61,9 @@ func (m *member) restores() bool {
 // watchTimers measures how late timers are. [Groups.watchLinks] passes the verdict on to the groups.
 func (g *Groups) watchTimers(ctx context.Context, members []*member) {
 	last := time.Now()
-	for wait.Sleep(ctx, pulse) {
+	for wait.Sleep(ctx, every.Pulse) {
 		now := time.Now()
-		late := now.Sub(last) - pulse // with what was lost between two timers
+		late := now.Sub(last) - every.Pulse // with what was lost between two timers
 		last = now
 		was := g.starvation.trouble()
 		g.starvation.observe(late, slices.ContainsFunc(members, (*member).restores))

@@ -3,7 +3,6 @@ package pairstore
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,8 +12,6 @@ import (
 	"distributed-counter/internal/format/pairs"
 	"distributed-counter/processor/state"
 )
-
-var errClosed = errors.New("the store of pairs is closed")
 
 // NewMemory returns stores in Go's memory. A store outlives Close, and lasts until it is destroyed.
 func NewMemory() Stores { return &memoryStores{tables: map[int32]*table{}} }
@@ -84,7 +81,7 @@ func (s *memoryStore) Lookup(rows []pairs.Row) error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.user != s {
-		return errClosed
+		return state.ErrClosed
 	}
 	for i, r := range rows {
 		if slot, ok := s.index[r.Viewer][r.Video]; ok {
@@ -100,7 +97,7 @@ func (s *memoryStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) 
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.user != s {
-		return to, errClosed
+		return to, state.ErrClosed
 	}
 	from := len(to)
 	for video, slot := range s.index[viewer] {
@@ -117,7 +114,7 @@ func (s *memoryStore) Scan(cursor []byte, n int, videos []string) (found []pairs
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.user != s {
-		return nil, nil, errClosed
+		return nil, nil, state.ErrClosed
 	}
 	slot, _ := binary.Uvarint(cursor)
 	rest := s.slots[min(slot, uint64(len(s.slots))):]
@@ -136,7 +133,7 @@ func (s *memoryStore) Apply(rows []pairs.Row, head Head) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.user != s {
-		return errClosed
+		return state.ErrClosed
 	}
 	for _, r := range rows {
 		if r.Exists {
@@ -183,7 +180,7 @@ func (s *memoryStore) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.user != s {
-		return errClosed
+		return state.ErrClosed
 	}
 	s.user = nil
 	return nil

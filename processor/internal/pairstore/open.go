@@ -20,30 +20,35 @@ type Config struct {
 	Guard *state.Guard
 }
 
-const defaultMemory = 128 << 20
+// DefaultMemory is the default of Config.Memory.
+const DefaultMemory = 128 << 20
 
-// inRocksDB returns the stores in a folder. It is nil in a program that was built without cgo.
-var inRocksDB func(dir string, c Config) Stores
+// An Engine returns the stores in a folder.
+type Engine func(dir string, c Config) Stores
 
 // Open returns the stores of a data directory: in its folder "viewers" if the directory keeps stores in RocksDB, and
 // otherwise in memory. It creates nothing before a store is opened, and holds nothing while none is open.
-func Open(dir *state.Dir, c Config) Stores {
+func Open(dir *state.Dir, inRocksDB Engine, c Config) Stores {
 	if dir.Kind() != state.InRocksDB {
 		return NewMemory()
 	}
-	c.Memory = cmp.Or(c.Memory, defaultMemory)
+	c.Memory = cmp.Or(c.Memory, DefaultMemory)
 	return inRocksDB(filepath.Join(dir.Path(), folders), c)
 }
 
-// The store of a partition is in folders/folderOf(partition) in the data directory.
-const folders, folderPrefix = "viewers", "pairs-"
+// folders holds the stores, in the data directory.
+const folders = "viewers"
 
-func folderOf(partition int32) string { return folderPrefix + strconv.Itoa(int(partition)) }
+// FolderPrefix begins the name of each store's folder.
+const FolderPrefix = "pairs-"
+
+// FolderOf returns the name of a store's folder.
+func FolderOf(partition int32) string { return FolderPrefix + strconv.Itoa(int(partition)) }
 
 // SetAside moves a closed store in RocksDB to where only an operator deletes it, and returns that folder. The error
 // is [fs.ErrNotExist] if the data directory, which may be "", has no such store.
 func SetAside(dataDir string, partition int32) (string, error) {
-	folder := filepath.Join(dataDir, folders, folderOf(partition))
+	folder := filepath.Join(dataDir, folders, FolderOf(partition))
 	if _, err := os.Stat(folder); err != nil || dataDir == "" {
 		return "", cmp.Or(err, fs.ErrNotExist)
 	}

@@ -1,5 +1,5 @@
-// Package pairstore keeps the rows of one VIEWER task, in RocksDB or in memory. A store is a copy of a
-// partition of the topic of likes, and the last one if Kafka loses that. It has no log of its own, so a crash takes it
+// Package pairstore keeps the rows of one VIEWER task, in memory or, with package pairrocks, in RocksDB. A store is a
+// copy of a partition of the topic of pairs, and the last one if Kafka loses that. It has no log of its own, so a crash takes it
 // back to an earlier Apply.
 package pairstore
 
@@ -7,7 +7,7 @@ import "distributed-counter/internal/format/pairs"
 
 // Head says what a store is a copy of, and how far that copy goes. An empty store has the zero Head.
 type Head struct {
-	Topic    [16]byte // the id of the topic of likes
+	Topic    [16]byte // the id of the topic of pairs
 	Next     int64    // the offset after the last record that was applied
 	Epoch    int32    // the leader epoch of that record, or -1
 	Current  int64    // in Unix milliseconds: the store has missed no tombstone from before then

@@ -8,12 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/health"
 )
-
-// deletePositionsInterval is the time between two deletions of outdated positions.
-const deletePositionsInterval = time.Minute
 
 // chores is the work that follows a commit now and then, in the background.
 type chores struct {
@@ -27,13 +24,13 @@ type chores struct {
 func (r *partitionRun) startChores(ctx context.Context) {
 	now := time.Now()
 	position, began := r.written.position, r.txn.began
-	if now.Sub(r.chores.clockAt) >= commit.ClockInterval {
+	if now.Sub(r.chores.clockAt) >= every.ClockCheck {
 		r.chores.clockAt = now
 		if r.Clock.ClaimComparison(now) {
 			r.chores.looking.Go(func() { r.lookAtClock(ctx, position, began, now) })
 		}
 	}
-	if now.Sub(r.chores.deletedAt) >= deletePositionsInterval {
+	if now.Sub(r.chores.deletedAt) >= every.PositionTrim {
 		r.chores.deletedAt = now
 		r.DeleteBefore(ctx, r.Topics.Positions, position.Offset)
 	}
@@ -43,7 +40,7 @@ func (r *partitionRun) startChores(ctx context.Context) {
 // committed between two instants of our clock, because only the broker's copy has
 // the broker's timestamp. lookAtClock does nothing while an earlier call is still running,
 // because a partition can have only one subscription. Calls can overlap, since a call may take
-// longer than commit.ClockInterval.
+// longer than every.ClockCheck.
 func (r *partitionRun) lookAtClock(ctx context.Context, rec *kgo.Record, before, after time.Time) {
 	if !r.chores.atClock.CompareAndSwap(false, true) {
 		return

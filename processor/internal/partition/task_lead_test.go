@@ -12,6 +12,7 @@ import (
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
 	"distributed-counter/processor/window"
 )
@@ -176,7 +177,7 @@ func TestOldPositionsAreDeletedOnceAMinute(t *testing.T) {
 		for _, positions := range []int{1, 2, 1} {
 			s.send(like("cat"))
 			s.Want("positions", len(s.Read(s.Topics.Positions, 0)), positions)
-			s.Pass(deletePositionsInterval / 2)
+			s.Pass(every.PositionTrim / 2)
 		}
 	})
 }
@@ -257,7 +258,7 @@ func TestWideFleetLevelsItsChains(t *testing.T) {
 				stop := s.lead()
 				first := time.Now()
 				s.send(likeAt(first))
-				s.Pass(deletePositionsInterval) // the next commit deletes all but its position and lags
+				s.Pass(every.PositionTrim) // the next commit deletes all but its position and lags
 				s.send(likeAt(first))
 				s.Want("level at first", s.level(), false)
 				s.Want("offset", s.committed().Next, 2)
@@ -296,7 +297,7 @@ func TestStalledReadsGoOn(t *testing.T) {
 func TestClocksAreComparedOnceAnInterval(t *testing.T) {
 	withTask(t, 1, func(s *site) {
 		s.lead()
-		s.Pass(commit.ClockInterval)
+		s.Pass(every.ClockCheck)
 		s.send(like("cat"))
 		s.send(like("cat"))
 		left := 0

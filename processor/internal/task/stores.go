@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/state"
 )
 
@@ -62,11 +63,8 @@ func (s *StoreUse) Found(partition int32) {
 // UnusedStoreAfter is how long a store without a task is kept.
 const UnusedStoreAfter = 10 * time.Minute
 
-// UnusedCheckInterval is the least time between two attempts to delete unused stores.
-const UnusedCheckInterval = time.Minute
-
 // Expired returns the stores that have been unused for long enough, each with the time at which it
-// became unused. It returns stores at most once per UnusedCheckInterval.
+// became unused. It returns stores at most once in [every.UnusedCheck].
 func (s *StoreUse) Expired(joined bool) map[int32]time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,7 +72,7 @@ func (s *StoreUse) Expired(joined bool) map[int32]time.Time {
 	for p, since := range s.unused {
 		if !joined {
 			s.unused[p] = time.Now()
-		} else if time.Since(since) >= UnusedStoreAfter && time.Since(s.checked) >= UnusedCheckInterval {
+		} else if time.Since(since) >= UnusedStoreAfter && time.Since(s.checked) >= every.UnusedCheck {
 			expired[p] = since
 		}
 	}

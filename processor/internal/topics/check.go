@@ -15,13 +15,11 @@ import (
 	"distributed-counter/internal/kafka/retention"
 	"distributed-counter/internal/kafka/schema"
 	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
 )
-
-// SettingsInterval is the time between two checks of the settings of the topics.
-const SettingsInterval = time.Minute
 
 // checkPartitions returns an error that ends the process if an existing
 // topic has the wrong number of partitions.
@@ -133,7 +131,7 @@ func (t *Set) checkExisting(ctx context.Context, specs []schema.Topic, listed ka
 // would not change the setting.
 func (t *Set) WatchSettings(ctx context.Context) {
 	specs := t.All()
-	for wait.Sleep(ctx, SettingsInterval) {
+	for wait.Sleep(ctx, every.SettingsCheck) {
 		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 		configs, err := t.describeTopics(asked, specs)
 		listed, _ := t.Admin.ListTopics(asked, NamesOf(specs)...) // on error, the configured copies are assumed
@@ -221,8 +219,6 @@ func (t *Set) checkBrokers(ctx context.Context) error {
 }
 
 const (
-	// identityInterval is the time between two checks for topics that were deleted or replaced.
-	identityInterval = 5 * time.Second
 	// missingFor is how long a topic has to be missing before processors create it. The delay gives an administrator
 	// time to create the topic first.
 	missingFor = 10 * time.Second
@@ -233,7 +229,7 @@ const (
 func (t *Set) WatchIdentity(ctx context.Context, fatal chan<- error) {
 	specs := t.All()
 	missing := make(map[string]time.Time) // for each missing topic, when its absence was first noticed
-	for wait.Sleep(ctx, identityInterval) {
+	for wait.Sleep(ctx, every.IdentityCheck) {
 		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
 		listed, err := t.listTopics(asked, specs)
 		resize := t.checkResize(asked)

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/pairstore"
@@ -20,8 +21,6 @@ import (
 const (
 	// oldestStore is how long a store can be out of date and still be used, at most.
 	oldestStore = 3 * 24 * time.Hour
-	// touchEvery is how often a store without changes notes that it is current.
-	touchEvery = time.Hour
 	// restoreRows is how many rows a restore applies at once.
 	restoreRows = 8192
 	// mostRows exceeds the rows of any transaction. So many rows without a position come from `counter resize`, or
@@ -114,7 +113,7 @@ func (f *follower) flush() error {
 func (f *follower) apply(rows []pairs.Row) error {
 	had := f.store.Head()
 	same := f.head.Next == had.Next && f.head.Topic == had.Topic && f.head.Epoch == had.Epoch
-	if f.head.Next == 0 || same && f.head.Current-had.Current < touchEvery.Milliseconds() {
+	if f.head.Next == 0 || same && f.head.Current-had.Current < every.PairStoreTouch.Milliseconds() {
 		return nil
 	}
 	if err := f.store.Apply(rows, f.head); err != nil {

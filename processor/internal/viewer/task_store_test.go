@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/format/pairs"
+	"distributed-counter/processor/internal/every"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/internal/pipelinetest/tasktest"
@@ -76,8 +77,8 @@ func TestRestoreHasBoundedMemory(t *testing.T) {
 
 			s.Must(f.flush())
 			began := f.head.Current
-			for _, want := range []int64{0, touchEvery.Milliseconds()} {
-				f.head.Current += touchEvery.Milliseconds() / 2
+			for _, want := range []int64{0, every.PairStoreTouch.Milliseconds()} {
+				f.head.Current += every.PairStoreTouch.Milliseconds() / 2
 				s.Must(f.flush())
 				s.Want("time that an unchanged store has noted", f.store.Head().Current-began, want)
 			}

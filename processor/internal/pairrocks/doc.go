@@ -1,0 +1,2 @@
+// Package pairrocks keeps the stores of package pairstore in RocksDB.
+package pairrocks

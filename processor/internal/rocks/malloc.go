@@ -1,0 +1,54 @@
+//go:build cgo
+
+package rocks
+
+/*
+#include <stdlib.h>
+
+#ifdef __GLIBC__
+#include <malloc.h>
+static void map_from(int bytes) { mallopt(M_MMAP_THRESHOLD, bytes); }
+static void give_back(void) { malloc_trim(0); }
+#else
+static void map_from(int bytes) {}
+static void give_back(void) {}
+#endif
+*/
+import "C"
+
+import (
+	"time"
+
+	"distributed-counter/processor/internal/every"
+)
+
+// Go calls RocksDB from any thread. The GNU C library gives each thread one of up to eight
+// heaps per core. Freed memory stays in its heap, so threads that use another heap cannot
+// reuse it. As a result, a processor's memory kept growing for twenty minutes in a one-hour
+// soak test. The following constants limit that growth.
+const (
+	// mapFrom is a threshold in bytes. An allocation of at least this size is mapped separately, and returns to the
+	// kernel when it is freed. Examples are the blocks of a memtable, and read-ahead buffers. The value equals the
+	// library's default, but must be set explicitly. Otherwise the library raises the threshold whenever a larger
+	// mapping is freed.
+	mapFrom = 128 << 10
+)
+
+// keepSmall periodically returns to the kernel the memory that RocksDB has freed. It does so until the given
+// channel is closed. It has an effect only with the GNU C library. It overrides the environment variable
+// MALLOC_MMAP_THRESHOLD_.
+func keepSmall(stop <-chan struct{}) {
+	C.map_from(mapFrom)
+	go func() {
+		tick := time.NewTicker(every.HeapTrim)
+		defer tick.Stop()
+		for {
+			select {
+			case <-tick.C:
+				C.give_back()
+			case <-stop:
+				return
+			}
+		}
+	}()
+}
