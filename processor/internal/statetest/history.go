@@ -144,5 +144,5 @@ func FillPane(b *state.WriteBatch, ids []string, p likes.Pane) {
 	for _, id := range ids {
 		b.Publish(id, &v, p)
 	}
-	b.SetHead(statetest.HistoryHead(int(p)))
+	b.SetHead(HistoryHead(int(p)))
 }
