@@ -105,7 +105,7 @@ func (e entry) count(p likes.Pane) paneCount {
 	var n [5]int64
 	for i := range n {
 		if flags&(1<<i) != 0 {
-			size := 0
+			var size int
 			n[i], size = binary.Varint(rest)
 			rest = rest[size:]
 		}
