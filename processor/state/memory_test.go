@@ -144,7 +144,7 @@ func TestMemoryIsBounded(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		return heap()
+		return statetest.Heap()
 	}
 	once := publish(0, 30)
 	if much := publish(30, 300); much > once+once/2 {

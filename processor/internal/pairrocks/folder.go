@@ -36,9 +36,10 @@ type folder struct {
 	dir        string
 	compacting chan struct{} // full while a store is compacted in full
 
-	mu     sync.Mutex // guards the rest
-	users  int        // stores that are open, or being opened
-	shared *shared    // nil while there is no user
+	mu      sync.Mutex // guards the rest
+	users   int        // stores that are open, or being opened
+	filters int        // bytes that filters have taken from the cache
+	shared  *shared    // nil while there is no user
 }
 
 func (f *folder) path(partition int32) string {
@@ -89,6 +90,25 @@ func (f *folder) bufferShare() uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return uint64(f.Memory / 2 / 2 / f.users)
+}
+
+// filterShare returns how large the filter of an open store may be, in bytes. All together get half of the cache.
+func (f *folder) filterShare() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.Memory / 2 / 2 / f.users
+}
+
+// takeFromCache shrinks the cache for a filter, if the other filters leave room. A negative size is given back.
+func (f *folder) takeFromCache(size int) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.filters+size > f.Memory/2/2 {
+		return false
+	}
+	f.filters += size
+	f.shared.cache.SetCapacity(uint64(f.Memory/2 - f.filters))
+	return true
 }
 
 // shared is the cache and the options of all stores. They are allocated in C.

@@ -10,7 +10,7 @@ import (
 )
 
 func TestReleasedKeysAreOverwritten(t *testing.T) {
-	keys := sortKeys([]pairs.Row{{Viewer: "ann", Video: "cat"}})
+	keys := keysOf([]pairs.Row{{Viewer: "ann", Video: "cat"}})
 	key := keys.at(keys.places[0])
 	before := bytes.Clone(key)
 	keys.release()

@@ -62,19 +62,18 @@ type slot C.slot
 
 func (s *slot) bytes() []byte { return unsafe.Slice((*byte)(&s.data[0]), s.length) }
 
-// sortedKeys has the keys of some rows. RocksDB finds and inserts sorted keys faster, since neighbors share blocks and
-// cache lines. Its slices are reused, and hold no pointers for the collector to follow.
-type sortedKeys struct {
+// rowKeys has the keys of some rows. Its slices are reused, and hold no pointers for the collector to follow.
+type rowKeys struct {
 	all    []byte
-	places []C.place // in ascending order of their keys, and equal keys in the order of their rows
-	values []slot    // beside places, after multiGet
+	places []C.place
+	values []slot // beside places, after multiGet
 }
 
-var keyPool = sync.Pool{New: func() any { return new(sortedKeys) }}
+var keyPool = sync.Pool{New: func() any { return new(rowKeys) }}
 
-// sortKeys returns the keys of rows. The caller releases them.
-func sortKeys(rows []pairs.Row) *sortedKeys {
-	k := keyPool.Get().(*sortedKeys)
+// keysOf returns the keys of rows. The caller releases them.
+func keysOf(rows []pairs.Row) *rowKeys {
+	k := keyPool.Get().(*rowKeys)
 	k.all, k.places = k.all[:0], k.places[:0]
 	for i, r := range rows {
 		from := len(k.all)
@@ -86,26 +85,37 @@ func sortKeys(rows []pairs.Row) *sortedKeys {
 			from:  C.uint32_t(from), to: C.uint32_t(len(k.all)), row: C.uint32_t(i),
 		})
 	}
+	return k
+}
+
+// drop removes the places of some keys.
+func (k *rowKeys) drop(unwanted func(key []byte) bool) {
+	k.places = slices.DeleteFunc(k.places, func(p C.place) bool { return unwanted(k.at(p)) })
+}
+
+// sort puts the places in ascending order of their keys, and equal keys in the order of their rows. RocksDB finds and
+// inserts sorted keys faster, since neighbors share blocks and cache lines.
+func (k *rowKeys) sort() {
 	slices.SortFunc(k.places, func(a, b C.place) int {
 		if a.first != b.first {
 			return cmp.Compare(a.first, b.first)
 		}
 		return cmp.Or(bytes.Compare(k.at(a), k.at(b)), cmp.Compare(a.row, b.row))
 	})
-	return k
 }
 
-func (k *sortedKeys) at(p C.place) []byte { return k.all[p.from:p.to] }
+func (k *rowKeys) at(p C.place) []byte { return k.all[p.from:p.to] }
 
-func (k *sortedKeys) release() {
+func (k *rowKeys) release() {
 	loan.End(k.all)
 	loan.Clear(k.values)
 	keyPool.Put(k)
 }
 
-// multiGet reads the values of the keys, of which there is at least one. It uses RocksDB's batched MultiGet, which
-// reads each filter and block once for neighboring keys. grocksdb 1.7 has only the one that does a Get for each key.
-func (k *sortedKeys) multiGet(db *rocks.DB, o *grocksdb.ReadOptions) error {
+// multiGet reads the values of the sorted keys, of which there is at least one. It uses RocksDB's batched MultiGet,
+// which reads each filter and block once for neighboring keys. grocksdb 1.7 has only the one that does a Get for each
+// key.
+func (k *rowKeys) multiGet(db *rocks.DB, o *grocksdb.ReadOptions) error {
 	n := len(k.places)
 	k.values = slices.Grow(k.values[:0], n)[:n]
 	failure := C.multi_get(handle(db.DB), handle(o), handle(db.Family), C.size_t(n),

@@ -22,6 +22,7 @@ import (
 // rocksStore is a [pairstore.Store] in RocksDB.
 type rocksStore struct {
 	*shared
+	filtering
 	folder *folder
 	gate   state.Gate
 	head   atomic.Pointer[pairstore.Head]
@@ -86,14 +87,18 @@ func (s *rocksStore) use(what string, f func() error) error {
 func (s *rocksStore) Head() pairstore.Head { return *s.head.Load() }
 
 func (s *rocksStore) Lookup(rows []pairs.Row) error {
-	keys := sortKeys(rows)
+	keys := keysOf(rows)
 	defer keys.release()
+	for i, r := range rows {
+		rows[i] = pairs.Row{Viewer: r.Viewer, Video: r.Video}
+	}
 	return s.use("look up pairs", func() error {
-		if len(rows) == 0 {
+		if s.dropLacking(keys); len(keys.places) == 0 {
 			return nil
 		}
+		keys.sort()
 		err := keys.multiGet(s.db, s.read)
-		for i := 0; err == nil && i < len(rows); i++ {
+		for i := 0; err == nil && i < len(keys.places); i++ {
 			r := &rows[keys.places[i].row]
 			*r, err = parseRow(r.Viewer, r.Video, keys.values[i].bytes())
 		}
@@ -176,7 +181,9 @@ func (s *rocksStore) Apply(rows []pairs.Row, head pairstore.Head) error {
 	defer batch.Destroy()
 	value := appendHead(nil, head)
 	batch.Put([]byte(headKey), value)
-	keys := sortKeys(rows)
+	keys := keysOf(rows)
+	defer keys.release()
+	keys.sort()
 	for i, at := range keys.places {
 		switch key := keys.at(at); {
 		case i+1 < len(rows) && bytes.Equal(key, keys.at(keys.places[i+1])): // the later row wins
@@ -187,13 +194,19 @@ func (s *rocksStore) Apply(rows []pairs.Row, head pairstore.Head) error {
 			batch.Delete(key)
 		}
 	}
-	keys.release()
 	return s.use("write pairs", func() error {
 		return s.gate.Write(func() error {
 			// The flush comes first, so that an error always means that nothing was applied.
-			if err := s.trim(); err != nil {
+			if err := cmp.Or(s.trim(), s.tendFilter(len(rows))); err != nil {
 				return err
 			}
+			s.change(func(f *filter) { // before the write, so that no reader misses a row
+				for _, at := range keys.places {
+					if rows[at.row].Exists {
+						f.add(keys.at(at))
+					}
+				}
+			})
 			if err := s.db.Write(s.write, batch); err != nil {
 				return rocks.Classify(err)
 			}
@@ -229,6 +242,7 @@ func (s *rocksStore) Close() error {
 	_ = s.gate.Write(func() error { return nil })
 	err := rocks.Classify(db.Flush(s.flush))
 	db.Close()
+	s.dropFilter()
 	s.folder.release()
 	if err != nil {
 		return fmt.Errorf("close store of pairs: %w", err)

@@ -163,6 +163,9 @@ func checkReads(t rapid.TB, s pairstore.Store, o oracle, asked []pairs.Row) {
 		likes, err := s.Likes([]pairs.Row{{}}, viewer)
 		must(t, err)
 		o.same(t, likes[1:], func(r pairs.Row) bool { return r.Viewer == viewer })
+		if most := s.MostPairs(viewer); most < len(likes[1:]) {
+			t.Fatalf("%q has %d pairs, but at most %d", viewer, len(likes[1:]), most)
+		}
 	}
 }
 

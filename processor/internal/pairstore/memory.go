@@ -110,6 +110,12 @@ func (s *memoryStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) 
 	return to, nil
 }
 
+func (s *memoryStore) MostPairs(viewer string) int {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.index[viewer])
+}
+
 func (s *memoryStore) Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

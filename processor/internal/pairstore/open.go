@@ -13,8 +13,8 @@ import (
 
 // Config configures the stores in RocksDB.
 type Config struct {
-	// Memory is what all stores together use outside of Go's memory, in bytes: half for a cache, and half for write
-	// buffers. The default is 128 MiB.
+	// Memory is what all stores together use outside of Go's memory, in bytes: half for a cache and filters, and half
+	// for write buffers. The default is 128 MiB.
 	Memory int
 	// Guard keeps stores from being opened or written while the disk is full. It may be nil.
 	Guard *state.Guard

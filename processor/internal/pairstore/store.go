@@ -26,6 +26,8 @@ type Store interface {
 	Lookup(rows []pairs.Row) error
 	// Likes appends the pairs of a viewer, in no particular order.
 	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
+	// MostPairs returns a number that the pairs of a viewer do not exceed. It reads nothing from the disk.
+	MostPairs(viewer string) int
 	// Scan looks at up to n rows from a cursor on, and returns the pairs among them that are of one of the videos,
 	// and the next cursor. The first cursor is nil, and so is the one after the last row. If videos is nil, it
 	// returns all rows, with the tallies.

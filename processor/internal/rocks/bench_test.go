@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"testing"
 
@@ -141,7 +140,7 @@ func BenchmarkRestore(b *testing.B) {
 		v.Add(q, window.Count{Likes: 1000, Late: 1})
 	}
 	each(b, func(b *testing.B, open func(b *testing.B) state.Store) {
-		before := heap()
+		before := statetest.Heap()
 		for b.Loop() {
 			s := open(b)
 			follower := state.Follow(s, state.Head{}, 100, state.BatchSize{Records: 10_000, Bytes: 5 << 20})
@@ -154,19 +153,11 @@ func BenchmarkRestore(b *testing.B) {
 				b.Fatalf("restored %d videos, %v", n, err)
 			}
 			b.StopTimer()
-			b.ReportMetric(float64(heap()-before)/videos, "B/video")
+			b.ReportMetric(float64(statetest.Heap()-before)/videos, "B/video")
 			if err := s.Wipe(); err != nil {
 				b.Fatal(err)
 			}
 			b.StartTimer()
 		}
 	})
-}
-
-// heap returns how many bytes of Go's heap are in use.
-func heap() int64 {
-	runtime.GC()
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"distributed-counter/processor/internal/rocks"
 	"distributed-counter/processor/state"
 )
 
@@ -23,7 +24,9 @@ func TestInterruptedCheckIsNoDamage(t *testing.T) {
 	if err := os.WriteFile(marker, []byte("o"), 0o644); err != nil { // as kill -9 leaves it
 		t.Fatal(err)
 	}
-	d, err := state.OpenDir(dir, small)
+	cfg := small
+	cfg.RocksDB = rocks.InFolder
+	d, err := state.OpenDir(dir, cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

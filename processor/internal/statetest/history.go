@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"runtime"
 	"slices"
 	"time"
 
@@ -145,4 +146,12 @@ func FillPane(b *state.WriteBatch, ids []string, p likes.Pane) {
 		b.Publish(id, &v, p)
 	}
 	b.SetHead(HistoryHead(int(p)))
+}
+
+// Heap returns the bytes of Go's heap that are in use.
+func Heap() int64 {
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
 }

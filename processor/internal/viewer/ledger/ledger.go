@@ -23,6 +23,7 @@ import (
 type Rows interface {
 	Lookup(rows []pairs.Row) error
 	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
+	MostPairs(viewer string) int
 	Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error)
 }
 

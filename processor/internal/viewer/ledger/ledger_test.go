@@ -30,6 +30,11 @@ func (m rows) Lookup(all []pairs.Row) error {
 	return nil
 }
 
+func (m rows) MostPairs(viewer string) int {
+	all, _ := m.Likes(nil, viewer)
+	return len(all)
+}
+
 func (m rows) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
 	for _, r := range m.sorted() {
 		if r.Viewer == viewer && !r.IsTally() {

@@ -37,6 +37,9 @@ func (l *Ledger) review(tally int32) error {
 	if int(t.Pairs) >= l.cfg.Few || !l.cfg.Draw() {
 		return nil
 	}
+	if !t.Exists && l.rows.hasFewer(tally, l.cfg.Few) {
+		return nil
+	}
 	counted, err := l.rows.recount(tally)
 	switch {
 	case err != nil:
@@ -54,6 +57,14 @@ func (l *Ledger) keepTally(tally int32) (err error) {
 		*l.rows.change(tally), err = l.rows.recount(tally)
 	}
 	return err
+}
+
+// hasFewer reports whether a viewer has fewer than n pairs, if that is known without listing them.
+func (t *table) hasFewer(tally int32, n int) bool {
+	for i := t.links[tally].next; i != noRow; i = t.links[i].next {
+		n-- // it may be new
+	}
+	return t.committed.MostPairs(t.rows[tally].Viewer) < n
 }
 
 // recount returns the tally that a viewer's pairs tell.
