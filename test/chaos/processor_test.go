@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"distributed-counter/test/chaos/judge"
 )
@@ -21,6 +22,7 @@ type processor struct {
 	data  string
 	admin string // host:port
 	on    host
+	since time.Time // its last start
 }
 
 // addProcessor starts one more processor.
@@ -35,6 +37,7 @@ func (w *world) addProcessor() *processor {
 
 func (p *processor) start() {
 	p.w.Helper()
+	p.since = time.Now()
 	p.process = start(p.w.T, launch{
 		name: fmt.Sprintf("processor-%d", p.n), path: filepath.Join(p.w.bin, "processor"), dir: p.w.dir, on: p.on,
 		env: append(p.w.settings(), "COUNTER_DATA_DIR="+p.data, "COUNTER_ADMIN_ADDR="+p.admin,
@@ -118,7 +121,8 @@ func (p *processor) leads(id func(int) string) (led []int) {
 				last = f
 			}
 		}
-		if m := p.member(); m != "" && strings.Contains(last.Client, m) {
+		// A restarted processor keeps its name, but not the ids that it fenced before it was killed.
+		if m := p.member(); m != "" && strings.Contains(last.Client, m) && last.At.After(p.since) {
 			led = append(led, i)
 		}
 	}

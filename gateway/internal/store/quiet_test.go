@@ -82,7 +82,7 @@ func TestOldGatewaySavesSeldom(t *testing.T) {
 
 // A gateway without new counts writes no table, whatever its age. It does save the last counts, and forgets an erasure.
 func TestIdleGatewayWritesNothing(t *testing.T) {
-	race.SkipDetector(t)
+	race.SkipSlow(t)
 	for _, old := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, 0)

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/processor/internal/every"
-	"distributed-counter/processor/internal/pace"
 	"distributed-counter/processor/state"
 )
 
@@ -35,13 +34,9 @@ const (
 // Progress records the results of a task, and decides whether the task is behind, failing or stuck. It is safe for
 // concurrent use.
 type Progress struct {
-	mu      sync.Mutex // guards the other fields
-	known   bool       // whether the field next was ever set
-	next    int64      // the next offset of the stage's topic to commit (in PARTITION) or to fold (in COUNT)
-	sent    int64      // in COUNT: committed running counts include the batches before this offset
-	sends   bool       // whether the field sent was ever set
-	final   time.Time  // in COUNT: all panes before this instant are published
-	waiting time.Time  // in COUNT: since when running counts have waited for their turn; zero if none does
+	mu sync.Mutex // guards the other fields
+	notes
+	next offset // of the stage's topic, to commit (in PARTITION) or to fold (in COUNT)
 
 	// done is an instant: the task has finished all work that was due by then. In PARTITION,
 	// all likes that the topic had at that instant are summed and committed. In COUNT,
@@ -49,33 +44,35 @@ type Progress struct {
 	// have closed are published, and all running counts that were due are sent.
 	done     time.Time
 	assigned time.Time // when the task began to lead
-	judged   bool      // whether upTo was called; if not, the field done holds the time when the task was assigned
+	judged   bool      // whether DoneUpTo was called; if not, the field done holds the time when the task was assigned
 	waits    *Upstream // the ingestion partition that COUNT waits for; nil if it waits for none
-	// watermark is the watermark up to which PARTITION has nothing to commit, or the frontier of
-	// COUNT; zero until there is one.
-	watermark time.Time
 
 	restoredAt time.Time // when this attempt finished restoring; zero until it has finished
 	worked     bool      // whether any attempt has finished restoring
 	restoring  restoring
 
-	pace pace.Pace // zero until the task has reported one
-
-	keyWindow time.Duration // for how long PARTITION remembers idempotency keys
-	keysShort bool          // whether that is less than configured
-
-	hold    *time.Duration // nil unless PARTITION holds its watermark for VIEWER
-	crowded time.Time      // when it last ended such a hold for lack of memory
-
-	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
 	failures int   // number of attempts that have failed since the last result; see [Progress.NoteResult]
 	failed   error // the error of the last failed attempt; the next result clears it
-	results  bool  // there was a result since the last failure
-	settled  bool  // the task has recovered from repeated failures, and the recovery is not logged yet
+	record   record
 
 	observedAt time.Time     // when observe was last called
 	stuck      time.Duration // how long the task had been stuck at observedAt
 }
+
+// offset is an offset that may be unknown.
+type offset struct {
+	at    int64
+	known bool
+}
+
+// record is what a task has achieved since its last failure, or since its start.
+type record int
+
+const (
+	noResult  record = iota
+	hasResult        // it has committed some work
+	recovered        // likewise, after repeated failures, which is not logged yet
+)
 
 // failsAfter is the number of failures in a row after which a task is not ready.
 // A single failure is normal when a broker or another processor comes or goes.
@@ -114,66 +111,7 @@ func (d *Progress) Assigned() {
 func (d *Progress) Advance(next int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.known, d.next = true, next
-}
-
-// NoteSent notes that committed running counts include all batches before an offset.
-func (d *Progress) NoteSent(next int64) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.sends, d.sent = true, next
-}
-
-// Sent returns the offset of [Progress.NoteSent], and whether that was called.
-func (d *Progress) Sent() (int64, bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.sent, d.sends
-}
-
-// NoteFinal notes that the final counts of all panes before an instant are committed.
-func (d *Progress) NoteFinal(before time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.final = before
-}
-
-// Final returns the instant of [Progress.NoteFinal], or zero.
-func (d *Progress) Final() time.Time {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.final
-}
-
-// NoteWaiting notes since when running counts have waited for their turn. The zero time means that none does.
-func (d *Progress) NoteWaiting(since time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.waiting = since
-}
-
-// NotePace notes the commit interval that the task uses.
-func (d *Progress) NotePace(p pace.Pace) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.pace = p
-}
-
-// Pace returns what [Progress.NotePace] has noted last.
-func (d *Progress) Pace() pace.Pace {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.pace
-}
-
-// Waited returns how long the oldest running counts have waited for their turn.
-func (d *Progress) Waited() time.Duration {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.waiting.IsZero() {
-		return 0
-	}
-	return time.Since(d.waiting)
+	d.next = offset{next, true}
 }
 
 // Resume notes that the task has been restored, and begins its work at the given offset. It reports whether the
@@ -190,18 +128,23 @@ func (d *Progress) Resume(next int64) (failing bool) {
 func (d *Progress) NoteResult() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.hasResult()
+	d.noteResult()
 }
 
-// hasResult does the work of the method result, for a caller that holds mu.
-func (d *Progress) hasResult() {
-	d.settled = d.settled || d.failures >= failsAfter
-	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
+// noteResult does the work of NoteResult, for a caller that holds mu.
+func (d *Progress) noteResult() {
+	switch {
+	case d.failures >= failsAfter:
+		d.record = recovered
+	case d.record == noResult:
+		d.record = hasResult
+	}
+	d.failures, d.failed, d.stuck = 0, nil, 0
 }
 
 // DoneUpTo notes that the task has finished all work that was due before the given instant. It also notes which
 // ingestion partition the task waits for, if any. The attempt counts as successful if the given instant is at least
-// settledAfter later than the end of the attempt's restore. In that case, upTo has the effect of [Progress.NoteResult].
+// settledAfter later than the end of the attempt's restore. In that case, it has the effect of [Progress.NoteResult].
 func (d *Progress) DoneUpTo(done time.Time, waits *Upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -209,8 +152,8 @@ func (d *Progress) DoneUpTo(done time.Time, waits *Upstream) {
 	if done.After(d.done) || !d.judged {
 		d.done, d.judged, d.stuck = done, true, 0
 	}
-	if !d.restoredAt.IsZero() && done.Sub(d.restoredAt) >= settledAfter && !d.results {
-		d.hasResult()
+	if !d.restoredAt.IsZero() && done.Sub(d.restoredAt) >= settledAfter && d.record == noResult {
+		d.noteResult()
 	}
 }
 
@@ -229,68 +172,22 @@ func (d *Progress) Done() time.Time {
 func (d *Progress) Interrupted(reason error) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	fresh := d.results
+	fresh := d.record != noResult
 	d.failures++
-	d.failed, d.results, d.settled, d.parts = reason, false, false, false
+	d.failed, d.record, d.memoryFull = reason, noResult, false
 	d.restoredAt, d.restoring = time.Time{}, restoring{}
 	return fresh
 }
 
-// NoteKeyWindow notes for how long the task remembers idempotency keys, and whether that is less than configured.
-func (d *Progress) NoteKeyWindow(kept time.Duration, short bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.keyWindow, d.keysShort = kept, short
-}
-
-// KeyWindow returns what [Progress.NoteKeyWindow] has noted.
-func (d *Progress) KeyWindow() (kept time.Duration, short bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.keyWindow, d.keysShort
-}
-
-// NoteHold notes how long a task that holds its watermark for VIEWER has waited in vain, or nil for no hold.
-func (d *Progress) NoteHold(waited *time.Duration) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.hold = waited
-}
-
-// NoteCrowded notes that the task has ended a hold for lack of memory.
-func (d *Progress) NoteCrowded(at time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.crowded = at
-}
-
-// Hold returns what [Progress.NoteHold] and [Progress.NoteCrowded] have noted.
-func (d *Progress) Hold() (waited *time.Duration, crowded time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.hold, d.crowded
-}
-
-// SetMemoryFull notes whether the task lacks memory for all videos.
-func (d *Progress) SetMemoryFull(full bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.parts = full
-}
-
-func (d *Progress) MemoryFull() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.parts
-}
-
-// Recovered reports whether, since the last call of settle, the task has recovered from repeated failures.
+// Recovered reports whether, since the last call, the task has recovered from repeated failures.
 func (d *Progress) Recovered() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	settled := d.settled
-	d.settled = false
-	return settled
+	if d.record != recovered {
+		return false
+	}
+	d.record = hasResult
+	return true
 }
 
 // Problem returns why the task cannot be relied on, or nil if it works.
@@ -364,7 +261,7 @@ func (r restoring) rest() time.Duration {
 // NoteRestore notes the progress of a task that is being restored, or that counts only some of its
 // videos at a time. The arguments are the topic that the task reads, the offset at which it
 // began, the next offset, and the offset that it has to reach. Because the task has made
-// progress, read resets the time for which it has been stuck.
+// progress, NoteRestore resets the time for which it has been stuck.
 func (d *Progress) NoteRestore(topic string, from, next, end int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -372,20 +269,6 @@ func (d *Progress) NoteRestore(topic string, from, next, end int64) {
 		d.restoring = restoring{topic: topic, began: time.Now(), first: from, end: end}
 	}
 	d.restoring.next, d.stuck = next, 0
-}
-
-// Reached notes the watermark that the task has reached.
-func (d *Progress) Reached(watermark time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.watermark = watermark
-}
-
-// watermarkAge returns the age of the watermark, and whether a watermark is known.
-func (d *Progress) watermarkAge() (time.Duration, bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return time.Since(d.watermark), !d.watermark.IsZero()
 }
 
 // InFirstRestore reports whether the task has not worked yet, and is reading what it needs for that.
@@ -407,7 +290,7 @@ func (d *Progress) remaining() (int64, time.Duration) {
 func (d *Progress) Position() (int64, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.next, d.known
+	return d.next.at, d.next.known
 }
 
 // Observe is called once a second, and returns how long the task has been stuck. The argument topic
@@ -419,7 +302,7 @@ func (d *Progress) Observe(topic string, readable func(topic string) (int64, boo
 	now := time.Now()
 	gap := min(now.Sub(d.observedAt), maxUnseen)
 	d.observedAt = now
-	next := d.next
+	next := d.next.at
 	if d.restoredAt.IsZero() {
 		topic, next = d.restoring.topic, d.restoring.next
 	} else if d.restoring.topic == topic {

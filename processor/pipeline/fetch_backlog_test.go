@@ -1,4 +1,4 @@
-package fetch_test
+package pipeline_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package commit_test
+package pipeline_test
 
 import (
 	"fmt"

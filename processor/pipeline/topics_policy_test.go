@@ -1,4 +1,4 @@
-package topics_test
+package pipeline_test
 
 import (
 	"encoding/json"
@@ -30,7 +30,7 @@ func manualsPolicy(t *testing.T) (acls []kfake.ACL) {
 		"DescribeGroup": kmsg.ACLOperationDescribe, "AlterGroup": kmsg.ACLOperationRead,
 		"DescribeTransactionalId": kmsg.ACLOperationDescribe, "AlterTransactionalId": kmsg.ACLOperationWrite,
 	}
-	page, _ := os.ReadFile("../../../docs/reference/aws.md")
+	page, _ := os.ReadFile("../../docs/reference/aws.md")
 	_, text, _ := strings.Cut(string(page), "```json")
 	var policy struct {
 		Statement []struct{ Action, Resource []string }

@@ -1,9 +1,0 @@
-package commit_test
-
-import (
-	"testing"
-
-	"distributed-counter/internal/testing/faketime"
-)
-
-func TestMain(m *testing.M) { faketime.Main(m) }
