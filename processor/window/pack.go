@@ -5,7 +5,7 @@ import (
 	"sort"
 )
 
-// A tally is quick to change, but takes over 100 bytes, and over 300 with an unlike. An import brings a million videos,
+// A tally is quick to change, but takes over 100 bytes, and over 300 if it is wide. An import brings a million videos,
 // and most get nothing more until their pane is published. So a counter that is full packs its videos: it moves their
 // counts into the sorted blocks of a [packedPane], and forgets their tallies.
 //

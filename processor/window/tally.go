@@ -9,8 +9,8 @@ import (
 )
 
 // tally holds the unpublished likes of one video. A counter may have a million tallies, so a tally has room only
-// for the usual case: an id no longer than a UUID, and likes of one kind in at most two panes. Everything else is in
-// the tally's [details]. A tally takes 64 bytes, which is one cache line.
+// for the usual case: an id no longer than a UUID, and likes or unlikes of one kind in at most two panes. The rest
+// is in the tally's [details]. A tally takes 64 bytes, which is one cache line.
 //
 // A plain list of likes without an index would be smaller, but could give no running counts. An array for each field
 // could not shrink after a burst.
@@ -27,8 +27,12 @@ type tally struct {
 	details *details // nil for most videos
 }
 
-// wideKind says that a tally is wide: its counts are in its details, and its field small is unused.
-const wideKind likes.Kind = math.MaxUint8
+const (
+	// takenBack is added to a tally's kind if its field small has unlikes in place of likes.
+	takenBack likes.Kind = 1 << 7
+	// wideKind says that a tally is wide: its counts are in its details, and its field small is unused.
+	wideKind likes.Kind = math.MaxUint8
+)
 
 func (t *tally) wide() bool { return t.kind == wideKind }
 
@@ -74,7 +78,7 @@ func (t *tally) panes(buffer *[2]paneCount) paneCounts {
 			return buffer[:i]
 		}
 		buffer[i].pane = likes.Pane(t.small.panes[i])
-		buffer[i].Count, buffer[i].shift = Count{Likes: uint64(n)}.split(t.kind)
+		buffer[i].Count, buffer[i].shift = countOf(t.kind, uint64(n))
 	}
 	return buffer[:]
 }
@@ -102,17 +106,26 @@ func (t *tally) addSmall(p likes.Pane, c Count, by shift) (first, fits bool) {
 	return first, fits
 }
 
-// kindOf undoes [Count.split] for likes that are not late. For anything else, n is 0.
+// countOf returns what n likes of a tally's kind add.
+func countOf(kind likes.Kind, n uint64) (Count, shift) {
+	if kind&takenBack != 0 {
+		return Count{Unlikes: n}.split(kind &^ takenBack)
+	}
+	return Count{Likes: n}.split(kind)
+}
+
+// kindOf undoes [countOf]. If that is impossible, as with late likes, n is 0.
 func kindOf(c Count, by shift) (kind likes.Kind, n uint64) {
-	switch {
-	case c.Late|c.Unlikes != 0 || by.share < 0:
-		return 0, 0
-	case by == shift{}:
+	if c.Late|c.Unlikes == 0 && by == (shift{}) {
 		return likes.Other, c.Likes
 	}
-	for kind := likes.Clicked; kind <= likes.Moved; kind++ {
-		if splitCount, splitBy := (Count{Likes: uint64(by.share)}).split(kind); splitCount == c && splitBy == by {
-			return kind, uint64(by.share)
+	var sign likes.Kind
+	if n = max(c.Unlikes, uint64(max(by.share, -by.share))); c.Unlikes > 0 || by.share < 0 {
+		sign = takenBack
+	}
+	for kind := range likes.Moved + 1 {
+		if sameCount, sameBy := countOf(kind|sign, n); sameCount == c && sameBy == by {
+			return kind | sign, n
 		}
 	}
 	return 0, 0
