@@ -55,10 +55,22 @@ func (f *Feed) upkeep() error {
 			return err
 		}
 	}
-	if err := f.Counts().RefillAllTime(); err != nil || f.saver.blocksHistory() {
+	if err := f.refillAllTime(); err != nil || f.saver.blocksHistory() {
 		return err
 	}
 	return f.History().CloseSeam(f.saver.saveIfDue)
+}
+
+// refillAllTime refills the all-time ranking if need be, but spends at most a tenth of the time on that. A refill reads
+// all totals while running counts wait, and a command that lowers all totals empties the ranking again and again.
+func (f *Feed) refillAllTime() error {
+	began := time.Now()
+	if began.Before(f.refillAt) {
+		return nil
+	}
+	err := f.Counts().RefillAllTime()
+	f.refillAt = began.Add(10 * time.Since(began))
+	return err
 }
 
 // begin drops all counts in memory, and goes on from the disk. A history in memory is kept only if the topics of final

@@ -32,6 +32,7 @@ type Feed struct {
 	saver    saver
 	backfill backfill
 	progress progress
+	refillAt time.Time // the all-time ranking is not refilled before
 }
 
 // New returns a Feed. It holds no counts until Run has read some.
