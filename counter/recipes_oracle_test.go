@@ -24,8 +24,6 @@ const crowdViewers = 60
 
 var crowdVideos = []string{"cat", "dog", "eel", "elk", "emu"}
 
-type pair struct{ viewer, video string }
-
 // click is a request to the API. Without a viewer it is an anonymous like, and without a video an erasure.
 type click struct {
 	method string

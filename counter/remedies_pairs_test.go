@@ -37,6 +37,17 @@ func (s *site) deleteGroup(group string) {
 	s.Must(err)
 }
 
+// dropPairs restarts the processor without any pair or intent.
+func (s pairSite) dropPairs() {
+	s.stop()
+	s.deleteTopic(pairs.DefaultLikes)
+	s.expire(pairs.DefaultIntents)
+	v, _, err := settings.Load(s.environ)
+	s.Must(err)
+	s.deleteGroup(v.Pairs().Group)
+	s.launchWithViewers(time.Second)
+}
+
 // losePairs leaves cat with 27 anonymous likes and 12 of viewers, dog with 3 of viewers, and no pair anywhere. It
 // returns a backup from when cat had 7 anonymous likes and 8 pairs, and dog its 3.
 func (s pairSite) losePairs() (backup string) {
@@ -46,13 +57,7 @@ func (s pairSite) losePairs() (backup string) {
 	s.works("backup " + backup)
 	s.like(20)
 	s.likedBy("cat", 12)
-	s.stop()
-	s.deleteTopic(pairs.DefaultLikes)
-	s.expire(pairs.DefaultIntents)
-	v, _, err := settings.Load(s.environ)
-	s.Must(err)
-	s.deleteGroup(v.Pairs().Group)
-	s.launchWithViewers(time.Second)
+	s.dropPairs()
 	s.prints("audit --viewers", "NOT EXACT")
 	return backup
 }

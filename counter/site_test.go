@@ -208,6 +208,7 @@ func (s *site) processor() pipeline.Config {
 		IngestionPartitions: v.IngestionPartitions, RepartitionPartitions: v.RepartitionPartitions, OutputPartitions: v.OutputPartitions,
 		Replication: 1, IngestionRetention: v.IngestionRetention, Grace: v.Grace, IdleAfter: v.IdleAfter, NewNames: v.NewNames,
 		LiveInterval: time.Second, LiveBudget: v.LiveBudget, TransactionTimeout: v.TransactionTimeout,
+		PeerAddr:     "off", // so fetches and heartbeats are as rare as commits
 		Uncompressed: true, Client: s.kafka(),
 		Keys: window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10}, Memory: fleettest.Memory,
 		Stores: stores, Health: new(fleettest.Health), Metrics: prometheus.NewRegistry(), Log: s.logger(),
